@@ -1,15 +1,23 @@
-/** Addresses as people write them. */
+/** Parses the `brokers` option (bootstrap.servers). */
 import type { Endpoint } from '@tidelog/net';
 import { KafkaError } from './kafka-error.ts';
 
 const kafkaPort = 9092;
 
-/** `host`, `host:port` or `[::1]:port`; several in a list or between commas. Throws INVALID_ARGUMENT. */
+/**
+ * Parses a list or a comma-separated string of bootstrap addresses. Each address is `host`, `host:port` or
+ * `[::1]:port`. The port defaults to 9092.
+ *
+ * @throws {KafkaError} `INVALID_ARGUMENT` if the list is empty or an address is malformed.
+ */
 export function parseBrokers(brokers: string | readonly string[]): Endpoint[] {
   const texts = (typeof brokers === 'string' ? brokers.split(',') : brokers).map((text) => text.trim());
   const endpoints = texts.filter((text) => text !== '').map(parseBroker);
   if (endpoints.length === 0) {
-    throw new KafkaError('INVALID_ARGUMENT', "No broker to start with: give at least one, as in 'localhost:9092'");
+    throw new KafkaError(
+      'INVALID_ARGUMENT',
+      "No bootstrap brokers: specify at least one address, for example 'localhost:9092'",
+    );
   }
   return endpoints;
 }
@@ -20,7 +28,7 @@ function parseBroker(text: string): Endpoint {
   if (match === null || port === 0 || port > 65_535) {
     throw new KafkaError(
       'INVALID_ARGUMENT',
-      `"${text}" is no broker address: write it as host:port, without a protocol`,
+      `Invalid broker address "${text}": expected host:port, without a protocol prefix`,
     );
   }
   return { host: match[1] ?? match[2] ?? '', port };

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { consoleLogger } from './console-logger.ts';
 
-test('what JSON cannot say is logged all the same, in one line', () => {
+test('logs circular objects and bigints on one line', () => {
   using warn = vi.spyOn(console, 'warn').mockReturnValue();
   const error: Record<string, unknown> = {};
   error['self'] = error;

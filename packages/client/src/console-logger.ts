@@ -1,6 +1,6 @@
 /**
- * Where warnings go while an application gives no logger: a line each on the console. Errors are not
- * logged there, since the application gets each of them as a rejection.
+ * The default logger. It prints each warning as one line on the console. It omits errors, because the application
+ * already receives them as rejections.
  */
 import { inspect } from 'node:util';
 import { silentLogger, type LogFields, type Logger } from '@tidelog/core';
@@ -20,7 +20,7 @@ function textOf(value: unknown): string {
   try {
     return JSON.stringify(value);
   } catch {
-    // A handler may throw anything: a bigint, or an object that contains itself.
+    // A handler can throw values that JSON cannot represent, such as a bigint or a circular object.
     return inspect(value, { breakLength: Infinity, compact: true, depth: 1 });
   }
 }

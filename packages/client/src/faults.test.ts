@@ -1,4 +1,4 @@
-/** Brokers that say what is not so, or nothing, and topics that go away: records come late then, but they come once. */
+/** Fault tests: with wrong or missing broker responses and deleted topics, records are delayed but arrive once. */
 import { connect } from 'node:net';
 import { createNodeWorld, silentLogger, type OpenStream } from '@tidelog/core';
 import { ErrorCode, Fetch, OffsetFetch, OffsetForLeaderEpoch, type Api, type ResponseOf } from '@tidelog/protocol';
@@ -14,7 +14,7 @@ const shared = shareCluster({ brokers: 3 });
 
 const ten = Array.from({ length: 10 }, (_, i) => ({ value: String(i) }));
 
-/** Says of the first questions for a group's offsets that they came from an earlier epoch of the member. */
+/** A Cluster that returns STALE_MEMBER_EPOCH for the first OffsetFetch requests. */
 class ForgetfulCluster extends Cluster {
   rejections = 3;
 
@@ -30,7 +30,7 @@ class ForgetfulCluster extends Cluster {
   }
 }
 
-test('a member whose epoch is out of date when it asks where to begin asks again, and never begins anew', async () => {
+test('retries OffsetFetch after STALE_MEMBER_EPOCH instead of resetting the offset', async () => {
   const { kafka, servers } = shared;
   await kafka.admin.createTopics({ stale: {} });
   await kafka.producer().send('stale', ten);
@@ -44,7 +44,7 @@ test('a member whose epoch is out of date when it asks where to begin asks again
   expect([cluster.rejections, seen]).toEqual([0, ['8', '9']]);
 });
 
-/** Its leaders were just elected: in their first answers they do not know yet how far all replicas are. */
+/** Simulates a newly elected leader: its first Fetch response reports a high watermark of 0. */
 class YoungCluster extends Cluster {
   #answers = 0;
 
@@ -60,7 +60,7 @@ class YoungCluster extends Cluster {
   }
 }
 
-test('a consumer that stops at the end reads all there is, also from a leader that knows less at first', async () => {
+test('stopAtEnd reads all records when a new leader first reports a stale high watermark', async () => {
   const { kafka, servers } = shared;
   await kafka.admin.createTopics({ young: {} });
   await kafka.producer().send('young', ten);
@@ -72,7 +72,7 @@ test('a consumer that stops at the end reads all there is, also from a leader th
   expect(seen).toEqual(ten.map(({ value }) => value));
 });
 
-/** Its brokers have not heard of a topic, for as long as they are asked where its log ends. */
+/** A Cluster that returns UNKNOWN_TOPIC_OR_PARTITION for the first OffsetForLeaderEpoch requests. */
 class DeafCluster extends Cluster {
   rejections = 5;
 
@@ -90,7 +90,7 @@ class DeafCluster extends Cluster {
   }
 }
 
-test('a consumer whose position cannot be checked looks where its partition is before it asks again', async () => {
+test('refreshes metadata before retrying a failed position validation', async () => {
   const { kafka, servers } = shared;
   await kafka.admin.createTopics({ unchecked: {} });
   const asked: string[] = [];
@@ -109,7 +109,7 @@ test('a consumer whose position cannot be checked looks where its partition is b
   expect(checks).not.toContain('OffsetForLeaderEpoch OffsetForLeaderEpoch');
 });
 
-test('a topic that is deleted under a group and made again is read from its beginning', async () => {
+test('a consumer group reads a deleted and recreated topic from the beginning', async () => {
   const { kafka } = shared;
   const produce = async (prefix: string): Promise<void> => {
     await kafka.admin.createTopics({ renewed: { partitions: 2 } });
@@ -134,7 +134,7 @@ test('a topic that is deleted under a group and made again is read from its begi
 test.each([
   ['without a group', {}],
   ['in a classic group', { group: 'classic', protocol: 'classic' }],
-] as const)('a longer topic of the same name is read from its beginning, too: %s', async (name, options) => {
+] as const)('reads a recreated topic from the beginning even if it is longer: %s', async (name, options) => {
   const { kafka } = shared;
   const topic = name.replaceAll(' ', '-');
   await kafka.admin.createTopics({ [topic]: {} });
@@ -153,7 +153,7 @@ test.each([
   await running;
 });
 
-test('records whose partition has no leader wait for one', async () => {
+test('producers and consumers wait for a leaderless partition to get a leader', async () => {
   const { kafka, servers } = shared;
   await kafka.admin.createTopics({ leaderless: { assignment: [[3]] } });
   await kafka.producer().send('leaderless', { value: 'before' });
@@ -172,7 +172,7 @@ test('records whose partition has no leader wait for one', async () => {
   expect(seen).toEqual(['before', 'after']);
 });
 
-test('a partition without a leader does not keep a new one from being read', async () => {
+test('a leaderless partition does not block reading from a newly added partition', async () => {
   const { kafka, servers } = shared;
   await kafka.admin.createTopics({ mixed: { assignment: [[1], [3]] } });
   await kafka.producer().send('mixed', { partition: 0, value: 'a' });
@@ -191,7 +191,7 @@ test('a partition without a leader does not keep a new one from being read', asy
   await servers.restart(3);
 });
 
-test('answers that are damaged, cut off or never come are asked for again', async () => {
+test('retries a fetch after a corrupt response, a closed connection or a timeout', async () => {
   const { kafka, servers } = shared;
   await kafka.admin.createTopics({ noisy: {} });
   const faults: ((stream: ReturnType<typeof connect>, bytes: Buffer) => void)[] = [
@@ -203,7 +203,7 @@ test('answers that are damaged, cut off or never come are asked for again', asyn
   const openStream: OpenStream = ({ host, port }, onOpen) => {
     const stream = connect(port, host, onOpen);
     const emit = stream.emit.bind(stream);
-    // The answers to fetches, of which some go wrong.
+    // Inject a fault into every third large Fetch response.
     stream.emit = (name: string, ...rest: unknown[]) => {
       const [bytes] = rest;
       if (name === 'data' && Buffer.isBuffer(bytes) && bytes.length > 5000 && ++large % 3 === 0) {

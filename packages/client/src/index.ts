@@ -1,8 +1,8 @@
-/** The client for Tidelog and Apache Kafka. What is not exported here is not for applications. */
+/** The client for Tidelog and Apache Kafka. Only the exports of this file are public API. */
 export { Kafka, type KafkaOptions } from './kafka.ts';
 export type { CustomSaslMechanism, SaslPasswordOptions, SaslOptions, OAuthToken, SaslOAuthOptions } from './sasl.ts';
 export { Chunks } from '@tidelog/core';
-/** What `cluster.ask` takes, and what stands in the answers. */
+/** Request types for `cluster.request`, error codes, and compression helpers. */
 export {
   AlterConfigs,
   AlterPartitionReassignments,

@@ -1,60 +1,78 @@
-/**
- * The one error that the client throws: a code to act on, whether it is worth trying again, and a sentence that says
- * what to do. An operation that was aborted through its AbortSignal rejects with the signal's reason instead.
- */
+/** The client's error type, and conversions from broker error codes and network errors. */
 import { errorName, isRetriable, ProtocolError, ErrorCode, type ErrorName } from '@tidelog/protocol';
 import { NetworkError } from '@tidelog/net';
 
-/** Codes that no broker sends. */
+/** Error codes that the client raises itself. Brokers never return them. */
 export type ClientErrorCode =
-  /** The time for the whole operation, retries included, is up; `cause` says what failed last. */
+  /** The operation timed out, including its retries. `cause` is the last failure. */
   | 'TIMED_OUT'
-  /** The coordinator did not say in time whether it has committed the transaction: it may have, or not. */
+  /** The coordinator did not confirm a transaction commit in time. It may or may not have committed. */
   | 'COMMIT_UNKNOWN'
-  /** Close was called on the client, producer or consumer. */
+  /** The client, producer or consumer was closed. */
   | 'CLOSED'
-  /** A broker sent something that is no answer of this protocol. */
+  /** The broker's response is not valid in the Kafka protocol. */
   | 'PROTOCOL_ERROR'
-  /** More was given to a producer than its memory takes. */
+  /** `enqueue` was called while the producer's buffer was full. */
   | 'BUFFER_FULL'
-  /** An argument or option that cannot be what was meant. */
+  /** An argument or option is invalid, or the call is not allowed in the current state. */
   | 'INVALID_ARGUMENT';
 
+/** The name of a Kafka protocol error, such as `NOT_LEADER_OR_FOLLOWER`, or a {@link ClientErrorCode}. */
 export type KafkaErrorCode = ErrorName | ClientErrorCode;
 
+/** Options for the {@link KafkaError} constructor. */
 export interface KafkaErrorOptions {
+  /** The underlying error. */
   readonly cause?: unknown;
-  /** Whether the same operation may succeed later; follows from the code where it is a broker's. */
+  /** Overrides {@link KafkaError.retriable}, which by default follows from the code. */
   readonly retriable?: boolean;
 }
 
+/**
+ * The error for failed Kafka operations. Branch on {@link code}; the message is for people and may change.
+ *
+ * An operation canceled through its `AbortSignal` rejects with the signal's reason instead. Errors thrown by
+ * application code, such as handlers and serializers, are passed through unchanged.
+ *
+ * @example
+ * ```ts
+ * try {
+ *   await producer.send('orders', { value });
+ * } catch (error) {
+ *   if (error instanceof KafkaError && error.code === 'MESSAGE_TOO_LARGE') console.warn(error.message);
+ *   else throw error;
+ * }
+ * ```
+ */
 export class KafkaError extends Error {
+  /** Always `'KafkaError'`. */
   override readonly name = 'KafkaError';
-  /** Kafka's own name where a broker sent it, or one of the client's. */
+  /** Kafka's name for the error, or one of the client's own codes. */
   readonly code: KafkaErrorCode;
-  /** The same operation may succeed later, without a change by anybody. The client has tried for as long as it may. */
+  /** True if the same operation may succeed later. The client has already used up its own retries. */
   readonly retriable: boolean;
 
+  /** Creates an error. To convert a broker's numeric error code, use {@link brokerError}. */
   constructor(code: KafkaErrorCode, message: string, { cause, retriable }: KafkaErrorOptions = {}) {
     super(message, cause === undefined ? undefined : { cause });
     this.code = code;
     this.retriable = retriable ?? (code === 'TIMED_OUT' || (code in ErrorCode && isRetriable(codeNumber(code))));
   }
 
-  /** This producer or consumer cannot go on: close it. */
+  /** True if the producer or consumer cannot continue and must be closed. */
   get fatal(): boolean {
     return fatal.has(this.code);
   }
 
-  /** Abort the transaction; the next one may succeed. */
+  /** True if the current transaction must be aborted, but a new transaction may succeed. */
   get abortable(): boolean {
     return abortable.has(this.code);
   }
 }
 
 /**
- * What a broker rejected: `Cannot create topic orders: INVALID_PARTITIONS (its own words). What to do.` Use it for codes
- * other than NONE.
+ * Creates a {@link KafkaError} from a broker's error code, which must not be `NONE`. The message has the form `<what>:
+ * <CODE> (<broker's message>). <suggested fix>`.
  */
 export function brokerError(what: string, errorCode: number, message?: string | null, cause?: unknown): KafkaError {
   const code = nameOf(errorCode);
@@ -64,12 +82,16 @@ export function brokerError(what: string, errorCode: number, message?: string | 
   return new KafkaError(code, text, cause === undefined ? {} : { cause });
 }
 
-/** Throws `rejected` unless the code is NONE. */
+/**
+ * Checks an error code from a response. `what` describes the failed operation, as in `Cannot delete group billing`.
+ *
+ * @throws {KafkaError} With the broker's code, unless that is `NONE`.
+ */
 export function throwIfError(what: string, errorCode: number, message?: string | null): void {
   if (errorCode !== ErrorCode.NONE) throw brokerError(what, errorCode, message);
 }
 
-/** What the layers below throw, as a KafkaError; anything else is a defect and comes back as it is. */
+/** Converts network and protocol errors to KafkaError. Other errors indicate a bug and are returned unchanged. */
 export function asKafkaError(error: unknown): unknown {
   if (error instanceof ProtocolError) {
     return new KafkaError(nameOf(error.code), error.message, { cause: error, retriable: false });
@@ -91,7 +113,7 @@ export function asKafkaError(error: unknown): unknown {
     default:
       return new KafkaError(
         'PROTOCOL_ERROR',
-        `${message}. Is it a Kafka listener, and TLS or not as configured here?`,
+        `${message}. Check that the address is a Kafka listener and that the tls option matches it`,
         {
           cause: error,
         },
@@ -99,7 +121,7 @@ export function asKafkaError(error: unknown): unknown {
   }
 }
 
-/** Whether it is worth trying again after this. */
+/** Returns true for a retriable KafkaError. */
 export function isRetriableError(error: unknown): boolean {
   return error instanceof KafkaError && error.retriable;
 }
@@ -142,35 +164,36 @@ const abortable: ReadonlySet<KafkaErrorCode> = new Set([
   'UNKNOWN_PRODUCER_ID',
 ]);
 
-/** What a person can do about it. */
+/** The suggested fix that is appended to the message for each error code. */
 const advice = {
-  UNKNOWN_TOPIC_OR_PARTITION: 'Create the topic first, or check its name and the rights to describe it',
-  TOPIC_ALREADY_EXISTS: 'Nothing has to be done if it is the one you want',
+  UNKNOWN_TOPIC_OR_PARTITION: 'Check the topic name, create the topic, or grant this principal Describe on it',
+  TOPIC_ALREADY_EXISTS: 'Use the existing topic or choose another name',
   MESSAGE_TOO_LARGE: "Send smaller records, or raise the topic's max.message.bytes",
-  RECORD_LIST_TOO_LARGE: 'Send fewer or smaller records at once, or raise segment.bytes of the topic',
-  INVALID_TOPIC_EXCEPTION: 'A topic name has up to 249 letters, digits, dots, hyphens and underscores',
-  INVALID_REPLICATION_FACTOR: 'Ask for no more replicas than there are brokers',
-  NOT_ENOUGH_REPLICAS: 'Fewer replicas are in sync than min.insync.replicas asks for: look after the brokers',
-  NOT_ENOUGH_REPLICAS_AFTER_APPEND:
-    'Fewer replicas are in sync than min.insync.replicas asks for: look after the brokers',
-  TOPIC_AUTHORIZATION_FAILED: 'Grant this principal the operation on the topic (tidelog acls, kafka-acls)',
-  GROUP_AUTHORIZATION_FAILED: 'Grant this principal Read on the group (tidelog acls, kafka-acls)',
-  CLUSTER_AUTHORIZATION_FAILED: 'Grant this principal the operation on the cluster (tidelog acls, kafka-acls)',
+  RECORD_LIST_TOO_LARGE: "Send smaller batches, or raise the topic's segment.bytes",
+  INVALID_TOPIC_EXCEPTION: 'A topic name may contain up to 249 letters, digits, dots, hyphens and underscores',
+  INVALID_REPLICATION_FACTOR: 'The replication factor must not exceed the number of available brokers',
+  NOT_ENOUGH_REPLICAS: 'The ISR is smaller than min.insync.replicas: check for offline or lagging brokers',
+  NOT_ENOUGH_REPLICAS_AFTER_APPEND: 'The ISR is smaller than min.insync.replicas: check for offline or lagging brokers',
+  TOPIC_AUTHORIZATION_FAILED: 'Add an ACL that allows this operation on the topic (tidelog acls, kafka-acls)',
+  GROUP_AUTHORIZATION_FAILED: 'Add an ACL that allows Read on the group (tidelog acls, kafka-acls)',
+  CLUSTER_AUTHORIZATION_FAILED: 'Add an ACL that allows this operation on the cluster (tidelog acls, kafka-acls)',
   TRANSACTIONAL_ID_AUTHORIZATION_FAILED:
-    'Grant this principal Write on the transactional id (tidelog acls, kafka-acls)',
-  UNSUPPORTED_VERSION: 'The broker is too old for this: upgrade it, or do without',
-  PRODUCER_FENCED: 'Another producer with the same transactional id has taken over: close this one',
-  INVALID_PRODUCER_EPOCH: 'Another producer with the same transactional id has taken over: close this one',
-  FENCED_INSTANCE_ID: 'Another member with the same group instance id has taken over: close this one',
-  INVALID_RECORD: 'The broker rejects the content: a compacted topic, for instance, takes no record without a key',
-  INVALID_TIMESTAMP: 'The timestamp is too far from the time of the broker: check both clocks',
-  NON_EMPTY_GROUP: 'Stop the members of the group first',
-  THROTTLING_QUOTA_EXCEEDED: 'Ask for less at once, or raise the quota',
-  POLICY_VIOLATION: "The cluster's own policy rejects it",
+    'Add an ACL that allows Write on the transactional ID (tidelog acls, kafka-acls)',
+  UNSUPPORTED_VERSION: 'The broker does not support this feature: upgrade the broker',
+  PRODUCER_FENCED: 'A newer producer with the same transactional ID has fenced this one: close it',
+  INVALID_PRODUCER_EPOCH: 'A newer producer with the same transactional ID has fenced this one: close it',
+  FENCED_INSTANCE_ID: 'A newer consumer with the same group.instance.id has fenced this one: close it',
+  INVALID_RECORD: 'The record failed broker validation; for example, a compacted topic requires a key',
+  INVALID_TIMESTAMP: "The record timestamp is too far from the broker's time: check both clocks",
+  NON_EMPTY_GROUP: "Stop the group's consumers first",
+  THROTTLING_QUOTA_EXCEEDED: 'Lower the request rate, or raise the quota',
+  POLICY_VIOLATION: 'The request violates a policy configured on the cluster',
   DELEGATION_TOKEN_AUTH_DISABLED: 'Set delegation.token.secret.key on the brokers and controllers',
-  DELEGATION_TOKEN_REQUEST_NOT_ALLOWED: 'Tokens are for who has logged in, and not with a token',
-  DELEGATION_TOKEN_NOT_FOUND: 'There is none with that HMAC',
-  DELEGATION_TOKEN_EXPIRED: 'Its time is over: issue another one',
-  DELEGATION_TOKEN_OWNER_MISMATCH: 'Let its owner or one of its renewers do it',
-  DELEGATION_TOKEN_AUTHORIZATION_FAILED: 'Grant this principal CreateTokens on the owner (tidelog acls, kafka-acls)',
+  DELEGATION_TOKEN_REQUEST_NOT_ALLOWED:
+    'Token requests require an authenticated connection that does not itself use a delegation token',
+  DELEGATION_TOKEN_NOT_FOUND: 'No delegation token has this HMAC',
+  DELEGATION_TOKEN_EXPIRED: 'The token has expired: create a new one',
+  DELEGATION_TOKEN_OWNER_MISMATCH: "Only the token's owner or one of its renewers may do this",
+  DELEGATION_TOKEN_AUTHORIZATION_FAILED:
+    "Add an ACL that allows CreateTokens on the token's owner (tidelog acls, kafka-acls)",
 } as const satisfies Partial<Record<KafkaErrorCode, string>> as Readonly<Partial<Record<KafkaErrorCode, string>>>;

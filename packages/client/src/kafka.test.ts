@@ -5,7 +5,7 @@ import { shareCluster } from './testing/shared-cluster.ts';
 const shared = shareCluster({ brokers: 1 });
 
 test.each(['run', 'transform'] as const)(
-  'a client that is closed lets the handler of %s write to its end',
+  'closing the client lets a running %s handler finish producing',
   async (way) => {
     const { kafka, servers } = shared;
     const [orders, invoices] = [`orders-${way}`, `invoices-${way}`];

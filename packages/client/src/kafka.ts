@@ -1,7 +1,4 @@
-/**
- * Where an application begins: `new Kafka('localhost:9092')`. Nothing is connected before it is needed. Producers,
- * consumers and the admin client made here share connections and what is known of the cluster, and end with it.
- */
+/** The client's entry point. */
 import { createNodeWorld, type Logger, type Millis, type OpenStream, type World } from '@tidelog/core';
 import type { ConnectionSecurity } from '@tidelog/net';
 import { Admin } from './admin/admin.ts';
@@ -17,56 +14,96 @@ import { mechanismOf, type SaslOptions } from './sasl.ts';
 import { ClientMetrics, type Prometheus } from './telemetry/metrics.ts';
 import { tlsOf, type TlsOptions } from './tls.ts';
 
+/** Options for {@link Kafka}. */
 export interface KafkaOptions {
-  /** `host:port` of some brokers, in a list or between commas; the others are found through them. */
+  /** The bootstrap addresses (bootstrap.servers): `host:port` entries in an array or a comma-separated string. */
   readonly brokers: string | readonly string[];
   /**
-   * `true` for certificates that everybody trusts; else options of Node's `tls.connect`, such as `ca`, and `cert` and
-   * `key` where brokers know their clients by certificate. Plaintext by default.
+   * Enables TLS. Pass `true` to trust Node's default certificate authorities, or options for `tls.connect`: `ca` for a
+   * private CA, `cert` and `key` for mutual TLS.
+   * @defaultValue false
    */
   readonly tls?: TlsOptions | undefined;
-  /** How to log in, where brokers ask for that: `{ mechanism: 'SCRAM-SHA-512', username, password }`. */
+  /** Enables SASL authentication, for example `{ mechanism: 'SCRAM-SHA-512', username, password }`. */
   readonly sasl?: SaslOptions | undefined;
-  /** @internal For programs that secure connections for more than a client: in the place of `tls` and `sasl`. */
+  /**
+   * @internal Prebuilt security settings that replace `tls` and `sasl`, for programs that share them with other code.
+   */
   readonly security?: ConnectionSecurity | undefined;
-  /** Opens connections in its own way, through a proxy for instance; secured by it too where there is `tls`. */
+  /** A custom socket factory, for example for a proxy. If `tls` is set, the factory must also establish TLS. */
   readonly openStream?: OpenStream | undefined;
-  /** How this program is called in the brokers' logs, metrics and quotas; default `tidelog-client`. */
+  /**
+   * Identifies the application in broker logs, metrics and quotas (client.id).
+   * @defaultValue `'tidelog-client'`
+   */
   readonly clientId?: string | undefined;
   /**
-   * Gets lines such as `logger.warn({ topic }, 'message')`: `console` fits, and a pino logger. By default warnings are
-   * on the console, such as that no broker answers.
+   * Receives calls such as `logger.warn({ topic }, 'message')`. Both `console` and a pino logger work.
+   * @defaultValue A logger that prints only warnings to the console.
    */
   readonly logger?: Logger | undefined;
-  /** The module prom-client, in whose registry this client is then counted: see the README. */
+  /** The `prom-client` module. If set, the client registers its Prometheus metrics there. */
   readonly metrics?: Prometheus | undefined;
-  /** Is told of every request to a broker and of its answer. */
+  /** Notified when each request is sent and when it completes. */
   readonly requestListener?: RequestListener | undefined;
-  /** The most that any operation takes, retries included (default.api.timeout.ms); default 60 s. */
+  /**
+   * The time limit for an operation, including retries, in milliseconds (default.api.timeout.ms).
+   * @defaultValue 60000
+   */
   readonly timeoutMs?: Millis | undefined;
-  /** The most that one request takes (request.timeout.ms); default 30 s. */
+  /**
+   * The time limit for a single request, in milliseconds (request.timeout.ms).
+   * @defaultValue 30000
+   */
   readonly requestTimeoutMs?: Millis | undefined;
-  /** How long a connection may take until it is ready (socket.connection.setup.timeout.ms); default 10 s. */
+  /**
+   * The time limit for establishing a connection, in milliseconds (socket.connection.setup.timeout.ms).
+   * @defaultValue 10000
+   */
   readonly connectTimeoutMs?: Millis | undefined;
-  /** The waits between attempts grow from the first to the second; default 100 and 1,000 ms. */
+  /**
+   * The delay before the first retry, in milliseconds (retry.backoff.ms). It doubles after each failure.
+   * @defaultValue 100
+   */
   readonly retryBackoffMs?: Millis | undefined;
+  /**
+   * The maximum delay between retries, in milliseconds, before 20% jitter (retry.backoff.max.ms).
+   * @defaultValue 1000
+   */
   readonly retryBackoffMaxMs?: Millis | undefined;
-  /** How often what is known of the cluster is asked for again without a reason; default 5 minutes. */
+  /**
+   * The interval between periodic metadata refreshes, in milliseconds (metadata.max.age.ms).
+   * @defaultValue 300000
+   */
   readonly metadataMaxAgeMs?: Millis | undefined;
-  /** Clock, timers and network; a simulator gives its own. */
+  /** Replaces the clock, timers and network, for deterministic simulation. */
   readonly world?: World | undefined;
 }
 
+/**
+ * A client for a Tidelog or Apache Kafka cluster. It creates producers and consumers, which share its metadata cache
+ * and are closed with it. Connections open on first use.
+ *
+ * @example
+ * ```ts
+ * await using kafka = new Kafka('localhost:9092');
+ * await kafka.producer().send('orders', { key: 'o-1', value: 'pizza' });
+ * ```
+ */
 export class Kafka implements AsyncDisposable {
-  /** For those who build on the client; applications do not need it. */
+  /** The low-level client for sending raw protocol requests. Most applications do not need it. */
   readonly cluster: Cluster;
-  /** For operators and set-up scripts: topics, configuration, groups. */
+  /** The admin client, which manages topics, configuration, groups, ACLs and more. */
   readonly admin: Admin;
   readonly #metrics: ClientMetrics | undefined;
-  /** What was made here and is not closed yet. */
+  /** The producers and consumers that have not been closed yet. */
   readonly #open = new Set<AsyncDisposable>();
 
-  /** Takes options, or just the brokers: `new Kafka('localhost:9092')`. */
+  /**
+   * Creates a client from options or from a bootstrap address string. Opens no connection.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` if `brokers`, `sasl` or `metrics` is invalid.
+   */
   constructor(options: string | KafkaOptions) {
     const {
       brokers,
@@ -96,9 +133,13 @@ export class Kafka implements AsyncDisposable {
   }
 
   /**
-   * Reads topics, alone or as a member of a group. Nothing is connected before the first message is wanted.
+   * Creates a consumer. It connects and joins its group when the application first reads from it.
    *
-   * @example for await (const { value } of kafka.consumer({ group: 'audit', topics: [orders] })) audit(value);
+   * @throws {KafkaError} `INVALID_ARGUMENT` if `topics` is not a non-empty array.
+   * @example
+   * ```ts
+   * for await (const { value } of kafka.consumer({ group: 'audit', topics: ['orders'] })) console.log(String(value));
+   * ```
    */
   consumer<Choice extends TopicSelector>(options: ConsumerOptions<Choice>): Consumer<MessageOf<Choice>> {
     const consumer = new Consumer<MessageOf<Choice>>(this.cluster, options, () => {
@@ -111,9 +152,13 @@ export class Kafka implements AsyncDisposable {
   }
 
   /**
-   * Writes records: idempotent, with acks=all and in batches unless told otherwise.
+   * Creates a producer. By default it is idempotent and uses acks=all.
    *
-   * @example const { partition, offset } = await kafka.producer().send('orders', { key: 'o-1', value: 'one pizza' });
+   * @throws {KafkaError} `INVALID_ARGUMENT` if an option is out of range or conflicts with another.
+   * @example
+   * ```ts
+   * const producer = kafka.producer({ compression: 'zstd', lingerMs: 5 });
+   * ```
    */
   producer(options?: ProducerOptions): Producer {
     const producer = new Producer(this.cluster, options, () => this.#open.delete(producer));
@@ -121,16 +166,22 @@ export class Kafka implements AsyncDisposable {
     return producer;
   }
 
-  /** Closes what was made here, in good order, then all connections. Rejects when records were not delivered. */
+  /**
+   * Closes all consumers, then flushes and closes all producers, then closes the connections. Do not await it inside a
+   * message handler, because it waits for running handlers.
+   *
+   * @throws {KafkaError} After closing everything, if a record passed to `enqueue` was not delivered.
+   */
   async close(): Promise<void> {
     const end = (some: readonly AsyncDisposable[]) => Promise.allSettled(some.map((one) => one[Symbol.asyncDispose]()));
-    // What their handlers are at may still write.
+    // Close consumers first, because their running handlers may still produce.
     const consumers = await end([...this.#open].filter((one) => one instanceof Consumer));
     const others = await end([...this.#open]);
     this.cluster.close();
     for (const one of [...consumers, ...others]) if (one.status === 'rejected') throw one.reason;
   }
 
+  /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

@@ -1,4 +1,4 @@
-/** The examples of the README are one program, which runs here as it is printed, against a cluster of its own. */
+/** Runs the README's examples, concatenated into one program, against a test cluster. */
 import { tracingChannel, type TracingChannelSubscribers } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
@@ -15,7 +15,7 @@ const modules = {
 };
 const readme = readFileSync(join(import.meta.dirname, '../README.md'), 'utf8');
 
-/** Other tests run in this process later, whose records would get the headers of the example. */
+/** Returns a channel that unsubscribes after this test, so that later tests do not get the example's headers. */
 function channelForThisTest(name: string): object {
   const channel = tracingChannel(name);
   const subscribe = (subscribers: TracingChannelSubscribers<object>): void => {
@@ -26,14 +26,14 @@ function channelForThisTest(name: string): object {
 }
 
 function program(bootstrap: string): string {
-  const [forApplications = ''] = readme.split('## For those who build on it');
+  const [forApplications = ''] = readme.split('## Low-level requests');
   const blocks = Array.from(forApplications.matchAll(/^```ts\n(.*?)^```/gms), ([, code]) => code);
   const imports = /^import (.*?) from ('.*?');/gm;
   const code = stripTypeScriptTypes(blocks.join('\n')).replace(imports, 'const $1 = modules[$2];');
   return code.replaceAll("'localhost:9092'", `'${bootstrap}'`);
 }
 
-test('the examples run as printed', async () => {
+test('the README examples run as printed', async () => {
   await using cluster = await createCluster({ brokers: 1 });
   onTestFinished(() => prometheus.register.clear());
   const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
@@ -47,9 +47,9 @@ test('the examples run as printed', async () => {
   vi.restoreAllMocks();
   expect(printed).toEqual(['written to partition 0 at offset 0', 'o-1 ordered 2 pizza']);
   expect(traced).toEqual([
-    'traced has it at offset 0',
-    'a message of traced is handled in 00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01',
-    'measured has it at offset 0',
+    'produced to traced at offset 0',
+    'processing traced in trace 00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01',
+    'produced to measured at offset 0',
     expect.stringContaining('{client_id="tidelog-client",topic="measured"} 1'),
   ]);
   await using kafka = new client.Kafka(cluster.bootstrap);

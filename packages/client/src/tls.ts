@@ -1,17 +1,20 @@
-/** `tls` of a client's options: true, Node's options, or a function that gives them. */
+/** TLS options. */
 import type { ConnectionOptions } from 'node:tls';
 import { nodeTls } from '@tidelog/core';
 import type { ConnectionSecurity } from '@tidelog/net';
 
-/** A function is asked at each connection, for certificates that are replaced while the program runs. */
+/**
+ * The `tls` option: a boolean, options for Node's `tls.connect`, or a function that returns them. The function is
+ * called for every connection, which allows certificate rotation.
+ */
 export type TlsOptions = boolean | ConnectionOptions | (() => ConnectionOptions);
 
-/** Throws when a key or certificate among them cannot be read. */
+/** Converts the `tls` option to connection settings. Throws if a key or certificate cannot be parsed. */
 export function tlsOf(choice: TlsOptions | undefined): ConnectionSecurity['tls'] {
   if (choice === undefined || choice === false) return undefined;
   if (typeof choice === 'function') return choice;
   const options = choice === true ? {} : choice;
-  // Certificates are parsed once and not for each connection.
+  // Parse the certificates once instead of for every connection.
   const withContext = { secureContext: nodeTls().createSecureContext(options), ...options };
   return () => withContext;
 }

@@ -1,4 +1,4 @@
-/** One member of a group after the other goes over from kafkajs, while records come all the time. */
+/** Migrates a consumer group from kafkajs one member at a time while records are being produced. */
 import { Kafka, roundRobin } from '@tidelog/client';
 import { createCluster } from '@tidelog/testing';
 import kafkajs from 'kafkajs';
@@ -8,7 +8,7 @@ import * as ours from './index.ts';
 const partitions = 6;
 const options = { groupId: 'orders', heartbeatInterval: 100, maxWaitTimeInMs: 50, rebalanceTimeout: 10_000 };
 
-test('nothing is lost and nothing comes twice while kafkajs is replaced', async () => {
+test('a rolling migration from kafkajs loses and duplicates no records', async () => {
   await using servers = await createCluster({ brokers: 1, settings: { 'group.initial.rebalance.delay.ms': '0' } });
   const config = { brokers: servers.bootstrapBrokers, logLevel: kafkajs.logLevel.NOTHING };
   const admin = new ours.Kafka(config).admin();
@@ -52,7 +52,7 @@ test('nothing is lost and nothing comes twice while kafkajs is replaced', async 
   await more();
   expect([...seen].filter(([, names]) => names.length > 1)).toEqual([]);
   expect(new Set([...seen.values()].flat())).toEqual(new Set(['old-1', 'old-2', 'new-1', 'new-2']));
-  // Members that have never heard of kafkajs can join now.
+  // Once the kafkajs members are gone, clients with the standard `roundrobin` assignor can join.
   await using other = new Kafka(servers.bootstrap);
   const consumer = other.consumer({
     group: 'orders',

@@ -1,4 +1,4 @@
-/** Arguments of programs without types: what is wrong with them is said before a broker is asked. */
+/** Validates arguments from JavaScript callers before any request is sent. The messages match those of kafkajs. */
 import { KafkaJSNonRetriableError } from './errors.ts';
 
 export function requireThat(condition: unknown, text: string): asserts condition {
@@ -13,7 +13,7 @@ export function requireList(what: string, value: unknown): void {
   requireThat(Array.isArray(value), `Invalid ${what} array ${String(value)}`);
 }
 
-/** A list of things with topics, each of which comes once. */
+/** Requires an array whose entries have unique string topic names. */
 export function requireTopics(what: string, list: readonly { readonly topic: string }[]): void {
   requireList(what, list);
   const names = list.map(({ topic }) => topic);
@@ -25,12 +25,12 @@ export function requireTopics(what: string, list: readonly { readonly topic: str
   requireThat(isUnique, `Invalid ${what} array, it cannot have multiple entries for the same topic`);
 }
 
-/** One of the numbers that a name of `numbers.ts` has. */
+/** Requires one of the values of an enum-like object from `numbers.ts`. */
 export function requireNumberOf(what: string, numbers: object, value: number): void {
   requireThat(Object.values(numbers).includes(value), `Invalid ${what} ${value}`);
 }
 
-/** Programs take partitions from keys of objects, where they are text. */
+/** Returns a partition number. Also accepts numeric strings, because callers often take partitions from object keys. */
 export function partitionIn(value: unknown): number {
   const partition = typeof value === 'string' && value !== '' ? Number(value) : value;
   const text = `Invalid partition, expected a number received ${String(value)}`;

@@ -1,7 +1,7 @@
 /**
- * Asks one broker after the other until one answers: first the one that answered last, then the others that are known,
- * then the addresses the client was started with. So a cluster whose brokers have all moved is found again (KIP-899),
- * and one that accepts connections and says nothing is passed over after a moment.
+ * Sends a request to whichever broker responds. It tries the broker that responded last, then the other known brokers,
+ * then the bootstrap addresses. The client therefore recovers when all broker addresses have changed (KIP-899). Hedged
+ * requests also skip a broker that accepts connections but does not respond.
  */
 import type { Logger, Millis, World } from '@tidelog/core';
 import { NetworkError, type Endpoint, type NetworkErrorCode } from '@tidelog/net';
@@ -15,12 +15,12 @@ export interface AnyBrokerOptions {
 }
 
 export interface AskAnyOptions {
-  /** Only reads: the next broker is asked too when this one says nothing for a moment. */
+  /** True for read-only requests: if a broker does not respond within `hedgeMs`, the next one is tried too. */
   readonly hedged: boolean;
 }
 
 const hedgeMs: Millis = 1000;
-/** Silence is told once, and not when it is that of a broker that is started again. */
+/** How long the cluster must be unreachable before one warning is logged. A quick restart logs nothing. */
 const tellAfterMs: Millis = 5000;
 
 export class AnyBroker {
@@ -32,7 +32,7 @@ export class AnyBroker {
     this.#options = options;
   }
 
-  /** The first answer. Rejects when no broker can be reached, or with what else went wrong. */
+  /** Resolves with the first response. Rejects if no broker is reachable or the request cannot be retried. */
   ask<T>(send: (endpoint: Endpoint) => Promise<T>, { hedged }: AskAnyOptions): Promise<T> {
     const { clock, timers } = this.#options.world;
     const askedAt = clock.monotonic();
@@ -86,8 +86,8 @@ export class AnyBroker {
     const { bootstrap, logger, world } = this.#options;
     const list = bootstrap.map(({ host, port }) => `${host}:${port}`).join(', ');
     const detail = cause instanceof Error ? ` (${cause.message})` : '';
-    const questions = 'Is the cluster running, is that its address, and does it ask for TLS or a login?';
-    const text = `No broker answers at ${list}${detail}. ${questions}`;
+    const questions = 'Check that the cluster is running, and check the address and the TLS and SASL settings';
+    const text = `Cannot reach any broker at ${list}${detail}. ${questions}`;
     this.#silence ??= { since: askedAt, isTold: false };
     if (!this.#silence.isTold && world.clock.monotonic() - this.#silence.since >= tellAfterMs) {
       this.#silence.isTold = true;
@@ -97,10 +97,10 @@ export class AnyBroker {
   }
 }
 
-/** A password that is wrong at one broker is wrong at all of them. */
+/** Errors that every broker would return, such as a wrong password. Trying another broker does not help. */
 const sameEverywhere: readonly NetworkErrorCode[] = ['unsupportedVersion', 'authentication'];
 
-/** Whether another broker may be asked: nothing was done, or doing it twice does no harm. */
+/** Returns true if the request may be sent to another broker: it had no effect, or it is safe to repeat. */
 function isLost(error: unknown, isRead: boolean): boolean {
   if (!(error instanceof NetworkError)) return false;
   return error.code === 'connect' || error.code === 'protocol' || (isRead && !sameEverywhere.includes(error.code));

@@ -30,7 +30,7 @@ const endOf = (name: string, partition: number) => ({
   topics: [{ name, partitions: [{ partitionIndex: partition, timestamp: -1 }] }],
 });
 
-test('what is for a leader goes to the next one when it is killed', async () => {
+test('retries a request on the new partition leader after the old leader is killed', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const { cluster } = kafka;
   await createTopic(kafka, 'moves');
@@ -44,24 +44,24 @@ test('what is for a leader goes to the next one when it is killed', async () => 
   await servers.restart(leader);
 });
 
-test("the coordinator of a group is found, and its rejections are the caller's", async () => {
+test('finds the group coordinator and returns its error codes to the caller', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const request = { groupId: 'nobody', generationId: 1, memberId: 'm' };
   const rejection = async (): Promise<number> => {
     return (await kafka.cluster.request(routeTo.groupCoordinator('nobody'), Heartbeat, request, { purpose: 'group' }))
       .errorCode;
   };
-  // A coordinator that is still loading the group takes every heartbeat for good.
+  // A coordinator that is still loading the group accepts every heartbeat.
   await expect.poll(rejection).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
 });
 
-test('a bootstrap broker that accepts connections and says nothing is passed over', async () => {
+test('skips a bootstrap broker that accepts connections but never responds', async () => {
   const accepted: Socket[] = [];
   const silent = createServer((socket) => void accepted.push(socket));
   await new Promise<void>((done) => void silent.listen(0, '127.0.0.1', done));
   const address = silent.address();
   const port = typeof address === 'object' && address !== null ? address.port : 0;
-  // Which one is asked first is by chance: with these seeds it is not always the same.
+  // The bootstrap order is random. These seeds cover both orders.
   for (let seed = 1; seed <= 4; seed++) {
     const world = { ...createNodeWorld(), random: new SeededRandom(seed) };
     await using kafka = new Kafka({ brokers: `127.0.0.1:${port},${servers.bootstrap}`, world });
@@ -73,7 +73,7 @@ test('a bootstrap broker that accepts connections and says nothing is passed ove
   silent.close();
 });
 
-test('a broker that has the address of another one is not taken for it', async () => {
+test('reconnects when a different broker is listening at the expected address', async () => {
   const opened: number[] = [];
   let diverted = new Map<number, number>();
   const openStream: OpenStream = ({ host, port }, onOpen) => {
@@ -85,15 +85,15 @@ test('a broker that has the address of another one is not taken for it', async (
   await using kafka = new Kafka({ brokers: servers.bootstrap, openStream });
   const { brokers } = await kafka.admin.describeCluster();
   const [one, other] = brokers;
-  if (one === undefined || other === undefined) throw new Error('no two brokers');
+  if (one === undefined || other === undefined) throw new Error('expected at least two brokers');
   diverted = new Map([[one.port, other.port]]);
   opened.length = 0;
-  // A connection of its own is opened for each purpose.
+  // A new purpose forces a new connection.
   await kafka.cluster.request(routeTo.broker(one.nodeId), DescribeLogDirs, { topics: null }, { purpose: 'new' });
   expect(opened.filter((port) => port === one.port).length).toBeGreaterThan(1);
 });
 
-test('nothing hangs: a cluster that is not there is named when the time is up', async () => {
+test('times out with the bootstrap address in the message when the cluster is unreachable', async () => {
   await using kafka = new Kafka({ brokers: '127.0.0.1:1', timeoutMs: 300 });
   const failure = kafka.cluster.request(routeTo.anyBroker, DescribeCluster, {
     includeClusterAuthorizedOperations: false,
@@ -101,20 +101,20 @@ test('nothing hangs: a cluster that is not there is named when the time is up', 
   await expect(failure).rejects.toMatchObject({
     code: 'TIMED_OUT',
     retriable: true,
-    message: expect.stringContaining('No broker answers at 127.0.0.1:1'),
+    message: expect.stringContaining('Cannot reach any broker at 127.0.0.1:1'),
   });
 });
 
-test('an abort ends what waits at once, with the reason of the signal', async () => {
+test('aborting the signal rejects a pending call immediately with the abort reason', async () => {
   await using kafka = new Kafka('127.0.0.1:1');
   const abort = new AbortController();
   const asked = kafka.cluster.topicMetadata('t', { signal: abort.signal });
-  abort.abort(new Error('not needed any more'));
-  await expect(asked).rejects.toThrow('not needed any more');
-  await expect(kafka.cluster.topicMetadata('t', { signal: abort.signal })).rejects.toThrow('not needed any more');
+  abort.abort(new Error('no longer needed'));
+  await expect(asked).rejects.toThrow('no longer needed');
+  await expect(kafka.cluster.topicMetadata('t', { signal: abort.signal })).rejects.toThrow('no longer needed');
 });
 
-test('a topic that does not exist is an error that says so, and one that may be created is', async () => {
+test('topicMetadata rejects for an unknown topic and auto-creates it when create is set', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const missing = kafka.cluster.topicMetadata('missing', { timeoutMs: 500 });
   await expect(missing).rejects.toMatchObject({ code: 'UNKNOWN_TOPIC_OR_PARTITION' });
@@ -126,7 +126,7 @@ test('a topic that does not exist is an error that says so, and one that may be 
   expect(made.partitions.length).toBeGreaterThan(0);
 });
 
-test('a topic that is only being made is waited for, also when the process stood still meanwhile', async () => {
+test('topicMetadata waits for a topic that is being created, even if the process stalls', async () => {
   const world = createNodeWorld();
   let stoodStillMs = 0;
   const clock = { wall: () => world.clock.wall(), monotonic: () => world.clock.monotonic() + stoodStillMs };
@@ -138,7 +138,7 @@ test('a topic that is only being made is waited for, also when the process stood
   expect((await topic).name).toBe('late');
 });
 
-test('after close everything is rejected as closed', async () => {
+test('rejects pending and new requests with CLOSED after close', async () => {
   const kafka = new Kafka(servers.bootstrap);
   const waiting = kafka.cluster.request(routeTo.anyBroker, Metadata, { topics: [] });
   await kafka.close();
@@ -146,7 +146,7 @@ test('after close everything is rejected as closed', async () => {
   await expect(kafka.cluster.topicMetadata('t')).rejects.toMatchObject({ code: 'CLOSED' });
 });
 
-test('that no broker answers is a warning, once and not for a short while', async () => {
+test('logs one warning after the cluster has been unreachable for 5 seconds', async () => {
   const warnings: string[] = [];
   let now = 0;
   const world = { ...createNodeWorld(), clock: { monotonic: () => now, wall: () => now } };
@@ -154,12 +154,12 @@ test('that no broker answers is a warning, once and not for a short while', asyn
   await using kafka = new Kafka({ brokers: '127.0.0.1:1', world, logger });
   for (const at of [0, 4000]) {
     now = at;
-    await expect(kafka.cluster.metadata.refresh([])).rejects.toThrow('No broker answers');
+    await expect(kafka.cluster.metadata.refresh([])).rejects.toThrow('Cannot reach any broker');
   }
   expect(warnings).toEqual([]);
   for (const at of [5000, 20_000]) {
     now = at;
-    await expect(kafka.cluster.metadata.refresh([])).rejects.toThrow('No broker answers');
+    await expect(kafka.cluster.metadata.refresh([])).rejects.toThrow('Cannot reach any broker');
   }
-  expect(warnings).toEqual([expect.stringContaining('No broker answers at 127.0.0.1:1')]);
+  expect(warnings).toEqual([expect.stringContaining('Cannot reach any broker at 127.0.0.1:1')]);
 });

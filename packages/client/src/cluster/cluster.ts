@@ -1,13 +1,4 @@
-/**
- * The cluster as producers, consumers and the admin client see it: say what you want to ask and whom it concerns, and
- * it finds the broker, connects, speaks the highest common version, and asks again where that helps.
- *
- *   send  one attempt. Rejects with a KafkaError.
- *   ask   attempts until there is an answer that is worth having, with backoff and jitter, until the time is up.
- *
- * Error codes inside a response are the caller's: `check` or `rejected` make a KafkaError of them. `ask` looks at them
- * only to see whether to ask again, so after it a code is final, or the time was up.
- */
+/** Request routing, retries and connection management, shared by producers, consumers and the admin client. */
 import type { Logger, Millis, World } from '@tidelog/core';
 import type { ConnectionSecurity, Endpoint, RequestFor } from '@tidelog/net';
 import { ErrorCode, FindCoordinator, Metadata, type Api, type ResponseOf } from '@tidelog/protocol';
@@ -22,43 +13,84 @@ import { watched, type RequestListener } from './request-event.ts';
 import { RetryDeadline, untilAborted, within } from './retry-deadline.ts';
 import { describeTarget, type RequestTarget } from './target.ts';
 
+/** Options for {@link Cluster}. Applications set them through `KafkaOptions`. */
 export interface ClusterOptions {
+  /** The clock, timers, randomness and network that the client uses. */
   readonly world: World;
+  /** The addresses used to discover the cluster (bootstrap.servers). */
   readonly bootstrap: readonly Endpoint[];
+  /** The client ID sent with every request (client.id). */
   readonly clientId: string;
+  /** Receives the client's log lines. */
   readonly logger: Logger;
-  /** Plaintext when left out. */
+  /** TLS and SASL settings. Connections are plaintext if this is omitted. */
   readonly security?: ConnectionSecurity | undefined;
-  /** default.api.timeout.ms: the whole of an operation, retries included; default 60 s. */
+  /**
+   * The time limit for an operation, including retries, in milliseconds (default.api.timeout.ms).
+   * @defaultValue 60000
+   */
   readonly timeoutMs?: Millis | undefined;
-  /** request.timeout.ms: one attempt; default 30 s. */
+  /**
+   * The time limit for a single request, in milliseconds (request.timeout.ms).
+   * @defaultValue 30000
+   */
   readonly requestTimeoutMs?: Millis | undefined;
-  /** socket.connection.setup.timeout.ms; default 10 s. */
+  /**
+   * The time limit for establishing a connection, in milliseconds (socket.connection.setup.timeout.ms).
+   * @defaultValue 10000
+   */
   readonly connectTimeoutMs?: Millis | undefined;
-  /** retry.backoff.ms and retry.backoff.max.ms; default 100 and 1,000. */
+  /**
+   * The delay before the first retry, in milliseconds (retry.backoff.ms). It doubles after each failure.
+   * @defaultValue 100
+   */
   readonly retryBackoffMs?: Millis | undefined;
+  /**
+   * The maximum delay between retries, in milliseconds, before 20% jitter (retry.backoff.max.ms).
+   * @defaultValue 1000
+   */
   readonly retryBackoffMaxMs?: Millis | undefined;
+  /** Notified when each request is sent and when it completes. */
   readonly requestListener?: RequestListener | undefined;
-  /** metadata.max.age.ms; default 5 minutes. */
+  /**
+   * The interval between periodic metadata refreshes, in milliseconds (metadata.max.age.ms).
+   * @defaultValue 300000
+   */
   readonly metadataMaxAgeMs?: Millis | undefined;
 }
 
+/** Options for {@link Cluster.requestOnce}. */
 export interface RequestOnceOptions {
-  /** Which connection; default `general`. */
+  /**
+   * Selects the connection. The client keeps one connection per broker and purpose.
+   * @defaultValue `'general'`
+   */
   readonly purpose?: ConnectionPurpose | undefined;
-  /** One attempt; default request.timeout.ms. Add what the broker is asked to wait. */
+  /**
+   * The time limit for one attempt, in milliseconds. Include any time that the broker may delay the response, such as
+   * `maxWaitMs` in a Fetch request.
+   * @defaultValue The client's `requestTimeoutMs`.
+   */
   readonly requestTimeoutMs?: Millis | undefined;
-  /** No higher version of the API than this. */
+  /** The highest API version to use. By default the client uses the highest that both sides support. */
   readonly maxVersion?: number | undefined;
+  /** Stops waiting and rejects with the signal's reason. The broker may still process the request. */
   readonly signal?: AbortSignal | undefined;
 }
 
+/** Options for {@link Cluster.request}. */
 export interface RequestOptions extends RequestOnceOptions {
-  /** All attempts; default default.api.timeout.ms. */
+  /**
+   * The time limit for all attempts together, in milliseconds.
+   * @defaultValue The client's `timeoutMs`.
+   */
   readonly timeoutMs?: Millis | undefined;
-  /** Which codes in an answer mean "ask again"; by default those that pass by themselves (see `isPassing`). */
+  /**
+   * Returns true if an error code in the response should trigger a retry. By default the client retries transient
+   * errors such as `NOT_LEADER_OR_FOLLOWER` and `COORDINATOR_LOAD_IN_PROGRESS`.
+   */
   readonly retryOn?: ((errorCode: number) => boolean) | undefined;
-  /** An attempt has failed, which may have had its effect all the same, and another one follows. */
+  /** Called before each retry. The failed attempt may still have taken effect on the broker. */
   readonly onRetry?: (() => void) | undefined;
   /** `false` makes a single attempt and reports its error instead of `TIMED_OUT`. */
   readonly retry?: boolean | undefined;
@@ -69,32 +101,58 @@ interface ConnectOptions extends Pick<RequestOptions, 'timeoutMs' | 'signal' | '
   readonly topics?: readonly string[] | undefined;
 }
 
+/** Options for {@link Cluster.topicMetadata}. */
 export interface TopicMetadataOptions {
+  /**
+   * The time limit, including retries, in milliseconds.
+   * @defaultValue The client's `timeoutMs`.
+   */
   readonly timeoutMs?: Millis | undefined;
+  /** Stops waiting and rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** Lets the broker create it, where auto.create.topics.enable allows that. */
+  /**
+   * Lets the broker create a missing topic if auto.create.topics.enable is set.
+   * @defaultValue false
+   */
   readonly create?: boolean | undefined;
 }
 
 const defaults = { timeoutMs: 60_000, requestTimeoutMs: 30_000, metadataMaxAgeMs: 300_000 };
 /**
- * A topic that was just made is unknown to some brokers for a moment; one that stays unknown does not exist. On a busy
- * machine time alone says little, so answers are counted too: a broker that makes the topic takes 2 s for each.
+ * A new topic takes a moment to reach all brokers, so a topic counts as missing only after this time and this number of
+ * responses. Time alone is unreliable on a busy machine, and a broker that is auto-creating the topic takes 2 s per
+ * response.
  */
 const unknownTopicMs: Millis = 5000;
 const unknownTopicAnswers = 8;
 
+/**
+ * The low-level client, available as `kafka.cluster`. It routes a request to the right broker, manages connections,
+ * negotiates the API version and retries. Most applications use `Producer`, `Consumer` and `Admin` instead.
+ *
+ * Error codes inside a response are returned, not thrown. Convert them with `throwIfError` or `brokerError`.
+ *
+ * @example
+ * ```ts
+ * const request = { groups: [{ groupId: 'billing', topics: null }] };
+ * const response = await kafka.cluster.request(routeTo.groupCoordinator('billing'), OffsetFetch, request);
+ * ```
+ */
 export class Cluster implements AsyncDisposable {
+  /** The clock, timers, randomness and network that the client uses. */
   readonly world: World;
+  /** The client's logger. */
   readonly logger: Logger;
+  /** The cached cluster metadata: brokers, topics and partition leaders. */
   readonly metadata: MetadataCache;
-  /** What one attempt may take, unless its options say otherwise. */
+  /** The default time limit for one attempt, in milliseconds (request.timeout.ms). */
   readonly requestTimeoutMs: Millis;
   readonly #options: ClusterOptions;
   readonly #links: Links;
   readonly #any: AnyBroker;
   readonly #coordinators: Coordinators;
 
+  /** Creates a client without opening a connection. */
   constructor(options: ClusterOptions) {
     const { world, logger, clientId, security = {}, bootstrap } = options;
     this.world = world;
@@ -102,7 +160,7 @@ export class Cluster implements AsyncDisposable {
     this.#options = options;
     this.requestTimeoutMs = options.requestTimeoutMs ?? defaults.requestTimeoutMs;
     const times = { requestTimeoutMs: this.requestTimeoutMs, connectTimeoutMs: options.connectTimeoutMs ?? 10_000 };
-    // Their addresses may be others' by now: then they are asked for again, from where the client was started with.
+    // If a different broker now has a known address, drop all broker addresses and bootstrap again.
     const expected = {
       at: (host: string, port: number) => this.metadata.image.identityAt(host, port),
       onMismatch: () => this.metadata.image.clearBrokers(),
@@ -117,7 +175,14 @@ export class Cluster implements AsyncDisposable {
     this.#coordinators = new Coordinators((request) => this.#askAny(FindCoordinator, request));
   }
 
-  /** One attempt. */
+  /**
+   * Sends a request once, without retries. `request` is the body, or a function that builds it for the negotiated
+   * version. Call {@link invalidate} after a failure so that the next attempt looks up the broker again.
+   *
+   * @throws {KafkaError} `REQUEST_TIMED_OUT`, `NETWORK_EXCEPTION`, `UNSUPPORTED_VERSION`, `SASL_AUTHENTICATION_FAILED`,
+   *   `PROTOCOL_ERROR` or `CLOSED`; `LEADER_NOT_AVAILABLE`, `BROKER_NOT_AVAILABLE` or the lookup's error code if the
+   *   target cannot be resolved.
+   */
   async requestOnce<A extends Api>(
     target: RequestTarget,
     api: A,
@@ -132,7 +197,7 @@ export class Cluster implements AsyncDisposable {
     }
   }
 
-  /** For a request that is never answered (Produce with acks=0): resolves when it was handed to the socket. */
+  /** Sends a request that has no response (Produce with acks=0). Resolves once it is written to the socket. */
   async sendOneWay<A extends Api>(
     target: RequestTarget,
     api: A,
@@ -147,7 +212,13 @@ export class Cluster implements AsyncDisposable {
     }
   }
 
-  /** Attempts until an answer is worth having. Rejects with TIMED_OUT when there was none in time. */
+  /**
+   * Sends a request and retries with exponential backoff after network errors and transient error codes. If the timeout
+   * expires while the broker still returns a transient code, this resolves with that last response.
+   *
+   * @throws {KafkaError} `TIMED_OUT` if the last attempt before the timeout got no response, or any non-retriable error
+   *   of {@link requestOnce}.
+   */
   async request<A extends Api>(
     target: RequestTarget,
     api: A,
@@ -179,7 +250,11 @@ export class Cluster implements AsyncDisposable {
     }
   }
 
-  /** Asks who the brokers are, until one of them says so. */
+  /**
+   * Fetches the broker list, retrying until a broker responds. Optional: other calls connect on demand.
+   *
+   * @throws {KafkaError} `TIMED_OUT` if no broker responds in time, `SASL_AUTHENTICATION_FAILED`, or `CLOSED`.
+   */
   async connect({ topics = [], ...options }: ConnectOptions = {}): Promise<void> {
     const patience = this.retryDeadline(options);
     for (;;) {
@@ -190,12 +265,18 @@ export class Cluster implements AsyncDisposable {
         const failure = this.#explain(error);
         if (!isRetriableError(failure)) throw failure;
         patience.recordFailure(failure);
-        if (!(await patience.backOff())) throw patience.timedOut('Asking for the brokers');
+        if (!(await patience.backOff())) throw patience.timedOut('Fetching cluster metadata');
       }
     }
   }
 
-  /** A topic with all its partitions, asked for if need be. Rejects with a KafkaError when there is none. */
+  /**
+   * Returns a topic's metadata from the cache, or fetches it. An unknown topic is retried for at least 5 seconds, or
+   * until the timeout, because it may just have been created.
+   *
+   * @throws {KafkaError} `UNKNOWN_TOPIC_OR_PARTITION`, `INVALID_TOPIC_EXCEPTION`, `TOPIC_AUTHORIZATION_FAILED` or
+   *   `TIMED_OUT`.
+   */
   async topicMetadata(name: string, { create = false, ...options }: TopicMetadataOptions = {}): Promise<Topic> {
     const known = this.metadata.topic(name);
     if (known !== undefined) return known;
@@ -209,11 +290,16 @@ export class Cluster implements AsyncDisposable {
       const isUnknown = failure instanceof KafkaError && failure.code === 'UNKNOWN_TOPIC_OR_PARTITION';
       if (isUnknown && unknownFor.remainingMs === 0 && answers >= unknownTopicAnswers) throw failure;
       patience.recordFailure(failure);
-      if (!(await patience.backOff())) throw isUnknown ? failure : patience.timedOut(`Looking for topic ${name}`);
+      if (!(await patience.backOff()))
+        throw isUnknown ? failure : patience.timedOut(`Fetching metadata for topic ${name}`);
     }
   }
 
-  /** The broker that coordinates a group, as far as it is known now. Rejects with a KafkaError while there is none. */
+  /**
+   * Returns a group's coordinator from the cache, or looks it up once.
+   *
+   * @throws {KafkaError} `COORDINATOR_NOT_AVAILABLE` (retriable) or `GROUP_AUTHORIZATION_FAILED`.
+   */
   async findCoordinator(groupId: string): Promise<Coordinator> {
     try {
       return await this.#coordinators.of('group', groupId);
@@ -222,7 +308,7 @@ export class Cluster implements AsyncDisposable {
     }
   }
 
-  /** A time and a signal for an operation of the caller's own. */
+  /** Creates a deadline with the client's timeout and backoff settings, for use in a custom retry loop. */
   retryDeadline({
     timeoutMs,
     signal,
@@ -233,21 +319,23 @@ export class Cluster implements AsyncDisposable {
     return new RetryDeadline({ world, timeoutMs: wholeMs, signal, retry, backoff: { baseMs, maxMs } });
   }
 
-  /** Ends the connections that only one user has, or on which a broker holds back an answer nobody wants any more. */
+  /** Closes the connections of one purpose and fails their in-flight requests. The next request reconnects. */
   closeConnections(purpose: ConnectionPurpose): void {
     this.#links.hangUp(purpose);
   }
 
+  /** True after {@link close} was called. */
   get isClosed(): boolean {
     return this.#links.isClosed;
   }
 
-  /** Ends all connections; what waits is rejected. */
+  /** Closes all connections. Pending and later requests reject with `CLOSED`. */
   close(): void {
     this.metadata.close();
     this.#links.close();
   }
 
+  /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     this.close();
     return Promise.resolve();
@@ -273,14 +361,14 @@ export class Cluster implements AsyncDisposable {
     const found = this.#known(target);
     if (found !== undefined) return found;
     if (target.kind === 'broker') {
-      const text = `There is no broker ${target.nodeId}, or it does not serve now`;
+      const text = `Broker ${target.nodeId} is not in the cluster metadata: it does not exist or is offline`;
       throw new KafkaError('BROKER_NOT_AVAILABLE', text, { retriable: true });
     }
     const code = target.kind === 'leader' ? this.metadata.image.errorOf(target.topic) : undefined;
     throw brokerError(`Cannot find ${describeTarget(target)}`, code ?? ErrorCode.LEADER_NOT_AVAILABLE);
   }
 
-  /** What needs no asking. */
+  /** Returns the target's address from the cache, or undefined if it is unknown or stale. */
   #known(target: RequestTarget): Endpoint | undefined {
     const { metadata } = this;
     const { image } = metadata;
@@ -298,21 +386,21 @@ export class Cluster implements AsyncDisposable {
     }
   }
 
-  /** After a failure: what led there may be wrong by now, and is asked for anew the next time. */
+  /** Marks the cached route to a target as stale, so that the next request looks up the broker again. */
   invalidate(target: RequestTarget): void {
     if (target.kind === 'coordinator') this.#coordinators.forget(target.type, target.key);
     else if (target.kind === 'leader') this.metadata.invalidate(target.topic);
     else if (target.kind === 'controller') this.metadata.invalidate();
-    // Brokers seldom move; requests to one stay in order, as its address is used while it is asked for.
+    // Broker addresses rarely change. Keep using the old one during the refresh, which preserves request order.
     else if (target.kind === 'broker') this.metadata.refresh([]).catch(() => undefined);
   }
 
-  /** Asks for a topic once. What comes back says why it is not there, if it is not. */
+  /** Fetches a topic's metadata once. Returns the error to report if the topic is still unknown afterwards. */
   async #lookFor(name: string, create: boolean, patience: RetryDeadline): Promise<unknown> {
     try {
       await patience.until(within(this.world, patience.remainingMs, this.metadata.refresh([name], { create })));
       const code = this.metadata.image.errorOf(name) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      return brokerError(`No topic ${name}`, code);
+      return brokerError(`Cannot find topic ${name}`, code);
     } catch (error) {
       patience.signal?.throwIfAborted();
       return this.#explain(error);
@@ -346,7 +434,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   #explain(error: unknown): unknown {
-    if (this.isClosed) return new KafkaError('CLOSED', 'The client was closed', { cause: error });
+    if (this.isClosed) return new KafkaError('CLOSED', 'The client is closed', { cause: error });
     return asKafkaError(error);
   }
 }

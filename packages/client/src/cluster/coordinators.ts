@@ -1,18 +1,22 @@
-/** Which broker coordinates a group or a transactional id. Asked for once and kept until somebody says it is wrong. */
+/** Looks up group and transaction coordinators and caches each until it is invalidated. */
 import type { FindCoordinator, ResponseOf } from '@tidelog/protocol';
 import { throwIfError, KafkaError } from '../kafka-error.ts';
 import type { CoordinatorType } from './target.ts';
 
-/** One request to any broker; the body depends on the version. */
+/** Sends a FindCoordinator request to any broker. The body depends on the API version. */
 export type AskCoordinators = (
   request: (version: number) => { keyType: number; key?: string; coordinatorKeys?: string[] },
 ) => Promise<ResponseOf<typeof FindCoordinator>>;
 
 const keyTypes: Readonly<Record<CoordinatorType, number>> = { group: 0, transaction: 1 };
 
+/** The broker that coordinates a consumer group or a transactional ID. */
 export interface Coordinator {
+  /** The broker's node ID. */
   readonly nodeId: number;
+  /** The broker's advertised host name. */
   readonly host: string;
+  /** The broker's advertised port. */
   readonly port: number;
 }
 
@@ -25,12 +29,12 @@ export class Coordinators {
     this.#ask = ask;
   }
 
-  /** What needs no asking. */
+  /** Returns the cached coordinator without sending a request. */
   known(kind: CoordinatorType, key: string): Coordinator | undefined {
     return this.#known.get(idOf(kind, key));
   }
 
-  /** Rejects with a KafkaError that is worth retrying while there is none. */
+  /** Returns the coordinator, looking it up if needed. Rejects with a retriable error while none is available. */
   async of(kind: CoordinatorType, key: string): Promise<Coordinator> {
     const id = idOf(kind, key);
     const known = this.#known.get(id);
@@ -60,10 +64,11 @@ export class Coordinators {
     const answer = await this.#ask((version) =>
       version >= 4 ? { keyType, coordinatorKeys: [key] } : { keyType, key },
     );
-    const what = `No coordinator for ${kind} ${key}`;
+    const what = `Cannot find the coordinator for ${kind} ${key}`;
     throwIfError(what, answer.errorCode, answer.errorMessage);
     const found = answer.coordinators.length > 0 ? answer.coordinators.find((one) => one.key === key) : answer;
-    if (found === undefined) throw new KafkaError('PROTOCOL_ERROR', `${what}: the answer lacks it`);
+    if (found === undefined)
+      throw new KafkaError('PROTOCOL_ERROR', `${what}: the FindCoordinator response has no entry for it`);
     throwIfError(what, found.errorCode, found.errorMessage);
     return { nodeId: found.nodeId, host: found.host, port: found.port };
   }

@@ -1,7 +1,7 @@
 /**
- * Connections to brokers, one for each address and purpose, opened when needed and again after they broke. Answers come
- * in the order of the requests, so what a broker may hold back (a fetch, a join) needs a purpose of its own: a
- * heartbeat behind it would come too late.
+ * The client's connections, one per broker address and purpose, opened on demand and reopened after a failure.
+ * Responses arrive in request order, so long-polling requests (Fetch, JoinGroup) need their own connection. Otherwise
+ * they would delay heartbeats.
  */
 import type { Logger, Millis, World } from '@tidelog/core';
 import { Connections, type Connection, type ConnectionSecurity, type Endpoint, type ExpectedPeers } from '@tidelog/net';
@@ -16,7 +16,10 @@ export interface LinksOptions {
   readonly connectTimeoutMs: Millis;
 }
 
-/** `general` is for short questions; name another one for what blocks, and for what must not wait. */
+/**
+ * Names a separate connection to a broker. Use `general` for short requests, and another name for requests that block
+ * or must not be delayed.
+ */
 export type ConnectionPurpose = 'general' | 'produce' | 'fetch' | 'group' | (string & {});
 
 export class Links {
@@ -42,12 +45,12 @@ export class Links {
     return connections.to(endpoint);
   }
 
-  /** False when it was hung up since the last request for it. */
+  /** Returns false if the connections for this purpose were closed after its last request. */
   has(purpose: ConnectionPurpose): boolean {
     return !this.#closed && this.#byPurpose.has(purpose);
   }
 
-  /** Ends the connections of a purpose; what waits there is rejected, and the next request opens another one. */
+  /** Closes the connections for a purpose and fails their in-flight requests. The next request reconnects. */
   hangUp(purpose: ConnectionPurpose): void {
     this.#byPurpose.get(purpose)?.close();
     this.#byPurpose.delete(purpose);

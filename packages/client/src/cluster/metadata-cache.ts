@@ -1,8 +1,3 @@
-/**
- * Keeps the image of the cluster fresh: asks when somebody needs it, and every few minutes for the topics that are in
- * use. One request is under way at a time; whoever asks meanwhile shares the next one, so a thousand partitions that
- * lose their leader together make two requests. Topics that may be created share a request only with each other.
- */
 import { zeroUuid, type Millis, type Timer, type World } from '@tidelog/core';
 import { ErrorCode, type Metadata, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { KafkaError, brokerError } from '../kafka-error.ts';
@@ -16,7 +11,7 @@ export interface MetadataCacheOptions {
 }
 
 export interface RefreshOptions {
-  /** Lets the broker create topics that do not exist, where auto.create.topics.enable allows it. */
+  /** Lets the broker create missing topics if auto.create.topics.enable is set. */
   readonly create?: boolean;
 }
 
@@ -27,15 +22,23 @@ interface Round {
   readonly done: Promise<void>;
 }
 
+/**
+ * Caches cluster metadata. It refreshes on demand, and periodically for the topics in use.
+ *
+ * At most one Metadata request is in flight. Callers that arrive meanwhile share the next request, so a thousand
+ * partitions that lose their leader together cause two requests. Lookups that may auto-create topics are batched
+ * separately from those that may not.
+ */
 export class MetadataCache {
+  /** The cached metadata. */
   readonly image: ClusterImage = new ClusterImage();
   readonly #options: MetadataCacheOptions;
   readonly #listeners = new Set<() => void>();
-  /** Looked at since the last periodic refresh; the others are forgotten then. */
+  /** Topics accessed since the last periodic refresh. The next periodic refresh evicts all others. */
   readonly #used = new Set<string>();
-  /** Topics whose leaders may be others by now; `undefined` stands for the brokers and the controller. */
+  /** Topics whose cached leaders are stale. `undefined` stands for the broker list and the controller. */
   readonly #doubted = new Set<string | undefined>();
-  /** By whether it may create topics. */
+  /** The queued refreshes, keyed by whether they allow topic auto-creation. */
   readonly #next = new Map<boolean, Round>();
   #running: Promise<void> = Promise.resolve();
   #timer: Timer | undefined;
@@ -45,22 +48,23 @@ export class MetadataCache {
     this.#options = options;
   }
 
-  /** What is known of a topic now. */
+  /** Returns a topic's cached metadata and marks the topic as in use. */
   topic(name: string): Topic | undefined {
     this.#used.add(name);
     return this.image.topics.get(name);
   }
 
-  /** Something that it says turned out to be wrong: a topic's leaders, or without a name the brokers. */
+  /** Marks a topic's leaders as stale. Without a topic, marks the broker list and the controller as stale. */
   invalidate(topic?: string): void {
     this.#doubted.add(topic);
   }
 
+  /** Returns true if {@link invalidate} was called for the topic since its last refresh. */
   isStale(topic?: string): boolean {
     return this.#doubted.has(topic);
   }
 
-  /** Asks a broker about these topics. Rejects with a KafkaError; resolves also when there is no such topic. */
+  /** Fetches metadata for the given topics. Unknown topics do not cause a rejection; see `image.errorOf`. */
   refresh(names: Iterable<string> = this.#used, { create = false }: RefreshOptions = {}): Promise<void> {
     const round = this.#nextRound({ mayCreate: create });
     for (const name of names) {
@@ -70,25 +74,26 @@ export class MetadataCache {
     return round.done;
   }
 
-  /** Asks about those of the topics that are not known for sure: forgotten, or in doubt. */
+  /** Fetches metadata for those of the given topics that are stale or not cached. */
   async ensureFresh(names: Iterable<string>): Promise<void> {
     const unsure = [...names].filter((name) => this.isStale(name) || this.topic(name) === undefined);
     if (unsure.length > 0) await this.refresh(unsure);
   }
 
-  /** Asks a broker about all topics there are. */
+  /** Fetches metadata for all topics in the cluster. */
   refreshAll(): Promise<void> {
     const round = this.#nextRound({ mayCreate: false });
     round.isComplete = true;
     return round.done;
   }
 
-  /** Calls back after every answer that was taken in. The result ends that. */
+  /** Calls the listener after each metadata update. Returns a function that unsubscribes it. */
   onUpdate(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   }
 
+  /** Stops the periodic refresh and removes all listeners. */
   close(): void {
     this.#closed = true;
     this.#timer?.cancel();
@@ -115,13 +120,13 @@ export class MetadataCache {
     const answer = await this.#options.ask({ topics, allowAutoTopicCreation: mayCreate });
     if (answer.errorCode === ErrorCode.REBOOTSTRAP_REQUIRED) {
       this.image.clearBrokers();
-      const text = 'The brokers ask to be looked for again, at the addresses the client was started with';
+      const text = 'The broker returned REBOOTSTRAP_REQUIRED; the client will reconnect to the bootstrap addresses';
       throw new KafkaError('REBOOTSTRAP_REQUIRED', text, { retriable: true });
     }
-    if (answer.errorCode !== ErrorCode.NONE) throw brokerError('No metadata', answer.errorCode);
+    if (answer.errorCode !== ErrorCode.NONE) throw brokerError('Cannot fetch cluster metadata', answer.errorCode);
     this.image.update(answer, { complete: isComplete });
     for (const name of isComplete ? [...this.#doubted] : [undefined, ...names]) this.#doubted.delete(name);
-    // An answer about some topics says nothing of the others, whose turn must not be put off.
+    // A partial refresh must not postpone the periodic refresh of the other topics.
     if (isComplete || this.#timer === undefined) this.#refreshLater();
     for (const listener of this.#listeners) listener();
   }
@@ -132,7 +137,7 @@ export class MetadataCache {
     this.#timer = this.#options.world.timers.after(this.#options.maxAgeMs, () => {
       this.#timer = undefined;
       for (const name of this.image.topics.keys()) if (!this.#used.has(name)) this.image.removeTopic(name);
-      // Nobody waits for it; who needs it later asks again and learns why it cannot be had.
+      // Ignore failures here. A caller that needs the metadata later refreshes it and sees the error.
       this.refresh().catch(() => this.#refreshLater());
       this.#used.clear();
     });

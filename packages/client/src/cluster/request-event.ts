@@ -1,30 +1,41 @@
-/** Requests as somebody sees them who measures: when each was asked, sent and answered, with what was said. */
+/** Request instrumentation: reports each request, its response and their timestamps to a listener. */
 import type { Millis, World } from '@tidelog/core';
 import { requestFor, type Endpoint, type RequestFor } from '@tidelog/net';
 import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
 
-/** One request and what became of it. Times are milliseconds since 1970. */
+/** A request and its outcome. Timestamps are in milliseconds since the Unix epoch. */
 export interface RequestEvent {
+  /** The request type. `api.name` is its Kafka name, such as `Produce`. */
   readonly api: Api;
-  /** Undefined where another address than a broker's own was asked: one of those that the client was started with. */
+  /** The broker's node ID, or undefined if the request went to a bootstrap address. */
   readonly nodeId: number | undefined;
+  /** The host that the request went to. */
   readonly host: string;
+  /** The port that the request went to. */
   readonly port: number;
+  /** When the request was queued on the connection. */
   readonly createdAt: Millis;
-  /** Undefined until there is a connection, which says the version. */
+  /** When the request was sent. Undefined if the connection was never established. */
   readonly sentAt?: Millis;
+  /** The negotiated API version. Set together with `sentAt`. */
   readonly version?: number;
+  /** The request body. Set together with `sentAt`. */
   readonly request?: unknown;
+  /** When the response arrived or the request failed. */
   readonly completedAt?: Millis;
+  /** The response body, if one arrived. It may contain error codes. */
   readonly response?: unknown;
+  /** The failure, if no response arrived. */
   readonly error?: unknown;
-  /** The client itself has hung up, and wants no answer any more: a fetch that waits when its consumer is closed. */
+  /** True if the client closed the connection itself, for example when a consumer closes during a fetch. */
   readonly isCanceled?: boolean;
 }
 
+/** Observes the client's requests. The methods are called synchronously and must not throw. */
 export interface RequestListener {
+  /** Called just before a request is written to the connection. */
   onSent?(exchange: RequestEvent): void;
-  /** Answered, or failed. */
+  /** Called when a response arrives or the request fails. */
   onCompleted?(exchange: RequestEvent): void;
 }
 

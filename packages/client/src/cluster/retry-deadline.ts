@@ -1,7 +1,4 @@
-/**
- * How long an operation may take, from its first attempt to its last: a deadline, an AbortSignal, the waits between
- * attempts. Everything that waits does so through it: nothing hangs for ever, and an abort is felt at once.
- */
+/** Timeouts, cancellation and retry backoff. */
 import type { Millis, World } from '@tidelog/core';
 import { KafkaError } from '../kafka-error.ts';
 import { backoffMs, type Backoff } from './core/backoff.ts';
@@ -15,7 +12,9 @@ export interface RetryDeadlineOptions {
   readonly retry?: boolean | undefined;
 }
 
+/** Tracks one operation across its attempts: the overall timeout, the abort signal and the retry backoff. */
 export class RetryDeadline {
+  /** The signal that cancels the operation. */
   readonly signal: AbortSignal | undefined;
   readonly #options: RetryDeadlineOptions;
   readonly #deadline: Millis;
@@ -29,17 +28,18 @@ export class RetryDeadline {
     this.signal?.throwIfAborted();
   }
 
+  /** The milliseconds left until the deadline, or 0 if it has passed. */
   get remainingMs(): Millis {
     return Math.max(0, this.#deadline - this.#options.world.clock.monotonic());
   }
 
-  /** What went wrong last; it becomes the cause of TIMED_OUT. */
+  /** Records a failed attempt. The last failure becomes the `cause` of the `TIMED_OUT` error. */
   recordFailure(failure: unknown): void {
     this.#failures++;
     this.#lastFailure = failure;
   }
 
-  /** Waits before the next attempt. False, at once, when the time would be up by then. */
+  /** Waits for the retry backoff. Returns false immediately if the deadline would pass during the wait. */
   async backOff(): Promise<boolean> {
     const { world, backoff } = this.#options;
     const waitMs = backoffMs(this.#failures, backoff, () => world.random.next());
@@ -48,27 +48,28 @@ export class RetryDeadline {
     return true;
   }
 
-  /** Rejects when the signal aborts. */
+  /** Waits for `ms` milliseconds. Rejects if the signal aborts first. */
   async sleep(ms: Millis): Promise<void> {
     await sleep(this.#options.world, ms, this.signal);
   }
 
-  /** The promise's value, unless the signal aborts before. What it waited for goes on and is ignored. */
+  /** Awaits a promise, or rejects if the signal aborts first. The underlying work is not canceled. */
   async until<T>(promise: Promise<T>): Promise<T> {
     return await untilAborted(promise, this.signal);
   }
 
+  /** Creates the `TIMED_OUT` error for the named operation. */
   timedOut(what: string): KafkaError {
     const { timeoutMs, retry } = this.#options;
     if (retry === false && this.#lastFailure instanceof KafkaError) return this.#lastFailure;
     const last = this.#lastFailure instanceof Error ? `: ${this.#lastFailure.message}` : '';
-    return new KafkaError('TIMED_OUT', `${what} did not succeed within ${Math.round(timeoutMs)} ms${last}`, {
+    return new KafkaError('TIMED_OUT', `${what} timed out after ${Math.round(timeoutMs)} ms${last}`, {
       cause: this.#lastFailure,
     });
   }
 }
 
-/** Resolves after a while; rejects when the signal aborts before. */
+/** Waits for `ms` milliseconds. Rejects if the signal aborts first. */
 export async function sleep(world: World, ms: Millis, signal?: AbortSignal): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   const timer = world.timers.after(ms, resolve);
@@ -79,7 +80,7 @@ export async function sleep(world: World, ms: Millis, signal?: AbortSignal): Pro
   }
 }
 
-/** The promise's value, unless the signal aborts before. */
+/** Awaits a promise, or rejects if the signal aborts first. The underlying work is not canceled. */
 export async function untilAborted<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   if (signal === undefined) return await promise;
   const { promise: aborted, reject } = Promise.withResolvers<never>();
@@ -93,11 +94,11 @@ export async function untilAborted<T>(promise: Promise<T>, signal: AbortSignal |
   }
 }
 
-/** The promise's value, or REQUEST_TIMED_OUT when it takes longer. */
+/** Awaits a promise, or rejects with REQUEST_TIMED_OUT after `ms` milliseconds. */
 export async function within<T>(world: World, ms: Millis, promise: Promise<T>): Promise<T> {
   const { promise: late, reject } = Promise.withResolvers<never>();
   const timer = world.timers.after(ms, () =>
-    reject(new KafkaError('REQUEST_TIMED_OUT', `No answer within ${Math.round(ms)} ms`)),
+    reject(new KafkaError('REQUEST_TIMED_OUT', `No response from the broker within ${Math.round(ms)} ms`)),
   );
   try {
     return await Promise.race([promise, late]);

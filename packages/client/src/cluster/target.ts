@@ -1,6 +1,6 @@
-/** Whom a request is for. The cluster finds out which broker that is, and finds out again when it has changed. */
+/** The destination of a request, created with {@link routeTo}. The client resolves it to a broker for each attempt. */
 export type RequestTarget =
-  /** Any broker: each of them answers, or passes it on to the controller. */
+  /** Any broker. Brokers forward controller requests themselves. */
   | { readonly kind: 'any' }
   | { readonly kind: 'controller' }
   | { readonly kind: 'broker'; readonly nodeId: number }
@@ -9,7 +9,14 @@ export type RequestTarget =
 
 export type CoordinatorType = 'group' | 'transaction';
 
-/** The targets by name: `cluster.ask(to.group('billing'), Heartbeat, {...})`. */
+/**
+ * Creates the destination for `Cluster.request`.
+ *
+ * @example
+ * ```ts
+ * await kafka.cluster.request(routeTo.anyBroker, ListGroups, {});
+ * ```
+ */
 export const routeTo = {
   anyBroker: { kind: 'any' },
   controller: { kind: 'controller' },

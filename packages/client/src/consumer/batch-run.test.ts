@@ -17,7 +17,7 @@ async function filled(kafka: Kafka, topic: string, count: number): Promise<void>
   );
 }
 
-test('what a handler has finished counts, and what it leaves or fails at comes again', async () => {
+test('runBatches commits messages marked as processed and redelivers the rest', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await filled(kafka, 'parts', 10);
   const consumer = kafka.consumer({ group: 'parts', topics: ['parts'], stopAtEnd: true });
@@ -39,7 +39,7 @@ test('what a handler has finished counts, and what it leaves or fails at comes a
   expect(seen.at(-1)).toEqual([6, 7, 8, 9]);
 });
 
-test('a batch that is read elsewhere meanwhile is stale, and its end means nothing', async () => {
+test('a seek makes the current batch stale, and completing it does not move the position', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await filled(kafka, 'stale', 5);
   const consumer = kafka.consumer({ topics: ['stale'], stopAtEnd: true });
@@ -57,20 +57,20 @@ test('a batch that is read elsewhere meanwhile is stale, and its end means nothi
   ]);
 });
 
-test('a group goes on at offsets that were committed by hand', async () => {
+test('commit stores explicit offsets and rejects an unassigned partition', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await filled(kafka, 'exact', 5);
   const consumer = kafka.consumer({ group: 'exact', topics: ['exact'], commit: 'manual' });
   for await (const _ of consumer) break;
-  await consumer.commit([{ topic: 'exact', partition: 0, offset: 4, metadata: 'by hand' }]);
+  await consumer.commit([{ topic: 'exact', partition: 0, offset: 4, metadata: 'manual commit' }]);
   await expect(consumer.commit([{ topic: 'exact', partition: 7, offset: 4 }])).rejects.toThrow(
-    'does not have partition 7',
+    'is not assigned to this consumer',
   );
   await consumer.close();
   expect(await kafka.admin.committedOffsets('exact')).toEqual({ exact: { 0: 4 } });
 });
 
-test.each(['leave', 'break', 'throw'])('what is left by %s comes again when the buffer was full', async (way) => {
+test.each(['leave', 'break', 'throw'])('redelivers messages abandoned by %s with a full buffer', async (way) => {
   await using kafka = new Kafka(servers.bootstrap);
   await filled(kafka, way, 3);
   const consumer = kafka.consumer({ topics: [way], partitionFetchBytes: 1, stopAtEnd: true });

@@ -1,4 +1,4 @@
-/** Gives handlers many messages at a time: one batch of a partition after the other, several partitions at once. */
+/** Implements `Consumer.runBatches`: one batch at a time per partition, several partitions concurrently. */
 import type { Cluster } from '../cluster/cluster.ts';
 import { callHandler } from '../telemetry/tracing.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
@@ -7,22 +7,37 @@ import type { Message } from './message.ts';
 import type { HandedOut, PartitionBuffer } from './partition-buffer.ts';
 import { RunLoop } from './run-loop.ts';
 
+/** Options for `Consumer.runBatches`. */
 export interface BatchRunOptions {
-  /** How many partitions are handled at once; default 1. */
+  /**
+   * The maximum number of partitions processed concurrently.
+   * @defaultValue 1
+   */
   readonly concurrency?: number | undefined;
-  /** Default 500. A batch has what is there, and does not wait for more. */
+  /**
+   * The maximum number of messages in a batch. The consumer does not wait for a batch to fill.
+   * @defaultValue 500
+   */
   readonly maxMessages?: number | undefined;
-  /** Ends the run when it aborts: handlers that have begun finish, and the run resolves. */
+  /** Stops the run. Running handlers finish, and the returned promise then resolves. */
   readonly signal?: AbortSignal | undefined;
 }
 
+/** Processes one batch. If it returns a promise, the consumer awaits it before the partition's next batch. */
 export type BatchHandler<M> = (batch: ConsumerBatch<M>) => unknown;
 
-/** When the handler returns all of it counts as processed; when it throws, what it has finished before. */
+/**
+ * The batch passed to a `Consumer.runBatches` handler. If the handler returns, the whole batch counts as processed. If
+ * it throws, only the messages covered by {@link markProcessed} do.
+ */
 export class ConsumerBatch<M> implements MessageBatch<M> {
+  /** The topic name. */
   readonly topic: string;
+  /** The partition number. */
   readonly partition: number;
+  /** The messages in offset order. */
   readonly messages: readonly M[];
+  /** The consumer lag after this batch: how many records follow its last message, as of the last fetch. */
   readonly lag: number;
   readonly #handedOut: HandedOut;
   #isLeft = false;
@@ -36,26 +51,27 @@ export class ConsumerBatch<M> implements MessageBatch<M> {
     this.#handedOut = handedOut;
   }
 
+  /** Iterates over {@link messages}. */
   [Symbol.iterator](): Iterator<M> {
     return this.messages[Symbol.iterator]();
   }
 
-  /** The partition is going to another member, or `seek` leads elsewhere: leave what is not begun. */
+  /** True if the partition was revoked or a seek moved its position. The handler should skip the remaining messages. */
   get isStale(): boolean {
     return this.#handedOut.isStale;
   }
 
-  /** The messages up to this offset are processed, whatever becomes of the others. */
+  /** Marks all messages up to and including `offset` as processed, even if the handler later throws. */
   markProcessed(offset: number): void {
     this.#handedOut.finish(offset);
   }
 
-  /** What is not finished when the handler returns comes again. */
+  /** Makes the consumer redeliver the messages not covered by {@link markProcessed} when the handler returns. */
   redeliverUnprocessed(): void {
     this.#isLeft = true;
   }
 
-  /** @internal The handler has returned. */
+  /** @internal Called after the handler returns. */
   end(): void {
     if (this.#isLeft) this.#handedOut.abandon();
     else this.#handedOut.finish();

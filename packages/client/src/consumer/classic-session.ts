@@ -1,4 +1,4 @@
-/** A place in a classic group: does what ClassicMember says. */
+/** Group membership with the classic protocol. Executes the effects of the ClassicMember state machine. */
 import { Driver, type Millis } from '@tidelog/core';
 import { Heartbeat, JoinGroup, LeaveGroup, SyncGroup } from '@tidelog/protocol';
 import type { Assignor, RawAssignor, PartitionCounts } from './core/assignors/assignor.ts';
@@ -11,14 +11,14 @@ export interface ClassicSessionOptions {
   readonly heartbeatIntervalMs: Millis;
 }
 
-/** The coordinator answers a join when all have come or the time for it is over, and then it has to arrive here. */
+/** Added to the rebalance timeout for JoinGroup and SyncGroup, to allow time for the response to arrive. */
 const graceMs: Millis = 5000;
 
 export class ClassicSession implements Session {
   readonly #host: SessionHost;
   readonly #link: GroupLink;
   readonly #driver: Driver<ClassicMemberInput, ClassicMemberEffect>;
-  /** The topics of all members, which their leader watches. */
+  /** The topics that any member subscribes to. The group leader watches their partition counts. */
   #watched: readonly string[] = [];
 
   constructor(host: SessionHost, options: ClassicSessionOptions) {

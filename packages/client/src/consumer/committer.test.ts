@@ -9,7 +9,7 @@ import { Consumer } from './consumer.ts';
 
 const shared = shareCluster({ brokers: 1 });
 
-/** A topic with one record, and the options to read it for a group of the same name. */
+/** Creates a topic with one record and returns consumer options with a group of the same name. */
 async function filled(topic: string): Promise<{ group: string; topics: string[]; partitions: number[] }> {
   await shared.kafka.admin.createTopics({ [topic]: {} });
   await shared.kafka.producer().send(topic, { value: 'a' });
@@ -19,7 +19,7 @@ async function filled(topic: string): Promise<{ group: string; topics: string[];
 test.each([
   ['failure', 1],
   ['seek', 0],
-])('only a seek takes back what a handler has committed: after a %s the group is at %i', async (topic, offset) => {
+])("only a seek undoes a handler's commit: after a %s the committed offset is %i", async (topic, offset) => {
   const { kafka } = shared;
   const consumer = kafka.consumer(await filled(topic));
   const run = consumer.run(async () => {
@@ -32,7 +32,7 @@ test.each([
   expect(await kafka.admin.committedOffsets(topic)).toEqual({ [topic]: { 0: offset } });
 });
 
-test('an offset that is repeated keeps its metadata', async () => {
+test('recommitting an unchanged offset preserves its metadata', async () => {
   const { kafka } = shared;
   const options = { ...(await filled('noted')), stopAtEnd: true };
   for (let runs = 0; runs < 2; runs++) {
@@ -44,7 +44,7 @@ test('an offset that is repeated keeps its metadata', async () => {
   expect(groups[0]?.topics[0]?.partitions).toMatchObject([{ committedOffset: 1, metadata: 'note' }]);
 });
 
-test('a topic that is made again while its consumer closes gets no offset of the old one', async () => {
+test('does not commit an old offset to a topic that is recreated while the consumer closes', async () => {
   const { kafka } = shared;
   const onRevoked = async (): Promise<void> => {
     await kafka.admin.deleteTopics(['remade']);
@@ -56,7 +56,7 @@ test('a topic that is made again while its consumer closes gets no offset of the
   expect(await kafka.admin.committedOffsets('remade')).toEqual({});
 });
 
-/** Holds back the answers to commits. */
+/** A Cluster that delays OffsetCommit responses until `released` resolves. */
 class SlowCluster extends Cluster {
   readonly answered = Promise.withResolvers<void>();
   readonly released = Promise.withResolvers<void>();
@@ -76,7 +76,7 @@ class SlowCluster extends Cluster {
   }
 }
 
-test('a commit that has waited while its partition was lost does not take the group back', async () => {
+test('a queued commit does not rewind the group after the partition was lost and reassigned', async () => {
   const { admin } = shared.kafka;
   const { group, topics } = await filled('queued');
   await using cluster = new SlowCluster();
@@ -94,7 +94,7 @@ test('a commit that has waited while its partition was lost does not take the gr
   expect(await admin.committedOffsets(group)).toEqual({ queued: { 0: 1 } });
 });
 
-test('a periodic commit that ends after its consumer has closed leaves no timer', async () => {
+test('an auto-commit that completes after close does not schedule another timer', async () => {
   const world = createNodeWorld();
   const commitIntervalMs = 12.5;
   let armed = 0;
@@ -106,7 +106,7 @@ test('a periodic commit that ends after its consumer has closed leaves no timer'
     },
   };
   await using cluster = new SlowCluster({ ...world, timers });
-  const onRevoked = (): Promise<void> => Promise.reject(new Error('no last commit'));
+  const onRevoked = (): Promise<void> => Promise.reject(new Error('skip the final commit'));
   const consumer = new Consumer(cluster, { ...(await filled('timer')), commitIntervalMs, onRevoked }, () => undefined);
   for await (const _ of consumer) break;
   await cluster.answered.promise;

@@ -1,6 +1,4 @@
-/**
- * Tells the group how far this member has come. One commit is under way at a time; what changed meanwhile goes next.
- */
+/** Commits offsets to the group coordinator. At most one commit is in flight; later commits queue after it. */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode, errorName, OffsetCommit } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -8,7 +6,6 @@ import { routeTo } from '../cluster/target.ts';
 import { brokerError, type KafkaError } from '../kafka-error.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
 
-/** By which the coordinator knows that the commit comes from who has the partitions. */
 export interface MemberPlace {
   readonly memberId: string;
   readonly epoch: number;
@@ -19,7 +16,7 @@ export interface CommitterOptions {
   readonly groupId: string;
   readonly instanceId: string | null;
   readonly member: () => MemberPlace;
-  /** Whether the partition was this member's all the time since the feed was made. */
+  /** Returns true if the member has owned the partition continuously since this buffer was created. */
   readonly has: (feed: PartitionBuffer) => boolean;
 }
 
@@ -29,7 +26,10 @@ export interface Committed {
   readonly metadata?: string | undefined;
 }
 
-/** A group without members forgets an offset some time after its last commit: a week, unless its brokers say less. */
+/**
+ * How often a consumer without group membership recommits unchanged offsets. The offsets of an empty group expire
+ * offsets.retention.minutes (default 7 days) after their last commit.
+ */
 const repeatMs: Millis = 600_000;
 
 export class Committer {
@@ -42,9 +42,9 @@ export class Committer {
   }
 
   /**
-   * Commits what is processed of these partitions, where that is news; it may be less than before, after a seek. Where
-   * the group has no members, what is no news too, from time to time. Resolves with the first rejection, if there was
-   * one: the partition may be another member's, and what it has not heard of is read again there.
+   * Commits the processed offsets that have changed. After a seek, an offset may move backward. A consumer without
+   * group membership also recommits unchanged offsets periodically. Resolves with the first partition error, if any;
+   * the partition's next owner then reprocesses the uncommitted messages.
    */
   commit(feeds: readonly PartitionBuffer[]): Promise<KafkaError | undefined> {
     const run = (): Promise<KafkaError | undefined> => {
@@ -61,12 +61,13 @@ export class Committer {
     return result;
   }
 
-  /** Commits exactly these offsets, also ones that go back. */
+  /** Commits the given offsets, even if they are lower than the current ones. */
   commitTo(places: readonly Committed[]): Promise<KafkaError | undefined> {
     for (const { feed, offset } of places) feed.named = offset;
     const { member, has } = this.#options;
     const former = member();
-    // A member that has lost a partition while this waited may have joined again, and its word would count.
+    // If a partition was lost while this commit was queued, use the old member epoch. The member may have rejoined, and
+    // the coordinator would accept the stale offset under the new epoch.
     const run = (): Promise<KafkaError | undefined> =>
       this.#commit(places, places.every(({ feed }) => has(feed)) ? member() : former);
     const result = this.#running.then(run, run);
@@ -84,7 +85,7 @@ export class Committer {
     const { cluster, groupId, instanceId } = this.#options;
     const topicIds = wanted.map(({ feed }) => feed.topicId);
     await cluster.metadata.ensureFresh(new Set(wanted.map(({ feed }) => feed.topic.name)));
-    // An offset of a topic that was deleted and made again says nothing about the new one.
+    // Skip topics that were recreated: their old offsets do not apply to the new topic.
     const places = wanted.filter(({ feed }, i) => {
       const current = cluster.metadata.image.topics.get(feed.topic.name)?.topicId ?? feed.topicId;
       return topicIds[i] === undefined || topicIds[i] === current;
@@ -113,7 +114,10 @@ export class Committer {
           place.feed.committedMetadata = place.metadata;
           this.#toldAt.set(place.feed, cluster.world.clock.monotonic());
         } else {
-          cluster.logger.debug({ partition: place.feed.name, error: errorName(errorCode) }, 'a commit was rejected');
+          cluster.logger.debug(
+            { partition: place.feed.name, error: errorName(errorCode) },
+            'the coordinator rejected an offset commit',
+          );
           rejection ??= brokerError(
             `Cannot commit offset ${place.offset} of ${place.feed.name} for group ${groupId}`,
             errorCode,

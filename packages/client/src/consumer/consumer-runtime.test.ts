@@ -1,4 +1,4 @@
-/** What the program and the group do to a consumer's partitions while it reads them. */
+/** Tests for rebalances, pauses, seeks and topic changes while a consumer is running. */
 import { connect, type Socket } from 'node:net';
 import { createNodeWorld, type OpenStream, type World } from '@tidelog/core';
 import { expect, test } from 'vitest';
@@ -10,18 +10,18 @@ import type { Assignment } from './core/assignment.ts';
 const shared = shareCluster({ brokers: 1 });
 const both = (topic: string): Assignment => new Map([[topic, [0, 1]]]);
 
-test('a listener that throws ends the consumer with its error', async () => {
+test('an error thrown by onAssigned stops the consumer', async () => {
   const { kafka } = shared;
   await kafka.admin.createTopics({ thrown: {} });
   const onAssigned = (): void => {
-    throw new Error('no such place');
+    throw new Error('listener failed');
   };
   const consumer = kafka.consumer({ group: 'thrown', topics: ['thrown'], onAssigned });
-  await expect(consumer.run(() => undefined)).rejects.toThrow('no such place');
+  await expect(consumer.run(() => undefined)).rejects.toThrow('listener failed');
   await consumer.close();
 });
 
-test('a partition that is lost while it is given up is read when it comes back', async () => {
+test('resumes a partition that was lost during revocation and then reassigned', async () => {
   const { kafka } = shared;
   const topic = 'regained';
   await kafka.admin.createTopics({ [topic]: { partitions: 2 } });
@@ -55,7 +55,7 @@ test('a partition that is lost while it is given up is read when it comes back',
   await run;
 });
 
-test('a partition that is paused stays so when it was lost and comes back', async () => {
+test('a paused partition stays paused after it is lost and reassigned', async () => {
   const { kafka } = shared;
   const topic = 'paused';
   await kafka.admin.createTopics({ [topic]: { partitions: 2 } });
@@ -73,12 +73,12 @@ test('a partition that is paused stays so when it was lost and comes back', asyn
   await expect.poll(() => seen).toEqual([1]);
   consumer.resume(topic);
   await expect.poll(() => seen).toEqual([1, 0]);
-  for (const offset of [-1, NaN, 0.5]) expect(() => consumer.seek(topic, 0, offset)).toThrow('An offset is');
+  for (const offset of [-1, NaN, 0.5]) expect(() => consumer.seek(topic, 0, offset)).toThrow('Invalid offset');
   await consumer.close();
   await run;
 });
 
-/** The half minute that `close` gives to handlers is over at once. */
+/** Returns a world in which 30-second timers, such as the close timeout for handlers, fire immediately. */
 function hastyWorld(): World {
   const world = createNodeWorld();
   const { timers } = world;
@@ -86,7 +86,7 @@ function hastyWorld(): World {
   return { ...world, timers: { after, endOfTurn: (act) => timers.endOfTurn(act) } };
 }
 
-test('closing without a handler that hangs commits what was processed, and leaves the group', async () => {
+test('close commits processed offsets and leaves the group even if a handler hangs', async () => {
   const { kafka, servers } = shared;
   await kafka.admin.createTopics({ hung: {} });
   await kafka.producer().send('hung', [{ value: 'a' }, { value: 'b' }]);
@@ -104,14 +104,14 @@ test('closing without a handler that hangs commits what was processed, and leave
   expect(await kafka.admin.describeGroup('hung')).toMatchObject({ members: [] });
 });
 
-test('a consumer that stops at the end does so where there is nothing to read', async () => {
+test('stopAtEnd finishes immediately when no partition matches', async () => {
   const { kafka } = shared;
   await kafka.admin.createTopics({ few: {} });
   await kafka.consumer({ topics: [/nothing/], stopAtEnd: true }).run(() => undefined);
   await kafka.consumer({ topics: ['few'], partitions: [7], stopAtEnd: true }).run(() => undefined);
 });
 
-test.each(['run', 'runBatches'] as const)('%s goes on where a handler fails at what was taken from it', async (way) => {
+test.each(['run', 'runBatches'] as const)('%s ignores a handler error for a lost partition', async (way) => {
   const { kafka } = shared;
   const name = `taken-${way}`;
   await kafka.admin.createTopics({ [name]: {} });
@@ -132,11 +132,11 @@ test.each(['run', 'runBatches'] as const)('%s goes on where a handler fails at w
   await consumer.close();
 });
 
-test.each([undefined, 'anew'])('from latest, all of a topic that is made again is news: group %s', async (group) => {
+test.each([undefined, 'anew'])('from latest reads a recreated topic from its start: group %s', async (group) => {
   const { kafka } = shared;
   const topic = `latest-${group}`;
   await kafka.admin.createTopics({ [topic]: {} });
-  // This client hears of the new topic only when it looks for it.
+  // Use a separate client, which sees the recreated topic only after an explicit metadata refresh.
   await using reader = new Kafka(shared.servers.bootstrap);
   const consumer = reader.consumer({ group, topics: [topic], from: 'latest', commit: 'manual' });
   const seen: string[] = [];
@@ -155,7 +155,7 @@ test.each([undefined, 'anew'])('from latest, all of a topic that is made again i
   await run;
 });
 
-test('a handler without a group can still write while its client closes', async () => {
+test('a handler without a group can still produce while its client is closing', async () => {
   await shared.kafka.admin.createTopics({ lone: {} });
   const kafka = new Kafka(shared.servers.bootstrap);
   const producer = kafka.producer();
@@ -169,7 +169,7 @@ test('a handler without a group can still write while its client closes', async 
   expect(await shared.kafka.admin.listOffsets({ lone: 'latest' })).toEqual({ lone: { 0: 21 } });
 });
 
-test('a handler that has called seek can still write while its client closes', async () => {
+test('a handler that called seek can still produce while its client is closing', async () => {
   await shared.kafka.admin.createTopics({ sought: {} });
   const kafka = new Kafka(shared.servers.bootstrap);
   const producer = kafka.producer();
@@ -185,7 +185,7 @@ test('a handler that has called seek can still write while its client closes', a
   expect(await shared.kafka.admin.listOffsets({ sought: 'latest' })).toEqual({ sought: { 0: 21 } });
 });
 
-test('a pattern finds a topic that is made later, without a group too', async () => {
+test('a pattern subscription without a group picks up a topic created later', async () => {
   const { kafka, servers } = shared;
   await kafka.admin.createTopics({ 'found-first': {} });
   await using hasty = new Kafka({ brokers: servers.bootstrap, world: hastyWorld(), requestTimeoutMs: 29_000 });
@@ -198,7 +198,7 @@ test('a pattern finds a topic that is made later, without a group too', async ()
   await run;
 });
 
-test('a quiet topic that a pattern has found stays in the subscription', async () => {
+test('an idle topic matched by a pattern stays subscribed across metadata refreshes', async () => {
   await shared.kafka.admin.createTopics({ quiet: {}, named: {} });
   const told = new Set<string>();
   let refreshes = 0;
@@ -220,7 +220,7 @@ test('a quiet topic that a pattern has found stays in the subscription', async (
   await run;
 });
 
-test('a new partition is found while the client keeps asking about other things', async () => {
+test('other metadata requests do not delay the discovery of a new partition', async () => {
   const { admin } = shared.kafka;
   await admin.createTopics({ grown: { partitions: 1 } });
   await using kafka = new Kafka({ brokers: shared.servers.bootstrap, metadataMaxAgeMs: 500 });
@@ -234,7 +234,7 @@ test('a new partition is found while the client keeps asking about other things'
   await run;
 });
 
-test('from a time, a record that is written while the beginning is looked for is read', async () => {
+test('starting from a timestamp does not skip a record produced during the offset lookup', async () => {
   await shared.kafka.admin.createTopics({ timed: {} });
   const sockets: Socket[] = [];
   const openStream: OpenStream = ({ host, port }, onOpen) => {

@@ -1,7 +1,4 @@
-/**
- * Everything between the brokers and whoever handles messages: which partitions this consumer has, where each of them
- * begins, what is fetched, and what is committed.
- */
+/** The consumer's internals. Coordinates partition assignment, initial positions, fetching and offset commits. */
 import { randomUuid, type Millis, type Timer, type Uuid } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
 import { sleep } from '../cluster/retry-deadline.ts';
@@ -24,15 +21,15 @@ import { Subscription } from './subscription.ts';
 
 const patternMs: Millis = 30_000;
 const closeMs: Millis = 30_000;
-/** To commit and to leave the group, after that. */
+/** The extra time allowed for the final commit and leaving the group after `closeMs` has expired. */
 const goodbyeMs: Millis = 5000;
 
-/** What tells the group how far its messages are processed: this consumer, by itself, or transactions. */
+/** Whether the consumer commits processed offsets itself, or transactions commit them. */
 export type CommitsBy = 'processed' | 'transaction';
 
 export class ConsumerRuntime {
   readonly feeds = new Feeds();
-  /** A commit of the consumer's own beside those of transactions could take the group back to before one of them. */
+  /** Disables auto-commit during `transform`. An auto-commit could overwrite a newer transactional offset. */
   commitsBy: CommitsBy = 'processed';
   readonly #cluster: Cluster;
   readonly #options: ConsumerOptions;
@@ -44,13 +41,16 @@ export class ConsumerRuntime {
   #place: MemberPlace = { memberId: '', epoch: -1 };
   #state: 'new' | 'running' | 'closing' | 'closed' = 'new';
   #failure: unknown;
-  /** From the start until a broker has answered. */
+  /** When the consumer started fetching its initial metadata. Undefined once a broker has responded. */
   #searchingSince: Millis | undefined;
   readonly #id: Uuid;
   readonly #ended = Promise.withResolvers<void>();
-  /** Nobody waits any more for handlers that have not finished. */
+  /** Resolves when `close` stops waiting for running handlers. */
   readonly #handlersGivenUp = Promise.withResolvers<void>();
-  /** Lost while a transaction was open in it. The group may still take that offset: nothing is handed over before. */
+  /**
+   * A partition that was lost during an open transaction. The coordinator may still accept that transaction's offset,
+   * so revocations wait for it to end.
+   */
   #transacting: PartitionBuffer | undefined;
   #timers: Timer[] = [];
   #stopListening: () => void = () => undefined;
@@ -95,23 +95,23 @@ export class ConsumerRuntime {
     return this.#options.onInvalid;
   }
 
-  /** What commits are made with. */
+  /** The member ID and epoch to send with offset commits. */
   get place(): MemberPlace {
     return this.#place;
   }
 
-  /** The group knows by other means, a transaction, how far this is read. */
+  /** Records an offset that a transaction has committed. */
   committed({ topic, partition, offset }: { topic: string; partition: number; offset: number }): void {
     const feed = this.feeds.get(topic, partition);
     if (feed !== undefined) feed.committed = Math.max(feed.committed, offset);
   }
 
-  /** Reading goes on where the group says, whatever was read here. */
+  /** Discards the partition's position and resumes from the group's committed offset. */
   findAgain(feed: PartitionBuffer, unprocessed?: number): void {
     this.#positions.findAgain(feed, unprocessed);
   }
 
-  /** Why it cannot go on; undefined while it can. */
+  /** The error that stopped the consumer, or undefined. */
   get failure(): unknown {
     return this.#failure;
   }
@@ -132,32 +132,32 @@ export class ConsumerRuntime {
     return this.#state === 'closing' || this.#state === 'closed';
   }
 
-  /** Everything is processed that was there at the beginning, and nobody wants more. */
+  /** True if `stopAtEnd` is set and every partition is processed up to its end offset at startup. */
   get isDone(): boolean {
     if (this.#options.stopAtEnd !== true) return false;
     return this.feeds.all.length > 0 && this.feeds.all.every((feed) => feed.isAtEnd);
   }
 
-  /** Joins the group, or takes the partitions: once, when somebody wants the first message. */
+  /** Joins the group or self-assigns partitions. Called when the application first reads; later calls do nothing. */
   start(): void {
     if (this.#state !== 'new') return;
-    if (this.#cluster.isClosed) throw new KafkaError('CLOSED', 'The client was closed: make another one');
+    if (this.#cluster.isClosed) throw new KafkaError('CLOSED', 'The client is closed: create a new Kafka instance');
     this.#state = 'running';
     this.#stopListening = this.#cluster.metadata.onUpdate(() => this.#refreshed());
     this.#begin().catch((error: unknown) => this.#fail(error));
   }
 
-  /** Commits what is processed, or exactly these offsets. Rejects when the group does not take it. */
+  /** Commits the given offsets, or the processed offsets by default. Rejects if the coordinator rejects one. */
   async commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
     if (this.#committer === undefined)
-      throw new KafkaError('INVALID_ARGUMENT', 'Only a consumer with a group can commit');
+      throw new KafkaError('INVALID_ARGUMENT', 'Cannot commit offsets: the consumer has no group option');
     const rejection = await (offsets === undefined
       ? this.#committer.commit(this.feeds.all)
       : this.#committer.commitTo(offsets.map((place) => ({ ...place, feed: this.feeds.mine(place) }))));
     if (rejection !== undefined) throw rejection;
   }
 
-  /** Waits for the handlers, commits, and leaves the group. */
+  /** Waits for running handlers, commits offsets and leaves the group. */
   async close(): Promise<void> {
     const before = this.#state;
     if (before === 'new') this.#finish();
@@ -173,7 +173,10 @@ export class ConsumerRuntime {
     const { assignment } = this.feeds;
     if (this.#session === undefined && assignment.size === 0) return this.#finish();
     const timer = this.#cluster.world.timers.after(closeMs, () => {
-      this.#cluster.logger.warn({ waitedMs: closeMs }, 'closing without the handlers that have not finished');
+      this.#cluster.logger.warn(
+        { waitedMs: closeMs },
+        'handlers did not finish within the close timeout; closing the consumer anyway',
+      );
       this.#handlersGivenUp.resolve();
       this.#timers.push(this.#cluster.world.timers.after(goodbyeMs, () => this.#finish()));
     });
@@ -189,14 +192,17 @@ export class ConsumerRuntime {
     if (this.isEnded) return;
     if (choosesItself(this.#options)) {
       this.#takeAll();
-      // Nothing was there at the beginning.
+      // No partition matches, so the consumer is already at the end.
       if (this.#options.stopAtEnd === true && this.feeds.all.length === 0) return this.#finish();
     } else if (group !== undefined) this.#session = this.#open(group, this.#options.protocol !== 'classic');
     if (group !== undefined) this.#every(commitIntervalMs, () => this.#commitQuietly(this.feeds.all));
     if (this.#subscription.hasPatterns) this.#every(patternMs, () => this.#cluster.metadata.refreshAll());
   }
 
-  /** Until there is metadata at all. Without a group a topic that is not there is an error, with one it may come. */
+  /**
+   * Retries until the initial metadata arrives. A missing topic is an error with manual assignment; a group member
+   * waits for it to be created.
+   */
   async #lookForTopics(): Promise<void> {
     const { metadata, logger, world } = this.#cluster;
     const { hasPatterns, named } = this.#subscription;
@@ -209,15 +215,16 @@ export class ConsumerRuntime {
       } catch (error) {
         if (this.isEnded) return;
         if (!isRetriableError(error) || isMissingTopic(error)) throw error;
-        logger.debug({ error }, 'the topics are not known yet; trying again');
+        logger.debug({ error }, 'cannot fetch topic metadata; retrying');
         await sleep(world, 500);
       }
     }
     this.#searchingSince = undefined;
     const missing = named.filter((name) => metadata.topic(name) === undefined);
-    // It would never be at the end of what does not exist.
+    // With `stopAtEnd`, a missing topic is an error: the consumer would wait for it forever.
     if (this.#options.stopAtEnd === true) await Promise.all(missing.map((name) => this.#cluster.topicMetadata(name)));
-    else if (missing.length > 0) logger.warn({ topics: missing }, 'waiting for topics that do not exist yet');
+    else if (missing.length > 0)
+      logger.warn({ topics: missing }, 'subscribed topics do not exist; waiting for them to be created');
   }
 
   #open(groupId: string, isModern: boolean): Session {
@@ -225,7 +232,7 @@ export class ConsumerRuntime {
     const { rebalanceTimeoutMs = 300_000, sessionTimeoutMs = 45_000, heartbeatIntervalMs = 3000 } = this.#options;
     const onEnd = (error?: unknown): void => {
       const isTooNew = error instanceof KafkaError && error.code === 'UNSUPPORTED_VERSION';
-      // A cluster that does not have the newer protocol, or does not want it, gets the older one.
+      // Fall back to the classic protocol if the cluster does not support or has disabled KIP-848.
       if (isModern && protocol === 'auto' && isTooNew && !this.isEnded) {
         this.#session?.stop();
         this.#session = this.#open(groupId, false);
@@ -261,7 +268,7 @@ export class ConsumerRuntime {
     this.#fetcher.kick();
   }
 
-  /** All partitions there are, or those that were asked for. */
+  /** Self-assigns all partitions of the subscribed topics, or those listed in the `partitions` option. */
   #takeAll(): void {
     const { partitions: chosen } = this.#options;
     const { topics } = this.#cluster.metadata.image;
@@ -291,7 +298,7 @@ export class ConsumerRuntime {
     const busy = [...feeds, this.#transacting].flatMap((feed) => feed?.idle() ?? []);
     await Promise.race([Promise.all(busy), this.#handlersGivenUp.promise]);
     if (this.groupId === undefined) return;
-    // What was lost meanwhile may be here again already, and is read anew.
+    // The partitions were lost while waiting. If they were reassigned since, they have new buffers.
     if (!feeds.some((feed) => this.feeds.has(feed))) return;
     await this.#options.onRevoked?.(partitions);
     await this.#commitQuietly(feeds);
@@ -307,11 +314,11 @@ export class ConsumerRuntime {
     tell(this.#options.onLost, partitions).catch((error: unknown) => this.#fail(error));
   }
 
-  /** What is not committed is read again, here or by whoever has the partition next. */
+  /** Auto-commits, and only logs a failure. Uncommitted messages are redelivered to the partition's next owner. */
   async #commitQuietly(feeds: readonly PartitionBuffer[]): Promise<void> {
     if (this.#options.commit === 'manual' || this.commitsBy === 'transaction') return;
     const rejection = await this.#committer?.commit(feeds).catch((error: unknown) => error);
-    if (rejection !== undefined) this.#cluster.logger.warn({ error: rejection }, 'offsets were not committed');
+    if (rejection !== undefined) this.#cluster.logger.warn({ error: rejection }, 'offset auto-commit failed');
   }
 
   #every(intervalMs: Millis, act: () => Promise<unknown>): void {
@@ -327,10 +334,10 @@ export class ConsumerRuntime {
 
   #fail(error: unknown): void {
     if (this.#state === 'closed') return;
-    // Who closes the client closes its consumers, also one that was made meanwhile.
+    // Closing the client stops its consumers without an error, including any created during the close.
     if (this.#cluster.isClosed) return this.#finish();
     this.#failure ??= error;
-    this.#cluster.logger.error({ error }, 'the consumer cannot go on');
+    this.#cluster.logger.error({ error }, 'the consumer stopped because of a fatal error');
     this.#finish();
   }
 
@@ -345,12 +352,12 @@ export class ConsumerRuntime {
   }
 }
 
-/** Whatever a listener does wrong comes as a rejection. */
+/** Calls a rebalance listener, turning a synchronous exception into a rejection. */
 async function tell(listener: ConsumerOptions['onAssigned'], partitions: Assignment): Promise<void> {
   await listener?.(partitions);
 }
 
-/** No group shares out the partitions. */
+/** Returns true if the consumer assigns partitions itself instead of joining a group. */
 function choosesItself({ group, partitions }: ConsumerOptions): boolean {
   return group === undefined || partitions !== undefined;
 }

@@ -1,4 +1,4 @@
-/** A place in a group of the consumer protocol (KIP-848): does what ConsumerMember says. */
+/** Group membership with the consumer protocol (KIP-848). Executes the effects of the ConsumerMember state machine. */
 import { Driver, randomUuid, type Millis } from '@tidelog/core';
 import { ConsumerGroupHeartbeat } from '@tidelog/protocol';
 import { ConsumerMember, type ConsumerMemberEffect, type ConsumerMemberInput } from './core/consumer-member.ts';
@@ -68,8 +68,8 @@ export class ConsumerSession implements Session {
   }
 
   /**
-   * Asks until it knows: a coordinator may have heard of a new topic before this client's broker has, and a member that
-   * had nothing to read for long knows none any more.
+   * Refreshes metadata to resolve the topic IDs in an assignment. The coordinator may know a new topic before other
+   * brokers do, and the cache of an idle member may have evicted the topic.
    */
   #learn(): void {
     if (this.#isLearning) return;

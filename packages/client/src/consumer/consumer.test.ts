@@ -57,18 +57,18 @@ async function read<M extends Message<unknown, unknown>>(consumer: Consumer<M>, 
   return messages;
 }
 
-test.each([undefined, 'orders', []])('topics that are no list of names are rejected: %j', (topics) => {
+test.each([undefined, 'orders', []])('rejects a topics option that is not a non-empty array: %j', (topics) => {
   const consume = (): unknown => new Kafka('localhost').consumer({ group: 'audit', topics: topics as string[] });
   expect(consume).toThrow("topics: ['orders']");
 });
 
-test('who reads to the end is told that a topic does not exist, in a group too', async () => {
+test('a group consumer with stopAtEnd rejects if a topic does not exist', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const consumer = kafka.consumer({ group: 'misspelt', topics: ['ordres'], stopAtEnd: true });
   await expect(read(consumer, 1)).rejects.toMatchObject({ code: 'UNKNOWN_TOPIC_OR_PARTITION' });
 });
 
-test('without a group: all partitions, from the beginning, with what comes later', async () => {
+test('a consumer without a group reads all partitions from the start, then new records', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'alone', 2);
   await produce(kafka, 'alone', ['a', 'b'], 0);
@@ -83,7 +83,7 @@ test('without a group: all partitions, from the beginning, with what comes later
   expect(seen.sort()).toEqual(['0@0:a', '0@1:b', '1@0:c', '1@1:d']);
 });
 
-test('a loop stops within what was fetched: at a pause, a seek, an unreadable message, or its end', async () => {
+test('iteration honors pause, seek, invalid records and close within already fetched data', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'steps');
   await produce(kafka, 'steps', ['0', '1', '2', 'x', '4']);
@@ -111,12 +111,12 @@ test('a loop stops within what was fetched: at a pause, a seek, an unreadable me
   expect(seen).toEqual([0]);
 });
 
-test('what was fetched and not read keeps within its memory, in which all partitions have their turn', async () => {
+test('fetching stays within maxBufferedBytes and serves all partitions fairly', async () => {
   let held = 0;
   const left = new Map(Array.from({ length: 6 }, (_, partition) => [partition, 10]));
-  /** By broker: the partitions of its session. */
+  /** The partitions in each broker's fetch session, by node ID. */
   const sessions = new Map<number | undefined, Set<number>>();
-  /** By broker: the partition that was read and brought nothing while the other one did. */
+  /** By node ID, the partition that got no records in the last fetch and must be served next. */
   const isNext = new Map<number | undefined, number | undefined>();
   const passedOver: number[] = [];
   const onCompleted = ({ api, nodeId, ...exchange }: RequestEvent): void => {
@@ -140,13 +140,13 @@ test('what was fetched and not read keeps within its memory, in which all partit
     const next = isNext.get(nodeId);
     if (next !== undefined && session.has(next) && !brought.has(next)) passedOver.push(next);
     const others = [...session].filter((partition) => !brought.has(partition) && left.get(partition) !== 0);
-    // In Apache Kafka partitions take turns from the second request of a session on.
+    // Apache Kafka rotates partitions starting with the second request of a session.
     isNext.set(nodeId, request.sessionEpoch > 0 && brought.size > 0 ? others[0] : undefined);
   };
   await using kafka = new Kafka({ brokers: servers.bootstrap, requestListener: { onCompleted } });
   await createTopic(kafka, 'large', 6);
   const recordBytes = 200_000;
-  // It is in the key and in the value.
+  // `produce` writes this string to both the key and the value.
   const value = 'x'.repeat(recordBytes / 2);
   for (let i = 0; i < 60; i++) await produce(kafka, 'large', [value], i % 6);
   const maxBufferedBytes = 1_500_000;
@@ -161,11 +161,11 @@ test('what was fetched and not read keeps within its memory, in which all partit
   }
   expect(read).toBe(60);
   expect(passedOver).toEqual([]);
-  // One batch of each partition is taken in any case, and some 1 MiB is with the loop.
+  // Allow for one extra batch per partition and about 1 MiB that was already delivered to the loop.
   expect(most).toBeLessThan(maxBufferedBytes + 2 ** 20 + 7 * 1.01 * recordBytes);
 });
 
-test('a broker is told what changes, all of it when it has forgotten the rest, and the end', async () => {
+test('fetches incrementally, recreates an evicted fetch session and closes it on shutdown', async () => {
   const requests: RequestOf<typeof Fetch>[] = [];
   let sessionId = 0;
   const onCompleted = ({ api, request, response }: RequestEvent): void => {
@@ -178,20 +178,20 @@ test('a broker is told what changes, all of it when it has forgotten the rest, a
   const seen: string[] = [];
   const consumer = kafka.consumer({ topics: ['remembered'], maxFetchWaitMs: 100 });
   const running = consumer.run((message) => void seen.push(valueOf(message)));
-  await until(() => (requests.at(-1)?.sessionEpoch ?? 0) > 1, 'there is a session');
+  await until(() => (requests.at(-1)?.sessionEpoch ?? 0) > 1, 'a fetch session exists');
   expect(requests.at(-1)?.topics).toEqual([]);
   const end = { sessionId, sessionEpoch: -1, topics: [] };
   await kafka.cluster.request(routeTo.leader('remembered', 0), Fetch, { ...end, maxWaitMs: 0, minBytes: 0 });
   await produce(kafka, 'remembered', ['a']);
-  // A fetch that was waiting may have brought it, and then there is no other session yet.
-  await until(() => seen.length === 1 && sessionId !== 0 && sessionId !== end.sessionId, 'there is another session');
+  // A pending fetch may have returned the record before the new session was created.
+  await until(() => seen.length === 1 && sessionId !== 0 && sessionId !== end.sessionId, 'a new fetch session exists');
   await consumer.close();
   await running;
   expect(requests.at(-1)).toMatchObject({ sessionEpoch: -1, topics: [] });
   expect(requests.at(-1)?.sessionId).not.toBe(end.sessionId);
 });
 
-test('the next fetch has left when the first message of an answer is handled', async () => {
+test('sends the next fetch before delivering the first message of a response', async () => {
   let handled = 0;
   const fetchedAfter: number[] = [];
   const openStream: OpenStream = ({ host, port }, onOpen) => {
@@ -211,11 +211,11 @@ test('the next fetch has left when the first message of an answer is handled', a
   for await (const _ of kafka.consumer({ topics: ['ahead'] })) {
     if (++handled === 500) break;
   }
-  // One brought the first messages.
+  // Two fetches: the one that returned the first messages, and the prefetch.
   expect(fetchedAfter.filter((count) => count === 0)).toHaveLength(2);
 });
 
-test('a member that waited for partitions for long reads those that it is given in the end', async () => {
+test('an idle member whose metadata was evicted reads the partitions it is later assigned', async () => {
   const metadataMaxAgeMs = 50;
   await using kafka = new Kafka({ brokers: servers.bootstrap, metadataMaxAgeMs });
   await using other = new Kafka(servers.bootstrap);
@@ -224,14 +224,14 @@ test('a member that waited for partitions for long reads those that it is given 
   const first = other.consumer({ group: 'patient', topics: ['patience'], protocol: 'consumer', commit: 'manual' });
   expect((await read(first, 1)).map(valueOf)).toEqual(['a']);
   const reading = read(kafka.consumer({ group: 'patient', topics: ['patience'], protocol: 'consumer' }), 1);
-  // What nobody has asked for between two refreshes is forgotten.
+  // Wait for the periodic refresh to evict the unused topic.
   while (kafka.cluster.metadata.image.topics.size === 0) await new Promise((resolve) => setTimeout(resolve, 10));
   while (kafka.cluster.metadata.image.topics.size > 0) await new Promise((resolve) => setTimeout(resolve, 10));
   await first.close();
   expect((await reading).map(valueOf)).toEqual(['a']);
 });
 
-test('a member finds its place in a topic that it had forgotten when another gave it a partition', async () => {
+test('a classic member finds its offset in a newly assigned topic whose metadata was evicted', async () => {
   await using kafka = new Kafka({ brokers: servers.bootstrap, metadataMaxAgeMs: 50 });
   await using other = new Kafka(servers.bootstrap);
   const options = { group: 'by name', topics: ['named'], protocol: 'classic' } as const;
@@ -250,7 +250,7 @@ test('a member finds its place in a topic that it had forgotten when another gav
   await running;
 });
 
-test('a signal ends a loop over batches, also one that waits, and the next one goes on there', async () => {
+test('aborting the signal ends batches(), even while waiting, and the next loop resumes', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'signalled');
   await produce(kafka, 'signalled', ['a', 'b']);
@@ -267,7 +267,7 @@ test('a signal ends a loop over batches, also one that waits, and the next one g
   expect(seen).toEqual(['a', 'b']);
 });
 
-test('a seek while partitions are being assigned decides where reading begins', async () => {
+test('a seek in onAssigned sets the starting offset', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'sought');
   await produce(kafka, 'sought', ['a', 'b', 'c']);
@@ -278,14 +278,14 @@ test('a seek while partitions are being assigned decides where reading begins', 
   expect(seen).toEqual(['c']);
 });
 
-test('reads partitions of its own choice, and the group remembers how far', async () => {
+test('a consumer with manually assigned partitions commits its offsets to the group', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'chosen', 3);
   for (const partition of [0, 1, 2]) await produce(kafka, 'chosen', [`${partition}a`, `${partition}b`], partition);
   const options = { group: 'chosen', topics: ['chosen'], partitions: { chosen: [1] } };
   const first = kafka.consumer(options);
   expect((await read(first, 2)).map(valueOf)).toEqual(['1a', '1b']);
-  // The loop was left in the middle of the second.
+  // The loop exited during the second message, so that message is not committed.
   await first.close();
   const seen: string[] = [];
   for await (const message of kafka.consumer({ ...options, partitions: [1, 2], stopAtEnd: true })) {
@@ -294,7 +294,7 @@ test('reads partitions of its own choice, and the group remembers how far', asyn
   expect(seen.sort()).toEqual(['1b', '2a', '2b']);
 });
 
-test('a group without members hears each time how far it is, for it forgets what nobody repeats', async () => {
+test('a manually assigned consumer recommits unchanged offsets so that they do not expire', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'quiet');
   await produce(kafka, 'quiet', ['a']);
@@ -310,7 +310,7 @@ test('a group without members hears each time how far it is, for it forgets what
   expect(commits).toBe(2);
 });
 
-test('ends at the end when it is told to, also of empty partitions', async () => {
+test('stopAtEnd finishes at the end offsets, including for empty partitions', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'ends', 3);
   await produce(kafka, 'ends', ['a', 'b'], 1);
@@ -322,24 +322,24 @@ test('ends at the end when it is told to, also of empty partitions', async () =>
   expect(seen).toEqual(['a', 'b', 'a', 'b']);
 });
 
-test('a loop ends with the client, whoever was first, and does not begin without one', async () => {
+test('closing the client ends its consumers, and a later consumer rejects with CLOSED', async () => {
   const kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'closing');
   const late: Promise<unknown>[] = [];
   const onRevoked = (): void => void late.push(read(kafka.consumer({ topics: ['closing'] }), 1));
   const consumer = kafka.consumer({ group: 'closing', topics: ['closing'], onRevoked });
   const running = consumer.run(() => undefined);
-  await until(() => consumer.assignment.size === 1, 'it has the partition');
+  await until(() => consumer.assignment.size === 1, 'the partition is assigned');
   await kafka.close();
   await running;
   expect(await Promise.all(late)).toEqual([[]]);
   await expect(read(kafka.consumer({ topics: ['closing'] }), 1)).rejects.toMatchObject({ code: 'CLOSED' });
 });
 
-test('the types of a topic flow to the handler, and what cannot be read is named', async () => {
+test('deserializes typed topics and reports the offset of an invalid record', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'typed');
-  await produce(kafka, 'typed', ['{"amount":3}', 'no json']);
+  await produce(kafka, 'typed', ['{"amount":3}', 'invalid JSON']);
   const orders = topic('typed', { key: string, value: json<{ amount: number }>() });
   const amounts: number[] = [];
   const reading = (async () => {
@@ -347,12 +347,12 @@ test('the types of a topic flow to the handler, and what cannot be read is named
   })();
   await expect(reading).rejects.toMatchObject({
     code: 'INVALID_RECORD',
-    message: expect.stringContaining('Cannot read the record at offset 1 of typed-0'),
+    message: expect.stringContaining('Cannot deserialize the record at offset 1 of typed-0'),
   });
   expect(amounts).toEqual([3]);
 });
 
-test('what cannot be read is reported and passed over where somebody takes it, however messages are read', async () => {
+test('onInvalid receives and skips invalid records in every consumption mode', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'partly');
   await produce(kafka, 'partly', ['x', '1', 'x', 'x', '2', 'x']);
@@ -370,15 +370,15 @@ test('what cannot be read is reported and passed over where somebody takes it, h
   expect(invalid.join(' ')).toBe('0:x 2:x 3:x 5:x '.repeat(4).trimEnd());
 });
 
-describe.each(['consumer', 'classic'] as const)('a group of the %s protocol', (protocol) => {
-  test('goes on where it was, and repeats what was not processed', async () => {
+describe.each(['consumer', 'classic'] as const)('consumer group with the %s protocol', (protocol) => {
+  test('resumes at the committed offset and redelivers unprocessed messages', async () => {
     await using kafka = new Kafka(servers.bootstrap);
     const name = `on-${protocol}`;
     await createTopic(kafka, name);
     await produce(kafka, name, ['0', '1', '2', '3']);
     const options = { group: `on-${protocol}`, topics: [name], protocol };
     await using first = kafka.consumer(options);
-    // The loop is left in the middle of the third: two are processed.
+    // The loop exits during the third message, so two count as processed.
     expect((await read(first, 3)).map(valueOf)).toEqual(['0', '1', '2']);
     expect((await read(first, 1)).map(valueOf)).toEqual(['2']);
     await first.close();
@@ -386,7 +386,7 @@ describe.each(['consumer', 'classic'] as const)('a group of the %s protocol', (p
     expect((await read(second, 2)).map(valueOf)).toEqual(['2', '3']);
   });
 
-  test('shares the partitions of a topic, and hands them over with what is processed', async () => {
+  test('rebalances partitions between members without duplicate delivery', async () => {
     await using kafka = new Kafka(servers.bootstrap);
     const name = `shared-${protocol}`;
     await createTopic(kafka, name, 4);
@@ -396,14 +396,17 @@ describe.each(['consumer', 'classic'] as const)('a group of the %s protocol', (p
     const options = { group: name, topics: [name], protocol, heartbeatIntervalMs: 100 };
     const [first, second] = [kafka.consumer(options), kafka.consumer(options)];
     const firstRun = first.run(handler);
-    await until(() => seen.length === 8, 'the first one reads all');
+    await until(() => seen.length === 8, 'the first member has read all records');
     const secondRun = second.run(handler);
-    await until(() => [first, second].every(({ assignment }) => (assignment.get(name) ?? []).length === 2), 'two each');
+    await until(
+      () => [first, second].every(({ assignment }) => (assignment.get(name) ?? []).length === 2),
+      'two partitions each',
+    );
     for (let partition = 0; partition < 4; partition++) await produce(kafka, name, ['z'], partition);
-    await until(() => seen.length === 12, 'the news are read');
+    await until(() => seen.length === 12, 'the new records are read');
     expect(new Set(seen).size).toBe(12);
     await first.close();
-    await until(() => second.assignment.get(name)?.length === 4, 'the other one has all');
+    await until(() => second.assignment.get(name)?.length === 4, 'the second member owns all partitions');
     await second.close();
     await Promise.all([firstRun, secondRun]);
   });
@@ -414,5 +417,5 @@ async function until(isTrue: () => boolean, what: string): Promise<void> {
     if (isTrue()) return;
     await new Promise((done) => void setTimeout(done, 100));
   }
-  throw new Error(`not within a minute: ${what}`);
+  throw new Error(`timed out after 60 s waiting until ${what}`);
 }

@@ -1,13 +1,4 @@
-/**
- * Reads topics, alone or as a member of a group. Three ways lead to the messages, one at a time:
- *
- *   await consumer.run(handler, { concurrency })          handlers, retries
- *   for await (const message of consumer)                 the next turn of the loop says that the last one is processed
- *   for await (const batch of consumer.batches())         the same with many messages of one partition
- *
- * Nothing is connected before the first message is wanted. An offset is committed when its message was processed. The
- * loops end when the consumer or its client is closed, throw when it cannot go on, and stop for no other reason.
- */
+/** The public consumer API. */
 import type { Millis } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
 import { sleep } from '../cluster/retry-deadline.ts';
@@ -27,50 +18,75 @@ import type { Message } from './message.ts';
 import type { ConsumerOptions } from './options.ts';
 import type { HandedOut } from './partition-buffer.ts';
 
+/** Options for {@link Consumer.batches} and {@link Consumer.transform}. */
 export interface BatchOptions {
-  /** Default 500. A batch has what is there, and does not wait for more. */
+  /**
+   * The maximum number of messages in a batch. The consumer does not wait for a batch to fill.
+   * @defaultValue 500
+   */
   readonly maxMessages?: number | undefined;
-  /** Ends the loop when it aborts, after the batch that is in hand. */
+  /** Ends the loop after the current batch. */
   readonly signal?: AbortSignal | undefined;
 }
 
+/** Processes one batch inside a transaction. Produce the output with `transaction.send`. */
 export type TransformHandler<M> = (batch: MessageBatch<M>, transaction: Transaction) => unknown;
 
 const retryMs = 100;
 const batchMessages = 500;
-/** A loop over messages takes so many from their partition at a time. */
+/** How many records the message iterator takes from a partition's buffer at a time. */
 const recordsAtOnce = 100;
 
+/** The consumer lag and offsets of one assigned partition. */
 export interface PartitionLag {
+  /** The topic name. */
   readonly topic: string;
+  /** The partition number. */
   readonly partition: number;
-  /** Records that are not processed yet; undefined until the partition was asked. */
+  /** The number of records not yet processed. Undefined until the first fetch response. */
   readonly lag: number | undefined;
   /**
-   * For how long no broker has said how many there are: under a second as a rule, more while the partition is paused,
-   * its messages wait for their handler, or its broker is silent.
+   * Milliseconds since the partition's last fetch response. This is normally under a second. It grows while the
+   * partition is paused, its buffer is full or its broker is unreachable.
    */
   readonly ageMs: Millis;
-  /** The offset of the first record that is not processed; undefined while nobody knows where to begin. */
+  /** The offset of the first unprocessed record. Undefined until the starting position is known. */
   readonly processed: number | undefined;
-  /** What the group has committed; -1 for nothing. */
+  /** The group's committed offset, or -1 if there is none. */
   readonly committed: number;
-  /** Where `commit()` would take the group: to `processed`, unless more was committed since the last seek. */
+  /** The offset that `commit()` would commit: `processed`, or a higher one committed explicitly since the last seek. */
   readonly nextCommit: number | undefined;
 }
 
+/**
+ * Consumes topics, either standalone or as a member of a consumer group. Create one with `kafka.consumer()`.
+ *
+ * Read with one of these at a time: `for await (const message of consumer)`, {@link batches}, {@link run}, {@link
+ * runBatches} or {@link transform}. The consumer connects and joins its group on the first read.
+ *
+ * Delivery is at least once: by default, an offset is committed only after its message was processed. Group heartbeats
+ * run in the background, independently of handlers. Retriable errors are retried indefinitely; use {@link health} to
+ * observe them.
+ *
+ * @example
+ * ```ts
+ * await using consumer = kafka.consumer({ group: 'audit', topics: ['orders'] });
+ * for await (const { key, value } of consumer) console.log(String(key), String(value));
+ * ```
+ */
 export class Consumer<M extends Message<unknown, unknown> = Message> implements AsyncIterable<M>, AsyncDisposable {
   readonly #cluster: Cluster;
   readonly #intake: ConsumerRuntime;
   readonly #onClosed: () => void;
   #isRead = false;
 
+  /** Applications call `kafka.consumer()` instead. */
   constructor(cluster: Cluster, options: ConsumerOptions, onClosed: () => void) {
-    // Plain JavaScript may leave them out, or give one name alone.
+    // JavaScript callers may omit `topics` or pass a single string.
     if (!Array.isArray(options.topics) || options.topics.length === 0) {
       throw new KafkaError(
         'INVALID_ARGUMENT',
-        "Name the topics in a list: consumer({ group: 'audit', topics: ['orders'] })",
+        "The topics option must be a non-empty array, for example consumer({ group: 'audit', topics: ['orders'] })",
       );
     }
     this.#cluster = cluster;
@@ -79,25 +95,64 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   }
 
   /**
-   * Calls the handler for every message. Resolves when the consumer is closed or the signal aborts; rejects when a
-   * handler has failed for good or the consumer cannot go on. To stop from inside a handler abort the signal.
+   * Calls the handler for each message, in order within each partition unless `orderBy` says otherwise. A message
+   * counts as processed when its handler returns or its promise resolves.
+   *
+   * Resolves when the consumer is closed, the signal aborts or `stopAtEnd` is reached, after running handlers have
+   * finished. To stop from inside a handler, abort the signal.
+   *
+   * @throws The handler's error once its retries are exhausted, unless `onFailed` or `deadLetter` is set.
+   * @throws {KafkaError} `INVALID_RECORD` if deserialization fails and no callback or dead-letter topic handles it;
+   *   `INVALID_ARGUMENT` if the consumer is already being read; `CLOSED` if the client was closed before the first
+   *   read; `UNKNOWN_TOPIC_OR_PARTITION` for a missing topic, unless a group member can wait for it; or an error that
+   *   stops the consumer, such as `TOPIC_AUTHORIZATION_FAILED`, `GROUP_AUTHORIZATION_FAILED`, `FENCED_INSTANCE_ID` or
+   *   `CORRUPT_MESSAGE`.
+   * @example
+   * ```ts
+   * await consumer.run(async ({ value }) => await save(value), { concurrency: 8, orderBy: 'key', retry: 3 });
+   * ```
    */
   async run(handler: MessageHandler<M>, options: RunOptions = {}): Promise<void> {
     await this.#alone(() => new HandlerRun(this.#cluster, this.#intake, handler, options).run());
   }
 
-  /** The same with many messages of one partition at a time. */
+  /**
+   * Calls the handler with batches of messages from one partition. A partition's batches are processed in order, one at
+   * a time. Resolves under the same conditions as {@link run}.
+   *
+   * @throws The handler's error, without retries, or the `KafkaError` codes listed for {@link run}.
+   * @example
+   * ```ts
+   * await consumer.runBatches(async ({ messages }) => await insertAll(messages), { maxMessages: 1000 });
+   * ```
+   */
   async runBatches(handler: BatchHandler<M>, options: BatchRunOptions = {}): Promise<void> {
     await this.#alone(() => new BatchRun(this.#cluster, this.#intake, handler, options).run());
   }
 
-  /** A message that the loop was left with, by `break` or an error, does not count as processed and comes again. */
+  /**
+   * Iterates over messages. A message counts as processed when the loop requests the next one. If the loop exits
+   * through `break` or an exception, the current message is redelivered. The loop ends when the consumer is closed or
+   * `stopAtEnd` is reached.
+   *
+   * @throws {KafkaError} The codes listed for {@link run}.
+   */
   [Symbol.asyncIterator](): AsyncIterator<M, void, undefined> {
     const { onInvalid } = this.#intake;
     const isEnded = (): boolean => this.#intake.isEnded;
     return new MessageLoop<M>(this.#read({ maxMessages: recordsAtOnce }, 'processed'), { isEnded, onInvalid });
   }
 
+  /**
+   * Iterates over batches of messages, each from one partition. A batch counts as processed when the loop requests the
+   * next one. If the loop exits through `break` or an exception, the current batch is redelivered.
+   *
+   * @throws {KafkaError} The codes listed for {@link run}.
+   * @example
+   * ```ts
+   * for await (const { messages } of consumer.batches({ maxMessages: 100 })) await insertAll(messages);
+   * ```
+   */
   async *batches(options: BatchOptions = {}): AsyncGenerator<MessageBatch<M>, void, undefined> {
     for await (const open of this.#read(options, 'processed')) {
       const messages = (await messagesOf(open, this.#intake.onInvalid)) as M[];
@@ -106,7 +161,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     }
   }
 
-  /** What is not finished when the next one is asked for, or the loop is left, comes again. */
+  /** Yields leases. Records still unprocessed when the caller resumes or exits the generator are redelivered. */
   async *#read(options: BatchOptions, commits: CommitsBy): AsyncGenerator<HandedOut, void, undefined> {
     this.#take(commits);
     const stop = (): void => this.#intake.feeds.filled.wake();
@@ -127,19 +182,30 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   }
 
   /**
-   * Reads, processes and writes exactly once: what the handler writes and how far the group has read are committed
-   * together, or not at all. A batch whose transaction was aborted comes again; a handler's own error ends it.
+   * Runs an exactly-once consume-transform-produce loop. For each batch, one transaction commits the handler's output
+   * together with the consumed offsets. After an abortable or retriable `KafkaError`, the batch is redelivered unless
+   * its transaction committed. Resolves under the same conditions as {@link run}.
    *
-   * @example await consumer.transform(producer, (batch, tx) => { for (const each of batch) tx.send(invoices, each); });
+   * @throws The handler's own error, after aborting the transaction.
+   * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer has no `group` or the producer has no `transactionalId`;
+   *   `PRODUCER_FENCED` if another producer took over the transactional ID; or the codes listed for {@link run}.
+   * @example
+   * ```ts
+   * const producer = kafka.producer({ transactionalId: 'invoicer-1' });
+   * await consumer.transform(producer, (batch, transaction) => {
+   *   for (const { key, value } of batch) transaction.send('invoices', { key, value });
+   * });
+   * ```
    */
   async transform(producer: Producer, handler: TransformHandler<M>, options: BatchOptions = {}): Promise<void> {
     const { groupId } = this.#intake;
-    if (groupId === undefined) throw new KafkaError('INVALID_ARGUMENT', 'Only a consumer with a group can transform');
+    if (groupId === undefined)
+      throw new KafkaError('INVALID_ARGUMENT', 'transform() requires a consumer with the group option');
     for (;;) {
-      // Who has to stop tries once more to leave nothing open, not for as long as the coordinator is away.
+      // When stopping, make one last attempt to end an open transaction instead of retrying indefinitely.
       const isLast = this.#intake.isEnded || options.signal?.aborted === true;
       try {
-        // Ends what the process or the attempt before has left open, so that the group can say how far it is.
+        // End any transaction left open by an earlier process or attempt, so that the group's offsets are stable.
         await producer.transaction(() => undefined);
         for await (const open of this.#read(options, 'transaction')) {
           const batch = batchOf(open.feed, (await messagesOf(open, this.#intake.onInvalid)) as M[]);
@@ -151,7 +217,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
         if (isLast || !passes(error)) throw error;
         this.#cluster.logger.warn(
           { err: error },
-          'a transaction has failed; its messages come again unless they count',
+          'transaction failed; its messages will be redelivered unless it was committed',
         );
         await sleep(this.#cluster.world, retryMs);
       }
@@ -167,16 +233,17 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     const { feed, end } = open;
     const { topicId } = feed;
     const commitAt = async (offset: number, transaction: Transaction): Promise<void> => {
-      // Whoever has lost the partition may be a member again, whose word for it would count.
+      // Check ownership locally. A member that lost the partition may have rejoined with a valid epoch.
       if (!this.#intake.feeds.has(feed) || feed.topicId !== topicId) {
-        const text = `${feed.name} went to another member, or was made anew, while it was processed`;
+        const text = `Partition ${feed.name} was reassigned or its topic was recreated during the transaction`;
         throw new KafkaError('STALE_MEMBER_EPOCH', text);
       }
       const place = { topic, partition, offset, leaderEpoch: feed.positionEpoch };
       await transaction.commitOffsets(groupId, [place], this.#intake.place);
     };
     if (feed.isSought) {
-      // The group follows a seek first: else its offset from before could be taken for the commit of this batch.
+      // Commit the seek position first. Otherwise the older committed offset could be mistaken for this batch's commit
+      // after a failure.
       await producer.transaction((transaction) => commitAt(open.from, transaction));
       feed.isSought = open.isStale;
     }
@@ -188,12 +255,13 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
         mayCount = true;
       });
     } catch (error) {
-      // The commit may have succeeded: only the group's offset says whether these messages are still to come.
+      // The commit may have succeeded. Only the group's committed offset shows whether to redeliver the batch.
       if (mayCount && !feed.isSought) this.#intake.findAgain(feed);
       throw error;
     } finally {
-      // Lost and given again while the offset was on its way, the partition may be read from the offset before it. The
-      // group need not reject that commit: it may have counted this member as the owner all along (seed 25002263).
+      // If the partition was lost and reassigned while the offset commit was in flight, its new buffer may have loaded
+      // the previous offset. The coordinator can still accept the commit, because it may have treated this member as
+      // the owner throughout (simulation seed 25002263).
       const again = this.#intake.feeds.get(topic, partition) ?? feed;
       const isSameTopic = this.#cluster.metadata.image.topics.get(topic)?.topicId === topicId;
       const unprocessed = isSameTopic ? open.from : undefined;
@@ -203,14 +271,28 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   }
 
   /**
-   * Commits what is processed, or exactly these offsets, now. Rejects when the group does not take it, since the
-   * partitions went to others.
+   * Commits the given offsets, or by default the processed offsets of all assigned partitions. Commits are sent one at
+   * a time, in call order.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer has no group, an offset is invalid or a partition is not
+   *   assigned; `UNKNOWN_MEMBER_ID`, `ILLEGAL_GENERATION`, `STALE_MEMBER_EPOCH` or `REBALANCE_IN_PROGRESS` after a
+   *   rebalance; `GROUP_AUTHORIZATION_FAILED`; or `TIMED_OUT`.
+   * @example
+   * ```ts
+   * await consumer.commit([{ topic, partition, offset: message.offset + 1 }]);
+   * ```
    */
   commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
     return this.#intake.commit(offsets);
   }
 
-  /** Reads on from an offset; the partition must be one that this consumer has. */
+  /**
+   * Sets the next offset to read from an assigned partition and discards its buffered messages. Call it from
+   * `onAssigned` to choose a starting offset.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` if the partition is not assigned or the offset is not a non-negative
+   *   integer.
+   */
   seek(topic: string, partition: number, offset: number): void {
     const feed = this.#intake.feeds.mine({ topic, partition, offset });
     feed.seek(offset);
@@ -219,22 +301,24 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   }
 
   /**
-   * Hands out nothing of a topic, or of one partition, until `resume`: also when the partition goes to another member
-   * meanwhile and comes back. The place in the group is kept.
+   * Stops fetching and delivering messages from a topic, or from one partition, until {@link resume}. The consumer
+   * stays in its group, and the pause persists across rebalances.
    */
   pause(topic: string, partition?: number): void {
     this.#intake.feeds.setPaused(true, topic, partition);
   }
 
+  /** Resumes a topic, or one partition, after {@link pause}. */
   resume(topic: string, partition?: number): void {
     this.#intake.feeds.setPaused(false, topic, partition);
   }
 
-  /** The partitions that it has now. */
+  /** The partitions currently assigned to this consumer. */
   get assignment(): Assignment {
     return this.#intake.feeds.assignment;
   }
 
+  /** Returns the consumer lag of each assigned partition as of the last fetch. Sends no request. */
   lag(): PartitionLag[] {
     const now = this.#cluster.world.clock.monotonic();
     return this.#intake.feeds.all.map((feed) => {
@@ -243,25 +327,28 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     });
   }
 
-  /** Whether it reads, or what keeps it from that while it goes on trying. */
+  /** Reports problems that keep the consumer from making progress, for use in a health check. Sends no request. */
   health(): ConsumerHealth {
     return this.#intake.health;
   }
 
   /**
-   * Waits for the handlers (30 s at most), commits, and leaves the group. Who awaits it inside of a handler or a loop
-   * waits for himself.
+   * Waits up to 30 seconds for running handlers, commits processed offsets unless `commit` is `'manual'`, and leaves
+   * the group. A static member keeps its assignment until its session times out.
+   *
+   * Do not await `close()` in a handler or loop body. It waits for that code to finish, so it blocks for 30 seconds.
    */
   async close(): Promise<void> {
     await this.#intake.close();
     this.#onClosed();
   }
 
+  /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  /** What is there of one partition; waits for the first message. Undefined when the consumer or the loop has ended. */
+  /** Waits for buffered records from any one partition. Returns undefined when the consumer or the loop has ended. */
   async #next({ maxMessages = batchMessages, signal }: BatchOptions): Promise<HandedOut | undefined> {
     const { feeds } = this.#intake;
     for (;;) {
@@ -275,7 +362,10 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
 
   #take(commits: CommitsBy): void {
     if (this.#isRead)
-      throw new KafkaError('INVALID_ARGUMENT', 'Somebody reads from this consumer already; make another one');
+      throw new KafkaError(
+        'INVALID_ARGUMENT',
+        'The consumer is already being read: only one loop or run can be active at a time',
+      );
     this.#intake.commitsBy = commits;
     this.#intake.start();
     this.#isRead = true;
@@ -291,7 +381,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   }
 }
 
-/** Whether the next transaction may succeed. */
+/** Returns true if a new transaction may succeed after this error. */
 function passes(error: unknown): boolean {
   if (!(error instanceof KafkaError) || error.fatal) return false;
   return error.abortable || error.retriable || error.code === 'COMMIT_UNKNOWN';

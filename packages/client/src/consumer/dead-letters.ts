@@ -1,4 +1,4 @@
-/** Messages that no attempt could process, in a topic of their own, so that the others go on and none is lost. */
+/** Writes messages that could not be processed to a dead-letter topic, so that consumption continues without loss. */
 import type { Cluster } from '../cluster/cluster.ts';
 import { Producer } from '../producer/producer.ts';
 import type { Message } from './message.ts';
@@ -12,7 +12,7 @@ export class DeadLetters {
     this.#producer = new Producer(cluster);
   }
 
-  /** Resolves when it is on all in-sync replicas. */
+  /** Writes the message with `dead-letter-*` headers. Resolves when all in-sync replicas have acknowledged it. */
   async write(error: unknown, { topic, partition, offset, timestamp, ...message }: FailedMessage): Promise<void> {
     const { key, value } = message;
     const facts = {
@@ -34,7 +34,8 @@ export class DeadLetters {
   }
 }
 
-/** As it came, in bytes. */
+/** A message that could not be processed. Its key and value are the original bytes. */
 export interface FailedMessage extends Message {
+  /** The number of processing attempts, including the first. */
   readonly attempts: number;
 }

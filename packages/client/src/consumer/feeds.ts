@@ -1,20 +1,20 @@
-/** The partitions that a consumer has now, and the next record of whichever of them has one. */
+/** The consumer's assigned partitions. Holds their buffers and pause state, and delivers from them round-robin. */
 import { KafkaError } from '../kafka-error.ts';
 import type { OffsetToCommit } from '../producer/transactional-id.ts';
 import { assignmentOf, pairsOf, type Assignment } from './core/assignment.ts';
 import type { HandedOut, PartitionBuffer } from './partition-buffer.ts';
 import { Wakeup } from './wakeup.ts';
 
-/** So many records of one partition come in a row before another one has its turn. */
+/** How many consecutive records one partition may deliver before the next partition is served. */
 const recordsInARow = 500;
 
 export class Feeds {
-  /** Something can be handed out that could not before, or the consumer has ended. */
+  /** Signaled when new records may be deliverable or the consumer has stopped. */
   readonly filled = new Wakeup();
-  /** Something can be fetched that could not before. */
+  /** Called when a partition may have become fetchable. */
   onHungry: () => void = () => undefined;
   readonly #feeds = new Map<string, PartitionBuffer>();
-  /** By topic, whoever has its partitions now: whether it is paused, and the partitions that differ from that. */
+  /** The pause state of each topic and the partitions that are exceptions to it. It survives rebalances. */
   readonly #pauses = new Map<string, { readonly isPaused: boolean; readonly others: Set<number> }>();
   #order: PartitionBuffer[] = [];
   #turn = 0;
@@ -38,14 +38,14 @@ export class Feeds {
     return this.#feeds.get(keyOf(topic, partition));
   }
 
-  /** Throws INVALID_ARGUMENT for a partition that this consumer does not have, and for what is no offset. */
+  /** Returns the buffer for a seek or commit. Throws INVALID_ARGUMENT for an unassigned partition or invalid offset. */
   mine({ topic, partition, offset }: Pick<OffsetToCommit, 'topic' | 'partition' | 'offset'>): PartitionBuffer {
     if (!Number.isSafeInteger(offset) || offset < 0) {
-      throw new KafkaError('INVALID_ARGUMENT', `An offset is a whole number from 0 on, not ${offset}`);
+      throw new KafkaError('INVALID_ARGUMENT', `Invalid offset ${offset}: expected a non-negative integer`);
     }
     const feed = this.get(topic, partition);
     if (feed !== undefined) return feed;
-    const text = `This consumer does not have partition ${partition} of ${topic} now`;
+    const text = `Partition ${topic}-${partition} is not assigned to this consumer`;
     throw new KafkaError('INVALID_ARGUMENT', text);
   }
 
@@ -61,7 +61,7 @@ export class Feeds {
     this.#order = [...this.#feeds.values()];
   }
 
-  /** Whether a partition is read by this feed, and not given up, or lost and given anew. */
+  /** Returns true if this buffer is still current: its partition was not revoked, or lost and reassigned. */
   has(feed: PartitionBuffer): boolean {
     return this.get(feed.topic.name, feed.partition) === feed;
   }
@@ -71,12 +71,12 @@ export class Feeds {
     this.#order = [...this.#feeds.values()];
   }
 
-  /** What was abandoned is fetched again: no fetch may be under way for a feed that was full. */
+  /** Rewinds a partition to its abandoned records and wakes the fetcher, which is idle if the buffer was full. */
   rewind(feed: PartitionBuffer): void {
     if (feed.rewind()) this.onHungry();
   }
 
-  /** Of a whole topic unless a partition is named. It holds for partitions that come later, too. */
+  /** Pauses or resumes one partition, or a whole topic including partitions that are assigned later. */
   setPaused(isPaused: boolean, topic: string, partition?: number): void {
     const before = this.#pauses.get(topic) ?? { isPaused: false, others: new Set() };
     if (partition === undefined) this.#pauses.set(topic, { isPaused, others: new Set() });
@@ -96,12 +96,12 @@ export class Feeds {
   }
 
   /**
-   * The next records of one partition that `isFree`, so many at the most; undefined when there are none just now. It
-   * does not wait for more.
+   * Takes up to `maxRecords` buffered records from one partition for which `isFree` is true. Returns undefined if none
+   * are buffered.
    */
   take(maxRecords: number, isFree: (feed: PartitionBuffer) => boolean = () => true): HandedOut | undefined {
     const feeds = this.#order;
-    // One try more than there are feeds: who has just had its turn may have it again when no other has anything.
+    // One extra iteration lets the current partition continue if no other partition has records.
     for (let tried = 0; tried <= feeds.length; tried++) {
       const feed = feeds[this.#turn % feeds.length];
       if (feed !== undefined && this.#inARow < recordsInARow && feed.isReadable && isFree(feed)) {

@@ -1,7 +1,6 @@
 /**
- * Keeps the feeds filled: one fetch at a time to each broker that leads some of them, in a session in which only news
- * are told. A broker's task begins when one of its feeds has room and ends when none has, so that a consumer that is
- * paused costs nothing.
+ * Fills the partition buffers. Keeps one Fetch request in flight per broker, using incremental fetch sessions. A
+ * broker's fetch loop runs only while one of its partitions has buffer space, so a paused consumer sends no fetches.
  */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode, errorName, Fetch, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
@@ -16,7 +15,7 @@ import type { FetchedPartition, PartitionBuffer } from './partition-buffer.ts';
 export interface FetcherOptions {
   readonly cluster: Cluster;
   readonly feeds: Feeds;
-  /** Of connections that nobody else uses: a broker without news holds back its answer. */
+  /** The name of this consumer's dedicated fetch connections. A long poll would block other requests. */
   readonly purpose: string;
   readonly isReadCommitted: boolean;
   readonly rackId: string;
@@ -24,35 +23,38 @@ export interface FetcherOptions {
   readonly minFetchBytes?: number | undefined;
   readonly maxFetchWaitMs?: Millis | undefined;
   readonly partitionFetchBytes?: number | undefined;
-  /** The feed's position is out of the log's range, or in doubt: it is looked for anew. */
+  /** Called after OFFSET_OUT_OF_RANGE from the leader. The position must be reset. */
   readonly onLost: (feed: PartitionBuffer) => void;
-  /** There is another leader, whose log may be a shorter one: nothing is fetched before that was looked at. */
+  /** Called after a leader change. Fetching stops until the position is validated against the new leader's log. */
   readonly onMoved: (feed: PartitionBuffer) => void;
-  /** Nothing that a retry mends. */
+  /** Called with a non-retriable error. */
   readonly onFailure: (error: unknown) => void;
 }
 
 type Request = RequestInputOf<typeof Fetch>;
 
 const fetchMaxBytes = 16 * 1024 * 1024;
-/** While handlers are behind with a partition: it has room again soon, and must not wait for the others' silence. */
+/**
+ * The maximum fetch wait while a partition's buffer is full. That partition will need data again soon and must not wait
+ * for a long poll on idle partitions.
+ */
 const shortWaitMs: Millis = 50;
 const restMs: Millis = 100;
 const corruptTries = 3;
-/** Brokers give up a session that nobody uses after two minutes by themselves. */
+/** The time limit for closing a fetch session. Brokers can evict an unused session after two minutes anyway. */
 const goodbyeMs: Millis = 1000;
 
 export class Fetcher {
   readonly #options: FetcherOptions;
   readonly #busy = new Set<number>();
-  /** By broker. */
+  /** The fetch sessions by node ID. */
   readonly #sessions = new Map<number, FetchSession<PartitionBuffer>>();
   readonly #corrupt = new Map<PartitionBuffer, number>();
   readonly #partitionMaxBytes: number;
   readonly #maxWaitMs: Millis;
   #fetches = 0;
   #fetchedBytes = 0;
-  /** What the fetches that are under way may bring at the most. */
+  /** The sum of `maxBytes` over all in-flight fetches. */
   #askedBytes = 0;
   #isRefreshing = false;
   #isClosed = false;
@@ -64,7 +66,7 @@ export class Fetcher {
     options.feeds.onHungry = () => this.kick();
   }
 
-  /** Looks whether something can be fetched that could not before. */
+  /** Starts a fetch loop for every idle broker that has fetchable partitions. */
   kick(): void {
     if (this.#isClosed) return;
     for (const [nodeId] of this.#hungry()) {
@@ -81,7 +83,7 @@ export class Fetcher {
     await Promise.all([...this.#sessions.keys()].map((nodeId) => this.#leave(nodeId)));
   }
 
-  /** The feeds that have room, by the broker to read them from. */
+  /** Returns the partitions that are ready to fetch and have buffer space, grouped by broker. */
   #hungry(): Map<number, PartitionBuffer[]> {
     const { feeds, maxBufferedBytes, cluster } = this.#options;
     const byBroker = new Map<number, PartitionBuffer[]>();
@@ -124,7 +126,7 @@ export class Fetcher {
     }
   }
 
-  /** Ends the sessions with brokers that have nothing for this consumer any more: the next one may need the place. */
+  /** Closes the fetch sessions on brokers that no longer serve this consumer, to free their session cache slots. */
   #leaveOthers(): void {
     const { cluster, feeds } = this.#options;
     for (const nodeId of this.#sessions.keys()) {
@@ -144,7 +146,7 @@ export class Fetcher {
       const request = { ...last, maxWaitMs: 0, minBytes: 0, topics: [], forgottenTopicsData: [] };
       await within(cluster.world, goodbyeMs, cluster.requestOnce(routeTo.broker(nodeId), Fetch, request));
     } catch (error) {
-      cluster.logger.debug({ nodeId, error }, 'a fetch session is left to the broker to end');
+      cluster.logger.debug({ nodeId, error }, 'cannot close the fetch session; the broker will evict it');
     }
   }
 
@@ -159,12 +161,12 @@ export class Fetcher {
       const requestTimeoutMs = cluster.requestTimeoutMs + this.#maxWaitMs;
       response = await cluster.requestOnce(routeTo.broker(nodeId), Fetch, request, { purpose, requestTimeoutMs });
       if (!session.answered(response)) return;
-      if (response.errorCode !== ErrorCode.NONE) throw brokerError('Cannot fetch', response.errorCode);
+      if (response.errorCode !== ErrorCode.NONE) throw brokerError('Fetch request failed', response.errorCode);
     } catch (error) {
       if (this.#isClosed) return;
       if (!isRetriableError(error)) throw error;
       session.failed();
-      cluster.logger.debug({ nodeId, error }, 'a fetch failed, and is tried again');
+      cluster.logger.debug({ nodeId, error }, 'fetch request failed; retrying');
       for (const feed of feeds) this.#doubt(feed);
       return;
     } finally {
@@ -174,13 +176,13 @@ export class Fetcher {
     this.#fetches++;
     for (const { topic, topicId, partitions } of response.responses) {
       const name = topic === '' ? cluster.metadata.image.nameOf(topicId) : topic;
-      // The topic was forgotten meanwhile, and its news is not told a second time: all begins anew.
+      // The topic was evicted from the metadata cache. The session would not resend this data, so reset it.
       if (name === undefined) {
         session.failed();
         continue;
       }
       for (const fetched of partitions) {
-        // Meanwhile it may have been given up, or told to read elsewhere: where its log ends is true all the same.
+        // The partition may have been revoked or repositioned meanwhile. After a seek, the end offset is still valid.
         const feed = this.#options.feeds.get(name, fetched.partitionIndex);
         if (feed === undefined) continue;
         if (fetched.errorCode === ErrorCode.NONE) this.#hearEnd(feed, fetched);
@@ -188,9 +190,9 @@ export class Fetcher {
       }
     }
     const now = cluster.world.clock.monotonic();
-    // A partition that is not mentioned has no news; one with an error rests.
+    // A partition omitted from the response is up to date. Partitions with an error are backing off.
     for (const feed of feeds) if (feed.end !== undefined && feed.restsUntil <= now) feed.heardAt = now;
-    // Handlers that never wait for anything keep the loop busy until all is read: the next fetch has to leave before.
+    // Wake handlers only after the next fetch is sent. Handlers that never await I/O would otherwise delay it.
     cluster.world.timers.endOfTurn(() => this.#options.feeds.filled.wake());
   }
 
@@ -199,15 +201,15 @@ export class Fetcher {
     { named, forgotten, ...session }: SessionRequest<PartitionBuffer>,
   ): Request & { readonly maxBytes: number } {
     const { isReadCommitted, rackId, feeds: all, maxBufferedBytes } = this.#options;
-    // A broker fills its answer in this order, and the last ones would never have a turn while the first are busy.
+    // The broker fills the response in request order. Put the least recently served partitions first for fairness.
     const inTurn = named.toSorted((one, other) => one.lastFetch - other.lastFetch);
     const topics = byTopic(inTurn, ({ partition, leaderEpoch: currentLeaderEpoch, position: fetchOffset = 0 }) => {
       return { partition, currentLeaderEpoch, fetchOffset, partitionMaxBytes: this.#partitionMaxBytes };
     });
     const isBehind = all.all.some((feed) => feed.isReadable && feed.bufferedBytes >= this.#partitionMaxBytes);
-    // The first answer says where the end is, also when there is nothing to read: nobody should wait for that.
+    // The first fetch of a partition returns immediately, so that its end offset is known even if it has no records.
     const isNew = feeds.some(({ end }) => end === undefined);
-    // Shared with the brokers that are asked next. However little it is, an answer has one batch.
+    // Leave half of the free memory for other brokers. A broker returns at least one batch regardless of the limit.
     const room = (maxBufferedBytes - all.bufferedBytes - this.#askedBytes) / 2;
     return {
       ...session,
@@ -221,7 +223,7 @@ export class Fetcher {
     };
   }
 
-  /** Addresses of leaders that have just changed come with the answer (KIP-951). */
+  /** Stores the addresses of new leaders from a Fetch response (KIP-951). */
   #learn({ nodeEndpoints }: ResponseOf<typeof Fetch>): void {
     this.#options.cluster.metadata.image.addBrokers(nodeEndpoints);
   }
@@ -239,16 +241,16 @@ export class Fetcher {
         if (preferredReadReplica >= 0) feed.preferredReplica = preferredReadReplica;
         return this.#accept(feed, fetched);
       case ErrorCode.OFFSET_OUT_OF_RANGE:
-        // A follower may be behind: the leader decides.
+        // A follower may be lagging, so retry on the leader before resetting the position.
         if (feed.preferredReplica === undefined) return onLost(feed);
         feed.preferredReplica = undefined;
         return;
       case ErrorCode.TOPIC_AUTHORIZATION_FAILED:
-        return onFailure(brokerError(`Cannot read ${feed.name}`, errorCode));
+        return onFailure(brokerError(`Cannot fetch from ${feed.name}`, errorCode));
       default:
         cluster.logger.debug(
           { partition: feed.name, error: errorName(errorCode) },
-          'a fetch was rejected, and is repeated',
+          'fetch returned a partition error; retrying',
         );
         if (currentLeader.leaderId >= 0) {
           cluster.metadata.image.updateLeader(feed.topic.name, feed.partition, currentLeader);
@@ -267,14 +269,14 @@ export class Fetcher {
       if (!(error instanceof KafkaError)) throw error;
       const tries = (this.#corrupt.get(feed) ?? 0) + 1;
       this.#corrupt.set(feed, tries);
-      this.#options.cluster.logger.warn({ partition: feed.name, error }, 'a damaged answer is asked for again');
-      // It came so more than once: the log itself is damaged.
+      this.#options.cluster.logger.warn({ partition: feed.name, error }, 'fetched a corrupt batch; retrying');
+      // Repeated failures mean that the log itself is corrupt.
       if (tries >= corruptTries) this.#options.onFailure(error);
       else this.#doubt(feed);
     }
   }
 
-  /** The broker may not be the right one: the feed rests a moment, and is looked for anew. */
+  /** Backs off the partition after a fetch error and refreshes its leader. */
   #doubt(feed: PartitionBuffer): void {
     const { cluster } = this.#options;
     feed.preferredReplica = undefined;
@@ -283,7 +285,7 @@ export class Fetcher {
     this.#refresh();
   }
 
-  /** Asks where the leaders are, and goes on after a moment whatever the answer is. */
+  /** Refreshes metadata for the assigned topics, then resumes fetching after a backoff even if the refresh failed. */
   #refresh(): void {
     if (this.#isRefreshing || this.#isClosed) return;
     this.#isRefreshing = true;

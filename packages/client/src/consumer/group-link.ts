@@ -1,6 +1,6 @@
 /**
- * What the sessions of both protocols have in common: asking the coordinator, and telling the consumer what it has. The
- * connection is the member's own, so that heartbeats wait for nothing else.
+ * Logic shared by both group protocols: sending requests to the coordinator and applying assignment changes. Each
+ * member has a dedicated connection, so that other requests cannot delay its heartbeats.
  */
 import type { Millis } from '@tidelog/core';
 import type { RequestFor } from '@tidelog/net';
@@ -12,47 +12,47 @@ import type { MemberPlace } from './committer.ts';
 import type { Assignment } from './core/assignment.ts';
 import type { MemberIdentity, MembershipEffect } from './core/membership.ts';
 
-/** The consumer around a session. */
+/** The settings and callbacks that the consumer provides to its group session. */
 export interface SessionHost extends MemberIdentity {
   readonly cluster: Cluster;
-  /** Of connections that nobody else uses: the coordinator holds back the answer to a join, and all that follow it. */
+  /** The name of the member's dedicated connection. A pending JoinGroup blocks all later responses on it. */
   readonly purpose: string;
   readonly rebalanceTimeoutMs: Millis;
   readonly own: (partitions: Assignment) => void;
-  /** Resolves when the handlers have finished and what they did is committed. */
+  /** Revokes partitions. Resolves when their handlers have finished and the final commit has completed. */
   readonly revoke: (partitions: Assignment) => Promise<void>;
   readonly lose: (partitions: Assignment) => void;
   readonly onIdentity: (place: MemberPlace) => void;
-  /** Out of the group for good; without an error after `close`. */
+  /** Called when membership ends permanently. `error` is undefined after a normal `close`. */
   readonly onEnd: (error?: unknown) => void;
 }
 
-/** A place in a group, whichever protocol it is held by. */
+/** A consumer's group membership, independent of the group protocol. */
 export interface Session {
-  /** When the coordinator last answered, or before the first time it was asked. */
+  /** When the coordinator last responded, or when the session started if it has not responded yet. */
   readonly heardAt: Millis;
   subscribe(topics: readonly string[]): void;
-  /** The cluster's metadata has news. */
+  /** Notifies the session of a metadata update. */
   refreshed(): void;
-  /** Gives up what it has, then leaves; `onEnd` follows. */
+  /** Revokes all partitions and leaves the group, then calls `onEnd`. */
   close(): void;
-  /** Says nothing any more: the coordinator finds out by itself. */
+  /** Stops without leaving the group. The coordinator removes the member after the session timeout. */
   stop(): void;
 }
 
 interface Answers<Response> {
   readonly onAnswer: (response: Response) => void;
-  /** It may have heard, or not. */
+  /** Called if no response arrives. The coordinator may still have processed the request. */
   readonly onSilence: () => void;
   readonly timeoutMs?: Millis;
 }
 
 export class GroupLink {
-  /** When the coordinator last answered, or before the first time it was asked. */
+  /** When the coordinator last responded, or when the session started if it has not responded yet. */
   heardAt: Millis;
   readonly #host: SessionHost;
   #request = new AbortController();
-  /** Counts what was given up: a revocation that a loss has overtaken has nothing to report. */
+  /** Identifies the current revocation. A revocation that was superseded by a partition loss is not reported. */
   #revocation = 0;
 
   constructor(host: SessionHost) {
@@ -70,12 +70,12 @@ export class GroupLink {
     };
     cluster.requestOnce(routeTo.groupCoordinator(groupId), api, request, options).then(answered, (error: unknown) => {
       if (!signal.aborted && !isRetriableError(error)) return onEnd(error);
-      cluster.logger.debug({ group: groupId, api: api.name, error }, 'the coordinator did not answer');
+      cluster.logger.debug({ group: groupId, api: api.name, error }, 'no response from the group coordinator');
       onSilence();
     });
   }
 
-  /** What was asked counts as unanswered from now on. */
+  /** Cancels the in-flight request and closes its connection. The request counts as failed. */
   abandon(): void {
     const request = this.#request;
     this.#request = new AbortController();
@@ -105,7 +105,7 @@ export class GroupLink {
       }
       case 'end': {
         if (effect.errorCode === ErrorCode.NONE) return onEnd();
-        return onEnd(brokerError(`Group ${groupId} does not take this member`, effect.errorCode));
+        return onEnd(brokerError(`The coordinator of group ${groupId} rejected this member`, effect.errorCode));
       }
     }
   }

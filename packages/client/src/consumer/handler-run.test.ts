@@ -6,10 +6,10 @@ import { json, string } from '../serde/serde.ts';
 import { topic } from '../serde/topic.ts';
 import type { Message } from './message.ts';
 
-test('what fails for good goes to another topic as it came, and the others go on', async () => {
+test('writes failed messages unchanged to the dead-letter topic and continues', async () => {
   await using cluster = await createCluster({ brokers: 1 });
   await using kafka = new Kafka(cluster.bootstrap);
-  const values = ['1', 'no JSON', '3', '4'];
+  const values = ['1', 'invalid JSON', '3', '4'];
   await kafka.admin.createTopics({ orders: { partitions: 1 }, failed: { partitions: 1 } });
   await kafka.producer().send(
     'orders',
@@ -21,7 +21,7 @@ test('what fails for good goes to another topic as it came, and the others go on
   const told: number[] = [];
   const handle = ({ value }: { readonly value: number }): void => {
     handled.push(value);
-    if (value === 3) throw new Error('no such order');
+    if (value === 3) throw new Error('order not found');
   };
   const onFailed = (_: unknown, { offset }: { readonly offset: number }): void => void told.push(offset);
   await consumer.run(handle, { retry: 1, deadLetter: 'failed', onFailed });
@@ -37,12 +37,12 @@ test('what fails for good goes to another topic as it came, and the others go on
   }
   const place = { key: 'k', from: 'shop', 'dead-letter-topic': 'orders', 'dead-letter-partition': '0' };
   expect(failed).toMatchObject([
-    { ...place, value: 'no JSON', 'dead-letter-offset': '1', 'dead-letter-attempts': '1' },
-    { ...place, value: '3', 'dead-letter-attempts': '2', 'dead-letter-error': 'no such order' },
+    { ...place, value: 'invalid JSON', 'dead-letter-offset': '1', 'dead-letter-attempts': '1' },
+    { ...place, value: '3', 'dead-letter-attempts': '2', 'dead-letter-error': 'order not found' },
   ]);
 });
 
-test('a seek leads away from what was waiting for its turn, and the group goes back with it', async () => {
+test('a seek discards queued messages and moves the committed offset back', async () => {
   await using cluster = await createCluster({ brokers: 1 });
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ orders: { partitions: 1 } });
@@ -68,14 +68,14 @@ test('a seek leads away from what was waiting for its turn, and the group goes b
   expect(await kafka.admin.committedOffsets('again')).toEqual({ orders: { 0: 2 } });
 });
 
-test('a message whose schema cannot be looked up just now is tried again', async () => {
+test('retries a message whose asynchronous deserializer fails', async () => {
   await using cluster = await createCluster({ brokers: 1 });
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.producer().send('orders', { value: 'pizza' });
   let asked = 0;
   const deserialize = async (bytes: Buffer | null): Promise<string> => {
     await Promise.resolve();
-    if (asked++ < 2) throw new Error('the registry is away');
+    if (asked++ < 2) throw new Error('schema registry unavailable');
     return String(bytes);
   };
   const orders = topic('orders', { value: { ...string, deserialize } });
@@ -83,16 +83,16 @@ test('a message whose schema cannot be looked up just now is tried again', async
   const consumer = kafka.consumer({ topics: [orders], stopAtEnd: true });
   await consumer.run(({ value }) => void seen.push(value), { retry: 2 });
   expect(seen).toEqual(['pizza']);
-  await expect(consumer.run(() => undefined, { concurrency: 0 })).rejects.toThrow('concurrency is a number from 1 on');
+  await expect(consumer.run(() => undefined, { concurrency: 0 })).rejects.toThrow('Invalid concurrency 0');
 });
 
-test('who closes the consumer does not wait until a message is tried again', async () => {
+test('close does not wait for a pending retry backoff', async () => {
   await using cluster = await createCluster({ brokers: 1 });
   const world = createNodeWorld();
   let isPause = false;
   const timers: World['timers'] = {
     endOfTurn: (callback) => world.timers.endOfTurn(callback),
-    // The pause after a failure never ends by itself.
+    // Make the retry backoff timer never fire.
     after: (ms, callback) => {
       const timer = isPause ? { cancel: () => undefined } : world.timers.after(ms, callback);
       isPause = false;
@@ -107,7 +107,7 @@ test('who closes the consumer does not wait until a message is tried again', asy
     () => {
       isPause = true;
       hasFailed.resolve();
-      throw new Error('not now');
+      throw new Error('temporary failure');
     },
     { retry: 1 },
   );
@@ -117,12 +117,12 @@ test('who closes the consumer does not wait until a message is tried again', asy
   expect(await kafka.admin.committedOffsets('hasty')).toEqual({ orders: { 0: 0 } });
 });
 
-test.each(['resume', 'close'])('messages that wait for their key are held from pause to %s', async (way) => {
+test.each(['resume', 'close'])('pause holds messages queued by key until %s', async (way) => {
   await using cluster = await createCluster({ brokers: 1 });
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ orders: { partitions: 2 } });
   const producer = kafka.producer();
-  // More than may wait for their key.
+  // More than the 1,000 messages that may be queued by key.
   const offsets = Array.from({ length: 1100 }, (_, i) => i);
   await producer.send(
     'orders',

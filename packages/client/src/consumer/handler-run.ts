@@ -1,6 +1,6 @@
 /**
- * Gives messages to a handler, several at once where that keeps their order: by default one of a partition at a time,
- * or one of a key. It ends when the consumer is closed, the signal aborts, or a handler has failed for good.
+ * Implements `Consumer.run`: calls the handler concurrently while preserving order per partition or key, with retries
+ * and a dead-letter topic.
  */
 import type { Millis } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -13,38 +13,47 @@ import { bytesOf, messageOf } from './message.ts';
 import type { HandedOut } from './partition-buffer.ts';
 import { RunLoop } from './run-loop.ts';
 
+/** Options for `Consumer.run`. */
 export interface RunOptions {
-  /** How many messages are handled at once; default 1. */
+  /**
+   * The maximum number of messages processed concurrently.
+   * @defaultValue 1
+   */
   readonly concurrency?: number | undefined;
   /**
-   * What stays in order: messages of one partition (the default), of one key, or nothing. Offsets are committed only up
-   * to the first message that is not finished, whatever the order.
+   * Which messages are processed in order: those of a partition, those with the same key in a partition, or none. With
+   * `'key'`, messages without a key are unordered. Commits never pass the first unprocessed message.
+   * @defaultValue `'partition'`
    */
   readonly orderBy?: 'partition' | 'key' | 'none' | undefined;
   /**
-   * How often a message is tried again, with growing waits, after its handler or an asynchronous serde has failed;
-   * default 0.
+   * How many times to retry a message after its handler or an asynchronous deserializer fails. The backoff grows from
+   * 100 ms to 10 s.
+   * @defaultValue 0
    */
   readonly retry?: number | undefined;
-  /** Ends the run when it aborts: handlers that have begun finish, and the run resolves. */
+  /** Stops the run. Running handlers finish, and the returned promise then resolves. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * The topic for messages whose handler has failed for good, or that cannot be deserialized: as they came, with
-   * headers that say where they stood and what went wrong. What was written there counts as processed.
+   * The dead-letter topic for messages that exhaust their retries or cannot be deserialized. The consumer writes the
+   * original bytes with the headers `dead-letter-topic`, `-partition`, `-offset`, `-attempts` and `-error`. The message
+   * then counts as processed.
    */
   readonly deadLetter?: string | undefined;
   /**
-   * Called for such a message, before it goes to `deadLetter`. When it resolves the message counts as processed.
-   * Without either the run rejects with the error, and the message comes again.
+   * Called for a message that exhausts its retries or cannot be deserialized, before it is written to `deadLetter`. If
+   * the callback succeeds, the message counts as processed. If neither option is set, `run` rejects with the error and
+   * the message stays unprocessed.
    */
   readonly onFailed?: ((error: unknown, failed: FailedMessage) => void | Promise<void>) | undefined;
 }
 
+/** Processes one message. If it returns a promise, the message counts as processed when that resolves. */
 export type MessageHandler<M> = (message: M) => unknown;
 type AnyHandler = MessageHandler<never>;
 
 const backoff = { baseMs: 100, maxMs: 10_000 };
-/** Messages whose key is being handled wait here; so many of them at most, so that memory is bounded. */
+/** The maximum number of messages queued while an earlier message with the same key is running. Bounds memory. */
 const maxWaiting = 1000;
 
 export class HandlerRun {
@@ -53,11 +62,11 @@ export class HandlerRun {
   readonly #handler: AnyHandler;
   readonly #options: RunOptions;
   readonly #lanes = new Map<string, HandedOut[]>();
-  /** Lanes whose messages wait for `resume`. They do not count as waiting: other partitions go on. */
+  /** The lanes of paused partitions. They do not count toward `maxWaiting`, so that other partitions continue. */
   readonly #paused = new Set<string>();
   readonly #loop: RunLoop;
   readonly #deadLetters: DeadLetters | undefined;
-  /** Aborts when the run ends: nobody waits for another attempt then. */
+  /** Aborted when the run ends, which cancels retry backoffs. */
   readonly #ending = new AbortController();
   #waiting = 0;
 
@@ -85,7 +94,7 @@ export class HandlerRun {
     }
   }
 
-  /** Starts the next message whose lane is free; false when there is none. */
+  /** Starts the next message whose lane is free. Returns false if there is none. */
   #startNext(): boolean {
     if (this.#startResumed()) return true;
     const { orderBy = 'partition' } = this.#options;
@@ -116,7 +125,7 @@ export class HandlerRun {
     return false;
   }
 
-  /** Messages of one lane come one after the other; undefined for one that has no order to keep. */
+  /** Returns the message's lane, or undefined if it is unordered. Messages in the same lane run sequentially. */
   #laneOf({ feed, records: [record] }: HandedOut, orderBy: 'partition' | 'key' | 'none'): string | undefined {
     if (orderBy === 'partition') return feed.name;
     const { key } = record;
@@ -141,7 +150,7 @@ export class HandlerRun {
     this.#loop.ended();
   }
 
-  /** The next message of a lane, without those that are another member's, or that a seek has led away from. */
+  /** Starts the next queued message of a lane, dropping those made stale by a rebalance or seek. */
   #startWaiting(lane: string | undefined): boolean {
     if (lane === undefined) return false;
     const waiting = this.#lanes.get(lane) ?? [];
@@ -168,7 +177,10 @@ export class HandlerRun {
     this.#waiting = 0;
   }
 
-  /** False when it was given up between two attempts: it is stale, or the run ends. Rejects when it failed. */
+  /**
+   * Processes a message with retries. Returns false if it became stale or the run ended between attempts. Rejects if it
+   * failed permanently.
+   */
   async #handle(handedOut: HandedOut): Promise<boolean> {
     const { feed, records } = handedOut;
     const [record] = records;
@@ -179,7 +191,7 @@ export class HandlerRun {
       let mayPass = false;
       try {
         const reading = messageOf(feed, record);
-        // Who looks up a schema, for instance, may not get it just now. Other serdes say the same the next time.
+        // Retry only asynchronous deserializers, such as a schema lookup. Synchronous ones would fail again.
         mayPass = reading instanceof Promise;
         const message = await reading;
         isReadable = mayPass = true;
@@ -188,7 +200,7 @@ export class HandlerRun {
       } catch (error) {
         if (mayPass && attempts <= retry) {
           const waitMs: Millis = backoffMs(attempts, backoff, () => world.random.next());
-          logger.warn({ partition: feed.name, offset: record.offset, error }, 'a handler failed; once more');
+          logger.warn({ partition: feed.name, offset: record.offset, error }, 'message handler failed; retrying');
           await sleep(world, waitMs, this.#ending.signal).catch(() => undefined);
           if (handedOut.isStale || this.#loop.mustEnd) return false;
           continue;

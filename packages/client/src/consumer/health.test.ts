@@ -6,17 +6,17 @@ import { PartitionBuffer } from './partition-buffer.ts';
 
 const fine = { now: 0, failure: undefined, feeds: [], group: undefined, searchingSince: undefined, missing: [] };
 
-test('says what a consumer waits for that has nothing to read yet', () => {
+test('reports an unreachable cluster and missing topics', () => {
   expect(healthOf({ ...fine, now: 9000, searchingSince: 0 }).isHealthy).toBe(true);
   expect(healthOf({ ...fine, now: 20_000, searchingSince: 0 }).problems).toEqual([
-    'No broker has answered for 20 s: does the cluster run at that address?',
+    'No response from any broker for 20 s: check the bootstrap addresses',
   ]);
   expect(healthOf({ ...fine, missing: ['ordres'] }).problems).toEqual([
-    'There is no topic ordres: it waits until there is',
+    'Topic ordres does not exist; waiting for it to be created',
   ]);
 });
 
-test('says which brokers are silent, and nothing where there is no need to ask', () => {
+test('reports an unresponsive coordinator and stalled fetches, but not paused partitions', () => {
   const feeds = [0, 1, 2].map((partition) => new PartitionBuffer(topic('orders', { value: string }), partition, 0));
   const [silent, asked, paused] = feeds as [PartitionBuffer, PartitionBuffer, PartitionBuffer];
   const group = { id: 'billing', heardAt: 0 };
@@ -27,10 +27,10 @@ test('says which brokers are silent, and nothing where there is no need to ask',
   expect(healthAt(20_000)).toEqual({
     isHealthy: false,
     problems: [
-      'The coordinator of group billing has not answered for 20 s',
-      `No broker has answered for ${silent.name} for 20 s`,
+      'No response from the coordinator of group billing for 20 s',
+      `No fetch response for ${silent.name} for 20 s`,
     ],
   });
-  const failed = healthOf({ ...fine, failure: new Error('no rights'), group });
-  expect(failed.problems).toEqual(['It has ended: no rights']);
+  const failed = healthOf({ ...fine, failure: new Error('not authorized'), group });
+  expect(failed.problems).toEqual(['The consumer has stopped: not authorized']);
 });

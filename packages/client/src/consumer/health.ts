@@ -1,10 +1,12 @@
-/** What keeps a consumer from reading, for a health check: it goes on trying, so nothing else would say so. */
+/** Consumer health checks. The consumer retries indefinitely, so these problems surface nowhere else. */
 import type { Millis } from '@tidelog/core';
 import type { PartitionBuffer } from './partition-buffer.ts';
 
+/** The result of `Consumer.health`. */
 export interface ConsumerHealth {
+  /** True if `problems` is empty. */
   readonly isHealthy: boolean;
-  /** A sentence for each thing that is wrong now. */
+  /** One message per problem: a fatal error, a missing topic, or 10 seconds without a broker response. */
   readonly problems: readonly string[];
 }
 
@@ -12,34 +14,32 @@ export interface Vitals {
   readonly now: Millis;
   readonly failure: unknown;
   readonly feeds: readonly PartitionBuffer[];
-  /** When its coordinator last answered; undefined without a group, or before it was asked. */
+  /** The group and the time of its coordinator's last response. Undefined if the consumer has not started to join. */
   readonly group: { readonly id: string; readonly heardAt: Millis } | undefined;
-  /** When it began to look for a broker; undefined when it has found one. */
+  /** When the consumer started fetching its initial metadata. Undefined once a broker has responded. */
   readonly searchingSince: Millis | undefined;
-  /** Topics that it waits for, as they are not there. */
+  /** The subscribed topics that do not exist. */
   readonly missing: readonly string[];
 }
 
-/** Brokers answer a fetch within half a second, and a heartbeat comes every few seconds. */
+/** How long without a response is unhealthy. Fetches normally return within 500 ms, heartbeats within seconds. */
 const silenceMs: Millis = 10_000;
 
 export function healthOf({ now, failure, feeds, group, searchingSince, missing }: Vitals): ConsumerHealth {
   const problems: string[] = [];
   const secondsSince = (time: Millis): number => Math.round((now - time) / 1000);
   if (failure !== undefined) {
-    problems.push(`It has ended: ${messageOf(failure)}`);
+    problems.push(`The consumer has stopped: ${messageOf(failure)}`);
   } else if (searchingSince !== undefined && now - searchingSince > silenceMs) {
-    problems.push(
-      `No broker has answered for ${secondsSince(searchingSince)} s: does the cluster run at that address?`,
-    );
+    problems.push(`No response from any broker for ${secondsSince(searchingSince)} s: check the bootstrap addresses`);
   } else if (group !== undefined && now - group.heardAt > silenceMs) {
-    problems.push(`The coordinator of group ${group.id} has not answered for ${secondsSince(group.heardAt)} s`);
+    problems.push(`No response from the coordinator of group ${group.id} for ${secondsSince(group.heardAt)} s`);
   }
-  for (const name of missing) problems.push(`There is no topic ${name}: it waits until there is`);
+  for (const name of missing) problems.push(`Topic ${name} does not exist; waiting for it to be created`);
   for (const { name, heardAt, isReadable, bufferedBytes } of feeds) {
-    // What has messages left or is paused need not be asked for.
+    // A partition that is paused or has buffered records is not expected to be fetching.
     if (!isReadable || bufferedBytes > 0 || now - heardAt <= silenceMs) continue;
-    problems.push(`No broker has answered for ${name} for ${secondsSince(heardAt)} s`);
+    problems.push(`No fetch response for ${name} for ${secondsSince(heardAt)} s`);
   }
   return { isHealthy: problems.length === 0, problems };
 }

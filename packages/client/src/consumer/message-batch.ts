@@ -1,16 +1,20 @@
-/** Messages of one partition, in order, as loops and handlers get them. */
+/** Deserializes fetched records into message batches. */
 import { bytesOf, messageOf, type Message, type InvalidMessageHandler } from './message.ts';
 import type { HandedOut, PartitionBuffer } from './partition-buffer.ts';
 
+/** Consecutive messages from one partition. Iterating over the batch yields its messages. */
 export interface MessageBatch<M> extends Iterable<M> {
+  /** The topic name. */
   readonly topic: string;
+  /** The partition number. */
   readonly partition: number;
+  /** The messages in offset order. */
   readonly messages: readonly M[];
-  /** How many records are behind the last message of the batch. */
+  /** The consumer lag after this batch: how many records follow its last message, as of the last fetch. */
   readonly lag: number;
 }
 
-/** Rejects with INVALID_RECORD when one of them cannot be deserialized, unless `onInvalid` takes it. */
+/** Deserializes the leased records. Passes invalid ones to `onInvalid`, or rejects with INVALID_RECORD without it. */
 export async function messagesOf(
   { feed, records }: HandedOut,
   onInvalid: InvalidMessageHandler | undefined,

@@ -1,6 +1,6 @@
 /**
- * `for await` over single messages. It says itself what an async generator would, since for small messages that costs
- * as much as all the rest: here a message that has been fetched takes one promise.
+ * The consumer's message iterator. It is handwritten because, for small messages, an async generator costs as much as
+ * all other processing. This version allocates one promise per buffered message.
  */
 import type { BatchRecord } from '@tidelog/protocol';
 import { bytesOf, messageOf, type Message, type InvalidMessageHandler } from './message.ts';
@@ -14,12 +14,12 @@ export interface MessageLoopOptions {
 }
 
 export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIterator<M, void, undefined> {
-  /** What is not finished when the next one is asked for comes again. */
+  /** The source of leases. Records still unprocessed when the next lease is requested are redelivered. */
   readonly #pieces: AsyncGenerator<HandedOut, void, undefined>;
   readonly #isEnded: () => boolean;
   readonly #onInvalid: InvalidMessageHandler | undefined;
   #open: HandedOut | undefined;
-  /** Which of its records the loop is at. */
+  /** The index of the current record in the lease. */
   #at = 0;
 
   constructor(pieces: AsyncGenerator<HandedOut, void, undefined>, { isEnded, onInvalid }: MessageLoopOptions) {
@@ -28,7 +28,7 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
     this.#onInvalid = onInvalid;
   }
 
-  /** The message before counts as processed. */
+  /** Marks the previous message as processed and returns the next one. */
   next(): Promise<Turn<M>> {
     const open = this.#open;
     const record = open && this.#following(open);
@@ -70,7 +70,7 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
     }
   }
 
-  /** The next message that can be read. */
+  /** Reports an invalid record, then returns the next record that can be deserialized. */
   async #passOver(open: HandedOut, invalid: BatchRecord, cause: unknown): Promise<Turn<M>> {
     let [record, error] = [invalid, cause];
     for (;;) {
@@ -90,7 +90,7 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
       if (this.#onInvalid === undefined) throw error;
       await this.#onInvalid(error, bytesOf(feed, record));
     } catch (failure) {
-      // Whoever loops does not say that it ends when the loop itself has failed.
+      // `for await` does not call `return()` when `next()` rejects, so clean up here.
       await this.return();
       throw failure;
     }

@@ -1,17 +1,23 @@
-/** A record as a handler gets it: with the types of its topic, and where it stood. */
+/** Deserializes fetched records into messages. */
 import type { BatchRecord, RecordHeader } from '@tidelog/protocol';
 import { KafkaError } from '../kafka-error.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
 
+/** A consumed record. The key and value have the types of the topic's serdes, or are bytes for an untyped topic. */
 export interface Message<Key = Buffer | null, Value = Buffer | null> {
+  /** The topic name. */
   readonly topic: string;
+  /** The partition number. */
   readonly partition: number;
+  /** The record's offset in the partition. */
   readonly offset: number;
-  /** Milliseconds since 1970, set by the producer or the broker (message.timestamp.type); -1 for none. */
+  /** Milliseconds since the Unix epoch, set by the producer or the broker (message.timestamp.type). -1 if absent. */
   readonly timestamp: number;
+  /** The deserialized key. For an untyped topic, `null` means that the record has no key. */
   readonly key: Key;
+  /** The deserialized value. For an untyped topic, `null` is a tombstone. */
   readonly value: Value;
-  /** In the order of the record; a name may come more than once. */
+  /** The record's headers in their original order. A key may occur more than once. */
   readonly headers: readonly RecordHeader[];
 }
 
@@ -39,18 +45,18 @@ class ReceivedMessage implements Message<unknown, unknown> {
   }
 }
 
-/** What is done about a message that cannot be deserialized. It is given as it came. */
+/** Handles a message that cannot be deserialized. The message has its original key and value bytes. */
 export type InvalidMessageHandler = (error: unknown, message: Message) => void | Promise<void>;
 
-/** As it came. */
+/** Returns the record as a message without deserializing its key and value. */
 export function bytesOf({ topic, partition }: PartitionBuffer, record: BatchRecord): Message {
   const { offset, timestamp, key, value, headers } = record;
   return { topic: topic.name, partition, offset, timestamp, key, value, headers };
 }
 
 /**
- * Deserializes a record; at once where the topic's serdes are synchronous. Throws, or rejects with, INVALID_RECORD when
- * they reject it.
+ * Deserializes a record. Returns a promise only if a serde is asynchronous. Throws or rejects with INVALID_RECORD if a
+ * serde fails.
  */
 export function messageOf(
   feed: PartitionBuffer,
@@ -83,7 +89,7 @@ function valueOf({ topic, valueContext, parseValue }: PartitionBuffer, record: B
 
 function rejection(feed: PartitionBuffer, { offset }: BatchRecord, cause: unknown): KafkaError {
   const why = cause instanceof Error ? cause.message : String(cause);
-  return new KafkaError('INVALID_RECORD', `Cannot read the record at offset ${offset} of ${feed.name}: ${why}`, {
+  return new KafkaError('INVALID_RECORD', `Cannot deserialize the record at offset ${offset} of ${feed.name}: ${why}`, {
     cause,
   });
 }

@@ -1,4 +1,4 @@
-/** What a consumer can be told, in Kafka's words where it has them. */
+/** Consumer options. Each comment names the equivalent Kafka setting where one exists. */
 import type { Millis } from '@tidelog/core';
 import type { TypedTopic } from '../serde/topic.ts';
 import type { Assignment } from './core/assignment.ts';
@@ -6,76 +6,116 @@ import type { Assignor, RawAssignor } from './core/assignors/assignor.ts';
 import type { Message, InvalidMessageHandler } from './message.ts';
 
 /**
- * Where to begin in a partition without a committed offset, or whose committed offset is gone (auto.offset.reset): at
- * the first record, behind the last one, at the first record of a time, or of so many milliseconds ago. A topic that
- * is deleted and made again under a consumer is all news: `latest` begins at its first record.
+ * Where to start in a partition that has no committed offset, or whose offset is out of range (auto.offset.reset): the
+ * first record, the end of the log, the first record at or after a date, or `lastMs` milliseconds ago.
+ *
+ * If a topic is recreated while the consumer is running, `latest` starts at the new topic's first record.
  */
 export type StartPosition = 'earliest' | 'latest' | Date | { readonly lastMs: Millis };
 
+/** A topic name, a pattern that matches topic names, or a typed topic created with `topic()`. */
 export type TopicSelector = string | RegExp | TypedTopic<unknown, unknown>;
 
-/** The messages of a list of topics: typed where the topics are, bytes otherwise. */
+/** The message type for a topic selector: typed for a typed topic, bytes otherwise. */
 export type MessageOf<Choice> = Choice extends TypedTopic<infer Key, infer Value> ? Message<Key, Value> : Message;
 
+/** Options for `kafka.consumer()`. */
 export interface ConsumerOptions<Choice = TopicSelector> {
-  /** Names, patterns, or topics with types. A pattern also finds topics that are made later. */
+  /** The topics to consume. Patterns skip internal topics and are rechecked for new topics every 30 seconds. */
   readonly topics: readonly Choice[];
-  /** Members of a group share the partitions, and the group remembers how far they are. Without one: all of them. */
+  /** The consumer group (group.id). Without a group, the consumer reads all partitions and commits no offsets. */
   readonly group?: string | undefined;
-  /** For all topics or by their names. Default `earliest`: nothing is missed. Kafka's own default is `latest`. */
+  /**
+   * Where to start without a valid committed offset (auto.offset.reset), or a function that chooses per topic.
+   * @defaultValue `'earliest'`, unlike the Java client's `latest`.
+   */
   readonly from?: StartPosition | ((topic: string) => StartPosition) | undefined;
   /**
-   * Only these partitions, of every topic or by its name, and of topics without a name here all. With a group they are
-   * not shared out: the group only remembers how far they are read, and must have no other members.
+   * Assigns partitions manually, with one list for all topics or one per topic. Unlisted topics are read in full. If
+   * `group` is set, the consumer only stores offsets in it and does not join; the group must have no members.
    */
   readonly partitions?: readonly number[] | Readonly<Record<string, readonly number[]>> | undefined;
-  /** Ends when everything is read that was there at the beginning; default false: more may always come. */
+  /**
+   * Stops once every partition is processed up to the end offset that it had when the consumer started on it.
+   * @defaultValue false
+   */
   readonly stopAtEnd?: boolean | undefined;
-  /** Whether aborted and open transactions are hidden (isolation.level); default `read_committed`. */
+  /**
+   * Whether records of aborted and open transactions are hidden (isolation.level).
+   * @defaultValue `'read_committed'`, unlike the Java client's `read_uncommitted`.
+   */
   readonly isolation?: 'read_committed' | 'read_uncommitted' | undefined;
   /**
-   * Whether offsets of processed messages are committed by themselves, every `commitIntervalMs` (default 5 s), before
-   * partitions go to others, and at the end; or by `commit()` only.
+   * With `'processed'`, the consumer commits processed offsets every `commitIntervalMs`, before partitions are revoked,
+   * and on close. With `'manual'`, only `commit()` commits.
+   * @defaultValue `'processed'`
    */
   readonly commit?: 'processed' | 'manual' | undefined;
+  /**
+   * The auto-commit interval in milliseconds (auto.commit.interval.ms).
+   * @defaultValue 5000
+   */
   readonly commitIntervalMs?: Millis | undefined;
   /**
-   * `consumer` is the protocol of KIP-848, `classic` the one before. Default `auto`: the newer one where the cluster
-   * has it.
+   * The group protocol (group.protocol). `'auto'` uses `'consumer'` (KIP-848) if the cluster supports it, and
+   * `'classic'` otherwise.
+   * @defaultValue `'auto'`
    */
   readonly protocol?: 'auto' | 'consumer' | 'classic' | undefined;
-  /** Of the classic protocol, in the order of preference; default cooperative-sticky. */
+  /**
+   * The assignors in order of preference (partition.assignment.strategy). Classic protocol only.
+   * @defaultValue `[cooperativeSticky]`
+   */
   readonly assignors?: readonly (Assignor | RawAssignor)[] | undefined;
-  /** Makes this a static member, which keeps its partitions over a restart (group.instance.id). */
+  /** Enables static membership, so that the member keeps its partitions across a restart (group.instance.id). */
   readonly instanceId?: string | undefined;
-  /** Reads from replicas in the same rack where the brokers allow it (client.rack). */
+  /** The consumer's rack (client.rack). Enables fetching from a follower in that rack if the brokers allow it. */
   readonly rack?: string | undefined;
-  /** Of the classic protocol; defaults 45 s and 3 s. */
+  /**
+   * Milliseconds without a heartbeat before the member is removed (session.timeout.ms). Classic protocol only.
+   * @defaultValue 45000
+   */
   readonly sessionTimeoutMs?: Millis | undefined;
+  /**
+   * Milliseconds between heartbeats (heartbeat.interval.ms). Classic protocol only.
+   * @defaultValue 3000
+   */
   readonly heartbeatIntervalMs?: Millis | undefined;
-  /** How long handlers may take to finish when partitions go to others (max.poll.interval.ms); default 5 minutes. */
+  /**
+   * How long handlers may take to finish during a rebalance, in milliseconds (max.poll.interval.ms).
+   * @defaultValue 300000
+   */
   readonly rebalanceTimeoutMs?: Millis | undefined;
   /**
-   * A broker answers when it has so much (fetch.min.bytes), or after so long (fetch.max.wait.ms); defaults 1 byte and
-   * half a second.
+   * How many bytes the broker waits for before it responds to a fetch (fetch.min.bytes).
+   * @defaultValue 1
    */
   readonly minFetchBytes?: number | undefined;
+  /**
+   * How long the broker waits for `minFetchBytes`, in milliseconds (fetch.max.wait.ms).
+   * @defaultValue 500
+   */
   readonly maxFetchWaitMs?: Millis | undefined;
-  /** The most of one partition in an answer (max.partition.fetch.bytes); default 1 MiB. A larger batch comes alone. */
+  /**
+   * The maximum bytes per partition in a fetch response (max.partition.fetch.bytes). A larger batch is still returned.
+   * @defaultValue 1048576 (1 MiB)
+   */
   readonly partitionFetchBytes?: number | undefined;
   /**
-   * How many bytes wait in memory for handlers; default 64 MiB. At least one batch of each partition is taken, and what
-   * a handler has comes on top: up to some 1 MiB.
+   * The soft limit on fetched bytes waiting for handlers. Each partition may still buffer one batch, and each running
+   * handler holds up to about 1 MiB more.
+   * @defaultValue 67108864 (64 MiB)
    */
   readonly maxBufferedBytes?: number | undefined;
   /**
-   * Called for a message that its topic's serdes cannot read, with the message in bytes. When it resolves the message
-   * is passed over and counts as processed. Default: whatever reads rejects with INVALID_RECORD, and it comes again.
+   * Called for a message that cannot be deserialized. If the callback succeeds, the message is skipped and counts as
+   * processed. Without it, the loop or run rejects with `INVALID_RECORD` and the message stays unprocessed.
    */
   readonly onInvalid?: InvalidMessageHandler | undefined;
+  /** Called with newly assigned partitions. Fetching does not wait for it. If it fails, the consumer stops. */
   readonly onAssigned?: ((partitions: Assignment) => void | Promise<void>) | undefined;
-  /** Awaited when their messages are finished with, before the last commit and before others get the partitions. */
+  /** Called and awaited after the handlers of revoked partitions finish, before the final commit and reassignment. */
   readonly onRevoked?: ((partitions: Assignment) => void | Promise<void>) | undefined;
-  /** The partitions may be another member's already: nothing can be committed for them. */
+  /** Called when partitions are lost without a clean revocation. Their offsets can no longer be committed. */
   readonly onLost?: ((partitions: Assignment) => void) | undefined;
 }

@@ -5,7 +5,7 @@ import { string } from '../serde/serde.ts';
 import { topic } from '../serde/topic.ts';
 import { PartitionBuffer } from './partition-buffer.ts';
 
-test('a leader that was replaced since a record was read is behind, unless the topic is another one now', () => {
+test('detects a leader with an older epoch than the fetched records, unless the topic ID changed', () => {
   const feed = new PartitionBuffer(topic('orders', { value: string }), 0, 0);
   feed.seek(91, 3);
   const isBehind = (leaderEpoch: number, topicId: string): boolean => feed.isAheadOf({ leaderEpoch }, topicId);
@@ -13,7 +13,7 @@ test('a leader that was replaced since a record was read is behind, unless the t
   expect(isBehind(0, 'another')).toBe(false);
 });
 
-test('a piece of a batch at the end of an answer, as Apache Kafka sends it, counts as memory', () => {
+test('a partial batch at the end of a fetch response counts toward the buffered bytes', () => {
   const feed = new PartitionBuffer(topic('orders', { value: string }), 0, 0);
   feed.seek(0);
   const batch = buildBatch({ records: [{ key: null, value: Buffer.from('one'), timestamp: 1 }] });
@@ -28,7 +28,7 @@ test('a piece of a batch at the end of an answer, as Apache Kafka sends it, coun
   expect(feed.bufferedBytes).toBe(0);
 });
 
-test('records that wait while others come and go do not keep the memory of whole answers', () => {
+test('copies records for a slow partition so that they do not retain whole fetch responses', () => {
   const feed = new PartitionBuffer(topic('orders', { value: string }), 0, 0);
   feed.seek(0);
   const answers = [0, 1000, 1001].map((fetchedBytes, baseOffset) => {

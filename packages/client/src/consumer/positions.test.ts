@@ -31,7 +31,7 @@ function positionsIn(
   });
 }
 
-test('a position is checked with the next leader when the first one is lost meanwhile', async () => {
+test('validates a position against the new leader if the old leader fails meanwhile', async () => {
   const { admin, cluster } = shared.kafka;
   await admin.createTopics({ moved: { partitions: 1, replicationFactor: 3 } });
   await cluster.topicMetadata('moved');
@@ -47,7 +47,7 @@ test('a position is checked with the next leader when the first one is lost mean
   expect(feed.checkedEpoch).toBeGreaterThan(0);
 });
 
-test('a topic that was made anew is not begun again where a broker has taken it for the old one', () => {
+test('stale metadata for a recreated topic does not reset the position in the new topic', () => {
   const { cluster } = shared.kafka;
   const feed = new PartitionBuffer(topic('anew', { value: string }), 0, 0);
   const positions = positionsIn(cluster);
@@ -65,7 +65,7 @@ test('a topic that was made anew is not begun again where a broker has taken it 
   expect([hear('old'), hear('new')]).toEqual([7, 3]);
 });
 
-test('a position that was reset and then chosen is found again where the group says', async () => {
+test('reloadPosition uses the committed offset after a reset that was overridden by a seek', async () => {
   const { admin, cluster } = shared.kafka;
   await admin.createTopics({ chosen: { partitions: 1 } });
   await shared.kafka.producer().send(
@@ -103,7 +103,7 @@ test('a position that was reset and then chosen is found again where the group s
 test.each([
   { processed: 2, goesOnAt: 2 },
   { processed: 7, goesOnAt: 5 },
-])('of 10 fetched records the leader has 5: after $processed reading goes on at $goesOnAt', async (wanted) => {
+])('after log truncation to offset 5 with $processed processed, resumes at $goesOnAt', async (wanted) => {
   const { admin, cluster } = shared.kafka;
   const name = `shorter-${wanted.processed}`;
   const some = (length: number) => Array.from({ length }, () => ({ key: null, value: Buffer.from('x'), timestamp: 1 }));
@@ -121,14 +121,14 @@ test.each([
   const onFound = (): void => (feed.checkedEpoch < 0 ? positions.check(feed) : checked.resolve());
   const positions = positionsIn(cluster, onFound, checked.reject);
   positions.check(feed);
-  // Answers come in order: the check has had its own when this one comes.
+  // Responses arrive in order, so the validation response has arrived when this call returns.
   await admin.listOffsets({ [name]: 'latest' });
   inHand?.finish();
   await checked.promise;
   expect([feed.position, feed.nextCommit]).toEqual([wanted.goesOnAt, wanted.goesOnAt]);
 });
 
-test.each(['known', 'unknown'])('the offsets of a forbidden topic that is %s are not asked for again', async (way) => {
+test.each(['known', 'unknown'])('fails instead of retrying when a %s topic is not authorized', async (way) => {
   const settings = {
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'allow.everyone.if.no.acl.found': true,
@@ -154,7 +154,7 @@ test.each(['known', 'unknown'])('the offsets of a forbidden topic that is %s are
     isReadCommitted: true,
     stopAtEnd: false,
     member: () => ({ memberId: '', epoch: -1 }),
-    onFound: () => tried.resolve('goes on'),
+    onFound: () => tried.resolve('no failure'),
     onFailure: tried.resolve,
   });
   positions.find();

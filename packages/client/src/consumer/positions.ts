@@ -1,6 +1,6 @@
 /**
- * Finds out where to begin in partitions that have no position: at the group's committed offset, or else where `from`
- * says. It goes on until it knows, or the feed is gone.
+ * Determines fetch positions: from the group's committed offset, or else from the `from` option. Retries until the
+ * position is known or the partition is revoked. Also validates positions after a leader change (KIP-320).
  */
 import { zeroUuid, type Uuid } from '@tidelog/core';
 import {
@@ -26,7 +26,7 @@ export interface PositionsOptions {
   readonly groupId: string | undefined;
   readonly from: StartPosition | ((topic: string) => StartPosition);
   readonly isReadCommitted: boolean;
-  /** Whether it matters where a partition ends now. */
+  /** True if each partition's end offset must be looked up at startup. */
   readonly stopAtEnd: boolean;
   readonly member: () => MemberPlace;
   readonly onFound: () => void;
@@ -36,7 +36,7 @@ export interface PositionsOptions {
 interface Offset {
   readonly offset: number;
   readonly leaderEpoch: number;
-  /** Of one that was committed. */
+  /** The commit metadata. Set only for committed offsets. */
   readonly metadata?: string;
 }
 
@@ -49,29 +49,32 @@ export class Positions {
   #isRunning = false;
   #isClosed = false;
   readonly #checking = new Set<PartitionBuffer>();
-  /** Partitions whose committed offset is no good any more. */
+  /** Partitions whose offset was out of range. Their committed offset is ignored. */
   readonly #reset = new WeakSet<PartitionBuffer>();
-  /** Where they were read when it became unknown what the group has committed: maybe nothing, as before. */
+  /**
+   * The first unprocessed offset of each partition whose position is being reloaded. The position never goes below it,
+   * because the group may have no committed offset.
+   */
   readonly #readAt = new WeakMap<PartitionBuffer, number>();
-  /** How far topics were read that gave way to others of their name. */
+  /** The offset reached under each former topic ID of a partition whose topic was recreated. */
   readonly #left = new WeakMap<PartitionBuffer, Map<Uuid, number>>();
-  /** By name, the topics that reading began in. A group may give their successors as new partitions. */
+  /** The first topic ID seen for each name. Detects a recreated topic even if it arrives as a new assignment. */
   readonly #firstIds = new Map<string, Uuid>();
-  /** Lost again since the answers were asked for that are awaited now, which mean nothing for them. */
+  /** Partitions whose position was cleared during the current lookup. The lookup's results do not apply to them. */
   readonly #lostSince = new Set<PartitionBuffer>();
 
   constructor(options: PositionsOptions) {
     this.#options = options;
   }
 
-  /** Looks for the position of every feed that has none. */
+  /** Starts looking up the position of every partition that has none. */
   find(): void {
     if (this.#isRunning || this.#isClosed) return;
     this.#isRunning = true;
     this.#run().catch((error: unknown) => this.#options.onFailure(error));
   }
 
-  /** Reading goes on where the group says by now, but not before the first message that is not processed. */
+  /** Reloads the position from the group's committed offset, but never goes below the first unprocessed offset. */
   findAgain(feed: PartitionBuffer, unprocessed = feed.committable): void {
     this.#reset.delete(feed);
     if (unprocessed !== undefined) this.#readAt.set(feed, unprocessed);
@@ -80,14 +83,14 @@ export class Positions {
     this.find();
   }
 
-  /** Of these feeds the topic may have been deleted and made again: then it is read anew, wherever the old one was. */
+  /** Restarts the partitions whose topic ID has changed, which means that the topic was deleted and recreated. */
   renew(feeds: readonly PartitionBuffer[]): void {
     const { metadata, logger } = this.#options.cluster;
     for (const feed of feeds) {
       const { topicId: former = zeroUuid, committable } = feed;
       const { topicId = zeroUuid } = metadata.image.topics.get(feed.topic.name) ?? {};
       if (former === zeroUuid || topicId === zeroUuid || former === topicId) continue;
-      logger.warn({ partition: feed.name, topicId }, 'the topic was deleted and made again, and is read anew');
+      logger.warn({ partition: feed.name, topicId }, 'the topic was deleted and recreated; resetting the position');
       const left = this.#left.get(feed) ?? new Map<Uuid, number>();
       this.#left.set(feed, left);
       if (committable !== undefined) left.set(former, committable);
@@ -95,19 +98,19 @@ export class Positions {
       this.#reset.delete(feed);
       this.#readAt.delete(feed);
       this.#lostSince.add(feed);
-      // A broker that was behind had brought the old one back for a moment.
+      // Stale metadata may have briefly restored the old topic ID. If so, resume where this ID was left.
       const place = left.get(topicId);
       if (place === undefined) this.find();
       else feed.seek(place);
     }
   }
 
-  /** The position is outside of the log: it is where `from` says, whatever was committed. */
+  /** Resets an out-of-range position according to the `from` option, ignoring the committed offset. */
   reset(feed: PartitionBuffer): void {
     const { cluster } = this.#options;
     cluster.logger.warn(
       { partition: feed.name, offset: feed.position },
-      'the offset is gone; beginning where `from` says',
+      'fetch offset is out of range; resetting it according to the `from` option',
     );
     this.#reset.add(feed);
     this.#readAt.delete(feed);
@@ -116,15 +119,15 @@ export class Positions {
   }
 
   /**
-   * After an election: whether the new leader has what was fetched. If its log is shorter, reading goes on at its end,
-   * or at the first record before that which is not processed.
+   * Checks for log truncation after a leader change (KIP-320). If the new leader's log ends before the position,
+   * resumes at that end or at the first unprocessed record, whichever is lower.
    */
   check(feed: PartitionBuffer): void {
     if (this.#checking.has(feed)) return;
     this.#checking.add(feed);
     this.#check(feed)
       .catch((error: unknown) => {
-        // Asked again with the next fetch, when it is known who leads.
+        // The next fetch triggers validation again, after the leader has been refreshed.
         this.#options.cluster.metadata.invalidate(feed.topic.name);
         if (!this.#isClosed && !isRetriableError(error)) this.#options.onFailure(error);
       })
@@ -142,24 +145,24 @@ export class Positions {
     const { cluster } = this.#options;
     const { topic, partition, position, positionEpoch: leaderEpoch } = feed;
     let currentLeaderEpoch = -1;
-    // Made anew for each attempt: the next leader rejects the epoch of the one that was lost meanwhile.
+    // Rebuild the request for each attempt, because a newer leader would reject the old leader epoch.
     const answer = await cluster.request(routeTo.leader(topic.name, partition), OffsetForLeaderEpoch, () => {
       currentLeaderEpoch = cluster.metadata.image.leaderOf(topic.name, partition)?.leaderEpoch ?? -1;
       return { topics: [{ topic: topic.name, partitions: [{ partition, currentLeaderEpoch, leaderEpoch }] }] };
     });
     const found = answer.topics[0]?.partitions[0];
-    // Meanwhile it may have been told to read elsewhere.
+    // Ignore the response if a seek changed the position meanwhile.
     if (found === undefined || position === undefined || feed.position !== position) return;
     if (found.errorCode !== ErrorCode.NONE)
-      throw brokerError(`Cannot check the position in ${feed.name}`, found.errorCode);
+      throw brokerError(`Cannot validate the fetch position of ${feed.name}`, found.errorCode);
     const isShorter = found.endOffset >= 0 && found.endOffset < position;
-    // Where to go on depends on what handlers finish: it is checked again when they have.
+    // The new position depends on what the running handlers finish. Validate again once they are done.
     const idle = isShorter ? feed.idle() : undefined;
     if (idle !== undefined) return await idle;
     feed.checkedEpoch = currentLeaderEpoch;
     if (!isShorter) return;
     const lost = { partition: feed.name, offset: position, logEndOffset: found.endOffset };
-    cluster.logger.warn(lost, 'the new leader lacks records that were fetched: an election lost them');
+    cluster.logger.warn(lost, 'log truncation detected: the new leader is missing records that were already fetched');
     feed.seek(Math.min(found.endOffset, feed.committable ?? Infinity), found.leaderEpoch);
   }
 
@@ -183,7 +186,7 @@ export class Positions {
     } catch (error) {
       if (this.#isClosed) return;
       if (!isRetriableError(error)) throw error;
-      cluster.logger.debug({ error }, 'where to begin is not known yet');
+      cluster.logger.debug({ error }, 'cannot determine the starting offsets; retrying');
     }
     onFound();
     if (lost.some((feed) => this.#isLost(feed))) await sleep(cluster.world, retryMs);
@@ -217,17 +220,17 @@ export class Positions {
     await allOf(fresh.map((feed) => this.#begin(feed)));
   }
 
-  /** What the group has committed, -1 for nothing; without those for which the coordinator could not say it now. */
+  /** Fetches the committed offsets (-1 if none). Partitions with a retriable error are omitted. */
   async #committed(groupId: string, feeds: readonly PartitionBuffer[]): Promise<Map<PartitionBuffer, Offset>> {
     const { cluster, member } = this.#options;
     const { memberId, epoch } = member();
     const byTopic = Map.groupBy(feeds, ({ topic }) => topic.name);
-    // A group may give partitions of a topic that this client has forgotten, or that the last broker did not know yet.
+    // An assigned topic may have been evicted from the cache, or be missing from stale metadata.
     const { metadata } = cluster;
     await metadata.ensureFresh(byTopic.keys());
     const topics = Array.from(byTopic, ([name, of]) => {
       const topicId = metadata.image.topics.get(name)?.topicId;
-      // Asked without its id, the coordinator would only say that it knows no such topic.
+      // Report the metadata error here. Without a topic ID, the coordinator would only report an unknown topic.
       throwIfFinal(`Cannot find topic ${name}`, metadata.image.errorOf(name));
       return { name, topicId, partitionIndexes: of.map(({ partition }) => partition) };
     });
@@ -242,19 +245,18 @@ export class Positions {
     );
     const group = answer.groups?.[0] ?? answer;
     const found = new Map<PartitionBuffer, Offset>();
-    // The member's epoch has moved on meanwhile: asked again in a moment, with the new one. Never a reason to begin
-    // anew.
+    // The member epoch changed meanwhile. Retry with the new epoch; this must never trigger an offset reset.
     const isStale = group.errorCode === ErrorCode.STALE_MEMBER_EPOCH || group.errorCode === ErrorCode.UNKNOWN_MEMBER_ID;
     if (isStale) return found;
     if (group.errorCode !== ErrorCode.NONE)
-      throw brokerError(`Cannot read the offsets of group ${groupId}`, group.errorCode);
+      throw brokerError(`Cannot fetch the committed offsets of group ${groupId}`, group.errorCode);
     for (const { name, topicId, partitions } of topicsIn(group)) {
       const topic = name === '' ? metadata.image.nameOf(topicId) : name;
       for (const { partitionIndex, errorCode, committedOffset, committedLeaderEpoch, metadata: note } of partitions) {
         const feed = feeds.find((one) => one.topic.name === topic && one.partition === partitionIndex);
-        // The topic was deleted and made again.
+        // The topic was deleted and recreated.
         if (feed !== undefined && errorCode === ErrorCode.UNKNOWN_TOPIC_ID) metadata.invalidate(feed.topic.name);
-        throwIfFinal(`Cannot read the offset of ${topic}-${partitionIndex} in group ${groupId}`, errorCode);
+        throwIfFinal(`Cannot fetch the committed offset of ${topic}-${partitionIndex} for group ${groupId}`, errorCode);
         if (feed === undefined || errorCode !== ErrorCode.NONE) continue;
         found.set(feed, { offset: committedOffset, leaderEpoch: committedLeaderEpoch, metadata: note ?? '' });
       }
@@ -262,20 +264,24 @@ export class Positions {
     return found;
   }
 
-  /** False when its consumer has said meanwhile where to read. */
+  /** Returns false if the partition was repositioned or cleared while the lookup was in flight. */
   #isAwaited(feed: PartitionBuffer): boolean {
     return feed.position === undefined && !this.#lostSince.has(feed);
   }
 
-  /** A leader that is new may name an earlier end in its answers to fetches, but rejects to say it when it is asked. */
+  /**
+   * Looks up the end offset for `stopAtEnd`. Uses ListOffsets because a new leader may report a stale high watermark in
+   * Fetch responses, but rejects ListOffsets until it is current.
+   */
   async #findEnd(feed: PartitionBuffer): Promise<void> {
     feed.firstEnd ??= (await this.#at(feed, latest))?.offset;
   }
 
-  /** Where `from` says. */
+  /** Sets the position according to the `from` option. */
   async #begin(feed: PartitionBuffer): Promise<void> {
     const timestamp = this.#timestamp(feed);
-    // For a time that no record has yet. Asked for afterwards, the end would be behind what is written in between.
+    // The end offset is the fallback if no record is that recent. Fetch it first, or records produced between the two
+    // requests would be skipped.
     const end = timestamp < 0 ? undefined : await this.#at(feed, latest);
     const found = (await this.#at(feed, timestamp)) ?? end;
     if (found === undefined || !this.#isAwaited(feed)) return;
@@ -288,7 +294,7 @@ export class Positions {
     if (topicId !== zeroUuid && !this.#firstIds.has(name)) this.#firstIds.set(name, topicId);
   }
 
-  /** All records of such a topic were written after this consumer began. */
+  /** Returns true if the topic was recreated after this consumer started, so that all its records are new. */
   #isMadeAgain(name: string): boolean {
     const { topicId = zeroUuid } = this.#options.cluster.metadata.image.topics.get(name) ?? {};
     return topicId !== zeroUuid && topicId !== (this.#firstIds.get(name) ?? topicId);
@@ -304,8 +310,8 @@ export class Positions {
   }
 
   /**
-   * The first offset of a time; undefined when no record is as late. One attempt: a partition without a leader must not
-   * hold up the others.
+   * Returns the first offset at or after a timestamp, or undefined if there is none. Makes one attempt, so that a
+   * leaderless partition does not block the others.
    */
   async #at({ topic, partition, name }: PartitionBuffer, timestamp: number): Promise<Offset | undefined> {
     const { cluster, isReadCommitted } = this.#options;
@@ -316,7 +322,7 @@ export class Positions {
       const answer = await cluster.requestOnce(leader, ListOffsets, request);
       const found = answer.topics[0]?.partitions[0];
       if (found === undefined) return undefined;
-      if (found.errorCode !== ErrorCode.NONE) throw brokerError(`Cannot find an offset in ${name}`, found.errorCode);
+      if (found.errorCode !== ErrorCode.NONE) throw brokerError(`Cannot list offsets for ${name}`, found.errorCode);
       return found.offset < 0 ? undefined : found;
     } catch (error) {
       cluster.invalidate(leader);
@@ -329,7 +335,7 @@ function throwIfFinal(what: string, errorCode: number = ErrorCode.NONE): void {
   if (errorCode !== ErrorCode.NONE && !isRetriable(errorCode)) throw brokerError(what, errorCode);
 }
 
-/** Waits for all of them, whatever becomes of one. Rejects with a failure, if there is one with what no retry mends. */
+/** Waits for all tasks to settle. Rejects with the first non-retriable failure, or else with the first failure. */
 async function allOf(tasks: readonly Promise<void>[]): Promise<void> {
   const ends = await Promise.allSettled(tasks);
   const failures = ends.flatMap((end): unknown[] => (end.status === 'rejected' ? [end.reason] : []));
@@ -338,7 +344,7 @@ async function allOf(tasks: readonly Promise<void>[]): Promise<void> {
 
 type Answer = ResponseOf<typeof OffsetFetch>;
 
-/** Of the group, or of a response that is about one group only. */
+/** Returns the topics of a group entry, or of a single-group response (before version 8). */
 function topicsIn(answer: Answer | Answer['groups'][number]): readonly Answer['groups'][number]['topics'][number][] {
   return answer.topics.map((topic) => ({ topicId: '', ...topic }));
 }

@@ -1,6 +1,6 @@
 /**
- * What all runs of handlers have in common: work is begun while there is some and room for it, until the consumer is
- * closed, the signal aborts or a handler has failed for good. Then what has begun comes to its end.
+ * The scheduling loop shared by `run` and `runBatches`. Starts handlers up to the concurrency limit until the consumer
+ * closes, the signal aborts or a handler fails. It then waits for the running handlers.
  */
 import type { Logger } from '@tidelog/core';
 import { KafkaError } from '../kafka-error.ts';
@@ -23,7 +23,7 @@ export class RunLoop {
   constructor(options: RunLoopOptions) {
     const { concurrency } = options;
     if (!(concurrency >= 1)) {
-      throw new KafkaError('INVALID_ARGUMENT', `concurrency is a number from 1 on, not ${concurrency}`);
+      throw new KafkaError('INVALID_ARGUMENT', `Invalid concurrency ${concurrency}: expected a number of at least 1`);
     }
     this.#options = options;
   }
@@ -33,11 +33,15 @@ export class RunLoop {
     return this.#isStopped || this.#failure !== undefined || intake.isEnded || intake.isDone;
   }
 
-  /** The first failure is what the run rejects with. What other members get now comes again there, and ends nothing. */
+  /**
+   * Records a handler failure; the run rejects with the first one. Failures on revoked or lost partitions are only
+   * logged, because the new owner reprocesses those messages.
+   */
   fail(error: unknown, { feed }: HandedOut): void {
     const { intake, logger } = this.#options;
     const isTaken = feed.isRevoked || !intake.feeds.has(feed);
-    if (isTaken && !intake.isEnded) logger.warn({ partition: feed.name, error }, 'a handler failed at what was taken');
+    if (isTaken && !intake.isEnded)
+      logger.warn({ partition: feed.name, error }, 'handler failed on a revoked partition');
     else this.#failure ??= { error };
   }
 
@@ -50,7 +54,7 @@ export class RunLoop {
     this.#options.intake.feeds.filled.wake();
   }
 
-  /** `startNext` says whether it has begun something; `onEnd` is called before the wait for what has. */
+  /** Runs the loop. `startNext` returns whether it started a handler. `onEnd` runs before the final wait. */
   async run(startNext: () => boolean, onEnd: () => void = () => undefined): Promise<void> {
     const { intake, concurrency, signal } = this.#options;
     const { filled } = intake.feeds;

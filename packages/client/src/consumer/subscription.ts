@@ -1,4 +1,4 @@
-/** The topics that a consumer wants: names as they are, patterns against what the cluster has. */
+/** A consumer's subscription: explicit topic names, and patterns matched against the cluster metadata. */
 import type { Cluster } from '../cluster/cluster.ts';
 import { topic, type TypedTopic } from '../serde/topic.ts';
 import type { TopicSelector } from './options.ts';
@@ -17,28 +17,28 @@ export class Subscription {
     }
   }
 
-  /** New topics may match: all there are have to be looked at from time to time. */
+  /** True if the subscription has patterns, which requires periodically fetching metadata for all topics. */
   get hasPatterns(): boolean {
     return this.#patterns.length > 0;
   }
 
-  /** The names that were given as such. */
+  /** The topics that were subscribed to by name. */
   get named(): readonly string[] {
     return [...this.#typed.keys()];
   }
 
-  /** What is wanted of what there is; internal topics only by name. */
+  /** Returns the named topics and the existing topics that match a pattern. Patterns skip internal topics. */
   topicsOf({ metadata }: Cluster): string[] {
     const matching = [...metadata.image.topics.values()].filter(({ name, isInternal }) => {
-      // A pattern with the flag `g` or `y` remembers where it stopped.
+      // Use `search`, because `test` is stateful for patterns with the `g` or `y` flag.
       return !isInternal && this.#patterns.some((pattern) => name.search(pattern) >= 0);
     });
-    // What is not looked at is forgotten, and would match no more.
+    // Mark the topics as in use. Otherwise the cache would evict them and they would stop matching.
     for (const { name } of matching) metadata.topic(name);
     return [...new Set([...this.named, ...matching.map(({ name }) => name)])].sort();
   }
 
-  /** The topic with its serdes; one that a pattern found has bytes. */
+  /** Returns the topic with its serdes. Topics matched by a pattern use raw bytes. */
   typed(name: string): AnyTopic {
     return this.#typed.get(name) ?? topic(name);
   }

@@ -1,4 +1,4 @@
-/** A member loses a partition and has it again while the offset of its transaction is on its way (seed 25002263). */
+/** A member loses and regains a partition while its TxnOffsetCommit is in flight (simulation seed 25002263). */
 import { setTimeout } from 'node:timers/promises';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import {
@@ -21,10 +21,10 @@ import type { ConsumerOptions } from './options.ts';
 const timeout = 30_000;
 vi.setConfig({ testTimeout: 2 * timeout });
 
-/** Holds the first offset back until the member, which the group has kept all along, has asked where to begin again. */
+/** Delays the first TxnOffsetCommit and fakes a fencing error, until the member has refetched its offsets. */
 class SlowCommit extends Cluster {
   step: 'reading' | 'committing' | 'lost' | 'back' = 'reading';
-  /** Runs when it has asked, before the offset goes on its way. */
+  /** Runs after the member has refetched its offsets and before the TxnOffsetCommit is sent. */
   whenBack: () => Promise<void> = () => Promise.resolve();
   readonly #back = Promise.withResolvers<void>();
 
@@ -73,7 +73,7 @@ async function start(options: Partial<ConsumerOptions>) {
   return { cluster, consumer, handled, write, transform, [Symbol.asyncDispose]: close };
 }
 
-test('what that transaction commits is not transformed a second time', async () => {
+test('does not reprocess a batch whose transaction commits after the partition was regained', async () => {
   await using copier = await start({ stopAtEnd: true });
   await copier.write();
   await copier.transform();
@@ -81,7 +81,7 @@ test('what that transaction commits is not transformed a second time', async () 
   expect(copier.handled).toEqual(['a', 'b']);
 });
 
-test('a group that had no offset yet goes on behind that transaction, not at the end', async () => {
+test('with from latest and no committed offset, resumes after the in-flight transaction', async () => {
   await using copier = await start({ from: 'latest' });
   const { cluster, consumer } = copier;
   const beginsAt = (offset: number) => expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(offset);
@@ -94,9 +94,9 @@ test('a group that had no offset yet goes on behind that transaction, not at the
   await running;
 });
 
-test('the partition is not handed over before that transaction has ended', async () => {
+test('does not revoke the regained partition until the in-flight transaction has ended', async () => {
   const seen: string[] = [];
-  await using copier = await start({ onRevoked: () => void seen.push('handed over') });
+  await using copier = await start({ onRevoked: () => void seen.push('revoked') });
   copier.cluster.whenBack = async () => {
     await Promise.race([copier.consumer.close(), setTimeout(200)]);
     seen.push('offset sent');
@@ -104,5 +104,5 @@ test('the partition is not handed over before that transaction has ended', async
   await copier.write();
   await copier.transform();
   await copier.consumer.close();
-  expect(seen).toEqual(['offset sent', 'handed over']);
+  expect(seen).toEqual(['offset sent', 'revoked']);
 });

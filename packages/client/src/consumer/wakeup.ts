@@ -1,9 +1,9 @@
-/** Lets one or more tasks sleep until something has changed. A wake-up that nobody waits for is not lost. */
+/** Lets tasks wait for a state change. A wake-up without a waiter is kept for the next `wait`. */
 export class Wakeup {
   #isDue = false;
   #waiting: PromiseWithResolvers<void> | undefined;
 
-  /** Resolves at once when something has changed since the last wait. */
+  /** Waits for the next wake-up, or resolves immediately if one is pending. */
   wait(): Promise<void> {
     if (this.#isDue) {
       this.#isDue = false;

@@ -1,4 +1,4 @@
-/** The promise of one record that was given to `send`. */
+/** Settles the promise that `send` returned for one record. */
 import type { BatchPlace } from './core/batch.ts';
 import type { RecordMetadata } from './record.ts';
 import type { PlacedReceipt } from './topic-lane.ts';

@@ -8,7 +8,7 @@ import type { Transaction } from './transaction.ts';
 
 const shared = shareCluster({ brokers: 1 });
 
-test('a cluster below transaction.version 2 is told where a transaction writes, and what it commits', async () => {
+test('below transaction.version 2, the producer registers partitions and offsets explicitly', async () => {
   const { admin } = shared.kafka;
   await admin.updateFeatures({ 'transaction.version': 1 }, { downgrade: 'safe' });
   await expect.poll(async () => (await admin.describeFeatures())['transaction.version']?.level).toBe(1);
@@ -21,10 +21,10 @@ test('a cluster below transaction.version 2 is told where a transaction writes, 
   await using kafka = new Kafka({ brokers: shared.servers.bootstrap, requestListener: { onCompleted } });
   const producer = kafka.producer({ transactionalId: 'billing' });
   const onPurpose = producer.transaction(async (transaction) => {
-    await transaction.send('bills', { value: 'never seen' });
-    throw new Error('changed my mind');
+    await transaction.send('bills', { value: 'aborted' });
+    throw new Error('deliberate abort');
   });
-  await expect(onPurpose).rejects.toThrow('changed my mind');
+  await expect(onPurpose).rejects.toThrow('deliberate abort');
   let attempts = 0;
   const bill = async (): Promise<void> => {
     await using consumer = kafka.consumer({ group: 'billing', topics: ['orders'], stopAtEnd: true });
@@ -48,7 +48,7 @@ test('a cluster below transaction.version 2 is told where a transaction writes, 
   await expect(late).rejects.toMatchObject({ code: 'PRODUCER_FENCED', fatal: true });
 });
 
-test('a transaction that failed before anything of it was written does not hold up the next one', async () => {
+test('a transaction that fails before its first write does not block the next one', async () => {
   const producer = shared.kafka.producer({ transactionalId: 'young', maxRequestBytes: 1000 });
   const tooLarge = producer.transaction((transaction) => transaction.send('bills', { value: 'x'.repeat(2000) }));
   await expect(tooLarge).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE' });

@@ -1,61 +1,92 @@
-/** What a producer can be told, in Kafka's words where it has them. */
+/** Producer options. Each comment names the equivalent Kafka setting where one exists. */
 import type { Millis } from '@tidelog/core';
 import type { Codec } from '@tidelog/protocol';
 import type { HeadersInput } from './record.ts';
 
+/** Options for `kafka.producer()`. */
 export interface ProducerOptions {
   /**
-   * When a record counts as delivered: when all in-sync replicas have it, when the leader has it (1), or when it was
-   * sent (0). Default `all`. With 1 and with 0, records that are under way when a connection breaks are sent again,
-   * and may be written twice: 0 does not mean at most once.
+   * When a record counts as delivered: once all in-sync replicas have it (`'all'`), once the leader has it (1), or once
+   * it is written to the socket (0). With 1 and 0, the producer still resends after a connection failure, which can
+   * create duplicates. In particular, 0 does not mean at most once.
+   * @defaultValue `'all'`
    */
   readonly acks?: 'all' | 1 | 0 | undefined;
   /**
-   * Nothing is written twice or out of order, whatever is tried again (enable.idempotence). Default true with acks all.
+   * Prevents duplicates and reordering on retries (enable.idempotence). Requires `acks: 'all'`.
+   * @defaultValue true if `acks` is `'all'`
    */
   readonly idempotent?: boolean | undefined;
   /**
-   * Lets the producer write in transactions, and only so: everything of one is seen or nothing (transactional.id). One
-   * producer at a time has the id, and whoever takes it fences the one before; so it is the same after a restart, and
-   * another one in each process that runs at the same time.
+   * Enables transactions (transactional.id). The producer can then send only inside `transaction()`. A new producer
+   * fences any older one with the same ID, so keep the ID stable across restarts and unique among running processes.
    */
   readonly transactionalId?: string | undefined;
-  /** A transaction that takes longer is aborted by the cluster (transaction.timeout.ms); default 1 minute. */
+  /**
+   * Milliseconds after which the coordinator aborts an open transaction (transaction.timeout.ms).
+   * @defaultValue 60000
+   */
   readonly transactionTimeoutMs?: Millis | undefined;
-  /** compression.type; default `none`. */
+  /**
+   * The compression codec for batches (compression.type).
+   * @defaultValue `'none'`
+   */
   readonly compression?: Codec | undefined;
   /**
-   * How long a batch waits for more records (linger.ms). Default 0: what is sent in a turn of the loop goes together.
+   * How long a batch waits for more records, in milliseconds (linger.ms). Even with 0, records sent in the same event
+   * loop iteration are batched together.
+   * @defaultValue 0
    */
   readonly lingerMs?: Millis | undefined;
-  /** The most that a batch grows to (batch.size); default 64 KiB. */
+  /**
+   * The maximum batch size in bytes, before compression (batch.size).
+   * @defaultValue 65536 (64 KiB)
+   */
   readonly batchBytes?: number | undefined;
-  /** The most in one request, and the largest record (max.request.size); default 1 MiB. */
+  /**
+   * The maximum size of a request, and of a single record, in bytes (max.request.size).
+   * @defaultValue 1048576 (1 MiB)
+   */
   readonly maxRequestBytes?: number | undefined;
-  /** Requests to a broker at a time (max.in.flight.requests.per.connection); default 5, which is the most. */
+  /**
+   * The maximum in-flight requests per broker (max.in.flight.requests.per.connection). At most 5 if idempotent.
+   * @defaultValue 5
+   */
   readonly maxInFlight?: number | undefined;
-  /** How much waits in memory before `send` waits and `enqueue` rejects (buffer.memory); default 32 MiB. */
+  /**
+   * The buffer size in bytes (buffer.memory). When it is full, `send` waits and `enqueue` throws.
+   * @defaultValue 33554432 (32 MiB)
+   */
   readonly maxBufferedBytes?: number | undefined;
   /**
-   * So long after its batch was begun a record is given up, all attempts included (delivery.timeout.ms); a request that
-   * is under way then is waited for. Default 2 minutes. Before it is in a batch a record may wait for its topic, up to
-   * the client's `timeoutMs`, and for memory, until this time has passed since `send`: Java has max.block.ms for both.
+   * The time limit for delivering a batch, including retries, in milliseconds (delivery.timeout.ms). A request that is
+   * in flight at the deadline is still awaited.
+   *
+   * Before it joins a batch, a record may also wait up to the client's `timeoutMs` for topic metadata, and up to this
+   * limit for buffer space. The Java client uses max.block.ms for both.
+   * @defaultValue 120000
    */
   readonly deliveryTimeoutMs?: Millis | undefined;
   /**
-   * Where records go that name no partition. Default: by Java's hash of the key; without a key to one after the other.
+   * Chooses the partition for records that do not specify one.
+   * @defaultValue The Java client's murmur2 key hash, and sticky partitioning for records without a key.
    */
   readonly partitioner?: Partitioner | undefined;
-  /** Headers that a record gets before its own, asked for when it is sent: the trace it belongs to, for example. */
+  /** Returns headers to prepend to each record, such as a trace context. Called once per record when it is sent. */
   readonly headers?: (() => HeadersInput) | undefined;
 }
 
 /** Returns a partition from 0 to `partitionCount - 1`. */
 export type Partitioner = (record: PartitionerInput) => number;
 
+/** The record passed to a {@link Partitioner}. */
 export interface PartitionerInput {
+  /** The topic name. */
   readonly topic: string;
+  /** The number of partitions in the topic, including those without a leader. */
   readonly partitionCount: number;
+  /** The serialized key, or `null`. */
   readonly key: Buffer | null;
+  /** The serialized value, or `null`. */
   readonly value: Buffer | null;
 }

@@ -1,6 +1,6 @@
 /**
- * Does what the accumulator decides: asks for a producer id, sends the requests that are due, and tells each batch what
- * became of it. It plans at the end of a turn in which something has changed, and when a time has come.
+ * Executes the accumulator's plans: obtains a producer ID, sends Produce requests, and completes or retries batches. It
+ * plans at the end of each event loop iteration with a change, and when a linger, backoff or delivery timer fires.
  */
 import { Chunks, zeroUuid, type Millis, type Timer } from '@tidelog/core';
 import {
@@ -29,20 +29,20 @@ export interface ProduceSenderOptions {
   readonly accumulator: Accumulator;
   readonly acks: -1 | 0 | 1;
   readonly isIdempotent: boolean;
-  /** Undefined for a producer without transactions. */
+  /** The transaction manager. Undefined for a non-transactional producer. */
   readonly place: TransactionalId | undefined;
   readonly deliveryTimeoutMs: Millis;
-  /** Batches have left the memory. */
+  /** Called when buffer space may have been freed. */
   readonly onRoom: () => void;
-  /** Records that nobody holds a receipt for were not delivered. */
+  /** Called when records without a receipt (from `enqueue`) fail. */
   readonly onLost: (count: number, error: Error) => void;
 }
 
 type PartitionAnswer = ResponseOf<typeof Produce>['responses'][number]['partitionResponses'][number];
 
-/** Compressing so much takes about a tenth of a millisecond; more is done in the thread pool. */
+/** Batches up to this size are compressed on the event loop (about 0.1 ms). Larger ones use the thread pool. */
 const compressedOnTheLoop = 16_384;
-/** No broker answers a producer with acks=0. */
+/** The batch metadata for acks=0, where there is no response. */
 const nowhere: BatchPlace = { logAppendTimeMs: -1, logStartOffset: -1 };
 const backoff = { baseMs: 100, maxMs: 1000 };
 
@@ -55,7 +55,7 @@ export class ProduceSender {
   #isLookingUp = false;
   #timer: Timer | undefined;
   #wakesAt: Millis = Infinity;
-  /** Why the producer can send nothing at all any more. */
+  /** The error that permanently stopped the producer. */
   #fatal: Error | undefined;
 
   constructor(options: ProduceSenderOptions) {
@@ -67,12 +67,12 @@ export class ProduceSender {
     return this.#fatal;
   }
 
-  /** What follows is written under this producer id and epoch: those of a transaction. */
+  /** Uses a transaction's producer ID and epoch for all following batches. */
   adopt(identity: Identity): void {
     this.#identity = identity;
   }
 
-  /** Plans at the end of this turn. */
+  /** Schedules planning for the end of this event loop iteration. */
   wake(): void {
     if (this.#isPlanned) return;
     this.#isPlanned = true;
@@ -82,7 +82,7 @@ export class ProduceSender {
     });
   }
 
-  /** Fails everything that is not in flight; what is comes to its own end. */
+  /** Stops the producer and fails all waiting batches. In-flight requests complete normally. */
   stop(reason: Error): void {
     this.#fatal ??= reason;
     this.#timer?.cancel();
@@ -107,7 +107,7 @@ export class ProduceSender {
     if (plan.wakeAt < this.#wakesAt) this.#wakeBy(plan.wakeAt, now);
   }
 
-  /** Mostly the time until a batch is given up: the timer stays for the next one, and finds nothing to do. */
+  /** Sets the wake-up timer. It is usually a delivery timeout and is not canceled on delivery; firing is harmless. */
   #wakeBy(time: Millis, now: Millis): void {
     this.#timer?.cancel();
     this.#wakesAt = time;
@@ -134,17 +134,17 @@ export class ProduceSender {
   }
 
   async #identify(): Promise<void> {
-    // A transaction brings its own.
+    // A transactional producer gets its ID from the transaction manager.
     if (this.#isAskingForIdentity || this.#options.place !== undefined) return;
     this.#isAskingForIdentity = true;
     const request = { transactionalId: null, transactionTimeoutMs: 0x7fff_ffff };
     try {
       const answer = await this.#cluster.request(routeTo.anyBroker, InitProducerId, request);
       const { errorCode, producerId, producerEpoch: epoch } = answer;
-      throwIfError('No producer id', errorCode);
+      throwIfError('Cannot obtain a producer ID', errorCode);
       this.#identity = { producerId, epoch };
     } catch (error) {
-      // Batches whose time comes meanwhile are given up; the others go on waiting for the next attempt.
+      // Waiting batches stay queued for the next attempt until their delivery timeout expires.
       if (isRetriableError(error)) await sleep(this.#cluster.world, backoff.maxMs);
       else this.#fatal = error as Error;
     }
@@ -155,13 +155,13 @@ export class ProduceSender {
   async #pack(batch: Batch): Promise<void> {
     const { codec, records } = batch;
     const isSmall = records.length <= compressedOnTheLoop;
-    // What cannot be compressed goes as it is.
+    // If asynchronous compression fails, send the batch uncompressed.
     const compressed = isSmall ? compress(codec, records) : await compressAsync(codec, records).catch(() => undefined);
     batch.pack(compressed);
     this.wake();
   }
 
-  /** Once at a time, and again after a while for as long as a plan asks for it. */
+  /** Refreshes the topics' metadata, with at most one refresh at a time and a backoff between refreshes. */
   #findLeaders(topics: ReadonlySet<string>): void {
     if (this.#isLookingUp) return;
     this.#isLookingUp = true;
@@ -221,7 +221,8 @@ export class ProduceSender {
     for (const part of parts) {
       const { topic, partition } = part.queue;
       const answer = answers.get(`${topic}-${partition}`);
-      if (answer === undefined) this.#again(part, new KafkaError('PROTOCOL_ERROR', 'The answer lacks the partition'));
+      if (answer === undefined)
+        this.#again(part, new KafkaError('PROTOCOL_ERROR', 'The Produce response has no entry for the partition'));
       else this.#settle(part, answer);
     }
   }
@@ -232,9 +233,9 @@ export class ProduceSender {
     const { errorCode } = answer;
     if (errorCode === ErrorCode.NONE) return this.#deliver(part, answer.baseOffset, answer);
     const { topic, partition } = queue;
-    const error = brokerError(`Cannot write to ${topic}-${partition}`, errorCode, answer.errorMessage);
+    const error = brokerError(`Cannot produce to ${topic}-${partition}`, errorCode, answer.errorMessage);
     const outcome = produceOutcome(errorCode, batch.count);
-    // Only the coordinator raises the epoch of a transaction, and it does so by ending it.
+    // A transactional producer cannot bump its own epoch. Only ending the transaction does, so the batch fails.
     const isOver = outcome === 'newEpoch' && this.#options.place !== undefined && queue.isNext(batch);
     switch (isOver ? 'rejected' : outcome) {
       case 'delivered':
@@ -245,7 +246,10 @@ export class ProduceSender {
         accumulator.settled(part, { delivered: false });
         return this.#giveUp(batch, error);
       case 'newEpoch':
-        this.#cluster.logger.warn({ topic, partition, err: error }, 'the broker misses records: a new epoch begins');
+        this.#cluster.logger.warn(
+          { topic, partition, err: error },
+          "the broker lost this producer's sequence numbers; bumping the producer epoch",
+        );
         batch.failure = error;
         return queue.failed(batch, 'newEpoch', this.#notBefore(queue));
       default:
@@ -253,7 +257,7 @@ export class ProduceSender {
           this.#refresh(topic);
           return this.#again(part, error);
         }
-        // The new leader is known: no reason to wait.
+        // The response named the new leader (KIP-951), so retry without backoff.
         batch.failure = error;
         return queue.failed(batch, 'same', -Infinity);
     }
@@ -286,7 +290,7 @@ export class ProduceSender {
   }
 
   #refresh(topic: string): void {
-    // Whoever plans next looks at what is known by then.
+    // Do not wait for the refresh. The next plan uses whatever metadata is available.
     this.#cluster.metadata.refresh([topic]).catch(() => undefined);
   }
 
@@ -304,7 +308,9 @@ export class ProduceSender {
   #expired({ failure }: Batch): KafkaError {
     const { deliveryTimeoutMs } = this.#options;
     const last = failure === undefined ? 'no leader was found for the partition' : failure.message;
-    const text = `Not delivered within ${deliveryTimeoutMs} ms, though it may have been written: ${last}`;
+    const text =
+      `Delivery timed out after ${deliveryTimeoutMs} ms (deliveryTimeoutMs); the records may have been written: ` +
+      `${last}`;
     return new KafkaError('TIMED_OUT', text, { cause: failure });
   }
 }

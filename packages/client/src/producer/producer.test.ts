@@ -18,7 +18,7 @@ async function createTopic({ cluster }: Kafka, name: string, numPartitions: numb
   await cluster.request(routeTo.controller, CreateTopics, { topics, timeoutMs: 30_000 });
 }
 
-test('a record is written and says where it is; its topic is made when it is missing', async () => {
+test("send auto-creates the topic and returns the record's partition, offset and timestamp", async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const producer = kafka.producer({ headers: () => ({ traceparent: '00-1-2-01' }) });
   const first = await producer.send('made', { key: 'k', value: 'hello', headers: { trace: 'abc' }, timestamp: 1000 });
@@ -37,19 +37,19 @@ test('a record is written and says where it is; its topic is made when it is mis
   expect(tombstone?.value).toBeNull();
 });
 
-test('types flow from the topic, and a list is one promise', async () => {
+test('send accepts an array of records that are type-checked against the topic', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const orders = topic('orders', { key: string, value: json<{ amount: number }>() });
   const amounts = [1, 2, 3].map((amount) => ({ key: 'same', value: { amount } }));
   const deliveries = await kafka.producer().send(orders, amounts);
   expect(deliveries.map(({ offset }) => offset)).toEqual([0, 1, 2]);
-  // @ts-expect-error an order has an amount
+  // @ts-expect-error the value has no `amount`
   const wrong = () => kafka.producer().send(orders, { key: 'x', value: { price: 1 } });
   expect(wrong).toBeTypeOf('function');
   expect((await readValues(kafka.cluster, 'orders')).flat()).toEqual(['{"amount":1}', '{"amount":2}', '{"amount":3}']);
 });
 
-test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)('compresses with %s, small and large batches', async (codec) => {
+test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)('compresses small and large batches with %s', async (codec) => {
   await using kafka = new Kafka(servers.bootstrap);
   const producer = kafka.producer({ compression: codec });
   const values = Array.from({ length: 400 }, (_, i) => `${i} `.repeat(100));
@@ -61,7 +61,7 @@ test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)('compresses with %s, small
   expect((await readValues(kafka.cluster, `packed-${codec}`))[0]).toEqual(values);
 });
 
-test('enqueue makes no promise, rejects what the memory does not take, and flush answers for all', async () => {
+test('enqueue applies backpressure when the buffer is full, and flush awaits all records', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const producer = kafka.producer({ maxBufferedBytes: 100_000 });
   await createTopic(kafka, 'hot', 4);
@@ -82,7 +82,7 @@ test('enqueue makes no promise, rejects what the memory does not take, and flush
   }
 });
 
-test('a batch that is too large for its topic is sent in parts; a record that is too large is rejected', async () => {
+test('splits an oversized batch and rejects an oversized record', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'small', 1, { 'max.message.bytes': 5000 });
   const producer = kafka.producer();
@@ -98,15 +98,15 @@ test('a batch that is too large for its topic is sent in parts; a record that is
     code: 'MESSAGE_TOO_LARGE',
     message: expect.stringContaining('max.message'),
   });
-  expect(await producer.send('small', { value: 'goes on' })).toMatchObject({ offset: 100 });
+  expect(await producer.send('small', { value: 'after the failure' })).toMatchObject({ offset: 100 });
   producer.enqueue('small', { value: 'x'.repeat(6000) });
   await expect(producer.flush()).rejects.toThrow(
-    '1 record was not delivered: Cannot write to small-0: MESSAGE_TOO_LARGE',
+    '1 record was not delivered: Cannot produce to small-0: MESSAGE_TOO_LARGE',
   );
   await producer.flush();
 });
 
-test('nothing is lost, doubled or out of order while leaders are killed', async () => {
+test('no record is lost, duplicated or reordered while leaders are killed', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'faults', 3);
   const producer = kafka.producer({ batchBytes: 2000 });
@@ -130,17 +130,17 @@ test('nothing is lost, doubled or out of order while leaders are killed', async 
   expect(values.flat()).toHaveLength(next);
 });
 
-test('a record that cannot be delivered is given up in time, and says why', async () => {
+test('send times out with the broker address in the error when the cluster is unreachable', async () => {
   await using kafka = new Kafka({ brokers: '127.0.0.1:1', timeoutMs: 300 });
   const producer = kafka.producer({ deliveryTimeoutMs: 300 });
   const sent = producer.send('nowhere', { value: 'x' });
   await expect(sent).rejects.toMatchObject({ code: 'TIMED_OUT', message: expect.stringContaining('127.0.0.1:1') });
 });
 
-test('options and records that cannot be are rejected with what would be right', async () => {
+test('rejects invalid options and records with a message that states the valid values', async () => {
   await using kafka = new Kafka(servers.bootstrap);
-  expect(() => kafka.producer({ acks: 1, idempotent: true })).toThrow("an idempotent producer needs acks 'all'");
-  expect(() => kafka.producer({ lingerMs: -1 })).toThrow('lingerMs is a number from 0 on');
+  expect(() => kafka.producer({ acks: 1, idempotent: true })).toThrow("an idempotent producer requires acks 'all'");
+  expect(() => kafka.producer({ lingerMs: -1 })).toThrow('lingerMs must be at least 0');
   const producer = kafka.producer();
   await expect(producer.send('made', { value: 7 as never })).rejects.toThrow("topic('name', { value: json() })");
   await expect(producer.send('made', { value: 'x', partition: 99 })).rejects.toThrow('partitions 0 to');
@@ -148,7 +148,7 @@ test('options and records that cannot be are rejected with what would be right',
   await expect(producer.send('made', { value: 'x' })).rejects.toMatchObject({ code: 'CLOSED' });
 });
 
-test.each([0, 1] as const)('acks %s: the record arrives', async (acks) => {
+test.each([0, 1] as const)('delivers a record with acks=%s', async (acks) => {
   await using kafka = new Kafka(servers.bootstrap);
   const name = `acks-${acks}`;
   await createTopic(kafka, name, 1);
@@ -157,7 +157,7 @@ test.each([0, 1] as const)('acks %s: the record arrives', async (acks) => {
   await expect.poll(async () => (await readValues(kafka.cluster, name))[0], { timeout: 60_000 }).toEqual(['x']);
 });
 
-test('a record that cannot be written is rejected alone, and not with the others of its batch', async () => {
+test('an invalid record fails without affecting the other records in its batch', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'strange', 1);
   const producer = kafka.producer();
@@ -175,20 +175,20 @@ test('a record that cannot be written is rejected alone, and not with the others
     'Error: no schema',
     'Error: no schema',
     'sent',
-    'TypeError: The header attempt of a record is text, bytes or null, not number',
-    expect.stringContaining('in whole milliseconds since 1970, not 1'),
+    'TypeError: Invalid header attempt: expected a string, bytes or null, got number',
+    expect.stringContaining('expected integer milliseconds since the Unix epoch, got 1'),
     'sent',
   ]);
   expect(await readValues(kafka.cluster, 'strange')).toEqual([['a', 'b']]);
 });
 
-test('with acks 0 nothing that was sent is lost when the producer closes, however slowly it leaves', async () => {
+test('with acks=0, closing the client does not drop data still buffered in the socket', async () => {
   await using reader = new Kafka(servers.bootstrap);
   await reader.admin.createTopics({ unheard: { partitions: 1, replicationFactor: 1 } });
   const kafka = new Kafka(servers.bootstrap);
   const producer = kafka.producer({ acks: 0 });
   const value = 'x'.repeat(900_000);
-  // More than sockets hold.
+  // More data than the socket buffers can hold.
   const sent = Array.from({ length: 40 }, () => producer.send('unheard', { value }));
   await Promise.all(sent);
   await kafka.close();
@@ -196,7 +196,7 @@ test('with acks 0 nothing that was sent is lost when the producer closes, howeve
   await expect.poll(end).toEqual({ 0: 40 });
 });
 
-test('who hears that a record was rejected can write the next one at once', async () => {
+test('a record can be sent from the rejection handler of the previous record', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const producer = kafka.producer();
   const serialize = (value: string): Promise<Buffer> => {
@@ -208,7 +208,7 @@ test('who hears that a record was rejected can write the next one at once', asyn
   expect(await sent).toMatchObject({ offset: 1 });
 });
 
-test('who waits for memory while a topic is looked for does not keep the loop busy', async () => {
+test('ready() does not busy-loop while records wait for topic metadata', async () => {
   const world = createNodeWorld();
   let turns = 0;
   const endOfTurn = (callback: () => void): void => {
@@ -225,7 +225,7 @@ test('who waits for memory while a topic is looked for does not keep the loop bu
   expect(turns).toBeLessThan(100);
 });
 
-test('two flushes at a time both hear of records that were lost', async () => {
+test('concurrent flushes both report undelivered records', async () => {
   await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
   await kafka.admin.createTopics({ keyed: { partitions: 1, config: { 'cleanup.policy': 'compact' } } });
   const producer = kafka.producer();
@@ -238,7 +238,7 @@ test('two flushes at a time both hear of records that were lost', async () => {
   await producer.flush();
 });
 
-test('a flush does not wait for records that come after it', async () => {
+test('flush does not wait for records sent after it was called', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const producer = kafka.producer();
   const schema = Promise.withResolvers<Buffer>();
@@ -255,7 +255,7 @@ test('a flush does not wait for records that come after it', async () => {
   expect(wasFlushed).toBe(true);
 });
 
-test('what a serde does not make bytes of is rejected alone', async () => {
+test('a serializer that returns non-bytes fails only its own record', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'untyped', 1);
   const producer = kafka.producer();
@@ -270,7 +270,7 @@ test('what a serde does not make bytes of is rejected alone', async () => {
   expect(ends).toMatchObject([{ value: { offset: 0 } }, rejection, rejection, { value: { offset: 1 } }]);
 });
 
-test('a partition that another client has added takes records', async () => {
+test('sends to a partition that another client has just added', async () => {
   await using single = await createCluster({ brokers: 1 });
   await using kafka = new Kafka(single.bootstrap);
   await using other = new Kafka(single.bootstrap);
@@ -281,7 +281,7 @@ test('a partition that another client has added takes records', async () => {
   expect(await producer.send('grown', { value: 'b', partition: 1 })).toMatchObject({ partition: 1, offset: 0 });
 });
 
-test('a producer makes its own topic, and not one that is only asked about at that moment', async () => {
+test('auto-creation does not apply to another topic whose metadata is fetched concurrently', async () => {
   await using single = await createCluster({ brokers: 1 });
   await using kafka = new Kafka(single.bootstrap);
   await Promise.all([kafka.cluster.metadata.refresh(['awaited']), kafka.producer().send('own', { value: 'a' })]);

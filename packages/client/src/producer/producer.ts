@@ -1,7 +1,4 @@
-/**
- * Writes records. `send` gives a promise per call; `enqueue` gives none, for programs that write a great deal, and
- * `flush` says whether all of that arrived. Both go the same way: into batches, which leave together.
- */
+/** The public producer API. */
 import type { Codec } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { untilAborted } from '../cluster/retry-deadline.ts';
@@ -25,13 +22,28 @@ import { TopicLane, type PlacedReceipt } from './topic-lane.ts';
 import { Transaction } from './transaction.ts';
 import { TransactionalId } from './transactional-id.ts';
 
+/** Options for {@link Producer.send}. */
 export interface SendOptions {
-  /** Ends the waiting, not the sending: a record that is under way may still arrive. */
+  /** Stops waiting and rejects with the signal's reason. The record is not withdrawn and may still be delivered. */
   readonly signal?: AbortSignal | undefined;
 }
 
 const noHeaders: readonly [] = [];
 
+/**
+ * Produces records. Create one with `kafka.producer()` and share it across the application.
+ *
+ * Records are batched per partition and retried until `deliveryTimeoutMs`. By default the producer is idempotent: each
+ * record is written once, in call order within its partition. A missing topic is auto-created if the broker allows it.
+ *
+ * {@link send} returns a promise per call. For the highest throughput, use {@link enqueue} with {@link flush}.
+ *
+ * @example
+ * ```ts
+ * const producer = kafka.producer();
+ * const { partition, offset } = await producer.send('orders', { key: 'o-1', value: 'pizza' });
+ * ```
+ */
 export class Producer implements AsyncDisposable {
   readonly #cluster: Cluster;
   readonly #onClosed: () => void;
@@ -41,13 +53,14 @@ export class Producer implements AsyncDisposable {
   readonly #lanes = new Map<string, TopicLane>();
   readonly #stopListening: () => void;
   readonly #place: TransactionalId | undefined;
-  /** Records are taken only while the function of a transaction runs: any other could get into the next one. */
+  /** The transaction phase. Records are accepted only in `working`, so that none leaks into the next transaction. */
   #transaction: 'none' | 'beginning' | 'working' | 'ending' = 'none';
   #room: PromiseWithResolvers<void> | undefined;
-  /** Records from `enqueue` that did not arrive, how many a flush has told of, and the first failure of the rest. */
+  /** Failed `enqueue` records: the total, how many a flush has reported, and the first unreported error. */
   readonly #lost = { count: 0, told: 0, first: undefined as Error | undefined };
   #closing: Promise<void> | undefined;
 
+  /** Applications call `kafka.producer()` instead. */
   constructor(cluster: Cluster, options: ProducerOptions = {}, onClosed: () => void = () => undefined) {
     this.#cluster = cluster;
     this.#onClosed = onClosed;
@@ -69,9 +82,25 @@ export class Producer implements AsyncDisposable {
     });
   }
 
-  /** Resolves when the record is written, which says where; rejects with a KafkaError when it was not. */
+  /**
+   * Sends a record and resolves when it is acknowledged according to `acks`. There is no need to await one call before
+   * making the next; order is preserved. If the buffer is full, the record waits for space.
+   *
+   * @throws {KafkaError} `TIMED_OUT` if delivery was not confirmed in time (the record may have been written);
+   *   `MESSAGE_TOO_LARGE`; `UNKNOWN_TOPIC_OR_PARTITION`; `TOPIC_AUTHORIZATION_FAILED`; `INVALID_RECORD`;
+   *   `INVALID_ARGUMENT` for a partition that does not exist, or outside `transaction()` on a transactional producer;
+   *   or `CLOSED`.
+   * @throws {TypeError} If the key, value, a header or the timestamp has the wrong type.
+   * @example
+   * ```ts
+   * await producer.send('orders', { key: 'o-1', value: 'pizza', headers: { source: 'shop' } });
+   * ```
+   */
   send<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>, options?: SendOptions): Promise<RecordMetadata>;
-  /** Resolves when all of them are written, in their order here. Rejects with the first failure when all have ended. */
+  /**
+   * Sends several records and resolves with their metadata in the same order. The call is not atomic: it waits until
+   * every record has succeeded or failed, then rejects with the first failure.
+   */
   send<Topic extends AnyTopic>(
     topic: Topic,
     records: readonly RecordFor<Topic>[],
@@ -88,16 +117,27 @@ export class Producer implements AsyncDisposable {
   }
 
   /**
-   * Writes records, and commits a group's offsets, as one step: when the function returns everything is committed,
-   * when it throws everything is aborted and the error goes on to the caller. One transaction at a time; it needs the
-   * option `transactionalId`.
+   * Runs `work` in a transaction and returns its result. If `work` succeeds and all its records are delivered, the
+   * transaction commits. Otherwise it aborts and the error is rethrown. Only one transaction can be open at a time.
    *
-   * @example await producer.transaction(async (tx) => { tx.send(orders, order); tx.send(invoices, invoice); });
+   * @throws {KafkaError} `INVALID_ARGUMENT` if the producer has no `transactionalId` or a transaction is open;
+   *   `PRODUCER_FENCED` if another producer took over the ID; `TRANSACTION_ABORTABLE` if the transaction timed out;
+   *   `COMMIT_UNKNOWN` if the commit was not confirmed and may have succeeded; `TRANSACTIONAL_ID_AUTHORIZATION_FAILED`;
+   *   or an error of {@link send}.
+   * @example
+   * ```ts
+   * await producer.transaction((transaction) => {
+   *   transaction.send('orders', { value: 'pizza' });
+   *   transaction.send('invoices', { value: '12.50' });
+   * });
+   * ```
    */
   async transaction<Result>(work: (transaction: Transaction) => Result | Promise<Result>): Promise<Result> {
     const place = this.#place;
-    if (place === undefined) throw new KafkaError('INVALID_ARGUMENT', 'Make the producer with a transactionalId');
-    if (this.#transaction !== 'none') throw new KafkaError('INVALID_ARGUMENT', 'This producer has a transaction open');
+    if (place === undefined)
+      throw new KafkaError('INVALID_ARGUMENT', 'transaction() requires a producer with the transactionalId option');
+    if (this.#transaction !== 'none')
+      throw new KafkaError('INVALID_ARGUMENT', 'This producer already has an open transaction');
     if (this.#sender.fatal !== undefined) throw this.#sender.fatal;
     this.#transaction = 'beginning';
     try {
@@ -126,35 +166,46 @@ export class Producer implements AsyncDisposable {
   }
 
   /**
-   * Accepts a record and leaves it at that: `flush` says whether it arrived. False when the memory is full now: wait
-   * for `ready()` before the next one, which is rejected otherwise.
+   * Buffers a record without creating a promise. Delivery failures are reported by the next {@link flush}. Returns
+   * false if the buffer is now full; await {@link ready} before enqueuing more.
+   *
+   * @throws {KafkaError} `BUFFER_FULL` if the buffer is already full, `CLOSED`, or, as for {@link send},
+   *   `MESSAGE_TOO_LARGE` and `INVALID_ARGUMENT`.
+   * @example
+   * ```ts
+   * for (const value of lines) if (!producer.enqueue('logs', { value })) await producer.ready();
+   * await producer.flush();
+   * ```
    */
   enqueue<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>): boolean {
     if (this.#accumulator.isFull) {
-      const text = `${this.#settings.maxBufferedBytes} bytes wait to be sent`;
+      const text = `The producer buffer is full (maxBufferedBytes is ${this.#settings.maxBufferedBytes})`;
       throw new KafkaError('BUFFER_FULL', `${text}: when enqueue returns false, await ready() before the next record`);
     }
     this.#accept(topic, record, undefined);
     return !this.#accumulator.isFull;
   }
 
-  /** Changes the option `compression`, for records that are sent from now on. */
+  /** Changes the compression codec for records sent from now on. */
   setCompression(codec: Codec): void {
     this.#accumulator.codec = codec;
   }
 
-  /** Resolves when there is memory for more. */
+  /** Resolves when the buffer has space for more records. */
   async ready(): Promise<void> {
-    // What waits for its topic takes memory, too, which batches that leave do not make free.
+    // Records waiting for metadata or serializers also use the buffer, and sending batches does not free that part.
     while (this.#accumulator.isFull) await (this.#accumulator.isRoomy ? this.#untilSorted() : this.#untilRoomy());
   }
 
   /**
-   * Sends what waits and resolves when all that was accepted before has come to its end. Rejects when a record given to
-   * `enqueue` since the last flush did not arrive.
+   * Sends buffered records without lingering, and waits until every record accepted before this call has succeeded or
+   * failed. Failures of {@link send} are reported only through its own promise.
+   *
+   * @throws {KafkaError} If a record passed to {@link enqueue} has failed since the last flush. The code is that of the
+   *   first failure.
    */
   async flush(): Promise<void> {
-    // Another flush may tell of the same records meanwhile.
+    // Read the count now, because a concurrent flush may report the same failures first.
     const { told } = this.#lost;
     this.#accumulator.flushing++;
     try {
@@ -179,19 +230,24 @@ export class Producer implements AsyncDisposable {
     throw new KafkaError(code, text, { cause: first });
   }
 
-  /** Flushes, which takes as long as a record may (see `deliveryTimeoutMs`), and takes no more records. */
+  /**
+   * Flushes and closes the producer. Later sends fail with `CLOSED`. This can take as long as `deliveryTimeoutMs`.
+   *
+   * @throws {KafkaError} The error of {@link flush}. The producer is closed regardless.
+   */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
   }
 
+  /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
   /**
-   * What cannot be aborted now is aborted when the next transaction begins, or when its time is over. Resolves with an
-   * error when another producer has the transactional id: this one must not take it back.
+   * Aborts the transaction. If that fails, the next transaction or the transaction timeout aborts it. Returns the error
+   * if the producer was fenced, and stops the producer so that it cannot reclaim the transactional ID.
    */
   async #abort(place: TransactionalId, transaction: Transaction): Promise<KafkaError | undefined> {
     await transaction.settled().catch(() => undefined);
@@ -203,12 +259,18 @@ export class Producer implements AsyncDisposable {
         this.#sender.stop(error);
         return error;
       }
-      this.#cluster.logger.warn({ transactionalId: place.id, err: error }, 'a transaction was not aborted yet');
+      this.#cluster.logger.warn(
+        { transactionalId: place.id, err: error },
+        'cannot abort the transaction now; the next transaction or the timeout will abort it',
+      );
     }
     return undefined;
   }
 
-  /** With `onFailed` nobody has to listen to the promise. A promise less per record is a tenth of what one costs. */
+  /**
+   * Sends one record. With `onFailed`, the caller may ignore the promise. The handler is attached only on failure,
+   * because an extra promise would add about 10% to the cost of a record.
+   */
   #sendOne<Topic extends AnyTopic>(
     topic: Topic,
     record: RecordFor<Topic>,
@@ -250,10 +312,10 @@ export class Producer implements AsyncDisposable {
     receipt: PlacedReceipt | undefined,
     traceHeaders?: HeadersInput,
   ): void {
-    if (this.#closing !== undefined) throw new KafkaError('CLOSED', 'The producer was closed');
+    if (this.#closing !== undefined) throw new KafkaError('CLOSED', 'The producer is closed');
     if (this.#sender.fatal !== undefined) throw this.#sender.fatal;
     if (this.#place !== undefined) {
-      const text = 'A producer with a transactionalId writes in producer.transaction(...)';
+      const text = 'A producer with a transactionalId can send only inside producer.transaction(...)';
       if (this.#transaction !== 'working') throw new KafkaError('INVALID_ARGUMENT', text);
       this.#place.isUsed = true;
     }
@@ -297,7 +359,7 @@ export class Producer implements AsyncDisposable {
     return this.#room.promise;
   }
 
-  /** Resolves when nothing waits on the way into the batches of some topic. */
+  /** Resolves when at least one topic has moved all of its waiting records into batches. */
   async #untilSorted(): Promise<void> {
     await Promise.race(Array.from(this.#lanes.values()).flatMap(({ working }) => working ?? []));
   }
@@ -319,7 +381,7 @@ export class Producer implements AsyncDisposable {
       await this.flush();
     } finally {
       this.#stopListening();
-      this.#sender.stop(new KafkaError('CLOSED', 'The producer was closed'));
+      this.#sender.stop(new KafkaError('CLOSED', 'The producer is closed'));
       this.#onClosed();
     }
   }

@@ -1,4 +1,4 @@
-/** The options of a producer, checked and with their defaults. */
+/** Validates producer options and applies their defaults. */
 import type { Millis } from '@tidelog/core';
 import type { Codec } from '@tidelog/protocol';
 import { KafkaError } from '../kafka-error.ts';
@@ -7,7 +7,7 @@ import type { Partitioner, ProducerOptions } from './options.ts';
 import type { HeadersInput } from './record.ts';
 
 export interface ProducerSettings extends AccumulatorSettings {
-  /** As the protocol has it: -1 is all. */
+  /** The wire value of acks: -1 means all. */
   readonly acks: -1 | 0 | 1;
   readonly isIdempotent: boolean;
   readonly transactionalId: string | null;
@@ -17,20 +17,22 @@ export interface ProducerSettings extends AccumulatorSettings {
 }
 
 const codecs: readonly Codec[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
-/** So many batches of a producer does a broker remember: with more in flight it would not know a repetition. */
+/** A broker remembers the last five batches per producer. With more in flight it could miss a duplicate. */
 const mostInFlight = 5;
 
-/** Throws INVALID_ARGUMENT, which says what would be right. */
+/** Returns the validated settings. Throws INVALID_ARGUMENT for an invalid option. */
 export function settingsOf(options: ProducerOptions): ProducerSettings {
   const { acks = 'all', compression = 'none', partitioner } = options;
   const isIdempotent = options.idempotent ?? acks === 'all';
-  if (isIdempotent && acks !== 'all') throw invalid("an idempotent producer needs acks 'all'");
+  if (isIdempotent && acks !== 'all') throw invalid("an idempotent producer requires acks 'all'");
   const { transactionalId = null, transactionTimeoutMs = 60_000 } = options;
-  if (transactionalId !== null && !isIdempotent) throw invalid('transactions need an idempotent producer');
-  if (!['all', 0, 1].includes(acks)) throw invalid(`acks is 'all', 1 or 0, not ${String(acks)}`);
-  if (!codecs.includes(compression)) throw invalid(`compression is one of ${codecs.join(', ')}, not ${compression}`);
+  if (transactionalId !== null && !isIdempotent) throw invalid('transactions require an idempotent producer');
+  if (!['all', 0, 1].includes(acks)) throw invalid(`acks must be 'all', 1 or 0, got ${String(acks)}`);
+  if (!codecs.includes(compression))
+    throw invalid(`compression must be one of ${codecs.join(', ')}, got ${compression}`);
   const maxInFlight = atLeast(1, 'maxInFlight', options.maxInFlight ?? mostInFlight);
-  if (isIdempotent && maxInFlight > mostInFlight) throw invalid(`maxInFlight is at most ${mostInFlight}`);
+  if (isIdempotent && maxInFlight > mostInFlight)
+    throw invalid(`maxInFlight must be at most ${mostInFlight} for an idempotent producer`);
   return {
     acks: acks === 'all' ? -1 : acks,
     isIdempotent,
@@ -49,10 +51,10 @@ export function settingsOf(options: ProducerOptions): ProducerSettings {
 }
 
 function atLeast(least: number, name: string, value: number): number {
-  if (!(value >= least)) throw invalid(`${name} is a number from ${least} on, not ${value}`);
+  if (!(value >= least)) throw invalid(`${name} must be at least ${least}, got ${value}`);
   return value;
 }
 
 function invalid(text: string): KafkaError {
-  return new KafkaError('INVALID_ARGUMENT', `Producer options: ${text}`);
+  return new KafkaError('INVALID_ARGUMENT', `Invalid producer options: ${text}`);
 }

@@ -1,4 +1,4 @@
-/** A broker falls silent in the middle of a transaction and resets no connection, as when its machine dies. */
+/** A broker stops responding during a transaction without resetting its connections, as in a machine failure. */
 import { must } from '@tidelog/core';
 import { createCluster } from '@tidelog/testing';
 import { expect, test, vi } from 'vitest';
@@ -8,11 +8,11 @@ import { topic } from '../serde/topic.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
-/** Longer than a test: whatever goes on here has not waited for it. */
+/** Longer than the test timeout, so a passing test cannot have relied on a request timing out. */
 const requestTimeoutMs = 600_000;
 const orders = topic('orders', { value: string });
 
-/** Three brokers, each in its role: one coordinates, another leads `orders`. */
+/** Starts three brokers, with the transaction coordinator and the leader of `orders` on different ones. */
 async function start({ stateReplicas }: { readonly stateReplicas: number }) {
   const settings = {
     'request.timeout.ms': requestTimeoutMs,
@@ -28,7 +28,7 @@ async function start({ stateReplicas }: { readonly stateReplicas: number }) {
   const { coordinatorId: coordinator } = must((await kafka.admin.listTransactions())[0]);
   const [leader = 0, third = 0] = [1, 2, 3].filter((id) => id !== coordinator);
   await kafka.admin.createTopics({ orders: { assignment: [[leader, third, coordinator]] } });
-  // The brokers are connected to each other afterwards: to connect has a short timeout of its own.
+  // Establish the inter-broker connections now, because connecting has its own short timeout.
   await producer.transaction((transaction) => transaction.send(orders, { value: 'first' }));
   const state = async (): Promise<unknown> => (await kafka.admin.describeTransactions(['id']))['id']?.state;
   const completed = (): Promise<void> => expect.poll(state, { timeout: 100_000 }).toBe('CompleteCommit');
@@ -41,8 +41,8 @@ async function start({ stateReplicas }: { readonly stateReplicas: number }) {
   return { servers, producer, completed, coordinator, leader, third, [Symbol.asyncDispose]: close };
 }
 
-test('a marker goes to the next leader once the silent one is fenced (seed 25000028)', async () => {
-  // With more the decision would wait for the fence too, and no marker be under way before it.
+test('a transaction marker is redirected when an unresponsive leader is fenced (seed 25000028)', async () => {
+  // With more replicas, the commit itself would wait for the fencing, and no marker would be in flight before it.
   await using world = await start({ stateReplicas: 1 });
   const { servers, producer, completed, coordinator, leader, third } = world;
   await producer.transaction(async (transaction) => {
@@ -52,7 +52,7 @@ test('a marker goes to the next leader once the silent one is fenced (seed 25000
   await completed();
 });
 
-test('a leader asks the next coordinator once the silent one is fenced', async () => {
+test('a leader verifies a transaction with the new coordinator after the old one is fenced', async () => {
   await using world = await start({ stateReplicas: 3 });
   const { servers, producer, coordinator, leader, third } = world;
   servers.partition([coordinator], [leader, third]);

@@ -7,7 +7,7 @@ import { shareCluster } from '../testing/shared-cluster.ts';
 
 const shared = shareCluster();
 
-test('a record that waits for its topic or for memory has the bytes that it was sent with', async () => {
+test('a record waiting for metadata or buffer space is unaffected by reuse of its buffers', async () => {
   const { kafka } = shared;
   const producer = kafka.producer({ maxBufferedBytes: 1 });
   const bytes = Buffer.alloc(1);
@@ -23,7 +23,7 @@ test('a record that waits for its topic or for memory has the bytes that it was 
   expect(texts).toEqual(['aaaa', 'bbbb', 'cccc', 'dddd', 'eeee']);
 });
 
-test('records that wait for memory are given up together, and not one buffer after the other', async () => {
+test('records waiting for buffer space share one delivery timeout instead of queuing theirs', async () => {
   await using servers = await createCluster();
   await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
   await kafka.admin.createTopics({ crowded: { partitions: 1 } });
@@ -32,7 +32,7 @@ test('records that wait for memory are given up together, and not one buffer aft
   const producer = kafka.producer({ maxBufferedBytes: 1, deliveryTimeoutMs: 100 });
   const sent = Array.from({ length: 10 }, () => producer.send('crowded', { value: 'x' }).catch((one: unknown) => one));
   const ends = await Promise.all(sent);
-  // One has the memory, and one more may get it at the moment when the time of all is over.
+  // One record is already in the buffer, and one more may get in just as the timeout expires.
   const rejected = ends.filter((end) => /within 100 ms.*maxBufferedBytes/.test(String(end)));
   expect(rejected.length).toBeGreaterThanOrEqual(8);
   expect(ends).toMatchObject(sent.map(() => ({ code: 'TIMED_OUT' })));

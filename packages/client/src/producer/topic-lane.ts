@@ -1,7 +1,6 @@
 /**
- * The way of records from `send` into the batches of a topic's partitions. Mostly that is one step. Where something has
- * to be waited for (the topic's partitions, a serde that looks up a schema, memory), all later records of the topic
- * wait behind, so that their order is kept.
+ * Moves a topic's records from `send` into partition batches, usually synchronously. If a record must wait for
+ * metadata, an asynchronous serializer or buffer space, later records of the topic queue after it to preserve order.
  */
 import { must, type Millis, type World } from '@tidelog/core';
 import type { Codec } from '@tidelog/protocol';
@@ -18,10 +17,10 @@ import type { Partitioner } from './options.ts';
 
 type Later = Promise<Bytes>;
 
-/** An object in a list takes about so much memory besides its key and value. */
+/** The approximate memory that a waiting record uses in addition to its key and value, in bytes. */
 const recordOverhead = 100;
 
-/** A record whose key and value may not be bytes yet. */
+/** An accepted record. Its key and value may still be serializing. */
 export interface Accepted {
   readonly key: Bytes | Later;
   readonly value: Bytes | Later;
@@ -30,7 +29,7 @@ export interface Accepted {
   readonly partition: number | undefined;
 }
 
-/** Learns where the record went, too. */
+/** A receipt that is also notified of the record's partition and timestamp. */
 export interface PlacedReceipt extends Receipt {
   onPlaced(partition: number, timestamp: number): void;
 }
@@ -42,11 +41,11 @@ export interface TopicLaneOptions {
   readonly batchBytes: number;
   readonly maxRecordBytes: number;
   readonly deliveryTimeoutMs: Millis;
-  /** Resolves when there is memory again. */
+  /** Resolves when buffer space is available. */
   readonly room: () => Promise<void>;
-  /** Something is in a batch that was not there before, or waits no more. */
+  /** Called after a record is appended to a batch or fails. */
   readonly onChange: () => void;
-  /** A record that nobody holds a receipt for was rejected before it came into a batch. */
+  /** Called when a record without a receipt (from `enqueue`) fails before it reaches a batch. */
   readonly onLost: (error: Error) => void;
 }
 
@@ -55,9 +54,9 @@ interface Waiting {
   readonly receipt: PlacedReceipt | undefined;
   readonly size: number;
   readonly acceptedAt: Millis;
-  /** The producer's when the record was accepted. */
+  /** The producer's codec at the time the record was accepted. */
   readonly codec: Codec;
-  /** Only where a flush waits for this record. */
+  /** Resolves when the record leaves this queue. Set only if a flush is waiting for it. */
   passed?: PromiseWithResolvers<void>;
 }
 
@@ -66,7 +65,7 @@ export class TopicLane {
   readonly #options: TopicLaneOptions;
   readonly #world: World;
   readonly #sticky: StickyPartition;
-  /** Kept as long as the producer: the sequence numbers in them must go on where they were. */
+  /** The queues by partition. They live as long as the producer, because they hold the sequence numbers. */
   readonly #queues: PartitionQueue[] = [];
   #topic: Topic | undefined;
   #available: readonly number[] = [];
@@ -83,27 +82,27 @@ export class TopicLane {
     this.refresh();
   }
 
-  /** Resolves when nothing waits on the way into a batch; undefined when nothing does. */
+  /** Resolves when no record is waiting to enter a batch. Undefined if none is waiting now. */
   get working(): Promise<void> | undefined {
     return this.#working;
   }
 
-  /** Resolves when all that waits now is in a batch or has failed; undefined when nothing waits. */
+  /** Resolves when the records waiting now are in a batch or have failed. Undefined if none is waiting. */
   passed(): Promise<void> | undefined {
     return this.#last === undefined ? undefined : (this.#last.passed ??= Promise.withResolvers()).promise;
   }
 
-  /** Looks again at what is known of the topic. */
+  /** Reloads the topic's partitions from the metadata cache. */
   refresh(): void {
     const topic = this.#options.cluster.metadata.topic(this.#name);
-    // One that was deleted may come back; until then its records wait like others without a leader.
+    // Keep the partitions of a deleted topic. It may be recreated, and until then it counts as leaderless.
     if (topic === undefined || topic === this.#topic) return;
     this.#topic = topic;
     const led = topic.partitions.filter(({ leaderId }) => leaderId >= 0);
     this.#available = (led.length > 0 ? led : topic.partitions).map(({ partition }) => partition);
   }
 
-  /** Throws what is wrong with the record itself, where that is known at once. */
+  /** Accepts a record. Throws if the record can be appended immediately and is invalid. */
   accept(record: Accepted, receipt: PlacedReceipt | undefined): void {
     const { key, value } = record;
     const isKnown = this.#topic !== undefined && !this.#isBeyond(record);
@@ -112,7 +111,7 @@ export class TopicLane {
       this.#append({ ...record, key, value }, record.partition, receipt);
       return;
     }
-    // A serde that rejects is heard when it is its record's turn; until then nobody listens.
+    // Suppress unhandled rejections. A serializer's failure is reported when its record reaches the front.
     for (const part of [key, value]) if (part instanceof Promise) part.catch(() => undefined);
     const size = recordOverhead + sizeOf(key) + sizeOf(value);
     this.#options.accumulator.waitingBytes += size;
@@ -127,7 +126,7 @@ export class TopicLane {
     this.#working ??= this.#work();
   }
 
-  /** The record names a partition that the topic did not have when it was last asked for. */
+  /** Returns true if the record specifies a partition that the cached metadata does not contain. */
   #isBeyond({ partition }: Accepted): boolean {
     return partition !== undefined && partition >= (this.#topic?.partitions.length ?? Infinity);
   }
@@ -136,7 +135,7 @@ export class TopicLane {
     while (this.#waiting.length > 0) {
       const round = this.#waiting;
       this.#waiting = [];
-      // Without an answer what is known decides.
+      // If the refresh fails, validate against the cached metadata.
       if (round.some(({ record }) => this.#isBeyond(record))) {
         await this.#options.cluster.metadata.refresh([this.#name]).catch(() => undefined);
       }
@@ -147,13 +146,13 @@ export class TopicLane {
           const failure = error instanceof Error ? error : new Error(String(error));
           this.#fail([next], failure);
           if (this.#topic !== undefined) continue;
-          // Without a topic they have all waited in vain, and need not do so one after the other.
+          // The topic lookup failed. Fail all waiting records now instead of repeating the lookup for each.
           this.#fail([...round.slice(index + 1), ...this.#waiting.splice(0)], failure);
           break;
         }
       }
     }
-    // Not a moment later: whoever hears of the last record's end may have the next one already, which would wait here.
+    // Clear this synchronously. A continuation of the last record may send another, which would otherwise be stranded.
     this.#working = undefined;
   }
 
@@ -171,14 +170,17 @@ export class TopicLane {
     this.#pass(waiting);
   }
 
-  /** The time counts from when the record was accepted: else each bufferful before it would add its own. */
+  /** Waits for buffer space. The timeout runs from acceptance, so that the waits of queued records do not add up. */
   async #untilRoomFor({ acceptedAt }: Waiting): Promise<void> {
     const { room, deliveryTimeoutMs } = this.#options;
     const leftMs = acceptedAt + deliveryTimeoutMs - this.#now();
     const hasRoom = leftMs > 0 && (await within(this.#world, leftMs, room()).catch(() => false)) !== false;
     if (hasRoom) return;
-    const text = `A record for ${this.#name} got no memory within ${deliveryTimeoutMs} ms and was not written`;
-    throw new KafkaError('TIMED_OUT', `${text}: those before it, which fill maxBufferedBytes, leave too slowly`);
+    const text = `No buffer space for a record to ${this.#name} within ${deliveryTimeoutMs} ms; it was not sent`;
+    throw new KafkaError(
+      'TIMED_OUT',
+      `${text}. Earlier records fill maxBufferedBytes: check the brokers or lower the send rate`,
+    );
   }
 
   #pass(waiting: Waiting): void {
@@ -201,8 +203,8 @@ export class TopicLane {
     const { accumulator, onChange, maxRecordBytes } = this.#options;
     const size = sizeOf(record.key) + sizeOf(record.value);
     if (size > maxRecordBytes) {
-      const text = `A record of ${size} bytes for ${this.#name}, where maxRequestBytes is ${maxRecordBytes}`;
-      throw new KafkaError('MESSAGE_TOO_LARGE', `${text}. Raise it, and max.message.bytes of the topic`);
+      const text = `A record of ${size} bytes for ${this.#name} exceeds maxRequestBytes (${maxRecordBytes})`;
+      throw new KafkaError('MESSAGE_TOO_LARGE', `${text}. Raise it together with the topic's max.message.bytes`);
     }
     const number = this.#place(record, partition, size);
     const queue = (this.#queues[number] ??= new PartitionQueue(this.#name, number));
@@ -221,19 +223,19 @@ export class TopicLane {
       partitioner?.({ topic: this.#name, partitionCount: length, key: toBuffer(key), value: toBuffer(value) });
     const number = partition ?? ask() ?? -1;
     if (Number.isInteger(number) && number >= 0 && number < length) return number;
-    const text = `Topic ${this.#name} has the partitions 0 to ${length - 1}, not ${number}`;
+    const text = `Invalid partition ${number}: topic ${this.#name} has partitions 0 to ${length - 1}`;
     throw new KafkaError('INVALID_ARGUMENT', text);
   }
 }
 
-/** A batch copies what it takes. A record that waits is copied too: its caller may use the buffers again. */
+/** Copies a waiting record's buffers, because the caller may reuse them after `send` returns. */
 function copyOf(record: Accepted): Accepted {
   const own = <Part>(part: Part): Part | Buffer => (part instanceof Uint8Array ? Buffer.from(part) : part);
   const headers = record.headers.map(([name, value]) => [own(name), own(value)] as const);
   return { ...record, key: own(record.key), value: own(record.value), headers };
 }
 
-/** What is not here yet counts as nothing. */
+/** Returns the length of a key or value, or 0 if it is null or still serializing. */
 function sizeOf(bytes: Bytes | Later): number {
   return bytes === null || bytes instanceof Promise ? 0 : bytes.length;
 }

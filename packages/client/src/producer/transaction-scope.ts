@@ -1,6 +1,6 @@
 /**
- * Where the open transaction of a producer writes, for clusters that want to be told beforehand: Apache Kafka before
- * 4.0, and newer ones below transaction.version 2. Only what the coordinator was told of gets a marker at the end.
+ * Registers a transaction's partitions and groups with the coordinator before they are written. Clusters below
+ * transaction.version 2, including Apache Kafka before 4.0, require this and write markers only to those partitions.
  */
 import { AddOffsetsToTxn, AddPartitionsToTxn, ErrorCode, isRetriable } from '@tidelog/protocol';
 import type { TopicPartition } from '../../../core/src/topic-partition.ts';
@@ -9,7 +9,7 @@ import { routeTo } from '../cluster/target.ts';
 import { throwIfError, brokerError } from '../kafka-error.ts';
 import type { Identity } from './core/batch.ts';
 
-/** From the next version on only brokers send it, for several transactions at once. */
+/** The highest AddPartitionsToTxn version for clients. Later versions are for brokers only. */
 const maxVersion = 3;
 
 export class TransactionScope {
@@ -23,7 +23,7 @@ export class TransactionScope {
     this.#transactionalId = transactionalId;
   }
 
-  /** Resolves when these partitions are in it, and in the order of the calls: nothing may overtake what waits here. */
+  /** Adds partitions to the transaction. Calls resolve in order, so that Produce requests are not reordered. */
   addPartitions(identity: Identity, wanted: readonly TopicPartition[]): Promise<void> {
     const add = (): Promise<void> => this.#add(identity, wanted);
     this.#last = this.#last.then(add, add);
@@ -38,10 +38,10 @@ export class TransactionScope {
       AddOffsetsToTxn,
       request,
     );
-    throwIfError(`Cannot commit offsets of group ${groupId} as ${transactionalId}`, answer.errorCode);
+    throwIfError(`Cannot add group ${groupId} to the transaction of ${transactionalId}`, answer.errorCode);
   }
 
-  /** The transaction has ended. */
+  /** Resets the registered partitions after the transaction has ended. */
   clear(): void {
     this.#partitions.clear();
   }
@@ -68,9 +68,10 @@ export class TransactionScope {
     );
     const results = answer.resultsByTopicV3AndBelow.flatMap(({ resultsByPartition }) => resultsByPartition);
     const codes = results.map(({ partitionErrorCode }) => partitionErrorCode).filter((code) => code !== ErrorCode.NONE);
-    // Those of the others say only that they were left out for its sake.
+    // OPERATION_NOT_ATTEMPTED only means that another partition failed, so prefer that partition's error.
     const code = codes.find((one) => one !== ErrorCode.OPERATION_NOT_ATTEMPTED) ?? codes[0];
-    if (code !== undefined) throw brokerError(`Cannot write in a transaction of ${this.#transactionalId}`, code);
+    if (code !== undefined)
+      throw brokerError(`Cannot add partitions to the transaction of ${this.#transactionalId}`, code);
     for (const one of fresh) this.#partitions.add(nameOf(one));
   }
 }

@@ -1,4 +1,4 @@
-/** transaction.version changes under producers that go on as they began. */
+/** Tests for changing transaction.version while producers are running. */
 import { EndTxn, Produce } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { RequestEvent } from '../cluster/request-event.ts';
@@ -21,7 +21,7 @@ async function committedIn(topic: string): Promise<string[]> {
   return seen.sort();
 }
 
-/** When the markers are written: the coordinator has ended it, and no partition has it open. */
+/** Waits until the transaction's markers are written, and checks that no partition still has it open. */
 async function expectEnded(name: string, state: string): Promise<void> {
   const { admin } = shared.kafka;
   await expect.poll(async () => (await admin.describeTransactions([name]))[name]?.state).toBe(state);
@@ -36,7 +36,7 @@ const changes = [
   { from: 2, to: 0 },
 ];
 
-test.each(changes)('from $from to $to: an open transaction commits, and its producer goes on', async ({ from, to }) => {
+test.each(changes)('an open transaction commits across a change from $from to $to', async ({ from, to }) => {
   const name = `commits-${from}-${to}`;
   await changeTo(from);
   await shared.kafka.admin.createTopics({ [name]: { partitions: 2 } });
@@ -56,25 +56,25 @@ test.each(changes)('from $from to $to: an open transaction commits, and its prod
   expect(speaksOlder).toEqual([from < 2, from < 2]);
 
   const onPurpose = producer.transaction(async (transaction) => {
-    await transaction.send(name, { partition: 1, value: 'never seen' });
-    throw new Error('changed my mind');
+    await transaction.send(name, { partition: 1, value: 'aborted' });
+    throw new Error('deliberate abort');
   });
-  await expect(onPurpose).rejects.toThrow('changed my mind');
-  // After an abort an older producer asks for an epoch, and for the level.
+  await expect(onPurpose).rejects.toThrow('deliberate abort');
+  // After an abort, a producer on the old protocol reinitializes and reads the feature level again.
   await producer.transaction((transaction) => transaction.send(name, { partition: 1, value: 'e' }));
   expect(spoken.get(EndTxn.name)).toBe(5);
   await expectEnded(name, 'CompleteCommit');
   expect(await committedIn(name)).toEqual(['a', 'b', 'c', 'd', 'e']);
 });
 
-test.each(changes)('from $from to $to: a successor aborts what is open, and fences', async ({ from, to }) => {
+test.each(changes)('a new producer fences the old one across a change from $from to $to', async ({ from, to }) => {
   const name = `fences-${from}-${to}`;
   await changeTo(from);
   await shared.kafka.admin.createTopics({ [name]: { partitions: 2 } });
   await using kafka = new Kafka(shared.servers.bootstrap);
   let rejection: unknown;
   const open = kafka.producer({ transactionalId: name }).transaction(async (transaction) => {
-    await Promise.all([0, 1].map((partition) => transaction.send(name, { partition, value: 'never seen' })));
+    await Promise.all([0, 1].map((partition) => transaction.send(name, { partition, value: 'aborted' })));
     await changeTo(to);
     await kafka.producer({ transactionalId: name }).transaction((next) => next.send(name, { value: 'young' }));
     rejection = await transaction.send(name, { partition: 0, value: 'late' }).catch((error: unknown) => error);

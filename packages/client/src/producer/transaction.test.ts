@@ -36,29 +36,29 @@ async function valuesIn(kafka: Kafka, name: string): Promise<string[]> {
   return values.sort();
 }
 
-/** What was committed is there a moment later: when the markers are written. */
+/** Polls for the expected values, because committed records become visible only after the markers are written. */
 async function expectIn(kafka: Kafka, name: string, values: readonly string[]): Promise<void> {
   await expect.poll(() => valuesIn(kafka, name), { timeout: 60_000 }).toEqual(values);
 }
 
-test('records of several topics are seen together, and those of a function that throws never', async () => {
+test('commits records to several topics atomically and aborts when the callback throws', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ a: { partitions: 2 }, b: { partitions: 2 } });
   const producer = kafka.producer({ transactionalId: 'pairs' });
   for (let round = 0; round < 6; round++) {
     const ended = producer.transaction((transaction) => {
       for (const name of ['a', 'b']) void transaction.send(name, { key: String(round), value: `${name}${round}` });
-      if (round % 2 === 1) throw new Error('changed my mind');
+      if (round % 2 === 1) throw new Error('deliberate abort');
     });
-    if (round % 2 === 1) await expect(ended).rejects.toThrow('changed my mind');
+    if (round % 2 === 1) await expect(ended).rejects.toThrow('deliberate abort');
     else await ended;
   }
   await expectIn(kafka, 'a', ['a0', 'a2', 'a4']);
   await expectIn(kafka, 'b', ['b0', 'b2', 'b4']);
-  expect(() => producer.enqueue('a', { value: 'alone' })).toThrow('writes in producer.transaction');
+  expect(() => producer.enqueue('a', { value: 'alone' })).toThrow('only inside producer.transaction');
 });
 
-test('what is only enqueued in a transaction is committed with it', async () => {
+test('records enqueued during a transaction are committed with it', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ enqueued: {} });
   const producer = kafka.producer({ transactionalId: 'enqueued', lingerMs: 60_000 });
@@ -66,7 +66,7 @@ test('what is only enqueued in a transaction is committed with it', async () => 
   await expectIn(kafka, 'enqueued', ['a']);
 });
 
-test('whoever takes the transactional id fences the one before', async () => {
+test('a new producer with the same transactional ID fences the old one', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ fenced: {} });
   const [old, young] = [kafka.producer({ transactionalId: 'one' }), kafka.producer({ transactionalId: 'one' })];
@@ -78,7 +78,7 @@ test('whoever takes the transactional id fences the one before', async () => {
   await expectIn(kafka, 'fenced', ['old', 'young']);
 });
 
-test('what is transformed is written once, although some attempts fail after they have written', async () => {
+test('transform writes each record exactly once even if handlers fail after producing', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ orders: { partitions: 3 }, invoices: { partitions: 3 } });
   const orders = topic('orders', { value: string });
@@ -111,14 +111,14 @@ test('what is transformed is written once, although some attempts fail after the
   );
 });
 
-/** Never hears what became of its first commits, though the brokers have committed. */
+/** A Cluster that injects EndTxn and Produce failures. */
 class DeafCluster extends Cluster {
   deafFor = 0;
-  /** So many commits the brokers do not hear of. */
+  /** How many EndTxn requests to drop before they reach the broker. */
   muteFor = 0;
-  /** Rejects the next records after a while, as a leader does that has too few replicas at the moment. */
+  /** If set, fails the next Produce request with NOT_ENOUGH_REPLICAS after a delay. */
   isShortOfReplicas = false;
-  /** Runs when the brokers have answered the next EndTxn; what it throws comes instead of the answer. */
+  /** Runs after the next EndTxn response arrives. If it throws, the error replaces the response. */
   afterEnd: (() => unknown) | undefined;
 
   override async requestOnce<A extends Api>(
@@ -156,7 +156,7 @@ class DeafCluster extends Cluster {
     const { committed } = request as RequestInputOf<typeof EndTxn>;
     if (!committed) return answer;
     this.deafFor--;
-    throw new KafkaError('TIMED_OUT', 'EndTxn was not answered');
+    throw new KafkaError('TIMED_OUT', 'EndTxn response was lost');
   }
 }
 
@@ -165,7 +165,7 @@ function deafCluster(): DeafCluster {
   return new DeafCluster({ world: createNodeWorld(), logger: silentLogger, clientId: 'deaf', bootstrap });
 }
 
-test('what is transformed is written once where the answer to a commit is lost', async () => {
+test('transform writes each record exactly once when a commit response is lost', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ heard: {}, copied: {} });
   const values = Array.from({ length: 60 }, (_, i) => String(i).padStart(2, '0'));
@@ -185,7 +185,7 @@ test('what is transformed is written once where the answer to a commit is lost',
   await expectIn(kafka, 'copied', values);
 });
 
-test('what is transformed goes on at once where a process has died in the middle of a transaction', async () => {
+test('transform resumes immediately after a crash left a transaction open', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ estate: {}, heirs: {} });
   await kafka.producer().send('estate', [{ value: 'house' }, { value: 'boat' }]);
@@ -205,7 +205,7 @@ test('what is transformed goes on at once where a process has died in the middle
   await expectIn(kafka, 'heirs', ['boat', 'house']);
 });
 
-test('a commit without an answer is no failure that one may repeat, and leaves nothing open', async () => {
+test('a lost commit response raises COMMIT_UNKNOWN, and the next transaction resolves it', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ unsure: {} });
   await using cluster = deafCluster();
@@ -217,7 +217,7 @@ test('a commit without an answer is no failure that one may repeat, and leaves n
   await write('b');
   await expectIn(kafka, 'unsure', ['a', 'b']);
 
-  // Whoever was replaced while it waited for the answer does not take the place back.
+  // A producer that was fenced while its commit was unresolved must not reclaim the transactional ID.
   cluster.deafFor = 1;
   await expect(write('c')).rejects.toMatchObject(unsure);
   await kafka.producer({ transactionalId: 'unsure' }).transaction((tx) => tx.send('unsure', { value: 'd' }));
@@ -226,7 +226,7 @@ test('a commit without an answer is no failure that one may repeat, and leaves n
   await expectIn(kafka, 'unsure', ['a', 'b', 'c', 'd']);
 });
 
-test('a producer that is replaced before it asks again does not take its commit for rejected', async () => {
+test('reports COMMIT_UNKNOWN if the producer is fenced before it retries a commit', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ replaced: {} });
   await using cluster = deafCluster();
@@ -235,7 +235,7 @@ test('a producer that is replaced before it asks again does not take its commit 
     by.transaction((tx) => tx.send('replaced', { value }));
   cluster.afterEnd = async () => {
     await write(kafka.producer({ transactionalId: 'replaced' }), 'b');
-    throw new KafkaError('REQUEST_TIMED_OUT', 'EndTxn was not answered');
+    throw new KafkaError('REQUEST_TIMED_OUT', 'EndTxn response was lost');
   };
   const ended = await write(producer, 'a').catch((error: unknown) => error);
   await expectIn(kafka, 'replaced', ['a', 'b']);
@@ -243,13 +243,13 @@ test('a producer that is replaced before it asks again does not take its commit 
   await expect(write(producer, 'c')).rejects.toMatchObject({ code: 'PRODUCER_FENCED' });
 });
 
-test('what is enqueued while a transaction is aborted is not committed with the next one', async () => {
+test('a record enqueued during an abort is rejected and not committed with the next transaction', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ leaked: {} });
   await using cluster = deafCluster();
   await using producer = new Producer(cluster, { transactionalId: 'leaked', lingerMs: 60_000 });
   let rejection: unknown;
-  // As the part of a Promise.all does that has not failed.
+  // Simulate a branch of Promise.all that keeps running after another branch has failed.
   cluster.afterEnd = () => {
     try {
       producer.enqueue('leaked', { value: 'late' });
@@ -259,16 +259,16 @@ test('what is enqueued while a transaction is aborted is not committed with the 
   };
   const aborted = producer.transaction(() => {
     producer.enqueue('leaked', { value: 'a' });
-    throw new Error('changed my mind');
+    throw new Error('deliberate abort');
   });
-  await expect(aborted).rejects.toThrow('changed my mind');
+  await expect(aborted).rejects.toThrow('deliberate abort');
   await producer.transaction(() => producer.enqueue('leaked', { value: 'b' }));
   await expect.poll(() => valuesIn(kafka, 'leaked'), { timeout: 60_000 }).toContain('b');
   expect(await valuesIn(kafka, 'leaked')).toEqual(['b']);
   expect(rejection).toMatchObject({ code: 'INVALID_ARGUMENT' });
 });
 
-/** As after a week in which nobody used the id. */
+/** Simulates the expiry of a transactional ID (transactional.id.expiration.ms) by writing its tombstone. */
 async function forget(transactionalId: string): Promise<void> {
   const topicName = '__transaction_state';
   await using kafka = new Kafka({ brokers: servers.bootstrap, clientId: '__admin_client' });
@@ -276,11 +276,11 @@ async function forget(transactionalId: string): Promise<void> {
   const key = Buffer.concat([Buffer.alloc(2), ...TransactionLogKey.encode({ transactionalId }, 0).pieces]);
   const partition = coordinatorPartition(transactionalId, partitions.length);
   await kafka.producer().send(topicName, { partition, key, value: null });
-  // The next coordinator reads that when it begins.
+  // Restart the coordinator, so that the tombstone is loaded from the log.
   await servers.restart(must(partitions[partition]).leaderId);
 }
 
-test('a producer whose id was forgotten goes on, but not where another one has its place', async () => {
+test('a producer recovers from an expired transactional ID unless another producer has taken it', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ forgotten: {} });
   await using cluster = deafCluster();
@@ -302,10 +302,10 @@ test('a producer whose id was forgotten goes on, but not where another one has i
   await expectIn(kafka, 'forgotten', ['a', 'b', 'c', 'd', 'f']);
 });
 
-test('a transaction that is open for too long is aborted, and says so', async () => {
+test('a transaction that exceeds its timeout fails with TRANSACTION_ABORTABLE', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ slow: {} });
-  // Apache Kafka's coordinator waits as long, and no longer, for the followers of its own log.
+  // Apache Kafka's coordinator also uses this timeout for replicating its own log writes.
   const producer = kafka.producer({ transactionalId: 'slow', transactionTimeoutMs: 200 });
   const slow = producer.transaction(async (transaction) => {
     await transaction.send('slow', { value: 'a' });
@@ -320,17 +320,17 @@ test('a transaction that is open for too long is aborted, and says so', async ()
   await expectIn(kafka, 'slow', []);
 });
 
-test('a producer whose transaction took too long goes on with the next one', async () => {
+test('a producer can start a new transaction after the previous one timed out', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ late: {} });
   const producer = kafka.producer({ transactionalId: 'late', transactionTimeoutMs: 200 });
   const late = producer.transaction(async (transaction) => {
     await transaction.send('late', { value: 'a' });
-    // Until it is over, which nobody tells the producer.
+    // Keep sending until the coordinator's abort causes an error. The producer is not notified otherwise.
     for (;;) await transaction.send('late', { value: 'b' });
   });
   await expect(late).rejects.toMatchObject({ code: 'TRANSACTION_ABORTABLE', fatal: false });
-  // On a busy machine the next ones may take too long as well.
+  // Retry, because later transactions may also time out on a busy machine.
   const write = async (): Promise<string> => {
     const sent = producer.transaction((transaction) => transaction.send('late', { value: 'c' }));
     return await sent.then(
@@ -342,7 +342,7 @@ test('a producer whose transaction took too long goes on with the next one', asy
   await expectIn(kafka, 'late', ['c']);
 });
 
-test('a member that lost its partitions and has them again does not commit what it began before', async () => {
+test('transform aborts a batch whose partition was lost and reassigned during the handler', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ lost: {}, found: {} });
   await kafka.producer().send('lost', [{ value: 'a' }, { value: 'b' }]);
@@ -372,7 +372,7 @@ test('a member that lost its partitions and has them again does not commit what 
   await expectIn(kafka, 'found', ['a', 'b']);
 });
 
-test('what comes when a transaction is over does not get into the next one', async () => {
+test('calls on an ended transaction are rejected and do not affect the next one', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ over: {} });
   const producer = kafka.producer({ transactionalId: 'over' });
@@ -387,12 +387,12 @@ test('what comes when a transaction is over does not get into the next one', asy
   expect(await kafka.admin.committedOffsets('over')).toEqual({});
 });
 
-test('a transaction that commits no offsets and writes nothing is one', async () => {
+test('an empty transaction with an empty offset commit succeeds', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.producer({ transactionalId: 'nothing' }).transaction((transaction) => transaction.commitOffsets('g', []));
 });
 
-test('where a commit was lost and the group has none yet, reading goes on where it was', async () => {
+test('transform keeps its position after a failed commit when the group has no offset', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ news: {}, print: {} });
   await kafka.producer().send('news', { value: 'old' });
@@ -416,7 +416,7 @@ test('where a commit was lost and the group has none yet, reading goes on where 
   await expectIn(kafka, 'print', ['new']);
 });
 
-test('where a commit was lost and the offset of the group is gone, reading goes on where it was', async () => {
+test('transform keeps its position after a failed commit when the group offset is out of range', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ expired: {} });
   await kafka.producer().send('expired', { value: 'old' });
@@ -437,7 +437,7 @@ test('where a commit was lost and the offset of the group is gone, reading goes 
   expect(attempts).toBeGreaterThan(1);
 });
 
-test('records that overtake others of their transaction come once more', async () => {
+test('retries transactional batches that overtake an earlier, rejected batch', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ overtaken: {} });
   await using cluster = deafCluster();
@@ -455,7 +455,7 @@ test('records that overtake others of their transaction come once more', async (
   await expectIn(kafka, 'overtaken', ['a', 'b', 'c']);
 });
 
-test.each(['signal', 'close'])('transforming ends by %s also while no transaction can begin', async (way) => {
+test.each(['signal', 'close'])('transform stops on %s even while EndTxn keeps failing', async (way) => {
   await using kafka = new Kafka(servers.bootstrap);
   const name = `stopped-by-${way}`;
   await kafka.admin.createTopics({ [name]: {} });
@@ -474,7 +474,7 @@ test.each([
   { seeksAt: 'start', fault: 'muteFor' },
   { seeksAt: 'start', fault: 'deafFor' },
   { seeksAt: 'handler', fault: 'muteFor' },
-] as const)('a replay is written once: $seeksAt, $fault', async ({ seeksAt, fault }) => {
+] as const)('records replayed by a seek are written once: $seeksAt, $fault', async ({ seeksAt, fault }) => {
   await using kafka = new Kafka(servers.bootstrap);
   const name = `replay-${seeksAt}-${fault}`;
   await kafka.admin.createTopics({ [name]: { partitions: 1 }, [`${name}-out`]: {} });

@@ -1,42 +1,66 @@
-/** What a function given to `producer.transaction` may do: write records, and say how far a group has read. */
+/** The handle for an open transaction. */
 import { KafkaError } from '../kafka-error.ts';
 import type { AnyTopic, RecordMetadata, RecordFor } from './record.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit, TransactionalId } from './transactional-id.ts';
 
 export interface TransactionOptions {
   readonly place: TransactionalId;
-  /** Nobody has to listen to the promise of a record: its failure is told. */
+  /** Sends a record and reports a failure to `onFailed`, so that the caller may ignore the promise. */
   readonly send: <Topic extends AnyTopic>(
     topic: Topic,
     record: RecordFor<Topic>,
     onFailed: (error: unknown) => void,
   ) => Promise<RecordMetadata>;
-  /** Resolves when all records have arrived or failed. */
+  /** Resolves when all records have been delivered or have failed. */
   readonly flush: () => Promise<void>;
 }
 
+/**
+ * An open transaction, passed to the callback of `Producer.transaction` or `Consumer.transform`. It commits when the
+ * callback succeeds and aborts when it throws. It must not be used after the callback has finished.
+ *
+ * @example
+ * ```ts
+ * await producer.transaction((transaction) => {
+ *   transaction.send('invoices', { value: '12.50' });
+ *   transaction.commitOffsets('billing', [{ topic: 'orders', partition: 0, offset: 42 }]);
+ * });
+ * ```
+ */
 export class Transaction {
   readonly #options: TransactionOptions;
   readonly #commits: Promise<void>[] = [];
-  /** Its function has returned: what still comes aborts it. */
+  /** True once the callback has finished. Later calls are rejected, and abort the transaction if it is still open. */
   #isEnding = false;
   #isCommitted = false;
   #failure: { readonly error: unknown } | undefined;
-  /** Nothing of it will count. */
+  /** @internal Marks the transaction as failed, so that it will be aborted. */
   readonly fail = (error: unknown): void => {
     this.#failure ??= { error };
   };
 
+  /** @internal */
   constructor(options: TransactionOptions) {
     this.#options = options;
   }
 
-  /** Writes a record. Nobody has to wait for it: the commit does, and a record that fails aborts the transaction. */
+  /**
+   * Sends a record in this transaction. Awaiting the result is optional: the commit waits for all records, and any
+   * failed record aborts the transaction.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` if the transaction has ended, or an error of `Producer.send`.
+   */
   send<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>): Promise<RecordMetadata> {
     return this.#isEnding ? this.#reject() : this.#options.send(topic, record, this.fail);
   }
 
-  /** The group goes on reading there when the transaction is committed. */
+  /**
+   * Commits consumer offsets as part of this transaction, like `sendOffsetsToTransaction` in the Java client. Awaiting
+   * the result is optional. Pass `member` to let the coordinator reject commits from a fenced group member.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` if the transaction has ended; `ILLEGAL_GENERATION`, `UNKNOWN_MEMBER_ID` or
+   *   `STALE_MEMBER_EPOCH` if `member` is outdated; or `GROUP_AUTHORIZATION_FAILED`.
+   */
   commitOffsets(groupId: string, offsets: readonly OffsetToCommit[], member?: ConsumerGroupMetadata): Promise<void> {
     if (this.#isEnding) return this.#reject();
     const commit = this.#follow(this.#options.place.commitOffsets(groupId, offsets, member));
@@ -44,7 +68,7 @@ export class Transaction {
     return commit;
   }
 
-  /** Waits for all that was begun in it. Rejects with the first failure. */
+  /** @internal Waits for all sends and offset commits. Rejects with the first failure. */
   async settled(): Promise<void> {
     this.#isEnding = true;
     await Promise.allSettled([this.#follow(this.#options.flush()), ...this.#commits]);
@@ -52,9 +76,11 @@ export class Transaction {
     this.#isCommitted = true;
   }
 
-  /** It must not get into the producer's next transaction. Where all else was committed somebody has to hear of it. */
+  /**
+   * Rejects a late call. After a successful commit the rejection is left unhandled, so that the lost write is noticed.
+   */
   #reject(): Promise<never> {
-    const text = 'This transaction has ended: its function has to wait for whatever writes in it';
+    const text = 'This transaction has ended: make all of its calls before the transaction callback returns';
     const rejection = Promise.reject(new KafkaError('INVALID_ARGUMENT', text));
     return this.#isCommitted ? rejection : this.#follow(rejection);
   }

@@ -1,12 +1,12 @@
 /**
- * A producer's place with its transaction coordinator: the id and epoch under which it writes, and the end of each
- * transaction. Every transaction has an epoch of its own, which its predecessor's end brings (KIP-890).
+ * Manages a producer's transactional ID: obtains the producer ID and epoch and ends each transaction. Every EndTxn
+ * response supplies a new epoch for the next transaction (KIP-890).
  *
- * Where an end was not answered, the next transaction begins by aborting that one, under its own epoch: then it is
- * over, one way or the other. A producer that was replaced meanwhile finds out, and does not take the place back.
- * Everything is said in a way in which it can be said again, also to a coordinator that knows only what is in its log.
+ * If EndTxn gets no response, the next transaction first aborts the unresolved one under its old epoch, which settles
+ * it either way. A producer that was fenced meanwhile finds out and does not reclaim the ID. All requests are safe to
+ * repeat, even to a new coordinator that knows only what is in its log.
  *
- * Older clusters have one epoch for many transactions, and are told where each of them writes (TransactionScope).
+ * Older clusters reuse one epoch across transactions and require explicit partition registration (TransactionScope).
  */
 import { must, type Millis, type TopicPartition } from '@tidelog/core';
 import { EndTxn, ErrorCode, InitProducerId, TxnOffsetCommit } from '@tidelog/protocol';
@@ -17,21 +17,28 @@ import { throwIfError, isRetriableError, KafkaError, brokerError } from '../kafk
 import type { Identity } from './core/batch.ts';
 import { TransactionScope } from './transaction-scope.ts';
 
-/** Where a group goes on reading. */
+/** A consumer offset to commit. */
 export interface OffsetToCommit {
+  /** The topic name. */
   readonly topic: string;
+  /** The partition number. */
   readonly partition: number;
-  /** Of the next record to read. */
+  /** The offset of the next record to consume: the last processed offset plus one. */
   readonly offset: number;
-  /** Of the last record that was read before it, by which a leader that is behind is noticed (KIP-320). */
+  /**
+   * The leader epoch of the last consumed record, for truncation detection (KIP-320). Used only by
+   * `Transaction.commitOffsets`; `Consumer.commit` supplies its own.
+   */
   readonly leaderEpoch?: number | undefined;
-  /** A text that is kept with it. */
+  /** An application-defined string that is stored with the offset. */
   readonly metadata?: string | undefined;
 }
 
-/** Says for which member of the group the offsets are committed, so that one that was replaced cannot (KIP-447). */
+/** Identifies the group member that commits offsets, so that the coordinator can fence a stale member (KIP-447). */
 export interface ConsumerGroupMetadata {
+  /** The member ID. */
   readonly memberId: string;
+  /** The member epoch, or the generation ID with the classic protocol. */
   readonly epoch: number;
 }
 
@@ -42,9 +49,9 @@ export interface TransactionalIdOptions {
   readonly timeoutMs: Millis;
 }
 
-/** The level of transaction.version at which transactions have epochs of their own, and partitions add themselves. */
+/** The transaction.version that introduced per-transaction epochs and implicit partition registration (KIP-890). */
 const ownEpochsSince = 2;
-/** The last versions of requests that say nothing of that. */
+/** The highest request versions that use the older transaction protocol. */
 const older = { produce: 11, end: 4, commitOffsets: 4 };
 
 export class TransactionalId {
@@ -52,14 +59,14 @@ export class TransactionalId {
   readonly #cluster: Cluster;
   readonly #timeoutMs: Millis;
   readonly #coordinator: RequestTarget;
-  /** Something was written or committed since the last transaction ended: there is one to end. */
+  /** True if the current transaction has records or offsets, and therefore needs an EndTxn request. */
   isUsed = false;
   #identity: Identity | undefined;
-  /** Of a transaction whose end was not answered. */
+  /** The producer ID and epoch of a transaction whose EndTxn has not succeeded yet. */
   #unanswered: Identity | undefined;
-  /** Of an id that was forgotten: whoever names it is rejected where another producer has the place by now (KIP-360). */
+  /** The previous producer ID and epoch. InitProducerId sends them so that a fenced producer is rejected (KIP-360). */
   #former: Identity | undefined;
-  /** Of clusters that want to be told where a transaction writes. One epoch lasts there until something is aborted. */
+  /** Set only for clusters below transaction.version 2, where an epoch lasts until a transaction is aborted. */
   #scope: TransactionScope | undefined;
 
   constructor({ cluster, transactionalId, timeoutMs }: TransactionalIdOptions) {
@@ -69,9 +76,7 @@ export class TransactionalId {
     this.#coordinator = routeTo.transactionCoordinator(transactionalId);
   }
 
-  /**
-   * The id and epoch of the next transaction. Taking them fences every other producer with the same transactional id.
-   */
+  /** Returns the producer ID and epoch for the next transaction. The first call fences older producers with this ID. */
   async begin(): Promise<Identity> {
     if (this.#unanswered !== undefined) await this.#endUnanswered(this.#unanswered);
     if (this.#identity !== undefined) return this.#identity;
@@ -81,12 +86,15 @@ export class TransactionalId {
     const { producerId = -1, epoch: producerEpoch = -1 } = this.#former ?? {};
     const request = { transactionalId: this.id, transactionTimeoutMs: this.#timeoutMs, producerId, producerEpoch };
     const answer = await this.#cluster.request(this.#coordinator, InitProducerId, request);
-    throwIfError(`Cannot begin transactions as ${this.id}`, answer.errorCode);
+    throwIfError(`Cannot initialize transactional ID ${this.id}`, answer.errorCode);
     this.#identity = { producerId: answer.producerId, epoch: answer.producerEpoch };
     return this.#identity;
   }
 
-  /** Resolves when the decision is safe. Rejects with COMMIT_UNKNOWN where a commit was not answered. */
+  /**
+   * Commits or aborts, and resolves once the decision is durable. Rejects with COMMIT_UNKNOWN for an unconfirmed
+   * commit.
+   */
   async end(committed: boolean): Promise<void> {
     const identity = await this.begin();
     this.isUsed = false;
@@ -98,20 +106,20 @@ export class TransactionalId {
     } catch (error) {
       if (!committed) throw error;
       if (error instanceof KafkaError && error.code === 'INVALID_TXN_STATE') throw this.#tooLate(error);
-      // That a repetition is rejected, as when another producer has the place by now, says nothing of the first attempt.
+      // Only a rejected first attempt proves failure. If a retry is rejected, an earlier attempt may have committed.
       if (attempts === 1 && !isRetriableError(error)) throw error;
-      const text = `Nobody knows yet whether the transaction of ${this.id} was committed`;
-      const todo = 'Look at what it has written, or at the offsets of its group, before you do it again';
+      const text = `The outcome of the transaction commit for ${this.id} is unknown`;
+      const todo = "Check the transaction's records or committed offsets before retrying it";
       throw new KafkaError('COMMIT_UNKNOWN', `${text}: ${(error as Error).message}. ${todo}`, { cause: error });
     }
   }
 
-  /** Whether the cluster has to be told before records are sent to a partition. */
+  /** True if partitions must be added to the transaction before records are sent to them. */
   get mustEnter(): boolean {
     return this.#scope !== undefined;
   }
 
-  /** Of Produce, in its transactions. */
+  /** The highest Produce version that the transaction protocol in use allows, or undefined for no limit. */
   get maxProduceVersion(): number | undefined {
     return this.#scope && older.produce;
   }
@@ -120,14 +128,16 @@ export class TransactionalId {
     await this.#scope?.addPartitions(must(this.#identity), partitions);
   }
 
-  /** What a transaction failed with. The epoch was raised by the cluster if nobody else has the place. */
+  /** Maps INVALID_PRODUCER_EPOCH to a transaction timeout, the only cause left once fencing has been ruled out. */
   explain(error: unknown): unknown {
     return error instanceof KafkaError && error.code === 'INVALID_PRODUCER_EPOCH' ? this.#tooLate(error) : error;
   }
 
   #tooLate(cause: KafkaError): KafkaError {
-    const text = `The transaction of ${this.id} was aborted, since it was open for longer than ${this.#timeoutMs} ms`;
-    return new KafkaError('TRANSACTION_ABORTABLE', `${text}. Do less in one, or raise transactionTimeoutMs`, { cause });
+    const text = `The transaction of ${this.id} was aborted because it exceeded its timeout of ${this.#timeoutMs} ms`;
+    return new KafkaError('TRANSACTION_ABORTABLE', `${text}. Shorten the transaction or raise transactionTimeoutMs`, {
+      cause,
+    });
   }
 
   async #endUnanswered(identity: Identity): Promise<void> {
@@ -136,22 +146,22 @@ export class TransactionalId {
     } catch (error) {
       const code = error instanceof KafkaError ? error.code : undefined;
       if (code === 'INVALID_TXN_STATE') {
-        // It was committed. Who says so once more is told the next epoch; InitProducerId would reject an epoch that is
-        // over where the coordinator was replaced since (KAFKA-20357).
+        // The transaction was committed. Repeat the commit to get the next epoch, because InitProducerId would reject
+        // the old epoch after a coordinator change (KAFKA-20357).
         await this.#end(identity, true).catch((failure: unknown) => this.#neverBegun(failure));
       } else if (code === 'INVALID_PRODUCER_ID_MAPPING') {
-        // The coordinator has forgotten the id since.
+        // The transactional ID has expired on the coordinator.
         this.#former = identity;
         this.#unanswered = undefined;
       } else throw error;
     }
-    // Without an epoch for each, what was sent and not answered could still end the next transaction.
+    // The older protocol needs a new epoch here, or a delayed EndTxn could end the next transaction.
     if (this.#scope === undefined) return;
     this.#former = identity;
     this.#identity = undefined;
   }
 
-  /** Older coordinators can neither abort nor commit what failed before they were told of a partition. */
+  /** Ignores the error that older coordinators return for a transaction that never registered a partition. */
   #neverBegun(failure: unknown): void {
     const isOpenNowhere = failure instanceof KafkaError && failure.code === 'INVALID_TXN_STATE';
     if (this.#scope === undefined || !isOpenNowhere) throw failure;
@@ -167,7 +177,7 @@ export class TransactionalId {
     this.#unanswered = undefined;
     if (this.#scope === undefined) this.#identity = { producerId: answer.producerId, epoch: answer.producerEpoch };
     else if (committed) this.#identity = identity;
-    // What is still under way must not be taken for the next transaction's.
+    // Force a new epoch after an abort, so that in-flight requests cannot join the next transaction.
     else this.#former = identity;
     this.#scope?.clear();
   }
@@ -177,7 +187,7 @@ export class TransactionalId {
     offsets: readonly OffsetToCommit[],
     member?: ConsumerGroupMetadata,
   ): Promise<void> {
-    // A transaction that has nothing else was never begun, and cannot be committed.
+    // Do not mark the transaction as used: the coordinator cannot commit a transaction that never started.
     if (offsets.length === 0) return;
     this.isUsed = true;
     const { producerId, epoch: producerEpoch } = await this.begin();
@@ -185,7 +195,7 @@ export class TransactionalId {
     const topics = await Promise.all(
       Array.from(byTopic, async ([name, of]) => ({
         name,
-        // It may be one that this producer does not write to.
+        // The topic may not be cached, because this producer need not write to it.
         topicId: (await this.#cluster.topicMetadata(name)).topicId,
         partitions: of.map(
           ({ partition: partitionIndex, offset: committedOffset, leaderEpoch = -1, metadata = '' }) => {

@@ -19,7 +19,7 @@ const fields = [
 ];
 const schema = JSON.stringify({ type: 'record', name: 'Order', namespace: 'shop', fields });
 
-/** What a registry answers that has one schema, number 7, for the values of `orders`. */
+/** Starts a fake schema registry that has one schema, with ID 7, for the subject `orders-value`. */
 async function listeningRegistry(): Promise<AsyncDisposable & { readonly host: string; readonly asked: string[] }> {
   const answers: Record<string, unknown> = {
     '/subjects/orders-value/versions/latest': { subject: 'orders-value', version: 1, id: 7, schema },
@@ -42,7 +42,7 @@ async function listeningRegistry(): Promise<AsyncDisposable & { readonly host: s
   };
 }
 
-test('records go through a schema registry and back, in order', async () => {
+test('records round-trip through a schema registry in order', async () => {
   await using cluster = await createCluster({ brokers: 1 });
   await using server = await listeningRegistry();
   const value = nullable(kafkajsRegistry<Order>(new SchemaRegistry({ host: server.host })));
@@ -53,7 +53,7 @@ test('records go through a schema registry and back, in order', async () => {
   const received: (Order | null)[] = [];
   for await (const message of kafka.consumer({ topics: [orders], stopAtEnd: true })) received.push(message.value);
   expect(received.map((order) => order && { ...order })).toEqual([...sent, null]);
-  // The wire format that all languages share: a zero, and the schema's id.
+  // The Confluent wire format: a zero magic byte followed by the schema ID.
   for await (const { value: raw } of kafka.consumer({ topics: ['orders'], stopAtEnd: true })) {
     expect(raw?.subarray(0, 5).toString('hex')).toBe('0000000007');
     break;
@@ -61,7 +61,7 @@ test('records go through a schema registry and back, in order', async () => {
   expect(server.asked.filter((url) => url.startsWith('/subjects'))).toHaveLength(1);
 });
 
-test('a value whose schema is not there is rejected, and a later one asks again', async () => {
+test('serialization fails for an unknown subject, and the failure is not cached', async () => {
   await using server = await listeningRegistry();
   const serde = kafkajsRegistry<Order>(new SchemaRegistry({ host: server.host, retry: { maxRetryTimeInSecs: 0 } }));
   const write = async (): Promise<unknown> =>

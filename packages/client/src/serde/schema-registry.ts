@@ -1,25 +1,35 @@
 /**
- * Serdes over the two packages that speak with schema registries. Neither is a dependency: they are known here by what
- * they can do. Both write the schema's id before the bytes of a value, as Java's serializers do.
+ * Serde adapters for two schema registry clients. They are typed structurally, so neither is a dependency. Both use the
+ * Confluent wire format, which puts the schema ID before the payload.
  */
 import { present, type Serde } from './serde.ts';
 
-/** A `SchemaRegistry` of @kafkajs/confluent-schema-registry. */
+/** The methods used from the `SchemaRegistry` class of `@kafkajs/confluent-schema-registry`. */
 export interface KafkajsRegistry {
+  /** Returns the ID of the subject's latest schema. */
   getLatestSchemaId(subject: string): Promise<number>;
+  /** Encodes a value with the given schema. */
   encode(schemaId: number, value: unknown): Promise<Buffer>;
+  /** Decodes a value with the schema whose ID it carries. */
   decode(bytes: Buffer): Promise<unknown>;
 }
 
-/** Any pair of @confluentinc/schemaregistry: for Avro, JSON Schema or Protobuf. */
+/** A serializer and deserializer from `@confluentinc/schemaregistry`, for Avro, JSON Schema or Protobuf. */
 export interface ConfluentSerdes {
+  /** The serializer, such as an `AvroSerializer`. */
   readonly serializer: { serialize(topic: string, value: unknown): Promise<Buffer> };
+  /** The deserializer, such as an `AvroDeserializer`. */
   readonly deserializer: { deserialize(topic: string, bytes: Buffer): Promise<unknown> };
 }
 
 /**
- * `kafkajsRegistry<Order>(new SchemaRegistry({ host }))`: writes with the newest schema of the subject
- * `<topic>-value` (or `-key`) as it is at the first record, reads with the one that a record names.
+ * Creates a serde from a `@kafkajs/confluent-schema-registry` client. It serializes with the latest schema of the
+ * subject `<topic>-value` or `<topic>-key`, looked up once. It deserializes with the schema that each record names.
+ *
+ * @example
+ * ```ts
+ * const orders = topic('orders', { value: kafkajsRegistry<Order>(new SchemaRegistry({ host })) });
+ * ```
  */
 export function kafkajsRegistry<T>(registry: KafkajsRegistry): Serde<T> {
   const ids = new Map<string, Promise<number>>();
@@ -28,7 +38,7 @@ export function kafkajsRegistry<T>(registry: KafkajsRegistry): Serde<T> {
     if (known !== undefined) return known;
     const asked = registry.getLatestSchemaId(subject);
     ids.set(subject, asked);
-    // Whoever comes next asks again.
+    // Do not cache a failed lookup.
     asked.catch(() => ids.delete(subject));
     return asked;
   };
@@ -38,7 +48,14 @@ export function kafkajsRegistry<T>(registry: KafkajsRegistry): Serde<T> {
   };
 }
 
-/** `confluentRegistry<Order>({ serializer: new AvroSerializer(...), deserializer: new AvroDeserializer(...) })` */
+/**
+ * Creates a serde from a `@confluentinc/schemaregistry` serializer and deserializer.
+ *
+ * @example
+ * ```ts
+ * const orders = topic('orders', { value: confluentRegistry<Order>({ serializer, deserializer }) });
+ * ```
+ */
 export function confluentRegistry<T>({ serializer, deserializer }: ConfluentSerdes): Serde<T> {
   return {
     serialize: async (value, { topic }) => await serializer.serialize(topic, value),

@@ -12,24 +12,24 @@ describe.each<[string, Serde<never>, unknown, string]>([
   ['double', double as Serde<never>, 1.5, '3ff8000000000000'],
   ['bytes', bytes as Serde<never>, Buffer.from([7]), '07'],
 ])('%s', (_name, serde, value, hex) => {
-  test("writes what Java's serializer writes, and reads it back", async () => {
+  test('serializes like the Java serializer and round-trips', async () => {
     const written = await serde.serialize(value as never, context);
     expect(written?.toString('hex')).toBe(hex);
     expect(await serde.deserialize(written, context)).toEqual(value);
   });
 
-  test('rejects a record without a value, and says how to allow it', () => {
-    expect(() => serde.deserialize(null, context)).toThrow('The record has no value. Where that is allowed, wrap');
+  test('rejects a null value unless wrapped in nullable', () => {
+    expect(() => serde.deserialize(null, context)).toThrow('The record has no value. To allow null, wrap');
     expect(nullable(serde).deserialize(null, context)).toBeNull();
     expect(nullable(serde).serialize(null, context)).toBeNull();
   });
 });
 
-test('a number of the wrong size is rejected', () => {
-  expect(() => int32.deserialize(Buffer.alloc(8), context)).toThrow('The value has 8 bytes and not 4');
+test('int32 rejects a value of the wrong length', () => {
+  expect(() => int32.deserialize(Buffer.alloc(8), context)).toThrow('Invalid value length: expected 4 bytes, got 8');
 });
 
-test('json looks at values when it is told how', () => {
+test('json runs the validator on deserialized values', () => {
   const order = json((value) => {
     if (typeof value !== 'number') throw new TypeError('not an order');
     return value;
@@ -37,13 +37,13 @@ test('json looks at values when it is told how', () => {
   expect(() => order.deserialize(Buffer.from('"x"'), context)).toThrow('not an order');
 });
 
-test('a topic without serdes has bytes, or null', () => {
+test('a topic without serdes passes through bytes and null', () => {
   const plain = topic('plain');
   expect(plain.value.deserialize(null, context)).toBeNull();
   expect(plain.key.deserialize(Buffer.from('k'), { topic: 'plain', part: 'key' })).toEqual(Buffer.from('k'));
 });
 
-test('who makes a serde of another one and reads in its own way is heard', () => {
+test('overriding deserialize on a copied serde disables the text fast path', () => {
   expect(textParserOf(nullable(string))?.('text')).toBe('text');
   expect(textParserOf({ ...string, deserialize: () => 'mine' })).toBeUndefined();
   expect(textParserOf(bytes)).toBeUndefined();

@@ -1,42 +1,44 @@
-/**
- * How keys and values become bytes and come back. The built-in ones write what Java's serializers of the same kind
- * write, so that programs in other languages read them.
- */
+/** Serializers and deserializers. The built-in ones are byte-compatible with their Java counterparts. */
 
-/** Where a record is going, or where it came from: what a schema registry, for instance, needs to know. */
+/** Tells a serde what it is processing, for example to derive a schema registry subject. */
 export interface SerdeContext {
+  /** The topic name. */
   readonly topic: string;
+  /** Whether the data is the record's key or its value. */
   readonly part: 'key' | 'value';
 }
 
-/** Both directions may be asynchronous, to look up a schema; then records of a partition still stay in order. */
+/** A serializer and deserializer for keys or values. Either may be asynchronous; record order is still preserved. */
 export interface Serde<T> {
+  /** Converts a value to bytes. Returning `null` produces a null key or a tombstone. */
   serialize(value: T, context: SerdeContext): Buffer | null | Promise<Buffer | null>;
-  /** Throws when the bytes, or their absence, are nothing that it writes. */
+  /** Converts bytes to a value. Throws if the bytes are invalid, or are `null` and the serde does not allow that. */
   deserialize(bytes: Buffer | null, context: SerdeContext): T | Promise<T>;
 }
 
 type Deserialize<T> = (bytes: Buffer | null, context: SerdeContext) => T | Promise<T>;
 type TextParser<T> = (text: string) => T;
 
-/** By `deserialize` and not by serde: who makes one of another's parts, and replaces this one, means it. */
+/**
+ * Fast-path parsers, keyed by the `deserialize` function so that a copied serde that overrides it loses the fast path.
+ */
 const textParsers = new WeakMap<object, TextParser<unknown>>();
 
-/** UTF-8. */
+/** A serde for UTF-8 strings. */
 export const string: Serde<string> = ofText(
   (value) => value,
   (text) => text,
 );
 
-/** The bytes as they are. They share the memory of the whole answer they came in: copy what you keep for long. */
+/** A serde for raw bytes. A consumed buffer shares memory with its whole fetch response, so copy it to retain it. */
 export const bytes: Serde<Buffer> = {
   serialize: (value) => value,
   deserialize: present,
 };
 
 /**
- * JSON text. The type is a promise that nobody checks; pass `check` to have each value looked at (Zod's `parse`
- * fits).
+ * Creates a serde for JSON. The type `T` is not checked at runtime unless you pass `validate`, such as a Zod schema's
+ * `parse`, which runs on every deserialized value.
  */
 export function json<T = unknown>(validate: (value: unknown) => T = (value) => value as T): Serde<T> {
   return ofText(
@@ -45,28 +47,28 @@ export function json<T = unknown>(validate: (value: unknown) => T = (value) => v
   );
 }
 
-/** Four bytes, big-endian: Java's Integer. */
+/** A serde for 32-bit big-endian integers, compatible with Java's `IntegerSerializer`. */
 export const int32: Serde<number> = fixed(
   4,
   (buffer, value) => buffer.writeInt32BE(value),
   (buffer) => buffer.readInt32BE(),
 );
 
-/** Eight bytes, big-endian: Java's Long. */
+/** A serde for 64-bit big-endian integers, compatible with Java's `LongSerializer`. */
 export const int64: Serde<bigint> = fixed(
   8,
   (buffer, value) => buffer.writeBigInt64BE(value),
   (buffer) => buffer.readBigInt64BE(),
 );
 
-/** Eight bytes, big-endian: Java's Double. */
+/** A serde for 64-bit big-endian floats, compatible with Java's `DoubleSerializer`. */
 export const double: Serde<number> = fixed(
   8,
   (buffer, value) => buffer.writeDoubleBE(value),
   (buffer) => buffer.readDoubleBE(),
 );
 
-/** Also takes null: for records without a key, and for the tombstones of a compacted topic. */
+/** Wraps a serde to allow `null`, for records without a key and for tombstones. */
 export function nullable<T>(serde: Serde<T>): Serde<T | null> {
   const deserialize: Deserialize<T | null> = (bytes, context) => {
     return bytes === null ? null : serde.deserialize(bytes, context);
@@ -79,7 +81,7 @@ export function nullable<T>(serde: Serde<T>): Serde<T | null> {
   };
 }
 
-/** What makes the value of its text, for a serde that wants nothing else of the bytes: they need no Buffer then. */
+/** Returns the parser of a text-based serde, which lets the consumer decode a string without allocating a Buffer. */
 export function textParserOf({ deserialize }: { readonly deserialize: object }): TextParser<unknown> | undefined {
   return textParsers.get(deserialize);
 }
@@ -99,7 +101,8 @@ function fixed<T>(size: number, write: (buffer: Buffer, value: T) => void, read:
     },
     deserialize(bytes, context) {
       const buffer = present(bytes, context);
-      if (buffer.length !== size) throw new TypeError(`The ${context.part} has ${buffer.length} bytes and not ${size}`);
+      if (buffer.length !== size)
+        throw new TypeError(`Invalid ${context.part} length: expected ${size} bytes, got ${buffer.length}`);
       return read(buffer);
     },
   };
@@ -107,5 +110,5 @@ function fixed<T>(size: number, write: (buffer: Buffer, value: T) => void, read:
 
 export function present(bytes: Buffer | null, { part }: SerdeContext): Buffer {
   if (bytes !== null) return bytes;
-  throw new TypeError(`The record has no ${part}. Where that is allowed, wrap the serde: nullable(...)`);
+  throw new TypeError(`The record has no ${part}. To allow null, wrap the serde in nullable(...)`);
 }

@@ -3,7 +3,7 @@ import prometheus from 'prom-client';
 import { expect, test } from 'vitest';
 import { Kafka } from '../index.ts';
 
-test('records count for their topic, also where a fetch has waited for them and named none', async () => {
+test('attributes consumed records to their topic when an incremental fetch lists none', async () => {
   await using servers = await createCluster({ brokers: 1 });
   const register = new prometheus.Registry();
   await using kafka = new Kafka({ brokers: servers.bootstrap, metrics: { ...prometheus, register } });
@@ -17,7 +17,7 @@ test('records count for their topic, also where a fetch has waited for them and 
   expect(await register.metrics()).toContain('records_consumed_total{client_id="tidelog-client",topic="late"} 1');
 });
 
-test('clients of one registry count what they send, receive and miss, each under its own name', async () => {
+test('clients that share a registry report throughput, lag and errors by client ID', async () => {
   await using servers = await createCluster({ brokers: 1 });
   const register = new prometheus.Registry();
   const metrics = { ...prometheus, register };
@@ -25,7 +25,7 @@ test('clients of one registry count what they send, receive and miss, each under
     const found = (await register.metrics()).split('\n').find((one) => one.startsWith(`${line} `));
     return Number(found?.slice(line.length));
   };
-  // @ts-expect-error a registry alone
+  // @ts-expect-error the option takes the module, not a registry
   expect(() => new Kafka({ brokers: servers.bootstrap, metrics: register })).toThrow('{ ...prometheus, register }');
   await using writer = new Kafka({ brokers: servers.bootstrap, clientId: 'writer', metrics });
   await writer.admin.createTopics({ counted: { partitions: 2 } });
@@ -49,7 +49,7 @@ test('clients of one registry count what they send, receive and miss, each under
   expect(await valueOf('kafka_consumer_coordinator_rebalance_total{client_id="reader"}')).toBeGreaterThan(0);
   await consumer.close();
   expect(await register.metrics()).not.toContain('records_lag{');
-  expect(await register.metrics(), 'a fetch that waits is no error').not.toContain('NETWORK_EXCEPTION');
+  expect(await register.metrics(), 'a canceled fetch must not count as an error').not.toContain('NETWORK_EXCEPTION');
 
   await writer.admin.createTopics({ narrow: { partitions: 1, config: { 'max.message.bytes': 100 } } });
   await expect(writer.producer().send('narrow', { value: 'x'.repeat(1000) })).rejects.toThrow('MESSAGE_TOO_LARGE');

@@ -1,7 +1,7 @@
 /**
- * Counts what a client does, with the prom-client that the application brings: this package does not depend on it. What
- * Java's client counts too has the name and the labels under which Micrometer shows that, so that its dashboards fit.
- * Records that are sent with `acks: 0` are not counted, since no broker says that it has them.
+ * Prometheus metrics for the client. The application supplies prom-client, so it is not a dependency. Metrics that the
+ * Java client also has use Micrometer's names and labels, so existing dashboards work. Records sent with `acks: 0` are
+ * not counted, because they are never acknowledged.
  */
 import type { Chunks, Uuid } from '@tidelog/core';
 import {
@@ -29,12 +29,15 @@ interface MetricOptions {
   collect?: () => void;
 }
 
-/** What is used of the module prom-client. */
+/** The parts of the `prom-client` module that the client uses. */
 export interface Prometheus {
-  /** Where the metrics go. For another one than the default: `{ ...prometheus, register }`. */
+  /** The registry for the metrics. To use a custom one, pass `{ ...prometheus, register }`. */
   readonly register: { registerMetric(metric: object): void };
+  /** The `Counter` class of `prom-client`. */
   readonly Counter: new (options: MetricOptions) => { inc(labels: Labels, value?: number): void };
+  /** The `Gauge` class of `prom-client`. */
   readonly Gauge: new (options: MetricOptions) => { set(labels: Labels, value: number): void; reset(): void };
+  /** The `Histogram` class of `prom-client`. */
   readonly Histogram: new (options: MetricOptions & { buckets: number[] }) => {
     observe(labels: Labels, value: number): void;
   };
@@ -47,7 +50,7 @@ interface LagSource {
 
 const latencyBuckets = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 
-/** The metrics of one registry. All clients of a process count in the same ones, by `client_id`. */
+/** The metrics of one registry. Clients that share the registry are distinguished by the `client_id` label. */
 class Instruments {
   readonly #prometheus: Prometheus;
   readonly lagSources = new Set<LagSource>();
@@ -63,30 +66,30 @@ class Instruments {
     this.#prometheus = prometheus;
     const { Gauge, Histogram } = prometheus;
     const sent = 'kafka_producer_topic';
-    this.recordsSent = this.#counter(`${sent}_record_send_total`, 'Records that brokers have taken', 'topic');
-    this.bytesSent = this.#counter(`${sent}_byte_total`, 'Bytes of these records, as they were sent', 'topic');
+    this.recordsSent = this.#counter(`${sent}_record_send_total`, 'Records acknowledged by brokers', 'topic');
+    this.bytesSent = this.#counter(`${sent}_byte_total`, 'Bytes acknowledged by brokers, after compression', 'topic');
     const received = 'kafka_consumer_fetch_manager';
-    this.recordsReceived = this.#counter(`${received}_records_consumed_total`, 'Records that were fetched', 'topic');
-    this.bytesReceived = this.#counter(`${received}_bytes_consumed_total`, 'Bytes of these records', 'topic');
-    const rebalances = 'How often a group has given a consumer its partitions';
+    this.recordsReceived = this.#counter(`${received}_records_consumed_total`, 'Records fetched from brokers', 'topic');
+    this.bytesReceived = this.#counter(`${received}_bytes_consumed_total`, 'Bytes fetched from brokers', 'topic');
+    const rebalances = 'Partition assignments received from the group coordinator';
     this.rebalances = this.#counter('kafka_consumer_coordinator_rebalance_total', rebalances);
-    const errors = 'Requests, or partitions in them, that failed or were rejected; most are tried again';
+    const errors = 'Request and partition errors, including those that were retried';
     this.errors = this.#counter('kafka_client_request_errors_total', errors, 'request', 'error');
     const latency = this.#options(
       'kafka_client_request_duration_seconds',
-      'From a request to its answer; a fetch waits for records',
+      'Request latency in seconds; for Fetch this includes the long-poll wait',
       ['request'],
     );
     this.latency = this.#register(new Histogram({ ...latency, buckets: latencyBuckets }));
-    const lag = this.#options(`${received}_records_lag`, 'Records of a partition that are not processed yet', [
-      'group',
-      'topic',
-      'partition',
-    ]);
+    const lag = this.#options(
+      `${received}_records_lag`,
+      'Consumer lag: records in the partition that are not yet processed',
+      ['group', 'topic', 'partition'],
+    );
     const gauge = this.#register(new Gauge({ ...lag, collect: () => this.#readLag(gauge) }));
   }
 
-  /** Partitions that have gone to others are gone from the metric, too. */
+  /** Rebuilds the lag gauge, which drops partitions that are no longer assigned. */
   #readLag(gauge: InstanceType<Prometheus['Gauge']>): void {
     gauge.reset();
     for (const { labels, read } of this.lagSources) {
@@ -114,9 +117,9 @@ const instrumentsOf = new WeakMap<object, Instruments>();
 
 export interface ClientMetricsOptions {
   readonly clientId: string;
-  /** Newer answers call topics by their ids only. */
+  /** Resolves a topic ID. Newer Fetch responses identify topics only by ID. */
   readonly nameOf: (topicId: Uuid) => string | undefined;
-  /** Is told of everything, too. */
+  /** The application's listener, which also receives every event. */
   readonly next: RequestListener | undefined;
 }
 
@@ -128,7 +131,8 @@ export class ClientMetrics implements RequestListener {
 
   constructor(prometheus: Prometheus, { clientId, nameOf, next }: ClientMetricsOptions) {
     if (typeof prometheus.Counter !== 'function') {
-      const text = 'metrics is the module prom-client; for a registry of your own: { ...prometheus, register }';
+      const text =
+        'The metrics option must be the prom-client module. For a custom registry, pass { ...prometheus, register }';
       throw new KafkaError('INVALID_ARGUMENT', text);
     }
     const instruments = instrumentsOf.get(prometheus.register) ?? new Instruments(prometheus);
@@ -139,7 +143,7 @@ export class ClientMetrics implements RequestListener {
     this.#next = next;
   }
 
-  /** Shows the lag of a consumer until the function is called that this returns. */
+  /** Exports a consumer's lag until the returned function is called. */
   showLag(group: string | undefined, read: () => readonly PartitionLag[]): () => void {
     const { lagSources } = this.#instruments;
     const source = { labels: { client_id: this.#clientId, group: group ?? '' }, read };
@@ -179,7 +183,7 @@ export class ClientMetrics implements RequestListener {
   }
 }
 
-/** Why there is no answer, or what it says as a whole. */
+/** Returns the name of the request's failure or top-level error code, if any. */
 function errorOf({ error, response }: RequestEvent): string | undefined {
   if (response === undefined) {
     const known = asKafkaError(error);
@@ -189,7 +193,7 @@ function errorOf({ error, response }: RequestEvent): string | undefined {
   return errorCode === ErrorCode.NONE ? undefined : errorName(errorCode);
 }
 
-/** In both protocols of groups. */
+/** Returns true if the response carries a partition assignment, in either group protocol. */
 function isAssignment({ api, response }: RequestEvent): boolean {
   if (api.name === SyncGroup.name) return true;
   if (api.name !== ConsumerGroupHeartbeat.name) return false;
@@ -202,7 +206,7 @@ interface Transfer {
   readonly records: Chunks | null;
 }
 
-/** What came of each partition that was written or read. */
+/** Returns the error code and records of each partition in a Produce or Fetch exchange. */
 function transfersOf({ api, request, response }: RequestEvent, nameOf: ClientMetricsOptions['nameOf']): Transfer[] {
   if (api.name === Produce.name) {
     const { topicData } = request as RequestOf<typeof Produce>;

@@ -10,7 +10,7 @@ afterAll(async () => await servers[Symbol.asyncDispose]());
 
 const steps = ['start', 'end', 'asyncStart', 'asyncEnd', 'error'] as const;
 
-/** The names of what is published from now on, each with its event. */
+/** Subscribes to a tracing channel and collects each published step with its event. */
 function listen<Event extends object>(name: string, onStart: (event: Event) => void = () => undefined) {
   const heard: { readonly step: string; readonly event: Event }[] = [];
   const channel = tracingChannel<Event>(name);
@@ -31,7 +31,7 @@ function listen<Event extends object>(name: string, onStart: (event: Event) => v
 const traceOf = ({ headers }: Message<unknown, unknown>): string | undefined =>
   headers.find(({ key }) => key.toString() === 'traceparent')?.value?.toString();
 
-test('a record is followed to its place, and carries its trace to the handler and on to what that sends', async () => {
+test('the trace context propagates from a producer to a handler and to the records it sends', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const trace = new AsyncLocalStorage<string | undefined>();
   const produced = listen<ProduceEvent>('tidelog:produce', ({ headers }) => {
@@ -57,15 +57,15 @@ test('a record is followed to its place, and carries its trace to the handler an
   }
 });
 
-test('failures are told, and end for the application as they do without a trace', async () => {
+test('failures are published to the tracing channels and still reach the application', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const produced = listen<ProduceEvent>('tidelog:produce');
   const producer = kafka.producer();
   await producer.send('failing', { value: 'good' });
   produced.length = 0;
-  await expect(producer.send('failing', { value: 'x', partition: -1 })).rejects.toThrow('has the partitions 0 to');
+  await expect(producer.send('failing', { value: 'x', partition: -1 })).rejects.toThrow('has partitions 0 to');
   expect(produced.map(({ step }) => step)).toEqual(['start', 'error', 'end']);
-  // The cluster rejects the topic later, when nobody holds a receipt for the record.
+  // The invalid topic name fails asynchronously, and an enqueued record has no promise to reject.
   produced.length = 0;
   producer.enqueue('not a name', { value: 'x' });
   await expect(producer.flush()).rejects.toThrow('1 record was not delivered');

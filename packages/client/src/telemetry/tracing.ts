@@ -1,34 +1,44 @@
 /**
- * What tracing tools can listen to, by the names of Node's `diagnostics_channel`, as in undici, fastify or mysql2:
+ * Tracing hooks on Node's `diagnostics_channel`:
  *
- *   tidelog:produce   one record, from `send` or `enqueue` to its place in the log
- *   tidelog:process   one call of a handler, with the message or the batch that it was given
+ *   tidelog:produce   one record, from `send` or `enqueue` until it is acknowledged or fails
+ *   tidelog:process   one handler call, with its message or batch
  *
- * Each is a TracingChannel: start, end, asyncStart, asyncEnd and error, with one event object for all of them. While
- * nobody listens no event is made.
+ * Each is a TracingChannel whose start, end, asyncStart, asyncEnd and error steps share one event object. No event is
+ * allocated while a channel has no subscribers.
  */
 import { tracingChannel } from 'node:diagnostics_channel';
 import type { Message } from '../consumer/message.ts';
 import type { MessageBatch } from '../consumer/message-batch.ts';
 import type { PlacedReceipt } from '../producer/topic-lane.ts';
 
+/**
+ * The event on the `tidelog:produce` tracing channel. It follows one record from `send` or `enqueue` to its outcome.
+ */
 export interface ProduceEvent {
+  /** The topic name. */
   readonly topic: string;
-  /** What stands here after `start` becomes headers of the record: `traceparent`, for example. */
+  /** Headers that a `start` subscriber adds here, such as `traceparent`, are added to the record. */
   readonly headers: Record<string, string>;
-  /** Known when the record is in a batch. */
+  /** The record's partition. Set once the record is in a batch. */
   partition?: number;
-  /** Known at the end; -1 where no broker said it. */
+  /** The record's offset. Set on delivery; -1 if the broker did not report it. */
   offset?: number;
+  /** The error, if the record failed. */
   error?: unknown;
 }
 
+/** The event on the `tidelog:process` tracing channel. It covers one call of a message, batch or transform handler. */
 export interface ProcessEvent {
+  /** The topic name. */
   readonly topic: string;
+  /** The partition number. */
   readonly partition: number;
+  /** The consumer group, if any. */
   readonly group: string | undefined;
-  /** One, or those of a batch; their headers say in which traces they were sent. */
+  /** The message or batch being processed. The headers carry the producers' trace contexts. */
   readonly messages: readonly Message<unknown, unknown>[];
+  /** The error, if the handler threw. */
   error?: unknown;
 }
 
@@ -37,7 +47,7 @@ const processChannel = tracingChannel<ProcessEvent>('tidelog:process');
 
 type Heard = Omit<PlacedReceipt, 'onPlaced'> & Partial<PlacedReceipt>;
 
-/** `accept` takes the record over, with these headers and this receipt, or throws. */
+/** Traces one record. `accept` must buffer the record with the given receipt and headers, or throw. */
 export function traceProduce(
   topic: string,
   receipt: Heard,
@@ -67,7 +77,7 @@ export function traceProduce(
   produceChannel.traceSync(() => accept(traced, event.headers), event);
 }
 
-/** Calls a handler with a message or a batch. */
+/** Calls a handler, publishing to `tidelog:process` if the channel has subscribers. */
 export function callHandler<Input extends Message<unknown, unknown> | MessageBatch<Message<unknown, unknown>>>(
   handler: (input: Input) => unknown,
   input: Input,

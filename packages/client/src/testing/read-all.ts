@@ -1,9 +1,9 @@
-/** What a topic holds, read back without a consumer: for tests of what writes it. */
+/** Test helpers that read a topic with raw Fetch requests, so that producer tests do not depend on the consumer. */
 import { batchesOf, Fetch, ListOffsets, recordsOf, type Record } from '@tidelog/protocol';
 import { must } from '@tidelog/core';
 import { routeTo, type Cluster } from '../index.ts';
 
-/** The records of a partition, from the first to the last that is committed. */
+/** Returns a partition's records from offset 0 up to the high watermark. */
 export async function readPartition(cluster: Cluster, topic: string, partition: number): Promise<Record[]> {
   const { topicId } = await cluster.topicMetadata(topic);
   const leader = routeTo.leader(topic, partition);
@@ -29,7 +29,7 @@ export async function readPartition(cluster: Cluster, topic: string, partition: 
   return records;
 }
 
-/** The values of all partitions as text. */
+/** Returns the values of each partition as strings. */
 export async function readValues(cluster: Cluster, topic: string): Promise<string[][]> {
   const { partitions } = await cluster.topicMetadata(topic);
   const all = await Promise.all(partitions.map((_, partition) => readPartition(cluster, topic, partition)));

@@ -1,9 +1,9 @@
-/** A cluster that all tests of a file share, with a client of it. */
+/** Starts a test cluster and a client that all tests in a file share. */
 import { createCluster, type ClusterOptions, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll } from 'vitest';
 import { Kafka } from '../index.ts';
 
-/** Both are there when the first test begins. */
+/** The shared cluster and client. They are available once the first test starts. */
 export interface SharedCluster {
   readonly servers: TestCluster;
   readonly kafka: Kafka;

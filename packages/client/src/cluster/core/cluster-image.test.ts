@@ -25,7 +25,7 @@ function answer(topics: Readonly<Record<string, readonly Leader[] | number>>, to
   };
 }
 
-test('a broker that is behind does not send the client back to the former leader', () => {
+test('ignores metadata with an older leader epoch', () => {
   const image = new ClusterImage();
   image.update(answer({ t: [{ leaderId: 2, leaderEpoch: 5 }] }));
   image.update(answer({ t: [{ leaderId: 1, leaderEpoch: 4 }] }));
@@ -34,7 +34,7 @@ test('a broker that is behind does not send the client back to the former leader
   expect(image.leaderOf('t', 0)?.nodeId).toBe(3);
 });
 
-test('a topic that was deleted and made again starts afresh', () => {
+test('resets leader epochs and partitions when a topic is recreated with a new ID', () => {
   const image = new ClusterImage();
   image.update(
     answer({
@@ -51,7 +51,7 @@ test('a topic that was deleted and made again starts afresh', () => {
   expect(image.nameOf('other-t')).toBe('t');
 });
 
-test('a leader that a response names counts when it is newer', () => {
+test('accepts a leader hint only if its leader epoch is newer', () => {
   const image = new ClusterImage();
   image.update(answer({ t: [{ leaderId: 2, leaderEpoch: 5 }] }));
   expect(image.updateLeader('t', 0, { leaderId: 3, leaderEpoch: 5 })).toBe(false);
@@ -59,7 +59,7 @@ test('a leader that a response names counts when it is newer', () => {
   expect(image.leaderOf('t', 0)?.nodeId).toBe(3);
 });
 
-test('a topic that is gone is forgotten; one without a leader for a moment is not', () => {
+test('removes a deleted topic but keeps one that is temporarily without a leader', () => {
   const image = new ClusterImage();
   image.update(answer({ t: [{ leaderId: 2, leaderEpoch: 5 }], u: [{ leaderId: 2, leaderEpoch: 5 }] }));
   image.update(answer({ t: 5 }));

@@ -1,38 +1,47 @@
-/**
- * What the client knows of the cluster: brokers, topics, and who leads each partition. It never goes back to an older
- * leader epoch (KIP-320): brokers learn of an election at different times, and one that is behind must not send the
- * client back to the former leader. A topic that was deleted and made again has another id, and starts afresh.
- */
+/** The client's view of the cluster: brokers, topics and partition leaders. */
 import type { Uuid } from '@tidelog/core';
 
+/** A broker as listed in the cluster metadata. */
 export interface Broker {
+  /** The broker's node ID. */
   readonly nodeId: number;
+  /** The broker's advertised host name. */
   readonly host: string;
+  /** The broker's advertised port. */
   readonly port: number;
+  /** The broker's rack (broker.rack), or `null` if it has none. */
   readonly rack: string | null;
 }
 
+/** A partition's leader and replicas. */
 export interface Partition {
+  /** The partition number. */
   readonly partition: number;
-  /** -1: it has no leader now. */
+  /** The leader's node ID, or -1 if the partition has no leader. */
   readonly leaderId: number;
-  /** -1: the brokers are too old to say. */
+  /** The leader epoch, or -1 if the brokers are too old to report it. */
   readonly leaderEpoch: number;
+  /** The node IDs of all replicas. The first is the preferred leader. */
   readonly replicas: readonly number[];
+  /** The node IDs of the in-sync replicas (ISR). */
   readonly inSyncReplicas: readonly number[];
+  /** The node IDs of the replicas that are offline. */
   readonly offlineReplicas: readonly number[];
 }
 
+/** A topic's metadata. */
 export interface Topic {
+  /** The topic name. */
   readonly name: string;
-  /** Zeros where the brokers know of no topic ids. */
+  /** The topic ID, or the zero UUID if the brokers do not support topic IDs. */
   readonly topicId: Uuid;
+  /** True for internal topics such as `__consumer_offsets`. */
   readonly isInternal: boolean;
-  /** By number, without holes. */
+  /** All partitions, indexed by partition number. */
   readonly partitions: readonly Partition[];
 }
 
-/** The part of a Metadata response that is used; every version decodes to it. */
+/** The fields of a Metadata response that the client uses. Every API version decodes to this shape. */
 export interface MetadataResponse {
   readonly clusterId: string | null;
   readonly controllerId: number;
@@ -55,52 +64,62 @@ interface TopicAnswer {
   }[];
 }
 
+/**
+ * The latest known cluster metadata. Leader epochs never decrease (KIP-320): brokers learn of an election at different
+ * times, and a lagging broker must not send the client back to the old leader. A recreated topic has a new topic ID,
+ * which resets its epochs.
+ */
 export class ClusterImage {
   #clusterId: string | null = null;
   #controllerId = -1;
   #brokers: ReadonlyMap<number, Broker> = new Map();
   readonly #topics = new Map<string, Topic>();
-  /** Why a topic is not in `topics`: the error that the last answer had for it. */
+  /** The error code from the last Metadata response, for each topic that had one. */
   readonly #errors = new Map<string, number>();
   readonly #names = new Map<Uuid, string>();
 
+  /** The cluster ID, or `null` until a broker has reported it. */
   get clusterId(): string | null {
     return this.#clusterId;
   }
 
-  /** Where what is for the controller may be sent; -1 when nobody said. */
+  /** The node ID of the broker that accepts controller requests, or -1 if unknown. */
   get controllerId(): number {
     return this.#controllerId;
   }
 
+  /** The known brokers by node ID. */
   get brokers(): ReadonlyMap<number, Broker> {
     return this.#brokers;
   }
 
+  /** The cached topics by name. */
   get topics(): ReadonlyMap<string, Topic> {
     return this.#topics;
   }
 
+  /** Returns the error code that the last Metadata response had for a topic, if any. */
   errorOf(topic: string): number | undefined {
     return this.#errors.get(topic);
   }
 
+  /** Returns the name of the cached topic with this ID. */
   nameOf(topicId: Uuid): string | undefined {
     return this.#names.get(topicId);
   }
 
-  /** The broker that leads, as far as it is known and reachable by an address. */
+  /** Returns the partition's leader, or undefined if the leader or its address is unknown. */
   leaderOf(topic: string, partition: number): (Broker & { readonly leaderEpoch: number }) | undefined {
     const found = this.#topics.get(topic)?.partitions[partition];
     const broker = found === undefined ? undefined : this.#brokers.get(found.leaderId);
     return found === undefined || broker === undefined ? undefined : { ...broker, leaderEpoch: found.leaderEpoch };
   }
 
-  /** Takes an answer in; with `complete` it names all topics there are, and the others are gone. */
+  /** Applies a Metadata response. If `complete` is set, the response lists all topics and others are removed. */
   update(answer: MetadataResponse, { complete = false } = {}): void {
     this.#clusterId = answer.clusterId ?? this.#clusterId;
     this.#controllerId = answer.controllerId;
-    // A broker that has just started may know of none.
+    // A broker that has just started may return an empty broker list.
     if (answer.brokers.length > 0) this.#brokers = new Map(answer.brokers.map((one) => [one.nodeId, one]));
     const named = new Set<string>();
     for (const topic of answer.topics) {
@@ -112,7 +131,7 @@ export class ClusterImage {
     if (complete) for (const name of this.#topics.keys()) if (!named.has(name)) this.removeTopic(name);
   }
 
-  /** A leader that a produce or fetch response names (KIP-951). False when it is older than what is known. */
+  /** Applies a leader hint from a Produce or Fetch response (KIP-951). Returns false unless its epoch is newer. */
   updateLeader(topic: string, partition: number, leader: { leaderId: number; leaderEpoch: number }): boolean {
     const known = this.#topics.get(topic);
     const before = known?.partitions[partition];
@@ -121,24 +140,25 @@ export class ClusterImage {
     return true;
   }
 
-  /** Addresses that came with such a leader. */
+  /** Adds the broker addresses that accompany a leader hint (KIP-951). */
   addBrokers(brokers: readonly Broker[]): void {
     if (brokers.length > 0)
       this.#brokers = new Map([...this.#brokers, ...brokers.map((one) => [one.nodeId, one] as const)]);
   }
 
-  /** Who is at an address, as far as is known. */
+  /** Returns the cluster ID and node ID that the client expects at an address. */
   identityAt(host: string, port: number): { clusterId: string; nodeId: number } | undefined {
     const clusterId = this.#clusterId;
     const broker = [...this.#brokers.values()].find((one) => one.host === host && one.port === port);
     return clusterId === null || broker === undefined ? undefined : { clusterId, nodeId: broker.nodeId };
   }
 
-  /** Only the addresses that the client was started with are left to ask. */
+  /** Drops all broker addresses, so that the next request uses the bootstrap addresses. */
   clearBrokers(): void {
     this.#brokers = new Map();
   }
 
+  /** Removes a topic from the cache. */
   removeTopic(topic: string): void {
     const known = this.#topics.get(topic);
     if (known !== undefined) this.#names.delete(known.topicId);
@@ -166,14 +186,14 @@ export class ClusterImage {
       })
       .toSorted((one, other) => one.partition - other.partition);
     if (before !== undefined && before.topicId !== topicId) this.#names.delete(before.topicId);
-    // Partitions are only ever added: an answer with fewer of them is an old one.
+    // Partitions are never removed, so a response with fewer partitions is stale.
     this.#topics.set(name, { name, topicId, isInternal, partitions: [...fresh, ...known.slice(fresh.length)] });
     this.#names.set(topicId, name);
     this.#errors.delete(name);
   }
 
   #miss(name: string, errorCode: number): void {
-    // Without a leader for a moment: what is known of it is still right.
+    // LEADER_NOT_AVAILABLE is temporary, so the cached metadata stays valid.
     if (errorCode !== leaderNotAvailable) this.removeTopic(name);
     this.#errors.set(name, errorCode);
   }

@@ -1,9 +1,9 @@
-/** Error codes inside answers: where they are, and which of them pass by themselves. */
+/** Finds the error codes in a response and classifies them. */
 import { ErrorCode } from '@tidelog/protocol';
 
 /**
- * All error codes in an answer, at whatever depth: the protocol calls each of them `errorCode`, but for one. For
- * questions; producers and fetchers, whose answers are large, read theirs where they are.
+ * Returns every error code in a response, at any depth. The producer and the fetcher do not use this generic traversal,
+ * because their responses are large.
  */
 export function codesOf(answer: unknown): number[] {
   const codes: number[] = [];
@@ -43,8 +43,8 @@ const passing: ReadonlySet<number> = new Set([
 ]);
 
 /**
- * Whether the cluster is only busy with itself (an election, a coordinator that loads), so that the same question will
- * be answered in a moment. Narrower than "retriable": a topic that does not exist may be there later too.
+ * Returns true for errors that clear by themselves, for example during a leader election or while a coordinator loads.
+ * This is narrower than Kafka's "retriable", which also includes UNKNOWN_TOPIC_OR_PARTITION.
  */
 export function isTransient(errorCode: number): boolean {
   return passing.has(errorCode);

@@ -1,9 +1,9 @@
-/** Which partitions somebody has: by topic name, partitions ascending. A topic without partitions is not in it. */
+/** Partition numbers by topic name, in ascending order. Topics without partitions are omitted. */
 export type Assignment = ReadonlyMap<string, readonly number[]>;
 
 export const nothing: Assignment = new Map();
 
-/** An assignment of pairs in any order; a pair that comes twice counts once. */
+/** Builds an assignment from topic-partition pairs in any order, ignoring duplicates. */
 export function assignmentOf(pairs: Iterable<readonly [topic: string, partition: number]>): Assignment {
   const topics = new Map<string, Set<number>>();
   for (const [topic, partition] of pairs) {
@@ -24,7 +24,7 @@ export function sizeOf(assignment: Assignment): number {
   return size;
 }
 
-/** What is in `all` and not in `others`. */
+/** Returns the partitions in `all` that are not in `others`. */
 export function without(all: Assignment, others: Assignment): Assignment {
   const rest = new Map<string, readonly number[]>();
   for (const [topic, partitions] of all) {

@@ -12,7 +12,7 @@ const a = (...partitions: number[]): Assignment => assignmentOf(partitions.map((
 
 class Bench {
   now = 0;
-  /** What it said when it joined last. */
+  /** The subscription from the member's last JoinGroup request. */
   subscription: Buffer = Buffer.alloc(0);
   readonly #member: ClassicMember;
 
@@ -29,7 +29,7 @@ class Bench {
     });
   }
 
-  /** What the member does about it, in words. */
+  /** Feeds an input to the member and returns its effects as text. */
   step(input: ClassicMemberInput): string {
     const out: ClassicMemberEffect[] = [];
     this.#member.step(input, this.now, out);
@@ -39,7 +39,7 @@ class Bench {
     return out.map(worded).join('; ');
   }
 
-  /** Lets the time pass until the member wants to do something. */
+  /** Advances the clock to the member's next deadline. */
   wait(): string {
     this.now = this.#member.nextDeadline();
     return this.step({ kind: 'tick' });
@@ -98,7 +98,7 @@ function worded(effect: ClassicMemberEffect): string {
   }
 }
 
-test('a leader shares out by the counts that it learns', () => {
+test('the group leader assigns from the fetched partition counts and rejoins when they change', () => {
   const bench = new Bench(range);
   expect(bench.step({ kind: 'subscribed', topics: ['a'] })).toBe('join');
   expect(bench.join({ generationId: 1, leader: 'm1' })).toBe('learn');
@@ -120,7 +120,7 @@ test('a leader shares out by the counts that it learns', () => {
   expect(bench.step({ kind: 'gaveUp' })).toBe('join');
 });
 
-test('an eager member gives everything up before it joins again, and its heartbeats go on meanwhile', () => {
+test('an eager member revokes all partitions before rejoining and heartbeats meanwhile', () => {
   const bench = new Bench(range);
   bench.step({ kind: 'subscribed', topics: ['a'] });
   bench.join({ generationId: 1 });
@@ -134,7 +134,7 @@ test('an eager member gives everything up before it joins again, and its heartbe
   expect(bench.sync(a(1))).toBe('identify m1@2; own a:1');
 });
 
-test('an eager member that has given everything up says what it had where the assignor remembers', () => {
+test("an eager member sends its previous assignment in the sticky assignor's user data", () => {
   const bench = new Bench(sticky);
   bench.step({ kind: 'subscribed', topics: ['a'] });
   bench.join({ generationId: 7 });
@@ -146,7 +146,7 @@ test('an eager member that has given everything up says what it had where the as
   expect(subscriptionIn(bench.subscription).owned).toEqual(nothing);
 });
 
-test('a cooperative member keeps what it has, gives up what moves, and joins once more', () => {
+test('a cooperative member revokes only the partitions that move, then rejoins', () => {
   const bench = new Bench(cooperativeSticky);
   bench.step({ kind: 'subscribed', topics: ['a'] });
   bench.join({ generationId: 1 });
@@ -160,7 +160,7 @@ test('a cooperative member keeps what it has, gives up what moves, and joins onc
   expect(bench.sync(a(0, 1))).toBe('identify m1@3');
 });
 
-test('what it held through a generation that it missed is lost: another may have had it in between', () => {
+test('a member that missed a generation treats its partitions as lost', () => {
   const bench = new Bench(cooperativeSticky);
   bench.step({ kind: 'subscribed', topics: ['a'] });
   bench.join({ generationId: 1 });
@@ -171,7 +171,7 @@ test('what it held through a generation that it missed is lost: another may have
   expect(bench.sync(a(0))).toBe('identify m1@3; own a:0');
 });
 
-test('what it has lost since it claimed it goes to another when it joins once more', () => {
+test('a member rejoins to release a partition that it claimed and then lost', () => {
   const bench = new Bench(cooperativeSticky);
   bench.step({ kind: 'subscribed', topics: ['a'] });
   bench.join({ generationId: 1 });
@@ -182,7 +182,7 @@ test('what it has lost since it claimed it goes to another when it joins once mo
   expect(bench.sync(a(0))).toBe('identify m1@3; own a:0; join');
 });
 
-test('a member that the coordinator does not know joins as a new one and commits nothing', () => {
+test('a member loses its partitions and rejoins after UNKNOWN_MEMBER_ID', () => {
   const bench = new Bench(range);
   bench.step({ kind: 'subscribed', topics: ['a'] });
   bench.join({ generationId: 1 });
@@ -191,7 +191,7 @@ test('a member that the coordinator does not know joins as a new one and commits
   expect(bench.beat(ErrorCode.UNKNOWN_MEMBER_ID)).toBe('lose a:0; join');
 });
 
-test('no error but a final one stops the heartbeats', () => {
+test('heartbeats continue after retriable errors and stop after a fatal one', () => {
   const bench = new Bench(range);
   bench.step({ kind: 'subscribed', topics: ['a'] });
   bench.join({ generationId: 1 });
@@ -207,7 +207,7 @@ test('no error but a final one stops the heartbeats', () => {
   expect(bench.wait()).toBe('');
 });
 
-test('closing gives up what it has, then leaves, also out of a join that hangs', () => {
+test('close revokes partitions and leaves the group, canceling a pending JoinGroup', () => {
   const bench = new Bench(range);
   bench.step({ kind: 'subscribed', topics: ['a'] });
   bench.join({ generationId: 1 });
@@ -222,7 +222,7 @@ test('closing gives up what it has, then leaves, also out of a join that hangs',
   expect(hanging.step({ kind: 'unanswered' })).toBe('end 0');
 });
 
-test('a member whose share was lost on the way joins again', () => {
+test('a member rejoins if its SyncGroup request gets no response', () => {
   const bench = new Bench(range);
   bench.step({ kind: 'subscribed', topics: ['a'] });
   expect(bench.join({ generationId: 1 })).toBe('sync');
@@ -235,7 +235,7 @@ test('a member whose share was lost on the way joins again', () => {
   expect(bench.wait()).toBe('beat');
 });
 
-test('members that say what cannot be read harm nobody else', () => {
+test('a malformed subscription gets no partitions, and a malformed assignment is fatal', () => {
   const bench = new Bench(range);
   bench.step({ kind: 'subscribed', topics: ['a'] });
   const partitions = new Map([['a', 2]]);
@@ -244,7 +244,7 @@ test('members that say what cannot be read harm nobody else', () => {
   expect(bench.sync(Buffer.from([0, 1, 9]))).toBe(`end ${ErrorCode.INCONSISTENT_GROUP_PROTOCOL}`);
 });
 
-test('what an assigner for kafkajs says has a version of its own, and the fields of the first', () => {
+test('parses a kafkajs subscription that declares version 1 but has version 0 fields', () => {
   const bench = new Bench(range);
   bench.step({ kind: 'subscribed', topics: ['a'] });
   const other = Buffer.from([0, 1, 0, 0, 0, 1, 0, 1, 97, 0, 0, 0, 0]);
@@ -252,7 +252,7 @@ test('what an assigner for kafkajs says has a version of its own, and the fields
   expect(bench.step({ kind: 'learned', partitions: new Map([['a', 2]]) })).toBe('sync m1 a:1, m0 a:0');
 });
 
-test('a topic that a pattern finds while the member joins is asked for in another join', () => {
+test('a member rejoins if its subscription changes while JoinGroup is in flight', () => {
   const bench = new Bench(cooperativeSticky);
   bench.step({ kind: 'subscribed', topics: ['a'] });
   bench.step({ kind: 'subscribed', topics: ['a', 'b'] });

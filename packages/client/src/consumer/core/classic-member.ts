@@ -1,13 +1,13 @@
 /**
- * A member of a classic group: joins, as the leader shares out the partitions, and keeps its place by heartbeats, which
- * go on whatever the handlers do.
+ * The state machine of a classic group member. It joins the group, computes the assignment if it is the leader, and
+ * sends heartbeats independently of message handlers.
  *
- *            ┌──────────────── rebalance, new topics, lost place ───────────────┐
- *            ▼                                                                  │
- *   apart ─(join)─▶ joining ─▶ [leader: learning] ─▶ syncing ─(own, revoke)─▶ steady ─(heartbeat)─▶ steady
+ *             ┌─────────── rebalance, subscription change, fencing ─────────────┐
+ *             ▼                                                                 │
+ *   unjoined ─(JoinGroup)─▶ joining ─▶ [leader: assigning] ─▶ syncing ─────▶ stable ─(Heartbeat)─▶ stable
  *
- * An eager member gives up everything before it joins again. A cooperative one keeps what it has, says so, gives up
- * what the leader moves, and joins once more so that others get it (KIP-429). One request is under way at a time.
+ * An eager member revokes all partitions before it rejoins. A cooperative member reports its owned partitions, revokes
+ * those that the leader moves, and rejoins so that others can get them (KIP-429). At most one request is in flight.
  */
 import type { Millis, Random } from '@tidelog/core';
 import {
@@ -39,7 +39,7 @@ import { RetryPause } from './retry-pause.ts';
 import { assignmentBytes, assignmentIn, noShare, subscriptionBytes, subscriptionIn } from './subscription-bytes.ts';
 
 export interface ClassicMemberOptions extends MemberIdentity {
-  /** In the order of preference; all of one kind, eager or cooperative. */
+  /** The assignors in order of preference. They must be all eager or all cooperative. */
   readonly assignors: readonly (Assignor | RawAssignor)[];
   readonly sessionTimeoutMs: Millis;
   readonly rebalanceTimeoutMs: Millis;
@@ -50,9 +50,9 @@ export interface ClassicMemberOptions extends MemberIdentity {
 export type ClassicMemberInput =
   | MembershipInput
   | { readonly kind: 'joined'; readonly response: ResponseOf<typeof JoinGroup> }
-  /** How many partitions the topics have that a `learn` named; 0 for one that does not exist. */
+  /** The result of `fetchMetadata`: the partition count of each topic, or 0 if it does not exist. */
   | { readonly kind: 'learned'; readonly partitions: PartitionCounts }
-  /** What the assignor of a `share` has written, by member id. */
+  /** The result of `runAssignor`: the encoded assignments by member ID. */
   | { readonly kind: 'shared'; readonly shares: ReadonlyMap<string, Buffer> }
   | { readonly kind: 'synced'; readonly response: ResponseOf<typeof SyncGroup> }
   | { readonly kind: 'beaten'; readonly response: ResponseOf<typeof Heartbeat> }
@@ -65,11 +65,11 @@ export type ClassicMemberEffect =
   | ShareEffect
   | { readonly kind: 'sync'; readonly request: RequestInputOf<typeof SyncGroup> }
   | { readonly kind: 'beat'; readonly request: RequestInputOf<typeof Heartbeat> }
-  /** Nobody waits for the request under way any more; it counts as unanswered. */
+  /** Cancels the in-flight request, which then counts as failed. */
   | { readonly kind: 'abandon' }
   | { readonly kind: 'leave'; readonly request: RequestInputOf<typeof LeaveGroup> };
 
-/** To be left to an assignor with words of its own. */
+/** Tells the session to run a RawAssignor. */
 export interface ShareEffect {
   readonly kind: 'share';
   readonly assignor: RawAssignor;
@@ -87,19 +87,19 @@ export class ClassicMember {
   readonly #pause: RetryPause;
   readonly #isCooperative: boolean;
   #topics: readonly string[] = [];
-  /** The topics that it named when it joined. */
+  /** The topics sent in the last JoinGroup request. */
   #named: readonly string[] = [];
   #memberId = '';
   #generationId = noGeneration;
   #owned: Assignment = nothing;
-  /** What it said that it has when it joined: nobody is given any of it before the next generation. */
+  /** The owned partitions sent in the last JoinGroup request. No other member gets them in that generation. */
   #claimed: Assignment = nothing;
-  /** Its last share, for assignors that remember. */
+  /** The previous assignment, which the sticky assignor sends as user data. */
   #before = noShare;
-  /** What handlers are asked to finish with; nothing is joined meanwhile. */
+  /** The partitions being revoked. The member does not rejoin until their handlers finish. */
   #revoking: Assignment | undefined;
   #mustJoin = true;
-  /** It has its share of the generation that it is in. */
+  /** True once the member has received its assignment for the current generation. */
   #isSynced = false;
   #isClosing = false;
   #isLeaving = false;
@@ -107,9 +107,9 @@ export class ClassicMember {
   #isAsking = false;
   #quietUntil: Millis = 0;
   #nextBeatAt: Millis = Infinity;
-  /** As a leader that is sharing out: what it was told about the others. */
+  /** The JoinGroup response, kept until the SyncGroup request is sent. */
   #leading: Joined | undefined;
-  /** As a leader: what it shared out, to see when a topic has grown. */
+  /** The partition counts that this leader last assigned from, used to detect new partitions. */
   #shared: PartitionCounts | undefined;
 
   constructor(options: ClassicMemberOptions) {
@@ -152,7 +152,7 @@ export class ClassicMember {
       case 'unanswered':
         this.#isAsking = false;
         this.#leading = undefined;
-        // Without its share it would be a member for ever that reads nothing.
+        // Rejoin, or the member would stay in the group forever without an assignment.
         if (!this.#isSynced) this.#mustJoin = true;
         if (this.#isLeaving) return this.#end(ErrorCode.NONE, out);
         if (this.#isClosing) return;
@@ -180,7 +180,7 @@ export class ClassicMember {
     }
   }
 
-  /** Asks the coordinator whatever is next, when nothing is under way and it is time. */
+  /** Sends the next request to the coordinator if none is in flight and the backoff has elapsed. */
   #goOn(now: Millis, out: Out): void {
     if (this.#isEnded) return;
     if (this.#isClosing || (this.#mustJoin && !this.#isCooperative)) this.#revoke(this.#owned, out);
@@ -228,7 +228,7 @@ export class ClassicMember {
       return;
     }
     if (response.errorCode !== ErrorCode.NONE) return this.#onError(response.errorCode, now, out);
-    // What it held through a generation that it missed may have been another's in between.
+    // If the member missed a generation, another member may have owned its partitions in between.
     if (response.generationId !== this.#generationId + 1) this.#loseAll(out);
     this.#mustJoin = !isSameSet(this.#named, this.#topics);
     this.#isSynced = false;
@@ -241,12 +241,12 @@ export class ClassicMember {
     this.#ask({ kind: 'learn', topics: [...topics].sort() }, out);
   }
 
-  /** As the leader: who gets what. */
+  /** Computes the group's assignment. Runs only on the group leader. */
   #share(partitions: PartitionCounts, out: Out): void {
     const joined = this.#leading;
     if (joined === undefined) return;
     this.#shared = partitions;
-    // A static leader that came back finds its assignment in force (KIP-814).
+    // A returning static leader keeps the existing assignment (KIP-814).
     if (joined.skipAssignment) return this.#sync(new Map(), out);
     const assignor = this.#options.assignors.find(({ name }) => name === joined.protocolName);
     if (assignor !== undefined && 'assignRaw' in assignor) {
@@ -286,7 +286,7 @@ export class ClassicMember {
     const moved = without(this.#owned, assigned);
     const given = without(assigned, this.#owned);
     this.#owned = assignmentOf([...pairsOf(this.#owned), ...pairsOf(assigned)]);
-    // Others get it when this member has joined without it, also what it has lost since it said so.
+    // Rejoin without the claimed partitions that were not reassigned, including lost ones, so that others get them.
     if (sizeOf(without(this.#claimed, assigned)) > 0) this.#mustJoin = true;
     if (sizeOf(moved) > 0) this.#revoke(moved, out);
     if (sizeOf(given) > 0) out.push({ kind: 'own', partitions: given });
@@ -320,7 +320,7 @@ export class ClassicMember {
     }
   }
 
-  /** Its place is gone: what it had may be another's. */
+  /** Resets the generation after the member was fenced. Its partitions may already belong to other members. */
   #forget(out: Out): void {
     this.#generationId = noGeneration;
     this.#nextBeatAt = Infinity;
@@ -342,7 +342,7 @@ export class ClassicMember {
 
   #leave(out: Out): void {
     const { groupId, instanceId } = this.#options;
-    // A static member keeps its place for the session timeout, so that it comes back to what it had (KIP-345).
+    // A static member does not leave, so that it keeps its assignment until the session times out (KIP-345).
     if (this.#memberId === '' || instanceId !== null) return this.#end(ErrorCode.NONE, out);
     this.#isLeaving = true;
     const members = [{ memberId: this.#memberId, groupInstanceId: null, reason: 'the consumer was closed' }];
@@ -363,7 +363,7 @@ function isSameSet(a: readonly string[], b: readonly string[]): boolean {
   return a.length === b.length && a.every((topic) => b.includes(topic));
 }
 
-/** Whether a topic that was shared out has another number of partitions now; what is not named is as it was. */
+/** Returns true if the partition count of an assigned topic has changed. Topics missing from `now` are ignored. */
 function hasChanged(shared: PartitionCounts, now: PartitionCounts): boolean {
   return [...now].some(([topic, count]) => shared.has(topic) && shared.get(topic) !== count);
 }

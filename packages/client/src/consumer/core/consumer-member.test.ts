@@ -78,13 +78,13 @@ function joined(): Bench {
   return bench;
 }
 
-test('takes what it is given, says so at once, and then only that it is there', () => {
+test('acknowledges an assignment immediately, then sends heartbeats without it', () => {
   const bench = joined();
   expect(bench.wait()).toBe('beat@1 owns(same)');
   expect(bench.now).toBe(5000);
 });
 
-test('gives up before it says so, and its heartbeats go on meanwhile', () => {
+test('acknowledges a revocation only after it completes and heartbeats meanwhile', () => {
   const bench = joined();
   bench.wait();
   expect(bench.told(1, [0])).toBe('revoke a:1');
@@ -94,34 +94,34 @@ test('gives up before it says so, and its heartbeats go on meanwhile', () => {
   expect(bench.told(2)).toBe('epoch 2');
 });
 
-test("what is missing at a later epoch may be another's: it is lost and not committed", () => {
+test('treats a partition missing from the assignment of a later epoch as lost', () => {
   const bench = joined();
   bench.wait();
   expect(bench.told(3, [0])).toBe('epoch 3; lose a:1; beat@3 owns(0)');
 });
 
-test('says everything anew after a heartbeat that was not answered', () => {
+test('sends a full heartbeat after a heartbeat gets no response', () => {
   const bench = joined();
   bench.wait();
   expect(bench.step({ kind: 'unanswered' })).toBe('findCoordinator');
   expect(bench.wait()).toBe('beat@1 owns(0,1) wants(a)');
 });
 
-test('a fenced member loses what it has and joins again', () => {
+test('a fenced member loses its partitions and rejoins with epoch 0', () => {
   const bench = joined();
   bench.wait();
   expect(bench.rejected(ErrorCode.FENCED_MEMBER_EPOCH)).toBe('lose a:0,1');
   expect(bench.wait()).toBe('beat@0 owns() wants(a)');
 });
 
-test('a topic whose name is not known yet is taken when it is', () => {
+test('defers an assignment until its topic ID is resolved to a name', () => {
   const bench = new Bench();
   bench.step({ kind: 'subscribed', topics: ['a'] });
   expect(bench.told(1, [0])).toBe('epoch 1; learnIds');
   expect(bench.step({ kind: 'named', topics: new Map([[topicId, 'a']]) })).toBe('own a:0; beat@1 owns(0)');
 });
 
-test('closing gives up what it has and leaves at once', () => {
+test('close revokes all partitions, then leaves the group immediately', () => {
   const bench = joined();
   expect(bench.step({ kind: 'closed' })).toBe('revoke a:0,1');
   expect(bench.step({ kind: 'gaveUp' })).toBe('beat@-1 owns(same)');

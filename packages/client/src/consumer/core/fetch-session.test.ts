@@ -12,7 +12,7 @@ const read = (partition: number, position = 0): Reader => {
   return { topic: { name: 'orders' }, topicId: 'one', partition, position, leaderEpoch: 0 };
 };
 
-/** What each request says, and what the broker answers to it. */
+/** Drives a FetchSession, rendering each request as text and supplying the broker's response. */
 class Dialogue {
   readonly session = new FetchSession<Reader>();
 
@@ -28,7 +28,7 @@ class Dialogue {
   }
 }
 
-test('a request names what is new, has moved or is given up', () => {
+test('an incremental fetch lists only added, changed and removed partitions', () => {
   const dialogue = new Dialogue();
   const [zero, one, two] = [read(0), read(1), read(2)];
   expect(dialogue.ask([zero, one])).toBe('0/0 0@0 1@0');
@@ -44,7 +44,7 @@ test('a request names what is new, has moved or is given up', () => {
   expect(dialogue.ask([zero, one, two])).toBe('7/4 0@5');
 });
 
-test('without a session, or when the broker has ended it, all is named', () => {
+test('sends a full fetch when the broker creates no session or closes it', () => {
   const dialogue = new Dialogue();
   const partitions = [read(0), read(1)];
   for (const sessionId of [0, 0, 7]) {
@@ -56,7 +56,7 @@ test('without a session, or when the broker has ended it, all is named', () => {
   expect(dialogue.ask(partitions)).toBe('0/0 0@0 1@0');
 });
 
-test('after a failure a full fetch ends the session that may still be there', () => {
+test('after a failed request, a full fetch replaces the existing session', () => {
   const dialogue = new Dialogue();
   const partitions = [read(0)];
   dialogue.ask(partitions);
@@ -74,7 +74,7 @@ test.each([
   [ErrorCode.FETCH_SESSION_ID_NOT_FOUND, '0/0 0@0'],
   [ErrorCode.INVALID_FETCH_SESSION_EPOCH, '7/0 0@0'],
   [ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR, '7/0 0@0'],
-])('error %i ends the session only, unless the broker answers so to a full fetch', (errorCode, next) => {
+])('error %i resets the session, and is returned only for a full fetch', (errorCode, next) => {
   const dialogue = new Dialogue();
   const partitions = [read(0)];
   dialogue.ask(partitions);
@@ -85,7 +85,7 @@ test.each([
   expect(dialogue.answer(0, errorCode)).toBe(true);
 });
 
-test('a partition that is read anew, or whose topic was made again, is told in full', () => {
+test('sends a full fetch when a partition is reassigned or its topic is recreated', () => {
   const dialogue = new Dialogue();
   const [zero, one] = [read(0), read(1)];
   dialogue.ask([zero, one]);
@@ -96,11 +96,11 @@ test('a partition that is read anew, or whose topic was made again, is told in f
   again.topicId = one.topicId = 'another';
   expect(dialogue.ask([again, one])).toBe('8/0 0@0 1@0');
   dialogue.answer(9);
-  one.topicId = 'a third';
+  one.topicId = 'third';
   expect(dialogue.ask([again])).toBe('9/0 0@0');
 });
 
-test('an answer counts for who still stands where it was asked', () => {
+test('isAt is true only while the position matches the last requested offset', () => {
   const { session } = new Dialogue();
   const [zero, one] = [read(0), read(1)];
   session.next([zero]);

@@ -1,16 +1,16 @@
 /**
- * What a broker remembers between the fetches of one consumer (KIP-227): a request names only partitions that are new,
- * have moved or are given up, and an answer leaves out those without news.
+ * The client side of an incremental fetch session (KIP-227). A request lists only added, changed and removed
+ * partitions, and the response omits partitions without changes.
  *
- *   none ──a full fetch──▶ epoch 1 ──▶ 2 ──▶ … ──▶ 2³¹-1 ──▶ 1        any failure ──▶ none
+ *   none ──full fetch──▶ epoch 1 ──▶ 2 ──▶ … ──▶ 2³¹-1 ──▶ 1        any failure ──▶ none
  *
- * A session belongs to its id and not to a connection. It has one request at a time: `next`, then `answered` or
- * `failed`. A broker without room for another session gives the id 0, and the next fetch is a full one again.
+ * A session is tied to its ID, not to a connection. It allows one request at a time: call `next`, then `onResponse` or
+ * `failed`. A broker whose session cache is full returns ID 0, and the next fetch is a full fetch again.
  */
 import type { Uuid } from '@tidelog/core';
 import { ErrorCode, nextSessionEpoch, SessionEpoch } from '@tidelog/protocol';
 
-/** A partition and where it is read. Whoever reads it anew, and has heard nothing of it yet, is another object. */
+/** A partition and its fetch position. Compared by identity: a reassigned partition is a new object. */
 export interface ReadPartition {
   readonly topic: { readonly name: string };
   readonly topicId: Uuid | undefined;
@@ -24,7 +24,7 @@ type Told = Pick<ReadPartition, 'topicId' | 'position' | 'leaderEpoch'>;
 export interface SessionRequest<P> {
   readonly sessionId: number;
   readonly sessionEpoch: number;
-  /** New to the broker, or changed since it was told last. */
+  /** The partitions that were added or changed since the last request. */
   readonly named: readonly P[];
   readonly forgotten: readonly P[];
 }
@@ -37,12 +37,12 @@ const sessionErrors: ReadonlySet<number> = new Set([
 
 export class FetchSession<P extends ReadPartition> {
   #id = 0;
-  /** Of the next request. */
+  /** The session epoch of the next request. */
   #epoch: number = SessionEpoch.BEGIN;
-  /** What the broker reads for us, as of the last request. */
+  /** The state of each partition as last sent to the broker. */
   readonly #told = new Map<P, Told>();
 
-  /** The request after which the broker reads exactly these partitions. */
+  /** Builds the request that updates the broker's session to exactly these partitions. */
   next(wanted: readonly P[]): SessionRequest<P> {
     const changed = wanted.filter((partition) => !this.#isTold(partition));
     const forgotten = this.#unwanted(wanted);
@@ -60,12 +60,15 @@ export class FetchSession<P extends ReadPartition> {
     return { sessionId: this.#id, sessionEpoch: this.#epoch, named, forgotten: isFull ? [] : forgotten };
   }
 
-  /** Whether the last request was to read the partition from where it still stands. */
+  /** Returns true if the partition's position has not changed since the last request. */
   isAt(partition: P): boolean {
     return partition.position !== undefined && this.#told.get(partition)?.position === partition.position;
   }
 
-  /** False when only the session is over, and the same has to be asked for in full. Other errors are the caller's. */
+  /**
+   * Applies a response. Returns false after a session error, which requires a full fetch. The caller handles other
+   * errors.
+   */
   answered({ errorCode, sessionId }: { readonly errorCode: number; readonly sessionId: number }): boolean {
     const wasFull = this.#epoch === SessionEpoch.BEGIN;
     if (errorCode !== ErrorCode.NONE) {
@@ -78,12 +81,12 @@ export class FetchSession<P extends ReadPartition> {
     return true;
   }
 
-  /** Nobody knows what the broker has heard. The next request ends the session, if there is one, and begins another. */
+  /** Records a failure that leaves the broker's state unknown. The next request is a full fetch with a new session. */
   failed(): void {
     this.#epoch = SessionEpoch.BEGIN;
   }
 
-  /** What ends it at the broker, with no partitions; undefined when there is nothing to end. */
+  /** Returns the fields of the Fetch request that closes the session, or undefined if there is no session. */
   end(): Pick<SessionRequest<P>, 'sessionId' | 'sessionEpoch'> | undefined {
     const sessionId = this.#id;
     this.#id = 0;
@@ -106,8 +109,8 @@ export class FetchSession<P extends ReadPartition> {
   }
 
   /**
-   * Whether a partition is to be both forgotten and named, since it is read anew or its topic is another one of that
-   * name. One request cannot say both.
+   * Returns true if a partition must be both removed and added, because it was reassigned or its topic was recreated.
+   * An incremental fetch cannot express that.
    */
   #isReplaced(changed: readonly P[], forgotten: readonly P[]): boolean {
     if ([...changed, ...forgotten].some((partition) => this.#isOfAnother(partition))) return true;

@@ -1,37 +1,37 @@
 /**
- * What membership in a group comes to, whichever protocol the group speaks. A member's core says what to ask the
- * coordinator and which partitions to take and to give up; the consumer around it does so and reports back.
+ * The inputs and effects common to both group protocols. A member's state machine decides which requests to send and
+ * which partitions to assign or revoke. The consumer executes these effects and reports the results.
  *
- * Effects are to be done in order. After `revoke` the consumer finishes what its handlers have begun, commits it, and
- * answers `gaveUp`; meanwhile the member goes on with its heartbeats. `lose` is the sudden kind: the partitions may be
- * another member's by now, so nothing is committed for them any more.
+ * Effects must be executed in order. After `revoke`, the consumer waits for running handlers, commits, and reports
+ * `revoked`; heartbeats continue meanwhile. After `lose`, the partitions may already have a new owner, so the consumer
+ * commits nothing for them.
  */
 import type { Millis } from '@tidelog/core';
 import type { Assignment } from './assignment.ts';
 import type { PartitionCounts } from './assignors/assignor.ts';
 
-/** What both kinds of members are told. */
+/** The inputs that both state machines accept. */
 export type MembershipInput =
-  /** The topics it wants; again when a pattern matches others than before. */
+  /** The subscribed topics. Sent again when a pattern matches a different set. */
   | { readonly kind: 'subscribed'; readonly topics: readonly string[] }
-  /** What the cluster's metadata says by now. */
+  /** The partition counts from the latest metadata. */
   | { readonly kind: 'topicsChanged'; readonly partitions: PartitionCounts }
-  /** The coordinator did not answer, or cannot be found: it may have heard. */
+  /** The request got no response, or the coordinator was not found. The coordinator may have processed it. */
   | { readonly kind: 'unanswered' }
-  /** What was to be revoked is finished with. */
+  /** The consumer has finished revoking the partitions. */
   | { readonly kind: 'gaveUp' }
   | { readonly kind: 'closed' }
   | { readonly kind: 'tick' };
 
 export type MembershipEffect =
-  /** Another broker is the coordinator now; the next request needs to know which. */
+  /** The coordinator may have moved and must be looked up before the next request. */
   | { readonly kind: 'findCoordinator' }
   | { readonly kind: 'revoke'; readonly partitions: Assignment }
   | { readonly kind: 'lose'; readonly partitions: Assignment }
   | { readonly kind: 'own'; readonly partitions: Assignment }
-  /** What commits are made with from now on. */
+  /** The member ID and epoch to use for offset commits from now on. */
   | { readonly kind: 'identify'; readonly memberId: string; readonly epoch: number }
-  /** Out for good: closed, or rejected with an error code that no retry mends. */
+  /** Membership has ended permanently, because of `close` or a non-retriable error. */
   | { readonly kind: 'end'; readonly errorCode: number };
 
 export interface MemberIdentity {

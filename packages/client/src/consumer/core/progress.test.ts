@@ -7,7 +7,7 @@ function handOut(progress: Progress, from: number, end: number): Piece {
   return piece;
 }
 
-test('what can be committed ends at the first record that is not finished, in whatever order they are', () => {
+test('the committable offset stops at the first unprocessed record, in any completion order', () => {
   const progress = new Progress(10);
   const [first, second, third] = [handOut(progress, 10, 12), handOut(progress, 12, 15), handOut(progress, 15, 16)];
   const committable: number[] = [];
@@ -25,7 +25,7 @@ test('what can be committed ends at the first record that is not finished, in wh
   expect([progress.isIdle, progress.isTorn]).toEqual([true, false]);
 });
 
-test('what is given up holds back everything behind it, and cannot be finished any more', () => {
+test('an abandoned range blocks later commits and can no longer be finished', () => {
   const progress = new Progress(0);
   const [first, second] = [handOut(progress, 0, 5), handOut(progress, 5, 6)];
   progress.finish(first, 2);

@@ -1,67 +1,67 @@
 /**
- * How far one partition is processed. Records are handed out in order, one or many at a time, and may be finished in
- * any: what can be committed is everything below the first one that is not finished.
+ * Tracks which offsets of a partition are processed. Records are delivered in order but may finish in any order. The
+ * committable offset is that of the first unprocessed record.
  *
- *   handed out   [10 11] [12 13 14] [15]        finished  10 11 12 15        committable  13
+ *   delivered   [10 11] [12 13 14] [15]        finished  10 11 12 15        committable  13
  */
 import { assert } from '@tidelog/core';
 
-/** Records that were handed out together. Only `Progress` changes it. */
+/** A range of records that were delivered together. Only `Progress` modifies it. */
 export interface Piece {
-  /** The first of them that is not finished. */
+  /** The offset of the first unprocessed record in the range. */
   from: number;
-  /** Behind the last one. */
+  /** The offset after the last record in the range. */
   readonly end: number;
-  /** It is with a handler: neither finished nor abandoned. */
+  /** True while a handler holds the range, until it is finished or abandoned. */
   isActive: boolean;
 }
 
 export class Progress {
-  /** From the first piece on that is not finished. */
+  /** The delivered ranges in offset order. `#head` is the index of the first unfinished one. */
   #open: Piece[] = [];
   #head = 0;
   #active = 0;
   #next: number;
 
-  /** Begins at the offset of the first record that will be handed out. */
+  /** `offset` is the offset of the first record to deliver. */
   constructor(offset: number) {
     this.#next = offset;
   }
 
-  /** What may be committed: the offset of the first record that is not finished. */
+  /** The offset of the first unprocessed record, which is safe to commit. */
   get committable(): number {
     return this.#open[this.#head]?.from ?? this.#next;
   }
 
-  /** The first offset that may still be handed out. */
+  /** The lowest offset that has not been delivered yet. */
   get next(): number {
     return this.#next;
   }
 
-  /** Nothing is with a handler. */
+  /** True if no handler holds a range. */
   get isIdle(): boolean {
     return this.#active === 0;
   }
 
-  /** Records were handed out that nobody will finish. */
+  /** True if no handler is active and abandoned records are waiting to be redelivered. */
   get isTorn(): boolean {
     return this.isIdle && this.#head < this.#open.length;
   }
 
-  /** These records go to a handler. */
+  /** Records that a range was delivered to a handler. */
   handOut(piece: Piece): void {
-    assert(piece.from >= this.#next, 'records are handed out in order');
+    assert(piece.from >= this.#next, 'records must be delivered in offset order');
     this.#open.push(piece);
     this.#active++;
     this.#next = piece.end;
   }
 
-  /** There is nothing to hand out below this offset: markers, aborted records, what compaction removed. */
+  /** Skips offsets that have no deliverable record: transaction markers, aborted records and compacted gaps. */
   skipTo(offset: number): void {
     this.#next = Math.max(this.#next, offset);
   }
 
-  /** Its records below this offset are processed. */
+  /** Marks the records of the range below `offset` as processed. */
   finish(piece: Piece, offset: number = piece.end): void {
     if (!piece.isActive) return;
     piece.from = Math.min(Math.max(piece.from, offset), piece.end);
@@ -74,7 +74,7 @@ export class Progress {
     this.#head = 0;
   }
 
-  /** The handler has given up: what it has not finished has to come again, and nothing behind it is committed. */
+  /** Releases a range without finishing it. Its unprocessed records block commits until they are redelivered. */
   abandon(piece: Piece): void {
     if (piece.isActive) this.#end(piece);
   }

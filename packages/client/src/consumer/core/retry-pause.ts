@@ -1,4 +1,4 @@
-/** How long to wait before the next try: twice as long after each failure in a row, a fifth more or less by chance. */
+/** Exponential backoff with 20% jitter for consecutive failures. */
 import type { Millis, Random } from '@tidelog/core';
 
 export interface RetryPauseOptions {
@@ -15,7 +15,7 @@ export class RetryPause {
     this.#options = options;
   }
 
-  /** The pause after one more failure. */
+  /** Counts a failure and returns the delay before the next attempt. */
   next(): Millis {
     const { random, firstMs, longestMs } = this.#options;
     const pause = Math.min(longestMs, firstMs * 2 ** Math.min(this.#failures++, 20));

@@ -1,6 +1,6 @@
 /**
- * What classic consumers say to each other through the coordinator, which passes it on unread: an int16 version, then
- * the message in that version. Others may be older or newer than we are.
+ * Encodes the subscriptions and assignments of the classic consumer protocol, which are opaque to the coordinator. Each
+ * is an int16 version followed by the message. Other members may use older or newer versions.
  */
 import { Chunks } from '@tidelog/core';
 import {
@@ -20,10 +20,10 @@ const version = 3;
 const versionBytes = 2;
 
 export type Subscription = Omit<MemberSubscription, 'memberId' | 'instanceId'>;
-/** What a member had in a generation. */
+/** The partitions that a member owned in a given generation. */
 export type Share = Pick<MemberSubscription, 'owned' | 'generationId'>;
 
-/** What Java's StickyAssignor adds to the subscriptions of its members. */
+/** The user data that Java's StickyAssignor adds to a subscription. */
 const StickyUserData = data('StickyUserData', {
   versions: [0, 1],
   fields: {
@@ -34,7 +34,7 @@ const StickyUserData = data('StickyUserData', {
 
 export const noShare: Share = { owned: nothing, generationId: -1 };
 
-/** `before` is for assignors that remember. */
+/** Encodes a subscription. If `before` is given, it is included as sticky assignor user data. */
 export function subscriptionBytes({ topics, owned, generationId, rackId }: Subscription, before?: Share): Buffer {
   const ownedPartitions = topicPartitionsOf(owned);
   const said = {
@@ -51,7 +51,7 @@ function shareBytes({ owned, generationId: generation }: Share): Buffer {
   return StickyUserData.encode({ previousAssignment: topicPartitionsOf(owned), generation }, 1).toBuffer();
 }
 
-/** Older members do not say the generation. What cannot be read is nothing: the member gets its share all the same. */
+/** Decodes sticky user data. Version 0 has no generation. Malformed data counts as no previous assignment. */
 function shareIn(userData: Buffer | null): Share {
   if (userData === null) return noShare;
   for (const version of [1, 0]) {
@@ -65,7 +65,7 @@ function shareIn(userData: Buffer | null): Share {
   return noShare;
 }
 
-/** Whoever says what cannot be read wants nothing, and gets nothing: it must not keep the others from reading. */
+/** Decodes a subscription. A malformed one counts as empty, so that one bad member cannot block the group. */
 export function subscriptionIn(bytes: Buffer, remembers = false): Subscription {
   for (const newest of [ConsumerProtocolSubscription.versions.max, 0]) {
     try {
@@ -74,7 +74,7 @@ export function subscriptionIn(bytes: Buffer, remembers = false): Subscription {
       const share = remembers ? shareIn(userData) : { owned: fromWire(ownedPartitions), generationId };
       return { topics, rackId, ...share };
     } catch (error) {
-      // Assigners written for kafkajs put a version of their own before what has the fields of the first.
+      // Retry as version 0: kafkajs assigners write their own version number before version 0 fields.
       if (!(error instanceof ProtocolError)) throw error;
     }
   }
@@ -87,7 +87,7 @@ export function assignmentBytes(assignment: Assignment): Buffer {
   );
 }
 
-/** Empty bytes, which a leader may leave for a member, are no partitions. Undefined when they cannot be read. */
+/** Decodes an assignment. Empty bytes mean no partitions. Returns undefined if the bytes are malformed. */
 export function assignmentIn(bytes: Buffer): Assignment | undefined {
   if (bytes.length === 0) return nothing;
   try {
@@ -99,10 +99,13 @@ export function assignmentIn(bytes: Buffer): Assignment | undefined {
   }
 }
 
-/** What a newer client wrote is read as the newest version that we know: fields are only ever added at the end. */
+/** Returns the version to decode with, capped at `newest`. This is safe because new versions only append fields. */
 function versionOf(bytes: Buffer, newest: number): number {
   if (bytes.length < versionBytes || bytes.readInt16BE(0) < 0) {
-    throw new ProtocolError(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, 'a message between consumers without a version');
+    throw new ProtocolError(
+      ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+      'consumer protocol message has no valid version prefix',
+    );
   }
   return Math.min(bytes.readInt16BE(0), newest);
 }

@@ -1,7 +1,7 @@
 /**
- * Which batches of one fetched partition a read-committed consumer sees. The broker names the aborted transactions that
- * overlap what it sends, by producer and first offset; each ends with its abort marker, and the same producer's next
- * transaction may be a good one. Every answer has its own list, so nothing is remembered from one to the next.
+ * Filters aborted batches from one partition's fetch response for a read_committed consumer. The response lists the
+ * overlapping aborted transactions by producer ID and first offset. Each ends at its abort marker, after which the same
+ * producer may commit another. Every response has its own list, so no state carries over.
  */
 import type { BatchHeader } from '@tidelog/protocol';
 
@@ -11,7 +11,7 @@ export interface AbortedTransaction {
 }
 
 export class VisibleBatches {
-  /** By first offset, descending: the next one is last. */
+  /** The aborted transactions not reached yet, by descending first offset. */
   readonly #coming: AbortedTransaction[];
   readonly #aborted = new Set<number>();
 
@@ -19,7 +19,9 @@ export class VisibleBatches {
     this.#coming = [...(transactions ?? [])].sort((a, b) => b.firstOffset - a.firstOffset);
   }
 
-  /** To be asked about every batch, in order; `isAbortMarker` only about control batches. */
+  /**
+   * Returns true if the batch is visible. Call it for every batch in order. Only control batches call `isAbortMarker`.
+   */
   has(header: BatchHeader, isAbortMarker: () => boolean): boolean {
     for (let next = this.#coming.at(-1); next !== undefined; next = this.#coming.at(-1)) {
       if (next.firstOffset > header.lastOffset) break;

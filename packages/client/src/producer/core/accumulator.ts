@@ -1,8 +1,9 @@
 /**
- * All that a producer has accepted and not delivered, and the decision what to send next: of each partition at most one
- * batch per request, to each broker so many requests at a time, and what waits longest first. It bounds the memory.
+ * Buffers a producer's undelivered records and decides what to send next. A request carries at most one batch per
+ * partition, each broker has a limited number of requests in flight, and the least recently served partition goes
+ * first.
  *
- * A batch leaves when it is full or has lingered, when somebody flushes, or when the memory runs out.
+ * A batch is sent when it is full, its linger time has elapsed, a flush is in progress, or the buffer is full.
  */
 import type { Millis } from '@tidelog/core';
 import type { Codec } from '@tidelog/protocol';
@@ -11,7 +12,7 @@ import type { PartitionQueue } from './partition-queue.ts';
 
 export interface AccumulatorSettings {
   readonly codec: Codec;
-  /** A batch is closed before it grows beyond this; a single record may. */
+  /** The maximum batch size in bytes. Only a batch with a single record may exceed it. */
   readonly batchBytes: number;
   readonly lingerMs: Millis;
   readonly maxRequestBytes: number;
@@ -32,21 +33,21 @@ export interface PlannedRequest {
 
 export interface Plan {
   readonly requests: readonly PlannedRequest[];
-  /** To be compressed first; `pack` them and plan again. */
+  /** Batches that must be compressed before they are sent. Call `seal` on each, then plan again. */
   readonly toPack: readonly Batch[];
-  /** Given up: their time is over. */
+  /** Batches whose delivery timeout has expired. */
   readonly expired: readonly Batch[];
-  /** Topics with partitions whose leader is not known, or has just failed: there may be another one. */
+  /** Topics that need a metadata refresh, because a partition's leader is unknown or has just failed. */
   readonly toLookUp: ReadonlySet<string>;
-  /** When to plan again, if nothing happens before. */
+  /** When to plan again if nothing else triggers it. */
   readonly wakeAt: Millis;
 }
 
 export interface PlanContext {
   readonly now: Millis;
-  /** The node that leads; undefined when nobody knows. */
+  /** Returns the node ID of the partition's leader, or undefined if it is unknown. */
   readonly leaderOf: (queue: PartitionQueue) => number | undefined;
-  /** Undefined for a producer that is not idempotent. */
+  /** The producer ID and epoch. Undefined if the producer is not idempotent. */
   readonly identity: Identity | undefined;
 }
 
@@ -57,15 +58,15 @@ interface Draft {
 
 export class Accumulator {
   readonly #settings: AccumulatorSettings;
-  /** Queues with something in them, the one that was served last at the end. */
+  /** The non-empty queues, least recently served first. */
   readonly #active = new Set<PartitionQueue>();
   readonly #inFlight = new Map<number, number>();
-  /** Of the records that are accepted from now on. */
+  /** The compression codec for records accepted from now on. */
   codec: Codec;
   #bufferedBytes = 0;
-  /** How many wait for everything to leave. */
+  /** The number of flushes in progress. */
   flushing = 0;
-  /** Of records that are accepted and wait on their way into a batch. */
+  /** The bytes of accepted records that are not in a batch yet. */
   waitingBytes = 0;
 
   constructor(settings: AccumulatorSettings) {
@@ -73,17 +74,17 @@ export class Accumulator {
     this.codec = settings.codec;
   }
 
-  /** Whether nothing more should be accepted. */
+  /** True if batches and waiting records together fill the buffer, so no more records should be accepted. */
   get isFull(): boolean {
     return this.#bufferedBytes + this.waitingBytes >= this.#settings.maxBufferedBytes;
   }
 
-  /** Whether what was accepted has to wait before it comes into a batch. */
+  /** True if batches alone fill the buffer, so waiting records cannot be appended yet. */
   get isCrowded(): boolean {
     return this.#bufferedBytes >= this.#settings.maxBufferedBytes;
   }
 
-  /** Whether it is worth waking those who wait for memory: for a few bytes they would make small batches. */
+  /** True if batches use at most half of the buffer. Waking blocked senders earlier would produce small batches. */
   get isRoomy(): boolean {
     return this.#bufferedBytes <= this.#settings.maxBufferedBytes / 2;
   }
@@ -92,7 +93,7 @@ export class Accumulator {
     return this.#active.size === 0;
   }
 
-  /** Calls back once, when everything that is here now is settled; at once when there is nothing. */
+  /** Calls back once all current batches are delivered or failed, or immediately if there are none. */
   whenSettled(callback: () => void): void {
     const batches = [...this.#active].flatMap((queue) => queue.batches);
     let left = batches.length;
@@ -101,7 +102,7 @@ export class Accumulator {
     if (left === 0) callback();
   }
 
-  /** The time is asked for when a batch begins, and not for each record. */
+  /** Appends a record to the partition's open batch or starts a new one. Reads the clock only for a new batch. */
   append(queue: PartitionQueue, record: RecordParts, now: () => Millis, receipt?: Receipt, codec = this.codec): void {
     const { batchBytes } = this.#settings;
     let batch = queue.open;
@@ -118,7 +119,7 @@ export class Accumulator {
     this.#bufferedBytes += batch.byteLength;
   }
 
-  /** What to do now. The batches in the requests count as in flight from here on. */
+  /** Decides what to do now. The batches in the returned requests count as in flight. */
   plan(context: PlanContext): Plan {
     const { now, leaderOf } = context;
     const drafts = new Map<number, Draft>();
@@ -140,7 +141,7 @@ export class Accumulator {
       const isHeldBack = queue.isHeldBack(nodeId, now);
       if (isHeldBack) wakeAt = Math.min(wakeAt, queue.notBefore);
       if (nodeId === undefined || isHeldBack) toLookUp.add(queue.topic);
-      // While it cannot leave it takes more records.
+      // A batch that cannot be sent yet stays open for more records.
       else if (queue.maySend(nodeId, now) && this.#hasRoom(drafts, nodeId, head) && this.#isPacked(head, toPack)) {
         this.#draft(drafts, nodeId, { queue, batch: head });
       }
@@ -151,14 +152,14 @@ export class Accumulator {
     return { requests, toPack, expired, toLookUp, wakeAt };
   }
 
-  /** A request has ended, whatever became of it. */
+  /** Records that a request to this broker has completed, successfully or not. */
   ended(nodeId: number): void {
     const left = (this.#inFlight.get(nodeId) ?? 1) - 1;
     if (left > 0) this.#inFlight.set(nodeId, left);
     else this.#inFlight.delete(nodeId);
   }
 
-  /** The batch is out of the queue for good. */
+  /** Removes a batch that was delivered or has failed permanently. */
   settled({ queue, batch }: Sendable, outcome: { readonly delivered: boolean }): void {
     queue.settled(batch, outcome);
     this.#release(batch);
@@ -171,7 +172,7 @@ export class Accumulator {
     for (const part of parts) this.#bufferedBytes += part.byteLength;
   }
 
-  /** Takes out everything that is not in flight. */
+  /** Removes and returns all batches that are not in flight. */
   clear(): Batch[] {
     const batches = [...this.#active].flatMap((queue) => queue.clear());
     for (const batch of batches) this.#release(batch);
@@ -219,7 +220,7 @@ export class Accumulator {
     this.#inFlight.set(nodeId, (this.#inFlight.get(nodeId) ?? 0) + 1);
     for (const { queue } of parts) {
       queue.send(nodeId, identity);
-      // Others come first the next time.
+      // Move the queue to the back, so that other partitions are served first.
       this.#active.delete(queue);
       this.#active.add(queue);
     }

@@ -1,9 +1,8 @@
 /**
- * Records of one partition on their way: written as bytes when they are accepted, so that a record costs no object of
- * its own, and given a header when the batch is sent. A batch that has to be sent again gets another header, not other
- * bytes.
+ * A record batch being produced to one partition. Records are encoded as they are appended, so no per-record object is
+ * retained. The header is written at send time, so a retry rewrites only the header.
  *
- *   open ─close─▶ closed ─pack─▶ packed (as it is, or compressed) ─▶ sent, perhaps again and again ─▶ settled
+ *   open ─close─▶ closed ─seal─▶ sealed (compressed or not) ─▶ sent, possibly retried ─▶ settled
  */
 import type { Millis } from '@tidelog/core';
 import {
@@ -24,20 +23,20 @@ export interface RecordParts {
   readonly key: Bytes;
   readonly value: Bytes;
   readonly headers: readonly (readonly [name: string | Uint8Array, value: Bytes])[];
-  /** Milliseconds since 1970. */
+  /** Milliseconds since the Unix epoch. */
   readonly timestamp: number;
 }
 
-/** Whoever wants to know what became of a record. */
+/** Receives the outcome of one record. */
 export interface Receipt {
-  /** `offset` is -1 where no broker said it. */
+  /** Called when the record is acknowledged. `offset` is -1 if the broker did not report one. */
   onDelivered(offset: number, place: BatchPlace): void;
   onFailed(error: Error): void;
 }
 
-/** What the broker says of the batch besides its offset. */
+/** The fields of a Produce response that apply to a whole batch. */
 export interface BatchPlace {
-  /** -1 where the topic keeps the producer's timestamps. */
+  /** The broker's append time, or -1 if the topic uses CreateTime. */
   readonly logAppendTimeMs: number;
   readonly logStartOffset: number;
 }
@@ -51,29 +50,29 @@ export const noIdentity: Identity = { producerId: -1, epoch: -1 };
 
 const firstCapacity = 1024;
 
-/** Its private fields stand first (ARCHITECTURE.md, "The process"). */
+/** Keep the private fields first, so that V8 stores them inside the object (ARCHITECTURE.md, "The process"). */
 export class Batch {
   #bytes: Buffer;
   #end = batchHeaderLength;
   #count = 0;
   #baseTimestamp = 0;
   #maxTimestamp = -1;
-  /** Header and compressed records. */
+  /** The header and compressed records, if compression made the batch smaller. */
   #packed: Buffer | undefined;
   #state: 'open' | 'closed' | 'packing' | 'packed' = 'open';
   readonly #watchers: (() => void)[] = [];
   readonly #receipts: { readonly index: number; readonly receipt: Receipt }[] = [];
-  /** On the monotonic clock. */
+  /** The creation time on the monotonic clock. */
   readonly createdAt: Millis;
-  /** What it is compressed with, where that makes it smaller. */
+  /** The compression codec. The batch is sent uncompressed if compression does not shrink it. */
   readonly codec: Codec;
-  /** Its place among the batches of the partition; the parts of one that was split share it. */
+  /** The batch's position in its partition's order. The parts of a split batch share it. */
   ordinal = 0;
-  /** Given when it is first sent; -1 without a producer id. */
+  /** The base sequence number, assigned on the first send. -1 before that and for non-idempotent producers. */
   sequence = -1;
   identity: Identity = noIdentity;
   attempts = 0;
-  /** The error of the last attempt that failed. */
+  /** The error from the last failed attempt. */
   failure: Error | undefined;
 
   constructor(createdAt: Millis, codec: Codec = 'none', expectedBytes = firstCapacity) {
@@ -98,17 +97,17 @@ export class Batch {
     return this.#count;
   }
 
-  /** Of the records before compression, with the header. */
+  /** The uncompressed size in bytes, including the header. */
   get byteLength(): number {
     return this.#end;
   }
 
-  /** What goes over the wire. */
+  /** The size in bytes as sent, after compression. */
   get wireLength(): number {
     return this.#packed?.length ?? this.#end;
   }
 
-  /** The records as they are, for packing and splitting. */
+  /** The uncompressed records, without the header. */
   get records(): Buffer {
     return this.#bytes.subarray(batchHeaderLength, this.#end);
   }
@@ -117,7 +116,7 @@ export class Batch {
     return this.#receipts;
   }
 
-  /** False when the batch is closed, or would grow beyond `maxBytes` and has records already. */
+  /** Appends a record. Returns false if the batch is closed, or is non-empty and would exceed `maxBytes`. */
   append(record: RecordParts, maxBytes: number, receipt?: Receipt): boolean {
     if (this.#state !== 'open') return false;
     const { key, value, headers, timestamp } = record;
@@ -151,12 +150,12 @@ export class Batch {
     return true;
   }
 
-  /** Called when the batch is settled, however. */
+  /** Registers a callback for when the batch is delivered or fails. */
   onSettled(watcher: () => void): void {
     this.#watchers.push(watcher);
   }
 
-  /** These answer for the records now: the batch is settled when all of them are. */
+  /** Transfers completion to the parts of a split batch. This batch is settled when all parts are. */
   handOver(parts: readonly Batch[]): void {
     let left = parts.length;
     const onSettled = (): void => {
@@ -169,12 +168,12 @@ export class Batch {
     if (this.#state === 'open') this.#state = 'closed';
   }
 
-  /** Compression has begun; nothing may be sent before `pack`. */
+  /** Marks the batch as being compressed. It must not be sent until `seal` is called. */
   packing(): void {
     this.#state = 'packing';
   }
 
-  /** Without compressed records the batch stays as it is. */
+  /** Makes the batch ready to send. Uses `compressed` only if it is smaller than the original records. */
   pack(compressed?: Buffer): void {
     this.#state = 'packed';
     if (compressed === undefined || compressed.length >= this.#end - batchHeaderLength) return;
@@ -182,7 +181,7 @@ export class Batch {
     this.#packed.set(compressed, batchHeaderLength);
   }
 
-  /** The batch as a broker takes it, under the identity and sequence it has now. */
+  /** Returns the encoded batch with a header for its current producer ID, epoch and sequence number. */
   toBytes(isTransactional: boolean): Buffer {
     const bytes = this.#packed ?? this.#bytes.subarray(0, this.#end);
     const codec = this.#packed === undefined ? 'none' : this.codec;
@@ -221,12 +220,12 @@ export class Batch {
   }
 }
 
-/** The most that a record can take in a batch. */
+/** Returns an upper bound for the encoded size of a record, in bytes. */
 export function maxSizeOf({ key, value, headers }: Omit<RecordParts, 'timestamp'>): number {
   return 31 + Math.max(lengthOf(key), 0) + Math.max(lengthOf(value), 0) + sizeOfHeaders(headers);
 }
 
-/** -1 for null. */
+/** Returns the length in bytes, or -1 for null. */
 function lengthOf(bytes: Bytes): number {
   if (bytes === null) return -1;
   return typeof bytes === 'string' ? Buffer.byteLength(bytes) : bytes.length;

@@ -1,7 +1,7 @@
 /**
- * The accumulator against a partition's log that behaves as Kafka's (sequences, epochs, the last five batches) behind a
- * network that loses requests and answers and a cluster that moves leaders: whatever happens, each record is in the log
- * once, in the order in which it was accepted. The seeds are fixed.
+ * A model test of the accumulator with fixed seeds. A simulated log checks sequences, epochs and the last five batches
+ * as Kafka does, while requests and responses are lost and leaders move. Every record must be in the log exactly once,
+ * in the order in which it was accepted.
  */
 import { SeededRandom } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -18,10 +18,10 @@ interface Taken {
   readonly count: number;
 }
 
-/** max.message.bytes, counted in records. */
+/** The model's max.message.bytes, measured in records. */
 const maxCount = 9;
 
-/** One partition's log, as far as idempotent producers are concerned. */
+/** A model of a partition log's idempotent producer checks. */
 class Log {
   readonly values: string[] = [];
   readonly lost = new Set<string>();
@@ -50,13 +50,13 @@ class Log {
     return { errorCode: ErrorCode.NONE, offset };
   }
 
-  /** After a day without a record of a producer (producer.id.expiration.ms). */
+  /** Simulates the expiry of producer state (producer.id.expiration.ms). */
   forgetProducers(): void {
     this.#epoch = -1;
     this.#batches = [];
   }
 
-  /** A leader that had fallen behind is elected (unclean.leader.election.enable). */
+  /** Simulates an unclean leader election that loses the last batch. */
   loseLastBatch(): void {
     const last = this.#batches.pop();
     if (last === undefined) return;
@@ -105,7 +105,7 @@ function run(seed: number, { losesRecords }: { readonly losesRecords: boolean })
     if (first === undefined) return;
     onTheirWay.shift();
     const { nodeId, parts } = first;
-    // The connection breaks: this request may have arrived, what was sent after it did not.
+    // When the connection breaks, this request may have arrived, but later requests on it did not.
     const breaks = random.below(12) === 0;
     if (breaks && random.below(2) === 0) fail(parts);
     else for (const part of parts) answer(part, nodeId, breaks);
@@ -146,7 +146,7 @@ function run(seed: number, { losesRecords }: { readonly losesRecords: boolean })
     });
     for (const request of plan.requests) onTheirWay.push(request);
     if (random.below(3) > 0) arrive();
-    if (step > 100_000) throw new Error(`seed ${seed} does not come to an end`);
+    if (step > 100_000) throw new Error(`seed ${seed} did not terminate`);
   }
   for (const [partition, { values, lost }] of logs.entries()) {
     const there = new Set(values);
@@ -156,10 +156,10 @@ function run(seed: number, { losesRecords }: { readonly losesRecords: boolean })
   }
 }
 
-test('each record is in the log once and in order, and its offset is the one that was told', () => {
+test('every record is written once, in order, at the offset reported to the producer', () => {
   for (let seed = 1; seed <= 40; seed++) run(seed, { losesRecords: false });
 });
 
-test('when brokers lose records that they acknowledged, the producer goes on, and doubles nothing', () => {
+test('the producer continues without duplicates after brokers lose acknowledged records', () => {
   for (let seed = 100; seed <= 120; seed++) run(seed, { losesRecords: true });
 });

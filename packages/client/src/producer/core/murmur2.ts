@@ -1,8 +1,8 @@
-/** The hash by which Java's producer spreads keys over partitions: a key goes to the same one from every language. */
+/** The key hash of the Java producer, so that a key maps to the same partition in both clients. */
 const seed = 0x9747b28c;
 const m = 0x5bd1e995;
 
-/** Signed 32 bits. */
+/** Returns Kafka's murmur2 hash of the bytes as a signed 32-bit integer. Useful in custom partitioners. */
 export function murmur2(bytes: Uint8Array): number {
   const { length } = bytes;
   let hash = seed ^ length;
@@ -27,7 +27,7 @@ export function murmur2(bytes: Uint8Array): number {
   return hash ^ (hash >>> 15);
 }
 
-/** Where Java's default partitioner puts a key. */
+/** Returns the partition that Java's default partitioner chooses for a key. */
 export function partitionOfKey(key: Uint8Array, partitionCount: number): number {
   return (murmur2(key) & 0x7fffffff) % partitionCount;
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Batch } from './batch.ts';
 import { PartitionQueue } from './partition-queue.ts';
 
-test('the next batch begins with room for what the last one held, within bounds', () => {
+test('sizes the next batch from the previous one, up to 64 KiB', () => {
   const queue = new PartitionQueue('t', 0);
   const expectedAfter = (valueBytes: number): number => {
     const batch = new Batch(0);
@@ -18,7 +18,7 @@ test('the next batch begins with room for what the last one held, within bounds'
   expect(expectedAfter(500_000)).toBe(64 * 1024);
 });
 
-test('after a failure the next attempt waits, but not for another leader', () => {
+test('the retry backoff applies only while the leader is unchanged', () => {
   const queue = new PartitionQueue('t', 0);
   const batch = new Batch(0);
   queue.add(batch);

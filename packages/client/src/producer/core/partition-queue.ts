@@ -1,45 +1,45 @@
 /**
- * The batches of one partition: those that wait, and those that are on their way. Whatever happens to one of them, the
- * broker gets them in the order in which their records were accepted.
+ * The waiting and in-flight batches of one partition. The broker receives them in the order in which their records were
+ * accepted, even across retries.
  *
- *   waiting ──next, sent──▶ in flight ──settled──▶ delivered | given up
- *      ▲                        └─ to be sent again ─▶ returned
- *      └─────── when nothing is in flight, in order ──────┘
+ *   waiting ──send──▶ in flight ──settled──▶ delivered | failed
+ *      ▲                  └─ needs a retry ─▶ returned
+ *      └──── in order, once nothing is in flight ────┘
  *
- * Sequence numbers are what a broker knows repetitions and gaps by (KIP-98). They are given once and kept over all
- * attempts, since the broker may have taken a batch whose answer was lost. Only when it says that the first batch of
- * all does not follow what it has, which means that it never took it, all begin again under a new epoch.
+ * Brokers use sequence numbers to detect duplicates and gaps (KIP-98). A batch keeps its sequence number across
+ * retries, because the broker may have appended it and only the response was lost. Sequences restart under a new epoch
+ * only if the broker rejects the oldest batch as out of sequence, which proves that it was never appended.
  *
- * A broker that knows nothing of a producer takes whatever comes first for the beginning. So the first batch goes
- * alone: were it rejected (it may be too large), the second would be in the log before it.
+ * A broker with no state for a producer accepts any sequence number. The first batch is therefore sent alone: if it
+ * were rejected, for example as too large, the second batch would overtake it.
  */
 import { assert, type Millis } from '@tidelog/core';
 import type { Batch, Identity } from './batch.ts';
 
-/** A batch is not in the log yet and may be sent again. */
+/** How to retry a failed batch. */
 export type Again =
-  /** As it was. */
+  /** Resend it unchanged. */
   | 'same'
-  /** The broker does not know this producer, or has records of it missing. */
+  /** Resend it under a new epoch, because the broker has lost the producer's state or earlier records. */
   | 'newEpoch';
 
 const maxSequence = 0x8000_0000;
 const maxEpoch = 32_766;
-/** Brokers forget a producer that is silent for producer.id.expiration.ms, a day by default. */
+/** How long a broker is assumed to keep producer state. Well below producer.id.expiration.ms (default one day). */
 const knownForMs: Millis = 600_000;
-/** What a batch may begin with that may stay small. */
+/** The maximum initial capacity of a batch, since the batch may stay small. */
 const expectedBytesMax = 64 * 1024;
 
 export class PartitionQueue {
   readonly topic: string;
   readonly partition: number;
-  /** In order; only the last may be open. */
+  /** The batches waiting to be sent, oldest first. Only the last may be open. */
   readonly #waiting: Batch[] = [];
-  /** In order, too. */
+  /** The batches in flight, oldest first. */
   readonly #inFlight: Batch[] = [];
   readonly #returned: Batch[] = [];
   #sentTo = -1;
-  /** Until then the broker is sure to know the sequence numbers that it had last. */
+  /** Until this time, the broker can be assumed to know this producer's last sequence number. */
   #knownUntil: Millis = -Infinity;
   #needsEpoch = false;
   #identity: Identity | undefined;
@@ -55,7 +55,7 @@ export class PartitionQueue {
     this.partition = partition;
   }
 
-  /** All that are not settled. */
+  /** All batches that are not yet delivered or failed. */
   get batches(): readonly Batch[] {
     return [...this.#inFlight, ...this.#returned, ...this.#waiting];
   }
@@ -64,18 +64,18 @@ export class PartitionQueue {
     return this.#waiting.length + this.#inFlight.length + this.#returned.length === 0;
   }
 
-  /** Attempts in a row that failed. */
+  /** The number of consecutive failed attempts. */
   get failures(): number {
     return this.#failures;
   }
 
-  /** The batch that still takes records, if there is one. */
+  /** The batch that is still accepting records, if any. */
   get open(): Batch | undefined {
     const last = this.#waiting.at(-1);
     return last?.isOpen === true ? last : undefined;
   }
 
-  /** About what the next batch will hold: a little more than the last one that was sent. */
+  /** The estimated size of the next batch: 10% more than the last one sent. */
   get expectedBytes(): number {
     return this.#expectedBytes;
   }
@@ -86,37 +86,37 @@ export class PartitionQueue {
     this.#waiting.push(batch);
   }
 
-  /** The next batch to send, whether or not it is time for it. */
+  /** The next batch to send, whether or not it is ready. */
   get head(): Batch | undefined {
     return this.#waiting[0];
   }
 
-  /** Whether it waits after a failure. Where another broker leads by now there is nothing to wait for. */
+  /** Returns true during the retry backoff. The backoff does not apply if the leader has changed. */
   isHeldBack(leader: number | undefined, now: Millis): boolean {
     return now < this.#notBefore && leader === this.#sentTo;
   }
 
-  /** Whether the head may be sent to this broker, as far as order is concerned. */
+  /** Returns true if sending the next batch to this broker cannot break ordering. */
   maySend(nodeId: number, now: Millis): boolean {
     if (this.#waiting.length === 0 || this.#returned.length > 0) return false;
-    // What is on its way to a former leader may still arrive there.
+    // Wait for batches in flight to a former leader, because they may still be appended.
     return this.#inFlight.length === 0 || (this.#sentTo === nodeId && now < this.#knownUntil);
   }
 
-  /** Whether it has used up all epochs of a producer id, so that it needs another id before it can go on. */
+  /** Returns true if all epochs of this producer ID are used up, so that a new ID is required. */
   hasSpent({ producerId }: Identity): boolean {
     return this.#spentId === producerId;
   }
 
-  /** When the wait after a failure is over. */
+  /** When the retry backoff ends. */
   get notBefore(): Millis {
     return this.#notBefore;
   }
 
-  /** Takes the head out to be sent. `identity` is the producer's; undefined for one that is not idempotent. */
+  /** Moves the next batch to in flight. `identity` is undefined for a non-idempotent producer. */
   send(nodeId: number, identity: Identity | undefined): Batch {
     const batch = this.#waiting.shift();
-    assert(batch !== undefined, 'nothing to send');
+    assert(batch !== undefined, 'no batch is waiting to be sent');
     batch.close();
     batch.attempts++;
     this.#expectedBytes = Math.min(Math.ceil(batch.byteLength * 1.1), expectedBytesMax);
@@ -126,7 +126,7 @@ export class PartitionQueue {
     return batch;
   }
 
-  /** It is in the log, or given up: either way it is not sent again. */
+  /** Removes an in-flight batch that was delivered or has failed permanently. */
   settled(batch: Batch, { delivered }: { readonly delivered: boolean }): void {
     this.#land(batch);
     if (delivered) {
@@ -136,7 +136,7 @@ export class PartitionQueue {
     this.#restore();
   }
 
-  /** It is not in the log, or nobody knows. */
+  /** Queues an in-flight batch for a retry, after a retriable error or a missing response. */
   failed(batch: Batch, again: Again, notBefore: Millis): void {
     if (again === 'newEpoch' && this.isNext(batch)) this.#needsEpoch = true;
     this.#land(batch);
@@ -145,12 +145,12 @@ export class PartitionQueue {
     this.#restore();
   }
 
-  /** Whether a batch in flight follows what the log has; else an earlier one that is sent again explains a gap. */
+  /** Returns true if no earlier batch is outstanding. Otherwise an earlier retry explains a sequence gap. */
   isNext(batch: Batch): boolean {
     return this.#returned.length === 0 && this.#inFlight[0] === batch;
   }
 
-  /** Replaces a batch that is too large by smaller ones with the same records. */
+  /** Replaces an oversized batch with smaller batches that contain the same records. */
   split(batch: Batch, parts: readonly Batch[]): void {
     this.#land(batch);
     let { sequence } = batch;
@@ -164,14 +164,14 @@ export class PartitionQueue {
     this.#restore();
   }
 
-  /** Takes out batches that were not delivered by a time; those in flight are left until their request ends. */
+  /** Removes and returns the expired waiting batches. In-flight batches stay until their request completes. */
   expire(isDue: (batch: Batch) => boolean): Batch[] {
     const due: Batch[] = [];
     while (this.#waiting[0] !== undefined && isDue(this.#waiting[0])) due.push(this.#waiting.shift() as Batch);
     return due;
   }
 
-  /** Takes everything out that is not in flight. */
+  /** Removes and returns all batches that are not in flight. */
   clear(): Batch[] {
     return [...this.#returned.splice(0), ...this.#waiting.splice(0)];
   }
@@ -179,7 +179,7 @@ export class PartitionQueue {
   #number(batch: Batch, identity: Identity): void {
     const known = this.#identity;
     if (known?.producerId !== identity.producerId) this.#knownUntil = -Infinity;
-    // A transactional producer gets a higher epoch from its coordinator, an idempotent one raises its own here.
+    // A transactional producer gets new epochs from its coordinator. An idempotent one bumps its epoch locally.
     if (known === undefined || known.producerId !== identity.producerId || known.epoch < identity.epoch) {
       this.#identity = identity;
       this.#nextSequence = 0;
@@ -191,11 +191,11 @@ export class PartitionQueue {
 
   #land(batch: Batch): void {
     const at = this.#inFlight.indexOf(batch);
-    assert(at >= 0, 'a batch that is not in flight');
+    assert(at >= 0, 'the batch is not in flight');
     this.#inFlight.splice(at, 1);
   }
 
-  /** Once nothing is in flight, what has to be sent again is in front, in the order it had. */
+  /** Once nothing is in flight, moves the batches to retry to the front of the queue, in their original order. */
   #restore(): void {
     if (this.#inFlight.length > 0 || this.#returned.length === 0) return;
     this.#failures++;
@@ -203,7 +203,7 @@ export class PartitionQueue {
     if (this.#needsEpoch) this.#beginAgain();
   }
 
-  /** The log takes a higher epoch from sequence 0 on, and nothing of the lower one any more. */
+  /** Bumps the epoch and restarts at sequence 0. The broker then rejects batches from the old epoch. */
   #beginAgain(): void {
     this.#needsEpoch = false;
     this.#knownUntil = -Infinity;

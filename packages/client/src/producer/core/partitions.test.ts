@@ -10,19 +10,19 @@ test.each([
   ['a-little-bit-longer-string', -1486304829],
   ['lkjh234lh9fiuh90y23oiuhsafujhadof229phr9h19h89h8', -58897971],
   ['abc', 479470107],
-])('hashes %s as Java does', (key, hash) => {
+])('hashes %s like the Java client', (key, hash) => {
   expect(murmur2(Buffer.from(key))).toBe(hash);
   expect(choosePartition(key, 1000)).toBe((hash & 0x7fffffff) % 1000);
   expect(choosePartition(Buffer.from(key), 1000)).toBe((hash & 0x7fffffff) % 1000);
 });
 
-test('long keys and keys that are no ASCII go where their UTF-8 goes', () => {
+test('long and non-ASCII string keys map to the same partition as their UTF-8 bytes', () => {
   for (const key of ['grün', '猫'.repeat(300), 'x'.repeat(2000)]) {
     expect(choosePartition(key, 97)).toBe(choosePartition(Buffer.from(key), 97));
   }
 });
 
-test('records without a key fill a batch for one partition, then for another', () => {
+test('keyless records stick to one partition until a batch is full, then switch', () => {
   let draws = 0;
   const sticky = new StickyPartition(100, () => (draws++ % 10) / 10);
   const went = Array.from({ length: 12 }, () => sticky.next([0, 1, 2], 25));

@@ -1,20 +1,20 @@
-/** What the answer to a batch means for it. */
+/** Classifies the error code that a Produce response returns for a batch. */
 import { ErrorCode, isRetriable } from '@tidelog/protocol';
 
 export type ProduceOutcome =
   | 'delivered'
-  /** Not in the log; the same batch may succeed later. */
+  /** A retriable error: resend the same batch. */
   | 'again'
-  /** The broker does not know what the batch follows: see PartitionQueue. */
+  /** The broker has lost the preceding sequence numbers. See PartitionQueue. */
   | 'newEpoch'
-  /** Too large for the topic. */
+  /** The batch is too large for the topic and must be split. */
   | 'split'
   | 'rejected';
 
 export function produceOutcome(errorCode: number, recordCount: number): ProduceOutcome {
   switch (errorCode) {
     case ErrorCode.NONE:
-    // It is there from an attempt before.
+    // An earlier attempt already wrote the batch.
     case ErrorCode.DUPLICATE_SEQUENCE_NUMBER:
       return 'delivered';
     case ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER:

@@ -1,5 +1,6 @@
 /**
- * What a broker rejects as too large, in two halves: the limit it holds a batch to is the topic's, which nobody told.
+ * Splits a batch that the broker rejected as too large into halves. The client does not know the topic's
+ * max.message.bytes.
  */
 import { Chunks } from '@tidelog/core';
 import { recordsOf } from '@tidelog/protocol';

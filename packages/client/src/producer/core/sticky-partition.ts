@@ -1,6 +1,6 @@
 /**
- * Where records without a key go (KIP-794): all to one partition until it has got a batch full of bytes, then to
- * another by chance, so that batches are full and partitions get the same amount whatever the size of the records.
+ * The sticky partitioner for records without a key (KIP-794). It sends one batch's worth of bytes to a partition, then
+ * switches to a random other one. Batches fill up, and partitions get equal bytes regardless of record size.
  */
 export class StickyPartition {
   readonly #batchBytes: number;
@@ -13,7 +13,9 @@ export class StickyPartition {
     this.#random = random;
   }
 
-  /** `candidates` are the partitions that have a leader, or all where none has one. */
+  /**
+   * Returns the partition for the next record. `candidates` are the partitions with a leader, or all if none has one.
+   */
   next(candidates: readonly number[], recordBytes: number): number {
     if (this.#current < 0 || this.#bytes >= this.#batchBytes || !candidates.includes(this.#current)) {
       const others = candidates.length > 1 ? candidates.filter((one) => one !== this.#current) : candidates;

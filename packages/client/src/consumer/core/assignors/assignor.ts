@@ -1,55 +1,72 @@
-/**
- * How the leader of a classic group shares out partitions. A custom assignor implements the same interface; what one
- * member offers, all others have to offer too.
- */
+/** Partition assignors for the classic group protocol, in which the group leader computes the assignment. */
 import { assignmentOf, type Assignment } from '../assignment.ts';
 
-/** One member as its subscription describes it. */
+/** A group member's subscription, as passed to an {@link Assignor}. */
 export interface MemberSubscription {
+  /** The member ID assigned by the group coordinator. */
   readonly memberId: string;
+  /** The static member's group.instance.id, or `null` for a dynamic member. */
   readonly instanceId: string | null;
+  /** The topics that the member subscribes to. */
   readonly topics: readonly string[];
-  /** What it had when it joined, and in which generation. Eager members had given everything up: see `remembers`. */
+  /** The partitions the member owned when it joined. Empty for eager assignors without `usesStickyUserData`. */
   readonly owned: Assignment;
+  /** The generation in which the member owned those partitions, or -1 if unknown. */
   readonly generationId: number;
+  /** The member's rack (client.rack), or `null`. */
   readonly rackId: string | null;
 }
 
-/** How many partitions each topic has; 0 for one that does not exist. */
+/** Partition counts by topic name. A topic that does not exist has 0. */
 export type PartitionCounts = ReadonlyMap<string, number>;
 
 /**
- * Whether members stop reading before they join again (`eager`), or keep what they have and give up only what moves
- * (`cooperative`, KIP-429).
+ * Whether members revoke all partitions before rejoining (`eager`), or only those that move (`cooperative`, KIP-429).
  */
 export type RebalanceProtocol = 'eager' | 'cooperative';
 
+/**
+ * A partition assignment strategy for the classic group protocol (partition.assignment.strategy). The group uses an
+ * assignor that all of its members list.
+ */
 export interface Assignor {
-  /** The name on the wire, by which all clients of a group find what they have in common. */
+  /** The strategy name sent in JoinGroup. It must match across all members of the group. */
   readonly name: string;
+  /** The rebalance protocol that the assignor requires. */
   readonly protocol: RebalanceProtocol;
-  /** `owned` is what an eager member had before it gave that up. Members say it as those of Java's `sticky` do. */
+  /**
+   * If true, members send their previous assignment as user data in the format of Java's `StickyAssignor`, and the
+   * leader receives it as `owned`.
+   */
   readonly usesStickyUserData?: boolean;
-  /** By member id; who is missing gets nothing. */
+  /** Returns each member's assignment by member ID. Omitted members get no partitions. Runs on the group leader. */
   assign(subscribers: readonly MemberSubscription[], partitions: PartitionCounts): ReadonlyMap<string, Assignment>;
 }
 
-/** An assignor with words of its own: it writes and reads what members say to each other, and may take its time. */
+/** An asynchronous assignor that encodes subscriptions and assignments itself, for example to add custom user data. */
 export interface RawAssignor {
+  /** The strategy name sent in JoinGroup. It must match across all members of the group. */
   readonly name: string;
+  /** Raw assignors support only eager rebalancing. */
   readonly protocol: 'eager';
-  /** What the member that leads is told about this one; it begins as any subscription does, with the topics. */
+  /** Encodes this member's subscription. It must start like a `ConsumerProtocolSubscription`: version, then topics. */
   encodeSubscription(topics: readonly string[]): Buffer;
-  /** By member id, what each is told to read. `topics` are those that exist of all that the members want. */
+  /**
+   * Returns each member's encoded `ConsumerProtocolAssignment` by member ID. `topics` lists the subscribed topics that
+   * exist. Runs on the group leader.
+   */
   assignRaw(members: readonly RawSubscription[], topics: readonly string[]): Promise<ReadonlyMap<string, Buffer>>;
 }
 
+/** A group member's encoded subscription, as passed to a {@link RawAssignor}. */
 export interface RawSubscription {
+  /** The member ID assigned by the group coordinator. */
   readonly memberId: string;
+  /** The bytes that the member sent in JoinGroup. */
   readonly subscription: Buffer;
 }
 
-/** Shares while they are made: who has what, and who may have it. */
+/** Collects the partitions assigned to each member. */
 export class Shares {
   readonly #pairs = new Map<string, [string, number][]>();
 
@@ -66,7 +83,7 @@ export class Shares {
   }
 }
 
-/** In the order of Java's assignors, so that it does not matter who leads: static members first, then by id. */
+/** Sorts members as Java's assignors do (static members first, then by ID), so that any leader gets the same result. */
 export function inOrder(subscribers: readonly MemberSubscription[]): MemberSubscription[] {
   return [...subscribers].sort((a, b) => {
     if (a.instanceId !== null && b.instanceId !== null) return compare(a.instanceId, b.instanceId);
@@ -80,7 +97,7 @@ function compare(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** The topics that anybody subscribes to and that exist, by name. */
+/** Returns the sorted names of the existing topics that at least one member subscribes to. */
 export function topicsOf(subscribers: readonly MemberSubscription[], partitions: PartitionCounts): string[] {
   const topics = new Set(subscribers.flatMap((subscriber) => subscriber.topics));
   return [...topics].filter((topic) => (partitions.get(topic) ?? 0) > 0).sort();

@@ -32,7 +32,7 @@ const members = array(uniqueArray(constantFrom('a', 'b', 'c'), { minLength: 1 })
 const counts = tuple(nat(9), nat(9), nat(9)).map(([a, b, c]) => new Map(Object.entries({ a, b, c })));
 
 describe.each<Assignor>([range, roundRobin, sticky, cooperativeSticky])('$name', (assignor) => {
-  test('gives every partition that somebody wants to one member that wants it', () => {
+  test('assigns each partition of a subscribed topic to exactly one of its subscribers', () => {
     holds(
       property(members, counts, (subscribers, partitions) => {
         const shares = assignor.assign(subscribers, partitions);
@@ -53,7 +53,7 @@ describe.each<Assignor>([range, roundRobin, sticky, cooperativeSticky])('$name',
   });
 });
 
-test('range gives the first members one more, of every topic', () => {
+test('range assigns the extra partitions of each topic to the first members', () => {
   const partitions = new Map([
     ['a', 3],
     ['b', 3],
@@ -62,7 +62,7 @@ test('range gives the first members one more, of every topic', () => {
   expect(shown(range.assign(subscribers, partitions))).toEqual({ m1: 'a:0,1 b:0,1', m2: 'a:2 b:2' });
 });
 
-test('roundrobin goes on with the next member from topic to topic, and passes by who has not subscribed', () => {
+test('roundrobin continues its rotation across topics and skips unsubscribed members', () => {
   const partitions = new Map([
     ['a', 3],
     ['b', 2],
@@ -77,7 +77,7 @@ test('roundrobin goes on with the next member from topic to topic, and passes by
   });
 });
 
-test('sticky gives at once what another member has to give up, and no more than that', () => {
+test('sticky moves the minimum number of partitions in a single rebalance', () => {
   const had = (...partitions: number[]): Assignment => assignmentOf(partitions.map((partition) => ['a', partition]));
   const subscribers = [member('m1', ['a'], had(0, 2, 4)), member('m2', ['a'], had(1, 3, 5)), member('m3', ['a'])];
   const shares = sticky.assign(subscribers, new Map([['a', 6]]));
@@ -87,7 +87,7 @@ test('sticky gives at once what another member has to give up, and no more than 
 describe('cooperative-sticky', () => {
   const partitions = new Map([['a', 6]]);
 
-  test('a new member gets what the others give up, one round later', () => {
+  test('assigns revoked partitions to a new member in the second rebalance', () => {
     const [m1, m2] = [assignmentOf([0, 1, 2].map((i) => ['a', i])), assignmentOf([3, 4, 5].map((i) => ['a', i]))];
     const first = cooperativeSticky.assign(
       [member('m1', ['a'], m1), member('m2', ['a'], m2), member('m3', ['a'])],
@@ -98,7 +98,7 @@ describe('cooperative-sticky', () => {
     expect(shown(cooperativeSticky.assign(claims, partitions))).toEqual({ m1: 'a:0,1', m2: 'a:3,4', m3: 'a:2,5' });
   });
 
-  test('of two that claim a partition the one of the later generation keeps it', () => {
+  test('resolves conflicting ownership claims in favor of the later generation', () => {
     const both = assignmentOf([['a', 0]]);
     const one = new Map([['a', 1]]);
     expect(shown(cooperativeSticky.assign([member('m1', ['a'], both, 4), member('m2', ['a'], both, 5)], one))).toEqual({
@@ -107,7 +107,7 @@ describe('cooperative-sticky', () => {
     });
   });
 
-  test('settles after two rounds, balanced, and moves no more than it must', () => {
+  test('converges to a balanced assignment in two rebalances with minimal movement', () => {
     holds(
       property(integer({ min: 1, max: 6 }), integer({ min: 1, max: 6 }), nat(30), (before, after, count) => {
         const topic = new Map([['a', count]]);
@@ -124,7 +124,7 @@ describe('cooperative-sticky', () => {
         const sizes = [...shares.values()].map(sizeOf);
         expect(Math.max(...sizes) - Math.min(...sizes)).toBeLessThanOrEqual(1);
         expect(sizes.reduce((a, b) => a + b, 0)).toBe(count);
-        // Who stays loses only what is above its new share.
+        // A remaining member loses only the partitions above its new quota.
         for (const id of names(Math.min(before, after))) {
           const old = start.get(id) ?? nothing;
           const lost = sizeOf(without(old, shares.get(id) ?? nothing));

@@ -1,7 +1,7 @@
 /**
- * `range`: of each topic every member gets a run of neighboring partitions, the first members one more. Topics with
- * the same subscribers and as many partitions are shared out alike, so that records with the same key meet in one
- * member.
+ * The `range` assignor (eager). For each topic, each member gets a contiguous range of partitions, and the first
+ * members get one extra. Topics with the same subscribers and partition count are co-partitioned, so records with the
+ * same key reach the same member.
  */
 import { inOrder, Shares, topicsOf, type Assignor } from './assignor.ts';
 

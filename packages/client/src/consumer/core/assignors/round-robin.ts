@@ -1,4 +1,4 @@
-/** `roundrobin`: all partitions of all topics in turn, each to the next member that subscribes to its topic. */
+/** The `roundrobin` assignor (eager). Assigns the partitions of all topics to their subscribers in rotation. */
 import { inOrder, Shares, topicsOf, type Assignor } from './assignor.ts';
 
 export const roundRobin: Assignor = {
@@ -11,7 +11,7 @@ export const roundRobin: Assignor = {
     for (const topic of topicsOf(subscribers, partitions)) {
       const count = partitions.get(topic) ?? 0;
       for (let partition = 0; partition < count; partition++) {
-        // Somebody subscribes to the topic, or it would not be in the list.
+        // This loop terminates because `topicsOf` returns only topics with a subscriber.
         while (members[turn % members.length]?.topics.includes(topic) !== true) turn++;
         shares.give(members[turn % members.length]?.memberId ?? '', topic, partition);
         turn++;

@@ -1,13 +1,10 @@
-/**
- * `sticky` and `cooperative-sticky`: shares of equal size, and as much as possible stays where it is (KIP-54). Members
- * of the first give up everything before they share anew. Of the second only what moves is given up: it is with nobody
- * for one round, so that its owner is done with it before another member gets it (KIP-429).
- */
+/** The sticky assignors (KIP-54, KIP-429). */
 import { assignmentOf, pairsOf, without, type Assignment } from '../assignment.ts';
 import { inOrder, topicsOf, type Assignor, type PartitionCounts, type MemberSubscription } from './assignor.ts';
 
 type Pair = readonly [topic: string, partition: number];
 
+/** The `sticky` assignor (eager, KIP-54). Balances partitions while moving as few as possible. */
 export const sticky: Assignor = {
   name: 'sticky',
   protocol: 'eager',
@@ -16,6 +13,11 @@ export const sticky: Assignor = {
     new StickyTarget(subscribers, partitions, ownersOf(subscribers, partitions)).result,
 };
 
+/**
+ * The `cooperative-sticky` assignor (KIP-429), the default for the classic protocol. It balances like `sticky`, but
+ * members revoke only the partitions that move. A moving partition is unassigned for one rebalance, so that its old
+ * owner finishes before the new owner starts.
+ */
 export const cooperativeSticky: Assignor = {
   name: 'cooperative-sticky',
   protocol: 'cooperative',
@@ -34,8 +36,8 @@ export const cooperativeSticky: Assignor = {
 };
 
 /**
- * Who has a partition: of several that claim it the one of the latest generation; two of the same generation are
- * wrong.
+ * Returns the current owner of each partition. The claim from the latest generation wins. Two claims from the same
+ * generation are both ignored.
  */
 function ownersOf(
   subscribers: readonly MemberSubscription[],
@@ -63,7 +65,7 @@ function keyOf(topic: string, partition: number): string {
   return `${topic}\0${partition}`;
 }
 
-/** Keeps what can stay, gives the rest to those who have least, then evens out. */
+/** Computes a sticky assignment: keeps current owners, gives the rest to the least loaded members, then balances. */
 class StickyTarget {
   readonly #pairs = new Map<string, Pair[]>();
   readonly #takersOf = new Map<string, string[]>();
@@ -85,7 +87,7 @@ class StickyTarget {
         else free.push([topic, partition]);
       }
     }
-    // Who can take little is served first.
+    // Assign the partitions with the fewest eligible members first.
     free.sort(([a], [b]) => this.#takers(a).length - this.#takers(b).length);
     for (const pair of free) this.#pairs.get(this.#least(pair[0]))?.push(pair);
     while (this.#moveOne());
@@ -107,7 +109,10 @@ class StickyTarget {
     return this.#takers(topic).reduce((a, b) => (this.#load(b) < this.#load(a) ? b : a));
   }
 
-  /** From the fullest member that can give something to one that has at least two less: the sum of squares falls. */
+  /**
+   * Moves one partition to an eligible member that has at least two fewer. Returns false if there is no such move. Each
+   * move reduces the sum of squared loads, so balancing terminates.
+   */
   #moveOne(): boolean {
     const fullestFirst = [...this.#pairs.entries()].sort(([, a], [, b]) => b.length - a.length);
     for (const [, pairs] of fullestFirst) {
