@@ -1,7 +1,4 @@
-/**
- * CompressionCodecs, where plugins such as kafkajs-snappy put themselves. The client has all four codecs and does not
- * ask for them; they are here for programs that do.
- */
+/** Compression codecs. The client has all four built in and never reads `CompressionCodecs`. */
 import { compressAsync, decompressAsync, type Codec } from '@tidelog/client';
 import { KafkaJSNotImplemented } from './errors.ts';
 import { CompressionTypes } from './numbers.ts';
@@ -10,11 +7,12 @@ const codecs: readonly Codec[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 
 export function codecOf(compression: number): Codec {
   const codec = codecs[compression];
-  if (codec === undefined) throw new KafkaJSNotImplemented(`There is no compression ${compression}`);
+  if (codec === undefined)
+    throw new KafkaJSNotImplemented(`Unknown compression type ${compression}: expected a value of CompressionTypes`);
   return codec;
 }
 
-/** The most that a plugin's user gets out of one buffer. */
+/** The maximum decompressed size of one buffer. */
 const maxBytes = 1024 * 1024 * 1024;
 
 function built(codec: Codec) {
@@ -24,6 +22,7 @@ function built(codec: Codec) {
   });
 }
 
+/** The codec registry that plugins such as kafkajs-snappy write to. All four codecs are built in and always used. */
 // oxlint-disable-next-line typescript/no-explicit-any
 export const CompressionCodecs: Record<Exclude<CompressionTypes, 0>, () => any> = {
   [CompressionTypes.GZIP]: built('gzip'),

@@ -1,23 +1,33 @@
 /**
- * kafkajs's error classes, with the properties that programs look at: `name`, `retriable`, `cause`, and `type` and
- * `code` where a broker has rejected something.
+ * kafkajs's error classes, with the properties that applications inspect: `name`, `retriable` and `cause`, and for
+ * broker errors `type` and `code`.
  */
 import type { PartitionMetadata } from './metadata.ts';
 
+/** Options for the {@link KafkaJSError} constructor. */
 export interface KafkaJSErrorMetadata {
+  /** True if the operation may succeed when retried. */
   readonly retriable?: boolean;
+  /** The underlying error. */
   readonly cause?: unknown;
+  /** Accepted for compatibility with kafkajs and ignored. */
   readonly topic?: string;
+  /** Accepted for compatibility with kafkajs and ignored. */
   readonly partitionId?: number;
+  /** Accepted for compatibility with kafkajs and ignored. */
   readonly metadata?: PartitionMetadata;
 }
 
 type Reason = Error | string;
 
+/** The base class of kafkajs errors. A handler can throw one with `retriable: false` to skip retries. */
 export class KafkaJSError extends Error {
   override name = 'KafkaJSError';
+  /** True if the operation may succeed when retried. */
   readonly retriable: boolean;
+  /** Declared for compatibility with kafkajs and never set. */
   readonly helpUrl?: string;
+  /** The underlying error. */
   declare readonly cause?: Error;
 
   constructor(reason: Reason = '', { retriable = true, cause }: KafkaJSErrorMetadata = {}) {
@@ -26,6 +36,7 @@ export class KafkaJSError extends Error {
   }
 }
 
+/** An error that a retry cannot fix. For a broker error, `cause` is the {@link KafkaJSProtocolError}. */
 export class KafkaJSNonRetriableError extends KafkaJSError {
   override name = 'KafkaJSNonRetriableError';
 
@@ -34,11 +45,12 @@ export class KafkaJSNonRetriableError extends KafkaJSError {
   }
 }
 
-/** What a broker has answered: `new KafkaJSProtocolError({ type, code, message, retriable })`. */
+/** An error code returned by a broker. */
 export class KafkaJSProtocolError extends KafkaJSError {
   override name = 'KafkaJSProtocolError';
-  /** Kafka's number and name of the error. */
+  /** Kafka's numeric error code. */
   readonly code: number;
+  /** The error's name as kafkajs spells it, such as `NOT_LEADER_FOR_PARTITION`. */
   readonly type: string;
 
   constructor(reason: Reason | ProtocolReason, metadata: KafkaJSErrorMetadata = {}) {
@@ -49,16 +61,24 @@ export class KafkaJSProtocolError extends KafkaJSError {
   }
 }
 
+/** Describes a broker error for the {@link KafkaJSProtocolError} constructor. */
 export interface ProtocolReason {
+  /** The error's name as kafkajs spells it, such as `NOT_LEADER_FOR_PARTITION`. */
   readonly type: string;
+  /** Kafka's numeric error code. */
   readonly code: number;
+  /** The error message. */
   readonly message: string;
+  /** True if the operation may succeed when retried. */
   readonly retriable?: boolean;
 }
 
+/** A fetch offset was out of range. Never thrown here, because the consumer resets the offset itself. */
 export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
   override name = 'KafkaJSOffsetOutOfRange';
+  /** The affected topic. */
   readonly topic: string;
+  /** The affected partition. */
   readonly partition: number;
 
   constructor(reason: Reason, { topic = '', partition = -1 }: Partial<KafkaJSOffsetOutOfRangeMetadata> = {}) {
@@ -68,13 +88,18 @@ export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
   }
 }
 
+/** Details for {@link KafkaJSOffsetOutOfRange}. */
 export interface KafkaJSOffsetOutOfRangeMetadata {
+  /** The affected topic. */
   topic: string;
+  /** The affected partition. */
   partition: number;
 }
 
+/** The coordinator required a member ID to join. Never thrown here, because the consumer rejoins itself. */
 export class KafkaJSMemberIdRequired extends KafkaJSProtocolError {
   override name = 'KafkaJSMemberIdRequired';
+  /** The member ID that the coordinator assigned. */
   readonly memberId: string;
 
   constructor(reason: Reason, { memberId }: { readonly memberId: string }) {
@@ -83,8 +108,10 @@ export class KafkaJSMemberIdRequired extends KafkaJSProtocolError {
   }
 }
 
+/** The broker rejected the creation of one topic. */
 export class KafkaJSCreateTopicError extends KafkaJSProtocolError {
   override name = 'KafkaJSCreateTopicError';
+  /** The affected topic. */
   readonly topic: string;
 
   constructor(reason: Reason | ProtocolReason, topic: string) {
@@ -93,9 +120,12 @@ export class KafkaJSCreateTopicError extends KafkaJSProtocolError {
   }
 }
 
+/** The broker rejected the reassignment of one partition. */
 export class KafkaJSAlterPartitionReassignmentsError extends KafkaJSProtocolError {
   override name = 'KafkaJSAlterPartitionReassignmentsError';
+  /** The affected topic. */
   readonly topic?: string;
+  /** The affected partition. */
   readonly partition?: number;
 
   constructor(reason: Reason | ProtocolReason, topic?: string, partition?: number) {
@@ -105,16 +135,22 @@ export class KafkaJSAlterPartitionReassignmentsError extends KafkaJSProtocolErro
   }
 }
 
+/** Details for {@link KafkaJSNumberOfRetriesExceeded}. */
 export interface KafkaJSNumberOfRetriesExceededMetadata {
+  /** How often the handler was retried. 0 for failed requests, which are limited by time instead. */
   retryCount: number;
+  /** The backoff that the next handler retry would have used, in milliseconds. */
   retryTime: number;
 }
 
-/** The time for all attempts is over. `cause` is what failed last. */
+/** A retriable failure persisted through all retries. `cause` is the last failure. */
 export class KafkaJSNumberOfRetriesExceeded extends KafkaJSNonRetriableError {
   override name = 'KafkaJSNumberOfRetriesExceeded';
+  /** The stack trace. */
   declare readonly stack: string;
+  /** How often the handler was retried. 0 for failed requests, which are limited by time instead. */
   readonly retryCount: number;
+  /** The backoff that the next handler retry would have used, in milliseconds. */
   readonly retryTime: number;
 
   constructor(reason: Reason, { retryCount = 0, retryTime = 0 }: Partial<KafkaJSNumberOfRetriesExceededMetadata> = {}) {
@@ -124,14 +160,20 @@ export class KafkaJSNumberOfRetriesExceeded extends KafkaJSNonRetriableError {
   }
 }
 
+/** Details for {@link KafkaJSConnectionError}. */
 export interface KafkaJSConnectionErrorMetadata {
+  /** The broker's address as `host:port`, if known. */
   broker?: string;
+  /** The system error code, such as `ECONNREFUSED`. */
   code?: string;
 }
 
+/** A connection to a broker could not be established or was lost. */
 export class KafkaJSConnectionError extends KafkaJSError {
   override name = 'KafkaJSConnectionError';
+  /** The broker's address as `host:port`, if known. */
   readonly broker: string;
+  /** The system error code, such as `ECONNREFUSED`. */
   readonly code?: string;
 
   constructor(reason: Reason, { broker = '', code }: KafkaJSConnectionErrorMetadata = {}) {
@@ -141,9 +183,12 @@ export class KafkaJSConnectionError extends KafkaJSError {
   }
 }
 
+/** The broker closed the connection. Never thrown here; see {@link KafkaJSConnectionError}. */
 export class KafkaJSConnectionClosedError extends KafkaJSConnectionError {
   override name = 'KafkaJSConnectionClosedError';
+  /** The broker's host. */
   readonly host: string;
+  /** The broker's port. */
   readonly port: number;
 
   constructor(reason: Reason, { host = '', port = 0 }: { readonly host?: string; readonly port?: number } = {}) {
@@ -153,21 +198,36 @@ export class KafkaJSConnectionClosedError extends KafkaJSConnectionError {
   }
 }
 
+/** Details for {@link KafkaJSRequestTimeoutError}. */
 export interface KafkaJSRequestTimeoutErrorMetadata {
+  /** The broker's address as `host:port`, if known. */
   broker: string;
+  /** Accepted for compatibility with kafkajs and ignored. */
   clientId: string;
+  /** The request's correlation ID. */
   correlationId: number;
+  /** When the request was created, in milliseconds since the Unix epoch. */
   createdAt: number;
+  /** When the request was sent, in milliseconds since the Unix epoch. */
   sentAt: number;
+  /** How long the request was queued before it was sent, in milliseconds. */
   pendingDuration: number;
 }
 
+/**
+ * A request timed out. When this package throws it, only the message has details; the other fields are placeholders.
+ */
 export class KafkaJSRequestTimeoutError extends KafkaJSError {
   override name = 'KafkaJSRequestTimeoutError';
+  /** The broker's address as `host:port`, if known. */
   readonly broker: string;
+  /** The request's correlation ID. */
   readonly correlationId: number;
+  /** When the request was created, in milliseconds since the Unix epoch. */
   readonly createdAt: number;
+  /** When the request was sent, in milliseconds since the Unix epoch. */
   readonly sentAt: number;
+  /** How long the request was queued before it was sent, in milliseconds. */
   readonly pendingDuration: number;
 
   constructor(reason: Reason, metadata: Partial<KafkaJSRequestTimeoutErrorMetadata> = {}) {
@@ -180,16 +240,21 @@ export class KafkaJSRequestTimeoutError extends KafkaJSError {
   }
 }
 
+/** Cluster metadata was not loaded. Never thrown here. */
 export class KafkaJSMetadataNotLoaded extends KafkaJSError {
   override name = 'KafkaJSMetadataNotLoaded';
 }
 
+/** Details for {@link KafkaJSTopicMetadataNotLoaded}. */
 export interface KafkaJSTopicMetadataNotLoadedMetadata {
+  /** The affected topic. */
   topic: string;
 }
 
+/** A topic's metadata was not loaded. Never thrown here. */
 export class KafkaJSTopicMetadataNotLoaded extends KafkaJSMetadataNotLoaded {
   override name = 'KafkaJSTopicMetadataNotLoaded';
+  /** The affected topic. */
   readonly topic: string;
 
   constructor(reason: Reason, { topic = '' }: Partial<KafkaJSTopicMetadataNotLoadedMetadata> = {}) {
@@ -198,14 +263,20 @@ export class KafkaJSTopicMetadataNotLoaded extends KafkaJSMetadataNotLoaded {
   }
 }
 
+/** Details for {@link KafkaJSStaleTopicMetadataAssignment}. */
 export interface KafkaJSStaleTopicMetadataAssignmentMetadata {
+  /** The affected topic. */
   topic: string;
+  /** The assigned partitions that are missing from the metadata. */
   unknownPartitions: PartitionMetadata[];
 }
 
+/** An assignment contained partitions that are missing from the metadata. Never thrown here. */
 export class KafkaJSStaleTopicMetadataAssignment extends KafkaJSError {
   override name = 'KafkaJSStaleTopicMetadataAssignment';
+  /** The affected topic. */
   readonly topic: string;
+  /** The number of missing partitions. */
   readonly unknownPartitions: number;
 
   constructor(reason: Reason, metadata: Partial<KafkaJSStaleTopicMetadataAssignmentMetadata> = {}) {
@@ -215,14 +286,20 @@ export class KafkaJSStaleTopicMetadataAssignment extends KafkaJSError {
   }
 }
 
+/** Details for {@link KafkaJSServerDoesNotSupportApiKey}. */
 export interface KafkaJSServerDoesNotSupportApiKeyMetadata {
+  /** The key of the unsupported API. */
   apiKey: number;
+  /** The name of the unsupported API. */
   apiName: string;
 }
 
+/** The broker does not support an API. Never thrown here; look for the type `UNSUPPORTED_VERSION` instead. */
 export class KafkaJSServerDoesNotSupportApiKey extends KafkaJSNonRetriableError {
   override name = 'KafkaJSServerDoesNotSupportApiKey';
+  /** The key of the unsupported API. */
   readonly apiKey: number;
+  /** The name of the unsupported API. */
   readonly apiName: string;
 
   constructor(reason: Reason, { apiKey = -1, apiName = '' }: Partial<KafkaJSServerDoesNotSupportApiKeyMetadata> = {}) {
@@ -232,14 +309,20 @@ export class KafkaJSServerDoesNotSupportApiKey extends KafkaJSNonRetriableError 
   }
 }
 
+/** A group that could not be deleted. */
 export interface KafkaJSDeleteGroupsErrorGroups {
+  /** The group ID. */
   groupId: string;
+  /** Kafka's numeric error code. */
   errorCode: number;
+  /** The reason for the failure. */
   error: KafkaJSError;
 }
 
+/** `admin.deleteGroups()` failed for at least one group. */
 export class KafkaJSDeleteGroupsError extends KafkaJSError {
   override name = 'KafkaJSDeleteGroupsError';
+  /** The groups that could not be deleted. */
   readonly groups: (KafkaJSDeleteGroupsErrorGroups & { error: KafkaJSProtocolError })[];
 
   constructor(reason: Reason, groups: KafkaJSDeleteGroupsErrorGroups[] = []) {
@@ -248,19 +331,28 @@ export class KafkaJSDeleteGroupsError extends KafkaJSError {
   }
 }
 
+/** A partition whose records could not be deleted. */
 export interface KafkaJSDeleteTopicRecordsErrorPartition {
+  /** The affected partition. */
   partition: number;
+  /** The offset before which records were to be deleted. */
   offset: string;
+  /** The reason for the failure. */
   error: KafkaJSError;
 }
 
+/** Details for {@link KafkaJSDeleteTopicRecordsError}. */
 export interface KafkaJSDeleteTopicRecordsErrorTopic {
+  /** Accepted for compatibility with kafkajs and ignored. */
   topic: string;
+  /** The partitions that failed. */
   partitions: KafkaJSDeleteTopicRecordsErrorPartition[];
 }
 
+/** `admin.deleteTopicRecords()` failed for at least one partition. */
 export class KafkaJSDeleteTopicRecordsError extends KafkaJSError {
   override name = 'KafkaJSDeleteTopicRecordsError';
+  /** The partitions that failed. */
   readonly partitions: KafkaJSDeleteTopicRecordsErrorPartition[];
 
   constructor({ partitions }: Pick<KafkaJSDeleteTopicRecordsErrorTopic, 'partitions'>) {
@@ -269,8 +361,10 @@ export class KafkaJSDeleteTopicRecordsError extends KafkaJSError {
   }
 }
 
+/** Several items of an admin operation failed. */
 export class KafkaJSAggregateError extends Error {
   override name = 'KafkaJSAggregateError';
+  /** The error of each failed item. */
   readonly errors: (Error | string)[];
 
   constructor(reason: Reason, errors: (Error | string)[]) {
@@ -279,55 +373,66 @@ export class KafkaJSAggregateError extends Error {
   }
 }
 
+/** SASL authentication failed, or the broker does not support the mechanism. */
 export class KafkaJSSASLAuthenticationError extends KafkaJSNonRetriableError {
   override name = 'KafkaJSSASLAuthenticationError';
 }
 
+/** An unsupported feature was requested, such as an unknown compression type. */
 export class KafkaJSNotImplemented extends KafkaJSNonRetriableError {
   override name = 'KafkaJSNotImplemented';
 }
 
+/** An operation timed out. */
 export class KafkaJSTimeout extends KafkaJSNonRetriableError {
   override name = 'KafkaJSTimeout';
 }
 
-// What follows is never thrown here, and asked for with `instanceof` by programs.
-
+/** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSLockTimeout extends KafkaJSTimeout {
   override name = 'KafkaJSLockTimeout';
 }
 
+/** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSBrokerNotFound extends KafkaJSError {
   override name = 'KafkaJSBrokerNotFound';
 }
 
+/** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSPartialMessageError extends KafkaJSNonRetriableError {
   override name = 'KafkaJSPartialMessageError';
 }
 
+/** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSGroupCoordinatorNotFound extends KafkaJSNonRetriableError {
   override name = 'KafkaJSGroupCoordinatorNotFound';
 }
 
+/** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSUnsupportedMagicByteInMessageSet extends KafkaJSNonRetriableError {
   override name = 'KafkaJSUnsupportedMagicByteInMessageSet';
 }
 
+/** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSInvariantViolation extends KafkaJSNonRetriableError {
   override name = 'KafkaJSInvariantViolation';
 }
 
+/** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSInvalidVarIntError extends KafkaJSNonRetriableError {}
 
+/** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSInvalidLongError extends KafkaJSNonRetriableError {}
 
+/** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSFetcherRebalanceError extends Error {}
 
+/** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSNoBrokerAvailableError extends KafkaJSError {
   override name = 'KafkaJSNoBrokerAvailableError';
 
   constructor() {
-    super('none of the known brokers can be reached');
+    super('No broker is available');
   }
 }
 

@@ -1,21 +1,29 @@
-/** Instrumentation events: numbered, with a time and a payload. Where nobody listens nothing is made. */
+/** Emits kafkajs instrumentation events. No event object is created if there is no listener. */
 import { EventEmitter } from 'node:events';
 import { KafkaJSNonRetriableError } from './errors.ts';
 import type { Logger } from './logger.ts';
 
+/** The argument of a listener added with `on()`. */
 export interface InstrumentationEvent<Payload> {
+  /** A process-wide sequence number. As in kafkajs, it is typed as a string but is a number at runtime. */
   id: string;
+  /** The event name, such as `consumer.crash`. */
   type: string;
+  /** When the event was emitted, in milliseconds since the Unix epoch. */
   timestamp: number;
+  /** The event's details. */
   payload: Payload;
 }
 
+/** Removes a listener that was added with `on()`. */
 export type RemoveInstrumentationEventListener<_Name> = () => void;
 
+/** The event emitted after connecting. */
 export type ConnectEvent = InstrumentationEvent<null>;
+/** The event emitted after disconnecting. */
 export type DisconnectEvent = InstrumentationEvent<null>;
 
-/** `on` for a map of names to payloads. */
+/** The type of an `on` method, given the payload type of each event name. */
 export type Listen<Payloads> = <Name extends keyof Payloads>(
   eventName: Name,
   listener: (event: InstrumentationEvent<Payloads[Name]>) => void,
@@ -26,7 +34,7 @@ let nextId = 0;
 export class Events<Payloads extends object> {
   readonly #emitter = new EventEmitter();
   readonly #names: readonly (keyof Payloads)[];
-  /** As programs write them: `consumer.events.CRASH`. */
+  /** The valid event names for error messages, such as `consumer.events.CRASH`. */
   readonly #listed: string;
   readonly #logger: Logger;
 
@@ -50,12 +58,10 @@ export class Events<Payloads extends object> {
 
   readonly on: Listen<Payloads> = (name, listener) => {
     if (!this.#names.includes(name)) {
-      throw new KafkaJSNonRetriableError(
-        `There is no event ${String(name)}. Event name should be one of ${this.#listed}`,
-      );
+      throw new KafkaJSNonRetriableError(`Unknown event ${String(name)}. Event name should be one of ${this.#listed}`);
     }
     const listen = (event: InstrumentationEvent<Payloads[typeof name]>): void => {
-      // Listeners may be asynchronous, whatever their type says.
+      // Also catch rejections, because listeners may be asynchronous despite their type.
       new Promise<void>((resolve) => resolve(listener(event))).catch(({ message, stack }: Error) => {
         this.#logger.error(`Failed to execute listener: ${message}`, { eventName: name, stack });
       });

@@ -1,4 +1,4 @@
-/** What the client rejects with, as the errors that programs for kafkajs look for. */
+/** Translates the client's KafkaError into the error classes that kafkajs applications expect. */
 import { ErrorCode, errorName, isRetriable, KafkaError } from '@tidelog/client';
 import {
   KafkaJSConnectionError,
@@ -10,7 +10,7 @@ import {
   KafkaJSSASLAuthenticationError,
 } from './errors.ts';
 
-/** Kafka has renamed these since. */
+/** The older error names that kafkajs still uses, keyed by Kafka's current name. */
 const formerNames: Readonly<Partial<Record<string, string>>> = {
   UNKNOWN_SERVER_ERROR: 'UNKNOWN',
   NOT_LEADER_OR_FOLLOWER: 'NOT_LEADER_FOR_PARTITION',
@@ -22,8 +22,8 @@ const formerNames: Readonly<Partial<Record<string, string>>> = {
 const login = new Set(['SASL_AUTHENTICATION_FAILED', 'UNSUPPORTED_SASL_MECHANISM', 'ILLEGAL_SASL_STATE']);
 
 /**
- * The client has tried for as long as it may: what may succeed later comes as KafkaJSNumberOfRetriesExceeded around the
- * last failure. Errors of the program itself come back as they are.
+ * Translates an error. The client has already exhausted its retries, so a retriable failure is wrapped in
+ * KafkaJSNumberOfRetriesExceeded. Application errors are returned unchanged.
  */
 export function explained(error: unknown): unknown {
   if (!(error instanceof KafkaError)) return error;
@@ -35,11 +35,11 @@ export function explained(error: unknown): unknown {
   const whole = last.retriable
     ? new KafkaJSNumberOfRetriesExceeded(last)
     : new KafkaJSNonRetriableError(last, { cause: last });
-  // Some programs look for the broker's answer in the error, some in its cause.
+  // Applications read `type` and `code` from either the error or its cause, so set them on both.
   return Object.assign(whole, { type, code });
 }
 
-/** The failure itself, as one attempt of kafkajs would have thrown it. */
+/** Returns the error that a single failed attempt would have thrown in kafkajs. */
 export function failureOf(error: KafkaError): KafkaJSError {
   const { code, message, retriable, cause } = error;
   if (code === 'TIMED_OUT') {
@@ -56,13 +56,13 @@ export function failureOf(error: KafkaError): KafkaJSError {
   return protocolError(ErrorCode[code as keyof typeof ErrorCode], message, retriable);
 }
 
-/** Of a code that a broker has answered. */
+/** Creates the kafkajs error for a broker's error code. */
 export function protocolError(code: number, message: string, retriable = isRetriable(code)): KafkaJSProtocolError {
   const name = errorName(code);
   return new KafkaJSProtocolError({ type: formerNames[name] ?? name, code, message, retriable });
 }
 
-/** Runs a function of the client and explains what it rejects with. */
+/** Runs a client operation and translates its error. */
 export async function explaining<T>(run: () => T | Promise<T>): Promise<T> {
   try {
     return await run();
@@ -71,7 +71,7 @@ export async function explaining<T>(run: () => T | Promise<T>): Promise<T> {
   }
 }
 
-/** ECONNREFUSED and the like, from wherever it is among the causes. */
+/** Finds a system error code such as ECONNREFUSED, and its address, in the chain of causes. */
 function addressIn(error: unknown): { broker?: string; code?: string } {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     const { code, address, port } = cause as { code?: unknown; address?: string; port?: number };

@@ -1,4 +1,4 @@
-/** kafkajs's interface, on the client of Tidelog: the names that kafkajs exports, and nothing else. */
+/** The kafkajs API, implemented on `@tidelog/client`. The exported names follow kafkajs. */
 export { Kafka } from './kafka.ts';
 export { CompressionCodecs } from './compression.ts';
 export * from './errors.ts';

@@ -1,4 +1,14 @@
-/** `new Kafka({ brokers })`, as in kafkajs: its methods are on the prototype, where instrumentation replaces them. */
+/**
+ * A drop-in replacement for kafkajs's `Kafka` class. Each producer, consumer and admin client has its own connections.
+ * The methods are on the prototype, as in kafkajs, so that instrumentation can patch them.
+ *
+ * @example
+ * ```ts
+ * const kafka = new Kafka({ clientId: 'shop', brokers: ['localhost:9092'] });
+ * const producer = kafka.producer();
+ * await producer.connect();
+ * ```
+ */
 import { createAdmin, type Admin, type AdminConfig } from './admin/admin.ts';
 import type { ConsumerConfig } from './consumer/consumer-config.ts';
 import { Consumer } from './consumer/consumer.ts';
@@ -10,25 +20,38 @@ export class Kafka {
   readonly #config: KafkaConfig;
   readonly #logger: Logger;
 
+  /** Stores the configuration without connecting. */
   constructor(config: KafkaConfig) {
     this.#config = config;
     this.#logger = createLogger(config);
   }
 
+  /**
+   * Creates a producer. Call its `connect()` before sending.
+   *
+   * @throws {KafkaJSNonRetriableError} If `idempotent` is set and `retry.retries` is below 1.
+   */
   producer(config: ProducerConfig = {}): Producer {
     const { retry, metadataMaxAge } = config;
     return new Producer(config, { config: this.#config, retry, metadataMaxAge, logger: this.#logger });
   }
 
+  /**
+   * Creates a consumer.
+   *
+   * @throws {KafkaJSNonRetriableError} If `groupId` is empty or `heartbeatInterval` is not below `sessionTimeout`.
+   */
   consumer(config: ConsumerConfig): Consumer {
     const { retry, metadataMaxAge } = config;
     return new Consumer(config, { config: this.#config, retry, metadataMaxAge, logger: this.#logger });
   }
 
+  /** Creates an admin client. */
   admin({ retry }: AdminConfig = {}): Admin {
     return createAdmin({ config: this.#config, retry, metadataMaxAge: undefined, logger: this.#logger });
   }
 
+  /** Returns the root logger. */
   logger(): Logger {
     return this.#logger;
   }

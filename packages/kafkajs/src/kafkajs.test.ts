@@ -8,7 +8,7 @@ afterAll(async () => await servers[Symbol.asyncDispose]());
 
 const client = (): Kafka => new Kafka({ clientId: 'test', brokers: servers.bootstrapBrokers, logLevel: logLevel.WARN });
 
-test('what is sent comes to eachMessage', async () => {
+test('a produced message reaches eachMessage in the kafkajs format', async () => {
   const kafka = client();
   const producer = kafka.producer();
   await producer.connect();

@@ -1,6 +1,5 @@
 /**
- * The client below a producer, a consumer or an admin client: made by `connect`, closed by `disconnect`, and made again
- * when it connects again.
+ * Owns the underlying client of a producer, consumer or admin client. `connect` creates it and `disconnect` closes it.
  */
 import { Kafka, type RequestListener } from '@tidelog/client';
 import { explaining } from './explain.ts';
@@ -20,7 +19,7 @@ export class Link {
     return this.#kafka !== undefined;
   }
 
-  /** Resolves when a broker has answered. */
+  /** Creates the client if needed, and resolves when a broker has responded. */
   connect(): Promise<Kafka> {
     this.#kafka ??= explaining(() => this.#open()).catch((error: unknown) => {
       this.#kafka = undefined;

@@ -1,35 +1,51 @@
-/** kafkajs's loggers: `logCreator` makes the function that writes, KAFKAJS_LOG_LEVEL outweighs every `logLevel`. */
+/** kafkajs-compatible logging. The KAFKAJS_LOG_LEVEL environment variable overrides the `logLevel` option. */
 import type { KafkaOptions } from '@tidelog/client';
 import { logLevel } from './numbers.ts';
 
+/** The content of a log entry. Extra fields appear as additional properties. */
 export interface LoggerEntryContent {
+  /** The time of the entry in ISO 8601 format. */
   readonly timestamp: string;
+  /** The log message. */
   readonly message: string;
   // oxlint-disable-next-line typescript/no-explicit-any
   [key: string]: any;
 }
 
+/** The entry passed to a custom log function. */
 export interface LogEntry {
+  /** The component that logged the entry, such as `Consumer`. */
   namespace: string;
+  /** The numeric log level. */
   level: logLevel;
+  /** The name of the log level, such as `ERROR`. */
   label: string;
+  /** The message and its fields. */
   log: LoggerEntryContent;
 }
 
+/** Creates the function that writes log entries. It is called once, with the configured level. */
 export type logCreator = (logLevel: logLevel) => (entry: LogEntry) => void;
 
 type Write = (message: string, extra?: object) => void;
 
+/** A kafkajs logger. Each level method takes a message and optional extra fields. */
 export interface Logger {
+  /** Logs at INFO level. */
   info: Write;
+  /** Logs at ERROR level. */
   error: Write;
+  /** Logs at WARN level. */
   warn: Write;
+  /** Logs at DEBUG level. */
   debug: Write;
+  /** Returns a logger for a namespace, optionally with its own level. */
   namespace: (namespace: string, logLevel?: logLevel) => Logger;
+  /** Changes the level of this client's loggers, except those created with their own level. */
   setLogLevel: (logLevel: logLevel) => void;
 }
 
-/** A line of JSON for each entry, on the console. */
+/** The default log function, which writes each entry to the console as one line of JSON. */
 const toConsole: logCreator =
   () =>
   ({ namespace, level, label, log }) => {
@@ -42,7 +58,12 @@ const toConsole: logCreator =
   };
 
 export interface LoggerOptions {
+  /**
+   * The log level. The KAFKAJS_LOG_LEVEL environment variable overrides it.
+   * @defaultValue `logLevel.INFO`
+   */
   readonly logLevel?: logLevel | undefined;
+  /** Creates a custom log function. By default, entries are written to the console as JSON lines. */
   readonly logCreator?: logCreator | undefined;
 }
 
@@ -69,7 +90,7 @@ export function createLogger({ logLevel: level = logLevel.INFO, logCreator = toC
   return named('');
 }
 
-/** What the client below says, in the words of kafkajs's loggers. */
+/** Adapts a kafkajs logger to the client's logger interface. */
 export function clientLogger(logger: Logger): NonNullable<KafkaOptions['logger']> {
   const at =
     (write: Write) =>
@@ -78,7 +99,7 @@ export function clientLogger(logger: Logger): NonNullable<KafkaOptions['logger']
   return { debug: at(logger.debug), info: at(logger.info), warn: at(logger.warn), error: at(logger.error) };
 }
 
-/** JSON has nothing to say of an error. */
+/** Replaces an Error with its message, because JSON.stringify would omit the message. */
 function readable(value: unknown): unknown {
   return value instanceof Error ? value.message : value;
 }

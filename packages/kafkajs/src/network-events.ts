@@ -1,10 +1,13 @@
-/** The events that producers, consumers and the admin client have in common: each request to a broker. */
+/** The request events that producers, consumers and the admin client all emit. */
 import type { RequestEvent, RequestListener } from '@tidelog/client';
 import type { Events } from './events.ts';
 
 export interface NetworkEvents<Owner extends string> {
+  /** A response arrived. */
   REQUEST: `${Owner}.network.request`;
+  /** A request timed out. */
   REQUEST_TIMEOUT: `${Owner}.network.request_timeout`;
+  /** The number of in-flight requests to a broker changed. */
   REQUEST_QUEUE_SIZE: `${Owner}.network.request_queue_size`;
 }
 
@@ -36,7 +39,7 @@ export type NetworkPayloads<Owner extends string> = Record<`${Owner}.network.req
 
 type Owner = 'admin' | 'consumer' | 'producer';
 
-/** Tells the listeners of an owner of every request. */
+/** Creates a request listener that emits the `network.*` events of a producer, consumer or admin client. */
 export function networkWatcher(owner: Owner, listeners: object, clientId = 'kafkajs'): RequestListener {
   const events = listeners as Events<NetworkPayloads<Owner>>;
   let correlationId = 0;
@@ -63,7 +66,7 @@ export function networkWatcher(owner: Owner, listeners: object, clientId = 'kafk
   };
 }
 
-function requestOf({ api, version = 0, createdAt: createdAt }: RequestEvent, sentAt: number) {
+function requestOf({ api, version = 0, createdAt }: RequestEvent, sentAt: number) {
   const { key: apiKey, name: apiName } = api;
   return { apiKey, apiName, apiVersion: version, createdAt, sentAt, pendingDuration: sentAt - createdAt };
 }

@@ -1,14 +1,18 @@
-/** The numbers that kafkajs gives names to. Each name is an object with the numbers, and the type of one of them. */
+/** kafkajs's enums. Each name is both an object with the numeric values and the union type of those values. */
 
+/** The compression codecs. All of them are built in. */
 export const CompressionTypes = { None: 0, GZIP: 1, Snappy: 2, LZ4: 3, ZSTD: 4 } as const;
 export type CompressionTypes = NumberIn<typeof CompressionTypes>;
 
+/** The log levels, from silent to most verbose. */
 export const logLevel = { NOTHING: 0, ERROR: 1, WARN: 2, INFO: 4, DEBUG: 5 } as const;
 export type logLevel = NumberIn<typeof logLevel>;
 
+/** The kinds of resources that have a configuration. */
 export const ConfigResourceTypes = { UNKNOWN: 0, TOPIC: 2, BROKER: 4, BROKER_LOGGER: 8 } as const;
 export type ConfigResourceTypes = NumberIn<typeof ConfigResourceTypes>;
 
+/** Where the value of a configuration entry comes from. */
 export const ConfigSource = {
   UNKNOWN: 0,
   TOPIC_CONFIG: 1,
@@ -20,6 +24,7 @@ export const ConfigSource = {
 } as const;
 export type ConfigSource = NumberIn<typeof ConfigSource>;
 
+/** The kinds of resources that an ACL can apply to. */
 export const AclResourceTypes = {
   UNKNOWN: 0,
   ANY: 1,
@@ -31,6 +36,7 @@ export const AclResourceTypes = {
 } as const;
 export type AclResourceTypes = NumberIn<typeof AclResourceTypes>;
 
+/** The operations that an ACL can allow or deny. */
 export const AclOperationTypes = {
   UNKNOWN: 0,
   ANY: 1,
@@ -48,9 +54,11 @@ export const AclOperationTypes = {
 } as const;
 export type AclOperationTypes = NumberIn<typeof AclOperationTypes>;
 
+/** Whether an ACL allows or denies its operation. */
 export const AclPermissionTypes = { UNKNOWN: 0, ANY: 1, DENY: 2, ALLOW: 3 } as const;
 export type AclPermissionTypes = NumberIn<typeof AclPermissionTypes>;
 
+/** How the resource name of an ACL or ACL filter is matched. */
 export const ResourcePatternTypes = { UNKNOWN: 0, ANY: 1, MATCH: 2, LITERAL: 3, PREFIXED: 4 } as const;
 export type ResourcePatternTypes = NumberIn<typeof ResourcePatternTypes>;
 

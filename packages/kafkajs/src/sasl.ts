@@ -1,8 +1,10 @@
-/** How programs for kafkajs log in: by its own mechanisms, or by a plugin's `authenticationProvider` (Amazon MSK). */
+/** Converts kafkajs's SASL options, including `authenticationProvider` plugins such as those for Amazon MSK. */
 import type { SaslOptions } from '@tidelog/client';
 import type { Logger } from './logger.ts';
 
+/** The result of an `oauthBearerProvider` function. */
 export interface OauthbearerProviderResponse {
+  /** The bearer token. */
   value: string;
 }
 
@@ -19,28 +21,42 @@ interface MechanismOptions {
   oauthbearer: { oauthBearerProvider: () => Promise<OauthbearerProviderResponse> };
 }
 
+/** The names of the built-in SASL mechanisms. */
 export type SASLMechanism = keyof MechanismOptions;
+/** A built-in SASL mechanism with its credentials. */
 export type SASLOptions = { [Name in SASLMechanism]: { mechanism: Name } & MechanismOptions[Name] }[SASLMechanism];
 
+/** One round trip of a custom SASL exchange. */
 export interface SaslAuthenticateArgs<Result> {
-  /** Bytes with their length in front, as an int32. */
+  /** Encodes the request. The bytes must start with their length as an int32. */
   request: { encode: () => Buffer | Promise<Buffer> };
+  /** Decodes and parses the broker's response, which has the same length prefix. Omit it to ignore the response. */
   response?: { decode: (rawResponse: Buffer) => Buffer | Promise<Buffer>; parse: (data: Buffer) => Result };
 }
 
+/** Performs a custom SASL exchange on one connection. */
 export interface Authenticator {
+  /** Runs the exchange and rejects if it fails. */
   authenticate: () => Promise<void>;
 }
 
+/** The argument of {@link Mechanism.authenticationProvider}. */
 export interface AuthenticationProviderArgs {
+  /** The broker's host. */
   host: string;
+  /** The broker's port. */
   port: number;
+  /** A logger for the plugin. */
   logger: Logger;
+  /** Sends one SaslAuthenticate request and resolves with the parsed response. */
   saslAuthenticate: <Result>(args: SaslAuthenticateArgs<Result>) => Promise<Result | void>;
 }
 
+/** A custom SASL mechanism. */
 export interface Mechanism {
+  /** The mechanism name. It is sent to the broker in uppercase. */
   mechanism: string;
+  /** Creates the authenticator. Called for every authentication. */
   authenticationProvider: (args: AuthenticationProviderArgs) => Authenticator;
 }
 
@@ -72,7 +88,7 @@ interface Question {
   readonly answered: (bytes: Buffer) => void;
 }
 
-/** The plugin asks when it likes, and the client wants to be given what to ask: one waits for the other. */
+/** Bridges a plugin, which pushes requests through a callback, to the generator from which the client pulls them. */
 function pluginLogin({ mechanism, authenticationProvider }: Mechanism, logger: Logger): SaslOptions {
   return {
     mechanism: mechanism.toUpperCase(),

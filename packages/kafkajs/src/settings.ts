@@ -1,4 +1,4 @@
-/** What `new Kafka(...)` is told, and what of it the client is told. */
+/** kafkajs's client configuration and its conversion to the client's options. */
 import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import type { KafkaOptions } from '@tidelog/client';
@@ -6,50 +6,100 @@ import type { LoggerOptions } from './logger.ts';
 import { loginOf, type Mechanism, type SASLOptions } from './sasl.ts';
 import { clientLogger, type Logger } from './logger.ts';
 
+/** Returns the bootstrap addresses. Called each time a producer, consumer or admin client connects. */
 export type BrokersFunction = () => string[] | Promise<string[]>;
 
+/**
+ * Retry settings. A failing handler is retried `retries` times. Requests are limited by time instead: the sum of these
+ * backoffs plus `requestTimeout`.
+ */
 export interface RetryOptions {
+  /**
+   * The maximum backoff in milliseconds.
+   * @defaultValue 30000
+   */
   maxRetryTime?: number;
+  /**
+   * The first backoff in milliseconds.
+   * @defaultValue 300
+   */
   initialRetryTime?: number;
+  /** Accepted for compatibility with kafkajs and ignored. */
   factor?: number;
+  /**
+   * The factor by which the backoff grows after each retry.
+   * @defaultValue 2
+   */
   multiplier?: number;
+  /**
+   * The number of retries.
+   * @defaultValue 5
+   */
   retries?: number;
+  /** Decides whether a consumer restarts after a retriable crash. By default it does. */
   restartOnFailure?: (error: Error) => Promise<boolean>;
 }
 
+/** Options for `new Kafka()`. */
 export interface KafkaConfig extends LoggerOptions {
+  /** The bootstrap addresses as `host:port`, or a function that returns them. */
   brokers: string[] | BrokersFunction;
+  /** Enables TLS: `true`, or options for Node's `tls.connect`. */
   ssl?: ConnectionOptions | boolean;
+  /** Enables SASL authentication. */
   sasl?: SASLOptions | Mechanism;
+  /**
+   * Identifies the application in broker logs, metrics and quotas.
+   * @defaultValue `'kafkajs'`
+   */
   clientId?: string;
+  /**
+   * The time limit for establishing a connection, in milliseconds.
+   * @defaultValue 10000, unlike kafkajs's 1000.
+   */
   connectionTimeout?: number;
+  /** Accepted for compatibility with kafkajs and ignored. */
   authenticationTimeout?: number;
+  /** Accepted for compatibility with kafkajs and ignored. */
   reauthenticationThreshold?: number;
+  /**
+   * The time limit for a single request, in milliseconds.
+   * @defaultValue 30000
+   */
   requestTimeout?: number;
+  /** Accepted for compatibility with kafkajs and ignored. */
   enforceRequestTimeout?: boolean;
+  /** The default retry options for producers, consumers and admin clients. */
   retry?: RetryOptions;
+  /** Creates the sockets, for example to connect through a proxy. */
   socketFactory?: ISocketFactory;
 }
 
+/** The argument of a socket factory. */
 export interface ISocketFactoryArgs {
+  /** The broker's host. */
   host: string;
+  /** The broker's port. */
   port: number;
+  /** The TLS options. Undefined at runtime if TLS is disabled. */
   ssl: ConnectionOptions;
+  /** Must be called once the socket is connected. */
   onConnect: () => void;
 }
 
+/** Opens a socket to a broker, using TLS if `ssl` is set. */
 export type ISocketFactory = (args: ISocketFactoryArgs) => Socket;
 
-/** With kafkajs's defaults. */
+/** Returns the retry options with kafkajs's defaults applied. */
 export function retryOf(retry: RetryOptions = {}): Required<Omit<RetryOptions, 'factor' | 'restartOnFailure'>> {
   return { ...retryDefaults, ...retry };
 }
 
 const retryDefaults = { maxRetryTime: 30_000, initialRetryTime: 300, multiplier: 2, retries: 5 };
-/** The longest that a timer takes. */
+/** The maximum delay that `setTimeout` supports. */
 const longestMs = 2 ** 31 - 1;
 
-/** How long kafkajs would have waited between its attempts, all in all. The client counts time and not attempts. */
+/** Returns the sum of all backoffs that kafkajs would wait. The client limits retries by time, not by count. */
 export function patienceMs(retry: RetryOptions = {}): number {
   const { maxRetryTime, initialRetryTime, multiplier, retries } = retryOf(retry);
   let pause = initialRetryTime;

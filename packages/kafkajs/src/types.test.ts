@@ -1,6 +1,6 @@
 /**
- * Programs are written against kafkajs's own types. These functions compile only while what this package gives fits
- * there, and what programs give to kafkajs fits here.
+ * Type compatibility tests. These functions compile only if this package's outputs are assignable to kafkajs's types,
+ * and kafkajs's input types are assignable to this package's.
  */
 import type * as kafkajs from 'kafkajs';
 import { expect, test } from 'vitest';
@@ -16,13 +16,13 @@ const given = {
 const taken = {
   config: (config: kafkajs.KafkaConfig): ours.KafkaConfig => config,
   producer: (config: kafkajs.ProducerConfig): ours.ProducerConfig => config,
-  // Custom assigners see less of the cluster here.
+  // Custom assigners get only a subset of kafkajs's Cluster.
   consumer: (config: Omit<kafkajs.ConsumerConfig, 'partitionAssigners'>): ours.ConsumerConfig => config,
   run: (config: kafkajs.ConsumerRunConfig): ours.ConsumerRunConfig => config,
   batch: (batch: kafkajs.ProducerBatch): ours.ProducerBatch => batch,
 };
 
-test('all names of kafkajs are here', async () => {
+test('exports every runtime name that kafkajs exports', async () => {
   const { default: theirs } = await import('kafkajs');
   expect(Object.keys(ours)).toEqual(expect.arrayContaining(Object.keys(theirs)));
   expect(Object.keys({ ...given, ...taken })).not.toHaveLength(0);

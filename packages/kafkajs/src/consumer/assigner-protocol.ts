@@ -1,34 +1,47 @@
-/** What members of a group say to each other: AssignerProtocol, by which custom assigners write and read it. */
+/** Encoders for the consumer protocol's subscriptions and assignments, used by custom assigners. */
 import { Chunks, ConsumerProtocolAssignment, ConsumerProtocolSubscription } from '@tidelog/client';
 
+/** Partition numbers by topic name. */
 export interface Assignment {
   [topic: string]: number[];
 }
 
+/** A group member's decoded subscription. */
 export interface MemberMetadata {
+  /** The version number written before the encoded data. */
   version: number;
+  /** The topics that the member subscribes to. */
   topics: string[];
+  /** Opaque data defined by the assigner. */
   userData: Buffer;
 }
 
+/** A group member's decoded assignment. */
 export interface MemberAssignment {
+  /** The version number written before the encoded data. */
   version: number;
+  /** The assigned partitions by topic. */
   assignment: Assignment;
+  /** Opaque data defined by the assigner. */
   userData: Buffer;
 }
 
+/** Converts a consumer protocol message to and from bytes. */
 export interface ISerializer<T> {
+  /** Encodes the message. */
   encode(value: T): Buffer;
+  /** Decodes the message. Returns `null` for an empty assignment. */
   decode(buffer: Buffer): T | null;
 }
 
 type WithoutUserData<T> = Omit<T, 'userData'> & { userData?: Buffer };
 
-/** Later versions only add fields at the end, which programs for kafkajs do not know. */
+/** Always use the version 0 layout. Later versions only append fields, which kafkajs does not expose. */
 const layout = 0;
 const versionBytes = 2;
 const none = Buffer.alloc(0);
 
+/** Encodes and decodes subscriptions (`MemberMetadata`) and assignments (`MemberAssignment`) for custom assigners. */
 export const AssignerProtocol: {
   MemberMetadata: ISerializer<MemberMetadata> & { encode(value: WithoutUserData<MemberMetadata>): Buffer };
   MemberAssignment: ISerializer<MemberAssignment> & { encode(value: WithoutUserData<MemberAssignment>): Buffer };
@@ -47,7 +60,7 @@ export const AssignerProtocol: {
       const assignedPartitions = Object.entries(assignment).map(([topic, partitions]) => ({ topic, partitions }));
       return versioned(version, ConsumerProtocolAssignment.encode({ assignedPartitions, userData }, layout));
     },
-    /** Null for a member that got nothing yet. */
+    /** Returns null if the member has no assignment yet. */
     decode(buffer) {
       if (buffer.length < versionBytes) return null;
       const decoded = ConsumerProtocolAssignment.decode(Chunks.of(buffer), layout, versionBytes);

@@ -4,7 +4,7 @@ import { createLogger } from '../logger.ts';
 import type { Cluster } from './cluster.ts';
 import { PartitionAssigners } from './assigners.ts';
 
-test('the round robin shares out as that of kafkajs does, for programs that call it themselves too', async () => {
+test('the round-robin assigner matches kafkajs when called directly', async () => {
   const partitions: Record<string, number> = { constructor: 14, orders: 5 };
   const cluster = {
     findTopicPartitionMetadata: (topic: string) =>

@@ -1,37 +1,51 @@
 /**
- * How the members of a group share the partitions. Assigners of the program's own are kafkajs's: functions that are
- * given the cluster and make an object with `protocol` and `assign`.
+ * Adapts kafkajs partition assigners to the client's assignor interface.
  *
- * kafkajs calls its round robin `RoundRobinAssigner`, all other clients `roundrobin`. Who offers both can be in a group
- * with either, so that one kind of member after the other can be replaced.
+ * kafkajs names its round-robin strategy `RoundRobinAssigner`, while other clients use `roundrobin`. This package
+ * offers both names, so a group can be migrated one member at a time.
  */
 import { roundRobin as clientRoundRobin, type Kafka, type RawAssignor } from '@tidelog/client';
 import type { Logger } from '../logger.ts';
 import { AssignerProtocol } from './assigner-protocol.ts';
 import { clusterFor, type Cluster } from './cluster.ts';
 
+/** A group member, as passed to {@link Assigner.assign}. */
 export interface GroupMember {
+  /** The member ID. */
   memberId: string;
+  /** The member's subscription. Decode it with `AssignerProtocol.MemberMetadata`. */
   memberMetadata: Buffer;
 }
 
+/** The assignment for one member, as returned by {@link Assigner.assign}. */
 export interface GroupMemberAssignment {
+  /** The member ID. */
   memberId: string;
+  /** The assignment, encoded with `AssignerProtocol.MemberAssignment`. */
   memberAssignment: Buffer;
 }
 
+/** The protocol entry that a member sends in JoinGroup. */
 export interface GroupState {
+  /** The assigner's name. */
   name: string;
+  /** The subscription, encoded with `AssignerProtocol.MemberMetadata`. */
   metadata: Buffer;
 }
 
+/** A partition assignment strategy. Assigners use eager rebalancing. */
 export interface Assigner {
+  /** The strategy name. It must match across all members of the group. */
   name: string;
+  /** The version of the assigner's own data format. */
   version: number;
+  /** Computes the assignment of every member. Runs on the group leader. */
   assign(group: { members: GroupMember[]; topics: string[] }): Promise<GroupMemberAssignment[]>;
+  /** Returns this member's encoded subscription. */
   protocol(subscription: { topics: string[] }): GroupState;
 }
 
+/** Creates an {@link Assigner}. Pass these in the consumer's `partitionAssigners` option. */
 export type PartitionAssigner = (config: { cluster: Cluster; groupId: string; logger: Logger }) => Assigner;
 
 const version = 0;
@@ -46,7 +60,7 @@ const roundRobin: PartitionAssigner = ({ cluster }) => ({
     const counts = topics.map((topic) => [topic, cluster.findTopicPartitionMetadata(topic).length] as const);
     const inOrder = members.toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1));
     const subscribers = inOrder.map(({ memberId, memberMetadata }) => {
-      // Programs that share out by this one themselves need not say what each member wants.
+      // Applications that call this assigner directly may omit the member metadata.
       const wanted = memberMetadata && AssignerProtocol.MemberMetadata.decode(memberMetadata)?.topics;
       return { memberId, topics: wanted ?? topics, instanceId: null, owned: new Map(), generationId: -1, rackId: null };
     });
@@ -57,6 +71,7 @@ const roundRobin: PartitionAssigner = ({ cluster }) => ({
   },
 });
 
+/** The built-in assigners. `roundRobin` is the default. */
 export const PartitionAssigners: { roundRobin: PartitionAssigner } = { roundRobin };
 
 export interface AssignorsOptions {
@@ -66,7 +81,7 @@ export interface AssignorsOptions {
   readonly partitionAssigners: readonly PartitionAssigner[];
 }
 
-/** In the order of preference. A group uses a name that all members offer: the common one once others have joined. */
+/** Creates the assignors in order of preference. The built-in one is offered under both of its names. */
 export function assignorsOf({ partitionAssigners, kafka, groupId, logger }: AssignorsOptions): RawAssignor[] {
   return partitionAssigners.flatMap((create) => {
     const assigner = create({ cluster: clusterFor(kafka), groupId, logger });

@@ -1,6 +1,6 @@
 /**
- * Gives the messages of a batch to the program's handler. One that throws is called again with the same messages after
- * a growing pause, while other partitions go on; after the last attempt the consumer crashes, as it is called.
+ * Passes a batch to the application's `eachMessage` or `eachBatch` handler. A failing handler is retried with backoff
+ * while other partitions continue. After the last retry the consumer crashes, in kafkajs's terms.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConsumerBatch, Message } from '@tidelog/client';
@@ -11,44 +11,59 @@ import { retryOf, type RetryOptions } from '../settings.ts';
 import { kafkaBatch, type Batch } from './batch.ts';
 import { kafkaMessage, type KafkaMessage } from './kafka-message.ts';
 
+/** The argument of an `eachMessage` handler. */
 export interface EachMessagePayload {
+  /** The topic name. */
   topic: string;
+  /** The partition number. */
   partition: number;
+  /** The message to process. */
   message: KafkaMessage;
-  /** Needs not be called: heartbeats do not depend on handlers here. */
+  /** Does nothing. Unlike in kafkajs, heartbeats are sent in the background. */
   heartbeat: () => Promise<void>;
-  /** Pauses the partition; the result resumes it. */
+  /** Pauses this partition and returns a function that resumes it. */
   pause: () => () => void;
 }
 
+/** The argument of an `eachBatch` handler. */
 export interface EachBatchPayload {
+  /** The messages to process. */
   batch: Batch;
+  /** Marks all messages up to and including `offset` as processed. */
   resolveOffset: (offset: string) => void;
+  /** Does nothing. Unlike in kafkajs, heartbeats are sent in the background. */
   heartbeat: () => Promise<void>;
+  /** Pauses this partition and returns a function that resumes it. */
   pause: () => () => void;
+  /** Commits `offsets`. Without them, commits only if `autoCommitInterval` or `autoCommitThreshold` is reached. */
   commitOffsetsIfNecessary: (offsets?: Offsets) => Promise<void>;
+  /** Returns the offsets that are resolved but not yet committed. */
   uncommittedOffsets: () => Offsets;
+  /** Returns false once the consumer is stopping. After that result, the batch is not auto-resolved. */
   isRunning: () => boolean;
+  /** Returns true after a seek or revocation of the partition. After that result, the batch is not auto-resolved. */
   isStale: () => boolean;
 }
 
+/** Processes a batch of messages from one partition. */
 export type EachBatchHandler = (payload: EachBatchPayload) => Promise<void>;
+/** Processes one message. Its offset is resolved when the promise resolves. */
 export type EachMessageHandler = (payload: EachMessagePayload) => Promise<void>;
 
-/** The consumer around the batches. */
+/** The settings and callbacks that the consumer provides for processing a batch. */
 export interface BatchHost {
   readonly logger: Logger;
   readonly retry: RetryOptions | undefined;
   readonly eachMessage: EachMessageHandler | undefined;
   readonly eachBatch: EachBatchHandler | undefined;
   readonly eachBatchAutoResolve: boolean;
-  /** Aborts when the consumer stops. */
+  /** Aborted when the consumer stops. */
   readonly stopping: AbortSignal;
   isPaused(topic: string, partition: number): boolean;
   pause(topic: string, partition: number): () => void;
-  /** So many messages more are processed. */
+  /** Reports that `count` more messages were processed. */
   resolved(count: number): void;
-  /** A handler has failed: what was processed before it is safe first. */
+  /** Reports a handler failure, which triggers a commit of the messages processed before it. */
   failed(): void;
   commit(offsets?: Offsets): Promise<void>;
   uncommittedOffsets(): Offsets;
@@ -74,7 +89,7 @@ export class BatchWork {
     else this.#batch.redeliverUnprocessed();
   }
 
-  /** What is not begun is left when the program has paused the partition, or it is read elsewhere. */
+  /** False if the batch is stale, the consumer is stopping or the partition is paused. */
   get #mayGoOn(): boolean {
     const { topic, partition, isStale } = this.#batch;
     return !isStale && !this.#host.stopping.aborted && !this.#host.isPaused(topic, partition);
@@ -123,14 +138,16 @@ export class BatchWork {
       });
     };
     const isDone = await this.#attempt(handle, messages[0]?.offset ?? -1);
-    // Who was told to stop has processed what it has resolved, and nothing else.
+    // If `isRunning` or `isStale` signaled a stop, only explicitly resolved offsets count as processed.
     if (!isDone || isTold || !this.#host.eachBatchAutoResolve) this.#batch.redeliverUnprocessed();
     else this.#host.resolved(messages.length - next);
   }
 
   readonly #pause = (): (() => void) => this.#host.pause(this.#batch.topic, this.#batch.partition);
 
-  /** False when the messages are to come again later. Rejects after the last attempt. */
+  /**
+   * Calls the handler with retries. Returns false if the messages must be redelivered. Rejects after the last retry.
+   */
   async #attempt(handle: () => Promise<void>, offset: number): Promise<boolean> {
     const { retries, initialRetryTime, multiplier, maxRetryTime } = retryOf(this.#host.retry);
     let retryTime = initialRetryTime;

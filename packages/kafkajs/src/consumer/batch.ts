@@ -1,18 +1,26 @@
-/** What `eachBatch` gets: messages of one partition, and where they stand in it. */
+/** Converts the client's batches to kafkajs batches. */
 import type { MessageBatch, Message } from '@tidelog/client';
 import { kafkaMessage, type KafkaMessage } from './kafka-message.ts';
 
+/** The messages from one partition that an `eachBatch` handler receives. */
 export interface Batch {
+  /** The topic name. */
   topic: string;
+  /** The partition number. */
   partition: number;
+  /** The partition's end offset. With read_committed isolation this is the last stable offset. */
   highWatermark: string;
+  /** The messages in offset order. */
   messages: KafkaMessage[];
+  /** Returns true if the batch has no messages. */
   isEmpty(): boolean;
+  /** Returns the offset of the first message. */
   firstOffset(): string | null;
+  /** Returns the offset of the last message. */
   lastOffset(): string;
-  /** How many messages are behind the last one of the batch. */
+  /** Returns the consumer lag measured from the last message of the batch. */
   offsetLag(): string;
-  /** The same for the first one. */
+  /** Returns the consumer lag measured from the first message of the batch. */
   offsetLagLow(): string;
 }
 

@@ -1,4 +1,4 @@
-/** When offsets are committed: after each batch, and within one by `autoCommitInterval` and `autoCommitThreshold`. */
+/** Auto-commits offsets after each batch, and within a batch per `autoCommitInterval` and `autoCommitThreshold`. */
 import type { Consumer } from '@tidelog/client';
 import { explaining } from '../explain.ts';
 import type { Offsets, TopicOffsets } from '../producer/transaction.ts';
@@ -16,13 +16,13 @@ export class Commits {
     this.#config = config;
   }
 
-  /** So many messages more are processed. */
+  /** Counts processed messages and starts a commit if one is due. */
   resolved(count: number): void {
     this.#resolved += count;
     if (this.#config.autoCommit !== false && this.#isDue) this.soon();
   }
 
-  /** Commits without holding up the next messages. What is processed meanwhile is committed after that. */
+  /** Starts a commit in the background. If one is in flight, another follows it. */
   soon(): void {
     if (this.#config.autoCommit === false) return;
     if (this.#state !== 'idle') {
@@ -37,7 +37,7 @@ export class Commits {
     if (this.#isDue) await explaining(() => this.#commit());
   }
 
-  /** What is processed and not committed yet. */
+  /** Returns the offsets that are processed but not yet committed. */
   uncommitted(): Offsets {
     const topics = new Map<string, TopicOffsets>();
     for (const { topic, partition, nextCommit, committed } of this.#consumer.lag()) {
@@ -55,7 +55,7 @@ export class Commits {
     return Boolean(interval) && Date.now() >= this.#lastAt + (interval ?? 0);
   }
 
-  /** A rejection says that the partitions are another member's, who reads from the last commit on. */
+  /** Commits and ignores a failure. After a rebalance, the new owner resumes from the last successful commit. */
   async #commitQuietly(): Promise<void> {
     await this.#commit().catch(() => undefined);
     const again = this.#state === 'again';

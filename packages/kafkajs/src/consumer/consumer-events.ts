@@ -1,20 +1,34 @@
-/** What a consumer tells those who measure it. */
+/** The consumer's instrumentation events and their payloads. */
 import type { NetworkEvents, NetworkPayloads } from '../network-events.ts';
 import type { TopicOffsets } from '../producer/transaction.ts';
 
+/** The event names for `consumer.on()`. */
 export interface ConsumerEvents extends NetworkEvents<'consumer'> {
+  /** A heartbeat succeeded. Not emitted with the `'consumer'` group protocol. */
   HEARTBEAT: 'consumer.heartbeat';
+  /** Offsets were committed. */
   COMMIT_OFFSETS: 'consumer.commit_offsets';
+  /** The member received its assignment. Not emitted with the `'consumer'` group protocol. */
   GROUP_JOIN: 'consumer.group_join';
+  /** A Fetch request was sent. */
   FETCH_START: 'consumer.fetch_start';
+  /** A Fetch response arrived. */
   FETCH: 'consumer.fetch';
+  /** Processing of a batch started. */
   START_BATCH_PROCESS: 'consumer.start_batch_process';
+  /** Processing of a batch ended. */
   END_BATCH_PROCESS: 'consumer.end_batch_process';
+  /** `connect()` completed. */
   CONNECT: 'consumer.connect';
+  /** The client disconnected. */
   DISCONNECT: 'consumer.disconnect';
+  /** The consumer stopped. */
   STOP: 'consumer.stop';
+  /** The consumer failed. `payload.restart` tells whether it will restart. */
   CRASH: 'consumer.crash';
+  /** A heartbeat reported that the group is rebalancing. */
   REBALANCING: 'consumer.rebalancing';
+  /** The group leader assigned topics that this member does not subscribe to. */
   RECEIVED_UNSUBSCRIBED_TOPICS: 'consumer.received_unsubscribed_topics';
 }
 
@@ -23,6 +37,7 @@ interface Member {
   memberId: string;
 }
 
+/** Partition numbers by topic name. */
 export interface IMemberAssignment {
   [topic: string]: number[];
 }

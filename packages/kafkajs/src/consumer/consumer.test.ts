@@ -37,14 +37,14 @@ async function consumerOf(topic: string, config: Partial<ConsumerConfig> = {}): 
   return consumer;
 }
 
-/** Runs the consumer until `isDone`, and stops it. */
+/** Runs the consumer until `isDone` returns true, then disconnects it. */
 async function runUntil(consumer: Consumer, isDone: () => boolean, config: ConsumerRunConfig): Promise<void> {
   await consumer.run(config);
   await expect.poll(isDone, { timeout: 30_000 }).toBe(true);
   await consumer.disconnect();
 }
 
-test('a handler that fails gets the same message again, and the others of its batch after it', async () => {
+test('retries a failed message before continuing with the rest of its batch', async () => {
   await filled('fails', 3);
   const seen: string[] = [];
   const consumer = await consumerOf('fails');
@@ -57,14 +57,14 @@ test('a handler that fails gets the same message again, and the others of its ba
   expect(seen).toEqual(['0', '1', '1', '1', '2']);
 });
 
-test('after the last attempt the consumer crashes and comes back, unless the error never passes', async () => {
+test('crashes after the last retry and restarts unless the error is non-retriable', async () => {
   await filled('crashes', 2);
   const consumer = await consumerOf('crashes', { retry: { retries: 1, initialRetryTime: 10 } });
   const crashes: [string, boolean][] = [];
   consumer.on(consumer.events.CRASH, ({ payload }) => void crashes.push([payload.error.name, payload.restart]));
   await consumer.run({
     eachMessage: () => {
-      throw crashes.length === 0 ? new Error('this may pass') : new TypeError('this is a defect');
+      throw crashes.length === 0 ? new Error('transient failure') : new TypeError('programming error');
     },
   });
   await expect
@@ -73,10 +73,10 @@ test('after the last attempt the consumer crashes and comes back, unless the err
       ['KafkaJSNumberOfRetriesExceeded', true],
       ['KafkaJSNonRetriableError', false],
     ]);
-  expect(() => consumer.pause([{ topic: 'crashes' }])).toThrow('call run() before this');
+  expect(() => consumer.pause([{ topic: 'crashes' }])).toThrow('call run() first');
 });
 
-test('a partition that is paused by its handler goes on at the same message when it is resumed', async () => {
+test('a partition paused by its handler resumes at the same message', async () => {
   await filled('paused', 3);
   const seen: string[] = [];
   const consumer = await consumerOf('paused');
@@ -93,7 +93,7 @@ test('a partition that is paused by its handler goes on at the same message when
   expect(seen).toEqual(['0', '1', '1', '2']);
 });
 
-test('eachBatch resolves what it has done, and gets the rest again', async () => {
+test('eachBatch redelivers the messages that it did not resolve', async () => {
   await filled('batches', 6);
   const batches: string[][] = [];
   const consumer = await consumerOf('batches');
@@ -119,7 +119,7 @@ test('eachBatch resolves what it has done, and gets the rest again', async () =>
   expect(commits).toContainEqual([{ topic: 'batches', partitions: [{ partition: 0, offset: '4' }] }]);
 });
 
-test('seek leads to an offset, to the beginning and to the end', async () => {
+test('seek moves to a given offset and to the beginning of the partition', async () => {
   await filled('seeks', 5);
   const seen: string[] = [];
   const consumer = await consumerOf('seeks');
@@ -133,7 +133,7 @@ test('seek leads to an offset, to the beginning and to the end', async () => {
   await consumer.disconnect();
 });
 
-test('assigners of a program share out the partitions, with data of their own', async () => {
+test('a custom assigner assigns the partitions and exchanges user data', async () => {
   await filled('own', 0, 3);
   const userData = Buffer.from('from the member');
   const told: Buffer[] = [];
@@ -173,7 +173,7 @@ test('assigners of a program share out the partitions, with data of their own', 
   await consumer.disconnect();
 });
 
-test.each(['cooperative', 'consumer'] as const)('a member of the %s kind reads, commits and goes on', async (kind) => {
+test.each(['cooperative', 'consumer'] as const)('consumes, commits and resumes with groupProtocol %s', async (kind) => {
   await filled(kind, 3);
   const seen: string[] = [];
   const eachMessage = ({ message }: EachMessagePayload): Promise<void> =>
@@ -184,14 +184,14 @@ test.each(['cooperative', 'consumer'] as const)('a member of the %s kind reads, 
   expect(seen).toEqual(['0', '1', '2', '3', '4']);
 });
 
-test('a consumer that wants no topic says so, and does not come back', async () => {
+test('a consumer without a subscription crashes and does not restart', async () => {
   const consumer = kafka.consumer({ groupId: 'nothing' });
   const crashed = new Promise((done) => void consumer.on(consumer.events.CRASH, ({ payload }) => done(payload)));
   await consumer.run({ eachMessage: () => Promise.resolve() });
   expect(await crashed).toMatchObject({ error: { name: 'KafkaJSNonRetriableError' }, restart: false });
 });
 
-test('nothing is uncommitted below what a handler has committed', async () => {
+test('uncommittedOffsets omits offsets below an explicit commit', async () => {
   await filled('ahead', 1);
   const consumer = await consumerOf('ahead');
   let uncommitted: unknown;
@@ -204,7 +204,7 @@ test('nothing is uncommitted below what a handler has committed', async () => {
   expect(uncommitted).toEqual({ topics: [] });
 });
 
-test('a run without a handler processes nothing', async () => {
+test('run without a handler leaves all messages unprocessed', async () => {
   await filled('unhandled', 3);
   const consumer = await consumerOf('unhandled');
   let batches = 0;
@@ -216,7 +216,7 @@ test('a run without a handler processes nothing', async () => {
   expect(offsets).toMatchObject([{ partitions: [{ offset: '0' }] }]);
 });
 
-test('a handler that fails when it has resolved all is not called with an empty batch', async () => {
+test('a handler that fails after resolving its whole batch is not retried with an empty one', async () => {
   await filled('resolved', 3);
   const consumer = await consumerOf('resolved');
   const lastOffsets: string[] = [];
@@ -231,7 +231,7 @@ test('a handler that fails when it has resolved all is not called with an empty 
   expect(lastOffsets).toEqual(['2']);
 });
 
-test('a seek to the end does not override a later one', async () => {
+test('a pending seek to the end does not override a later seek', async () => {
   const topic = 'overtaken';
   await filled(topic, 3);
   const consumer = await consumerOf(topic);
@@ -248,7 +248,7 @@ test('a seek to the end does not override a later one', async () => {
   await consumer.disconnect();
 });
 
-test('a transaction has all that was sent before its commit, awaited or not', async () => {
+test('a transaction commit includes sends that were not awaited', async () => {
   const topic = 'unawaited';
   await filled(topic, 1);
   const producer = kafka.producer({ transactionalId: topic });

@@ -1,4 +1,3 @@
-/** kafkajs's consumer. Between `run` and `stop` there is a GroupRun, which does the work. */
 import { describeGroups, type GroupDescription } from '../admin/groups.ts';
 import { partitionIn } from '../check.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -16,8 +15,21 @@ import { checkPlace, type TopicPartitionOffset, type TopicPartitionOffsetAndMeta
 import { checkPauses, PausedPartitions, type PauseOf, type TopicPartitions } from './paused-partitions.ts';
 import { Subscriptions, type ConsumerSubscribeTopic, type ConsumerSubscribeTopics } from './subscriptions.ts';
 
+/**
+ * A kafkajs-compatible consumer. Create one with `kafka.consumer()`.
+ *
+ * @example
+ * ```ts
+ * const consumer = kafka.consumer({ groupId: 'billing' });
+ * await consumer.connect();
+ * await consumer.subscribe({ topics: ['orders'], fromBeginning: true });
+ * await consumer.run({ eachMessage: async ({ message }) => console.log(String(message.value)) });
+ * ```
+ */
 export class Consumer {
+  /** The event names for {@link on}. */
   readonly events: ConsumerEvents = consumerEvents;
+  /** Adds an instrumentation listener and returns a function that removes it. Listener errors are logged. */
   readonly on: Listen<ConsumerPayloads>;
   readonly #config: ConsumerConfig;
   readonly #settings: ClientSettings;
@@ -28,12 +40,13 @@ export class Consumer {
   readonly #paused = new PausedPartitions();
   #run: GroupRun | undefined;
 
+  /** Applications call `kafka.consumer()` instead. */
   constructor(config: ConsumerConfig, settings: ClientSettings) {
     const { groupId, sessionTimeout = 30_000, heartbeatInterval = 3000 } = config;
     if (!groupId) throw new KafkaJSNonRetriableError('Consumer groupId must be a non-empty string.');
     if (heartbeatInterval >= sessionTimeout) {
       const text = `heartbeatInterval (${heartbeatInterval}) must be lower than sessionTimeout (${sessionTimeout})`;
-      throw new KafkaJSNonRetriableError(`Consumer ${text}: about a third of it`);
+      throw new KafkaJSNonRetriableError(`Consumer ${text}. Set it to about a third of sessionTimeout`);
     }
     this.#config = config;
     this.#settings = settings;
@@ -50,19 +63,32 @@ export class Consumer {
     this.#link = new Link({ ...settings, logger: this.#logger }, watchers);
   }
 
+  /** Returns the logger with the `Consumer` namespace. */
   readonly logger = (): Logger => this.#logger;
 
+  /**
+   * Connects to the cluster and resolves when a broker has responded.
+   *
+   * @throws {KafkaJSNumberOfRetriesExceeded} If no broker is reachable.
+   * @throws {KafkaJSSASLAuthenticationError} If authentication fails.
+   */
   readonly connect = async (): Promise<void> => {
     await this.#link.connect();
     this.#events.emit('consumer.connect', null);
   };
 
+  /** Calls {@link stop}, then closes the connections. */
   readonly disconnect = async (): Promise<void> => {
     await this.stop();
     await explaining(() => this.#link.disconnect());
     this.#events.emit('consumer.disconnect', null);
   };
 
+  /**
+   * Adds topics or patterns to the subscription, connecting first if needed.
+   *
+   * @throws {KafkaJSNonRetriableError} If the consumer is running or the argument is invalid.
+   */
   readonly subscribe = async (subscription: ConsumerSubscribeTopics | ConsumerSubscribeTopic): Promise<void> => {
     if (this.#run !== undefined) {
       throw new KafkaJSNonRetriableError('Cannot subscribe to topic while consumer is running');
@@ -73,14 +99,17 @@ export class Consumer {
     await explaining(() => cluster.metadata.refresh(this.#subscriptions.names, { create }));
   };
 
-  /** Resolves when the member has its partitions. */
+  /**
+   * Joins the group and starts calling the handler. Resolves once the member has its assignment, and consumption
+   * continues in the background. Failures do not reject this promise; they emit the `CRASH` event.
+   */
   readonly run = async (run: ConsumerRunConfig = {}): Promise<void> => {
     const { groupId } = this.#config;
     if (this.#run !== undefined) {
       this.#logger.warn('consumer#run was called, but the consumer is already running', { groupId });
       return;
     }
-    // From here on it can be told to seek and to pause, before anything is connected.
+    // Assign this synchronously, so that `seek` and `pause` work before the connection is established.
     this.#run = new GroupRun({
       connect: () => this.#link.connect(),
       run,
@@ -95,7 +124,7 @@ export class Consumer {
     await this.#run.start();
   };
 
-  /** Waits for the handlers, commits, and leaves the group. `run` begins again. */
+  /** Waits up to 30 seconds for running handlers, auto-commits and leaves the group. {@link run} can restart it. */
   readonly stop = async (): Promise<void> => {
     const run = this.#run;
     if (run === undefined) return;
@@ -105,6 +134,12 @@ export class Consumer {
     this.#events.emit('consumer.stop', null);
   };
 
+  /**
+   * Sets the next offset to read: `'-2'` is the earliest and `'-1'` the latest. If the partition is not assigned, the
+   * seek applies once it is.
+   *
+   * @throws {KafkaJSNonRetriableError} If the consumer is not running or the argument is invalid.
+   */
   readonly seek = (place: TopicPartitionOffset): void => {
     checkPlace(place, { mayBeNamed: true });
     const { topic, partition, offset } = place;
@@ -115,11 +150,22 @@ export class Consumer {
       });
   };
 
+  /**
+   * Commits the given offsets. Each is the offset of the next message to read.
+   *
+   * @throws {KafkaJSNonRetriableError} If the consumer is not running, a partition is not assigned, or the coordinator
+   *   rejects the commit.
+   */
   readonly commitOffsets = async (places: TopicPartitionOffsetAndMetadata[] = []): Promise<void> => {
     for (const place of places) checkPlace(place, { mayBeNamed: false });
     await this.#running().commit({ topics: places.map(({ topic, ...place }) => ({ topic, partitions: [place] })) });
   };
 
+  /**
+   * Pauses whole topics or the listed partitions. The pause persists across rebalances.
+   *
+   * @throws {KafkaJSNonRetriableError} If the consumer is not running or the argument is invalid.
+   */
   readonly pause = (wanted: PauseOf[] = []): void => {
     checkPauses(wanted);
     const run = this.#running();
@@ -127,6 +173,11 @@ export class Consumer {
     run.applyPauses();
   };
 
+  /**
+   * Resumes whole topics or the listed partitions.
+   *
+   * @throws {KafkaJSNonRetriableError} If the consumer is not running or the argument is invalid.
+   */
   readonly resume = (wanted: PauseOf[] = []): void => {
     checkPauses(wanted);
     const run = this.#running();
@@ -134,6 +185,7 @@ export class Consumer {
     run.applyPauses();
   };
 
+  /** Returns the assigned partitions that are paused. */
   readonly paused = (): TopicPartitions[] => {
     const paused = (this.#run?.partitions ?? []).filter(({ isPaused }) => isPaused);
     return Array.from(
@@ -144,6 +196,7 @@ export class Consumer {
     );
   };
 
+  /** Returns the state and members of this consumer's group. */
   readonly describeGroup = async (): Promise<GroupDescription> => {
     const { groupId } = this.#config;
     const { groups } = await describeGroups(await this.#link.connect(), [groupId]);
@@ -159,6 +212,6 @@ export class Consumer {
 
   #running(): GroupRun {
     if (this.#run !== undefined) return this.#run;
-    throw new KafkaJSNonRetriableError('the consumer does not run yet: call run() before this');
+    throw new KafkaJSNonRetriableError('The consumer is not running: call run() first');
   }
 }

@@ -1,9 +1,9 @@
 /**
- * A consumer from `run` to `stop`: its place in the group, its handlers, its commits. When a handler has failed for
- * good it crashes, as kafkajs calls it: it leaves the group, says so, and comes back after a while unless the error
- * cannot pass or the program does not want that.
+ * Runs a consumer from `run` to `stop`: group membership, handlers and commits. After a permanent failure the consumer
+ * crashes, in kafkajs's terms: it leaves the group, emits CRASH and restarts after a delay, unless the error is
+ * non-retriable or `restartOnFailure` returns false.
  *
- *   start ─▶ joining ─▶ running ─▶ crashed ─(after a pause)─▶ joining
+ *   start ─▶ joining ─▶ running ─▶ crashed ─(after a delay)─▶ joining
  *                          └─stop─▶ stopped        └─▶ stopped
  */
 import { cooperativeSticky, type Consumer as ClientConsumer, type Kafka, type OffsetToCommit } from '@tidelog/client';
@@ -32,7 +32,7 @@ export interface GroupRunOptions {
   readonly paused: PausedPartitions;
   readonly events: Events<ConsumerPayloads>;
   readonly logger: Logger;
-  /** It does not come back by itself. */
+  /** Called after a crash if the consumer will not restart. */
   readonly onGivenUp: () => Promise<void>;
 }
 
@@ -40,7 +40,7 @@ export class GroupRun {
   readonly #options: GroupRunOptions;
   readonly #stopping = new AbortController();
   readonly #seeks = new Map<string, number>();
-  /** How often each partition was told to seek. */
+  /** The number of seeks per partition. Lets an offset lookup detect that a later seek superseded it. */
   readonly #seekCounts = new Map<string, number>();
   #consumer: ClientConsumer | undefined;
   #commits: Commits | undefined;
@@ -51,13 +51,13 @@ export class GroupRun {
     this.#options = options;
   }
 
-  /** The member has its share, or has crashed before. */
+  /** Called when the member has received its assignment. */
   onJoined(): void {
-    // The consumer takes its partitions in this turn.
+    // Defer, because the client applies the assignment later in this event loop iteration.
     setImmediate(this.#joined.resolve);
   }
 
-  /** Resolves when the member has its share. */
+  /** Starts the consumer. Resolves when the member has its assignment or has crashed. */
   async start(): Promise<void> {
     try {
       const kafka = await this.#options.connect();
@@ -103,7 +103,7 @@ export class GroupRun {
     await explaining(() => this.#consumer?.close());
   }
 
-  /** A partition that is not here yet is read from there when it comes. */
+  /** Seeks a partition. If it is not assigned yet, the seek applies once it is. */
   async seek(topic: string, partition: number, offset: number): Promise<void> {
     const key = `${partition} ${topic}`;
     const count = (this.#seekCounts.get(key) ?? 0) + 1;
@@ -122,7 +122,7 @@ export class GroupRun {
     }
   }
 
-  /** Exactly these offsets, also ones that go back. */
+  /** Commits the given offsets, even if they are lower than the current ones. */
   async commit({ topics }: Offsets): Promise<void> {
     const offsets = topics.flatMap(({ topic, partitions }) => {
       return partitions.map(({ partition, offset, metadata }): OffsetToCommit => {
@@ -132,7 +132,7 @@ export class GroupRun {
     await explaining(() => this.#consumer?.commit(offsets));
   }
 
-  /** The partitions that it has now, with those of them that are paused. */
+  /** The assigned partitions and their pause state. */
   get partitions(): { topic: string; partition: number; isPaused: boolean }[] {
     const { paused } = this.#options;
     return Array.from(this.#consumer?.assignment ?? [], ([topic, partitions]) => {
@@ -144,11 +144,11 @@ export class GroupRun {
     return this.#consumer?.assignment.get(topic) ?? [];
   }
 
-  /** Makes the client's consumer read what is not paused, and only that. */
+  /** Applies the application's pause state to the underlying consumer. */
   applyPauses(): void {
     const { names, hasPatterns } = this.#options.subscriptions;
     for (const { topic, partition, isPaused } of this.partitions) {
-      // A leader with kafkajs shares out the topics that it wants itself, whoever gets them.
+      // Also pause unsubscribed topics: a kafkajs group leader assigns its own topics to every member.
       if (isPaused || !(hasPatterns || names.includes(topic))) this.#consumer?.pause(topic, partition);
       else this.#consumer?.resume(topic, partition);
     }
@@ -251,7 +251,7 @@ export class GroupRun {
     try {
       return (await retry?.restartOnFailure?.(error)) ?? true;
     } catch (thrown) {
-      logger.error('restartOnFailure has thrown: the consumer restarts', { error: String(thrown) });
+      logger.error('restartOnFailure threw an error; restarting the consumer', { error: String(thrown) });
       return true;
     }
   }

@@ -1,4 +1,4 @@
-/** Sees in the requests of a consumer what happens to its place in the group, and tells the program's listeners. */
+/** Derives kafkajs's consumer instrumentation events from the client's requests and responses. */
 import type { RequestEvent, RequestListener } from '@tidelog/client';
 import type { Events } from '../events.ts';
 import type { TopicOffsets } from '../producer/transaction.ts';
@@ -8,7 +8,7 @@ import type { ConsumerPayloads, IMemberAssignment } from './consumer-events.ts';
 export interface GroupWatcherOptions {
   readonly groupId: string;
   readonly events: Events<ConsumerPayloads>;
-  /** The topics that the program wants; undefined where patterns decide. */
+  /** Returns the subscribed topics, or undefined if the subscription has patterns. */
   readonly wanted: () => readonly string[] | undefined;
   readonly onJoined: () => void;
 }
@@ -104,7 +104,7 @@ export class GroupWatcher implements RequestListener {
     onJoined();
   }
 
-  /** A leader may give a member topics that it does not want; nobody reads them then. */
+  /** Emits RECEIVED_UNSUBSCRIBED_TOPICS if the leader assigned unsubscribed topics, which then go unread. */
   #checkTopics(
     assignment: IMemberAssignment,
     member: { readonly memberId: string; readonly generationId: number },

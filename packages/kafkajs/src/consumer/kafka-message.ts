@@ -1,4 +1,4 @@
-/** Records as handlers written for kafkajs get them: offsets and times as text, headers in an object. */
+/** Converts records to kafkajs messages, which have string offsets and timestamps and an object of headers. */
 import type { Message } from '@tidelog/client';
 import type { IHeaders } from '../producer/record.ts';
 
@@ -20,14 +20,17 @@ interface RecordBatchEntry {
   offset: string;
   headers: IHeaders;
   size?: never;
-  /** Of the format of records. kafkajs gives it too, without a type. */
+  /** The record format version. kafkajs also sets it, although its types omit it. */
   magicByte?: 2;
 }
 
-/** The first kind is of brokers from before 2017. */
+/**
+ * A consumed message. `offset` and `timestamp` are decimal strings. The variant without headers describes the message
+ * format before Kafka 0.11 and is never returned.
+ */
 export type KafkaMessage = MessageSetEntry | RecordBatchEntry;
 
-/** Programs change these objects and copy them, so everything is a property of their own. */
+/** Creates a plain object without getters, because applications modify and copy messages. */
 export function kafkaMessage({ key, value, timestamp, offset, headers }: Message): KafkaMessage {
   return {
     magicByte: 2,
@@ -43,7 +46,7 @@ export function kafkaMessage({ key, value, timestamp, offset, headers }: Message
 let lastTimestamp = -1;
 let lastText = '-1';
 
-/** Many records in a row have the same, and making a text of it costs more than the rest of a message. */
+/** Formats a timestamp and caches the last result. Timestamps often repeat, and formatting dominates the cost. */
 function textOf(timestamp: number): string {
   if (timestamp !== lastTimestamp) {
     lastTimestamp = timestamp;
@@ -52,7 +55,7 @@ function textOf(timestamp: number): string {
   return lastText;
 }
 
-/** A name that comes more than once has a list. */
+/** Converts headers to an object. A repeated name maps to an array of values. */
 function headersOf(pairs: Message['headers']): IHeaders {
   const headers = new Map<string, Buffer | Buffer[]>();
   for (const { key, value } of pairs) {

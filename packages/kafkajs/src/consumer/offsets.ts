@@ -1,21 +1,28 @@
-/** Places in partitions, as programs name them. */
+/** Partition and offset arguments of the consumer, and their validation. */
 import { partitionIn } from '../check.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 
+/** Identifies a partition. */
 export interface TopicPartition {
+  /** The topic name. */
   topic: string;
+  /** The partition number. */
   partition: number;
 }
 
+/** An offset in a partition. */
 export interface TopicPartitionOffset extends TopicPartition {
+  /** The offset as a decimal string. */
   offset: string;
 }
 
+/** An offset to commit. */
 export interface TopicPartitionOffsetAndMetadata extends TopicPartitionOffset {
+  /** An application-defined string that is stored with the committed offset. */
   metadata?: string | null;
 }
 
-/** Throws what is wrong with it. -1 for the end and -2 for the beginning are names of places, and not offsets. */
+/** Validates an offset argument. `allowSentinels` permits -1 (latest) and -2 (earliest). */
 export function checkPlace(
   place: TopicPartitionOffsetAndMetadata,
   { mayBeNamed }: { readonly mayBeNamed: boolean },
@@ -24,11 +31,11 @@ export function checkPlace(
   const reject = (text: string): never => {
     throw new KafkaJSNonRetriableError(text);
   };
-  if (!topic) reject(`a topic is needed, not ${topic}`);
+  if (!topic) reject(`Invalid topic ${topic}: expected a non-empty string`);
   partitionIn(partition);
-  if (!/^-?\d+$/.test(offset)) reject(`an offset is a whole number, not ${offset}`);
-  if (Number(offset) < (mayBeNamed ? -2 : 0)) reject(`the offset ${offset} is below zero`);
+  if (!/^-?\d+$/.test(offset)) reject(`Invalid offset ${offset}: expected an integer`);
+  if (Number(offset) < (mayBeNamed ? -2 : 0)) reject(`Invalid offset ${offset}: must not be negative`);
   if (metadata !== null && typeof metadata !== 'string') {
-    reject(`an offset's metadata is text or null, not ${String(metadata)}`);
+    reject(`Invalid offset metadata ${String(metadata)}: expected a string or null`);
   }
 }

@@ -1,13 +1,16 @@
-/** What the program has paused, whoever has the partitions now: a pause outlives a rebalance. */
+/** Tracks paused topics and partitions independently of the assignment, so that pauses survive rebalances. */
 import { partitionIn } from '../check.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 
+/** Some partitions of one topic. */
 export interface TopicPartitions {
+  /** The topic name. */
   topic: string;
+  /** The partition numbers. */
   partitions: number[];
 }
 
-/** Without partitions: all of the topic. */
+/** A topic to pause or resume. Without `partitions`, it applies to the whole topic. */
 export interface PauseOf {
   topic: string;
   partitions?: number[];
@@ -26,7 +29,7 @@ export class PausedPartitions {
     else this.#partitions.set(topic, new Set([...(this.#partitions.get(topic) ?? []), ...partitions.map(partitionIn)]));
   }
 
-  /** `assigned` are the partitions of the topic: of one that was paused as a whole the others stay paused. */
+  /** Resumes a topic or partitions. If the whole topic was paused, the other `assigned` partitions stay paused. */
   resume({ topic, partitions }: PauseOf, assigned: readonly number[]): void {
     if (this.#topics.delete(topic) && partitions !== undefined) this.pause({ topic, partitions: [...assigned] });
     if (partitions === undefined) this.#partitions.delete(topic);
@@ -34,10 +37,10 @@ export class PausedPartitions {
   }
 }
 
-/** Throws what is wrong with them. */
+/** Validates the argument of `pause` or `resume`. */
 export function checkPauses(wanted: readonly PauseOf[]): void {
   for (const one of wanted) {
-    if (!one?.topic) throw new KafkaJSNonRetriableError(`a topic is needed, not ${one?.topic}`);
+    if (!one?.topic) throw new KafkaJSNonRetriableError(`Invalid topic ${one?.topic}: expected a non-empty string`);
     const { partitions } = one;
     if (partitions === undefined || (Array.isArray(partitions) && !partitions.some(Number.isNaN))) continue;
     const text = `Array of valid partitions required to pause specific partitions instead of ${String(partitions)}`;

@@ -2,7 +2,7 @@ import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { Kafka, logLevel } from '../index.ts';
 
-test('a partition is read from its beginning again while another one has no leader', async () => {
+test('seeks to the beginning of a partition while another partition has no leader', async () => {
   await using servers = await createCluster({ brokers: 3, settings: { 'group.initial.rebalance.delay.ms': '0' } });
   const retry = { retries: 2, initialRetryTime: 50, maxRetryTime: 100 };
   const kafka = new Kafka({
@@ -35,7 +35,7 @@ test('a partition is read from its beginning again while another one has no lead
   await Promise.all([consumer.disconnect(), admin.disconnect()]);
 });
 
-test('the end that a seek leads to is before a transaction that is open', async () => {
+test('a seek to the end stops at the last stable offset while a transaction is open', async () => {
   await using servers = await createCluster({ brokers: 1, settings: { 'group.initial.rebalance.delay.ms': '0' } });
   const kafka = new Kafka({ brokers: servers.bootstrapBrokers, logLevel: logLevel.NOTHING });
   const topic = 'orders';

@@ -1,14 +1,28 @@
-/** Which topics a consumer wants, and from where on each is read when the group has not read it yet. */
+/** Tracks a consumer's subscribed topics and their `fromBeginning` settings. */
 import { KafkaJSNonRetriableError } from '../errors.ts';
 
+/** The argument of `consumer.subscribe()`. */
 export interface ConsumerSubscribeTopics {
+  /** Topic names or patterns. Unlike in kafkajs, a pattern also matches topics created later. */
   topics: (string | RegExp)[];
+  /**
+   * Starts at the earliest offset instead of the latest if the group has no valid committed offset.
+   * @defaultValue false
+   */
   fromBeginning?: boolean;
 }
 
-/** @deprecated Use ConsumerSubscribeTopics. */
+/**
+ * The single-topic argument of `consumer.subscribe()`.
+ * @deprecated Use {@link ConsumerSubscribeTopics}.
+ */
 export interface ConsumerSubscribeTopic {
+  /** A topic name or pattern. */
   topic: string | RegExp;
+  /**
+   * Starts at the earliest offset instead of the latest if the group has no valid committed offset.
+   * @defaultValue false
+   */
   fromBeginning?: boolean;
 }
 
@@ -27,25 +41,26 @@ export class Subscriptions {
     return this.topics.filter((topic) => typeof topic === 'string');
   }
 
-  /** Throws what is wrong with it. */
+  /** Validates and adds a subscription. */
   add(subscription: ConsumerSubscribeTopics | ConsumerSubscribeTopic): void {
     const {
       topic,
       topics,
       fromBeginning = false,
     } = subscription as Partial<ConsumerSubscribeTopics & ConsumerSubscribeTopic>;
-    if (!topic && !topics) throw new KafkaJSNonRetriableError('subscribe() needs the topics to read');
-    if (topics && !Array.isArray(topics)) throw new KafkaJSNonRetriableError('subscribe() takes its topics as a list');
+    if (!topic && !topics) throw new KafkaJSNonRetriableError('subscribe() requires the topics option');
+    if (topics && !Array.isArray(topics))
+      throw new KafkaJSNonRetriableError('The topics option of subscribe() must be an array');
     const wanted = topics ?? [topic as string | RegExp];
     for (const one of wanted) {
       if (typeof one === 'string' || one instanceof RegExp) continue;
-      const text = `a topic is named by text or a regular expression, not by ${String(one)} (${typeof one})`;
+      const text = `Invalid topic ${String(one)} (${typeof one}): expected a string or a regular expression`;
       throw new KafkaJSNonRetriableError(text);
     }
     for (const one of wanted) this.#topics.set(one, fromBeginning);
   }
 
-  /** What was subscribed to last counts. */
+  /** Returns where to start in a topic. If several subscriptions match, the last one wins. */
   readonly from = (topic: string): 'earliest' | 'latest' => {
     const matching = [...this.#topics].filter(([one]) => {
       return typeof one === 'string' ? one === topic : topic.search(one) >= 0;

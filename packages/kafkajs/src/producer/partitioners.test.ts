@@ -10,7 +10,7 @@ const partitionMetadata = Array.from({ length: 13 }, (_, partitionId) => {
   return { partitionErrorCode: 0, partitionId, leader: partitionId === 3 ? -1 : 1, replicas: [1], isr: [1] };
 });
 
-test.each(['DefaultPartitioner', 'LegacyPartitioner'] as const)('%s puts keys where kafkajs does', (name) => {
+test.each(['DefaultPartitioner', 'LegacyPartitioner'] as const)('%s assigns keys as kafkajs does', (name) => {
   const [ours, theirs] = [Partitioners[name](), kafkajs.Partitioners[name]()];
   for (const key of keys) {
     const args = { topic: 'orders', partitionMetadata, message: { key, value: null } };
@@ -18,7 +18,7 @@ test.each(['DefaultPartitioner', 'LegacyPartitioner'] as const)('%s puts keys wh
   }
 });
 
-test('records without a key go to the partitions with a leader in turn', () => {
+test('keyless records are spread round-robin over the partitions that have a leader', () => {
   const partition = Partitioners.DefaultPartitioner();
   const seen = partitionMetadata.map(() => partition({ topic: 'orders', partitionMetadata, message: { value: 'v' } }));
   expect(new Set(seen)).toEqual(new Set([0, 1, 2, 4, 5, 6, 7, 8, 9, 10, 11, 12]));

@@ -1,24 +1,32 @@
-/**
- * kafkajs's partitioners. Both put a record with a key where a hash says, and others on the partitions in turn; the
- * legacy one has the hash of kafkajs 1.x, which differs from Java's.
- */
+/** kafkajs's partitioners. */
 import { murmur2 } from '@tidelog/client';
 import type { PartitionMetadata } from '../metadata.ts';
 import type { Message } from './record.ts';
 
+/** The argument of a partitioner function. */
 export interface PartitionerArgs {
+  /** The topic name. */
   topic: string;
+  /** The topic's partitions. */
   partitionMetadata: PartitionMetadata[];
+  /** The message to assign to a partition. */
   message: Message;
 }
 
+/** Creates a function that returns the partition number for each message. */
 export type ICustomPartitioner = () => (args: PartitionerArgs) => number;
+/** The type of `Partitioners.DefaultPartitioner`. */
 export type DefaultPartitioner = ICustomPartitioner;
+/** The type of `Partitioners.LegacyPartitioner`. */
 export type LegacyPartitioner = ICustomPartitioner;
 
 const DefaultPartitioner = byHash(murmur2);
 const LegacyPartitioner = byHash(legacyMurmur2);
 
+/**
+ * The built-in partitioners. They honor an explicit `partition`, hash the key if there is one, and otherwise go
+ * round-robin. `DefaultPartitioner` uses the Java client's hash and `LegacyPartitioner` that of kafkajs 1.x.
+ */
 export const Partitioners: {
   DefaultPartitioner: DefaultPartitioner;
   LegacyPartitioner: LegacyPartitioner;
@@ -45,14 +53,14 @@ function positive(hash: number): number {
   return hash & 0x7fffffff;
 }
 
-/** Programs without types have numbers as keys. */
+/** Converts a key to bytes. JavaScript callers also pass numbers. */
 function bytesOf(key: unknown): Buffer {
   return Buffer.isBuffer(key) ? key : Buffer.from(String(key));
 }
 
 /**
- * Murmur2 as floating point numbers come to it: products are rounded before they are cut to 32 bits, and bytes behind
- * the last whole word count twice. Keys were spread like this for years, so it stays as it is.
+ * The murmur2 variant of kafkajs 1.x. Products are rounded as doubles before truncation to 32 bits, and trailing bytes
+ * are mixed in twice. Existing topics depend on this key distribution, so do not fix it.
  */
 function legacyMurmur2(data: Buffer): number {
   const { length } = data;

@@ -1,8 +1,11 @@
-/** What a producer tells those who measure it. */
+/** The producer's instrumentation events and their payloads. */
 import type { NetworkEvents, NetworkPayloads } from '../network-events.ts';
 
+/** The event names for `producer.on()`. */
 export interface ProducerEvents extends NetworkEvents<'producer'> {
+  /** `connect()` completed. */
   CONNECT: 'producer.connect';
+  /** The client disconnected. */
   DISCONNECT: 'producer.disconnect';
 }
 

@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 afterAll(async () => await servers[Symbol.asyncDispose]());
 
-test('a transaction is seen with its offsets when it is committed, and not when it is aborted', async () => {
+test('a committed transaction exposes its records and offsets, and an aborted one does not', async () => {
   const producer = kafka.producer({ transactionalId: 'shop', idempotent: true });
   await producer.connect();
   const admin = kafka.admin();
@@ -27,7 +27,7 @@ test('a transaction is seen with its offsets when it is committed, and not when 
   await lost.send({ topic: 'stock', messages: [{ value: 'lost' }] });
   await lost.abort();
   const kept = await producer.transaction();
-  await expect(producer.transaction()).rejects.toThrow('has a transaction open');
+  await expect(producer.transaction()).rejects.toThrow('already has an open transaction');
   await kept.send({ topic: 'stock', messages: [{ value: 'kept' }] });
   const topics = [{ topic: 'orders', partitions: [{ partition: 0, offset: '7', metadata: 'a note' }] }];
   await kept.sendOffsets({ consumerGroupId: 'readers', topics });
@@ -35,7 +35,7 @@ test('a transaction is seen with its offsets when it is committed, and not when 
   await kept.commit();
   expect(kept.isActive()).toBe(false);
   await expect(kept.send({ topic: 'stock', messages: [{ value: 'late' }] })).rejects.toThrow(
-    'committed or aborted already',
+    'already committed or aborted',
   );
   await producer.disconnect();
 
@@ -51,7 +51,7 @@ test('a transaction is seen with its offsets when it is committed, and not when 
   await admin.disconnect();
 });
 
-test("connections are made by the program's socketFactory, and transactions compress what goes over them", async () => {
+test('uses a custom socketFactory and compresses transactional sends', async () => {
   const sockets: Socket[] = [];
   const written = (): number => sockets.reduce((sum, { bytesWritten }) => sum + bytesWritten, 0);
   const proxied = new Kafka({
@@ -77,7 +77,7 @@ test("connections are made by the program's socketFactory, and transactions comp
   await producer.disconnect();
 });
 
-test('errors have the classes and properties that programs look at', async () => {
+test('errors have the same classes and properties as in kafkajs', async () => {
   const producer = kafka.producer({ retry: { retries: 0 }, allowAutoTopicCreation: false });
   await expect(producer.send({ topic: 'none', messages: [] })).rejects.toThrow('The producer is disconnected');
   await producer.connect();
@@ -94,7 +94,7 @@ test('errors have the classes and properties that programs look at', async () =>
   });
 });
 
-test('every request is told to those who listen', async () => {
+test('emits a REQUEST event for each request until the listener is removed', async () => {
   const producer = kafka.producer();
   const requests: unknown[] = [];
   expect(() => producer.on('CONNECT' as 'producer.connect', () => undefined)).toThrow('producer.events.CONNECT');
@@ -109,7 +109,7 @@ test('every request is told to those who listen', async () => {
   await producer.disconnect();
 });
 
-test('instrumentation that wraps both ways to send sees each message once', async () => {
+test('send does not call sendBatch, so instrumentation of both sees each message once', async () => {
   const producer = kafka.producer();
   await producer.connect();
   const calls: string[] = [];
@@ -124,7 +124,7 @@ test('instrumentation that wraps both ways to send sees each message once', asyn
   await producer.disconnect();
 });
 
-test('sends stay in order while their topic is looked up', async () => {
+test('sends stay in order while the topic metadata is being fetched', async () => {
   const admin = kafka.admin();
   await admin.createTopics({ topics: [{ topic: 'ordered', numPartitions: 1 }] });
   await admin.disconnect();
@@ -134,14 +134,14 @@ test('sends stay in order while their topic is looked up', async () => {
   };
   const producer = kafka.producer({
     createPartitioner: () => (args) => {
-      // The first answer is here.
+      // The partitioner runs right after the Metadata response arrives.
       if (args.message.value === 'first') send('third');
       return 0;
     },
   });
   await producer.connect();
   send('first');
-  // The first question is on its way.
+  // Wait until the Metadata request is in flight.
   await new Promise((resolve) => process.nextTick(resolve));
   send('second');
   await sent[0];
@@ -149,7 +149,7 @@ test('sends stay in order while their topic is looked up', async () => {
   await producer.disconnect();
 });
 
-test('the first send to a topic arrives before the producer is disconnected', async () => {
+test('disconnect waits for a first send that is still fetching topic metadata', async () => {
   const producer = kafka.producer();
   await producer.connect();
   const [sent] = await Promise.all([
@@ -159,7 +159,7 @@ test('the first send to a topic arrives before the producer is disconnected', as
   expect(sent).toMatchObject([{ baseOffset: '0' }]);
 });
 
-test('sends with different compressions stay in order, and each has its own', async () => {
+test('sends with different codecs stay in order and each uses its own codec', async () => {
   const producer = kafka.producer({ idempotent: true, transactionalId: 'mixed' });
   await producer.connect();
   const { None, GZIP } = CompressionTypes;

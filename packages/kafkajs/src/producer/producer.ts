@@ -1,7 +1,4 @@
-/**
- * kafkajs's producer. Below it are producers of the client, one for each `acks` that the program sends with, and one
- * for its transactions.
- */
+/** The kafkajs producer. It uses one client producer per `acks` value, and one more for transactions. */
 import type { Kafka, RecordMetadata as ClientRecordMetadata, Producer as ClientProducer, Topic } from '@tidelog/client';
 import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts';
 import { Events, type Listen } from '../events.ts';
@@ -25,24 +22,62 @@ import {
 import { producerEvents, type ProducerEvents, type ProducerPayloads } from './producer-events.ts';
 import { openTransaction, type Transaction } from './transaction.ts';
 
+/** Options for `kafka.producer()`. */
 export interface ProducerConfig {
+  /**
+   * Creates the partitioner.
+   * @defaultValue `Partitioners.DefaultPartitioner`
+   */
   createPartitioner?: ICustomPartitioner;
+  /** Overrides the client's retry options. */
   retry?: RetryOptions;
+  /**
+   * The interval between metadata refreshes, in milliseconds.
+   * @defaultValue 300000
+   */
   metadataMaxAge?: number;
+  /**
+   * Lets the broker create missing topics if auto.create.topics.enable is set.
+   * @defaultValue true
+   */
   allowAutoTopicCreation?: boolean;
+  /**
+   * Rejects sends with `acks` other than -1. Sends with `acks: -1` are idempotent regardless of this option.
+   * @defaultValue false
+   */
   idempotent?: boolean;
+  /** Enables `transaction()` (transactional.id). A new producer fences any older one with the same ID. */
   transactionalId?: string;
+  /**
+   * Milliseconds after which the coordinator aborts an open transaction.
+   * @defaultValue 60000
+   */
   transactionTimeout?: number;
+  /**
+   * The maximum in-flight requests per broker. Values above 5 are treated as 5.
+   * @defaultValue 5
+   */
   maxInFlightRequests?: number;
 }
 
-/** What one `send` takes from its message to the client. */
+/** Sends one topic's records through a client producer or transaction. */
 type SendAll = (topic: string, records: ReturnType<typeof recordOf>[]) => Promise<ClientRecordMetadata[]>;
 
-/** kafkajs takes records of any size, and leaves it to the brokers to reject them. */
+/** Effectively no limit: kafkajs leaves it to the broker to reject oversized records. */
 const maxRequestBytes = 100 * 1024 * 1024;
 
+/**
+ * A kafkajs-compatible producer. Create one with `kafka.producer()`. Concurrent sends are batched together and keep
+ * their order within each partition, provided that they use the same `acks`.
+ *
+ * @example
+ * ```ts
+ * await producer.connect();
+ * await producer.send({ topic: 'orders', messages: [{ key: 'o-1', value: 'pizza' }] });
+ * ```
+ */
 export class Producer {
+  /** The event names for {@link on}. */
   readonly events: ProducerEvents = producerEvents;
   readonly #config: ProducerConfig;
   readonly #deliveryTimeoutMs: number;
@@ -52,11 +87,12 @@ export class Producer {
   readonly #partition: ReturnType<ICustomPartitioner>;
   readonly #metadata = new WeakMap<Topic, PartitionMetadata[]>();
   readonly #producers = new Map<string, ClientProducer>();
-  /** Sends wait for the same answer, and so stay in order. */
+  /** The metadata lookups in flight by topic. Concurrent sends share one, which preserves their order. */
   readonly #lookups = new Map<string, Promise<Topic>>();
   #kafka: Kafka | undefined;
   #isDisconnecting = false;
 
+  /** Applications call `kafka.producer()` instead. */
   constructor(config: ProducerConfig, settings: ClientSettings) {
     const { createPartitioner = Partitioners.DefaultPartitioner, idempotent = false, retry } = config;
     if (idempotent && retry?.retries !== undefined && retry.retries < 1) {
@@ -73,23 +109,32 @@ export class Producer {
     this.on = this.#events.on;
   }
 
+  /** Adds an instrumentation listener and returns a function that removes it. Listener errors are logged. */
   readonly on: Listen<ProducerPayloads>;
 
+  /** Returns the logger with the `Producer` namespace. */
   readonly logger = (): Logger => this.#logger;
 
+  /** Returns the `idempotent` option. */
   readonly isIdempotent = (): boolean => this.#config.idempotent ?? false;
 
+  /**
+   * Connects to the cluster and resolves when a broker has responded.
+   *
+   * @throws {KafkaJSNumberOfRetriesExceeded} If no broker is reachable.
+   * @throws {KafkaJSSASLAuthenticationError} If authentication fails.
+   */
   readonly connect = async (): Promise<void> => {
     this.#kafka = await this.#link.connect();
     this.#events.emit('producer.connect', null);
   };
 
-  /** What was sent arrives first. */
+  /** Waits for pending sends, then closes the connections. */
   readonly disconnect = async (): Promise<void> => {
     this.#isDisconnecting = true;
     this.#producers.clear();
     try {
-      // The client hears of a send only when its topic is known.
+      // Sends that are waiting for topic metadata have not reached the client yet, so its flush would miss them.
       if (this.#lookups.size > 0) await Promise.allSettled(this.#lookups.values());
       await explaining(() => this.#link.disconnect());
     } finally {
@@ -99,12 +144,26 @@ export class Producer {
     }
   };
 
+  /**
+   * Sends messages to one topic. Resolves with one entry per partition written, or with none if `acks` is 0.
+   *
+   * @throws {KafkaJSError} If the producer is not connected.
+   * @throws {KafkaJSNumberOfRetriesExceeded} If a retriable failure persists. The messages may have been written.
+   * @throws {KafkaJSNonRetriableError} For invalid messages, or a broker error such as `MESSAGE_TOO_LARGE`.
+   */
   readonly send = ({ topic, messages, ...settings }: ProducerRecord): Promise<RecordMetadata[]> => {
     return this.#send({ ...settings, topicMessages: [{ topic, messages }] });
   };
 
+  /** Sends messages to several topics. The result and errors are those of {@link send}. */
   readonly sendBatch = (batch: ProducerBatch): Promise<RecordMetadata[]> => this.#send(batch);
 
+  /**
+   * Begins a transaction, which must be ended with its `commit()` or `abort()`.
+   *
+   * @throws {KafkaJSNonRetriableError} If `transactionalId` is not set, a transaction is open, or the producer was
+   *   fenced.
+   */
   readonly transaction = async (): Promise<Transaction> => {
     const { transactionalId, transactionTimeout: transactionTimeoutMs } = this.#config;
     if (!transactionalId) {
@@ -124,7 +183,7 @@ export class Producer {
     });
   };
 
-  /** Both ways to send lead here, and not from one to the other: whoever wraps them, for traces, would see two. */
+  /** Implements `send` and `sendBatch`. Neither calls the other, so tracing wrappers see each call once. */
   async #send(batch: ProducerBatch): Promise<RecordMetadata[]> {
     const { acks = -1, compression = 0 } = batch;
     if (this.isIdempotent() && acks !== -1) {
@@ -143,7 +202,7 @@ export class Producer {
 
   get #options() {
     const { maxInFlightRequests: wanted } = this.#config;
-    // More requests at a time than brokers remember would lose the order.
+    // Brokers track only five batches per producer, so more in-flight requests could break ordering.
     const maxInFlight = wanted === undefined || wanted === null ? undefined : Math.min(wanted, 5);
     return { maxRequestBytes, maxInFlight, deliveryTimeoutMs: this.#deliveryTimeoutMs };
   }

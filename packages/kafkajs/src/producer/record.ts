@@ -1,58 +1,95 @@
-/** Messages as programs give them to kafkajs, and what it says of where they went. */
+/** Converts between kafkajs messages and results and the client's records. */
 import type { PlainRecord, RecordMetadata as ClientRecordMetadata } from '@tidelog/client';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { CompressionTypes } from '../numbers.ts';
 
+/** Message headers by name. An array holds the values of a repeated header. */
 export interface IHeaders {
   [key: string]: Buffer | string | (Buffer | string)[] | undefined;
 }
 
+/** A message to produce. Strings are encoded as UTF-8. */
 export interface Message {
+  /** The message key. By default, messages with the same key go to the same partition. */
   key?: Buffer | string | null;
+  /** The message value. `null` is a tombstone. */
   value: Buffer | string | null;
+  /** The target partition. By default the partitioner chooses it. */
   partition?: number;
+  /** The message headers. */
   headers?: IHeaders;
+  /**
+   * Milliseconds since the Unix epoch, as a decimal string.
+   * @defaultValue The current time.
+   */
   timestamp?: string;
 }
 
 interface SendSettings {
+  /**
+   * The required acknowledgments: -1 for all in-sync replicas, 1 for the leader, 0 for none.
+   * @defaultValue -1
+   */
   acks?: number;
+  /** Accepted for compatibility with kafkajs and ignored. */
   timeout?: number;
+  /**
+   * The compression codec.
+   * @defaultValue `CompressionTypes.None`
+   */
   compression?: CompressionTypes | undefined;
 }
 
+/** The argument of `send()`. */
 export interface ProducerRecord extends SendSettings {
+  /** The topic name. */
   topic: string;
+  /** The messages to send, in order. */
   messages: Message[];
 }
 
+/** The messages for one topic in a {@link ProducerBatch}. */
 export interface TopicMessages {
+  /** The topic name. */
   topic: string;
+  /** The messages to send, in order. */
   messages: Message[];
 }
 
+/** The argument of `sendBatch()`. */
 export interface ProducerBatch extends SendSettings {
+  /** The messages to send, grouped by topic. */
   topicMessages?: TopicMessages[];
 }
 
+/** The result of a send for one partition. */
 export interface RecordMetadata {
+  /** The topic name. */
   topicName: string;
+  /** The partition number. */
   partition: number;
+  /** Always 0. A failed send rejects instead. */
   errorCode: number;
+  /** Declared for compatibility with kafkajs and never set. */
   offset?: string;
+  /** Declared for compatibility with kafkajs and never set. */
   timestamp?: string;
+  /** The offset of the first message that this send wrote to the partition. */
   baseOffset?: string;
+  /** The broker's timestamp for a LogAppendTime topic, otherwise `'-1'`. */
   logAppendTime?: string;
+  /** The partition's log start offset. */
   logStartOffset?: string;
 }
 
-/** With the time that the program or this package gives it: another one in the end is the broker's. */
+/** A record with an explicit timestamp. A different timestamp in the result is the broker's log append time. */
 export type WrittenRecord = PlainRecord & { readonly timestamp: number };
 
-/** Throws what is wrong with a batch before anything of it is sent. */
+/** Validates a batch before any of it is sent. */
 export function checkTopicMessages(topicMessages: readonly TopicMessages[]): void {
   for (const { topic, messages } of topicMessages) {
-    if (typeof topic !== 'string' || topic === '') throw new KafkaJSNonRetriableError('a topic is needed to send to');
+    if (typeof topic !== 'string' || topic === '')
+      throw new KafkaJSNonRetriableError('Invalid topic: expected a non-empty string');
     if (!Array.isArray(messages)) {
       throw new KafkaJSNonRetriableError(`Invalid messages array [${String(messages)}] for topic "${topic}"`);
     }
@@ -72,7 +109,7 @@ export function recordOf({ key, value, headers, timestamp }: Message, partition:
   };
 }
 
-/** Programs in JavaScript send numbers too, and get them back as text. */
+/** Converts other types to strings, because JavaScript callers also send numbers. */
 function bytesOf(value: Buffer | string | null): Buffer | string | null {
   return value === null || typeof value === 'string' || Buffer.isBuffer(value) ? value : String(value);
 }
@@ -84,7 +121,7 @@ function headerPairs(headers: IHeaders): [string, Buffer | string | null][] {
   });
 }
 
-/** One entry for each partition that was written to. */
+/** Returns one result per partition written, based on its record with the lowest offset. */
 export function metadataOf(
   records: readonly WrittenRecord[],
   deliveries: readonly ClientRecordMetadata[],

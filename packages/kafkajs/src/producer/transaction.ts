@@ -1,32 +1,56 @@
-/** kafkajs's transactions, which the program ends by `commit` or `abort`; the client's end with a function. */
+/** Adapts the client's callback-scoped transactions to kafkajs's explicit `commit` and `abort`. */
 import type { Producer, Transaction as ClientTransaction } from '@tidelog/client';
 import { partitionIn } from '../check.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { explained, explaining } from '../explain.ts';
 import type { ProducerBatch, ProducerRecord, RecordMetadata } from './record.ts';
 
+/** An offset in one partition of a topic. */
 export interface PartitionOffset {
+  /** The partition number. */
   partition: number;
+  /** The offset as a decimal string. */
   offset: string;
+  /** An application-defined string that is stored with the committed offset. */
   metadata?: string | null;
 }
 
+/** Offsets in the partitions of one topic. */
 export interface TopicOffsets {
+  /** The topic name. */
   topic: string;
+  /** The offset for each partition. */
   partitions: PartitionOffset[];
 }
 
+/** Offsets to commit. Each is the offset of the next message to read. */
 export interface Offsets {
+  /** The offsets, grouped by topic. */
   topics: TopicOffsets[];
 }
 
+/**
+ * An open transaction from `producer.transaction()`. After `commit` or `abort`, further calls reject.
+ *
+ * @example
+ * ```ts
+ * const transaction = await producer.transaction();
+ * await transaction.send({ topic: 'orders', messages: [{ value: 'pizza' }] });
+ * await transaction.commit();
+ * ```
+ */
 export interface Transaction {
+  /** Sends messages to one topic in this transaction. `acks` is always -1. */
   send(record: ProducerRecord): Promise<RecordMetadata[]>;
+  /** Sends messages to several topics in this transaction. */
   sendBatch(batch: ProducerBatch): Promise<RecordMetadata[]>;
-  /** The group goes on reading there when the transaction is committed. */
+  /** Commits a consumer group's offsets as part of this transaction. */
   sendOffsets(offsets: Offsets & { consumerGroupId: string }): Promise<void>;
+  /** Waits for pending sends and commits. If a send has failed, the transaction aborts and this rejects. */
   commit(): Promise<void>;
+  /** Aborts the transaction. */
   abort(): Promise<void>;
+  /** Returns true until `commit` or `abort` is called. */
   isActive(): boolean;
 }
 
@@ -47,10 +71,10 @@ export async function openTransaction(producer: Producer, send: SendIn): Promise
 
   const whileActive = async <T>(run: () => Promise<T>): Promise<T> => {
     if (!isActive)
-      throw new KafkaJSNonRetriableError('this transaction was committed or aborted already: begin another one');
+      throw new KafkaJSNonRetriableError('This transaction was already committed or aborted: begin a new one');
     return await explaining(run);
   };
-  // The client's transaction hears of a send only when its topic is known.
+  // Track sends for `commit`. One that is waiting for topic metadata has not reached the client's transaction yet.
   const sending = new Set<Promise<unknown>>();
   const sendBatch = (batch: ProducerBatch): Promise<RecordMetadata[]> =>
     whileActive(() => {
