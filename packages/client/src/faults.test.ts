@@ -15,18 +15,18 @@ const shared = shareCluster({ brokers: 3 });
 const ten = Array.from({ length: 10 }, (_, i) => ({ value: String(i) }));
 
 /** A Cluster that returns STALE_MEMBER_EPOCH for the first OffsetFetch requests. */
-class ForgetfulCluster extends Cluster {
+class StaleEpochCluster extends Cluster {
   rejections = 3;
 
   override async requestOnce<A extends Api>(
     ...args: Parameters<typeof Cluster.prototype.requestOnce<A>>
   ): Promise<ResponseOf<A>> {
-    const answer = await super.requestOnce<A>(...args);
-    if (args[1].name !== OffsetFetch.name || this.rejections === 0) return answer;
+    const response = await super.requestOnce<A>(...args);
+    if (args[1].name !== OffsetFetch.name || this.rejections === 0) return response;
     this.rejections--;
-    const { groups } = answer as ResponseOf<typeof OffsetFetch>;
+    const { groups } = response as ResponseOf<typeof OffsetFetch>;
     const stale = groups.map((group) => ({ ...group, errorCode: ErrorCode.STALE_MEMBER_EPOCH, topics: [] }));
-    return Object.assign(answer as object, { groups: stale }) as ResponseOf<A>;
+    return Object.assign(response as object, { groups: stale }) as ResponseOf<A>;
   }
 }
 
@@ -36,7 +36,7 @@ test('retries OffsetFetch after STALE_MEMBER_EPOCH instead of resetting the offs
   await kafka.producer().send('stale', ten);
   await kafka.admin.alterConsumerGroupOffsets('stale', { stale: { 0: 8 } });
   const common = { world: createNodeWorld(), logger: silentLogger, clientId: 'stale' };
-  await using cluster = new ForgetfulCluster({ ...common, bootstrap: parseBrokers(servers.bootstrap) });
+  await using cluster = new StaleEpochCluster({ ...common, bootstrap: parseBrokers(servers.bootstrap) });
   const options = { group: 'stale', topics: ['stale'], stopAtEnd: true };
   await using consumer = new Consumer(cluster, options, () => undefined);
   const seen: string[] = [];
@@ -45,18 +45,18 @@ test('retries OffsetFetch after STALE_MEMBER_EPOCH instead of resetting the offs
 });
 
 /** Simulates a newly elected leader: its first Fetch response reports a high watermark of 0. */
-class YoungCluster extends Cluster {
-  #answers = 0;
+class NewLeaderCluster extends Cluster {
+  #responses = 0;
 
   override async requestOnce<A extends Api>(
     ...args: Parameters<typeof Cluster.prototype.requestOnce<A>>
   ): Promise<ResponseOf<A>> {
-    const answer = await super.requestOnce<A>(...args);
-    if (args[1].name !== Fetch.name || this.#answers++ > 0) return answer;
-    for (const partition of (answer as ResponseOf<typeof Fetch>).responses.flatMap(({ partitions }) => partitions)) {
+    const response = await super.requestOnce<A>(...args);
+    if (args[1].name !== Fetch.name || this.#responses++ > 0) return response;
+    for (const partition of (response as ResponseOf<typeof Fetch>).responses.flatMap(({ partitions }) => partitions)) {
       Object.assign(partition, { highWatermark: 0, lastStableOffset: 0, records: null });
     }
-    return answer;
+    return response;
   }
 }
 
@@ -65,7 +65,7 @@ test('stopAtEnd reads all records when a new leader first reports a stale high w
   await kafka.admin.createTopics({ young: {} });
   await kafka.producer().send('young', ten);
   const common = { world: createNodeWorld(), logger: silentLogger, clientId: 'young' };
-  await using cluster = new YoungCluster({ ...common, bootstrap: parseBrokers(servers.bootstrap) });
+  await using cluster = new NewLeaderCluster({ ...common, bootstrap: parseBrokers(servers.bootstrap) });
   await using consumer = new Consumer(cluster, { topics: ['young'], stopAtEnd: true }, () => undefined);
   const seen: string[] = [];
   for await (const { value } of consumer) seen.push(String(value));
@@ -73,30 +73,30 @@ test('stopAtEnd reads all records when a new leader first reports a stale high w
 });
 
 /** A Cluster that returns UNKNOWN_TOPIC_OR_PARTITION for the first OffsetForLeaderEpoch requests. */
-class DeafCluster extends Cluster {
+class UnknownTopicCluster extends Cluster {
   rejections = 5;
 
   override async requestOnce<A extends Api>(
     ...args: Parameters<typeof Cluster.prototype.requestOnce<A>>
   ): Promise<ResponseOf<A>> {
-    const answer = await super.requestOnce<A>(...args);
-    if (args[1].name !== OffsetForLeaderEpoch.name || this.rejections === 0) return answer;
+    const response = await super.requestOnce<A>(...args);
+    if (args[1].name !== OffsetForLeaderEpoch.name || this.rejections === 0) return response;
     this.rejections--;
-    const { topics } = answer as ResponseOf<typeof OffsetForLeaderEpoch>;
+    const { topics } = response as ResponseOf<typeof OffsetForLeaderEpoch>;
     for (const one of topics.flatMap(({ partitions }) => partitions)) {
       Object.assign(one, { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION });
     }
-    return answer;
+    return response;
   }
 }
 
 test('refreshes metadata before retrying a failed position validation', async () => {
   const { kafka, servers } = shared;
   await kafka.admin.createTopics({ unchecked: {} });
-  const asked: string[] = [];
-  const requestListener = { onSent: ({ api }: RequestEvent): void => void asked.push(api.name) };
+  const sent: string[] = [];
+  const requestListener = { onSent: ({ api }: RequestEvent): void => void sent.push(api.name) };
   const common = { world: createNodeWorld(), logger: silentLogger, clientId: 'deaf', requestListener };
-  await using cluster = new DeafCluster({ ...common, bootstrap: parseBrokers(servers.bootstrap) });
+  await using cluster = new UnknownTopicCluster({ ...common, bootstrap: parseBrokers(servers.bootstrap) });
   await using consumer = new Consumer(cluster, { topics: ['unchecked'] }, () => undefined);
   const seen: string[] = [];
   await kafka.producer().send('unchecked', { value: 'a' });
@@ -105,7 +105,7 @@ test('refreshes metadata before retrying a failed position validation', async ()
     await kafka.producer().send('unchecked', { value: 'b' });
   }
   expect([seen, cluster.rejections]).toEqual([['a', 'b'], 0]);
-  const checks = asked.filter((name) => name === 'OffsetForLeaderEpoch' || name === 'Metadata').join(' ');
+  const checks = sent.filter((name) => name === 'OffsetForLeaderEpoch' || name === 'Metadata').join(' ');
   expect(checks).not.toContain('OffsetForLeaderEpoch OffsetForLeaderEpoch');
 });
 

@@ -33,7 +33,7 @@ export { parseBrokers } from './bootstrap.ts';
 export { throwIfError, KafkaError, brokerError, type ClientErrorCode, type KafkaErrorCode } from './kafka-error.ts';
 export { Producer, type SendOptions } from './producer/producer.ts';
 export type { Transaction } from './producer/transaction.ts';
-export type { ConsumerGroupMetadata, OffsetToCommit } from './producer/transactional-id.ts';
+export type { ConsumerGroupMetadata, OffsetToCommit } from './producer/transaction-manager.ts';
 export type { Partitioner, PartitionerInput, ProducerOptions } from './producer/options.ts';
 export type { RecordMetadata, HeadersInput, PlainRecord, TypedRecord } from './producer/record.ts';
 export type { Admin } from './admin/admin.ts';

@@ -77,8 +77,8 @@ export class KafkaError extends Error {
 export function brokerError(what: string, errorCode: number, message?: string | null, cause?: unknown): KafkaError {
   const code = nameOf(errorCode);
   const detail = message === undefined || message === null || message === '' ? '' : ` (${message.replace(/\.$/, '')})`;
-  const todo = advice[code];
-  const text = `${what}: ${errorName(errorCode)}${detail}${todo === undefined ? '' : `. ${todo}`}`;
+  const hint = advice[code];
+  const text = `${what}: ${errorName(errorCode)}${detail}${hint === undefined ? '' : `. ${hint}`}`;
   return new KafkaError(code, text, cause === undefined ? {} : { cause });
 }
 

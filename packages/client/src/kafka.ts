@@ -144,9 +144,9 @@ export class Kafka implements AsyncDisposable {
   consumer<Choice extends TopicSelector>(options: ConsumerOptions<Choice>): Consumer<MessageOf<Choice>> {
     const consumer = new Consumer<MessageOf<Choice>>(this.cluster, options, () => {
       this.#open.delete(consumer);
-      hideLag?.();
+      unregisterLag?.();
     });
-    const hideLag = this.#metrics?.showLag(options.group, () => consumer.lag());
+    const unregisterLag = this.#metrics?.registerLag(options.group, () => consumer.lag());
     this.#open.add(consumer);
     return consumer;
   }

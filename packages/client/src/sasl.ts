@@ -65,7 +65,7 @@ export function mechanismOf(sasl: SaslOptions, random: Random): ClientMechanism 
   throw new KafkaError('INVALID_ARGUMENT', `Unsupported SASL mechanism ${String(mechanism)}: use ${known}`);
 }
 
-function tokenOf(answer: OAuthToken): { value: string; extensions?: Readonly<Record<string, string>> | undefined } {
-  if (typeof answer === 'string') return { value: answer };
-  return 'token' in answer ? { value: answer.token } : answer;
+function tokenOf(response: OAuthToken): { value: string; extensions?: Readonly<Record<string, string>> | undefined } {
+  if (typeof response === 'string') return { value: response };
+  return 'token' in response ? { value: response.token } : response;
 }

@@ -19,7 +19,7 @@ const formerNames: Readonly<Partial<Record<string, string>>> = {
   NOT_COORDINATOR: 'NOT_COORDINATOR_FOR_GROUP',
 };
 
-const login = new Set(['SASL_AUTHENTICATION_FAILED', 'UNSUPPORTED_SASL_MECHANISM', 'ILLEGAL_SASL_STATE']);
+const saslErrorCodes = new Set(['SASL_AUTHENTICATION_FAILED', 'UNSUPPORTED_SASL_MECHANISM', 'ILLEGAL_SASL_STATE']);
 
 /**
  * Translates an error. The client has already exhausted its retries, so a retriable failure is wrapped in
@@ -47,7 +47,7 @@ export function failureOf(error: KafkaError): KafkaJSError {
   }
   if (code === 'NETWORK_EXCEPTION') return new KafkaJSConnectionError(message, addressIn(cause));
   if (code === 'REQUEST_TIMED_OUT') return new KafkaJSRequestTimeoutError(message);
-  if (login.has(code)) return new KafkaJSSASLAuthenticationError(message, { cause: error });
+  if (saslErrorCodes.has(code)) return new KafkaJSSASLAuthenticationError(message, { cause: error });
   if (!(code in ErrorCode)) {
     return retriable
       ? new KafkaJSError(message, { cause: error })

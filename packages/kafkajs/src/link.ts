@@ -37,8 +37,8 @@ export class Link {
   async #open(): Promise<Kafka> {
     const { config, retry } = this.#settings;
     const requestListener: RequestListener = {
-      onSent: (exchange) => this.#watchers.forEach((one) => one.onSent?.(exchange)),
-      onCompleted: (exchange) => this.#watchers.forEach((one) => one.onCompleted?.(exchange)),
+      onSent: (event) => this.#watchers.forEach((one) => one.onSent?.(event)),
+      onCompleted: (event) => this.#watchers.forEach((one) => one.onCompleted?.(event)),
     };
     const kafka = new Kafka({ ...(await clientOptions(this.#settings)), requestListener });
     try {

@@ -51,12 +51,12 @@ export function networkWatcher(owner: Owner, listeners: object, clientId = 'kafk
   };
   return {
     onSent: ({ host, port }) => queued(`${host}:${port}`, 1),
-    onCompleted: (exchange) => {
-      const { host, port, sentAt, completedAt = 0, error } = exchange;
+    onCompleted: (event) => {
+      const { host, port, sentAt, completedAt = 0, error } = event;
       if (sentAt === undefined) return;
       const broker = `${host}:${port}`;
       queued(broker, -1);
-      const about = { ...requestOf(exchange, sentAt), broker, clientId, correlationId: correlationId++ };
+      const about = { ...requestOf(event, sentAt), broker, clientId, correlationId: correlationId++ };
       if (error === undefined) {
         events.emit(`${owner}.network.request`, { ...about, duration: completedAt - sentAt, size: 0 });
       } else if ((error as { readonly code?: string }).code === 'timeout') {

@@ -60,8 +60,8 @@ export interface Mechanism {
   authenticationProvider: (args: AuthenticationProviderArgs) => Authenticator;
 }
 
-export function loginOf(sasl: SASLOptions | Mechanism, logger: Logger): SaslOptions {
-  if ('authenticationProvider' in sasl) return pluginLogin(sasl, logger);
+export function saslOptionsOf(sasl: SASLOptions | Mechanism, logger: Logger): SaslOptions {
+  if ('authenticationProvider' in sasl) return pluginMechanism(sasl, logger);
   const { mechanism } = sasl;
   switch (mechanism) {
     case 'oauthbearer':
@@ -83,38 +83,38 @@ export function loginOf(sasl: SASLOptions | Mechanism, logger: Logger): SaslOpti
   }
 }
 
-interface Question {
+interface PendingRequest {
   readonly bytes: Buffer;
-  readonly answered: (bytes: Buffer) => void;
+  readonly onResponse: (bytes: Buffer) => void;
 }
 
 /** Bridges a plugin, which pushes requests through a callback, to the generator from which the client pulls them. */
-function pluginLogin({ mechanism, authenticationProvider }: Mechanism, logger: Logger): SaslOptions {
+function pluginMechanism({ mechanism, authenticationProvider }: Mechanism, logger: Logger): SaslOptions {
   return {
     mechanism: mechanism.toUpperCase(),
     async *authenticate({ host, port }) {
-      let asked = Promise.withResolvers<Question | undefined>();
+      let pending = Promise.withResolvers<PendingRequest | undefined>();
       const saslAuthenticate = async <Result>({
         request,
         response,
       }: SaslAuthenticateArgs<Result>): Promise<Result | void> => {
         const bytes = (await request.encode()).subarray(4);
-        const answer = await new Promise<Buffer>((answered) => asked.resolve({ bytes, answered }));
+        const reply = await new Promise<Buffer>((onResponse) => pending.resolve({ bytes, onResponse }));
         if (response === undefined) return;
         const length = Buffer.alloc(4);
-        length.writeInt32BE(answer.length);
-        return response.parse(await response.decode(Buffer.concat([length, answer])));
+        length.writeInt32BE(reply.length);
+        return response.parse(await response.decode(Buffer.concat([length, reply])));
       };
       const args = { host, port, logger: logger.namespace(`SaslAuthenticator-${mechanism}`), saslAuthenticate };
       authenticationProvider(args)
         .authenticate()
         .then(
-          () => asked.resolve(undefined),
-          (error: unknown) => asked.reject(error),
+          () => pending.resolve(undefined),
+          (error: unknown) => pending.reject(error),
         );
-      for (let next = await asked.promise; next !== undefined; next = await asked.promise) {
-        asked = Promise.withResolvers();
-        next.answered(yield next.bytes);
+      for (let next = await pending.promise; next !== undefined; next = await pending.promise) {
+        pending = Promise.withResolvers();
+        next.onResponse(yield next.bytes);
       }
     },
   };

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import type { KafkaOptions } from '@tidelog/client';
 import type { LoggerOptions } from './logger.ts';
-import { loginOf, type Mechanism, type SASLOptions } from './sasl.ts';
+import { saslOptionsOf, type Mechanism, type SASLOptions } from './sasl.ts';
 import { clientLogger, type Logger } from './logger.ts';
 
 /** Returns the bootstrap addresses. Called each time a producer, consumer or admin client connects. */
@@ -136,7 +136,7 @@ export async function clientOptions(settings: ClientSettings): Promise<KafkaOpti
     openStream:
       socketFactory &&
       (({ host, port, tls }, onConnect) => socketFactory({ host, port, ssl: tls as ConnectionOptions, onConnect })),
-    sasl: sasl && loginOf(sasl, logger),
+    sasl: sasl && saslOptionsOf(sasl, logger),
     clientId,
     requestTimeoutMs: requestTimeout,
     connectTimeoutMs: connectionTimeout,

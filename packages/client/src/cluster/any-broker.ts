@@ -14,60 +14,60 @@ export interface AnyBrokerOptions {
   readonly known: () => Iterable<Endpoint>;
 }
 
-export interface AskAnyOptions {
+export interface AnyBrokerRequestOptions {
   /** True for read-only requests: if a broker does not respond within `hedgeMs`, the next one is tried too. */
   readonly hedged: boolean;
 }
 
 const hedgeMs: Millis = 1000;
 /** How long the cluster must be unreachable before one warning is logged. A quick restart logs nothing. */
-const tellAfterMs: Millis = 5000;
+const warnAfterMs: Millis = 5000;
 
 export class AnyBroker {
   readonly #options: AnyBrokerOptions;
   #last: Endpoint | undefined;
-  #silence: { readonly since: Millis; isTold: boolean } | undefined;
+  #outage: { readonly since: Millis; isLogged: boolean } | undefined;
 
   constructor(options: AnyBrokerOptions) {
     this.#options = options;
   }
 
   /** Resolves with the first response. Rejects if no broker is reachable or the request cannot be retried. */
-  ask<T>(send: (endpoint: Endpoint) => Promise<T>, { hedged }: AskAnyOptions): Promise<T> {
+  send<T>(send: (endpoint: Endpoint) => Promise<T>, { hedged }: AnyBrokerRequestOptions): Promise<T> {
     const { clock, timers } = this.#options.world;
-    const askedAt = clock.monotonic();
+    const startedAt = clock.monotonic();
     const candidates = this.#candidates();
     return new Promise((resolve, reject) => {
       let next = 0;
-      let asked = 0;
+      let pending = 0;
       let isSettled = false;
-      const askNext = (): void => {
+      const tryNext = (): void => {
         const endpoint = candidates[next++];
         if (endpoint === undefined || isSettled) return;
-        asked++;
-        const hedge = hedged ? timers.after(hedgeMs, askNext) : undefined;
-        const onAnswer = (answer: T): void => {
+        pending++;
+        const hedge = hedged ? timers.after(hedgeMs, tryNext) : undefined;
+        const onResponse = (response: T): void => {
           hedge?.cancel();
           isSettled = true;
           this.#last = endpoint;
-          this.#silence = undefined;
-          resolve(answer);
+          this.#outage = undefined;
+          resolve(response);
         };
         const onFailure = (error: unknown): void => {
           hedge?.cancel();
-          asked--;
+          pending--;
           if (this.#last === endpoint) this.#last = undefined;
-          if (!isLost(error, hedged)) {
+          if (!canTryNext(error, hedged)) {
             isSettled = true;
             reject(error);
             return;
           }
-          if (next < candidates.length) askNext();
-          else if (asked === 0) reject(this.#unreachable(error, askedAt));
+          if (next < candidates.length) tryNext();
+          else if (pending === 0) reject(this.#unreachable(error, startedAt));
         };
-        send(endpoint).then(onAnswer, onFailure);
+        send(endpoint).then(onResponse, onFailure);
       };
-      askNext();
+      tryNext();
     });
   }
 
@@ -82,15 +82,15 @@ export class AnyBroker {
     });
   }
 
-  #unreachable(cause: unknown, askedAt: Millis): KafkaError {
+  #unreachable(cause: unknown, startedAt: Millis): KafkaError {
     const { bootstrap, logger, world } = this.#options;
     const list = bootstrap.map(({ host, port }) => `${host}:${port}`).join(', ');
     const detail = cause instanceof Error ? ` (${cause.message})` : '';
-    const questions = 'Check that the cluster is running, and check the address and the TLS and SASL settings';
-    const text = `Cannot reach any broker at ${list}${detail}. ${questions}`;
-    this.#silence ??= { since: askedAt, isTold: false };
-    if (!this.#silence.isTold && world.clock.monotonic() - this.#silence.since >= tellAfterMs) {
-      this.#silence.isTold = true;
+    const advice = 'Check that the cluster is running, and check the address and the TLS and SASL settings';
+    const text = `Cannot reach any broker at ${list}${detail}. ${advice}`;
+    this.#outage ??= { since: startedAt, isLogged: false };
+    if (!this.#outage.isLogged && world.clock.monotonic() - this.#outage.since >= warnAfterMs) {
+      this.#outage.isLogged = true;
       logger.warn({}, text);
     }
     return new KafkaError('NETWORK_EXCEPTION', text, { cause });
@@ -101,7 +101,7 @@ export class AnyBroker {
 const sameEverywhere: readonly NetworkErrorCode[] = ['unsupportedVersion', 'authentication'];
 
 /** Returns true if the request may be sent to another broker: it had no effect, or it is safe to repeat. */
-function isLost(error: unknown, isRead: boolean): boolean {
+function canTryNext(error: unknown, isRead: boolean): boolean {
   if (!(error instanceof NetworkError)) return false;
   return error.code === 'connect' || error.code === 'protocol' || (isRead && !sameEverywhere.includes(error.code));
 }

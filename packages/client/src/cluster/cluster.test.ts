@@ -20,8 +20,8 @@ afterAll(async () => await servers[Symbol.asyncDispose]());
 
 async function createTopic({ cluster }: Kafka, name: string): Promise<void> {
   const topics = [{ name, numPartitions: 3, replicationFactor: 3, assignments: [], configs: [] }];
-  const answer = await cluster.request(routeTo.controller, CreateTopics, { topics, timeoutMs: 30_000 });
-  expect(answer.topics[0]?.errorCode).toBe(ErrorCode.NONE);
+  const response = await cluster.request(routeTo.controller, CreateTopics, { topics, timeoutMs: 30_000 });
+  expect(response.topics[0]?.errorCode).toBe(ErrorCode.NONE);
 }
 
 const endOf = (name: string, partition: number) => ({
@@ -38,8 +38,8 @@ test('retries a request on the new partition leader after the old leader is kill
   expect(topic.partitions).toHaveLength(3);
   const leader = topic.partitions[0]?.leaderId ?? 0;
   servers.kill(leader);
-  const answer = await cluster.request(routeTo.leader('moves', 0), ListOffsets, endOf('moves', 0));
-  expect(answer.topics[0]?.partitions[0]).toMatchObject({ errorCode: ErrorCode.NONE, offset: 0 });
+  const response = await cluster.request(routeTo.leader('moves', 0), ListOffsets, endOf('moves', 0));
+  expect(response.topics[0]?.partitions[0]).toMatchObject({ errorCode: ErrorCode.NONE, offset: 0 });
   expect(cluster.metadata.image.leaderOf('moves', 0)?.nodeId).not.toBe(leader);
   await servers.restart(leader);
 });
@@ -108,9 +108,9 @@ test('times out with the bootstrap address in the message when the cluster is un
 test('aborting the signal rejects a pending call immediately with the abort reason', async () => {
   await using kafka = new Kafka('127.0.0.1:1');
   const abort = new AbortController();
-  const asked = kafka.cluster.topicMetadata('t', { signal: abort.signal });
+  const pending = kafka.cluster.topicMetadata('t', { signal: abort.signal });
   abort.abort(new Error('no longer needed'));
-  await expect(asked).rejects.toThrow('no longer needed');
+  await expect(pending).rejects.toThrow('no longer needed');
   await expect(kafka.cluster.topicMetadata('t', { signal: abort.signal })).rejects.toThrow('no longer needed');
 });
 
@@ -128,11 +128,11 @@ test('topicMetadata rejects for an unknown topic and auto-creates it when create
 
 test('topicMetadata waits for a topic that is being created, even if the process stalls', async () => {
   const world = createNodeWorld();
-  let stoodStillMs = 0;
-  const clock = { wall: () => world.clock.wall(), monotonic: () => world.clock.monotonic() + stoodStillMs };
+  let stalledMs = 0;
+  const clock = { wall: () => world.clock.wall(), monotonic: () => world.clock.monotonic() + stalledMs };
   await using kafka = new Kafka({ brokers: servers.bootstrap, world: { ...world, clock } });
   const topic = kafka.cluster.topicMetadata('late');
-  stoodStillMs = 20_000;
+  stalledMs = 20_000;
   await using other = new Kafka(servers.bootstrap);
   await other.admin.createTopics({ late: {} });
   expect((await topic).name).toBe('late');

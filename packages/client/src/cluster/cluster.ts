@@ -2,14 +2,14 @@
 import type { Logger, Millis, World } from '@tidelog/core';
 import type { ConnectionSecurity, Endpoint, RequestFor } from '@tidelog/net';
 import { ErrorCode, FindCoordinator, Metadata, type Api, type ResponseOf } from '@tidelog/protocol';
-import { asKafkaError, isRetriableError, KafkaError, brokerError } from '../kafka-error.ts';
+import { asKafkaError, brokerError, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { AnyBroker } from './any-broker.ts';
+import { ConnectionPool, type ConnectionPurpose } from './connection-pool.ts';
 import { Coordinators, type Coordinator } from './coordinators.ts';
 import type { Topic } from './core/cluster-image.ts';
 import { codesOf, isTransient } from './core/error-codes.ts';
-import { Links, type ConnectionPurpose } from './links.ts';
 import { MetadataCache } from './metadata-cache.ts';
-import { watched, type RequestListener } from './request-event.ts';
+import { sendObserved, type RequestListener } from './request-event.ts';
 import { RetryDeadline, untilAborted, within } from './retry-deadline.ts';
 import { describeTarget, type RequestTarget } from './target.ts';
 
@@ -124,7 +124,7 @@ const defaults = { timeoutMs: 60_000, requestTimeoutMs: 30_000, metadataMaxAgeMs
  * response.
  */
 const unknownTopicMs: Millis = 5000;
-const unknownTopicAnswers = 8;
+const unknownTopicResponses = 8;
 
 /**
  * The low-level client, available as `kafka.cluster`. It routes a request to the right broker, manages connections,
@@ -148,7 +148,7 @@ export class Cluster implements AsyncDisposable {
   /** The default time limit for one attempt, in milliseconds (request.timeout.ms). */
   readonly requestTimeoutMs: Millis;
   readonly #options: ClusterOptions;
-  readonly #links: Links;
+  readonly #connections: ConnectionPool;
   readonly #any: AnyBroker;
   readonly #coordinators: Coordinators;
 
@@ -165,14 +165,14 @@ export class Cluster implements AsyncDisposable {
       at: (host: string, port: number) => this.metadata.image.identityAt(host, port),
       onMismatch: () => this.metadata.image.clearBrokers(),
     };
-    this.#links = new Links({ world, logger, clientId, security, expected, ...times });
+    this.#connections = new ConnectionPool({ world, logger, clientId, security, expected, ...times });
     this.metadata = new MetadataCache({
       world,
       maxAgeMs: options.metadataMaxAgeMs ?? defaults.metadataMaxAgeMs,
-      ask: (request) => this.#askAny(Metadata, request),
+      send: (request) => this.#sendToAny(Metadata, request),
     });
     this.#any = new AnyBroker({ world, logger, bootstrap, known: () => this.metadata.image.brokers.values() });
-    this.#coordinators = new Coordinators((request) => this.#askAny(FindCoordinator, request));
+    this.#coordinators = new Coordinators((request) => this.#sendToAny(FindCoordinator, request));
   }
 
   /**
@@ -193,7 +193,7 @@ export class Cluster implements AsyncDisposable {
     try {
       return await untilAborted(this.#send(target, api, request, options), options.signal);
     } catch (error) {
-      throw this.#explain(error);
+      throw this.#toKafkaError(error);
     }
   }
 
@@ -206,9 +206,9 @@ export class Cluster implements AsyncDisposable {
   ): Promise<void> {
     try {
       const endpoint = this.#known(target) ?? (await this.#find(target));
-      await this.#links.to(endpoint, purpose).post(api, request);
+      await this.#connections.to(endpoint, purpose).post(api, request);
     } catch (error) {
-      throw this.#explain(error);
+      throw this.#toKafkaError(error);
     }
   }
 
@@ -226,27 +226,27 @@ export class Cluster implements AsyncDisposable {
     options: RequestOptions = {},
   ): Promise<ResponseOf<A>> {
     const { retryOn = isTransient, requestTimeoutMs = this.requestTimeoutMs } = options;
-    const patience = this.retryDeadline(options);
+    const deadline = this.retryDeadline(options);
     for (;;) {
-      const attempt = { ...options, requestTimeoutMs: Math.min(requestTimeoutMs, patience.remainingMs) };
-      let answer: ResponseOf<A> | undefined;
+      const attempt = { ...options, requestTimeoutMs: Math.min(requestTimeoutMs, deadline.remainingMs) };
+      let response: ResponseOf<A> | undefined;
       try {
-        answer = await this.requestOnce(target, api, request, attempt);
-        const code = codesOf(answer).find(retryOn);
-        if (code === undefined) return answer;
-        patience.recordFailure(brokerError(api.name, code));
+        response = await this.requestOnce(target, api, request, attempt);
+        const code = codesOf(response).find(retryOn);
+        if (code === undefined) return response;
+        deadline.recordFailure(brokerError(api.name, code));
         this.invalidate(target);
       } catch (error) {
         if (!isRetriableError(error)) throw error;
-        patience.recordFailure(error);
+        deadline.recordFailure(error);
         this.invalidate(target);
       }
-      if (await patience.backOff()) {
+      if (await deadline.backOff()) {
         options.onRetry?.();
         continue;
       }
-      if (answer !== undefined) return answer;
-      throw patience.timedOut(`${api.name} to ${describeTarget(target)}`);
+      if (response !== undefined) return response;
+      throw deadline.timedOut(`${api.name} to ${describeTarget(target)}`);
     }
   }
 
@@ -256,16 +256,16 @@ export class Cluster implements AsyncDisposable {
    * @throws {KafkaError} `TIMED_OUT` if no broker responds in time, `SASL_AUTHENTICATION_FAILED`, or `CLOSED`.
    */
   async connect({ topics = [], ...options }: ConnectOptions = {}): Promise<void> {
-    const patience = this.retryDeadline(options);
+    const deadline = this.retryDeadline(options);
     for (;;) {
       try {
-        return await patience.until(this.metadata.refresh(topics));
+        return await deadline.until(this.metadata.refresh(topics));
       } catch (error) {
-        patience.signal?.throwIfAborted();
-        const failure = this.#explain(error);
+        deadline.signal?.throwIfAborted();
+        const failure = this.#toKafkaError(error);
         if (!isRetriableError(failure)) throw failure;
-        patience.recordFailure(failure);
-        if (!(await patience.backOff())) throw patience.timedOut('Fetching cluster metadata');
+        deadline.recordFailure(failure);
+        if (!(await deadline.backOff())) throw deadline.timedOut('Fetching cluster metadata');
       }
     }
   }
@@ -280,18 +280,18 @@ export class Cluster implements AsyncDisposable {
   async topicMetadata(name: string, { create = false, ...options }: TopicMetadataOptions = {}): Promise<Topic> {
     const known = this.metadata.topic(name);
     if (known !== undefined) return known;
-    const patience = this.retryDeadline(options);
-    const unknownFor = this.retryDeadline({ timeoutMs: Math.min(patience.remainingMs, unknownTopicMs) });
-    for (let answers = 1; ; answers++) {
-      const failure = await this.#lookFor(name, create, patience);
+    const deadline = this.retryDeadline(options);
+    const unknownFor = this.retryDeadline({ timeoutMs: Math.min(deadline.remainingMs, unknownTopicMs) });
+    for (let responses = 1; ; responses++) {
+      const failure = await this.#fetchTopic(name, create, deadline);
       const found = this.metadata.topic(name);
       if (found !== undefined) return found;
       if (!isRetriableError(failure)) throw failure;
       const isUnknown = failure instanceof KafkaError && failure.code === 'UNKNOWN_TOPIC_OR_PARTITION';
-      if (isUnknown && unknownFor.remainingMs === 0 && answers >= unknownTopicAnswers) throw failure;
-      patience.recordFailure(failure);
-      if (!(await patience.backOff()))
-        throw isUnknown ? failure : patience.timedOut(`Fetching metadata for topic ${name}`);
+      if (isUnknown && unknownFor.remainingMs === 0 && responses >= unknownTopicResponses) throw failure;
+      deadline.recordFailure(failure);
+      if (!(await deadline.backOff()))
+        throw isUnknown ? failure : deadline.timedOut(`Fetching metadata for topic ${name}`);
     }
   }
 
@@ -304,7 +304,7 @@ export class Cluster implements AsyncDisposable {
     try {
       return await this.#coordinators.of('group', groupId);
     } catch (error) {
-      throw this.#explain(error);
+      throw this.#toKafkaError(error);
     }
   }
 
@@ -315,24 +315,24 @@ export class Cluster implements AsyncDisposable {
     retry,
   }: Pick<RequestOptions, 'timeoutMs' | 'signal' | 'retry'> = {}): RetryDeadline {
     const { world, retryBackoffMs: baseMs = 100, retryBackoffMaxMs: maxMs = 1000 } = this.#options;
-    const wholeMs = timeoutMs ?? this.#options.timeoutMs ?? defaults.timeoutMs;
-    return new RetryDeadline({ world, timeoutMs: wholeMs, signal, retry, backoff: { baseMs, maxMs } });
+    const totalMs = timeoutMs ?? this.#options.timeoutMs ?? defaults.timeoutMs;
+    return new RetryDeadline({ world, timeoutMs: totalMs, signal, retry, backoff: { baseMs, maxMs } });
   }
 
   /** Closes the connections of one purpose and fails their in-flight requests. The next request reconnects. */
   closeConnections(purpose: ConnectionPurpose): void {
-    this.#links.hangUp(purpose);
+    this.#connections.closePurpose(purpose);
   }
 
   /** True after {@link close} was called. */
   get isClosed(): boolean {
-    return this.#links.isClosed;
+    return this.#connections.isClosed;
   }
 
   /** Closes all connections. Pending and later requests reject with `CLOSED`. */
   close(): void {
     this.metadata.close();
-    this.#links.close();
+    this.#connections.close();
   }
 
   /** Calls {@link close} at the end of an `await using` block. */
@@ -351,7 +351,7 @@ export class Cluster implements AsyncDisposable {
     const sendTo = (endpoint: Endpoint): Promise<ResponseOf<A>> => this.#exchange(endpoint, api, request, options);
     const known = this.#known(target);
     if (known !== undefined) return sendTo(known);
-    const found = target.kind === 'any' ? this.#any.ask(sendTo, { hedged: false }) : this.#find(target).then(sendTo);
+    const found = target.kind === 'any' ? this.#any.send(sendTo, { hedged: false }) : this.#find(target).then(sendTo);
     return within(this.world, requestTimeoutMs, found);
   }
 
@@ -388,7 +388,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Marks the cached route to a target as stale, so that the next request looks up the broker again. */
   invalidate(target: RequestTarget): void {
-    if (target.kind === 'coordinator') this.#coordinators.forget(target.type, target.key);
+    if (target.kind === 'coordinator') this.#coordinators.invalidate(target.type, target.key);
     else if (target.kind === 'leader') this.metadata.invalidate(target.topic);
     else if (target.kind === 'controller') this.metadata.invalidate();
     // Broker addresses rarely change. Keep using the old one during the refresh, which preserves request order.
@@ -396,19 +396,19 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Fetches a topic's metadata once. Returns the error to report if the topic is still unknown afterwards. */
-  async #lookFor(name: string, create: boolean, patience: RetryDeadline): Promise<unknown> {
+  async #fetchTopic(name: string, create: boolean, deadline: RetryDeadline): Promise<unknown> {
     try {
-      await patience.until(within(this.world, patience.remainingMs, this.metadata.refresh([name], { create })));
+      await deadline.until(within(this.world, deadline.remainingMs, this.metadata.refresh([name], { create })));
       const code = this.metadata.image.errorOf(name) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
       return brokerError(`Cannot find topic ${name}`, code);
     } catch (error) {
-      patience.signal?.throwIfAborted();
-      return this.#explain(error);
+      deadline.signal?.throwIfAborted();
+      return this.#toKafkaError(error);
     }
   }
 
-  #askAny<A extends Api>(api: A, request: RequestFor<A>): Promise<ResponseOf<A>> {
-    return this.#any.ask((endpoint) => this.#exchange(endpoint, api, request, { purpose: 'general' }), {
+  #sendToAny<A extends Api>(api: A, request: RequestFor<A>): Promise<ResponseOf<A>> {
+    return this.#any.send((endpoint) => this.#exchange(endpoint, api, request, { purpose: 'general' }), {
       hedged: true,
     });
   }
@@ -426,14 +426,14 @@ export class Cluster implements AsyncDisposable {
     const { purpose } = options;
     const { requestListener, world } = this.#options;
     const send = (body: RequestFor<A>): Promise<ResponseOf<A>> => {
-      return this.#links.to(endpoint, purpose).send(api, body, options);
+      return this.#connections.to(endpoint, purpose).send(api, body, options);
     };
     if (requestListener === undefined) return send(request);
-    const isCanceled = (): boolean => !this.#links.has(purpose);
-    return watched({ world, requestListener, api, endpoint, request, isCanceled }, send);
+    const isCanceled = (): boolean => !this.#connections.has(purpose);
+    return sendObserved({ world, requestListener, api, endpoint, request, isCanceled }, send);
   }
 
-  #explain(error: unknown): unknown {
+  #toKafkaError(error: unknown): unknown {
     if (this.isClosed) return new KafkaError('CLOSED', 'The client is closed', { cause: error });
     return asKafkaError(error);
   }

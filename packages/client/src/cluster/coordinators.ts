@@ -4,7 +4,7 @@ import { throwIfError, KafkaError } from '../kafka-error.ts';
 import type { CoordinatorType } from './target.ts';
 
 /** Sends a FindCoordinator request to any broker. The body depends on the API version. */
-export type AskCoordinators = (
+export type SendFindCoordinator = (
   request: (version: number) => { keyType: number; key?: string; coordinatorKeys?: string[] },
 ) => Promise<ResponseOf<typeof FindCoordinator>>;
 
@@ -21,12 +21,12 @@ export interface Coordinator {
 }
 
 export class Coordinators {
-  readonly #ask: AskCoordinators;
-  readonly #asked = new Map<string, Promise<Coordinator>>();
+  readonly #send: SendFindCoordinator;
+  readonly #pending = new Map<string, Promise<Coordinator>>();
   readonly #known = new Map<string, Coordinator>();
 
-  constructor(ask: AskCoordinators) {
-    this.#ask = ask;
+  constructor(send: SendFindCoordinator) {
+    this.#send = send;
   }
 
   /** Returns the cached coordinator without sending a request. */
@@ -39,34 +39,34 @@ export class Coordinators {
     const id = idOf(kind, key);
     const known = this.#known.get(id);
     if (known !== undefined) return known;
-    let asked = this.#asked.get(id);
-    if (asked === undefined) {
-      asked = this.#find(kind, key);
-      this.#asked.set(id, asked);
+    let pending = this.#pending.get(id);
+    if (pending === undefined) {
+      pending = this.#find(kind, key);
+      this.#pending.set(id, pending);
     }
-    const isCurrent = (): boolean => this.#asked.get(id) === asked;
+    const isCurrent = (): boolean => this.#pending.get(id) === pending;
     try {
-      const found = await asked;
+      const found = await pending;
       if (isCurrent()) this.#known.set(id, found);
       return found;
     } finally {
-      if (isCurrent()) this.#asked.delete(id);
+      if (isCurrent()) this.#pending.delete(id);
     }
   }
 
-  forget(kind: CoordinatorType, key: string): void {
+  invalidate(kind: CoordinatorType, key: string): void {
     this.#known.delete(idOf(kind, key));
-    this.#asked.delete(idOf(kind, key));
+    this.#pending.delete(idOf(kind, key));
   }
 
   async #find(kind: CoordinatorType, key: string): Promise<Coordinator> {
     const keyType = keyTypes[kind];
-    const answer = await this.#ask((version) =>
+    const response = await this.#send((version) =>
       version >= 4 ? { keyType, coordinatorKeys: [key] } : { keyType, key },
     );
     const what = `Cannot find the coordinator for ${kind} ${key}`;
-    throwIfError(what, answer.errorCode, answer.errorMessage);
-    const found = answer.coordinators.length > 0 ? answer.coordinators.find((one) => one.key === key) : answer;
+    throwIfError(what, response.errorCode, response.errorMessage);
+    const found = response.coordinators.length > 0 ? response.coordinators.find((one) => one.key === key) : response;
     if (found === undefined)
       throw new KafkaError('PROTOCOL_ERROR', `${what}: the FindCoordinator response has no entry for it`);
     throwIfError(what, found.errorCode, found.errorMessage);

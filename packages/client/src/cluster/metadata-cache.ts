@@ -7,7 +7,7 @@ export interface MetadataCacheOptions {
   readonly world: World;
   /** metadata.max.age.ms */
   readonly maxAgeMs: Millis;
-  readonly ask: (request: RequestInputOf<typeof Metadata>) => Promise<ResponseOf<typeof Metadata>>;
+  readonly send: (request: RequestInputOf<typeof Metadata>) => Promise<ResponseOf<typeof Metadata>>;
 }
 
 export interface RefreshOptions {
@@ -37,7 +37,7 @@ export class MetadataCache {
   /** Topics accessed since the last periodic refresh. The next periodic refresh evicts all others. */
   readonly #used = new Set<string>();
   /** Topics whose cached leaders are stale. `undefined` stands for the broker list and the controller. */
-  readonly #doubted = new Set<string | undefined>();
+  readonly #stale = new Set<string | undefined>();
   /** The queued refreshes, keyed by whether they allow topic auto-creation. */
   readonly #next = new Map<boolean, Round>();
   #running: Promise<void> = Promise.resolve();
@@ -56,12 +56,12 @@ export class MetadataCache {
 
   /** Marks a topic's leaders as stale. Without a topic, marks the broker list and the controller as stale. */
   invalidate(topic?: string): void {
-    this.#doubted.add(topic);
+    this.#stale.add(topic);
   }
 
   /** Returns true if {@link invalidate} was called for the topic since its last refresh. */
   isStale(topic?: string): boolean {
-    return this.#doubted.has(topic);
+    return this.#stale.has(topic);
   }
 
   /** Fetches metadata for the given topics. Unknown topics do not cause a rejection; see `image.errorOf`. */
@@ -76,8 +76,8 @@ export class MetadataCache {
 
   /** Fetches metadata for those of the given topics that are stale or not cached. */
   async ensureFresh(names: Iterable<string>): Promise<void> {
-    const unsure = [...names].filter((name) => this.isStale(name) || this.topic(name) === undefined);
-    if (unsure.length > 0) await this.refresh(unsure);
+    const missing = [...names].filter((name) => this.isStale(name) || this.topic(name) === undefined);
+    if (missing.length > 0) await this.refresh(missing);
   }
 
   /** Fetches metadata for all topics in the cluster. */
@@ -117,15 +117,15 @@ export class MetadataCache {
 
   async #run({ names, isComplete, mayCreate }: Round): Promise<void> {
     const topics = isComplete ? null : [...names].map((name) => ({ name, topicId: zeroUuid }));
-    const answer = await this.#options.ask({ topics, allowAutoTopicCreation: mayCreate });
-    if (answer.errorCode === ErrorCode.REBOOTSTRAP_REQUIRED) {
+    const response = await this.#options.send({ topics, allowAutoTopicCreation: mayCreate });
+    if (response.errorCode === ErrorCode.REBOOTSTRAP_REQUIRED) {
       this.image.clearBrokers();
       const text = 'The broker returned REBOOTSTRAP_REQUIRED; the client will reconnect to the bootstrap addresses';
       throw new KafkaError('REBOOTSTRAP_REQUIRED', text, { retriable: true });
     }
-    if (answer.errorCode !== ErrorCode.NONE) throw brokerError('Cannot fetch cluster metadata', answer.errorCode);
-    this.image.update(answer, { complete: isComplete });
-    for (const name of isComplete ? [...this.#doubted] : [undefined, ...names]) this.#doubted.delete(name);
+    if (response.errorCode !== ErrorCode.NONE) throw brokerError('Cannot fetch cluster metadata', response.errorCode);
+    this.image.update(response, { complete: isComplete });
+    for (const name of isComplete ? [...this.#stale] : [undefined, ...names]) this.#stale.delete(name);
     // A partial refresh must not postpone the periodic refresh of the other topics.
     if (isComplete || this.#timer === undefined) this.#refreshLater();
     for (const listener of this.#listeners) listener();

@@ -34,12 +34,12 @@ export interface RequestEvent {
 /** Observes the client's requests. The methods are called synchronously and must not throw. */
 export interface RequestListener {
   /** Called just before a request is written to the connection. */
-  onSent?(exchange: RequestEvent): void;
+  onSent?(event: RequestEvent): void;
   /** Called when a response arrives or the request fails. */
-  onCompleted?(exchange: RequestEvent): void;
+  onCompleted?(event: RequestEvent): void;
 }
 
-export interface WatchedRequest<A extends Api> {
+export interface ObservedRequest<A extends Api> {
   readonly world: World;
   readonly requestListener: RequestListener;
   readonly api: A;
@@ -48,24 +48,24 @@ export interface WatchedRequest<A extends Api> {
   readonly isCanceled: () => boolean;
 }
 
-export async function watched<A extends Api>(
-  { world, requestListener, api, endpoint, request, isCanceled }: WatchedRequest<A>,
+export async function sendObserved<A extends Api>(
+  { world, requestListener, api, endpoint, request, isCanceled }: ObservedRequest<A>,
   send: (request: RequestFor<A>) => Promise<ResponseOf<A>>,
 ): Promise<ResponseOf<A>> {
   const { nodeId, host, port } = endpoint;
-  let exchange: RequestEvent = { api, nodeId, host, port, createdAt: world.clock.wall() };
+  let event: RequestEvent = { api, nodeId, host, port, createdAt: world.clock.wall() };
   const sent = (version: number): RequestInputOf<A> => {
     const body = requestFor(request, version);
-    exchange = { ...exchange, version, request: body, sentAt: world.clock.wall() };
-    requestListener.onSent?.(exchange);
+    event = { ...event, version, request: body, sentAt: world.clock.wall() };
+    requestListener.onSent?.(event);
     return body;
   };
   try {
     const response = await send(sent);
-    requestListener.onCompleted?.({ ...exchange, response, completedAt: world.clock.wall() });
+    requestListener.onCompleted?.({ ...event, response, completedAt: world.clock.wall() });
     return response;
   } catch (error) {
-    requestListener.onCompleted?.({ ...exchange, error, completedAt: world.clock.wall(), isCanceled: isCanceled() });
+    requestListener.onCompleted?.({ ...event, error, completedAt: world.clock.wall(), isCanceled: isCanceled() });
     throw error;
   }
 }

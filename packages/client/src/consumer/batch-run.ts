@@ -4,7 +4,7 @@ import { callHandler } from '../telemetry/tracing.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { batchOf, messagesOf, type MessageBatch } from './message-batch.ts';
 import type { Message } from './message.ts';
-import type { HandedOut, PartitionBuffer } from './partition-buffer.ts';
+import type { RecordLease, PartitionBuffer } from './partition-buffer.ts';
 import { RunLoop } from './run-loop.ts';
 
 /** Options for `Consumer.runBatches`. */
@@ -39,16 +39,16 @@ export class ConsumerBatch<M> implements MessageBatch<M> {
   readonly messages: readonly M[];
   /** The consumer lag after this batch: how many records follow its last message, as of the last fetch. */
   readonly lag: number;
-  readonly #handedOut: HandedOut;
-  #isLeft = false;
+  readonly #lease: RecordLease;
+  #redelivers = false;
 
   /** @internal */
-  constructor({ topic, partition, messages, lag }: MessageBatch<M>, handedOut: HandedOut) {
+  constructor({ topic, partition, messages, lag }: MessageBatch<M>, lease: RecordLease) {
     this.topic = topic;
     this.partition = partition;
     this.messages = messages;
     this.lag = lag;
-    this.#handedOut = handedOut;
+    this.#lease = lease;
   }
 
   /** Iterates over {@link messages}. */
@@ -58,39 +58,39 @@ export class ConsumerBatch<M> implements MessageBatch<M> {
 
   /** True if the partition was revoked or a seek moved its position. The handler should skip the remaining messages. */
   get isStale(): boolean {
-    return this.#handedOut.isStale;
+    return this.#lease.isStale;
   }
 
   /** Marks all messages up to and including `offset` as processed, even if the handler later throws. */
   markProcessed(offset: number): void {
-    this.#handedOut.finish(offset);
+    this.#lease.finish(offset);
   }
 
   /** Makes the consumer redeliver the messages not covered by {@link markProcessed} when the handler returns. */
   redeliverUnprocessed(): void {
-    this.#isLeft = true;
+    this.#redelivers = true;
   }
 
   /** @internal Called after the handler returns. */
   end(): void {
-    if (this.#isLeft) this.#handedOut.abandon();
-    else this.#handedOut.finish();
+    if (this.#redelivers) this.#lease.abandon();
+    else this.#lease.finish();
   }
 }
 
 export class BatchRun {
-  readonly #intake: ConsumerRuntime;
+  readonly #runtime: ConsumerRuntime;
   readonly #handler: BatchHandler<Message<unknown, unknown>>;
   readonly #maxMessages: number;
   readonly #loop: RunLoop;
   readonly #busy = new Set<PartitionBuffer>();
 
-  constructor({ logger }: Cluster, intake: ConsumerRuntime, handler: BatchHandler<never>, options: BatchRunOptions) {
+  constructor({ logger }: Cluster, runtime: ConsumerRuntime, handler: BatchHandler<never>, options: BatchRunOptions) {
     const { concurrency = 1, maxMessages = 500, signal } = options;
-    this.#intake = intake;
+    this.#runtime = runtime;
     this.#handler = handler as BatchHandler<unknown>;
     this.#maxMessages = maxMessages;
-    this.#loop = new RunLoop({ logger, intake, concurrency, signal });
+    this.#loop = new RunLoop({ logger, runtime, concurrency, signal });
   }
 
   run(): Promise<void> {
@@ -98,26 +98,26 @@ export class BatchRun {
   }
 
   #startNext(): boolean {
-    const handedOut = this.#intake.feeds.take(this.#maxMessages, (feed) => !this.#busy.has(feed));
-    if (handedOut === undefined) return false;
-    this.#busy.add(handedOut.feed);
-    this.#loop.begun();
-    void this.#handle(handedOut);
+    const lease = this.#runtime.buffers.take(this.#maxMessages, (buffer) => !this.#busy.has(buffer));
+    if (lease === undefined) return false;
+    this.#busy.add(lease.buffer);
+    this.#loop.onStarted();
+    void this.#handle(lease);
     return true;
   }
 
-  async #handle(handedOut: HandedOut): Promise<void> {
-    const { feed } = handedOut;
+  async #handle(lease: RecordLease): Promise<void> {
+    const { buffer } = lease;
     try {
-      const batch = new ConsumerBatch(batchOf(feed, await messagesOf(handedOut, this.#intake.onInvalid)), handedOut);
-      if (batch.messages.length > 0) await callHandler(this.#handler, batch, this.#intake.groupId);
+      const batch = new ConsumerBatch(batchOf(buffer, await messagesOf(lease, this.#runtime.onInvalid)), lease);
+      if (batch.messages.length > 0) await callHandler(this.#handler, batch, this.#runtime.groupId);
       batch.end();
     } catch (error) {
-      this.#loop.fail(error, handedOut);
-      handedOut.abandon();
+      this.#loop.fail(error, lease);
+      lease.abandon();
     }
-    this.#intake.feeds.rewind(feed);
-    this.#busy.delete(feed);
-    this.#loop.ended();
+    this.#runtime.buffers.rewind(buffer);
+    this.#busy.delete(buffer);
+    this.#loop.onEnded();
   }
 }

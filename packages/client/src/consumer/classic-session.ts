@@ -1,9 +1,9 @@
 /** Group membership with the classic protocol. Executes the effects of the ClassicMember state machine. */
 import { Driver, type Millis } from '@tidelog/core';
 import { Heartbeat, JoinGroup, LeaveGroup, SyncGroup } from '@tidelog/protocol';
-import type { Assignor, RawAssignor, PartitionCounts } from './core/assignors/assignor.ts';
+import { CoordinatorChannel, type Session, type SessionHost } from './coordinator-channel.ts';
+import type { Assignor, PartitionCounts, RawAssignor } from './core/assignors/assignor.ts';
 import { ClassicMember, type ClassicMemberEffect, type ClassicMemberInput } from './core/classic-member.ts';
-import { GroupLink, type Session, type SessionHost } from './group-link.ts';
 
 export interface ClassicSessionOptions {
   readonly assignors: readonly (Assignor | RawAssignor)[];
@@ -16,14 +16,14 @@ const graceMs: Millis = 5000;
 
 export class ClassicSession implements Session {
   readonly #host: SessionHost;
-  readonly #link: GroupLink;
+  readonly #channel: CoordinatorChannel;
   readonly #driver: Driver<ClassicMemberInput, ClassicMemberEffect>;
   /** The topics that any member subscribes to. The group leader watches their partition counts. */
   #watched: readonly string[] = [];
 
   constructor(host: SessionHost, options: ClassicSessionOptions) {
     this.#host = host;
-    this.#link = new GroupLink(host);
+    this.#channel = new CoordinatorChannel(host);
     const { groupId, instanceId, rackId, rebalanceTimeoutMs, cluster } = host;
     const { world } = cluster;
     const identity = { groupId, instanceId, rackId, rebalanceTimeoutMs };
@@ -35,8 +35,8 @@ export class ClassicSession implements Session {
     });
   }
 
-  get heardAt(): Millis {
-    return this.#link.heardAt;
+  get lastResponseAt(): Millis {
+    return this.#channel.lastResponseAt;
   }
 
   subscribe(topics: readonly string[]): void {
@@ -54,57 +54,57 @@ export class ClassicSession implements Session {
 
   stop(): void {
     this.#driver.stop();
-    this.#link.abandon();
+    this.#channel.abandon();
   }
 
   #perform(effect: ClassicMemberEffect): void {
     const driver = this.#driver;
-    const onSilence = (): void => driver.submit({ kind: 'unanswered' });
+    const onNoResponse = (): void => driver.submit({ kind: 'noResponse' });
     const timeoutMs = this.#host.rebalanceTimeoutMs + graceMs;
     switch (effect.kind) {
       case 'join':
-        return this.#link.ask(JoinGroup, effect.request, {
-          onAnswer: (response) => driver.submit({ kind: 'joined', response }),
-          onSilence,
+        return this.#channel.send(JoinGroup, effect.request, {
+          onResponse: (response) => driver.submit({ kind: 'joined', response }),
+          onNoResponse,
           timeoutMs,
         });
       case 'sync':
-        return this.#link.ask(SyncGroup, effect.request, {
-          onAnswer: (response) => driver.submit({ kind: 'synced', response }),
-          onSilence,
+        return this.#channel.send(SyncGroup, effect.request, {
+          onResponse: (response) => driver.submit({ kind: 'synced', response }),
+          onNoResponse,
           timeoutMs,
         });
-      case 'beat':
-        return this.#link.ask(Heartbeat, effect.request, {
-          onAnswer: (response) => driver.submit({ kind: 'beaten', response }),
-          onSilence,
+      case 'heartbeat':
+        return this.#channel.send(Heartbeat, effect.request, {
+          onResponse: (response) => driver.submit({ kind: 'heartbeatResponse', response }),
+          onNoResponse,
         });
       case 'leave':
-        return this.#link.ask(LeaveGroup, effect.request, {
-          onAnswer: (response) => driver.submit({ kind: 'left', response }),
-          onSilence,
+        return this.#channel.send(LeaveGroup, effect.request, {
+          onResponse: (response) => driver.submit({ kind: 'left', response }),
+          onNoResponse,
         });
       case 'abandon':
-        return this.#link.abandon();
-      case 'learn':
-        return this.#learn(effect.topics);
-      case 'share':
+        return this.#channel.abandon();
+      case 'fetchMetadata':
+        return this.#fetchMetadata(effect.topics);
+      case 'runAssignor':
         effect.assignor.assignRaw(effect.members, effect.topics).then(
-          (shares) => driver.submit({ kind: 'shared', shares }),
+          (assignments) => driver.submit({ kind: 'assignorResult', assignments }),
           (error: unknown) => this.#host.onEnd(error),
         );
         return;
       default:
-        return this.#link.perform(effect, () => driver.submit({ kind: 'gaveUp' }));
+        return this.#channel.perform(effect, () => driver.submit({ kind: 'revoked' }));
     }
   }
 
-  #learn(topics: readonly string[]): void {
+  #fetchMetadata(topics: readonly string[]): void {
     this.#watched = topics;
     const driver = this.#driver;
     this.#host.cluster.metadata.refresh(topics).then(
-      () => driver.submit({ kind: 'learned', partitions: this.#counts() }),
-      () => driver.submit({ kind: 'unanswered' }),
+      () => driver.submit({ kind: 'metadataFetched', partitions: this.#counts() }),
+      () => driver.submit({ kind: 'noResponse' }),
     );
   }
 

@@ -58,7 +58,7 @@ test('does not commit an old offset to a topic that is recreated while the consu
 
 /** A Cluster that delays OffsetCommit responses until `released` resolves. */
 class SlowCluster extends Cluster {
-  readonly answered = Promise.withResolvers<void>();
+  readonly responded = Promise.withResolvers<void>();
   readonly released = Promise.withResolvers<void>();
 
   constructor(world: World = createNodeWorld()) {
@@ -68,11 +68,11 @@ class SlowCluster extends Cluster {
   override async request<A extends Api>(
     ...args: Parameters<typeof Cluster.prototype.request<A>>
   ): Promise<ResponseOf<A>> {
-    const answer = await super.request<A>(...args);
-    if (args[1].name !== OffsetCommit.name) return answer;
-    this.answered.resolve();
+    const response = await super.request<A>(...args);
+    if (args[1].name !== OffsetCommit.name) return response;
+    this.responded.resolve();
     await this.released.promise;
-    return answer;
+    return response;
   }
 }
 
@@ -85,7 +85,7 @@ test('a queued commit does not rewind the group after the partition was lost and
   await using consumer = new Consumer(cluster, { ...options, onAssigned: () => void assigned++ }, () => undefined);
   for await (const _ of consumer) break;
   const [first, second] = [1, 0].map((offset) => consumer.commit([{ topic: 'queued', partition: 0, offset }]));
-  await cluster.answered.promise;
+  await cluster.responded.promise;
   await admin.removeMembersFromConsumerGroup(group);
   await expect.poll(() => assigned).toBe(2);
   cluster.released.resolve();
@@ -109,7 +109,7 @@ test('an auto-commit that completes after close does not schedule another timer'
   const onRevoked = (): Promise<void> => Promise.reject(new Error('skip the final commit'));
   const consumer = new Consumer(cluster, { ...(await filled('timer')), commitIntervalMs, onRevoked }, () => undefined);
   for await (const _ of consumer) break;
-  await cluster.answered.promise;
+  await cluster.responded.promise;
   await consumer.close();
   const before = armed;
   cluster.released.resolve();

@@ -4,24 +4,20 @@ import { ErrorCode, errorName, OffsetCommit } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
 import { brokerError, type KafkaError } from '../kafka-error.ts';
+import type { ConsumerGroupMetadata } from '../producer/transaction-manager.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
-
-export interface MemberPlace {
-  readonly memberId: string;
-  readonly epoch: number;
-}
 
 export interface CommitterOptions {
   readonly cluster: Cluster;
   readonly groupId: string;
   readonly instanceId: string | null;
-  readonly member: () => MemberPlace;
+  readonly member: () => ConsumerGroupMetadata;
   /** Returns true if the member has owned the partition continuously since this buffer was created. */
-  readonly has: (feed: PartitionBuffer) => boolean;
+  readonly has: (buffer: PartitionBuffer) => boolean;
 }
 
 export interface Committed {
-  readonly feed: PartitionBuffer;
+  readonly buffer: PartitionBuffer;
   readonly offset: number;
   readonly metadata?: string | undefined;
 }
@@ -34,7 +30,7 @@ const repeatMs: Millis = 600_000;
 
 export class Committer {
   readonly #options: CommitterOptions;
-  readonly #toldAt = new WeakMap<PartitionBuffer, Millis>();
+  readonly #committedAt = new WeakMap<PartitionBuffer, Millis>();
   #running: Promise<unknown> = Promise.resolve();
 
   constructor(options: CommitterOptions) {
@@ -46,15 +42,15 @@ export class Committer {
    * group membership also recommits unchanged offsets periodically. Resolves with the first partition error, if any;
    * the partition's next owner then reprocesses the uncommitted messages.
    */
-  commit(feeds: readonly PartitionBuffer[]): Promise<KafkaError | undefined> {
+  commit(buffers: readonly PartitionBuffer[]): Promise<KafkaError | undefined> {
     const run = (): Promise<KafkaError | undefined> => {
-      const news = feeds.flatMap((feed) => {
-        const offset = feed.nextCommit;
+      const changed = buffers.flatMap((buffer) => {
+        const offset = buffer.nextCommit;
         if (offset === undefined) return [];
-        if (offset !== feed.committed) return [{ feed, offset }];
-        return this.#mayBeForgotten(feed) ? [{ feed, offset, metadata: feed.committedMetadata }] : [];
+        if (offset !== buffer.commits.offset) return [{ buffer, offset }];
+        return this.#mayExpire(buffer) ? [{ buffer, offset, metadata: buffer.commits.metadata }] : [];
       });
-      return news.length === 0 ? Promise.resolve(undefined) : this.#commit(news, this.#options.member());
+      return changed.length === 0 ? Promise.resolve(undefined) : this.#commit(changed, this.#options.member());
     };
     const result = this.#running.then(run, run);
     this.#running = result;
@@ -62,64 +58,66 @@ export class Committer {
   }
 
   /** Commits the given offsets, even if they are lower than the current ones. */
-  commitTo(places: readonly Committed[]): Promise<KafkaError | undefined> {
-    for (const { feed, offset } of places) feed.named = offset;
+  commitTo(offsets: readonly Committed[]): Promise<KafkaError | undefined> {
+    for (const { buffer, offset } of offsets) buffer.commits.onRequested(offset);
     const { member, has } = this.#options;
     const former = member();
     // If a partition was lost while this commit was queued, use the old member epoch. The member may have rejoined, and
     // the coordinator would accept the stale offset under the new epoch.
     const run = (): Promise<KafkaError | undefined> =>
-      this.#commit(places, places.every(({ feed }) => has(feed)) ? member() : former);
+      this.#commit(offsets, offsets.every(({ buffer }) => has(buffer)) ? member() : former);
     const result = this.#running.then(run, run);
     this.#running = result;
     return result;
   }
 
-  #mayBeForgotten(feed: PartitionBuffer): boolean {
+  #mayExpire(buffer: PartitionBuffer): boolean {
     const { cluster, member } = this.#options;
-    const toldAt = this.#toldAt.get(feed) ?? -Infinity;
-    return member().memberId === '' && cluster.world.clock.monotonic() - toldAt >= repeatMs;
+    const committedAt = this.#committedAt.get(buffer) ?? -Infinity;
+    return member().memberId === '' && cluster.world.clock.monotonic() - committedAt >= repeatMs;
   }
 
-  async #commit(wanted: readonly Committed[], { memberId, epoch }: MemberPlace): Promise<KafkaError | undefined> {
+  async #commit(
+    wanted: readonly Committed[],
+    { memberId, epoch }: ConsumerGroupMetadata,
+  ): Promise<KafkaError | undefined> {
     const { cluster, groupId, instanceId } = this.#options;
-    const topicIds = wanted.map(({ feed }) => feed.topicId);
-    await cluster.metadata.ensureFresh(new Set(wanted.map(({ feed }) => feed.topic.name)));
+    const topicIds = wanted.map(({ buffer }) => buffer.topicId);
+    await cluster.metadata.ensureFresh(new Set(wanted.map(({ buffer }) => buffer.topic.name)));
     // Skip topics that were recreated: their old offsets do not apply to the new topic.
-    const places = wanted.filter(({ feed }, i) => {
-      const current = cluster.metadata.image.topics.get(feed.topic.name)?.topicId ?? feed.topicId;
+    const offsets = wanted.filter(({ buffer }, i) => {
+      const current = cluster.metadata.image.topics.get(buffer.topic.name)?.topicId ?? buffer.topicId;
       return topicIds[i] === undefined || topicIds[i] === current;
     });
-    if (places.length === 0) return undefined;
-    const byTopic = Map.groupBy(places, ({ feed }) => feed.topic.name);
+    if (offsets.length === 0) return undefined;
+    const byTopic = Map.groupBy(offsets, ({ buffer }) => buffer.topic.name);
     const topics = Array.from(byTopic, ([name, of]) => {
-      const partitions = of.map(({ feed, offset, metadata = '' }) => ({
-        partitionIndex: feed.partition,
+      const partitions = of.map(({ buffer, offset, metadata = '' }) => ({
+        partitionIndex: buffer.partition,
         committedOffset: offset,
-        committedLeaderEpoch: feed.positionEpoch,
+        committedLeaderEpoch: buffer.positionEpoch,
         committedMetadata: metadata,
       }));
       return { name, topicId: cluster.metadata.image.topics.get(name)?.topicId, partitions };
     });
     const request = { groupId, memberId, generationIdOrMemberEpoch: epoch, groupInstanceId: instanceId, topics };
-    const answer = await cluster.request(routeTo.groupCoordinator(groupId), OffsetCommit, request);
+    const response = await cluster.request(routeTo.groupCoordinator(groupId), OffsetCommit, request);
     let rejection: KafkaError | undefined;
-    for (const { name, topicId, partitions } of answer.topics) {
+    for (const { name, topicId, partitions } of response.topics) {
       const topic = name === '' ? cluster.metadata.image.nameOf(topicId) : name;
       for (const { partitionIndex, errorCode } of partitions) {
-        const place = places.find(({ feed }) => feed.topic.name === topic && feed.partition === partitionIndex);
-        if (place === undefined) continue;
+        const entry = offsets.find(({ buffer }) => buffer.topic.name === topic && buffer.partition === partitionIndex);
+        if (entry === undefined) continue;
         if (errorCode === ErrorCode.NONE) {
-          place.feed.committed = place.offset;
-          place.feed.committedMetadata = place.metadata;
-          this.#toldAt.set(place.feed, cluster.world.clock.monotonic());
+          entry.buffer.commits.onCommitted(entry.offset, entry.metadata);
+          this.#committedAt.set(entry.buffer, cluster.world.clock.monotonic());
         } else {
           cluster.logger.debug(
-            { partition: place.feed.name, error: errorName(errorCode) },
+            { partition: entry.buffer.name, error: errorName(errorCode) },
             'the coordinator rejected an offset commit',
           );
           rejection ??= brokerError(
-            `Cannot commit offset ${place.offset} of ${place.feed.name} for group ${groupId}`,
+            `Cannot commit offset ${entry.offset} of ${entry.buffer.name} for group ${groupId}`,
             errorCode,
           );
         }

@@ -79,7 +79,7 @@ test('a paused partition stays paused after it is lost and reassigned', async ()
 });
 
 /** Returns a world in which 30-second timers, such as the close timeout for handlers, fire immediately. */
-function hastyWorld(): World {
+function fastTimeoutWorld(): World {
   const world = createNodeWorld();
   const { timers } = world;
   const after: World['timers']['after'] = (ms, act) => timers.after(ms === 30_000 ? 0 : ms, act);
@@ -90,8 +90,8 @@ test('close commits processed offsets and leaves the group even if a handler han
   const { kafka, servers } = shared;
   await kafka.admin.createTopics({ hung: {} });
   await kafka.producer().send('hung', [{ value: 'a' }, { value: 'b' }]);
-  await using hasty = new Kafka({ brokers: servers.bootstrap, world: hastyWorld(), requestTimeoutMs: 29_000 });
-  const consumer = hasty.consumer({ group: 'hung', topics: ['hung'] });
+  await using fast = new Kafka({ brokers: servers.bootstrap, world: fastTimeoutWorld(), requestTimeoutMs: 29_000 });
+  const consumer = fast.consumer({ group: 'hung', topics: ['hung'] });
   const hangs = Promise.withResolvers<void>();
   void consumer.run(async ({ offset }) => {
     if (offset === 0) return;
@@ -188,8 +188,8 @@ test('a handler that called seek can still produce while its client is closing',
 test('a pattern subscription without a group picks up a topic created later', async () => {
   const { kafka, servers } = shared;
   await kafka.admin.createTopics({ 'found-first': {} });
-  await using hasty = new Kafka({ brokers: servers.bootstrap, world: hastyWorld(), requestTimeoutMs: 29_000 });
-  const consumer = hasty.consumer({ topics: [/^found-/] });
+  await using fast = new Kafka({ brokers: servers.bootstrap, world: fastTimeoutWorld(), requestTimeoutMs: 29_000 });
+  const consumer = fast.consumer({ topics: [/^found-/] });
   const run = consumer.run(() => undefined);
   await expect.poll(() => consumer.assignment.size).toBe(1);
   await kafka.admin.createTopics({ 'found-later': {} });
@@ -200,11 +200,11 @@ test('a pattern subscription without a group picks up a topic created later', as
 
 test('an idle topic matched by a pattern stays subscribed across metadata refreshes', async () => {
   await shared.kafka.admin.createTopics({ quiet: {}, named: {} });
-  const told = new Set<string>();
+  const subscriptions = new Set<string>();
   let refreshes = 0;
   const onSent = ({ api, request }: RequestEvent): void => {
     const { subscribedTopicNames } = request as { readonly subscribedTopicNames?: string[] };
-    if (subscribedTopicNames) told.add(subscribedTopicNames.join());
+    if (subscribedTopicNames) subscriptions.add(subscribedTopicNames.join());
     if (api.name === 'Metadata' && consumer.assignment.has('quiet')) refreshes++;
   };
   await using kafka = new Kafka({
@@ -214,8 +214,8 @@ test('an idle topic matched by a pattern stays subscribed across metadata refres
   });
   const consumer = kafka.consumer({ group: 'quiet', topics: ['named', /^quiet$/] });
   const run = consumer.run(() => undefined);
-  await expect.poll(() => refreshes > 10 || told.size > 1).toBe(true);
-  expect([...told]).toEqual(['named,quiet']);
+  await expect.poll(() => refreshes > 10 || subscriptions.size > 1).toBe(true);
+  expect([...subscriptions]).toEqual(['named,quiet']);
   await consumer.close();
   await run;
 });

@@ -3,15 +3,15 @@ import { randomUuid, type Millis, type Timer, type Uuid } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
 import { sleep } from '../cluster/retry-deadline.ts';
 import { isRetriableError, KafkaError } from '../kafka-error.ts';
-import type { OffsetToCommit } from '../producer/transactional-id.ts';
+import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';
+import { AssignedPartitions } from './assigned-partitions.ts';
 import { ClassicSession } from './classic-session.ts';
-import { Committer, type MemberPlace } from './committer.ts';
+import { Committer } from './committer.ts';
 import { ConsumerSession } from './consumer-session.ts';
+import type { Session, SessionHost } from './coordinator-channel.ts';
 import { assignmentOf, pairsOf, without, type Assignment } from './core/assignment.ts';
 import { cooperativeSticky } from './core/assignors/sticky.ts';
-import { Feeds } from './feeds.ts';
 import { Fetcher } from './fetcher.ts';
-import type { Session, SessionHost } from './group-link.ts';
 import { healthOf, type ConsumerHealth } from './health.ts';
 import type { InvalidMessageHandler } from './message.ts';
 import type { ConsumerOptions } from './options.ts';
@@ -22,15 +22,15 @@ import { Subscription } from './subscription.ts';
 const patternMs: Millis = 30_000;
 const closeMs: Millis = 30_000;
 /** The extra time allowed for the final commit and leaving the group after `closeMs` has expired. */
-const goodbyeMs: Millis = 5000;
+const leaveTimeoutMs: Millis = 5000;
 
 /** Whether the consumer commits processed offsets itself, or transactions commit them. */
-export type CommitsBy = 'processed' | 'transaction';
+export type CommitSource = 'processed' | 'transaction';
 
 export class ConsumerRuntime {
-  readonly feeds = new Feeds();
+  readonly buffers = new AssignedPartitions();
   /** Disables auto-commit during `transform`. An auto-commit could overwrite a newer transactional offset. */
-  commitsBy: CommitsBy = 'processed';
+  commitSource: CommitSource = 'processed';
   readonly #cluster: Cluster;
   readonly #options: ConsumerOptions;
   readonly #subscription: Subscription;
@@ -38,7 +38,7 @@ export class ConsumerRuntime {
   readonly #positions: Positions;
   readonly #committer: Committer | undefined;
   #session: Session | undefined;
-  #place: MemberPlace = { memberId: '', epoch: -1 };
+  #groupMetadata: ConsumerGroupMetadata = { memberId: '', epoch: -1 };
   #state: 'new' | 'running' | 'closing' | 'closed' = 'new';
   #failure: unknown;
   /** When the consumer started fetching its initial metadata. Undefined once a broker has responded. */
@@ -46,7 +46,7 @@ export class ConsumerRuntime {
   readonly #id: Uuid;
   readonly #ended = Promise.withResolvers<void>();
   /** Resolves when `close` stops waiting for running handlers. */
-  readonly #handlersGivenUp = Promise.withResolvers<void>();
+  readonly #handlersTimedOut = Promise.withResolvers<void>();
   /**
    * A partition that was lost during an open transaction. The coordinator may still accept that transaction's offset,
    * so revocations wait for it to end.
@@ -64,12 +64,12 @@ export class ConsumerRuntime {
     const { maxBufferedBytes = 64 * 1024 * 1024 } = options;
     const isReadCommitted = isolation !== 'read_uncommitted';
     const onFailure = (error: unknown): void => this.#fail(error);
-    const member = (): MemberPlace => this.#place;
-    const common = { cluster, feeds: this.feeds, isReadCommitted, onFailure };
+    const member = (): ConsumerGroupMetadata => this.#groupMetadata;
+    const common = { cluster, buffers: this.buffers, isReadCommitted, onFailure };
     const stopAtEnd = options.stopAtEnd === true;
     const onFound = (): void => {
       this.#fetcher.kick();
-      this.feeds.filled.wake();
+      this.buffers.filled.wake();
     };
     this.#positions = new Positions({ ...common, groupId, from, stopAtEnd, member, onFound });
     this.#fetcher = new Fetcher({
@@ -80,10 +80,10 @@ export class ConsumerRuntime {
       minFetchBytes: options.minFetchBytes,
       maxFetchWaitMs: options.maxFetchWaitMs,
       partitionFetchBytes: options.partitionFetchBytes,
-      onLost: (feed) => this.#positions.reset(feed),
-      onMoved: (feed) => this.#positions.check(feed),
+      onLost: (buffer) => this.#positions.reset(buffer),
+      onMoved: (buffer) => this.#positions.check(buffer),
     });
-    const has = (feed: PartitionBuffer): boolean => this.feeds.has(feed);
+    const has = (buffer: PartitionBuffer): boolean => this.buffers.has(buffer);
     this.#committer = groupId === undefined ? undefined : new Committer({ cluster, groupId, instanceId, member, has });
   }
 
@@ -96,19 +96,18 @@ export class ConsumerRuntime {
   }
 
   /** The member ID and epoch to send with offset commits. */
-  get place(): MemberPlace {
-    return this.#place;
+  get groupMetadata(): ConsumerGroupMetadata {
+    return this.#groupMetadata;
   }
 
   /** Records an offset that a transaction has committed. */
   committed({ topic, partition, offset }: { topic: string; partition: number; offset: number }): void {
-    const feed = this.feeds.get(topic, partition);
-    if (feed !== undefined) feed.committed = Math.max(feed.committed, offset);
+    this.buffers.get(topic, partition)?.commits.onCommittedInTransaction(offset);
   }
 
   /** Discards the partition's position and resumes from the group's committed offset. */
-  findAgain(feed: PartitionBuffer, unprocessed?: number): void {
-    this.#positions.findAgain(feed, unprocessed);
+  reloadPosition(buffer: PartitionBuffer, unprocessed?: number): void {
+    this.#positions.reloadPosition(buffer, unprocessed);
   }
 
   /** The error that stopped the consumer, or undefined. */
@@ -118,14 +117,14 @@ export class ConsumerRuntime {
 
   get health(): ConsumerHealth {
     const { groupId, failure } = this;
-    const heardAt = this.#session?.heardAt;
-    const group = groupId === undefined || heardAt === undefined ? undefined : { id: groupId, heardAt };
+    const lastResponseAt = this.#session?.lastResponseAt;
+    const group = groupId === undefined || lastResponseAt === undefined ? undefined : { id: groupId, lastResponseAt };
     const { world, metadata } = this.#cluster;
     const { topics } = metadata.image;
     const missing = this.#session === undefined ? [] : this.#subscription.named.filter((name) => !topics.has(name));
-    const { all: feeds } = this.feeds;
+    const { all: buffers } = this.buffers;
     const searchingSince = this.#searchingSince;
-    return healthOf({ now: world.clock.monotonic(), failure, feeds, group, searchingSince, missing });
+    return healthOf({ now: world.clock.monotonic(), failure, buffers, group, searchingSince, missing });
   }
 
   get isEnded(): boolean {
@@ -135,7 +134,7 @@ export class ConsumerRuntime {
   /** True if `stopAtEnd` is set and every partition is processed up to its end offset at startup. */
   get isDone(): boolean {
     if (this.#options.stopAtEnd !== true) return false;
-    return this.feeds.all.length > 0 && this.feeds.all.every((feed) => feed.isAtEnd);
+    return this.buffers.all.length > 0 && this.buffers.all.every((buffer) => buffer.isAtEnd);
   }
 
   /** Joins the group or self-assigns partitions. Called when the application first reads; later calls do nothing. */
@@ -152,8 +151,8 @@ export class ConsumerRuntime {
     if (this.#committer === undefined)
       throw new KafkaError('INVALID_ARGUMENT', 'Cannot commit offsets: the consumer has no group option');
     const rejection = await (offsets === undefined
-      ? this.#committer.commit(this.feeds.all)
-      : this.#committer.commitTo(offsets.map((place) => ({ ...place, feed: this.feeds.mine(place) }))));
+      ? this.#committer.commit(this.buffers.all)
+      : this.#committer.commitTo(offsets.map((entry) => ({ ...entry, buffer: this.buffers.getAssigned(entry) }))));
     if (rejection !== undefined) throw rejection;
   }
 
@@ -163,22 +162,22 @@ export class ConsumerRuntime {
     if (before === 'new') this.#finish();
     if (before === 'running') {
       this.#state = 'closing';
-      this.feeds.filled.wake();
+      this.buffers.filled.wake();
       this.#leave();
     }
     await this.#ended.promise;
   }
 
   #leave(): void {
-    const { assignment } = this.feeds;
+    const { assignment } = this.buffers;
     if (this.#session === undefined && assignment.size === 0) return this.#finish();
     const timer = this.#cluster.world.timers.after(closeMs, () => {
       this.#cluster.logger.warn(
         { waitedMs: closeMs },
         'handlers did not finish within the close timeout; closing the consumer anyway',
       );
-      this.#handlersGivenUp.resolve();
-      this.#timers.push(this.#cluster.world.timers.after(goodbyeMs, () => this.#finish()));
+      this.#handlersTimedOut.resolve();
+      this.#timers.push(this.#cluster.world.timers.after(leaveTimeoutMs, () => this.#finish()));
     });
     this.#timers.push(timer);
     if (this.#session !== undefined) return this.#session.close();
@@ -188,14 +187,14 @@ export class ConsumerRuntime {
 
   async #begin(): Promise<void> {
     const { group, commitIntervalMs = 5000 } = this.#options;
-    await this.#lookForTopics();
+    await this.#fetchInitialMetadata();
     if (this.isEnded) return;
-    if (choosesItself(this.#options)) {
-      this.#takeAll();
+    if (isManuallyAssigned(this.#options)) {
+      this.#assignManually();
       // No partition matches, so the consumer is already at the end.
-      if (this.#options.stopAtEnd === true && this.feeds.all.length === 0) return this.#finish();
+      if (this.#options.stopAtEnd === true && this.buffers.all.length === 0) return this.#finish();
     } else if (group !== undefined) this.#session = this.#open(group, this.#options.protocol !== 'classic');
-    if (group !== undefined) this.#every(commitIntervalMs, () => this.#commitQuietly(this.feeds.all));
+    if (group !== undefined) this.#every(commitIntervalMs, () => this.#commitQuietly(this.buffers.all));
     if (this.#subscription.hasPatterns) this.#every(patternMs, () => this.#cluster.metadata.refreshAll());
   }
 
@@ -203,14 +202,15 @@ export class ConsumerRuntime {
    * Retries until the initial metadata arrives. A missing topic is an error with manual assignment; a group member
    * waits for it to be created.
    */
-  async #lookForTopics(): Promise<void> {
+  async #fetchInitialMetadata(): Promise<void> {
     const { metadata, logger, world } = this.#cluster;
     const { hasPatterns, named } = this.#subscription;
     this.#searchingSince = world.clock.monotonic();
     for (;;) {
       try {
         await (hasPatterns ? metadata.refreshAll() : metadata.refresh(named));
-        if (choosesItself(this.#options)) await Promise.all(named.map((name) => this.#cluster.topicMetadata(name)));
+        if (isManuallyAssigned(this.#options))
+          await Promise.all(named.map((name) => this.#cluster.topicMetadata(name)));
         break;
       } catch (error) {
         if (this.isEnded) return;
@@ -249,7 +249,7 @@ export class ConsumerRuntime {
       own: (partitions) => this.#own(partitions),
       revoke: (partitions) => this.#revoke(partitions),
       lose: (partitions) => this.#lose(partitions),
-      onIdentity: (place) => (this.#place = place),
+      onIdentity: (metadata) => (this.#groupMetadata = metadata),
       onEnd,
     };
     const { assignors = [cooperativeSticky] } = this.#options;
@@ -261,15 +261,15 @@ export class ConsumerRuntime {
 
   #refreshed(): void {
     if (this.#state !== 'running') return;
-    this.#positions.renew(this.feeds.all);
-    if (choosesItself(this.#options)) this.#takeAll();
+    this.#positions.renew(this.buffers.all);
+    if (isManuallyAssigned(this.#options)) this.#assignManually();
     this.#session?.refreshed();
     if (this.#subscription.hasPatterns) this.#session?.subscribe(this.#subscription.topicsOf(this.#cluster));
     this.#fetcher.kick();
   }
 
   /** Self-assigns all partitions of the subscribed topics, or those listed in the `partitions` option. */
-  #takeAll(): void {
+  #assignManually(): void {
     const { partitions: chosen } = this.#options;
     const { topics } = this.#cluster.metadata.image;
     const pairs = this.#subscription.topicsOf(this.#cluster).flatMap((name) => {
@@ -277,47 +277,48 @@ export class ConsumerRuntime {
       const wanted = new Set((isList(chosen) ? chosen : chosen?.[name]) ?? all);
       return all.filter((each) => wanted.has(each)).map((each) => [name, each] as const);
     });
-    const fresh = without(assignmentOf(pairs), this.feeds.assignment);
+    const fresh = without(assignmentOf(pairs), this.buffers.assignment);
     if (fresh.size > 0) this.#own(fresh);
   }
 
   #own(partitions: Assignment): void {
     const now = this.#cluster.world.clock.monotonic();
-    const feeds = Array.from(pairsOf(partitions), ([name, partition]) => {
+    const buffers = Array.from(pairsOf(partitions), ([name, partition]) => {
       return new PartitionBuffer(this.#subscription.typed(name), partition, now);
     });
-    this.feeds.add(feeds);
+    this.buffers.add(buffers);
     this.#positions.find();
-    tell(this.#options.onAssigned, partitions).catch((error: unknown) => this.#fail(error));
+    notify(this.#options.onAssigned, partitions).catch((error: unknown) => this.#fail(error));
   }
 
   async #revoke(partitions: Assignment): Promise<void> {
-    const feeds = this.feeds.of(partitions);
-    for (const feed of feeds) feed.isRevoked = true;
-    this.feeds.filled.wake();
-    const busy = [...feeds, this.#transacting].flatMap((feed) => feed?.idle() ?? []);
-    await Promise.race([Promise.all(busy), this.#handlersGivenUp.promise]);
+    const buffers = this.buffers.of(partitions);
+    for (const buffer of buffers) buffer.revoke();
+    this.buffers.filled.wake();
+    const busy = [...buffers, this.#transacting].flatMap((buffer) => buffer?.idle() ?? []);
+    await Promise.race([Promise.all(busy), this.#handlersTimedOut.promise]);
     if (this.groupId === undefined) return;
     // The partitions were lost while waiting. If they were reassigned since, they have new buffers.
-    if (!feeds.some((feed) => this.feeds.has(feed))) return;
+    if (!buffers.some((buffer) => this.buffers.has(buffer))) return;
     await this.#options.onRevoked?.(partitions);
-    await this.#commitQuietly(feeds);
-    this.feeds.remove(feeds);
+    await this.#commitQuietly(buffers);
+    this.buffers.remove(buffers);
   }
 
   #lose(partitions: Assignment): void {
-    const feeds = this.feeds.of(partitions);
-    this.feeds.remove(feeds);
-    const inHand = this.commitsBy === 'transaction' ? feeds.find((feed) => feed.idle() !== undefined) : undefined;
-    this.#transacting = inHand ?? this.#transacting;
-    for (const feed of feeds) feed.lose();
-    tell(this.#options.onLost, partitions).catch((error: unknown) => this.#fail(error));
+    const buffers = this.buffers.of(partitions);
+    this.buffers.remove(buffers);
+    const active =
+      this.commitSource === 'transaction' ? buffers.find((buffer) => buffer.idle() !== undefined) : undefined;
+    this.#transacting = active ?? this.#transacting;
+    for (const buffer of buffers) buffer.clearPosition();
+    notify(this.#options.onLost, partitions).catch((error: unknown) => this.#fail(error));
   }
 
   /** Auto-commits, and only logs a failure. Uncommitted messages are redelivered to the partition's next owner. */
-  async #commitQuietly(feeds: readonly PartitionBuffer[]): Promise<void> {
-    if (this.#options.commit === 'manual' || this.commitsBy === 'transaction') return;
-    const rejection = await this.#committer?.commit(feeds).catch((error: unknown) => error);
+  async #commitQuietly(buffers: readonly PartitionBuffer[]): Promise<void> {
+    if (this.#options.commit === 'manual' || this.commitSource === 'transaction') return;
+    const rejection = await this.#committer?.commit(buffers).catch((error: unknown) => error);
     if (rejection !== undefined) this.#cluster.logger.warn({ error: rejection }, 'offset auto-commit failed');
   }
 
@@ -347,18 +348,18 @@ export class ConsumerRuntime {
     for (const timer of this.#timers) timer.cancel();
     this.#session?.stop();
     this.#positions.close();
-    this.feeds.filled.wake();
+    this.buffers.filled.wake();
     void this.#fetcher.close().finally(() => this.#ended.resolve());
   }
 }
 
 /** Calls a rebalance listener, turning a synchronous exception into a rejection. */
-async function tell(listener: ConsumerOptions['onAssigned'], partitions: Assignment): Promise<void> {
+async function notify(listener: ConsumerOptions['onAssigned'], partitions: Assignment): Promise<void> {
   await listener?.(partitions);
 }
 
 /** Returns true if the consumer assigns partitions itself instead of joining a group. */
-function choosesItself({ group, partitions }: ConsumerOptions): boolean {
+function isManuallyAssigned({ group, partitions }: ConsumerOptions): boolean {
   return group === undefined || partitions !== undefined;
 }
 

@@ -1,21 +1,21 @@
 /** Group membership with the consumer protocol (KIP-848). Executes the effects of the ConsumerMember state machine. */
 import { Driver, randomUuid, type Millis } from '@tidelog/core';
 import { ConsumerGroupHeartbeat } from '@tidelog/protocol';
+import { CoordinatorChannel, type Session, type SessionHost } from './coordinator-channel.ts';
 import { ConsumerMember, type ConsumerMemberEffect, type ConsumerMemberInput } from './core/consumer-member.ts';
-import { GroupLink, type Session, type SessionHost } from './group-link.ts';
 
-const learnMs: Millis = 100;
+const resolveDelayMs: Millis = 100;
 
 export class ConsumerSession implements Session {
   readonly #host: SessionHost;
-  readonly #link: GroupLink;
+  readonly #channel: CoordinatorChannel;
   readonly #driver: Driver<ConsumerMemberInput, ConsumerMemberEffect>;
   #topics: readonly string[] = [];
-  #isLearning = false;
+  #isResolving = false;
 
   constructor(host: SessionHost) {
     this.#host = host;
-    this.#link = new GroupLink(host);
+    this.#channel = new CoordinatorChannel(host);
     const { groupId, instanceId, rackId, rebalanceTimeoutMs, cluster } = host;
     const { world } = cluster;
     const identity = { groupId, instanceId, rackId, rebalanceTimeoutMs, memberId: randomUuid(world.random) };
@@ -27,8 +27,8 @@ export class ConsumerSession implements Session {
     });
   }
 
-  get heardAt(): Millis {
-    return this.#link.heardAt;
+  get lastResponseAt(): Millis {
+    return this.#channel.lastResponseAt;
   }
 
   subscribe(topics: readonly string[]): void {
@@ -40,7 +40,7 @@ export class ConsumerSession implements Session {
   refreshed(): void {
     const { topics } = this.#host.cluster.metadata.image;
     const names = new Map(Array.from(topics.values(), ({ topicId, name }) => [topicId, name]));
-    this.#driver.submit({ kind: 'named', topics: names });
+    this.#driver.submit({ kind: 'topicNames', topics: names });
   }
 
   close(): void {
@@ -49,21 +49,21 @@ export class ConsumerSession implements Session {
 
   stop(): void {
     this.#driver.stop();
-    this.#link.abandon();
+    this.#channel.abandon();
   }
 
   #perform(effect: ConsumerMemberEffect): void {
     const driver = this.#driver;
     switch (effect.kind) {
-      case 'beat':
-        return this.#link.ask(ConsumerGroupHeartbeat, effect.request, {
-          onAnswer: (response) => driver.submit({ kind: 'beaten', response }),
-          onSilence: () => driver.submit({ kind: 'unanswered' }),
+      case 'heartbeat':
+        return this.#channel.send(ConsumerGroupHeartbeat, effect.request, {
+          onResponse: (response) => driver.submit({ kind: 'heartbeatResponse', response }),
+          onNoResponse: () => driver.submit({ kind: 'noResponse' }),
         });
-      case 'learnIds':
-        return this.#learn();
+      case 'resolveTopicIds':
+        return this.#resolveTopicIds();
       default:
-        return this.#link.perform(effect, () => driver.submit({ kind: 'gaveUp' }));
+        return this.#channel.perform(effect, () => driver.submit({ kind: 'revoked' }));
     }
   }
 
@@ -71,14 +71,14 @@ export class ConsumerSession implements Session {
    * Refreshes metadata to resolve the topic IDs in an assignment. The coordinator may know a new topic before other
    * brokers do, and the cache of an idle member may have evicted the topic.
    */
-  #learn(): void {
-    if (this.#isLearning) return;
-    this.#isLearning = true;
+  #resolveTopicIds(): void {
+    if (this.#isResolving) return;
+    this.#isResolving = true;
     const { metadata, world } = this.#host.cluster;
-    const learned = (): void => {
-      this.#isLearning = false;
+    const onResolved = (): void => {
+      this.#isResolving = false;
       this.refreshed();
     };
-    world.timers.after(learnMs, () => void metadata.refresh(this.#topics).then(learned, learned));
+    world.timers.after(resolveDelayMs, () => void metadata.refresh(this.#topics).then(onResolved, onResolved));
   }
 }

@@ -26,8 +26,8 @@ afterAll(async () => await servers[Symbol.asyncDispose]());
 
 async function createTopic({ cluster }: Kafka, name: string, numPartitions = 1): Promise<void> {
   const topics = [{ name, numPartitions, replicationFactor: 3, assignments: [], configs: [] }];
-  const answer = await cluster.request(routeTo.controller, CreateTopics, { topics, timeoutMs: 30_000 });
-  expect(answer.topics[0]?.errorCode).toBe(ErrorCode.NONE);
+  const response = await cluster.request(routeTo.controller, CreateTopics, { topics, timeoutMs: 30_000 });
+  expect(response.topics[0]?.errorCode).toBe(ErrorCode.NONE);
   await cluster.topicMetadata(name);
 }
 
@@ -42,8 +42,8 @@ async function produce({ cluster }: Kafka, name: string, values: readonly string
   const topicId = cluster.metadata.topic(name)?.topicId;
   const partitionData = [{ index: partition, records: Chunks.of(records) }];
   const request = { transactionalId: null, acks: -1, timeoutMs: 30_000, topicData: [{ name, topicId, partitionData }] };
-  const answer = await cluster.request(routeTo.leader(name, partition), Produce, request);
-  expect(answer.responses[0]?.partitionResponses[0]?.errorCode).toBe(ErrorCode.NONE);
+  const response = await cluster.request(routeTo.leader(name, partition), Produce, request);
+  expect(response.responses[0]?.partitionResponses[0]?.errorCode).toBe(ErrorCode.NONE);
 }
 
 const valueOf = ({ value }: Message): string => value?.toString() ?? '';

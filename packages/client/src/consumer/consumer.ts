@@ -4,11 +4,11 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { sleep } from '../cluster/retry-deadline.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { Producer } from '../producer/producer.ts';
+import type { OffsetToCommit } from '../producer/transaction-manager.ts';
 import type { Transaction } from '../producer/transaction.ts';
-import type { OffsetToCommit } from '../producer/transactional-id.ts';
 import { callHandler } from '../telemetry/tracing.ts';
 import { BatchRun, type BatchHandler, type BatchRunOptions } from './batch-run.ts';
-import { ConsumerRuntime, type CommitsBy } from './consumer-runtime.ts';
+import { ConsumerRuntime, type CommitSource } from './consumer-runtime.ts';
 import type { Assignment } from './core/assignment.ts';
 import { HandlerRun, type MessageHandler, type RunOptions } from './handler-run.ts';
 import type { ConsumerHealth } from './health.ts';
@@ -16,7 +16,7 @@ import { batchOf, messagesOf, type MessageBatch } from './message-batch.ts';
 import { MessageLoop } from './message-loop.ts';
 import type { Message } from './message.ts';
 import type { ConsumerOptions } from './options.ts';
-import type { HandedOut } from './partition-buffer.ts';
+import type { RecordLease } from './partition-buffer.ts';
 
 /** Options for {@link Consumer.batches} and {@link Consumer.transform}. */
 export interface BatchOptions {
@@ -76,7 +76,7 @@ export interface PartitionLag {
  */
 export class Consumer<M extends Message<unknown, unknown> = Message> implements AsyncIterable<M>, AsyncDisposable {
   readonly #cluster: Cluster;
-  readonly #intake: ConsumerRuntime;
+  readonly #runtime: ConsumerRuntime;
   readonly #onClosed: () => void;
   #isRead = false;
 
@@ -90,7 +90,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       );
     }
     this.#cluster = cluster;
-    this.#intake = new ConsumerRuntime(cluster, options);
+    this.#runtime = new ConsumerRuntime(cluster, options);
     this.#onClosed = onClosed;
   }
 
@@ -113,7 +113,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * ```
    */
   async run(handler: MessageHandler<M>, options: RunOptions = {}): Promise<void> {
-    await this.#alone(() => new HandlerRun(this.#cluster, this.#intake, handler, options).run());
+    await this.#readExclusively(() => new HandlerRun(this.#cluster, this.#runtime, handler, options).run());
   }
 
   /**
@@ -127,7 +127,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * ```
    */
   async runBatches(handler: BatchHandler<M>, options: BatchRunOptions = {}): Promise<void> {
-    await this.#alone(() => new BatchRun(this.#cluster, this.#intake, handler, options).run());
+    await this.#readExclusively(() => new BatchRun(this.#cluster, this.#runtime, handler, options).run());
   }
 
   /**
@@ -138,8 +138,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * @throws {KafkaError} The codes listed for {@link run}.
    */
   [Symbol.asyncIterator](): AsyncIterator<M, void, undefined> {
-    const { onInvalid } = this.#intake;
-    const isEnded = (): boolean => this.#intake.isEnded;
+    const { onInvalid } = this.#runtime;
+    const isEnded = (): boolean => this.#runtime.isEnded;
     return new MessageLoop<M>(this.#read({ maxMessages: recordsAtOnce }, 'processed'), { isEnded, onInvalid });
   }
 
@@ -154,25 +154,25 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * ```
    */
   async *batches(options: BatchOptions = {}): AsyncGenerator<MessageBatch<M>, void, undefined> {
-    for await (const open of this.#read(options, 'processed')) {
-      const messages = (await messagesOf(open, this.#intake.onInvalid)) as M[];
-      if (messages.length > 0) yield batchOf(open.feed, messages);
-      open.finish();
+    for await (const lease of this.#read(options, 'processed')) {
+      const messages = (await messagesOf(lease, this.#runtime.onInvalid)) as M[];
+      if (messages.length > 0) yield batchOf(lease.buffer, messages);
+      lease.finish();
     }
   }
 
   /** Yields leases. Records still unprocessed when the caller resumes or exits the generator are redelivered. */
-  async *#read(options: BatchOptions, commits: CommitsBy): AsyncGenerator<HandedOut, void, undefined> {
+  async *#read(options: BatchOptions, commits: CommitSource): AsyncGenerator<RecordLease, void, undefined> {
     this.#take(commits);
-    const stop = (): void => this.#intake.feeds.filled.wake();
+    const stop = (): void => this.#runtime.buffers.filled.wake();
     options.signal?.addEventListener('abort', stop, { once: true });
     try {
-      for (let open = await this.#next(options); open !== undefined; open = await this.#next(options)) {
+      for (let lease = await this.#next(options); lease !== undefined; lease = await this.#next(options)) {
         try {
-          yield open;
+          yield lease;
         } finally {
-          open.abandon();
-          this.#intake.feeds.rewind(open.feed);
+          lease.abandon();
+          this.#runtime.buffers.rewind(lease.buffer);
         }
       }
     } finally {
@@ -198,23 +198,23 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * ```
    */
   async transform(producer: Producer, handler: TransformHandler<M>, options: BatchOptions = {}): Promise<void> {
-    const { groupId } = this.#intake;
+    const { groupId } = this.#runtime;
     if (groupId === undefined)
       throw new KafkaError('INVALID_ARGUMENT', 'transform() requires a consumer with the group option');
     for (;;) {
       // When stopping, make one last attempt to end an open transaction instead of retrying indefinitely.
-      const isLast = this.#intake.isEnded || options.signal?.aborted === true;
+      const isLast = this.#runtime.isEnded || options.signal?.aborted === true;
       try {
         // End any transaction left open by an earlier process or attempt, so that the group's offsets are stable.
         await producer.transaction(() => undefined);
-        for await (const open of this.#read(options, 'transaction')) {
-          const batch = batchOf(open.feed, (await messagesOf(open, this.#intake.onInvalid)) as M[]);
-          await this.#transform(producer, handler, { batch, open, groupId });
-          open.finish();
+        for await (const lease of this.#read(options, 'transaction')) {
+          const batch = batchOf(lease.buffer, (await messagesOf(lease, this.#runtime.onInvalid)) as M[]);
+          await this.#transform(producer, handler, { batch, lease, groupId });
+          lease.finish();
         }
         return;
       } catch (error) {
-        if (isLast || !passes(error)) throw error;
+        if (isLast || !canRetryTransaction(error)) throw error;
         this.#cluster.logger.warn(
           { err: error },
           'transaction failed; its messages will be redelivered unless it was committed',
@@ -227,47 +227,52 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   async #transform(
     producer: Producer,
     handler: TransformHandler<M>,
-    { batch, open, groupId }: { readonly batch: MessageBatch<M>; readonly open: HandedOut; readonly groupId: string },
+    {
+      batch,
+      lease,
+      groupId,
+    }: { readonly batch: MessageBatch<M>; readonly lease: RecordLease; readonly groupId: string },
   ): Promise<void> {
     const { topic, partition, messages } = batch;
-    const { feed, end } = open;
-    const { topicId } = feed;
+    const { buffer, end } = lease;
+    const { topicId } = buffer;
     const commitAt = async (offset: number, transaction: Transaction): Promise<void> => {
       // Check ownership locally. A member that lost the partition may have rejoined with a valid epoch.
-      if (!this.#intake.feeds.has(feed) || feed.topicId !== topicId) {
-        const text = `Partition ${feed.name} was reassigned or its topic was recreated during the transaction`;
+      if (!this.#runtime.buffers.has(buffer) || buffer.topicId !== topicId) {
+        const text = `Partition ${buffer.name} was reassigned or its topic was recreated during the transaction`;
         throw new KafkaError('STALE_MEMBER_EPOCH', text);
       }
-      const place = { topic, partition, offset, leaderEpoch: feed.positionEpoch };
-      await transaction.commitOffsets(groupId, [place], this.#intake.place);
+      const position = { topic, partition, offset, leaderEpoch: buffer.positionEpoch };
+      await transaction.commitOffsets(groupId, [position], this.#runtime.groupMetadata);
     };
-    if (feed.isSought) {
+    if (buffer.commits.hasUncommittedSeek) {
       // Commit the seek position first. Otherwise the older committed offset could be mistaken for this batch's commit
       // after a failure.
-      await producer.transaction((transaction) => commitAt(open.from, transaction));
-      feed.isSought = open.isStale;
+      await producer.transaction((transaction) => commitAt(lease.from, transaction));
+      if (!lease.isStale) buffer.commits.onSeekCommitted();
     }
-    let mayCount = false;
+    let mayHaveCommitted = false;
     try {
       await producer.transaction(async (transaction) => {
         if (messages.length > 0) await callHandler((input) => handler(input, transaction), batch, groupId);
         await commitAt(end, transaction);
-        mayCount = true;
+        mayHaveCommitted = true;
       });
     } catch (error) {
       // The commit may have succeeded. Only the group's committed offset shows whether to redeliver the batch.
-      if (mayCount && !feed.isSought) this.#intake.findAgain(feed);
+      if (mayHaveCommitted && !buffer.commits.hasUncommittedSeek) this.#runtime.reloadPosition(buffer);
       throw error;
     } finally {
       // If the partition was lost and reassigned while the offset commit was in flight, its new buffer may have loaded
       // the previous offset. The coordinator can still accept the commit, because it may have treated this member as
       // the owner throughout (simulation seed 25002263).
-      const again = this.#intake.feeds.get(topic, partition) ?? feed;
+      const again = this.#runtime.buffers.get(topic, partition) ?? buffer;
       const isSameTopic = this.#cluster.metadata.image.topics.get(topic)?.topicId === topicId;
-      const unprocessed = isSameTopic ? open.from : undefined;
-      if (mayCount && again !== feed && !again.isSought) this.#intake.findAgain(again, unprocessed);
+      const unprocessed = isSameTopic ? lease.from : undefined;
+      if (mayHaveCommitted && again !== buffer && !again.commits.hasUncommittedSeek)
+        this.#runtime.reloadPosition(again, unprocessed);
     }
-    this.#intake.committed({ topic, partition, offset: end });
+    this.#runtime.committed({ topic, partition, offset: end });
   }
 
   /**
@@ -283,7 +288,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * ```
    */
   commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
-    return this.#intake.commit(offsets);
+    return this.#runtime.commit(offsets);
   }
 
   /**
@@ -294,10 +299,10 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    *   integer.
    */
   seek(topic: string, partition: number, offset: number): void {
-    const feed = this.#intake.feeds.mine({ topic, partition, offset });
-    feed.seek(offset);
-    feed.isSought = true;
-    this.#intake.feeds.onHungry();
+    const buffer = this.#runtime.buffers.getAssigned({ topic, partition, offset });
+    buffer.seek(offset);
+    buffer.commits.onApplicationSeek();
+    this.#runtime.buffers.onFetchable();
   }
 
   /**
@@ -305,31 +310,32 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * stays in its group, and the pause persists across rebalances.
    */
   pause(topic: string, partition?: number): void {
-    this.#intake.feeds.setPaused(true, topic, partition);
+    this.#runtime.buffers.setPaused(true, topic, partition);
   }
 
   /** Resumes a topic, or one partition, after {@link pause}. */
   resume(topic: string, partition?: number): void {
-    this.#intake.feeds.setPaused(false, topic, partition);
+    this.#runtime.buffers.setPaused(false, topic, partition);
   }
 
   /** The partitions currently assigned to this consumer. */
   get assignment(): Assignment {
-    return this.#intake.feeds.assignment;
+    return this.#runtime.buffers.assignment;
   }
 
   /** Returns the consumer lag of each assigned partition as of the last fetch. Sends no request. */
   lag(): PartitionLag[] {
     const now = this.#cluster.world.clock.monotonic();
-    return this.#intake.feeds.all.map((feed) => {
-      const { topic, partition, lag, heardAt, committable: processed, committed, nextCommit } = feed;
-      return { topic: topic.name, partition, lag, ageMs: now - heardAt, processed, committed, nextCommit };
+    return this.#runtime.buffers.all.map((buffer) => {
+      const { topic, partition, lag, committable: processed, nextCommit, fetch, commits } = buffer;
+      const ageMs = now - fetch.lastResponseAt;
+      return { topic: topic.name, partition, lag, ageMs, processed, committed: commits.offset, nextCommit };
     });
   }
 
   /** Reports problems that keep the consumer from making progress, for use in a health check. Sends no request. */
   health(): ConsumerHealth {
-    return this.#intake.health;
+    return this.#runtime.health;
   }
 
   /**
@@ -339,7 +345,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * Do not await `close()` in a handler or loop body. It waits for that code to finish, so it blocks for 30 seconds.
    */
   async close(): Promise<void> {
-    await this.#intake.close();
+    await this.#runtime.close();
     this.#onClosed();
   }
 
@@ -349,29 +355,29 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   }
 
   /** Waits for buffered records from any one partition. Returns undefined when the consumer or the loop has ended. */
-  async #next({ maxMessages = batchMessages, signal }: BatchOptions): Promise<HandedOut | undefined> {
-    const { feeds } = this.#intake;
+  async #next({ maxMessages = batchMessages, signal }: BatchOptions): Promise<RecordLease | undefined> {
+    const { buffers } = this.#runtime;
     for (;;) {
-      if (this.#intake.failure !== undefined) throw this.#intake.failure;
-      if (this.#intake.isEnded || signal?.aborted === true) return undefined;
-      const open = feeds.take(maxMessages);
-      if (open !== undefined || this.#intake.isDone) return open;
-      await feeds.filled.wait();
+      if (this.#runtime.failure !== undefined) throw this.#runtime.failure;
+      if (this.#runtime.isEnded || signal?.aborted === true) return undefined;
+      const lease = buffers.take(maxMessages);
+      if (lease !== undefined || this.#runtime.isDone) return lease;
+      await buffers.filled.wait();
     }
   }
 
-  #take(commits: CommitsBy): void {
+  #take(commits: CommitSource): void {
     if (this.#isRead)
       throw new KafkaError(
         'INVALID_ARGUMENT',
         'The consumer is already being read: only one loop or run can be active at a time',
       );
-    this.#intake.commitsBy = commits;
-    this.#intake.start();
+    this.#runtime.commitSource = commits;
+    this.#runtime.start();
     this.#isRead = true;
   }
 
-  async #alone(read: () => Promise<void>): Promise<void> {
+  async #readExclusively(read: () => Promise<void>): Promise<void> {
     this.#take('processed');
     try {
       await read();
@@ -382,7 +388,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
 }
 
 /** Returns true if a new transaction may succeed after this error. */
-function passes(error: unknown): boolean {
+function canRetryTransaction(error: unknown): boolean {
   if (!(error instanceof KafkaError) || error.fatal) return false;
   return error.abortable || error.retriable || error.code === 'COMMIT_UNKNOWN';
 }

@@ -7,14 +7,14 @@ import { ErrorCode, errorName, Fetch, type RequestInputOf, type ResponseOf } fro
 import type { Cluster } from '../cluster/cluster.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
-import { isRetriableError, KafkaError, brokerError } from '../kafka-error.ts';
+import { brokerError, isRetriableError, KafkaError } from '../kafka-error.ts';
+import type { AssignedPartitions } from './assigned-partitions.ts';
 import { FetchSession, type SessionRequest } from './core/fetch-session.ts';
-import type { Feeds } from './feeds.ts';
 import type { FetchedPartition, PartitionBuffer } from './partition-buffer.ts';
 
 export interface FetcherOptions {
   readonly cluster: Cluster;
-  readonly feeds: Feeds;
+  readonly buffers: AssignedPartitions;
   /** The name of this consumer's dedicated fetch connections. A long poll would block other requests. */
   readonly purpose: string;
   readonly isReadCommitted: boolean;
@@ -24,9 +24,9 @@ export interface FetcherOptions {
   readonly maxFetchWaitMs?: Millis | undefined;
   readonly partitionFetchBytes?: number | undefined;
   /** Called after OFFSET_OUT_OF_RANGE from the leader. The position must be reset. */
-  readonly onLost: (feed: PartitionBuffer) => void;
+  readonly onLost: (buffer: PartitionBuffer) => void;
   /** Called after a leader change. Fetching stops until the position is validated against the new leader's log. */
-  readonly onMoved: (feed: PartitionBuffer) => void;
+  readonly onMoved: (buffer: PartitionBuffer) => void;
   /** Called with a non-retriable error. */
   readonly onFailure: (error: unknown) => void;
 }
@@ -39,10 +39,10 @@ const fetchMaxBytes = 16 * 1024 * 1024;
  * for a long poll on idle partitions.
  */
 const shortWaitMs: Millis = 50;
-const restMs: Millis = 100;
+const backoffMs: Millis = 100;
 const corruptTries = 3;
 /** The time limit for closing a fetch session. Brokers can evict an unused session after two minutes anyway. */
-const goodbyeMs: Millis = 1000;
+const leaveTimeoutMs: Millis = 1000;
 
 export class Fetcher {
   readonly #options: FetcherOptions;
@@ -55,7 +55,7 @@ export class Fetcher {
   #fetches = 0;
   #fetchedBytes = 0;
   /** The sum of `maxBytes` over all in-flight fetches. */
-  #askedBytes = 0;
+  #requestedBytes = 0;
   #isRefreshing = false;
   #isClosed = false;
 
@@ -63,116 +63,116 @@ export class Fetcher {
     this.#options = options;
     this.#partitionMaxBytes = options.partitionFetchBytes ?? 1024 * 1024;
     this.#maxWaitMs = options.maxFetchWaitMs ?? 500;
-    options.feeds.onHungry = () => this.kick();
+    options.buffers.onFetchable = () => this.kick();
   }
 
   /** Starts a fetch loop for every idle broker that has fetchable partitions. */
   kick(): void {
     if (this.#isClosed) return;
-    for (const [nodeId] of this.#hungry()) {
+    for (const [nodeId] of this.#fetchable()) {
       if (this.#busy.has(nodeId)) continue;
       this.#busy.add(nodeId);
       this.#serve(nodeId).catch((error: unknown) => this.#options.onFailure(error));
     }
-    if (this.#sessions.size > this.#busy.size) this.#leaveOthers();
+    if (this.#sessions.size > this.#busy.size) this.#closeUnusedSessions();
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#options.cluster.closeConnections(this.#options.purpose);
-    await Promise.all([...this.#sessions.keys()].map((nodeId) => this.#leave(nodeId)));
+    await Promise.all([...this.#sessions.keys()].map((nodeId) => this.#closeSession(nodeId)));
   }
 
   /** Returns the partitions that are ready to fetch and have buffer space, grouped by broker. */
-  #hungry(): Map<number, PartitionBuffer[]> {
-    const { feeds, maxBufferedBytes, cluster } = this.#options;
+  #fetchable(): Map<number, PartitionBuffer[]> {
+    const { buffers, maxBufferedBytes, cluster } = this.#options;
     const byBroker = new Map<number, PartitionBuffer[]>();
     const now = cluster.world.clock.monotonic();
-    const isFull = feeds.bufferedBytes >= maxBufferedBytes;
-    let isHomeless = false;
-    for (const feed of feeds.all) {
-      const { position, bufferedBytes, isReadable, restsUntil, topic, partition } = feed;
-      if (position === undefined || !isReadable || restsUntil > now) continue;
+    const isFull = buffers.bufferedBytes >= maxBufferedBytes;
+    let needsMetadata = false;
+    for (const buffer of buffers.all) {
+      const { position, bufferedBytes, isReadable, fetch, topic, partition } = buffer;
+      if (position === undefined || !isReadable || fetch.isBackingOff(now)) continue;
       if (bufferedBytes >= this.#partitionMaxBytes || (isFull && bufferedBytes > 0)) continue;
       const { image } = cluster.metadata;
       const leader = cluster.metadata.isStale(topic.name) ? undefined : image.leaderOf(topic.name, partition);
-      if (leader === undefined || feed.isAheadOf(leader, image.topics.get(topic.name)?.topicId)) {
-        isHomeless = true;
+      if (leader === undefined || !buffer.updateLeader(leader, image.topics.get(topic.name)?.topicId)) {
+        needsMetadata = true;
         continue;
       }
-      if (feed.positionEpoch >= 0 && leader.leaderEpoch > feed.checkedEpoch) {
-        this.#options.onMoved(feed);
+      if (buffer.positionEpoch >= 0 && leader.leaderEpoch > fetch.validatedEpoch) {
+        this.#options.onMoved(buffer);
         continue;
       }
-      const nodeId = feed.preferredReplica ?? leader.nodeId;
+      const nodeId = fetch.preferredReplica ?? leader.nodeId;
       const others = byBroker.get(nodeId);
-      if (others === undefined) byBroker.set(nodeId, [feed]);
-      else others.push(feed);
+      if (others === undefined) byBroker.set(nodeId, [buffer]);
+      else others.push(buffer);
     }
-    if (isHomeless) this.#refresh();
+    if (needsMetadata) this.#refresh();
     return byBroker;
   }
 
   async #serve(nodeId: number): Promise<void> {
     try {
       for (;;) {
-        const feeds = this.#hungry().get(nodeId);
-        if (this.#isClosed || feeds === undefined) return;
-        await this.#fetch(nodeId, feeds);
+        const buffers = this.#fetchable().get(nodeId);
+        if (this.#isClosed || buffers === undefined) return;
+        await this.#fetch(nodeId, buffers);
       }
     } finally {
       this.#busy.delete(nodeId);
-      if (!this.#isClosed) this.#leaveOthers();
+      if (!this.#isClosed) this.#closeUnusedSessions();
     }
   }
 
   /** Closes the fetch sessions on brokers that no longer serve this consumer, to free their session cache slots. */
-  #leaveOthers(): void {
-    const { cluster, feeds } = this.#options;
+  #closeUnusedSessions(): void {
+    const { cluster, buffers } = this.#options;
     for (const nodeId of this.#sessions.keys()) {
-      const isRead = ({ topic, partition, preferredReplica }: PartitionBuffer): boolean => {
-        return (preferredReplica ?? cluster.metadata.image.leaderOf(topic.name, partition)?.nodeId) === nodeId;
+      const isRead = ({ topic, partition, fetch }: PartitionBuffer): boolean => {
+        return (fetch.preferredReplica ?? cluster.metadata.image.leaderOf(topic.name, partition)?.nodeId) === nodeId;
       };
-      if (!this.#busy.has(nodeId) && !feeds.all.some(isRead)) void this.#leave(nodeId);
+      if (!this.#busy.has(nodeId) && !buffers.all.some(isRead)) void this.#closeSession(nodeId);
     }
   }
 
-  async #leave(nodeId: number): Promise<void> {
+  async #closeSession(nodeId: number): Promise<void> {
     const { cluster } = this.#options;
     const last = this.#sessions.get(nodeId)?.end();
     this.#sessions.delete(nodeId);
     if (last === undefined || !cluster.metadata.image.brokers.has(nodeId)) return;
     try {
       const request = { ...last, maxWaitMs: 0, minBytes: 0, topics: [], forgottenTopicsData: [] };
-      await within(cluster.world, goodbyeMs, cluster.requestOnce(routeTo.broker(nodeId), Fetch, request));
+      await within(cluster.world, leaveTimeoutMs, cluster.requestOnce(routeTo.broker(nodeId), Fetch, request));
     } catch (error) {
       cluster.logger.debug({ nodeId, error }, 'cannot close the fetch session; the broker will evict it');
     }
   }
 
-  async #fetch(nodeId: number, feeds: readonly PartitionBuffer[]): Promise<void> {
+  async #fetch(nodeId: number, buffers: readonly PartitionBuffer[]): Promise<void> {
     const { cluster, purpose } = this.#options;
     const session = this.#sessions.get(nodeId) ?? new FetchSession<PartitionBuffer>();
     this.#sessions.set(nodeId, session);
-    const request = this.#requestFor(feeds, session.next(feeds));
-    this.#askedBytes += request.maxBytes;
+    const request = this.#requestFor(buffers, session.next(buffers));
+    this.#requestedBytes += request.maxBytes;
     let response: ResponseOf<typeof Fetch>;
     try {
       const requestTimeoutMs = cluster.requestTimeoutMs + this.#maxWaitMs;
       response = await cluster.requestOnce(routeTo.broker(nodeId), Fetch, request, { purpose, requestTimeoutMs });
-      if (!session.answered(response)) return;
+      if (!session.onResponse(response)) return;
       if (response.errorCode !== ErrorCode.NONE) throw brokerError('Fetch request failed', response.errorCode);
     } catch (error) {
       if (this.#isClosed) return;
       if (!isRetriableError(error)) throw error;
       session.failed();
       cluster.logger.debug({ nodeId, error }, 'fetch request failed; retrying');
-      for (const feed of feeds) this.#doubt(feed);
+      for (const buffer of buffers) this.#backOff(buffer);
       return;
     } finally {
-      this.#askedBytes -= request.maxBytes;
+      this.#requestedBytes -= request.maxBytes;
     }
-    this.#learn(response);
+    this.#addLeaderAddresses(response);
     this.#fetches++;
     for (const { topic, topicId, partitions } of response.responses) {
       const name = topic === '' ? cluster.metadata.image.nameOf(topicId) : topic;
@@ -183,39 +183,41 @@ export class Fetcher {
       }
       for (const fetched of partitions) {
         // The partition may have been revoked or repositioned meanwhile. After a seek, the end offset is still valid.
-        const feed = this.#options.feeds.get(name, fetched.partitionIndex);
-        if (feed === undefined) continue;
-        if (fetched.errorCode === ErrorCode.NONE) this.#hearEnd(feed, fetched);
-        if (session.isAt(feed)) this.#take(feed, fetched);
+        const buffer = this.#options.buffers.get(name, fetched.partitionIndex);
+        if (buffer === undefined) continue;
+        if (fetched.errorCode === ErrorCode.NONE) this.#updateEndOffset(buffer, fetched);
+        if (session.isAt(buffer)) this.#onPartitionResponse(buffer, fetched);
       }
     }
     const now = cluster.world.clock.monotonic();
     // A partition omitted from the response is up to date. Partitions with an error are backing off.
-    for (const feed of feeds) if (feed.end !== undefined && feed.restsUntil <= now) feed.heardAt = now;
+    for (const buffer of buffers) buffer.fetch.onResponse(now);
     // Wake handlers only after the next fetch is sent. Handlers that never await I/O would otherwise delay it.
-    cluster.world.timers.endOfTurn(() => this.#options.feeds.filled.wake());
+    cluster.world.timers.endOfTurn(() => this.#options.buffers.filled.wake());
   }
 
   #requestFor(
-    feeds: readonly PartitionBuffer[],
-    { named, forgotten, ...session }: SessionRequest<PartitionBuffer>,
+    buffers: readonly PartitionBuffer[],
+    { updated, forgotten, ...session }: SessionRequest<PartitionBuffer>,
   ): Request & { readonly maxBytes: number } {
-    const { isReadCommitted, rackId, feeds: all, maxBufferedBytes } = this.#options;
+    const { isReadCommitted, rackId, buffers: all, maxBufferedBytes } = this.#options;
     // The broker fills the response in request order. Put the least recently served partitions first for fairness.
-    const inTurn = named.toSorted((one, other) => one.lastFetch - other.lastFetch);
-    const topics = byTopic(inTurn, ({ partition, leaderEpoch: currentLeaderEpoch, position: fetchOffset = 0 }) => {
+    const ordered = updated.toSorted((one, other) => one.fetch.lastServed - other.fetch.lastServed);
+    const topics = byTopic(ordered, ({ partition, leaderEpoch: currentLeaderEpoch, position: fetchOffset = 0 }) => {
       return { partition, currentLeaderEpoch, fetchOffset, partitionMaxBytes: this.#partitionMaxBytes };
     });
-    const isBehind = all.all.some((feed) => feed.isReadable && feed.bufferedBytes >= this.#partitionMaxBytes);
+    const hasFullBuffer = all.all.some(
+      (buffer) => buffer.isReadable && buffer.bufferedBytes >= this.#partitionMaxBytes,
+    );
     // The first fetch of a partition returns immediately, so that its end offset is known even if it has no records.
-    const isNew = feeds.some(({ end }) => end === undefined);
+    const isNew = buffers.some(({ fetch }) => fetch.endOffset === undefined);
     // Leave half of the free memory for other brokers. A broker returns at least one batch regardless of the limit.
-    const room = (maxBufferedBytes - all.bufferedBytes - this.#askedBytes) / 2;
+    const freeBytes = (maxBufferedBytes - all.bufferedBytes - this.#requestedBytes) / 2;
     return {
       ...session,
-      maxWaitMs: isNew ? 0 : isBehind ? Math.min(shortWaitMs, this.#maxWaitMs) : this.#maxWaitMs,
+      maxWaitMs: isNew ? 0 : hasFullBuffer ? Math.min(shortWaitMs, this.#maxWaitMs) : this.#maxWaitMs,
       minBytes: this.#options.minFetchBytes ?? 1,
-      maxBytes: Math.max(1, Math.min(fetchMaxBytes, Math.floor(room))),
+      maxBytes: Math.max(1, Math.min(fetchMaxBytes, Math.floor(freeBytes))),
       isolationLevel: isReadCommitted ? 1 : 0,
       topics,
       forgottenTopicsData: byTopic(forgotten, ({ partition }) => partition),
@@ -224,64 +226,63 @@ export class Fetcher {
   }
 
   /** Stores the addresses of new leaders from a Fetch response (KIP-951). */
-  #learn({ nodeEndpoints }: ResponseOf<typeof Fetch>): void {
+  #addLeaderAddresses({ nodeEndpoints }: ResponseOf<typeof Fetch>): void {
     this.#options.cluster.metadata.image.addBrokers(nodeEndpoints);
   }
 
-  #hearEnd(feed: PartitionBuffer, { highWatermark, lastStableOffset }: FetchedPartition): void {
-    feed.end = this.#options.isReadCommitted && lastStableOffset >= 0 ? lastStableOffset : highWatermark;
+  #updateEndOffset(buffer: PartitionBuffer, { highWatermark, lastStableOffset }: FetchedPartition): void {
+    buffer.fetch.onEndOffset(this.#options.isReadCommitted && lastStableOffset >= 0 ? lastStableOffset : highWatermark);
   }
 
-  #take(feed: PartitionBuffer, fetched: FetchedPartition): void {
+  #onPartitionResponse(buffer: PartitionBuffer, fetched: FetchedPartition): void {
     const { onFailure, onLost, cluster } = this.#options;
     const { errorCode, preferredReadReplica, currentLeader } = fetched;
     switch (errorCode) {
       case ErrorCode.NONE:
-        if ((fetched.records?.byteLength ?? 0) > 0) feed.lastFetch = this.#fetches;
-        if (preferredReadReplica >= 0) feed.preferredReplica = preferredReadReplica;
-        return this.#accept(feed, fetched);
+        if ((fetched.records?.byteLength ?? 0) > 0) buffer.fetch.onServed(this.#fetches);
+        if (preferredReadReplica >= 0) buffer.fetch.useReplica(preferredReadReplica);
+        return this.#accept(buffer, fetched);
       case ErrorCode.OFFSET_OUT_OF_RANGE:
         // A follower may be lagging, so retry on the leader before resetting the position.
-        if (feed.preferredReplica === undefined) return onLost(feed);
-        feed.preferredReplica = undefined;
+        if (buffer.fetch.preferredReplica === undefined) return onLost(buffer);
+        buffer.fetch.useLeader();
         return;
       case ErrorCode.TOPIC_AUTHORIZATION_FAILED:
-        return onFailure(brokerError(`Cannot fetch from ${feed.name}`, errorCode));
+        return onFailure(brokerError(`Cannot fetch from ${buffer.name}`, errorCode));
       default:
         cluster.logger.debug(
-          { partition: feed.name, error: errorName(errorCode) },
+          { partition: buffer.name, error: errorName(errorCode) },
           'fetch returned a partition error; retrying',
         );
         if (currentLeader.leaderId >= 0) {
-          cluster.metadata.image.updateLeader(feed.topic.name, feed.partition, currentLeader);
+          cluster.metadata.image.updateLeader(buffer.topic.name, buffer.partition, currentLeader);
         }
-        this.#doubt(feed);
+        this.#backOff(buffer);
     }
   }
 
-  #accept(feed: PartitionBuffer, fetched: FetchedPartition): void {
+  #accept(buffer: PartitionBuffer, fetched: FetchedPartition): void {
     try {
       const { isReadCommitted, maxBufferedBytes } = this.#options;
       this.#fetchedBytes += fetched.records?.byteLength ?? 0;
-      feed.accept(fetched, { isReadCommitted, maxBufferedBytes, fetchedBytes: this.#fetchedBytes });
-      this.#corrupt.delete(feed);
+      buffer.accept(fetched, { isReadCommitted, maxBufferedBytes, fetchedBytes: this.#fetchedBytes });
+      this.#corrupt.delete(buffer);
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
-      const tries = (this.#corrupt.get(feed) ?? 0) + 1;
-      this.#corrupt.set(feed, tries);
-      this.#options.cluster.logger.warn({ partition: feed.name, error }, 'fetched a corrupt batch; retrying');
+      const tries = (this.#corrupt.get(buffer) ?? 0) + 1;
+      this.#corrupt.set(buffer, tries);
+      this.#options.cluster.logger.warn({ partition: buffer.name, error }, 'fetched a corrupt batch; retrying');
       // Repeated failures mean that the log itself is corrupt.
       if (tries >= corruptTries) this.#options.onFailure(error);
-      else this.#doubt(feed);
+      else this.#backOff(buffer);
     }
   }
 
   /** Backs off the partition after a fetch error and refreshes its leader. */
-  #doubt(feed: PartitionBuffer): void {
+  #backOff(buffer: PartitionBuffer): void {
     const { cluster } = this.#options;
-    feed.preferredReplica = undefined;
-    feed.restsUntil = cluster.world.clock.monotonic() + restMs;
-    cluster.metadata.invalidate(feed.topic.name);
+    buffer.fetch.backOff(cluster.world.clock.monotonic() + backoffMs);
+    cluster.metadata.invalidate(buffer.topic.name);
     this.#refresh();
   }
 
@@ -289,21 +290,21 @@ export class Fetcher {
   #refresh(): void {
     if (this.#isRefreshing || this.#isClosed) return;
     this.#isRefreshing = true;
-    const { cluster, feeds } = this.#options;
-    const topics = new Set(feeds.all.map(({ topic }) => topic.name));
-    const goOn = (): void => {
-      cluster.world.timers.after(restMs, () => {
+    const { cluster, buffers } = this.#options;
+    const topics = new Set(buffers.all.map(({ topic }) => topic.name));
+    const resume = (): void => {
+      cluster.world.timers.after(backoffMs, () => {
         this.#isRefreshing = false;
         this.kick();
       });
     };
-    cluster.metadata.refresh(topics).then(goOn, goOn);
+    cluster.metadata.refresh(topics).then(resume, resume);
   }
 }
 
-function byTopic<T>(feeds: readonly PartitionBuffer[], of: (feed: PartitionBuffer) => T) {
+function byTopic<T>(buffers: readonly PartitionBuffer[], of: (buffer: PartitionBuffer) => T) {
   return Array.from(
-    Map.groupBy(feeds, ({ topic }) => topic.name),
+    Map.groupBy(buffers, ({ topic }) => topic.name),
     ([topic, ofTopic]) => ({ topic, topicId: ofTopic[0]?.topicId, partitions: ofTopic.map(of) }),
   );
 }

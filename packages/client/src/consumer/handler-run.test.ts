@@ -18,15 +18,15 @@ test('writes failed messages unchanged to the dead-letter topic and continues', 
   const orders = topic('orders', { value: json<number>() });
   const consumer = kafka.consumer({ group: 'billing', topics: [orders], stopAtEnd: true });
   const handled: number[] = [];
-  const told: number[] = [];
+  const reported: number[] = [];
   const handle = ({ value }: { readonly value: number }): void => {
     handled.push(value);
     if (value === 3) throw new Error('order not found');
   };
-  const onFailed = (_: unknown, { offset }: { readonly offset: number }): void => void told.push(offset);
+  const onFailed = (_: unknown, { offset }: { readonly offset: number }): void => void reported.push(offset);
   await consumer.run(handle, { retry: 1, deadLetter: 'failed', onFailed });
   expect(handled).toEqual([1, 3, 3, 4]);
-  expect(told).toEqual([1, 2]);
+  expect(reported).toEqual([1, 2]);
   await consumer.close();
   expect(await kafka.admin.committedOffsets('billing')).toEqual({ orders: { 0: 4 } });
 
@@ -72,10 +72,10 @@ test('retries a message whose asynchronous deserializer fails', async () => {
   await using cluster = await createCluster({ brokers: 1 });
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.producer().send('orders', { value: 'pizza' });
-  let asked = 0;
+  let lookups = 0;
   const deserialize = async (bytes: Buffer | null): Promise<string> => {
     await Promise.resolve();
-    if (asked++ < 2) throw new Error('schema registry unavailable');
+    if (lookups++ < 2) throw new Error('schema registry unavailable');
     return String(bytes);
   };
   const orders = topic('orders', { value: { ...string, deserialize } });

@@ -10,7 +10,7 @@ import { callHandler } from '../telemetry/tracing.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { DeadLetters, type FailedMessage } from './dead-letters.ts';
 import { bytesOf, messageOf } from './message.ts';
-import type { HandedOut } from './partition-buffer.ts';
+import type { RecordLease } from './partition-buffer.ts';
 import { RunLoop } from './run-loop.ts';
 
 /** Options for `Consumer.run`. */
@@ -58,10 +58,10 @@ const maxWaiting = 1000;
 
 export class HandlerRun {
   readonly #cluster: Cluster;
-  readonly #intake: ConsumerRuntime;
+  readonly #runtime: ConsumerRuntime;
   readonly #handler: AnyHandler;
   readonly #options: RunOptions;
-  readonly #lanes = new Map<string, HandedOut[]>();
+  readonly #lanes = new Map<string, RecordLease[]>();
   /** The lanes of paused partitions. They do not count toward `maxWaiting`, so that other partitions continue. */
   readonly #paused = new Set<string>();
   readonly #loop: RunLoop;
@@ -70,13 +70,13 @@ export class HandlerRun {
   readonly #ending = new AbortController();
   #waiting = 0;
 
-  constructor(cluster: Cluster, intake: ConsumerRuntime, handler: AnyHandler, options: RunOptions) {
+  constructor(cluster: Cluster, runtime: ConsumerRuntime, handler: AnyHandler, options: RunOptions) {
     this.#cluster = cluster;
-    this.#intake = intake;
+    this.#runtime = runtime;
     this.#handler = handler;
     this.#options = options;
     const { deadLetter, concurrency = 1, signal } = options;
-    this.#loop = new RunLoop({ logger: cluster.logger, intake, concurrency, signal });
+    this.#loop = new RunLoop({ logger: cluster.logger, runtime, concurrency, signal });
     this.#deadLetters = deadLetter === undefined ? undefined : new DeadLetters(cluster, deadLetter);
   }
 
@@ -98,9 +98,9 @@ export class HandlerRun {
   #startNext(): boolean {
     if (this.#startResumed()) return true;
     const { orderBy = 'partition' } = this.#options;
-    const isFree = (feed: HandedOut['feed']): boolean => orderBy !== 'partition' || !this.#lanes.has(feed.name);
+    const isFree = (buffer: RecordLease['buffer']): boolean => orderBy !== 'partition' || !this.#lanes.has(buffer.name);
     while (this.#waiting < maxWaiting) {
-      const next = this.#intake.feeds.take(1, isFree);
+      const next = this.#runtime.buffers.take(1, isFree);
       if (next === undefined) return false;
       const lane = this.#laneOf(next, orderBy);
       const before = lane === undefined ? undefined : this.#lanes.get(lane);
@@ -126,28 +126,28 @@ export class HandlerRun {
   }
 
   /** Returns the message's lane, or undefined if it is unordered. Messages in the same lane run sequentially. */
-  #laneOf({ feed, records: [record] }: HandedOut, orderBy: 'partition' | 'key' | 'none'): string | undefined {
-    if (orderBy === 'partition') return feed.name;
+  #laneOf({ buffer, records: [record] }: RecordLease, orderBy: 'partition' | 'key' | 'none'): string | undefined {
+    if (orderBy === 'partition') return buffer.name;
     const { key } = record;
-    return orderBy === 'none' || key === null ? undefined : `${feed.name} ${key.toString('latin1')}`;
+    return orderBy === 'none' || key === null ? undefined : `${buffer.name} ${key.toString('latin1')}`;
   }
 
-  #start(handedOut: HandedOut, lane: string | undefined): void {
-    this.#loop.begun();
+  #start(lease: RecordLease, lane: string | undefined): void {
+    this.#loop.onStarted();
     if (lane !== undefined && !this.#lanes.has(lane)) this.#lanes.set(lane, []);
-    void this.#finish(handedOut, lane);
+    void this.#finish(lease, lane);
   }
 
-  async #finish(handedOut: HandedOut, lane: string | undefined): Promise<void> {
+  async #finish(lease: RecordLease, lane: string | undefined): Promise<void> {
     try {
-      if (await this.#handle(handedOut)) handedOut.finish();
-      else handedOut.abandon();
+      if (await this.#handle(lease)) lease.finish();
+      else lease.abandon();
     } catch (error) {
-      this.#loop.fail(error, handedOut);
-      handedOut.abandon();
+      this.#loop.fail(error, lease);
+      lease.abandon();
     }
     this.#startWaiting(lane);
-    this.#loop.ended();
+    this.#loop.onEnded();
   }
 
   /** Starts the next queued message of a lane, dropping those made stale by a rebalance or seek. */
@@ -181,33 +181,33 @@ export class HandlerRun {
    * Processes a message with retries. Returns false if it became stale or the run ended between attempts. Rejects if it
    * failed permanently.
    */
-  async #handle(handedOut: HandedOut): Promise<boolean> {
-    const { feed, records } = handedOut;
+  async #handle(lease: RecordLease): Promise<boolean> {
+    const { buffer, records } = lease;
     const [record] = records;
     const { retry = 0, onFailed } = this.#options;
     const { world, logger } = this.#cluster;
     for (let attempts = 1; ; attempts++) {
       let isReadable = false;
-      let mayPass = false;
+      let isRetriable = false;
       try {
-        const reading = messageOf(feed, record);
+        const reading = messageOf(buffer, record);
         // Retry only asynchronous deserializers, such as a schema lookup. Synchronous ones would fail again.
-        mayPass = reading instanceof Promise;
+        isRetriable = reading instanceof Promise;
         const message = await reading;
-        isReadable = mayPass = true;
-        await callHandler(this.#handler, message as never, this.#intake.groupId);
+        isReadable = isRetriable = true;
+        await callHandler(this.#handler, message as never, this.#runtime.groupId);
         return true;
       } catch (error) {
-        if (mayPass && attempts <= retry) {
+        if (isRetriable && attempts <= retry) {
           const waitMs: Millis = backoffMs(attempts, backoff, () => world.random.next());
-          logger.warn({ partition: feed.name, offset: record.offset, error }, 'message handler failed; retrying');
+          logger.warn({ partition: buffer.name, offset: record.offset, error }, 'message handler failed; retrying');
           await sleep(world, waitMs, this.#ending.signal).catch(() => undefined);
-          if (handedOut.isStale || this.#loop.mustEnd) return false;
+          if (lease.isStale || this.#loop.mustEnd) return false;
           continue;
         }
-        const report = onFailed ?? (isReadable ? undefined : this.#intake.onInvalid);
+        const report = onFailed ?? (isReadable ? undefined : this.#runtime.onInvalid);
         if (report === undefined && this.#deadLetters === undefined) throw error;
-        const failed = { ...bytesOf(feed, record), attempts };
+        const failed = { ...bytesOf(buffer, record), attempts };
         await report?.(error, failed);
         await this.#deadLetters?.write(error, failed);
         return true;
@@ -216,6 +216,6 @@ export class HandlerRun {
   }
 }
 
-function isHeld(next: HandedOut | undefined): boolean {
-  return next !== undefined && next.feed.isPaused && !next.isStale;
+function isHeld(next: RecordLease | undefined): boolean {
+  return next !== undefined && !next.buffer.isReadable && !next.isStale;
 }

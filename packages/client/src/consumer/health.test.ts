@@ -4,7 +4,7 @@ import { topic } from '../serde/topic.ts';
 import { healthOf } from './health.ts';
 import { PartitionBuffer } from './partition-buffer.ts';
 
-const fine = { now: 0, failure: undefined, feeds: [], group: undefined, searchingSince: undefined, missing: [] };
+const fine = { now: 0, failure: undefined, buffers: [], group: undefined, searchingSince: undefined, missing: [] };
 
 test('reports an unreachable cluster and missing topics', () => {
   expect(healthOf({ ...fine, now: 9000, searchingSince: 0 }).isHealthy).toBe(true);
@@ -17,13 +17,14 @@ test('reports an unreachable cluster and missing topics', () => {
 });
 
 test('reports an unresponsive coordinator and stalled fetches, but not paused partitions', () => {
-  const feeds = [0, 1, 2].map((partition) => new PartitionBuffer(topic('orders', { value: string }), partition, 0));
-  const [silent, asked, paused] = feeds as [PartitionBuffer, PartitionBuffer, PartitionBuffer];
-  const group = { id: 'billing', heardAt: 0 };
-  paused.isPaused = true;
-  const healthAt = (now: number) => healthOf({ ...fine, now, feeds, group });
+  const buffers = [0, 1, 2].map((partition) => new PartitionBuffer(topic('orders', { value: string }), partition, 0));
+  const [silent, fetched, paused] = buffers as [PartitionBuffer, PartitionBuffer, PartitionBuffer];
+  const group = { id: 'billing', lastResponseAt: 0 };
+  paused.setPaused(true);
+  const healthAt = (now: number) => healthOf({ ...fine, now, buffers, group });
   expect(healthAt(9000)).toEqual({ isHealthy: true, problems: [] });
-  asked.heardAt = 15_000;
+  fetched.fetch.onEndOffset(0);
+  fetched.fetch.onResponse(15_000);
   expect(healthAt(20_000)).toEqual({
     isHealthy: false,
     problems: [

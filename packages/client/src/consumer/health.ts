@@ -10,12 +10,12 @@ export interface ConsumerHealth {
   readonly problems: readonly string[];
 }
 
-export interface Vitals {
+export interface HealthInputs {
   readonly now: Millis;
   readonly failure: unknown;
-  readonly feeds: readonly PartitionBuffer[];
+  readonly buffers: readonly PartitionBuffer[];
   /** The group and the time of its coordinator's last response. Undefined if the consumer has not started to join. */
-  readonly group: { readonly id: string; readonly heardAt: Millis } | undefined;
+  readonly group: { readonly id: string; readonly lastResponseAt: Millis } | undefined;
   /** When the consumer started fetching its initial metadata. Undefined once a broker has responded. */
   readonly searchingSince: Millis | undefined;
   /** The subscribed topics that do not exist. */
@@ -23,23 +23,24 @@ export interface Vitals {
 }
 
 /** How long without a response is unhealthy. Fetches normally return within 500 ms, heartbeats within seconds. */
-const silenceMs: Millis = 10_000;
+const unresponsiveAfterMs: Millis = 10_000;
 
-export function healthOf({ now, failure, feeds, group, searchingSince, missing }: Vitals): ConsumerHealth {
+export function healthOf({ now, failure, buffers, group, searchingSince, missing }: HealthInputs): ConsumerHealth {
   const problems: string[] = [];
   const secondsSince = (time: Millis): number => Math.round((now - time) / 1000);
   if (failure !== undefined) {
     problems.push(`The consumer has stopped: ${messageOf(failure)}`);
-  } else if (searchingSince !== undefined && now - searchingSince > silenceMs) {
+  } else if (searchingSince !== undefined && now - searchingSince > unresponsiveAfterMs) {
     problems.push(`No response from any broker for ${secondsSince(searchingSince)} s: check the bootstrap addresses`);
-  } else if (group !== undefined && now - group.heardAt > silenceMs) {
-    problems.push(`No response from the coordinator of group ${group.id} for ${secondsSince(group.heardAt)} s`);
+  } else if (group !== undefined && now - group.lastResponseAt > unresponsiveAfterMs) {
+    problems.push(`No response from the coordinator of group ${group.id} for ${secondsSince(group.lastResponseAt)} s`);
   }
   for (const name of missing) problems.push(`Topic ${name} does not exist; waiting for it to be created`);
-  for (const { name, heardAt, isReadable, bufferedBytes } of feeds) {
+  for (const { name, fetch, isReadable, bufferedBytes } of buffers) {
+    const { lastResponseAt } = fetch;
     // A partition that is paused or has buffered records is not expected to be fetching.
-    if (!isReadable || bufferedBytes > 0 || now - heardAt <= silenceMs) continue;
-    problems.push(`No fetch response for ${name} for ${secondsSince(heardAt)} s`);
+    if (!isReadable || bufferedBytes > 0 || now - lastResponseAt <= unresponsiveAfterMs) continue;
+    problems.push(`No fetch response for ${name} for ${secondsSince(lastResponseAt)} s`);
   }
   return { isHealthy: problems.length === 0, problems };
 }

@@ -1,6 +1,6 @@
 /** Deserializes fetched records into message batches. */
 import { bytesOf, messageOf, type Message, type InvalidMessageHandler } from './message.ts';
-import type { HandedOut, PartitionBuffer } from './partition-buffer.ts';
+import type { RecordLease, PartitionBuffer } from './partition-buffer.ts';
 
 /** Consecutive messages from one partition. Iterating over the batch yields its messages. */
 export interface MessageBatch<M> extends Iterable<M> {
@@ -16,24 +16,24 @@ export interface MessageBatch<M> extends Iterable<M> {
 
 /** Deserializes the leased records. Passes invalid ones to `onInvalid`, or rejects with INVALID_RECORD without it. */
 export async function messagesOf(
-  { feed, records }: HandedOut,
+  { buffer, records }: RecordLease,
   onInvalid: InvalidMessageHandler | undefined,
 ): Promise<Message<unknown, unknown>[]> {
   const messages: Message<unknown, unknown>[] = [];
   for (const record of records) {
     try {
-      const message = messageOf(feed, record);
+      const message = messageOf(buffer, record);
       messages.push(message instanceof Promise ? await message : message);
     } catch (error) {
       if (onInvalid === undefined) throw error;
-      await onInvalid(error, bytesOf(feed, record));
+      await onInvalid(error, bytesOf(buffer, record));
     }
   }
   return messages;
 }
 
-export function batchOf<M>(feed: PartitionBuffer, messages: readonly M[]): MessageBatch<M> {
-  const { topic, partition, lag = 0 } = feed;
+export function batchOf<M>(buffer: PartitionBuffer, messages: readonly M[]): MessageBatch<M> {
+  const { topic, partition, lag = 0 } = buffer;
   return {
     topic: topic.name,
     partition,

@@ -4,9 +4,9 @@
  */
 import type { BatchRecord } from '@tidelog/protocol';
 import { bytesOf, messageOf, type Message, type InvalidMessageHandler } from './message.ts';
-import type { HandedOut } from './partition-buffer.ts';
+import type { RecordLease } from './partition-buffer.ts';
 
-type Turn<M> = IteratorResult<M, void>;
+type Result<M> = IteratorResult<M, void>;
 
 export interface MessageLoopOptions {
   readonly isEnded: () => boolean;
@@ -15,80 +15,80 @@ export interface MessageLoopOptions {
 
 export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIterator<M, void, undefined> {
   /** The source of leases. Records still unprocessed when the next lease is requested are redelivered. */
-  readonly #pieces: AsyncGenerator<HandedOut, void, undefined>;
+  readonly #leases: AsyncGenerator<RecordLease, void, undefined>;
   readonly #isEnded: () => boolean;
   readonly #onInvalid: InvalidMessageHandler | undefined;
-  #open: HandedOut | undefined;
+  #lease: RecordLease | undefined;
   /** The index of the current record in the lease. */
   #at = 0;
 
-  constructor(pieces: AsyncGenerator<HandedOut, void, undefined>, { isEnded, onInvalid }: MessageLoopOptions) {
-    this.#pieces = pieces;
+  constructor(leases: AsyncGenerator<RecordLease, void, undefined>, { isEnded, onInvalid }: MessageLoopOptions) {
+    this.#leases = leases;
     this.#isEnded = isEnded;
     this.#onInvalid = onInvalid;
   }
 
   /** Marks the previous message as processed and returns the next one. */
-  next(): Promise<Turn<M>> {
-    const open = this.#open;
-    const record = open && this.#following(open);
-    return open === undefined || record === undefined ? this.#nextPiece() : this.#turn(open, record);
+  next(): Promise<Result<M>> {
+    const lease = this.#lease;
+    const record = lease && this.#following(lease);
+    return lease === undefined || record === undefined ? this.#nextLease() : this.#deliver(lease, record);
   }
 
-  async return(): Promise<Turn<M>> {
-    this.#open = undefined;
-    await this.#pieces.return();
+  async return(): Promise<Result<M>> {
+    this.#lease = undefined;
+    await this.#leases.return();
     return { done: true, value: undefined };
   }
 
-  #following(open: HandedOut): BatchRecord | undefined {
-    const { feed, records } = open;
-    open.finish(records[this.#at]?.offset);
+  #following(lease: RecordLease): BatchRecord | undefined {
+    const { buffer, records } = lease;
+    lease.finish(records[this.#at]?.offset);
     const record = records[++this.#at];
-    return open.isStale || feed.isPaused || this.#isEnded() ? undefined : record;
+    return lease.isStale || !buffer.isReadable || this.#isEnded() ? undefined : record;
   }
 
-  async #nextPiece(): Promise<Turn<M>> {
-    this.#open = undefined;
-    const { value: open } = await this.#pieces.next();
-    if (open === undefined) return { done: true, value: undefined };
-    this.#open = open;
+  async #nextLease(): Promise<Result<M>> {
+    this.#lease = undefined;
+    const { value: lease } = await this.#leases.next();
+    if (lease === undefined) return { done: true, value: undefined };
+    this.#lease = lease;
     this.#at = 0;
-    return await this.#turn(open, open.records[0]);
+    return await this.#deliver(lease, lease.records[0]);
   }
 
-  #turn(open: HandedOut, record: BatchRecord): Promise<Turn<M>> {
+  #deliver(lease: RecordLease, record: BatchRecord): Promise<Result<M>> {
     try {
-      const message = messageOf(open.feed, record) as M | Promise<M>;
+      const message = messageOf(lease.buffer, record) as M | Promise<M>;
       if (!(message instanceof Promise)) return Promise.resolve({ done: false, value: message });
       return message.then(
         (value) => ({ done: false, value }),
-        (error: unknown) => this.#passOver(open, record, error),
+        (error: unknown) => this.#skipInvalid(lease, record, error),
       );
     } catch (error) {
-      return this.#passOver(open, record, error);
+      return this.#skipInvalid(lease, record, error);
     }
   }
 
   /** Reports an invalid record, then returns the next record that can be deserialized. */
-  async #passOver(open: HandedOut, invalid: BatchRecord, cause: unknown): Promise<Turn<M>> {
+  async #skipInvalid(lease: RecordLease, invalid: BatchRecord, cause: unknown): Promise<Result<M>> {
     let [record, error] = [invalid, cause];
     for (;;) {
-      await this.#report(open, record, error);
-      const next = this.#following(open);
-      if (next === undefined) return await this.#nextPiece();
+      await this.#report(lease, record, error);
+      const next = this.#following(lease);
+      if (next === undefined) return await this.#nextLease();
       try {
-        return { done: false, value: (await messageOf(open.feed, next)) as M };
+        return { done: false, value: (await messageOf(lease.buffer, next)) as M };
       } catch (failure) {
         [record, error] = [next, failure];
       }
     }
   }
 
-  async #report({ feed }: HandedOut, record: BatchRecord, error: unknown): Promise<void> {
+  async #report({ buffer }: RecordLease, record: BatchRecord, error: unknown): Promise<void> {
     try {
       if (this.#onInvalid === undefined) throw error;
-      await this.#onInvalid(error, bytesOf(feed, record));
+      await this.#onInvalid(error, bytesOf(buffer, record));
     } catch (failure) {
       // `for await` does not call `return()` when `next()` rejects, so clean up here.
       await this.return();

@@ -30,9 +30,9 @@ class ReceivedMessage implements Message<unknown, unknown> {
   readonly value: unknown;
   readonly #record: BatchRecord;
 
-  constructor(feed: PartitionBuffer, record: BatchRecord, key: unknown, value: unknown) {
-    this.topic = feed.topic.name;
-    this.partition = feed.partition;
+  constructor(buffer: PartitionBuffer, record: BatchRecord, key: unknown, value: unknown) {
+    this.topic = buffer.topic.name;
+    this.partition = buffer.partition;
     this.offset = record.offset;
     this.timestamp = record.timestamp;
     this.key = key;
@@ -59,19 +59,20 @@ export function bytesOf({ topic, partition }: PartitionBuffer, record: BatchReco
  * serde fails.
  */
 export function messageOf(
-  feed: PartitionBuffer,
+  buffer: PartitionBuffer,
   record: BatchRecord,
 ): Message<unknown, unknown> | Promise<Message<unknown, unknown>> {
   try {
-    const key = keyOf(feed, record);
-    const value = valueOf(feed, record);
-    if (!(key instanceof Promise) && !(value instanceof Promise)) return new ReceivedMessage(feed, record, key, value);
+    const key = keyOf(buffer, record);
+    const value = valueOf(buffer, record);
+    if (!(key instanceof Promise) && !(value instanceof Promise))
+      return new ReceivedMessage(buffer, record, key, value);
     const reject = (cause: unknown): never => {
-      throw rejection(feed, record, cause);
+      throw rejection(buffer, record, cause);
     };
-    return Promise.all([key, value]).then((both) => new ReceivedMessage(feed, record, ...both), reject);
+    return Promise.all([key, value]).then((both) => new ReceivedMessage(buffer, record, ...both), reject);
   } catch (error) {
-    throw rejection(feed, record, error);
+    throw rejection(buffer, record, error);
   }
 }
 
@@ -87,9 +88,13 @@ function valueOf({ topic, valueContext, parseValue }: PartitionBuffer, record: B
   return parseValue(memory.toString('utf8', valueAt, valueAt + valueLength));
 }
 
-function rejection(feed: PartitionBuffer, { offset }: BatchRecord, cause: unknown): KafkaError {
+function rejection(buffer: PartitionBuffer, { offset }: BatchRecord, cause: unknown): KafkaError {
   const why = cause instanceof Error ? cause.message : String(cause);
-  return new KafkaError('INVALID_RECORD', `Cannot deserialize the record at offset ${offset} of ${feed.name}: ${why}`, {
-    cause,
-  });
+  return new KafkaError(
+    'INVALID_RECORD',
+    `Cannot deserialize the record at offset ${offset} of ${buffer.name}: ${why}`,
+    {
+      cause,
+    },
+  );
 }

@@ -1,11 +1,14 @@
 /**
- * One partition that this consumer reads: what was fetched and not handed out yet, and how far it is processed.
+ * One assigned partition: its fetch position, the records that are fetched but not delivered, and how far it is
+ * processed. All state is private and changes only through the methods here and those of `fetch` and `commits`.
  *
- *   committable ≤ handed out ≤ fetched = `position`
+ * Invariants, asserted per fetch response or when the buffer runs empty, but never per record:
  *
- * A feed without a position waits until somebody finds out where to begin.
+ *   committable ≤ next offset to deliver ≤ position
+ *   bufferedBytes is 0 exactly if no batch is buffered
+ *   without a position, nothing is buffered and nothing is committable
  */
-import { Chunks, type Millis, type Uuid } from '@tidelog/core';
+import { assert, Chunks, type Millis, type Uuid } from '@tidelog/core';
 import {
   batchesOf,
   BatchRecord,
@@ -22,89 +25,68 @@ import {
 import { KafkaError } from '../kafka-error.ts';
 import { textParserOf, type SerdeContext } from '../serde/serde.ts';
 import type { TypedTopic } from '../serde/topic.ts';
-import { Progress, type Piece } from './core/progress.ts';
+import { CommitState } from './core/commit-state.ts';
+import { FetchState } from './core/fetch-state.ts';
+import { Progress, type OffsetRange } from './core/progress.ts';
 import { VisibleBatches } from './core/visible-batches.ts';
 
 export type FetchedPartition = ResponseOf<typeof Fetch>['responses'][number]['partitions'][number];
 
-/** What is with a handler does not count as buffered: large records go out in smaller runs. */
-const handedOutBytes = 1024 * 1024;
+/** Limits the size of a lease, because leased records no longer count toward `maxBufferedBytes`. */
+const maxLeaseBytes = 1024 * 1024;
 
 type OneOrMore<T> = [T, ...T[]];
 
-interface Buffered extends Pick<BatchSlice, 'header' | 'bytes'> {
+interface BufferedBatch extends Pick<BatchSlice, 'header' | 'bytes'> {
+  /** False for control batches and, with read_committed, for aborted batches. */
   readonly isVisible: boolean;
-  /** Memory that is free when it is read. */
+  /** The bytes that are released when the batch has been read. */
   heldBytes: number;
-  /** How much its consumer had fetched by then. */
-  readonly cameAt: number;
+  /** The consumer's total of fetched bytes when this batch arrived. */
+  readonly fetchedAt: number;
 }
 
 export interface AcceptOptions {
   readonly isReadCommitted: boolean;
-  /** By the consumer so far, of all partitions. */
+  /** The bytes that the consumer has fetched so far, across all partitions. */
   readonly fetchedBytes: number;
   readonly maxBufferedBytes: number;
 }
 
+/** Keep the private fields first, or V8 may switch instances to dictionary mode (docs/design/process.md). */
 export class PartitionBuffer {
+  #position: number | undefined;
+  #positionEpoch = -1;
+  #topicId: Uuid | undefined;
+  #leaderEpoch = -1;
+  #isPaused = false;
+  #isRevoked = false;
+  #progress: Progress | undefined;
+  readonly #batches: BufferedBatch[] = [];
+  #bufferedBytes = 0;
+  /** The read position in the first buffered batch. */
+  #cursor: RecordCursor | undefined;
+  /** The offset after the last batch that was fully read or skipped. */
+  #readTo = 0;
+  /** The number of leases that handlers hold, including leases from before a seek. */
+  #activeLeases = 0;
+  #idle: PromiseWithResolvers<void> | undefined;
   readonly topic: TypedTopic<unknown, unknown>;
   readonly partition: number;
+  /** `<topic>-<partition>`, for messages and map keys. */
   readonly name: string;
   readonly keyContext: SerdeContext;
   readonly valueContext: SerdeContext;
-  /** Where the topic's serde wants the text and not the bytes. */
+  /** The fast-path parsers of text-based serdes. Undefined for serdes that need a Buffer. */
   readonly parseKey: ((text: string) => unknown) | undefined;
   readonly parseValue: ((text: string) => unknown) | undefined;
-  /** The offset to fetch next. */
-  position: number | undefined;
-  /**
-   * The leader epoch of the last record that was fetched, by which a truncated log is noticed (KIP-320); -1: unknown.
-   */
-  positionEpoch = -1;
-  /** The topic that these epochs are of: another one of its name begins with its own. */
-  topicId: Uuid | undefined;
-  /** Of the leader as it is known now; a broker that knows another one rejects to be read from. */
-  leaderEpoch = -1;
-  /** The leader epoch at which the log was last known to contain what was read before `position`. */
-  checkedEpoch = -1;
-  /** Another replica that the leader would rather have us read from (KIP-392). */
-  preferredReplica: number | undefined;
-  /** Which fetch last brought records: whose turn was longer ago is asked for first. */
-  lastFetch = 0;
-  /** After an error: not before this time. */
-  restsUntil: Millis = 0;
-  isPaused = false;
-  /** It is being given up: nothing more is handed out. */
-  isRevoked = false;
-  /** How far consumers may read, as of the last answer. */
-  end: number | undefined;
-  /** The same, when the consumer began; known only to one that stops there. */
-  firstEnd: number | undefined;
-  /** When the last answer came, or before the first one the partition. */
-  heardAt: Millis;
-  bufferedBytes = 0;
-  /** What the group has committed. */
-  committed = -1;
-  committedMetadata: string | undefined;
-  /** The offset that the program last named in a commit; -1 when reading has moved elsewhere since. */
-  named = -1;
-  /** The program has moved the reading, and no transaction has taken the group there since. */
-  isSought = false;
-  #progress: Progress | undefined;
-  readonly #buffered: Buffered[] = [];
-  /** In the first of them. */
-  #cursor: RecordCursor | undefined;
-  /** Behind the last batch that was read to its end, with whatever in it nobody is to see. */
-  #readTo = 0;
-  /** How many pieces are with handlers, also those from before a seek. */
-  #inHand = 0;
-  #idle: PromiseWithResolvers<void> | undefined;
+  readonly fetch: FetchState;
+  readonly commits = new CommitState();
 
   constructor(topic: TypedTopic<unknown, unknown>, partition: number, now: Millis) {
     this.topic = topic;
     this.partition = partition;
-    this.heardAt = now;
+    this.fetch = new FetchState(now);
     this.name = `${topic.name}-${partition}`;
     this.keyContext = { topic: topic.name, part: 'key' };
     this.valueContext = { topic: topic.name, part: 'value' };
@@ -112,153 +94,195 @@ export class PartitionBuffer {
     this.parseValue = textParserOf(topic.value);
   }
 
-  get isReadable(): boolean {
-    return !this.isPaused && !this.isRevoked;
+  /** The next offset to fetch. Undefined until `Positions` has determined where to start. */
+  get position(): number | undefined {
+    return this.#position;
   }
 
-  /** What may be committed; undefined while nobody knows where to begin. */
+  /** The leader epoch of the last fetched record, used to detect log truncation (KIP-320). -1 if unknown. */
+  get positionEpoch(): number {
+    return this.#positionEpoch;
+  }
+
+  /** The ID of the topic that the epochs belong to. A recreated topic has a new ID and restarts its epochs. */
+  get topicId(): Uuid | undefined {
+    return this.#topicId;
+  }
+
+  /** The current leader epoch to send with fetches. A broker with a different epoch rejects them. */
+  get leaderEpoch(): number {
+    return this.#leaderEpoch;
+  }
+
+  get bufferedBytes(): number {
+    return this.#bufferedBytes;
+  }
+
+  /** True once revocation has started. No more records are delivered. */
+  get isRevoked(): boolean {
+    return this.#isRevoked;
+  }
+
+  /** True unless the partition is paused or being revoked. */
+  get isReadable(): boolean {
+    return !this.#isPaused && !this.#isRevoked;
+  }
+
+  /** The offset of the first unprocessed record. Undefined while there is no position. */
   get committable(): number | undefined {
     return this.#progress?.committable;
   }
 
-  /** Where the group should be: what the program has committed ahead of its handlers is not taken back. */
+  /** The offset to commit next: `committable`, or a higher offset that the application has committed explicitly. */
   get nextCommit(): number | undefined {
-    const { committable, named, committed } = this;
-    return committable === undefined ? undefined : Math.max(committable, Math.min(named, committed));
+    return this.#progress && this.commits.next(this.#progress.committable);
   }
 
-  /** All is handed out and finished that was there at the beginning. */
+  /** True if the partition is processed up to the offset at which `stopAtEnd` stops. */
   get isAtEnd(): boolean {
-    return this.firstEnd !== undefined && (this.committable ?? -1) >= this.firstEnd;
+    return (this.committable ?? -1) >= (this.fetch.stopOffset ?? Infinity);
   }
 
-  /** Records behind the last one that was processed. */
+  /** The consumer lag: the number of offsets from the first unprocessed record to the end of the partition. */
   get lag(): number | undefined {
-    if (this.end === undefined || this.committable === undefined) return undefined;
-    return Math.max(0, this.end - this.committable);
+    const { endOffset } = this.fetch;
+    if (endOffset === undefined || this.#progress === undefined) return undefined;
+    return Math.max(0, endOffset - this.#progress.committable);
   }
 
-  /** Begins to read at an offset; what was buffered or is with a handler has nothing to do with it any more. */
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused;
+  }
+
+  /** Starts revocation. This is final: a reassigned partition gets a new buffer. */
+  revoke(): void {
+    this.#isRevoked = true;
+  }
+
+  /** Sets the position. Discards the buffered records and makes all active leases stale. */
   seek(offset: number, leaderEpoch = -1): void {
-    this.named = -1;
-    this.positionEpoch = leaderEpoch;
-    this.#readFrom(offset);
+    assert(offset >= 0, 'the fetch position must not be negative');
+    this.commits.onRepositioned();
+    this.#positionEpoch = leaderEpoch;
+    this.#moveTo(offset);
   }
 
-  #readFrom(offset: number): void {
-    this.#forget();
-    this.#progress = new Progress(offset);
-    this.#readTo = offset;
-    this.position = offset;
+  /** Discards the position and the buffered records. Nothing is fetched or committed until the next `seek`. */
+  clearPosition(): void {
+    this.#moveTo(undefined);
   }
 
-  /** The broker that is taken for the leader has been replaced since something was read, and may lack it. */
-  isAheadOf({ leaderEpoch }: { readonly leaderEpoch: number }, topicId: Uuid | undefined): boolean {
-    if (this.topicId !== undefined && this.topicId !== topicId) this.positionEpoch = this.checkedEpoch = -1;
-    this.topicId = topicId;
-    this.leaderEpoch = leaderEpoch;
-    return leaderEpoch >= 0 && leaderEpoch < this.positionEpoch;
-  }
-
-  /** Its topic was deleted and made again: nothing that is known of the former one is true of this one. */
-  renew(topicId: Uuid): void {
-    this.lose();
-    this.topicId = topicId;
-    this.positionEpoch = this.checkedEpoch = this.committed = -1;
-    this.end = this.firstEnd = undefined;
-  }
-
-  /** The position has to be found anew. */
-  lose(): void {
-    this.#forget();
-    this.#progress = undefined;
-    this.position = undefined;
+  /** Moves the position back to the first abandoned record. Returns false if there is nothing to redeliver. */
+  rewind(): boolean {
+    if (this.#progress?.hasAbandoned !== true) return false;
+    this.#moveTo(this.#progress.committable);
+    return true;
   }
 
   /**
-   * Takes in what a fetch from `position` brought. Throws KafkaError when the bytes are not what the broker wrote.
+   * Records the leader from the metadata cache. Returns false if its epoch is older than that of records already
+   * fetched, which means that the metadata is stale and that broker may lack those records.
+   */
+  updateLeader({ leaderEpoch }: { readonly leaderEpoch: number }, topicId: Uuid | undefined): boolean {
+    if (this.#topicId !== undefined && this.#topicId !== topicId) {
+      this.#positionEpoch = -1;
+      this.fetch.onValidated(-1);
+    }
+    this.#topicId = topicId;
+    this.#leaderEpoch = leaderEpoch;
+    return leaderEpoch < 0 || leaderEpoch >= this.#positionEpoch;
+  }
+
+  /** Discards the offsets and epochs of a topic that was deleted and recreated with a new ID. */
+  onTopicRecreated(topicId: Uuid): void {
+    assert(topicId !== this.#topicId, 'a recreated topic must have a new ID');
+    this.clearPosition();
+    this.#topicId = topicId;
+    this.#positionEpoch = -1;
+    this.fetch.onTopicRecreated();
+    this.commits.onTopicRecreated();
+  }
+
+  /**
+   * Buffers the batches fetched from `position` and advances it. Throws CORRUPT_MESSAGE for a checksum mismatch.
    *
-   * Records share their memory with all others of the answer. When those of a busy partition come and go while these
-   * wait, a few bytes would keep much more in memory than the consumer may have: they get memory of their own.
+   * Batches share memory with their whole fetch response. If this partition is consumed much more slowly than others,
+   * a few of its bytes could retain far more than `maxBufferedBytes`, so its batches are then copied.
    */
   accept(
     { records, abortedTransactions }: Pick<FetchedPartition, 'records' | 'abortedTransactions'>,
     { isReadCommitted, fetchedBytes, maxBufferedBytes }: AcceptOptions,
   ): void {
+    assert(this.#position !== undefined, 'records were fetched for a partition without a position');
     if (records === null) return;
-    const [oldest] = this.#buffered;
-    const isLeftBehind = oldest !== undefined && fetchedBytes - oldest.cameAt > maxBufferedBytes;
-    const kept = isLeftBehind ? Chunks.of(Buffer.concat(records.pieces)) : records;
+    const [oldest] = this.#batches;
+    const isSlow = oldest !== undefined && fetchedBytes - oldest.fetchedAt > maxBufferedBytes;
+    const kept = isSlow ? Chunks.of(Buffer.concat(records.pieces)) : records;
     const visible = isReadCommitted ? new VisibleBatches(abortedTransactions) : undefined;
     let restBytes = kept.byteLength;
-    let last: Buffered | undefined;
+    let last: BufferedBatch | undefined;
     for (const { header, bytes } of batchesOf(kept)) {
-      if (!verifyCrc(bytes, 0, header)) throw this.#corrupt(header);
+      if (!verifyCrc(bytes, 0, header)) throw corruptBatch(this.name, header);
       const isVisible = visible?.has(header, () => isAbortMarker(bytes, header)) ?? !header.isControl;
-      if (header.nextOffset <= (this.position ?? 0)) continue;
-      last = { header, bytes, isVisible, heldBytes: bytes.byteLength, cameAt: fetchedBytes };
-      this.#buffered.push(last);
-      this.bufferedBytes += bytes.byteLength;
+      if (header.nextOffset <= this.#position) continue;
+      last = { header, bytes, isVisible, heldBytes: bytes.byteLength, fetchedAt: fetchedBytes };
+      this.#batches.push(last);
+      this.#bufferedBytes += bytes.byteLength;
       restBytes -= bytes.byteLength;
-      this.position = header.nextOffset;
-      this.positionEpoch = header.partitionLeaderEpoch;
+      this.#position = header.nextOffset;
+      this.#positionEpoch = header.partitionLeaderEpoch;
     }
     if (last === undefined) return;
-    // Apache Kafka cuts an answer anywhere. A piece of a batch stays in memory with the others, and is asked for again.
+    // Apache Kafka may end a response with a partial batch. It is fetched again, but its bytes are retained until then.
     last.heldBytes += restBytes;
-    this.bufferedBytes += restBytes;
+    this.#bufferedBytes += restBytes;
+    assertOrder(this.#progress, this.#position);
   }
 
-  /** The next records, so many at the most, which are being processed from now on; undefined when there are none. */
-  take(maxRecords: number): HandedOut | undefined {
+  /** Leases up to `maxRecords` buffered records to a handler. Returns undefined if there are none. */
+  take(maxRecords: number): RecordLease | undefined {
     const progress = this.#progress;
     if (progress === undefined) return undefined;
     const first = this.#next(progress.next);
     if (first === undefined) {
       progress.skipTo(this.#readTo);
+      assert(this.#bufferedBytes === 0, 'an empty partition buffer must hold no bytes');
       return undefined;
     }
     const records: OneOrMore<BatchRecord> = [first];
-    const before = this.bufferedBytes;
-    while (records.length < maxRecords && before - this.bufferedBytes < handedOutBytes) {
+    const before = this.#bufferedBytes;
+    while (records.length < maxRecords && before - this.#bufferedBytes < maxLeaseBytes) {
       const record = this.#next(progress.next);
       if (record === undefined) break;
       records.push(record);
     }
-    const handedOut = new HandedOut(this, records, progress);
-    progress.handOut(handedOut);
-    this.#inHand++;
-    return handedOut;
+    const lease = new RecordLease(this, records, progress);
+    progress.deliver(lease);
+    this.#activeLeases++;
+    return lease;
   }
 
-  /** Whether a record that was handed out under this progress still counts. */
-  isReading(progress: Progress): boolean {
-    return this.#progress === progress && !this.isRevoked;
+  /** Returns true if leases taken under this progress are still valid: no seek, rewind or revocation has followed. */
+  isCurrent(progress: Progress): boolean {
+    return this.#progress === progress && !this.#isRevoked;
   }
 
-  /** Hands out again what was abandoned, and what came after it. True when there is such a thing to fetch. */
-  rewind(): boolean {
-    if (this.#progress?.isTorn !== true) return false;
-    this.#readFrom(this.#progress.committable);
-    return true;
-  }
-
-  /** Resolves when no handler has a record of it; undefined when none has one now. */
+  /** Resolves when no handler holds a lease. Returns undefined if that is already the case. */
   idle(): Promise<void> | undefined {
-    return this.#inHand === 0 ? undefined : (this.#idle ??= Promise.withResolvers()).promise;
+    return this.#activeLeases === 0 ? undefined : (this.#idle ??= Promise.withResolvers()).promise;
   }
 
-  /** A piece was finished or abandoned. */
-  settled(): void {
-    if (--this.#inHand > 0) return;
+  /** Called once by each lease, when it is finished or abandoned. */
+  onLeaseEnded(): void {
+    if (--this.#activeLeases > 0) return;
     this.#idle?.resolve();
     this.#idle = undefined;
   }
 
-  /** The next record that is seen, not below an offset: a batch may begin before the one that was asked for. */
+  /** Returns the next visible record at or after `from`. A fetched batch may start before the requested offset. */
   #next(from: number): BatchRecord | undefined {
     for (;;) {
-      const [batch] = this.#buffered;
+      const [batch] = this.#batches;
       if (batch === undefined) return undefined;
       if (batch.isVisible) {
         const cursor = (this.#cursor ??= recordCursor(batch.bytes, batch.header));
@@ -266,59 +290,67 @@ export class PartitionBuffer {
       }
       this.#cursor = undefined;
       this.#readTo = batch.header.nextOffset;
-      this.#buffered.shift();
-      this.bufferedBytes -= batch.heldBytes;
+      this.#batches.shift();
+      this.#bufferedBytes -= batch.heldBytes;
     }
   }
 
-  #forget(): void {
-    this.#buffered.length = 0;
-    this.bufferedBytes = 0;
+  #moveTo(offset: number | undefined): void {
+    this.#batches.length = 0;
+    this.#bufferedBytes = 0;
     this.#cursor = undefined;
-    this.#progress = undefined;
-  }
-
-  #corrupt({ baseOffset }: BatchHeader): KafkaError {
-    const text = `The batch at offset ${baseOffset} of ${this.name} does not match its checksum`;
-    return new KafkaError('CORRUPT_MESSAGE', text);
+    this.#progress = offset === undefined ? undefined : new Progress(offset);
+    this.#readTo = offset ?? 0;
+    this.#position = offset;
   }
 }
 
-/** Records that are with a handler. Where their partition was told to read elsewhere since, their end means nothing. */
-export class HandedOut implements Piece {
-  readonly feed: PartitionBuffer;
+/** Records that a handler is processing. After a seek, finishing the lease no longer affects the committable offset. */
+export class RecordLease implements OffsetRange {
+  readonly buffer: PartitionBuffer;
   readonly records: Readonly<OneOrMore<BatchRecord>>;
   from: number;
   readonly end: number;
   isActive = true;
   readonly #progress: Progress;
 
-  constructor(feed: PartitionBuffer, records: Readonly<OneOrMore<BatchRecord>>, progress: Progress) {
-    this.feed = feed;
+  constructor(buffer: PartitionBuffer, records: Readonly<OneOrMore<BatchRecord>>, progress: Progress) {
+    this.buffer = buffer;
     this.records = records;
     this.from = records[0].offset;
     this.end = (records.at(-1) ?? records[0]).offset + 1;
     this.#progress = progress;
   }
 
-  /** The partition is being given up, or reads elsewhere. */
+  /** True if the partition is being revoked or its position has moved. */
   get isStale(): boolean {
-    return !this.feed.isReading(this.#progress);
+    return !this.buffer.isCurrent(this.#progress);
   }
 
-  /** All of them are processed, or those up to this offset. */
+  /** Marks the records up to and including `lastOffset` as processed, or by default all of them. */
   finish(lastOffset = Infinity): void {
     if (!this.isActive) return;
     this.#progress.finish(this, lastOffset + 1);
-    if (!this.isActive) this.feed.settled();
+    if (!this.isActive) this.buffer.onLeaseEnded();
   }
 
-  /** What is not finished comes again, here after a `rewind` or to whoever has the partition next. */
+  /** Ends the lease. Its unprocessed records are redelivered after a `rewind`, or to the partition's next owner. */
   abandon(): void {
     if (!this.isActive) return;
     this.#progress.abandon(this);
-    this.feed.settled();
+    this.buffer.onLeaseEnded();
   }
+}
+
+function assertOrder(progress: Progress | undefined, position: number): void {
+  assert(progress !== undefined, 'a partition with a position must track its progress');
+  assert(progress.committable <= progress.next, 'the committable offset is ahead of the delivered records');
+  assert(progress.next <= position, 'the delivered records are ahead of the fetch position');
+}
+
+function corruptBatch(partitionName: string, { baseOffset }: BatchHeader): KafkaError {
+  const text = `The record batch at offset ${baseOffset} of ${partitionName} is corrupt: its checksum does not match`;
+  return new KafkaError('CORRUPT_MESSAGE', text);
 }
 
 function isAbortMarker(bytes: BatchSlice['bytes'], header: BatchHeader): boolean {

@@ -7,7 +7,7 @@ import { Kafka } from '../kafka.ts';
 import { string } from '../serde/serde.ts';
 import { topic } from '../serde/topic.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
-import { Feeds } from './feeds.ts';
+import { AssignedPartitions } from './assigned-partitions.ts';
 import { PartitionBuffer } from './partition-buffer.ts';
 import { Positions } from './positions.ts';
 
@@ -20,7 +20,7 @@ function positionsIn(
 ): Positions {
   return new Positions({
     cluster,
-    feeds: new Feeds(),
+    buffers: new AssignedPartitions(),
     groupId: undefined,
     from: 'earliest',
     isReadCommitted: true,
@@ -35,34 +35,34 @@ test('validates a position against the new leader if the old leader fails meanwh
   const { admin, cluster } = shared.kafka;
   await admin.createTopics({ moved: { partitions: 1, replicationFactor: 3 } });
   await cluster.topicMetadata('moved');
-  const feed = new PartitionBuffer(topic('moved', { value: string }), 0, 0);
-  feed.seek(0, 0);
+  const buffer = new PartitionBuffer(topic('moved', { value: string }), 0, 0);
+  buffer.seek(0, 0);
   const checked = Promise.withResolvers<void>();
   const positions = positionsIn(cluster, checked.resolve, checked.reject);
   const { image } = cluster.metadata;
   shared.servers.kill(image.leaderOf('moved', 0)?.nodeId ?? 0);
-  positions.check(feed);
+  positions.check(buffer);
   await checked.promise;
-  expect(feed.checkedEpoch).toBe(image.leaderOf('moved', 0)?.leaderEpoch);
-  expect(feed.checkedEpoch).toBeGreaterThan(0);
+  expect(buffer.fetch.validatedEpoch).toBe(image.leaderOf('moved', 0)?.leaderEpoch);
+  expect(buffer.fetch.validatedEpoch).toBeGreaterThan(0);
 });
 
 test('stale metadata for a recreated topic does not reset the position in the new topic', () => {
   const { cluster } = shared.kafka;
-  const feed = new PartitionBuffer(topic('anew', { value: string }), 0, 0);
+  const buffer = new PartitionBuffer(topic('anew', { value: string }), 0, 0);
   const positions = positionsIn(cluster);
-  const hear = (topicId: string): number | undefined => {
-    const answer = { errorCode: 0, name: 'anew', topicId, isInternal: false, partitions: [] };
-    cluster.metadata.image.update({ clusterId: null, controllerId: 1, brokers: [], topics: [answer] });
-    positions.renew([feed]);
-    return feed.position;
+  const applyMetadata = (topicId: string): number | undefined => {
+    const response = { errorCode: 0, name: 'anew', topicId, isInternal: false, partitions: [] };
+    cluster.metadata.image.update({ clusterId: null, controllerId: 1, brokers: [], topics: [response] });
+    positions.renew([buffer]);
+    return buffer.position;
   };
-  feed.topicId = 'old';
-  feed.seek(7);
-  expect(hear('old')).toBe(7);
-  expect(hear('new')).toBe(undefined);
-  feed.seek(3);
-  expect([hear('old'), hear('new')]).toEqual([7, 3]);
+  buffer.updateLeader({ leaderEpoch: -1 }, 'old');
+  buffer.seek(7);
+  expect(applyMetadata('old')).toBe(7);
+  expect(applyMetadata('new')).toBe(undefined);
+  buffer.seek(3);
+  expect([applyMetadata('old'), applyMetadata('new')]).toEqual([7, 3]);
 });
 
 test('reloadPosition uses the committed offset after a reset that was overridden by a seek', async () => {
@@ -73,13 +73,13 @@ test('reloadPosition uses the committed offset after a reset that was overridden
     ['a', 'b', 'c'].map((value) => ({ value })),
   );
   await admin.alterConsumerGroupOffsets('chooser', { chosen: { 0: 2 } });
-  const feed = new PartitionBuffer(topic('chosen', { value: string }), 0, 0);
-  const feeds = new Feeds();
-  feeds.add([feed]);
+  const buffer = new PartitionBuffer(topic('chosen', { value: string }), 0, 0);
+  const buffers = new AssignedPartitions();
+  buffers.add([buffer]);
   let found = Promise.withResolvers<void>();
   const positions = new Positions({
     cluster,
-    feeds,
+    buffers,
     groupId: 'chooser',
     from: 'earliest',
     isReadCommitted: true,
@@ -88,44 +88,45 @@ test('reloadPosition uses the committed offset after a reset that was overridden
     onFound: () => found.resolve(),
     onFailure: (error) => found.reject(error),
   });
-  positions.reset(feed);
-  feed.seek(1);
+  positions.reset(buffer);
+  buffer.seek(1);
   await found.promise;
   found = Promise.withResolvers();
-  positions.findAgain(feed);
-  while (feed.position === undefined) {
+  positions.reloadPosition(buffer);
+  while (buffer.position === undefined) {
     await found.promise;
     found = Promise.withResolvers();
   }
-  expect(feed.position).toBe(2);
+  expect(buffer.position).toBe(2);
 });
 
 test.each([
-  { processed: 2, goesOnAt: 2 },
-  { processed: 7, goesOnAt: 5 },
-])('after log truncation to offset 5 with $processed processed, resumes at $goesOnAt', async (wanted) => {
+  { processed: 2, resumesAt: 2 },
+  { processed: 7, resumesAt: 5 },
+])('after log truncation to offset 5 with $processed processed, resumes at $resumesAt', async (wanted) => {
   const { admin, cluster } = shared.kafka;
   const name = `shorter-${wanted.processed}`;
   const some = (length: number) => Array.from({ length }, () => ({ key: null, value: Buffer.from('x'), timestamp: 1 }));
   await admin.createTopics({ [name]: { partitions: 1, replicationFactor: 1 } });
   await shared.kafka.producer().send(name, some(5));
-  const feed = new PartitionBuffer(topic(name), 0, 0);
-  feed.seek(0);
-  feed.accept(
-    { records: Chunks.of(buildBatch({ records: some(10) })), abortedTransactions: null },
+  const buffer = new PartitionBuffer(topic(name), 0, 0);
+  const partitionLeaderEpoch = cluster.metadata.image.leaderOf(name, 0)?.leaderEpoch ?? 0;
+  buffer.seek(0);
+  buffer.accept(
+    { records: Chunks.of(buildBatch({ records: some(10), partitionLeaderEpoch })), abortedTransactions: null },
     { isReadCommitted: false, fetchedBytes: 0, maxBufferedBytes: 1000 },
   );
-  feed.positionEpoch = cluster.metadata.image.leaderOf(name, 0)?.leaderEpoch ?? 0;
-  const inHand = feed.take(wanted.processed);
+
+  const active = buffer.take(wanted.processed);
   const checked = Promise.withResolvers<void>();
-  const onFound = (): void => (feed.checkedEpoch < 0 ? positions.check(feed) : checked.resolve());
+  const onFound = (): void => (buffer.fetch.validatedEpoch < 0 ? positions.check(buffer) : checked.resolve());
   const positions = positionsIn(cluster, onFound, checked.reject);
-  positions.check(feed);
+  positions.check(buffer);
   // Responses arrive in order, so the validation response has arrived when this call returns.
   await admin.listOffsets({ [name]: 'latest' });
-  inHand?.finish();
+  active?.finish();
   await checked.promise;
-  expect([feed.position, feed.nextCommit]).toEqual([wanted.goesOnAt, wanted.goesOnAt]);
+  expect([buffer.position, buffer.nextCommit]).toEqual([wanted.resumesAt, wanted.resumesAt]);
 });
 
 test.each(['known', 'unknown'])('fails instead of retrying when a %s topic is not authorized', async (way) => {
@@ -143,12 +144,12 @@ test.each(['known', 'unknown'])('fails instead of retrying when a %s topic is no
     { principal: 'User:bob', operation: 'ALL', resourceType: 'TOPIC', resourceName: 'secret' },
   ]);
   await expect.poll(() => owner.admin.listTopics()).not.toContain('secret');
-  const feeds = new Feeds();
-  feeds.add([new PartitionBuffer(topic('secret'), 0, 0)]);
+  const buffers = new AssignedPartitions();
+  buffers.add([new PartitionBuffer(topic('secret'), 0, 0)]);
   const tried = Promise.withResolvers<unknown>();
   const positions = new Positions({
     cluster: kafka.cluster,
-    feeds,
+    buffers,
     groupId: 'spies',
     from: 'earliest',
     isReadCommitted: true,

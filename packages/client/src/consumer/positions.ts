@@ -14,21 +14,21 @@ import {
 import type { Cluster } from '../cluster/cluster.ts';
 import { sleep } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
-import { isRetriableError, brokerError } from '../kafka-error.ts';
-import type { MemberPlace } from './committer.ts';
-import type { Feeds } from './feeds.ts';
+import { brokerError, isRetriableError } from '../kafka-error.ts';
+import type { AssignedPartitions } from './assigned-partitions.ts';
+import type { ConsumerGroupMetadata } from '../producer/transaction-manager.ts';
 import type { StartPosition } from './options.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
 
 export interface PositionsOptions {
   readonly cluster: Cluster;
-  readonly feeds: Feeds;
+  readonly buffers: AssignedPartitions;
   readonly groupId: string | undefined;
   readonly from: StartPosition | ((topic: string) => StartPosition);
   readonly isReadCommitted: boolean;
   /** True if each partition's end offset must be looked up at startup. */
   readonly stopAtEnd: boolean;
-  readonly member: () => MemberPlace;
+  readonly member: () => ConsumerGroupMetadata;
   readonly onFound: () => void;
   readonly onFailure: (error: unknown) => void;
 }
@@ -57,7 +57,7 @@ export class Positions {
    */
   readonly #readAt = new WeakMap<PartitionBuffer, number>();
   /** The offset reached under each former topic ID of a partition whose topic was recreated. */
-  readonly #left = new WeakMap<PartitionBuffer, Map<Uuid, number>>();
+  readonly #offsetsByTopicId = new WeakMap<PartitionBuffer, Map<Uuid, number>>();
   /** The first topic ID seen for each name. Detects a recreated topic even if it arrives as a new assignment. */
   readonly #firstIds = new Map<string, Uuid>();
   /** Partitions whose position was cleared during the current lookup. The lookup's results do not apply to them. */
@@ -75,46 +75,46 @@ export class Positions {
   }
 
   /** Reloads the position from the group's committed offset, but never goes below the first unprocessed offset. */
-  findAgain(feed: PartitionBuffer, unprocessed = feed.committable): void {
-    this.#reset.delete(feed);
-    if (unprocessed !== undefined) this.#readAt.set(feed, unprocessed);
-    feed.lose();
-    this.#lostSince.add(feed);
+  reloadPosition(buffer: PartitionBuffer, unprocessed = buffer.committable): void {
+    this.#reset.delete(buffer);
+    if (unprocessed !== undefined) this.#readAt.set(buffer, unprocessed);
+    buffer.clearPosition();
+    this.#lostSince.add(buffer);
     this.find();
   }
 
   /** Restarts the partitions whose topic ID has changed, which means that the topic was deleted and recreated. */
-  renew(feeds: readonly PartitionBuffer[]): void {
+  renew(buffers: readonly PartitionBuffer[]): void {
     const { metadata, logger } = this.#options.cluster;
-    for (const feed of feeds) {
-      const { topicId: former = zeroUuid, committable } = feed;
-      const { topicId = zeroUuid } = metadata.image.topics.get(feed.topic.name) ?? {};
+    for (const buffer of buffers) {
+      const { topicId: former = zeroUuid, committable } = buffer;
+      const { topicId = zeroUuid } = metadata.image.topics.get(buffer.topic.name) ?? {};
       if (former === zeroUuid || topicId === zeroUuid || former === topicId) continue;
-      logger.warn({ partition: feed.name, topicId }, 'the topic was deleted and recreated; resetting the position');
-      const left = this.#left.get(feed) ?? new Map<Uuid, number>();
-      this.#left.set(feed, left);
+      logger.warn({ partition: buffer.name, topicId }, 'the topic was deleted and recreated; resetting the position');
+      const left = this.#offsetsByTopicId.get(buffer) ?? new Map<Uuid, number>();
+      this.#offsetsByTopicId.set(buffer, left);
       if (committable !== undefined) left.set(former, committable);
-      feed.renew(topicId);
-      this.#reset.delete(feed);
-      this.#readAt.delete(feed);
-      this.#lostSince.add(feed);
+      buffer.onTopicRecreated(topicId);
+      this.#reset.delete(buffer);
+      this.#readAt.delete(buffer);
+      this.#lostSince.add(buffer);
       // Stale metadata may have briefly restored the old topic ID. If so, resume where this ID was left.
-      const place = left.get(topicId);
-      if (place === undefined) this.find();
-      else feed.seek(place);
+      const resumeAt = left.get(topicId);
+      if (resumeAt === undefined) this.find();
+      else buffer.seek(resumeAt);
     }
   }
 
   /** Resets an out-of-range position according to the `from` option, ignoring the committed offset. */
-  reset(feed: PartitionBuffer): void {
+  reset(buffer: PartitionBuffer): void {
     const { cluster } = this.#options;
     cluster.logger.warn(
-      { partition: feed.name, offset: feed.position },
+      { partition: buffer.name, offset: buffer.position },
       'fetch offset is out of range; resetting it according to the `from` option',
     );
-    this.#reset.add(feed);
-    this.#readAt.delete(feed);
-    feed.lose();
+    this.#reset.add(buffer);
+    this.#readAt.delete(buffer);
+    buffer.clearPosition();
     this.find();
   }
 
@@ -122,17 +122,17 @@ export class Positions {
    * Checks for log truncation after a leader change (KIP-320). If the new leader's log ends before the position,
    * resumes at that end or at the first unprocessed record, whichever is lower.
    */
-  check(feed: PartitionBuffer): void {
-    if (this.#checking.has(feed)) return;
-    this.#checking.add(feed);
-    this.#check(feed)
+  check(buffer: PartitionBuffer): void {
+    if (this.#checking.has(buffer)) return;
+    this.#checking.add(buffer);
+    this.#check(buffer)
       .catch((error: unknown) => {
         // The next fetch triggers validation again, after the leader has been refreshed.
-        this.#options.cluster.metadata.invalidate(feed.topic.name);
+        this.#options.cluster.metadata.invalidate(buffer.topic.name);
         if (!this.#isClosed && !isRetriableError(error)) this.#options.onFailure(error);
       })
       .finally(() => {
-        this.#checking.delete(feed);
+        this.#checking.delete(buffer);
         this.#options.onFound();
       });
   }
@@ -141,35 +141,35 @@ export class Positions {
     this.#isClosed = true;
   }
 
-  async #check(feed: PartitionBuffer): Promise<void> {
+  async #check(buffer: PartitionBuffer): Promise<void> {
     const { cluster } = this.#options;
-    const { topic, partition, position, positionEpoch: leaderEpoch } = feed;
+    const { topic, partition, position, positionEpoch: leaderEpoch } = buffer;
     let currentLeaderEpoch = -1;
     // Rebuild the request for each attempt, because a newer leader would reject the old leader epoch.
-    const answer = await cluster.request(routeTo.leader(topic.name, partition), OffsetForLeaderEpoch, () => {
+    const response = await cluster.request(routeTo.leader(topic.name, partition), OffsetForLeaderEpoch, () => {
       currentLeaderEpoch = cluster.metadata.image.leaderOf(topic.name, partition)?.leaderEpoch ?? -1;
       return { topics: [{ topic: topic.name, partitions: [{ partition, currentLeaderEpoch, leaderEpoch }] }] };
     });
-    const found = answer.topics[0]?.partitions[0];
+    const found = response.topics[0]?.partitions[0];
     // Ignore the response if a seek changed the position meanwhile.
-    if (found === undefined || position === undefined || feed.position !== position) return;
+    if (found === undefined || position === undefined || buffer.position !== position) return;
     if (found.errorCode !== ErrorCode.NONE)
-      throw brokerError(`Cannot validate the fetch position of ${feed.name}`, found.errorCode);
+      throw brokerError(`Cannot validate the fetch position of ${buffer.name}`, found.errorCode);
     const isShorter = found.endOffset >= 0 && found.endOffset < position;
     // The new position depends on what the running handlers finish. Validate again once they are done.
-    const idle = isShorter ? feed.idle() : undefined;
+    const idle = isShorter ? buffer.idle() : undefined;
     if (idle !== undefined) return await idle;
-    feed.checkedEpoch = currentLeaderEpoch;
+    buffer.fetch.onValidated(currentLeaderEpoch);
     if (!isShorter) return;
-    const lost = { partition: feed.name, offset: position, logEndOffset: found.endOffset };
+    const lost = { partition: buffer.name, offset: position, logEndOffset: found.endOffset };
     cluster.logger.warn(lost, 'log truncation detected: the new leader is missing records that were already fetched');
-    feed.seek(Math.min(found.endOffset, feed.committable ?? Infinity), found.leaderEpoch);
+    buffer.seek(Math.min(found.endOffset, buffer.committable ?? Infinity), found.leaderEpoch);
   }
 
   async #run(): Promise<void> {
     try {
       while (!this.#isClosed) {
-        const lost = this.#options.feeds.all.filter((feed) => this.#isLost(feed) && !feed.isRevoked);
+        const lost = this.#options.buffers.all.filter((buffer) => this.#isLost(buffer) && !buffer.isRevoked);
         if (lost.length === 0) return;
         await this.#try(lost);
       }
@@ -189,42 +189,41 @@ export class Positions {
       cluster.logger.debug({ error }, 'cannot determine the starting offsets; retrying');
     }
     onFound();
-    if (lost.some((feed) => this.#isLost(feed))) await sleep(cluster.world, retryMs);
+    if (lost.some((buffer) => this.#isLost(buffer))) await sleep(cluster.world, retryMs);
   }
 
-  #isLost({ position, firstEnd }: PartitionBuffer): boolean {
-    return position === undefined || (this.#options.stopAtEnd && firstEnd === undefined);
+  #isLost({ position, fetch }: PartitionBuffer): boolean {
+    return position === undefined || (this.#options.stopAtEnd && fetch.stopOffset === undefined);
   }
 
   async #findAll(lost: readonly PartitionBuffer[]): Promise<void> {
     const { groupId, stopAtEnd } = this.#options;
-    if (stopAtEnd) await allOf(lost.map((feed) => this.#findEnd(feed)));
-    const asked = groupId === undefined ? [] : lost.filter((feed) => !this.#reset.has(feed));
+    if (stopAtEnd) await allOf(lost.map((buffer) => this.#findEnd(buffer)));
+    const toFetch = groupId === undefined ? [] : lost.filter((buffer) => !this.#reset.has(buffer));
     const committed =
-      groupId === undefined || asked.length === 0
+      groupId === undefined || toFetch.length === 0
         ? new Map<PartitionBuffer, Offset>()
-        : await this.#committed(groupId, asked);
+        : await this.#committed(groupId, toFetch);
     const fresh: PartitionBuffer[] = [];
-    for (const feed of lost) {
-      this.#noteTopic(feed.topic.name);
-      const found = committed.get(feed);
-      const readAt = this.#readAt.get(feed);
-      if (!this.#isAwaited(feed)) continue;
+    for (const buffer of lost) {
+      this.#noteTopic(buffer.topic.name);
+      const found = committed.get(buffer);
+      const readAt = this.#readAt.get(buffer);
+      if (!this.#isAwaited(buffer)) continue;
       if (found !== undefined && found.offset >= (readAt ?? 0)) {
-        feed.seek(found.offset, found.leaderEpoch);
-        feed.committed = found.offset;
-        feed.committedMetadata = found.metadata;
-      } else if (found !== undefined && readAt !== undefined) feed.seek(readAt);
-      else if (found !== undefined || !asked.includes(feed)) fresh.push(feed);
+        buffer.seek(found.offset, found.leaderEpoch);
+        buffer.commits.onCommitted(found.offset, found.metadata);
+      } else if (found !== undefined && readAt !== undefined) buffer.seek(readAt);
+      else if (found !== undefined || !toFetch.includes(buffer)) fresh.push(buffer);
     }
-    await allOf(fresh.map((feed) => this.#begin(feed)));
+    await allOf(fresh.map((buffer) => this.#begin(buffer)));
   }
 
   /** Fetches the committed offsets (-1 if none). Partitions with a retriable error are omitted. */
-  async #committed(groupId: string, feeds: readonly PartitionBuffer[]): Promise<Map<PartitionBuffer, Offset>> {
+  async #committed(groupId: string, buffers: readonly PartitionBuffer[]): Promise<Map<PartitionBuffer, Offset>> {
     const { cluster, member } = this.#options;
     const { memberId, epoch } = member();
-    const byTopic = Map.groupBy(feeds, ({ topic }) => topic.name);
+    const byTopic = Map.groupBy(buffers, ({ topic }) => topic.name);
     // An assigned topic may have been evicted from the cache, or be missing from stale metadata.
     const { metadata } = cluster;
     await metadata.ensureFresh(byTopic.keys());
@@ -234,7 +233,7 @@ export class Positions {
       throwIfFinal(`Cannot find topic ${name}`, metadata.image.errorOf(name));
       return { name, topicId, partitionIndexes: of.map(({ partition }) => partition) };
     });
-    const answer = await cluster.request(routeTo.groupCoordinator(groupId), OffsetFetch, (version) =>
+    const response = await cluster.request(routeTo.groupCoordinator(groupId), OffsetFetch, (version) =>
       version >= 8
         ? { groups: [{ groupId, memberId: memberId || null, memberEpoch: epoch, topics }], requireStable: true }
         : {
@@ -243,7 +242,7 @@ export class Positions {
             requireStable: version >= 7,
           },
     );
-    const group = answer.groups?.[0] ?? answer;
+    const group = response.groups?.[0] ?? response;
     const found = new Map<PartitionBuffer, Offset>();
     // The member epoch changed meanwhile. Retry with the new epoch; this must never trigger an offset reset.
     const isStale = group.errorCode === ErrorCode.STALE_MEMBER_EPOCH || group.errorCode === ErrorCode.UNKNOWN_MEMBER_ID;
@@ -253,40 +252,42 @@ export class Positions {
     for (const { name, topicId, partitions } of topicsIn(group)) {
       const topic = name === '' ? metadata.image.nameOf(topicId) : name;
       for (const { partitionIndex, errorCode, committedOffset, committedLeaderEpoch, metadata: note } of partitions) {
-        const feed = feeds.find((one) => one.topic.name === topic && one.partition === partitionIndex);
+        const buffer = buffers.find((one) => one.topic.name === topic && one.partition === partitionIndex);
         // The topic was deleted and recreated.
-        if (feed !== undefined && errorCode === ErrorCode.UNKNOWN_TOPIC_ID) metadata.invalidate(feed.topic.name);
+        if (buffer !== undefined && errorCode === ErrorCode.UNKNOWN_TOPIC_ID) metadata.invalidate(buffer.topic.name);
         throwIfFinal(`Cannot fetch the committed offset of ${topic}-${partitionIndex} for group ${groupId}`, errorCode);
-        if (feed === undefined || errorCode !== ErrorCode.NONE) continue;
-        found.set(feed, { offset: committedOffset, leaderEpoch: committedLeaderEpoch, metadata: note ?? '' });
+        if (buffer === undefined || errorCode !== ErrorCode.NONE) continue;
+        found.set(buffer, { offset: committedOffset, leaderEpoch: committedLeaderEpoch, metadata: note ?? '' });
       }
     }
     return found;
   }
 
   /** Returns false if the partition was repositioned or cleared while the lookup was in flight. */
-  #isAwaited(feed: PartitionBuffer): boolean {
-    return feed.position === undefined && !this.#lostSince.has(feed);
+  #isAwaited(buffer: PartitionBuffer): boolean {
+    return buffer.position === undefined && !this.#lostSince.has(buffer);
   }
 
   /**
    * Looks up the end offset for `stopAtEnd`. Uses ListOffsets because a new leader may report a stale high watermark in
    * Fetch responses, but rejects ListOffsets until it is current.
    */
-  async #findEnd(feed: PartitionBuffer): Promise<void> {
-    feed.firstEnd ??= (await this.#at(feed, latest))?.offset;
+  async #findEnd(buffer: PartitionBuffer): Promise<void> {
+    if (buffer.fetch.stopOffset !== undefined) return;
+    const end = await this.#listOffset(buffer, latest);
+    if (end !== undefined) buffer.fetch.onStopOffset(end.offset);
   }
 
   /** Sets the position according to the `from` option. */
-  async #begin(feed: PartitionBuffer): Promise<void> {
-    const timestamp = this.#timestamp(feed);
+  async #begin(buffer: PartitionBuffer): Promise<void> {
+    const timestamp = this.#timestamp(buffer);
     // The end offset is the fallback if no record is that recent. Fetch it first, or records produced between the two
     // requests would be skipped.
-    const end = timestamp < 0 ? undefined : await this.#at(feed, latest);
-    const found = (await this.#at(feed, timestamp)) ?? end;
-    if (found === undefined || !this.#isAwaited(feed)) return;
-    this.#reset.delete(feed);
-    feed.seek(found.offset, found.leaderEpoch);
+    const end = timestamp < 0 ? undefined : await this.#listOffset(buffer, latest);
+    const found = (await this.#listOffset(buffer, timestamp)) ?? end;
+    if (found === undefined || !this.#isAwaited(buffer)) return;
+    this.#reset.delete(buffer);
+    buffer.seek(found.offset, found.leaderEpoch);
   }
 
   #noteTopic(name: string): void {
@@ -295,17 +296,17 @@ export class Positions {
   }
 
   /** Returns true if the topic was recreated after this consumer started, so that all its records are new. */
-  #isMadeAgain(name: string): boolean {
+  #isRecreated(name: string): boolean {
     const { topicId = zeroUuid } = this.#options.cluster.metadata.image.topics.get(name) ?? {};
     return topicId !== zeroUuid && topicId !== (this.#firstIds.get(name) ?? topicId);
   }
 
-  #timestamp(feed: PartitionBuffer): number {
-    const { name: topic } = feed.topic;
+  #timestamp(buffer: PartitionBuffer): number {
+    const { name: topic } = buffer.topic;
     const { from: choice, cluster } = this.#options;
     const from = typeof choice === 'function' ? choice(topic) : choice;
     if (from === 'earliest') return earliest;
-    if (from === 'latest') return this.#isMadeAgain(topic) && !this.#reset.has(feed) ? earliest : latest;
+    if (from === 'latest') return this.#isRecreated(topic) && !this.#reset.has(buffer) ? earliest : latest;
     return from instanceof Date ? from.getTime() : cluster.world.clock.wall() - from.lastMs;
   }
 
@@ -313,14 +314,14 @@ export class Positions {
    * Returns the first offset at or after a timestamp, or undefined if there is none. Makes one attempt, so that a
    * leaderless partition does not block the others.
    */
-  async #at({ topic, partition, name }: PartitionBuffer, timestamp: number): Promise<Offset | undefined> {
+  async #listOffset({ topic, partition, name }: PartitionBuffer, timestamp: number): Promise<Offset | undefined> {
     const { cluster, isReadCommitted } = this.#options;
     const topics = [{ name: topic.name, partitions: [{ partitionIndex: partition, timestamp }] }];
     const request = { replicaId: -1, isolationLevel: isReadCommitted ? 1 : 0, topics };
     const leader = routeTo.leader(topic.name, partition);
     try {
-      const answer = await cluster.requestOnce(leader, ListOffsets, request);
-      const found = answer.topics[0]?.partitions[0];
+      const response = await cluster.requestOnce(leader, ListOffsets, request);
+      const found = response.topics[0]?.partitions[0];
       if (found === undefined) return undefined;
       if (found.errorCode !== ErrorCode.NONE) throw brokerError(`Cannot list offsets for ${name}`, found.errorCode);
       return found.offset < 0 ? undefined : found;
@@ -342,9 +343,11 @@ async function allOf(tasks: readonly Promise<void>[]): Promise<void> {
   if (failures.length > 0) throw failures.find((one) => !isRetriableError(one)) ?? failures[0];
 }
 
-type Answer = ResponseOf<typeof OffsetFetch>;
+type OffsetFetchResponse = ResponseOf<typeof OffsetFetch>;
 
 /** Returns the topics of a group entry, or of a single-group response (before version 8). */
-function topicsIn(answer: Answer | Answer['groups'][number]): readonly Answer['groups'][number]['topics'][number][] {
-  return answer.topics.map((topic) => ({ topicId: '', ...topic }));
+function topicsIn(
+  response: OffsetFetchResponse | OffsetFetchResponse['groups'][number],
+): readonly OffsetFetchResponse['groups'][number]['topics'][number][] {
+  return response.topics.map((topic) => ({ topicId: '', ...topic }));
 }

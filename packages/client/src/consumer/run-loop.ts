@@ -5,11 +5,11 @@
 import type { Logger } from '@tidelog/core';
 import { KafkaError } from '../kafka-error.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
-import type { HandedOut } from './partition-buffer.ts';
+import type { RecordLease } from './partition-buffer.ts';
 
 export interface RunLoopOptions {
   readonly logger: Logger;
-  readonly intake: ConsumerRuntime;
+  readonly runtime: ConsumerRuntime;
   readonly concurrency: number;
   readonly signal: AbortSignal | undefined;
 }
@@ -29,35 +29,35 @@ export class RunLoop {
   }
 
   get mustEnd(): boolean {
-    const { intake } = this.#options;
-    return this.#isStopped || this.#failure !== undefined || intake.isEnded || intake.isDone;
+    const { runtime } = this.#options;
+    return this.#isStopped || this.#failure !== undefined || runtime.isEnded || runtime.isDone;
   }
 
   /**
    * Records a handler failure; the run rejects with the first one. Failures on revoked or lost partitions are only
    * logged, because the new owner reprocesses those messages.
    */
-  fail(error: unknown, { feed }: HandedOut): void {
-    const { intake, logger } = this.#options;
-    const isTaken = feed.isRevoked || !intake.feeds.has(feed);
-    if (isTaken && !intake.isEnded)
-      logger.warn({ partition: feed.name, error }, 'handler failed on a revoked partition');
+  fail(error: unknown, { buffer }: RecordLease): void {
+    const { runtime, logger } = this.#options;
+    const isTaken = buffer.isRevoked || !runtime.buffers.has(buffer);
+    if (isTaken && !runtime.isEnded)
+      logger.warn({ partition: buffer.name, error }, 'handler failed on a revoked partition');
     else this.#failure ??= { error };
   }
 
-  begun(): void {
+  onStarted(): void {
     this.#active++;
   }
 
-  ended(): void {
+  onEnded(): void {
     this.#active--;
-    this.#options.intake.feeds.filled.wake();
+    this.#options.runtime.buffers.filled.wake();
   }
 
   /** Runs the loop. `startNext` returns whether it started a handler. `onEnd` runs before the final wait. */
   async run(startNext: () => boolean, onEnd: () => void = () => undefined): Promise<void> {
-    const { intake, concurrency, signal } = this.#options;
-    const { filled } = intake.feeds;
+    const { runtime, concurrency, signal } = this.#options;
+    const { filled } = runtime.buffers;
     const stop = (): void => {
       this.#isStopped = true;
       filled.wake();
@@ -73,9 +73,9 @@ export class RunLoop {
       while (this.#active > 0) await filled.wait();
     } finally {
       signal?.removeEventListener('abort', stop);
-      for (const feed of intake.feeds.all) intake.feeds.rewind(feed);
+      for (const buffer of runtime.buffers.all) runtime.buffers.rewind(buffer);
     }
     if (this.#failure !== undefined) throw this.#failure.error;
-    if (intake.failure !== undefined) throw intake.failure;
+    if (runtime.failure !== undefined) throw runtime.failure;
   }
 }

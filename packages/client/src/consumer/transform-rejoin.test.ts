@@ -37,16 +37,16 @@ class SlowCommit extends Cluster {
       await this.#back.promise;
       await this.whenBack();
     }
-    const answer = await super.requestOnce<A>(...args);
+    const response = await super.requestOnce<A>(...args);
     if (name === ConsumerGroupHeartbeat.name && this.step === 'committing') {
       this.step = 'lost';
-      return Object.assign({}, answer, { errorCode: ErrorCode.FENCED_MEMBER_EPOCH });
+      return Object.assign({}, response, { errorCode: ErrorCode.FENCED_MEMBER_EPOCH });
     }
     if (name === OffsetFetch.name && this.step === 'lost') {
       this.step = 'back';
       this.#back.resolve();
     }
-    return answer;
+    return response;
   }
 }
 

@@ -1,9 +1,9 @@
 /** Settles the promise that `send` returned for one record. */
-import type { BatchPlace } from './core/batch.ts';
+import type { AppendInfo } from './core/batch.ts';
 import type { RecordMetadata } from './record.ts';
-import type { PlacedReceipt } from './topic-lane.ts';
+import type { RecordReceipt } from './topic-appender.ts';
 
-export class DeliveryReceipt implements PlacedReceipt {
+export class DeliveryReceipt implements RecordReceipt {
   readonly #topic: string;
   readonly #resolve: (delivery: RecordMetadata) => void;
   readonly #reject: (error: Error) => void;
@@ -16,12 +16,12 @@ export class DeliveryReceipt implements PlacedReceipt {
     this.#reject = reject;
   }
 
-  onPlaced(partition: number, timestamp: number): void {
+  onPartitioned(partition: number, timestamp: number): void {
     this.#partition = partition;
     this.#timestamp = timestamp;
   }
 
-  onDelivered(offset: number, { logAppendTimeMs, logStartOffset }: BatchPlace): void {
+  onDelivered(offset: number, { logAppendTimeMs, logStartOffset }: AppendInfo): void {
     const timestamp = logAppendTimeMs < 0 ? this.#timestamp : logAppendTimeMs;
     this.#resolve({ topic: this.#topic, partition: this.#partition, offset, timestamp, logStartOffset });
   }

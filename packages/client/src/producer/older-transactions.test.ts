@@ -16,8 +16,8 @@ test('below transaction.version 2, the producer registers partitions and offsets
   const orders = Array.from({ length: 40 }, (_, i) => ({ partition: i % 2, value: String(i).padStart(2, '0') }));
   await shared.kafka.producer().send('orders', orders);
 
-  const spoken = new Map<string, number | undefined>();
-  const onCompleted = ({ api, version }: RequestEvent): void => void spoken.set(api.name, version);
+  const versions = new Map<string, number | undefined>();
+  const onCompleted = ({ api, version }: RequestEvent): void => void versions.set(api.name, version);
   await using kafka = new Kafka({ brokers: shared.servers.bootstrap, requestListener: { onCompleted } });
   const producer = kafka.producer({ transactionalId: 'billing' });
   const onPurpose = producer.transaction(async (transaction) => {
@@ -40,7 +40,9 @@ test('below transaction.version 2, the producer registers partitions and offsets
   const seen: string[] = [];
   for await (const { value } of shared.kafka.consumer({ topics: ['bills'], stopAtEnd: true })) seen.push(String(value));
   expect(seen.sort()).toEqual(orders.map(({ value }) => value));
-  expect([spoken.get(AddPartitionsToTxn.name), spoken.get(EndTxn.name), spoken.get(Produce.name)]).toEqual([3, 4, 11]);
+  expect([versions.get(AddPartitionsToTxn.name), versions.get(EndTxn.name), versions.get(Produce.name)]).toEqual([
+    3, 4, 11,
+  ]);
 
   const young = kafka.producer({ transactionalId: 'billing' });
   await young.transaction((transaction) => transaction.send('bills', { value: 'young' }));

@@ -16,13 +16,13 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { backoffMs } from '../cluster/core/backoff.ts';
 import { sleep } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
-import { throwIfError, isRetriableError, KafkaError, brokerError } from '../kafka-error.ts';
+import { brokerError, isRetriableError, KafkaError, throwIfError } from '../kafka-error.ts';
 import type { Accumulator, PlannedRequest, Sendable } from './core/accumulator.ts';
-import type { Batch, BatchPlace, Identity } from './core/batch.ts';
+import type { Batch, AppendInfo, ProducerIdAndEpoch } from './core/batch.ts';
 import type { PartitionQueue } from './core/partition-queue.ts';
 import { produceOutcome } from './core/produce-outcome.ts';
 import { splitBatch } from './core/split-batch.ts';
-import type { TransactionalId } from './transactional-id.ts';
+import type { TransactionManager } from './transaction-manager.ts';
 
 export interface ProduceSenderOptions {
   readonly cluster: Cluster;
@@ -30,29 +30,29 @@ export interface ProduceSenderOptions {
   readonly acks: -1 | 0 | 1;
   readonly isIdempotent: boolean;
   /** The transaction manager. Undefined for a non-transactional producer. */
-  readonly place: TransactionalId | undefined;
+  readonly transactions: TransactionManager | undefined;
   readonly deliveryTimeoutMs: Millis;
   /** Called when buffer space may have been freed. */
-  readonly onRoom: () => void;
+  readonly onSpaceFreed: () => void;
   /** Called when records without a receipt (from `enqueue`) fail. */
   readonly onLost: (count: number, error: Error) => void;
 }
 
-type PartitionAnswer = ResponseOf<typeof Produce>['responses'][number]['partitionResponses'][number];
+type PartitionResponse = ResponseOf<typeof Produce>['responses'][number]['partitionResponses'][number];
 
 /** Batches up to this size are compressed on the event loop (about 0.1 ms). Larger ones use the thread pool. */
 const compressedOnTheLoop = 16_384;
 /** The batch metadata for acks=0, where there is no response. */
-const nowhere: BatchPlace = { logAppendTimeMs: -1, logStartOffset: -1 };
+const noAppendInfo: AppendInfo = { logAppendTimeMs: -1, logStartOffset: -1 };
 const backoff = { baseMs: 100, maxMs: 1000 };
 
 export class ProduceSender {
   readonly #options: ProduceSenderOptions;
   readonly #cluster: Cluster;
-  #identity: Identity | undefined;
-  #isAskingForIdentity = false;
+  #identity: ProducerIdAndEpoch | undefined;
+  #isInitializing = false;
   #isPlanned = false;
-  #isLookingUp = false;
+  #isRefreshing = false;
   #timer: Timer | undefined;
   #wakesAt: Millis = Infinity;
   /** The error that permanently stopped the producer. */
@@ -68,7 +68,7 @@ export class ProduceSender {
   }
 
   /** Uses a transaction's producer ID and epoch for all following batches. */
-  adopt(identity: Identity): void {
+  adopt(identity: ProducerIdAndEpoch): void {
     this.#identity = identity;
   }
 
@@ -86,24 +86,24 @@ export class ProduceSender {
   stop(reason: Error): void {
     this.#fatal ??= reason;
     this.#timer?.cancel();
-    for (const batch of this.#options.accumulator.clear()) this.#giveUp(batch, reason);
-    this.#options.onRoom();
+    for (const batch of this.#options.accumulator.clear()) this.#fail(batch, reason);
+    this.#options.onSpaceFreed();
   }
 
   #plan(): void {
     const { accumulator } = this.#options;
     if (this.#fatal !== undefined) return this.stop(this.#fatal);
-    this.#options.onRoom();
+    this.#options.onSpaceFreed();
     if (accumulator.isEmpty) return;
     const { world } = this.#cluster;
     const now = world.clock.monotonic();
     const identity = this.#identity;
     const plan = accumulator.plan({ now, identity, leaderOf: (queue) => this.#leaderOf(queue) });
-    for (const batch of plan.expired) this.#giveUp(batch, this.#expired(batch));
-    if (plan.expired.length > 0) this.#options.onRoom();
+    for (const batch of plan.expired) this.#fail(batch, this.#expired(batch));
+    if (plan.expired.length > 0) this.#options.onSpaceFreed();
     for (const request of plan.requests) void this.#send(request);
-    for (const batch of plan.toPack) void this.#pack(batch);
-    if (plan.toLookUp.size > 0 && !this.#needsIdentity) this.#findLeaders(plan.toLookUp);
+    for (const batch of plan.toCompress) void this.#compress(batch);
+    if (plan.toRefresh.size > 0 && !this.#needsIdentity) this.#findLeaders(plan.toRefresh);
     if (plan.wakeAt < this.#wakesAt) this.#wakeBy(plan.wakeAt, now);
   }
 
@@ -123,9 +123,9 @@ export class ProduceSender {
 
   #leaderOf(queue: PartitionQueue): number | undefined {
     if (this.#options.isIdempotent) {
-      if (this.#identity !== undefined && queue.hasSpent(this.#identity)) this.#identity = undefined;
+      if (this.#identity !== undefined && queue.hasExhaustedEpochs(this.#identity)) this.#identity = undefined;
       if (this.#identity === undefined) {
-        void this.#identify();
+        void this.#initProducerId();
         return undefined;
       }
     }
@@ -133,14 +133,14 @@ export class ProduceSender {
     return image.leaderOf(queue.topic, queue.partition)?.nodeId;
   }
 
-  async #identify(): Promise<void> {
+  async #initProducerId(): Promise<void> {
     // A transactional producer gets its ID from the transaction manager.
-    if (this.#isAskingForIdentity || this.#options.place !== undefined) return;
-    this.#isAskingForIdentity = true;
+    if (this.#isInitializing || this.#options.transactions !== undefined) return;
+    this.#isInitializing = true;
     const request = { transactionalId: null, transactionTimeoutMs: 0x7fff_ffff };
     try {
-      const answer = await this.#cluster.request(routeTo.anyBroker, InitProducerId, request);
-      const { errorCode, producerId, producerEpoch: epoch } = answer;
+      const response = await this.#cluster.request(routeTo.anyBroker, InitProducerId, request);
+      const { errorCode, producerId, producerEpoch: epoch } = response;
       throwIfError('Cannot obtain a producer ID', errorCode);
       this.#identity = { producerId, epoch };
     } catch (error) {
@@ -148,103 +148,103 @@ export class ProduceSender {
       if (isRetriableError(error)) await sleep(this.#cluster.world, backoff.maxMs);
       else this.#fatal = error as Error;
     }
-    this.#isAskingForIdentity = false;
+    this.#isInitializing = false;
     this.wake();
   }
 
-  async #pack(batch: Batch): Promise<void> {
+  async #compress(batch: Batch): Promise<void> {
     const { codec, records } = batch;
     const isSmall = records.length <= compressedOnTheLoop;
     // If asynchronous compression fails, send the batch uncompressed.
     const compressed = isSmall ? compress(codec, records) : await compressAsync(codec, records).catch(() => undefined);
-    batch.pack(compressed);
+    batch.seal(compressed);
     this.wake();
   }
 
   /** Refreshes the topics' metadata, with at most one refresh at a time and a backoff between refreshes. */
   #findLeaders(topics: ReadonlySet<string>): void {
-    if (this.#isLookingUp) return;
-    this.#isLookingUp = true;
+    if (this.#isRefreshing) return;
+    this.#isRefreshing = true;
     const { metadata, world } = this.#cluster;
-    const goOn = (): void => {
+    const resume = (): void => {
       this.wake();
       world.timers.after(backoff.baseMs, () => {
-        this.#isLookingUp = false;
+        this.#isRefreshing = false;
         this.wake();
       });
     };
-    metadata.refresh(topics).then(goOn, goOn);
+    metadata.refresh(topics).then(resume, resume);
   }
 
   async #send({ nodeId, parts }: PlannedRequest): Promise<void> {
-    const { acks, accumulator, place } = this.#options;
+    const { acks, accumulator, transactions } = this.#options;
     try {
-      if (place?.mustEnter === true) await place.enter(parts.map(({ queue }) => queue));
+      if (transactions?.mustAddPartitions === true) await transactions.addPartitions(parts.map(({ queue }) => queue));
       const request = this.#requestOf(parts);
-      const options = { purpose: 'produce', maxVersion: place?.maxProduceVersion };
+      const options = { purpose: 'produce', maxVersion: transactions?.maxProduceVersion };
       if (acks === 0) {
         await this.#cluster.sendOneWay(routeTo.broker(nodeId), Produce, request, options);
-        for (const part of parts) this.#deliver(part, -1, nowhere);
+        for (const part of parts) this.#deliver(part, -1, noAppendInfo);
       } else {
-        this.#onAnswer(parts, await this.#cluster.requestOnce(routeTo.broker(nodeId), Produce, request, options));
+        this.#onResponse(parts, await this.#cluster.requestOnce(routeTo.broker(nodeId), Produce, request, options));
       }
     } catch (error) {
-      this.#onNoAnswer(nodeId, parts, error);
+      this.#onRequestFailed(nodeId, parts, error);
     } finally {
       accumulator.ended(nodeId);
-      this.#options.onRoom();
+      this.#options.onSpaceFreed();
       this.wake();
     }
   }
 
   #requestOf(parts: readonly Sendable[]): RequestInputOf<typeof Produce> {
-    const { acks, place } = this.#options;
+    const { acks, transactions } = this.#options;
     const { image } = this.#cluster.metadata;
     const topicData = [...Map.groupBy(parts, ({ queue }) => queue.topic)].map(([name, of]) => ({
       name,
       topicId: image.topics.get(name)?.topicId ?? zeroUuid,
       partitionData: of.map(({ queue, batch }) => {
-        return { index: queue.partition, records: Chunks.of(batch.toBytes(place !== undefined)) };
+        return { index: queue.partition, records: Chunks.of(batch.toBytes(transactions !== undefined)) };
       }),
     }));
-    return { transactionalId: place?.id ?? null, acks, timeoutMs: 30_000, topicData };
+    return { transactionalId: transactions?.id ?? null, acks, timeoutMs: 30_000, topicData };
   }
 
-  #onAnswer(parts: readonly Sendable[], { responses, nodeEndpoints }: ResponseOf<typeof Produce>): void {
+  #onResponse(parts: readonly Sendable[], { responses, nodeEndpoints }: ResponseOf<typeof Produce>): void {
     const { image } = this.#cluster.metadata;
     image.addBrokers(nodeEndpoints);
-    const answers = new Map<string, PartitionAnswer>();
+    const byPartition = new Map<string, PartitionResponse>();
     for (const { name, topicId, partitionResponses } of responses) {
       const topic = name === '' ? image.nameOf(topicId) : name;
-      for (const one of partitionResponses) answers.set(`${topic}-${one.index}`, one);
+      for (const one of partitionResponses) byPartition.set(`${topic}-${one.index}`, one);
     }
     for (const part of parts) {
       const { topic, partition } = part.queue;
-      const answer = answers.get(`${topic}-${partition}`);
-      if (answer === undefined)
-        this.#again(part, new KafkaError('PROTOCOL_ERROR', 'The Produce response has no entry for the partition'));
-      else this.#settle(part, answer);
+      const response = byPartition.get(`${topic}-${partition}`);
+      if (response === undefined)
+        this.#retry(part, new KafkaError('PROTOCOL_ERROR', 'The Produce response has no entry for the partition'));
+      else this.#settle(part, response);
     }
   }
 
-  #settle(part: Sendable, answer: PartitionAnswer): void {
+  #settle(part: Sendable, response: PartitionResponse): void {
     const { accumulator } = this.#options;
     const { queue, batch } = part;
-    const { errorCode } = answer;
-    if (errorCode === ErrorCode.NONE) return this.#deliver(part, answer.baseOffset, answer);
+    const { errorCode } = response;
+    if (errorCode === ErrorCode.NONE) return this.#deliver(part, response.baseOffset, response);
     const { topic, partition } = queue;
-    const error = brokerError(`Cannot produce to ${topic}-${partition}`, errorCode, answer.errorMessage);
+    const error = brokerError(`Cannot produce to ${topic}-${partition}`, errorCode, response.errorMessage);
     const outcome = produceOutcome(errorCode, batch.count);
     // A transactional producer cannot bump its own epoch. Only ending the transaction does, so the batch fails.
-    const isOver = outcome === 'newEpoch' && this.#options.place !== undefined && queue.isNext(batch);
+    const isOver = outcome === 'newEpoch' && this.#options.transactions !== undefined && queue.isNext(batch);
     switch (isOver ? 'rejected' : outcome) {
       case 'delivered':
-        return this.#deliver(part, answer.baseOffset, answer);
+        return this.#deliver(part, response.baseOffset, response);
       case 'split':
         return accumulator.split(part, splitBatch(batch));
       case 'rejected':
         accumulator.settled(part, { delivered: false });
-        return this.#giveUp(batch, error);
+        return this.#fail(batch, error);
       case 'newEpoch':
         this.#cluster.logger.warn(
           { topic, partition, err: error },
@@ -253,9 +253,9 @@ export class ProduceSender {
         batch.failure = error;
         return queue.failed(batch, 'newEpoch', this.#notBefore(queue));
       default:
-        if (!this.#cluster.metadata.image.updateLeader(topic, partition, answer.currentLeader)) {
+        if (!this.#cluster.metadata.image.updateLeader(topic, partition, response.currentLeader)) {
           this.#refresh(topic);
-          return this.#again(part, error);
+          return this.#retry(part, error);
         }
         // The response named the new leader (KIP-951), so retry without backoff.
         batch.failure = error;
@@ -263,23 +263,23 @@ export class ProduceSender {
     }
   }
 
-  #onNoAnswer(nodeId: number, parts: readonly Sendable[], cause: unknown): void {
+  #onRequestFailed(nodeId: number, parts: readonly Sendable[], cause: unknown): void {
     const error = cause instanceof Error ? cause : new Error(String(cause));
     if (!isRetriableError(error)) {
       for (const part of parts) {
         this.#options.accumulator.settled(part, { delivered: false });
-        this.#giveUp(part.batch, error);
+        this.#fail(part.batch, error);
       }
       return;
     }
     this.#cluster.invalidate(routeTo.broker(nodeId));
     for (const part of parts) {
       this.#refresh(part.queue.topic);
-      this.#again(part, error);
+      this.#retry(part, error);
     }
   }
 
-  #again({ queue, batch }: Sendable, error: Error): void {
+  #retry({ queue, batch }: Sendable, error: Error): void {
     batch.failure = error;
     queue.failed(batch, 'same', this.#notBefore(queue));
   }
@@ -294,14 +294,14 @@ export class ProduceSender {
     this.#cluster.metadata.refresh([topic]).catch(() => undefined);
   }
 
-  #deliver(part: Sendable, baseOffset: number, place: BatchPlace): void {
+  #deliver(part: Sendable, baseOffset: number, transactions: AppendInfo): void {
     this.#options.accumulator.settled(part, { delivered: true });
-    part.batch.deliver(baseOffset, place);
+    part.batch.deliver(baseOffset, transactions);
   }
 
-  #giveUp(batch: Batch, error: Error): void {
-    const unheard = batch.count - batch.receipts.length;
-    if (unheard > 0) this.#options.onLost(unheard, error);
+  #fail(batch: Batch, error: Error): void {
+    const withoutReceipt = batch.count - batch.receipts.length;
+    if (withoutReceipt > 0) this.#options.onLost(withoutReceipt, error);
     batch.fail(error);
   }
 

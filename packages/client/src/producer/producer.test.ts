@@ -184,7 +184,7 @@ test('an invalid record fails without affecting the other records in its batch',
 
 test('with acks=0, closing the client does not drop data still buffered in the socket', async () => {
   await using reader = new Kafka(servers.bootstrap);
-  await reader.admin.createTopics({ unheard: { partitions: 1, replicationFactor: 1 } });
+  await reader.admin.createTopics({ withoutReceipt: { partitions: 1, replicationFactor: 1 } });
   const kafka = new Kafka(servers.bootstrap);
   const producer = kafka.producer({ acks: 0 });
   const value = 'x'.repeat(900_000);
@@ -192,7 +192,7 @@ test('with acks=0, closing the client does not drop data still buffered in the s
   const sent = Array.from({ length: 40 }, () => producer.send('unheard', { value }));
   await Promise.all(sent);
   await kafka.close();
-  const end = async (): Promise<unknown> => (await reader.admin.listOffsets({ unheard: 'latest' }))['unheard'];
+  const end = async (): Promise<unknown> => (await reader.admin.listOffsets({ withoutReceipt: 'latest' }))['unheard'];
   await expect.poll(end).toEqual({ 0: 40 });
 });
 

@@ -13,14 +13,14 @@ import {
   headerPairs,
   serialize,
   type AnyTopic,
-  type RecordMetadata,
   type HeadersInput,
   type RecordFor,
+  type RecordMetadata,
 } from './record.ts';
 import { settingsOf, type ProducerSettings } from './settings.ts';
-import { TopicLane, type PlacedReceipt } from './topic-lane.ts';
+import { TopicAppender, type RecordReceipt } from './topic-appender.ts';
+import { TransactionManager } from './transaction-manager.ts';
 import { Transaction } from './transaction.ts';
-import { TransactionalId } from './transactional-id.ts';
 
 /** Options for {@link Producer.send}. */
 export interface SendOptions {
@@ -50,14 +50,14 @@ export class Producer implements AsyncDisposable {
   readonly #settings: ProducerSettings;
   readonly #accumulator: Accumulator;
   readonly #sender: ProduceSender;
-  readonly #lanes = new Map<string, TopicLane>();
+  readonly #appenders = new Map<string, TopicAppender>();
   readonly #stopListening: () => void;
-  readonly #place: TransactionalId | undefined;
+  readonly #transactions: TransactionManager | undefined;
   /** The transaction phase. Records are accepted only in `working`, so that none leaks into the next transaction. */
   #transaction: 'none' | 'beginning' | 'working' | 'ending' = 'none';
-  #room: PromiseWithResolvers<void> | undefined;
+  #spaceAvailable: PromiseWithResolvers<void> | undefined;
   /** Failed `enqueue` records: the total, how many a flush has reported, and the first unreported error. */
-  readonly #lost = { count: 0, told: 0, first: undefined as Error | undefined };
+  readonly #lost = { count: 0, reported: 0, first: undefined as Error | undefined };
   #closing: Promise<void> | undefined;
 
   /** Applications call `kafka.producer()` instead. */
@@ -66,18 +66,19 @@ export class Producer implements AsyncDisposable {
     this.#onClosed = onClosed;
     this.#settings = settingsOf(options);
     const { transactionalId, transactionTimeoutMs: timeoutMs } = this.#settings;
-    this.#place = transactionalId === null ? undefined : new TransactionalId({ cluster, transactionalId, timeoutMs });
+    this.#transactions =
+      transactionalId === null ? undefined : new TransactionManager({ cluster, transactionalId, timeoutMs });
     this.#accumulator = new Accumulator(this.#settings);
     this.#sender = new ProduceSender({
       ...this.#settings,
       cluster,
       accumulator: this.#accumulator,
-      place: this.#place,
-      onRoom: () => this.#onRoom(),
+      transactions: this.#transactions,
+      onSpaceFreed: () => this.#onSpaceFreed(),
       onLost: (count, error) => this.#onLost(count, error),
     });
     this.#stopListening = cluster.metadata.onUpdate(() => {
-      for (const lane of this.#lanes.values()) lane.refresh();
+      for (const appender of this.#appenders.values()) appender.refresh();
       this.#sender.wake();
     });
   }
@@ -133,17 +134,17 @@ export class Producer implements AsyncDisposable {
    * ```
    */
   async transaction<Result>(work: (transaction: Transaction) => Result | Promise<Result>): Promise<Result> {
-    const place = this.#place;
-    if (place === undefined)
+    const transactions = this.#transactions;
+    if (transactions === undefined)
       throw new KafkaError('INVALID_ARGUMENT', 'transaction() requires a producer with the transactionalId option');
     if (this.#transaction !== 'none')
       throw new KafkaError('INVALID_ARGUMENT', 'This producer already has an open transaction');
     if (this.#sender.fatal !== undefined) throw this.#sender.fatal;
     this.#transaction = 'beginning';
     try {
-      this.#sender.adopt(await place.begin());
+      this.#sender.adopt(await transactions.begin());
       const transaction = new Transaction({
-        place,
+        transactions,
         send: (topic, record, onFailed) => this.#sendOne(topic, record, onFailed),
         flush: () => this.flush(),
       });
@@ -156,9 +157,9 @@ export class Producer implements AsyncDisposable {
       } catch (error) {
         this.#transaction = 'ending';
         transaction.fail(error);
-        throw (await this.#abort(place, transaction)) ?? place.explain(error);
+        throw (await this.#abort(transactions, transaction)) ?? transactions.translateError(error);
       }
-      if (place.isUsed) await place.end(true);
+      if (transactions.isUsed) await transactions.end(true);
       return result;
     } finally {
       this.#transaction = 'none';
@@ -194,7 +195,8 @@ export class Producer implements AsyncDisposable {
   /** Resolves when the buffer has space for more records. */
   async ready(): Promise<void> {
     // Records waiting for metadata or serializers also use the buffer, and sending batches does not free that part.
-    while (this.#accumulator.isFull) await (this.#accumulator.isRoomy ? this.#untilSorted() : this.#untilRoomy());
+    while (this.#accumulator.isFull)
+      await (this.#accumulator.isHalfEmpty ? this.#untilAppended() : this.#untilSpaceAvailable());
   }
 
   /**
@@ -206,10 +208,10 @@ export class Producer implements AsyncDisposable {
    */
   async flush(): Promise<void> {
     // Read the count now, because a concurrent flush may report the same failures first.
-    const { told } = this.#lost;
+    const { reported } = this.#lost;
     this.#accumulator.flushing++;
     try {
-      for (const passed of Array.from(this.#lanes.values(), (lane) => lane.passed())) {
+      for (const passed of Array.from(this.#appenders.values(), (appender) => appender.passed())) {
         if (passed !== undefined) await passed;
       }
       if (!this.#accumulator.isEmpty) {
@@ -221,9 +223,9 @@ export class Producer implements AsyncDisposable {
     } finally {
       this.#accumulator.flushing--;
     }
-    const count = this.#lost.count - told;
+    const count = this.#lost.count - reported;
     if (count === 0) return;
-    this.#lost.told = this.#lost.count;
+    this.#lost.reported = this.#lost.count;
     const { first } = this.#lost;
     const code = first instanceof KafkaError ? first.code : 'TIMED_OUT';
     const text = `${count} ${count === 1 ? 'record was' : 'records were'} not delivered: ${first?.message}`;
@@ -249,18 +251,18 @@ export class Producer implements AsyncDisposable {
    * Aborts the transaction. If that fails, the next transaction or the transaction timeout aborts it. Returns the error
    * if the producer was fenced, and stops the producer so that it cannot reclaim the transactional ID.
    */
-  async #abort(place: TransactionalId, transaction: Transaction): Promise<KafkaError | undefined> {
+  async #abort(transactions: TransactionManager, transaction: Transaction): Promise<KafkaError | undefined> {
     await transaction.settled().catch(() => undefined);
-    if (!place.isUsed) return undefined;
+    if (!transactions.isUsed) return undefined;
     try {
-      await place.end(false);
+      await transactions.end(false);
     } catch (error) {
       if (error instanceof KafkaError && error.code === 'PRODUCER_FENCED') {
         this.#sender.stop(error);
         return error;
       }
       this.#cluster.logger.warn(
-        { transactionalId: place.id, err: error },
+        { transactionalId: transactions.id, err: error },
         'cannot abort the transaction now; the next transaction or the timeout will abort it',
       );
     }
@@ -300,31 +302,33 @@ export class Producer implements AsyncDisposable {
     });
   }
 
-  #accept<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>, receipt: PlacedReceipt | undefined): void {
+  #accept<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>, receipt: RecordReceipt | undefined): void {
     if (!produceChannel.hasSubscribers) return this.#write(topic, record, receipt);
-    const unheard = { onDelivered: () => undefined, onFailed: (error: Error) => this.#onLost(1, error) };
-    traceProduce(nameOf(topic), receipt ?? unheard, (traced, headers) => this.#write(topic, record, traced, headers));
+    const withoutReceipt = { onDelivered: () => undefined, onFailed: (error: Error) => this.#onLost(1, error) };
+    traceProduce(nameOf(topic), receipt ?? withoutReceipt, (traced, headers) =>
+      this.#write(topic, record, traced, headers),
+    );
   }
 
   #write<Topic extends AnyTopic>(
     topic: Topic,
     record: RecordFor<Topic>,
-    receipt: PlacedReceipt | undefined,
+    receipt: RecordReceipt | undefined,
     traceHeaders?: HeadersInput,
   ): void {
     if (this.#closing !== undefined) throw new KafkaError('CLOSED', 'The producer is closed');
     if (this.#sender.fatal !== undefined) throw this.#sender.fatal;
-    if (this.#place !== undefined) {
+    if (this.#transactions !== undefined) {
       const text = 'A producer with a transactionalId can send only inside producer.transaction(...)';
       if (this.#transaction !== 'working') throw new KafkaError('INVALID_ARGUMENT', text);
-      this.#place.isUsed = true;
+      this.#transactions.isUsed = true;
     }
     const { key, value, headers, partition, timestamp = this.#cluster.world.clock.wall() } = record;
     if (record.timestamp !== undefined) checkTimestamp(record.timestamp);
     const given = headers === undefined ? noHeaders : headerPairs(headers);
     const own = traceHeaders === undefined ? given : [...headerPairs(traceHeaders), ...given];
     const common = this.#settings.headers;
-    this.#laneOf(nameOf(topic)).accept(
+    this.#appenderOf(nameOf(topic)).accept(
       {
         key: serialize(topic, 'key', key),
         value: serialize(topic, 'value', value),
@@ -336,42 +340,42 @@ export class Producer implements AsyncDisposable {
     );
   }
 
-  #laneOf(name: string): TopicLane {
-    let lane = this.#lanes.get(name);
-    if (lane === undefined) {
-      lane = new TopicLane(name, {
+  #appenderOf(name: string): TopicAppender {
+    let appender = this.#appenders.get(name);
+    if (appender === undefined) {
+      appender = new TopicAppender(name, {
         ...this.#settings,
         cluster: this.#cluster,
         accumulator: this.#accumulator,
         maxRecordBytes: this.#settings.maxRequestBytes,
-        room: () => this.#untilRoomy(),
+        waitForSpace: () => this.#untilSpaceAvailable(),
         onChange: () => this.#sender.wake(),
         onLost: (error) => this.#onLost(1, error),
       });
-      this.#lanes.set(name, lane);
+      this.#appenders.set(name, appender);
     }
-    return lane;
+    return appender;
   }
 
-  #untilRoomy(): Promise<void> {
-    this.#room ??= Promise.withResolvers();
+  #untilSpaceAvailable(): Promise<void> {
+    this.#spaceAvailable ??= Promise.withResolvers();
     this.#sender.wake();
-    return this.#room.promise;
+    return this.#spaceAvailable.promise;
   }
 
   /** Resolves when at least one topic has moved all of its waiting records into batches. */
-  async #untilSorted(): Promise<void> {
-    await Promise.race(Array.from(this.#lanes.values()).flatMap(({ working }) => working ?? []));
+  async #untilAppended(): Promise<void> {
+    await Promise.race(Array.from(this.#appenders.values()).flatMap(({ working }) => working ?? []));
   }
 
-  #onRoom(): void {
-    if (this.#room === undefined || !this.#accumulator.isRoomy) return;
-    this.#room.resolve();
-    this.#room = undefined;
+  #onSpaceFreed(): void {
+    if (this.#spaceAvailable === undefined || !this.#accumulator.isHalfEmpty) return;
+    this.#spaceAvailable.resolve();
+    this.#spaceAvailable = undefined;
   }
 
   #onLost(count: number, error: Error): void {
-    if (this.#lost.count === this.#lost.told) this.#lost.first = error;
+    if (this.#lost.count === this.#lost.reported) this.#lost.first = error;
     this.#lost.count += count;
     this.#cluster.logger.error({ err: error, count }, 'records were not delivered');
   }

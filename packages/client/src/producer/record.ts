@@ -32,6 +32,7 @@ export type TypedRecord<Key, Value> = RecordOptions & { readonly value: Value } 
     ? { readonly key?: Key | undefined }
     : { readonly key: Key });
 
+/** A topic name or a typed topic. */
 export type AnyTopic = string | TypedTopic<unknown, unknown>;
 
 /** The record type that `send` accepts for a topic. */

@@ -18,7 +18,7 @@ export interface ProducerSettings extends AccumulatorSettings {
 
 const codecs: readonly Codec[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 /** A broker remembers the last five batches per producer. With more in flight it could miss a duplicate. */
-const mostInFlight = 5;
+const maxIdempotentInFlight = 5;
 
 /** Returns the validated settings. Throws INVALID_ARGUMENT for an invalid option. */
 export function settingsOf(options: ProducerOptions): ProducerSettings {
@@ -30,9 +30,9 @@ export function settingsOf(options: ProducerOptions): ProducerSettings {
   if (!['all', 0, 1].includes(acks)) throw invalid(`acks must be 'all', 1 or 0, got ${String(acks)}`);
   if (!codecs.includes(compression))
     throw invalid(`compression must be one of ${codecs.join(', ')}, got ${compression}`);
-  const maxInFlight = atLeast(1, 'maxInFlight', options.maxInFlight ?? mostInFlight);
-  if (isIdempotent && maxInFlight > mostInFlight)
-    throw invalid(`maxInFlight must be at most ${mostInFlight} for an idempotent producer`);
+  const maxInFlight = atLeast(1, 'maxInFlight', options.maxInFlight ?? maxIdempotentInFlight);
+  if (isIdempotent && maxInFlight > maxIdempotentInFlight)
+    throw invalid(`maxInFlight must be at most ${maxIdempotentInFlight} for an idempotent producer`);
   return {
     acks: acks === 'all' ? -1 : acks,
     isIdempotent,

@@ -7,7 +7,7 @@ import type { TopicPartition } from '../../../core/src/topic-partition.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
 import { throwIfError, brokerError } from '../kafka-error.ts';
-import type { Identity } from './core/batch.ts';
+import type { ProducerIdAndEpoch } from './core/batch.ts';
 
 /** The highest AddPartitionsToTxn version for clients. Later versions are for brokers only. */
 const maxVersion = 3;
@@ -24,21 +24,21 @@ export class TransactionScope {
   }
 
   /** Adds partitions to the transaction. Calls resolve in order, so that Produce requests are not reordered. */
-  addPartitions(identity: Identity, wanted: readonly TopicPartition[]): Promise<void> {
+  addPartitions(identity: ProducerIdAndEpoch, wanted: readonly TopicPartition[]): Promise<void> {
     const add = (): Promise<void> => this.#add(identity, wanted);
     this.#last = this.#last.then(add, add);
     return this.#last;
   }
 
-  async addGroup({ producerId, epoch: producerEpoch }: Identity, groupId: string): Promise<void> {
+  async addGroup({ producerId, epoch: producerEpoch }: ProducerIdAndEpoch, groupId: string): Promise<void> {
     const transactionalId = this.#transactionalId;
     const request = { transactionalId, producerId, producerEpoch, groupId };
-    const answer = await this.#cluster.request(
+    const response = await this.#cluster.request(
       routeTo.transactionCoordinator(transactionalId),
       AddOffsetsToTxn,
       request,
     );
-    throwIfError(`Cannot add group ${groupId} to the transaction of ${transactionalId}`, answer.errorCode);
+    throwIfError(`Cannot add group ${groupId} to the transaction of ${transactionalId}`, response.errorCode);
   }
 
   /** Resets the registered partitions after the transaction has ended. */
@@ -46,7 +46,7 @@ export class TransactionScope {
     this.#partitions.clear();
   }
 
-  async #add({ producerId, epoch }: Identity, wanted: readonly TopicPartition[]): Promise<void> {
+  async #add({ producerId, epoch }: ProducerIdAndEpoch, wanted: readonly TopicPartition[]): Promise<void> {
     const fresh = wanted.filter((one) => !this.#partitions.has(nameOf(one)));
     if (fresh.length === 0) return;
     const byTopic = Map.groupBy(fresh, ({ topic }) => topic);
@@ -60,13 +60,13 @@ export class TransactionScope {
       }),
     };
     const options = { maxVersion, retryOn: isRetriable };
-    const answer = await this.#cluster.request(
+    const response = await this.#cluster.request(
       routeTo.transactionCoordinator(this.#transactionalId),
       AddPartitionsToTxn,
       request,
       options,
     );
-    const results = answer.resultsByTopicV3AndBelow.flatMap(({ resultsByPartition }) => resultsByPartition);
+    const results = response.resultsByTopicV3AndBelow.flatMap(({ resultsByPartition }) => resultsByPartition);
     const codes = results.map(({ partitionErrorCode }) => partitionErrorCode).filter((code) => code !== ErrorCode.NONE);
     // OPERATION_NOT_ATTEMPTED only means that another partition failed, so prefer that partition's error.
     const code = codes.find((one) => one !== ErrorCode.OPERATION_NOT_ATTEMPTED) ?? codes[0];

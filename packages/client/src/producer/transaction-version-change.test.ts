@@ -40,8 +40,8 @@ test.each(changes)('an open transaction commits across a change from $from to $t
   const name = `commits-${from}-${to}`;
   await changeTo(from);
   await shared.kafka.admin.createTopics({ [name]: { partitions: 2 } });
-  const spoken = new Map<string, number | undefined>();
-  const onCompleted = ({ api, version }: RequestEvent): void => void spoken.set(api.name, version);
+  const versions = new Map<string, number | undefined>();
+  const onCompleted = ({ api, version }: RequestEvent): void => void versions.set(api.name, version);
   await using kafka = new Kafka({ brokers: shared.servers.bootstrap, requestListener: { onCompleted } });
   const producer = kafka.producer({ transactionalId: name });
   await producer.transaction(async (transaction) => {
@@ -52,8 +52,8 @@ test.each(changes)('an open transaction commits across a change from $from to $t
     await transaction.commitOffsets(name, [{ topic: name, partition: 0, offset: 1 }]);
   });
   await producer.transaction((transaction) => transaction.send(name, { partition: 0, value: 'd' }));
-  const speaksOlder = [spoken.get(Produce.name) === 11, spoken.get(EndTxn.name) === 4];
-  expect(speaksOlder).toEqual([from < 2, from < 2]);
+  const usesOldProtocol = [versions.get(Produce.name) === 11, versions.get(EndTxn.name) === 4];
+  expect(usesOldProtocol).toEqual([from < 2, from < 2]);
 
   const onPurpose = producer.transaction(async (transaction) => {
     await transaction.send(name, { partition: 1, value: 'aborted' });
@@ -62,7 +62,7 @@ test.each(changes)('an open transaction commits across a change from $from to $t
   await expect(onPurpose).rejects.toThrow('deliberate abort');
   // After an abort, a producer on the old protocol reinitializes and reads the feature level again.
   await producer.transaction((transaction) => transaction.send(name, { partition: 1, value: 'e' }));
-  expect(spoken.get(EndTxn.name)).toBe(5);
+  expect(versions.get(EndTxn.name)).toBe(5);
   await expectEnded(name, 'CompleteCommit');
   expect(await committedIn(name)).toEqual(['a', 'b', 'c', 'd', 'e']);
 });

@@ -112,10 +112,10 @@ test('transform writes each record exactly once even if handlers fail after prod
 });
 
 /** A Cluster that injects EndTxn and Produce failures. */
-class DeafCluster extends Cluster {
-  deafFor = 0;
+class FaultyCluster extends Cluster {
+  dropResponses = 0;
   /** How many EndTxn requests to drop before they reach the broker. */
-  muteFor = 0;
+  dropRequests = 0;
   /** If set, fails the next Produce request with NOT_ENOUGH_REPLICAS after a delay. */
   isShortOfReplicas = false;
   /** Runs after the next EndTxn response arrives. If it throws, the error replaces the response. */
@@ -126,11 +126,11 @@ class DeafCluster extends Cluster {
   ): Promise<ResponseOf<A>> {
     const [, api, request] = args;
     if (api.name === EndTxn.name && this.afterEnd !== undefined) {
-      const answer = await super.requestOnce<A>(...args);
+      const response = await super.requestOnce<A>(...args);
       const { afterEnd } = this;
       this.afterEnd = undefined;
       await afterEnd();
-      return answer;
+      return response;
     }
     if (api.name !== Produce.name || !this.isShortOfReplicas) return await super.requestOnce<A>(...args);
     this.isShortOfReplicas = false;
@@ -147,41 +147,41 @@ class DeafCluster extends Cluster {
     ...args: Parameters<typeof Cluster.prototype.request<A>>
   ): Promise<ResponseOf<A>> {
     const [, api, request] = args;
-    if (api.name === EndTxn.name && this.muteFor > 0) {
-      this.muteFor--;
+    if (api.name === EndTxn.name && this.dropRequests > 0) {
+      this.dropRequests--;
       throw new KafkaError('TIMED_OUT', 'EndTxn was not sent');
     }
-    const answer = await super.request<A>(...args);
-    if (api.name !== EndTxn.name || this.deafFor === 0) return answer;
+    const response = await super.request<A>(...args);
+    if (api.name !== EndTxn.name || this.dropResponses === 0) return response;
     const { committed } = request as RequestInputOf<typeof EndTxn>;
-    if (!committed) return answer;
-    this.deafFor--;
+    if (!committed) return response;
+    this.dropResponses--;
     throw new KafkaError('TIMED_OUT', 'EndTxn response was lost');
   }
 }
 
-function deafCluster(): DeafCluster {
+function faultyCluster(): FaultyCluster {
   const bootstrap = parseBrokers(servers.bootstrap);
-  return new DeafCluster({ world: createNodeWorld(), logger: silentLogger, clientId: 'deaf', bootstrap });
+  return new FaultyCluster({ world: createNodeWorld(), logger: silentLogger, clientId: 'deaf', bootstrap });
 }
 
 test('transform writes each record exactly once when a commit response is lost', async () => {
   await using kafka = new Kafka(servers.bootstrap);
-  await kafka.admin.createTopics({ heard: {}, copied: {} });
+  await kafka.admin.createTopics({ published: {}, copied: {} });
   const values = Array.from({ length: 60 }, (_, i) => String(i).padStart(2, '0'));
   await kafka.producer().send(
     'heard',
     values.map((value) => ({ value })),
   );
-  await using cluster = deafCluster();
-  cluster.deafFor = 2;
+  await using cluster = faultyCluster();
+  cluster.dropResponses = 2;
   await using producer = new Producer(cluster, { transactionalId: 'deaf' });
   await using consumer = new Consumer(cluster, { group: 'deaf', topics: ['heard'], stopAtEnd: true }, () => undefined);
   const copy = (batch: Iterable<Message>, transaction: Transaction): void => {
     for (const { value } of batch) void transaction.send('copied', { value });
   };
   await consumer.transform(producer, copy, { maxMessages: 10 });
-  expect(cluster.deafFor).toBe(0);
+  expect(cluster.dropResponses).toBe(0);
   await expectIn(kafka, 'copied', values);
 });
 
@@ -208,8 +208,8 @@ test('transform resumes immediately after a crash left a transaction open', asyn
 test('a lost commit response raises COMMIT_UNKNOWN, and the next transaction resolves it', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ unsure: {} });
-  await using cluster = deafCluster();
-  cluster.deafFor = 1;
+  await using cluster = faultyCluster();
+  cluster.dropResponses = 1;
   await using producer = new Producer(cluster, { transactionalId: 'unsure' });
   const write = (value: string): Promise<unknown> => producer.transaction((tx) => tx.send('unsure', { value }));
   const unsure = { code: 'COMMIT_UNKNOWN', retriable: false, abortable: false, fatal: false };
@@ -218,7 +218,7 @@ test('a lost commit response raises COMMIT_UNKNOWN, and the next transaction res
   await expectIn(kafka, 'unsure', ['a', 'b']);
 
   // A producer that was fenced while its commit was unresolved must not reclaim the transactional ID.
-  cluster.deafFor = 1;
+  cluster.dropResponses = 1;
   await expect(write('c')).rejects.toMatchObject(unsure);
   await kafka.producer({ transactionalId: 'unsure' }).transaction((tx) => tx.send('unsure', { value: 'd' }));
   await expect(write('e')).rejects.toMatchObject({ code: 'PRODUCER_FENCED' });
@@ -229,7 +229,7 @@ test('a lost commit response raises COMMIT_UNKNOWN, and the next transaction res
 test('reports COMMIT_UNKNOWN if the producer is fenced before it retries a commit', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ replaced: {} });
-  await using cluster = deafCluster();
+  await using cluster = faultyCluster();
   await using producer = new Producer(cluster, { transactionalId: 'replaced' });
   const write = (by: Producer, value: string): Promise<unknown> =>
     by.transaction((tx) => tx.send('replaced', { value }));
@@ -246,7 +246,7 @@ test('reports COMMIT_UNKNOWN if the producer is fenced before it retries a commi
 test('a record enqueued during an abort is rejected and not committed with the next transaction', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ leaked: {} });
-  await using cluster = deafCluster();
+  await using cluster = faultyCluster();
   await using producer = new Producer(cluster, { transactionalId: 'leaked', lingerMs: 60_000 });
   let rejection: unknown;
   // Simulate a branch of Promise.all that keeps running after another branch has failed.
@@ -283,16 +283,16 @@ async function forget(transactionalId: string): Promise<void> {
 test('a producer recovers from an expired transactional ID unless another producer has taken it', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ forgotten: {} });
-  await using cluster = deafCluster();
+  await using cluster = faultyCluster();
   await using producer = new Producer(cluster, { transactionalId: 'forgotten' });
   const write = (by: Producer, value: string): Promise<unknown> =>
     by.transaction((tx) => tx.send('forgotten', { value }));
-  cluster.deafFor = 1;
+  cluster.dropResponses = 1;
   await expect(write(producer, 'a')).rejects.toMatchObject({ code: 'COMMIT_UNKNOWN' });
   await forget('forgotten');
   await write(producer, 'b');
 
-  cluster.deafFor = 1;
+  cluster.dropResponses = 1;
   await expect(write(producer, 'c')).rejects.toMatchObject({ code: 'COMMIT_UNKNOWN' });
   await forget('forgotten');
   const young = kafka.producer({ transactionalId: 'forgotten' });
@@ -311,8 +311,12 @@ test('a transaction that exceeds its timeout fails with TRANSACTION_ABORTABLE', 
     await transaction.send('slow', { value: 'a' });
     const isOver = async (): Promise<boolean> => {
       const request = { transactionalIds: ['slow'] };
-      const answer = await kafka.cluster.request(routeTo.transactionCoordinator('slow'), DescribeTransactions, request);
-      return answer.transactionStates[0]?.transactionState === 'CompleteAbort';
+      const response = await kafka.cluster.request(
+        routeTo.transactionCoordinator('slow'),
+        DescribeTransactions,
+        request,
+      );
+      return response.transactionStates[0]?.transactionState === 'CompleteAbort';
     };
     await expect.poll(isOver, { timeout: 30_000 }).toBe(true);
   });
@@ -396,7 +400,7 @@ test('transform keeps its position after a failed commit when the group has no o
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ news: {}, print: {} });
   await kafka.producer().send('news', { value: 'old' });
-  await using cluster = deafCluster();
+  await using cluster = faultyCluster();
   await using producer = new Producer(cluster, { transactionalId: 'press' });
   await using consumer = kafka.consumer({ group: 'press', topics: ['news'], from: 'latest' });
   const stop = new AbortController();
@@ -405,7 +409,7 @@ test('transform keeps its position after a failed commit when the group has no o
     producer,
     async (batch, transaction) => {
       for (const { value } of batch) await transaction.send('print', { value });
-      if (++attempts === 1) cluster.muteFor = 1;
+      if (++attempts === 1) cluster.dropRequests = 1;
       else stop.abort();
     },
     { signal: stop.signal },
@@ -422,12 +426,12 @@ test('transform keeps its position after a failed commit when the group offset i
   await kafka.producer().send('expired', { value: 'old' });
   await kafka.admin.alterConsumerGroupOffsets('expired', { expired: { 0: 0 } });
   await kafka.admin.deleteRecords({ expired: { 0: 1 } });
-  await using cluster = deafCluster();
+  await using cluster = faultyCluster();
   await using producer = new Producer(cluster, { transactionalId: 'expired' });
   await using consumer = kafka.consumer({ group: 'expired', topics: ['expired'], from: 'latest' });
   let attempts = 0;
   const running = consumer.transform(producer, () => {
-    if (++attempts === 1) cluster.muteFor = 1;
+    if (++attempts === 1) cluster.dropRequests = 1;
   });
   await expect.poll(() => consumer.lag()[0]?.processed).toBe(1);
   await kafka.producer().send('expired', { value: 'new' });
@@ -440,7 +444,7 @@ test('transform keeps its position after a failed commit when the group offset i
 test('retries transactional batches that overtake an earlier, rejected batch', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ overtaken: {} });
-  await using cluster = deafCluster();
+  await using cluster = faultyCluster();
   await using producer = new Producer(cluster, { transactionalId: 'overtaken' });
   const turn = (): Promise<unknown> => new Promise((resolve) => setTimeout(resolve, 10));
   for (const values of [['a'], ['b', 'c']]) {
@@ -460,27 +464,27 @@ test.each(['signal', 'close'])('transform stops on %s even while EndTxn keeps fa
   const name = `stopped-by-${way}`;
   await kafka.admin.createTopics({ [name]: {} });
   await kafka.producer().send(name, { value: 'a' });
-  await using cluster = deafCluster();
+  await using cluster = faultyCluster();
   await using producer = new Producer(cluster, { transactionalId: name });
   const consumer = kafka.consumer({ group: name, topics: [name] });
   const stop = new AbortController();
-  cluster.muteFor = 10;
+  cluster.dropRequests = 10;
   const end = (): void => (way === 'signal' ? stop.abort() : void consumer.close());
   await expect(consumer.transform(producer, end, { signal: stop.signal })).rejects.toMatchObject({ code: 'TIMED_OUT' });
-  expect(cluster.muteFor).toBe(8);
+  expect(cluster.dropRequests).toBe(8);
 });
 
 test.each([
-  { seeksAt: 'start', fault: 'muteFor' },
-  { seeksAt: 'start', fault: 'deafFor' },
-  { seeksAt: 'handler', fault: 'muteFor' },
+  { seeksAt: 'start', fault: 'dropRequests' },
+  { seeksAt: 'start', fault: 'dropResponses' },
+  { seeksAt: 'handler', fault: 'dropRequests' },
 ] as const)('records replayed by a seek are written once: $seeksAt, $fault', async ({ seeksAt, fault }) => {
   await using kafka = new Kafka(servers.bootstrap);
   const name = `replay-${seeksAt}-${fault}`;
   await kafka.admin.createTopics({ [name]: { partitions: 1 }, [`${name}-out`]: {} });
   await kafka.producer().send(name, [{ value: 'a' }, { value: 'b' }]);
   await kafka.admin.alterConsumerGroupOffsets(name, { [name]: { 0: seeksAt === 'start' ? 2 : 1 } });
-  await using cluster = deafCluster();
+  await using cluster = faultyCluster();
   await using producer = new Producer(cluster, { transactionalId: name });
   const onAssigned = (): void => (seeksAt === 'start' ? consumer.seek(name, 0, 0) : undefined);
   const consumer = kafka.consumer({ group: name, topics: [name], stopAtEnd: true, onAssigned });
@@ -491,6 +495,6 @@ test.each([
     cluster[fault] = 1;
     if (seeksAt === 'handler') consumer.seek(name, 0, 0);
   });
-  expect(attempts).toBe(fault === 'muteFor' ? 2 : 1);
+  expect(attempts).toBe(fault === 'dropRequests' ? 2 : 1);
   await expectIn(kafka, `${name}-out`, ['a', 'b']);
 });

@@ -1,10 +1,10 @@
 /** The handle for an open transaction. */
 import { KafkaError } from '../kafka-error.ts';
-import type { AnyTopic, RecordMetadata, RecordFor } from './record.ts';
-import type { ConsumerGroupMetadata, OffsetToCommit, TransactionalId } from './transactional-id.ts';
+import type { AnyTopic, RecordFor, RecordMetadata } from './record.ts';
+import type { ConsumerGroupMetadata, OffsetToCommit, TransactionManager } from './transaction-manager.ts';
 
 export interface TransactionOptions {
-  readonly place: TransactionalId;
+  readonly transactions: TransactionManager;
   /** Sends a record and reports a failure to `onFailed`, so that the caller may ignore the promise. */
   readonly send: <Topic extends AnyTopic>(
     topic: Topic,
@@ -63,7 +63,7 @@ export class Transaction {
    */
   commitOffsets(groupId: string, offsets: readonly OffsetToCommit[], member?: ConsumerGroupMetadata): Promise<void> {
     if (this.#isEnding) return this.#reject();
-    const commit = this.#follow(this.#options.place.commitOffsets(groupId, offsets, member));
+    const commit = this.#follow(this.#options.transactions.commitOffsets(groupId, offsets, member));
     this.#commits.push(commit);
     return commit;
   }

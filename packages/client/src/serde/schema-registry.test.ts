@@ -20,21 +20,21 @@ const fields = [
 const schema = JSON.stringify({ type: 'record', name: 'Order', namespace: 'shop', fields });
 
 /** Starts a fake schema registry that has one schema, with ID 7, for the subject `orders-value`. */
-async function listeningRegistry(): Promise<AsyncDisposable & { readonly host: string; readonly asked: string[] }> {
-  const answers: Record<string, unknown> = {
+async function listeningRegistry(): Promise<AsyncDisposable & { readonly host: string; readonly requested: string[] }> {
+  const responses: Record<string, unknown> = {
     '/subjects/orders-value/versions/latest': { subject: 'orders-value', version: 1, id: 7, schema },
     '/schemas/ids/7': { schema },
   };
-  const asked: string[] = [];
+  const requested: string[] = [];
   const server = createServer(({ url = '' }, response) => {
-    asked.push(url);
-    response.writeHead(url in answers ? 200 : 404, { 'content-type': 'application/json' });
-    response.end(JSON.stringify(answers[url] ?? { error_code: 40401, message: 'Subject not found.' }));
+    requested.push(url);
+    response.writeHead(url in responses ? 200 : 404, { 'content-type': 'application/json' });
+    response.end(JSON.stringify(responses[url] ?? { error_code: 40401, message: 'Subject not found.' }));
   });
   await new Promise<void>((done) => void server.listen(0, '127.0.0.1', done));
   return {
     host: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    asked,
+    requested,
     [Symbol.asyncDispose]: async () => {
       server.closeAllConnections();
       await new Promise((done) => void server.close(done));
@@ -58,7 +58,7 @@ test('records round-trip through a schema registry in order', async () => {
     expect(raw?.subarray(0, 5).toString('hex')).toBe('0000000007');
     break;
   }
-  expect(server.asked.filter((url) => url.startsWith('/subjects'))).toHaveLength(1);
+  expect(server.requested.filter((url) => url.startsWith('/subjects'))).toHaveLength(1);
 });
 
 test('serialization fails for an unknown subject, and the failure is not cached', async () => {
@@ -68,5 +68,5 @@ test('serialization fails for an unknown subject, and the failure is not cached'
     await serde.serialize({ item: 'pizza', amount: 1 }, { topic: 'bills', part: 'value' });
   await expect(write()).rejects.toThrow('Subject not found');
   await expect(write()).rejects.toThrow('Subject not found');
-  expect(server.asked).toHaveLength(2);
+  expect(server.requested).toHaveLength(2);
 });

@@ -36,11 +36,11 @@ export function kafkajsRegistry<T>(registry: KafkajsRegistry): Serde<T> {
   const idOf = (subject: string): Promise<number> => {
     const known = ids.get(subject);
     if (known !== undefined) return known;
-    const asked = registry.getLatestSchemaId(subject);
-    ids.set(subject, asked);
+    const requested = registry.getLatestSchemaId(subject);
+    ids.set(subject, requested);
     // Do not cache a failed lookup.
-    asked.catch(() => ids.delete(subject));
-    return asked;
+    requested.catch(() => ids.delete(subject));
+    return requested;
   };
   return {
     serialize: async (value, { topic, part }) => await registry.encode(await idOf(`${topic}-${part}`), value),

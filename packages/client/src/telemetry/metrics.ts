@@ -144,29 +144,29 @@ export class ClientMetrics implements RequestListener {
   }
 
   /** Exports a consumer's lag until the returned function is called. */
-  showLag(group: string | undefined, read: () => readonly PartitionLag[]): () => void {
+  registerLag(group: string | undefined, read: () => readonly PartitionLag[]): () => void {
     const { lagSources } = this.#instruments;
     const source = { labels: { client_id: this.#clientId, group: group ?? '' }, read };
     lagSources.add(source);
     return () => void lagSources.delete(source);
   }
 
-  onSent(exchange: RequestEvent): void {
-    this.#next?.onSent?.(exchange);
+  onSent(event: RequestEvent): void {
+    this.#next?.onSent?.(event);
   }
 
-  onCompleted(exchange: RequestEvent): void {
-    this.#next?.onCompleted?.(exchange);
-    if (exchange.isCanceled === true) return;
+  onCompleted(event: RequestEvent): void {
+    this.#next?.onCompleted?.(event);
+    if (event.isCanceled === true) return;
     const { latency, errors, rebalances } = this.#instruments;
-    const { api, sentAt, completedAt = 0 } = exchange;
+    const { api, sentAt, completedAt = 0 } = event;
     const client = { client_id: this.#clientId };
     const labels = { ...client, request: api.name };
     if (sentAt !== undefined) latency.observe(labels, Math.max(0, completedAt - sentAt) / 1000);
-    const error = errorOf(exchange);
+    const error = errorOf(event);
     if (error !== undefined) return errors.inc({ ...labels, error });
-    if (isAssignment(exchange)) rebalances.inc(client);
-    for (const { topic, errorCode, records } of transfersOf(exchange, this.#nameOf)) {
+    if (isAssignment(event)) rebalances.inc(client);
+    for (const { topic, errorCode, records } of transfersOf(event, this.#nameOf)) {
       if (errorCode === ErrorCode.NONE) this.#count(api.name === Produce.name, topic, records);
       else errors.inc({ ...labels, error: errorName(errorCode) });
     }
@@ -211,10 +211,10 @@ function transfersOf({ api, request, response }: RequestEvent, nameOf: ClientMet
   if (api.name === Produce.name) {
     const { topicData } = request as RequestOf<typeof Produce>;
     return (response as ResponseOf<typeof Produce>).responses.flatMap(({ name, topicId, partitionResponses }) => {
-      const asked = topicData.find((one) => (name === '' ? one.topicId === topicId : one.name === name));
-      const sent = new Map(asked?.partitionData.map(({ index, records }) => [index, records]));
+      const requested = topicData.find((one) => (name === '' ? one.topicId === topicId : one.name === name));
+      const sent = new Map(requested?.partitionData.map(({ index, records }) => [index, records]));
       return partitionResponses.map(({ index, errorCode }) => {
-        return { topic: asked?.name ?? name, errorCode, records: sent.get(index) ?? null };
+        return { topic: requested?.name ?? name, errorCode, records: sent.get(index) ?? null };
       });
     });
   }

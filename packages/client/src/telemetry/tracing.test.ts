@@ -12,20 +12,20 @@ const steps = ['start', 'end', 'asyncStart', 'asyncEnd', 'error'] as const;
 
 /** Subscribes to a tracing channel and collects each published step with its event. */
 function listen<Event extends object>(name: string, onStart: (event: Event) => void = () => undefined) {
-  const heard: { readonly step: string; readonly event: Event }[] = [];
+  const published: { readonly step: string; readonly event: Event }[] = [];
   const channel = tracingChannel<Event>(name);
   const listeners = Object.fromEntries(
     steps.map((step) => [
       step,
       (event: Event) => {
         if (step === 'start') onStart(event);
-        heard.push({ step, event });
+        published.push({ step, event });
       },
     ]),
   );
   channel.subscribe(listeners);
   onTestFinished(() => channel.unsubscribe(listeners));
-  return heard;
+  return published;
 }
 
 const traceOf = ({ headers }: Message<unknown, unknown>): string | undefined =>
@@ -52,8 +52,8 @@ test('the trace context propagates from a producer to a handler and to the recor
   });
   expect(processed.map(({ step }) => step)).toEqual(['start', 'end', 'asyncStart', 'asyncEnd']);
   expect(processed[0]?.event).toMatchObject({ topic: 'asked', partition: 0, group: 'answers' });
-  for await (const answer of kafka.consumer({ topics: ['answered'], stopAtEnd: true })) {
-    expect(traceOf(answer)).toBe('00-a-b-01');
+  for await (const response of kafka.consumer({ topics: ['answered'], stopAtEnd: true })) {
+    expect(traceOf(response)).toBe('00-a-b-01');
   }
 });
 

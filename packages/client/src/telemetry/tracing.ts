@@ -8,9 +8,9 @@
  * allocated while a channel has no subscribers.
  */
 import { tracingChannel } from 'node:diagnostics_channel';
-import type { Message } from '../consumer/message.ts';
 import type { MessageBatch } from '../consumer/message-batch.ts';
-import type { PlacedReceipt } from '../producer/topic-lane.ts';
+import type { Message } from '../consumer/message.ts';
+import type { RecordReceipt } from '../producer/topic-appender.ts';
 
 /**
  * The event on the `tidelog:produce` tracing channel. It follows one record from `send` or `enqueue` to its outcome.
@@ -45,25 +45,25 @@ export interface ProcessEvent {
 export const produceChannel = tracingChannel<ProduceEvent>('tidelog:produce');
 const processChannel = tracingChannel<ProcessEvent>('tidelog:process');
 
-type Heard = Omit<PlacedReceipt, 'onPlaced'> & Partial<PlacedReceipt>;
+type PartialReceipt = Omit<RecordReceipt, 'onPartitioned'> & Partial<RecordReceipt>;
 
 /** Traces one record. `accept` must buffer the record with the given receipt and headers, or throw. */
 export function traceProduce(
   topic: string,
-  receipt: Heard,
-  accept: (receipt: PlacedReceipt, headers: ProduceEvent['headers']) => void,
+  receipt: PartialReceipt,
+  accept: (receipt: RecordReceipt, headers: ProduceEvent['headers']) => void,
 ): void {
   const { error: failed, asyncStart, asyncEnd } = produceChannel;
   const event: ProduceEvent = { topic, headers: {} };
-  const traced: PlacedReceipt = {
-    onPlaced(partition, timestamp) {
+  const traced: RecordReceipt = {
+    onPartitioned(partition, timestamp) {
       event.partition = partition;
-      receipt.onPlaced?.(partition, timestamp);
+      receipt.onPartitioned?.(partition, timestamp);
     },
-    onDelivered(offset, place) {
+    onDelivered(offset, info) {
       event.offset = offset;
       asyncStart.publish(event);
-      receipt.onDelivered(offset, place);
+      receipt.onDelivered(offset, info);
       asyncEnd.publish(event);
     },
     onFailed(error) {

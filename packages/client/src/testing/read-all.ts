@@ -13,13 +13,13 @@ export async function readPartition(cluster: Cluster, topic: string, partition: 
   const records: Record[] = [];
   for (let next = 0; next < end;) {
     const partitions = [{ partition, fetchOffset: next, partitionMaxBytes: 1_048_576 }];
-    const answer = await cluster.request(leader, Fetch, {
+    const response = await cluster.request(leader, Fetch, {
       maxWaitMs: 500,
       minBytes: 1,
       topics: [{ topic, topicId, partitions }],
       forgottenTopicsData: [],
     });
-    const chunks = answer.responses[0]?.partitions[0]?.records;
+    const chunks = response.responses[0]?.partitions[0]?.records;
     if (chunks === null || chunks === undefined) continue;
     for (const { header, bytes } of batchesOf(chunks)) {
       for (const record of recordsOf(bytes, header)) if (record.offset >= next) records.push(record);

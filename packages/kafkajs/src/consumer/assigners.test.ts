@@ -12,9 +12,9 @@ test('the round-robin assigner matches kafkajs when called directly', async () =
   };
   const options = { cluster: cluster as unknown as Cluster & kafkajs.Cluster, groupId: 'g', logger: createLogger({}) };
   const group = { members: ['c', 'a', 'd', 'b'].map((memberId) => ({ memberId })), topics: Object.keys(partitions) };
-  const shares = [PartitionAssigners, kafkajs.PartitionAssigners].map(({ roundRobin }) => {
+  const assignments = [PartitionAssigners, kafkajs.PartitionAssigners].map(({ roundRobin }) => {
     return roundRobin(options).assign(group as Parameters<ReturnType<typeof roundRobin>['assign']>[0]);
   });
-  const [ours, theirs] = await Promise.all(shares);
+  const [ours, theirs] = await Promise.all(assignments);
   expect(ours).toEqual(theirs);
 });

@@ -64,8 +64,8 @@ const roundRobin: PartitionAssigner = ({ cluster }) => ({
       const wanted = memberMetadata && AssignerProtocol.MemberMetadata.decode(memberMetadata)?.topics;
       return { memberId, topics: wanted ?? topics, instanceId: null, owned: new Map(), generationId: -1, rackId: null };
     });
-    return Array.from(clientRoundRobin.assign(subscribers, new Map(counts)), ([memberId, share]) => {
-      const assignment = Object.fromEntries(Array.from(share, ([topic, partitions]) => [topic, [...partitions]]));
+    return Array.from(clientRoundRobin.assign(subscribers, new Map(counts)), ([memberId, assigned]) => {
+      const assignment = Object.fromEntries(Array.from(assigned, ([topic, partitions]) => [topic, [...partitions]]));
       return { memberId, memberAssignment: AssignerProtocol.MemberAssignment.encode({ version, assignment }) };
     });
   },
@@ -96,8 +96,8 @@ function assignorOf(assigner: Assigner, name = assigner.name): RawAssignor {
     encodeSubscription: (topics) => assigner.protocol({ topics: [...topics] }).metadata,
     async assignRaw(members, topics) {
       const group = members.map(({ memberId, subscription: memberMetadata }) => ({ memberId, memberMetadata }));
-      const shares = await assigner.assign({ members: group, topics: [...topics] });
-      return new Map(shares.map(({ memberId, memberAssignment }) => [memberId, memberAssignment]));
+      const assignments = await assigner.assign({ members: group, topics: [...topics] });
+      return new Map(assignments.map(({ memberId, memberAssignment }) => [memberId, memberAssignment]));
     },
   };
 }

@@ -69,7 +69,7 @@ export interface BatchHost {
   uncommittedOffsets(): Offsets;
 }
 
-const neverMended: readonly string[] = ['RangeError', 'ReferenceError', 'SyntaxError', 'TypeError'];
+const nonRetriableErrorNames: readonly string[] = ['RangeError', 'ReferenceError', 'SyntaxError', 'TypeError'];
 const done = Promise.resolve();
 const heartbeat = (): Promise<void> => done;
 
@@ -90,7 +90,7 @@ export class BatchWork {
   }
 
   /** False if the batch is stale, the consumer is stopping or the partition is paused. */
-  get #mayGoOn(): boolean {
+  get #canContinue(): boolean {
     const { topic, partition, isStale } = this.#batch;
     return !isStale && !this.#host.stopping.aborted && !this.#host.isPaused(topic, partition);
   }
@@ -99,7 +99,7 @@ export class BatchWork {
     const { topic, partition, messages } = this.#batch;
     const pause = this.#pause;
     for (const one of messages) {
-      if (!this.#mayGoOn) return this.#batch.redeliverUnprocessed();
+      if (!this.#canContinue) return this.#batch.redeliverUnprocessed();
       const handle = (): Promise<void> => {
         return eachMessage({ topic, partition, message: kafkaMessage(one), heartbeat, pause });
       };
@@ -111,7 +111,7 @@ export class BatchWork {
 
   async #eachBatch(eachBatch: EachBatchHandler): Promise<void> {
     const { messages, topic, partition } = this.#batch;
-    let isTold = false;
+    let sawStop = false;
     let next = 0;
     const resolveOffset = (offset: string): void => {
       const from = next;
@@ -119,8 +119,8 @@ export class BatchWork {
       this.#batch.markProcessed(Number(offset));
       this.#host.resolved(next - from);
     };
-    const told = (mustStop: boolean): boolean => {
-      isTold ||= mustStop;
+    const noteStop = (mustStop: boolean): boolean => {
+      sawStop ||= mustStop;
       return mustStop;
     };
     const handle = async (): Promise<void> => {
@@ -133,13 +133,13 @@ export class BatchWork {
         pause: this.#pause,
         commitOffsetsIfNecessary: (offsets) => this.#host.commit(offsets),
         uncommittedOffsets: () => this.#host.uncommittedOffsets(),
-        isRunning: () => !told(this.#host.stopping.aborted),
-        isStale: () => told(this.#batch.isStale),
+        isRunning: () => !noteStop(this.#host.stopping.aborted),
+        isStale: () => noteStop(this.#batch.isStale),
       });
     };
     const isDone = await this.#attempt(handle, messages[0]?.offset ?? -1);
     // If `isRunning` or `isStale` signaled a stop, only explicitly resolved offsets count as processed.
-    if (!isDone || isTold || !this.#host.eachBatchAutoResolve) this.#batch.redeliverUnprocessed();
+    if (!isDone || sawStop || !this.#host.eachBatchAutoResolve) this.#batch.redeliverUnprocessed();
     else this.#host.resolved(messages.length - next);
   }
 
@@ -159,13 +159,13 @@ export class BatchWork {
         const error = thrown instanceof Error ? thrown : new Error(String(thrown));
         this.#report(error, offset);
         this.#host.failed();
-        if (!this.#mayGoOn) return false;
-        if (neverMended.includes(error.name) || (error as Partial<KafkaJSError>).retriable === false) {
+        if (!this.#canContinue) return false;
+        if (nonRetriableErrorNames.includes(error.name) || (error as Partial<KafkaJSError>).retriable === false) {
           throw new KafkaJSNonRetriableError(error, { cause: error });
         }
         if (retryCount >= retries) throw new KafkaJSNumberOfRetriesExceeded(error, { retryCount, retryTime });
         await sleep(retryTime, undefined, { signal: this.#host.stopping }).catch(() => undefined);
-        if (!this.#mayGoOn) return false;
+        if (!this.#canContinue) return false;
         retryTime = Math.min(retryTime * multiplier, maxRetryTime);
       }
     }
@@ -175,7 +175,7 @@ export class BatchWork {
     if (error instanceof KafkaJSError) return;
     const { topic, partition } = this.#batch;
     const name = this.#host.eachMessage === undefined ? 'eachBatch' : 'eachMessage';
-    const place = { topic, partition, offset: String(offset) };
-    this.#host.logger.error(`Error when calling ${name}`, { ...place, stack: error.stack, error });
+    const position = { topic, partition, offset: String(offset) };
+    this.#host.logger.error(`Error when calling ${name}`, { ...position, stack: error.stack, error });
   }
 }

@@ -136,7 +136,7 @@ test('seek moves to a given offset and to the beginning of the partition', async
 test('a custom assigner assigns the partitions and exchanges user data', async () => {
   await filled('own', 0, 3);
   const userData = Buffer.from('from the member');
-  const told: Buffer[] = [];
+  const received: Buffer[] = [];
   const allToOne: PartitionAssigner = ({ cluster }) => ({
     name: 'AllToOne',
     version: 1,
@@ -146,7 +146,7 @@ test('a custom assigner assigns the partitions and exchanges user data', async (
     assign: ({ members, topics }) => {
       const [topic = ''] = topics;
       for (const { memberMetadata } of members) {
-        told.push(AssignerProtocol.MemberMetadata.decode(memberMetadata)?.userData ?? Buffer.alloc(0));
+        received.push(AssignerProtocol.MemberMetadata.decode(memberMetadata)?.userData ?? Buffer.alloc(0));
       }
       const assignment = { [topic]: cluster.findTopicPartitionMetadata(topic).map(({ partitionId }) => partitionId) };
       const memberAssignment = AssignerProtocol.MemberAssignment.encode({ version: 1, assignment, userData });
@@ -162,7 +162,7 @@ test('a custom assigner assigns the partitions and exchanges user data', async (
     isLeader: true,
     memberAssignment: { own: [0, 1, 2] },
   });
-  expect(told).toEqual([userData]);
+  expect(received).toEqual([userData]);
   const { members, state } = await consumer.describeGroup();
   expect(state).toBe('Stable');
   expect(AssignerProtocol.MemberAssignment.decode(members[0]?.memberAssignment ?? Buffer.alloc(0))).toEqual({
@@ -238,11 +238,11 @@ test('a pending seek to the end does not override a later seek', async () => {
   const seen: string[] = [];
   await consumer.run({ eachMessage: ({ message }) => Promise.resolve(void seen.push(message.offset)) });
   await expect.poll(() => seen).toHaveLength(3);
-  let isAnswered = false;
-  consumer.on(consumer.events.REQUEST, ({ payload }) => void (isAnswered ||= payload.apiName === 'ListOffsets'));
+  let hasResponse = false;
+  consumer.on(consumer.events.REQUEST, ({ payload }) => void (hasResponse ||= payload.apiName === 'ListOffsets'));
   consumer.pause([{ topic }]);
   for (const offset of ['-1', '1']) consumer.seek({ topic, partition: 0, offset });
-  await expect.poll(() => isAnswered).toBe(true);
+  await expect.poll(() => hasResponse).toBe(true);
   consumer.resume([{ topic }]);
   await expect.poll(() => seen.slice(3)).toEqual(['1', '2']);
   await consumer.disconnect();

@@ -11,7 +11,7 @@ import type { ConsumerConfig, ConsumerRunConfig } from './consumer-config.ts';
 import { consumerEvents, type ConsumerEvents, type ConsumerPayloads } from './consumer-events.ts';
 import { GroupRun } from './group-run.ts';
 import { GroupWatcher } from './group-watcher.ts';
-import { checkPlace, type TopicPartitionOffset, type TopicPartitionOffsetAndMetadata } from './offsets.ts';
+import { checkOffset, type TopicPartitionOffset, type TopicPartitionOffsetAndMetadata } from './offsets.ts';
 import { checkPauses, PausedPartitions, type PauseOf, type TopicPartitions } from './paused-partitions.ts';
 import { Subscriptions, type ConsumerSubscribeTopic, type ConsumerSubscribeTopics } from './subscriptions.ts';
 
@@ -119,7 +119,7 @@ export class Consumer {
       retry: { ...this.#settings.config.retry, ...this.#settings.retry },
       events: this.#events,
       logger: this.#logger,
-      onGivenUp: () => this.#giveUp(),
+      onTerminated: () => this.#terminate(),
     });
     await this.#run.start();
   };
@@ -140,9 +140,9 @@ export class Consumer {
    *
    * @throws {KafkaJSNonRetriableError} If the consumer is not running or the argument is invalid.
    */
-  readonly seek = (place: TopicPartitionOffset): void => {
-    checkPlace(place, { mayBeNamed: true });
-    const { topic, partition, offset } = place;
+  readonly seek = (position: TopicPartitionOffset): void => {
+    checkOffset(position, { allowSentinels: true });
+    const { topic, partition, offset } = position;
     this.#running()
       .seek(topic, partitionIn(partition), Number(offset))
       .catch((error: unknown) => {
@@ -156,9 +156,11 @@ export class Consumer {
    * @throws {KafkaJSNonRetriableError} If the consumer is not running, a partition is not assigned, or the coordinator
    *   rejects the commit.
    */
-  readonly commitOffsets = async (places: TopicPartitionOffsetAndMetadata[] = []): Promise<void> => {
-    for (const place of places) checkPlace(place, { mayBeNamed: false });
-    await this.#running().commit({ topics: places.map(({ topic, ...place }) => ({ topic, partitions: [place] })) });
+  readonly commitOffsets = async (positions: TopicPartitionOffsetAndMetadata[] = []): Promise<void> => {
+    for (const position of positions) checkOffset(position, { allowSentinels: false });
+    await this.#running().commit({
+      topics: positions.map(({ topic, ...position }) => ({ topic, partitions: [position] })),
+    });
   };
 
   /**
@@ -203,7 +205,7 @@ export class Consumer {
     return groups[0] as GroupDescription;
   };
 
-  async #giveUp(): Promise<void> {
+  async #terminate(): Promise<void> {
     this.#run = undefined;
     this.#events.emit('consumer.stop', null);
     await this.#link.disconnect();

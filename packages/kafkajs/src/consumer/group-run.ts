@@ -33,7 +33,7 @@ export interface GroupRunOptions {
   readonly events: Events<ConsumerPayloads>;
   readonly logger: Logger;
   /** Called after a crash if the consumer will not restart. */
-  readonly onGivenUp: () => Promise<void>;
+  readonly onTerminated: () => Promise<void>;
 }
 
 export class GroupRun {
@@ -231,13 +231,13 @@ export class GroupRun {
   }
 
   async #crash(reason: Error): Promise<void> {
-    const { config, events, logger, onGivenUp } = this.#options;
+    const { config, events, logger, onTerminated } = this.#options;
     const { groupId } = config;
     logger.error(`Crash: ${reason.name}: ${reason.message}`, { groupId, stack: reason.stack });
     await this.#consumer?.close().catch(() => undefined);
     if (this.#stopping.signal.aborted) return;
-    const restart = mayPass(reason) && (await this.#wantsRestart(reason));
-    if (!restart) await onGivenUp();
+    const restart = isRestartable(reason) && (await this.#wantsRestart(reason));
+    if (!restart) await onTerminated();
     events.emit('consumer.crash', { error: reason, groupId, restart });
     if (!restart || this.#stopping.signal.aborted) return;
     const { retryTime = 0 } = reason as Partial<KafkaJSNumberOfRetriesExceeded>;
@@ -257,7 +257,7 @@ export class GroupRun {
   }
 }
 
-function mayPass(error: Error): boolean {
+function isRestartable(error: Error): boolean {
   if (error instanceof KafkaJSNumberOfRetriesExceeded) return true;
   let first: Error = error;
   while (first.cause instanceof Error) first = first.cause;

@@ -37,21 +37,21 @@ export class GroupWatcher implements RequestListener {
     if (api.name === 'JoinGroup') this.#joinedSince ||= sentAt;
   };
 
-  readonly onCompleted = (exchange: RequestEvent): void => {
-    if (exchange.response === undefined) return;
-    switch (exchange.api.name) {
+  readonly onCompleted = (event: RequestEvent): void => {
+    if (event.response === undefined) return;
+    switch (event.api.name) {
       case 'Fetch':
-        return this.#onFetched(exchange);
+        return this.#onFetched(event);
       case 'Heartbeat':
-        return this.#onBeaten(exchange);
+        return this.#onHeartbeat(event);
       case 'OffsetCommit':
-        return this.#onCommitted(exchange);
+        return this.#onCommitted(event);
       case 'JoinGroup':
-        return this.#onJoined(exchange.response as JoinAnswer);
+        return this.#onJoined(event.response as JoinGroupResponse);
       case 'SyncGroup':
-        return this.#onSynced(exchange.response as SyncAnswer);
+        return this.#onSynced(event.response as SyncGroupResponse);
       case 'ConsumerGroupHeartbeat':
-        if ((exchange.response as CodedAnswer).errorCode === 0) this.#options.onJoined();
+        if ((event.response as CodedResponse).errorCode === 0) this.#options.onJoined();
         return;
       default:
     }
@@ -61,18 +61,18 @@ export class GroupWatcher implements RequestListener {
     this.#options.events.emit('consumer.fetch', { numberOfBatches: 0, duration: completedAt - sentAt, nodeId });
   }
 
-  #onBeaten({ request, response }: RequestEvent): void {
+  #onHeartbeat({ request, response }: RequestEvent): void {
     const { groupId, events } = this.#options;
-    const { memberId, generationId: groupGenerationId } = request as Beat;
-    const { errorCode } = response as CodedAnswer;
+    const { memberId, generationId: groupGenerationId } = request as HeartbeatRequest;
+    const { errorCode } = response as CodedResponse;
     if (errorCode === 0) events.emit('consumer.heartbeat', { groupId, memberId, groupGenerationId });
     if (errorCode === rebalanceInProgress) events.emit('consumer.rebalancing', { groupId, memberId });
   }
 
   #onCommitted({ request, response }: RequestEvent): void {
     const { groupId, events } = this.#options;
-    const { topics: answers } = response as { readonly topics: readonly { partitions: readonly CodedAnswer[] }[] };
-    if (answers.some(({ partitions }) => partitions.some(({ errorCode }) => errorCode !== 0))) return;
+    const { topics: responses } = response as { readonly topics: readonly { partitions: readonly CodedResponse[] }[] };
+    if (responses.some(({ partitions }) => partitions.some(({ errorCode }) => errorCode !== 0))) return;
     const { memberId, generationIdOrMemberEpoch: groupGenerationId, topics } = request as Commit;
     const committed = topics.map(({ name: topic, partitions }): TopicOffsets => {
       const offsets = partitions.map((one) => ({ partition: one.partitionIndex, offset: String(one.committedOffset) }));
@@ -81,11 +81,11 @@ export class GroupWatcher implements RequestListener {
     events.emit('consumer.commit_offsets', { groupId, memberId, groupGenerationId, topics: committed });
   }
 
-  #onJoined({ errorCode, ...joined }: JoinAnswer): void {
+  #onJoined({ errorCode, ...joined }: JoinGroupResponse): void {
     if (errorCode === 0) this.#joining = { ...joined, since: this.#joinedSince };
   }
 
-  #onSynced({ errorCode, assignment }: SyncAnswer): void {
+  #onSynced({ errorCode, assignment }: SyncGroupResponse): void {
     if (errorCode !== 0 || this.#joining === undefined) return;
     const { groupId, events, onJoined } = this.#options;
     const { memberId, generationId, leader: leaderId, protocolName, since } = this.#joining;
@@ -120,17 +120,17 @@ export class GroupWatcher implements RequestListener {
   }
 }
 
-interface CodedAnswer {
+interface CodedResponse {
   readonly errorCode: number;
 }
 
-interface JoinAnswer extends CodedAnswer, Omit<Joining, 'since'> {}
+interface JoinGroupResponse extends CodedResponse, Omit<Joining, 'since'> {}
 
-interface SyncAnswer extends CodedAnswer {
+interface SyncGroupResponse extends CodedResponse {
   readonly assignment: Buffer;
 }
 
-interface Beat {
+interface HeartbeatRequest {
   readonly memberId: string;
   readonly generationId: number;
 }

@@ -23,18 +23,18 @@ export interface TopicPartitionOffsetAndMetadata extends TopicPartitionOffset {
 }
 
 /** Validates an offset argument. `allowSentinels` permits -1 (latest) and -2 (earliest). */
-export function checkPlace(
-  place: TopicPartitionOffsetAndMetadata,
-  { mayBeNamed }: { readonly mayBeNamed: boolean },
+export function checkOffset(
+  position: TopicPartitionOffsetAndMetadata,
+  { allowSentinels }: { readonly allowSentinels: boolean },
 ): void {
-  const { topic, partition, offset, metadata = null } = place;
+  const { topic, partition, offset, metadata = null } = position;
   const reject = (text: string): never => {
     throw new KafkaJSNonRetriableError(text);
   };
   if (!topic) reject(`Invalid topic ${topic}: expected a non-empty string`);
   partitionIn(partition);
   if (!/^-?\d+$/.test(offset)) reject(`Invalid offset ${offset}: expected an integer`);
-  if (Number(offset) < (mayBeNamed ? -2 : 0)) reject(`Invalid offset ${offset}: must not be negative`);
+  if (Number(offset) < (allowSentinels ? -2 : 0)) reject(`Invalid offset ${offset}: must not be negative`);
   if (metadata !== null && typeof metadata !== 'string') {
     reject(`Invalid offset metadata ${String(metadata)}: expected a string or null`);
   }

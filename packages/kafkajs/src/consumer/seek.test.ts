@@ -49,12 +49,12 @@ test('a seek to the end stops at the last stable offset while a transaction is o
   const seen: string[] = [];
   await consumer.run({ eachMessage: ({ message }) => Promise.resolve(void seen.push(String(message.value))) });
   await expect.poll(() => seen).toEqual(['before']);
-  const asked = Promise.withResolvers<void>();
+  const listed = Promise.withResolvers<void>();
   consumer.on(consumer.events.REQUEST, ({ payload }) => {
-    if (payload.apiName === 'ListOffsets') asked.resolve();
+    if (payload.apiName === 'ListOffsets') listed.resolve();
   });
   consumer.seek({ topic, partition: 0, offset: '-1' });
-  await asked.promise;
+  await listed.promise;
   await transaction.commit();
   await producer.send({ topic, messages: [{ value: 'after', partition: 0 }] });
   await expect.poll(() => seen).toContain('after');

@@ -8,7 +8,7 @@ interface Leader {
   readonly leaderEpoch: number;
 }
 
-function answer(topics: Readonly<Record<string, readonly Leader[] | number>>, topicId = 'id'): MetadataResponse {
+function response(topics: Readonly<Record<string, readonly Leader[] | number>>, topicId = 'id'): MetadataResponse {
   return {
     clusterId: 'c',
     controllerId: 1,
@@ -27,24 +27,24 @@ function answer(topics: Readonly<Record<string, readonly Leader[] | number>>, to
 
 test('ignores metadata with an older leader epoch', () => {
   const image = new ClusterImage();
-  image.update(answer({ t: [{ leaderId: 2, leaderEpoch: 5 }] }));
-  image.update(answer({ t: [{ leaderId: 1, leaderEpoch: 4 }] }));
+  image.update(response({ t: [{ leaderId: 2, leaderEpoch: 5 }] }));
+  image.update(response({ t: [{ leaderId: 1, leaderEpoch: 4 }] }));
   expect(image.leaderOf('t', 0)).toMatchObject({ nodeId: 2, leaderEpoch: 5 });
-  image.update(answer({ t: [{ leaderId: 3, leaderEpoch: 6 }] }));
+  image.update(response({ t: [{ leaderId: 3, leaderEpoch: 6 }] }));
   expect(image.leaderOf('t', 0)?.nodeId).toBe(3);
 });
 
 test('resets leader epochs and partitions when a topic is recreated with a new ID', () => {
   const image = new ClusterImage();
   image.update(
-    answer({
+    response({
       t: [
         { leaderId: 2, leaderEpoch: 5 },
         { leaderId: 2, leaderEpoch: 5 },
       ],
     }),
   );
-  image.update(answer({ t: [{ leaderId: 1, leaderEpoch: 0 }] }, 'other'));
+  image.update(response({ t: [{ leaderId: 1, leaderEpoch: 0 }] }, 'other'));
   expect(image.leaderOf('t', 0)).toMatchObject({ nodeId: 1, leaderEpoch: 0 });
   expect(image.topics.get('t')?.partitions).toHaveLength(1);
   expect(image.nameOf('id-t')).toBeUndefined();
@@ -53,7 +53,7 @@ test('resets leader epochs and partitions when a topic is recreated with a new I
 
 test('accepts a leader hint only if its leader epoch is newer', () => {
   const image = new ClusterImage();
-  image.update(answer({ t: [{ leaderId: 2, leaderEpoch: 5 }] }));
+  image.update(response({ t: [{ leaderId: 2, leaderEpoch: 5 }] }));
   expect(image.updateLeader('t', 0, { leaderId: 3, leaderEpoch: 5 })).toBe(false);
   expect(image.updateLeader('t', 0, { leaderId: 3, leaderEpoch: 6 })).toBe(true);
   expect(image.leaderOf('t', 0)?.nodeId).toBe(3);
@@ -61,12 +61,12 @@ test('accepts a leader hint only if its leader epoch is newer', () => {
 
 test('removes a deleted topic but keeps one that is temporarily without a leader', () => {
   const image = new ClusterImage();
-  image.update(answer({ t: [{ leaderId: 2, leaderEpoch: 5 }], u: [{ leaderId: 2, leaderEpoch: 5 }] }));
-  image.update(answer({ t: 5 }));
+  image.update(response({ t: [{ leaderId: 2, leaderEpoch: 5 }], u: [{ leaderId: 2, leaderEpoch: 5 }] }));
+  image.update(response({ t: 5 }));
   expect(image.leaderOf('t', 0)?.nodeId).toBe(2);
-  image.update(answer({ t: 3 }));
+  image.update(response({ t: 3 }));
   expect(image.topics.has('t')).toBe(false);
   expect(image.errorOf('t')).toBe(3);
-  image.update(answer({}), { complete: true });
+  image.update(response({}), { complete: true });
   expect(image.topics.size).toBe(0);
 });

@@ -46,10 +46,10 @@ export interface MetadataResponse {
   readonly clusterId: string | null;
   readonly controllerId: number;
   readonly brokers: readonly Broker[];
-  readonly topics: readonly TopicAnswer[];
+  readonly topics: readonly TopicResponse[];
 }
 
-interface TopicAnswer {
+interface TopicResponse {
   readonly errorCode: number;
   readonly name: string | null;
   readonly topicId: Uuid;
@@ -116,17 +116,17 @@ export class ClusterImage {
   }
 
   /** Applies a Metadata response. If `complete` is set, the response lists all topics and others are removed. */
-  update(answer: MetadataResponse, { complete = false } = {}): void {
-    this.#clusterId = answer.clusterId ?? this.#clusterId;
-    this.#controllerId = answer.controllerId;
+  update(response: MetadataResponse, { complete = false } = {}): void {
+    this.#clusterId = response.clusterId ?? this.#clusterId;
+    this.#controllerId = response.controllerId;
     // A broker that has just started may return an empty broker list.
-    if (answer.brokers.length > 0) this.#brokers = new Map(answer.brokers.map((one) => [one.nodeId, one]));
+    if (response.brokers.length > 0) this.#brokers = new Map(response.brokers.map((one) => [one.nodeId, one]));
     const named = new Set<string>();
-    for (const topic of answer.topics) {
+    for (const topic of response.topics) {
       if (topic.name === null) continue;
       named.add(topic.name);
-      if (topic.errorCode === 0) this.#learn(topic.name, topic);
-      else this.#miss(topic.name, topic.errorCode);
+      if (topic.errorCode === 0) this.#putTopic(topic.name, topic);
+      else this.#recordError(topic.name, topic.errorCode);
     }
     if (complete) for (const name of this.#topics.keys()) if (!named.has(name)) this.removeTopic(name);
   }
@@ -166,7 +166,7 @@ export class ClusterImage {
     this.#errors.delete(topic);
   }
 
-  #learn(name: string, { topicId, isInternal, partitions }: TopicAnswer): void {
+  #putTopic(name: string, { topicId, isInternal, partitions }: TopicResponse): void {
     const before = this.#topics.get(name);
     const known = before?.topicId === topicId ? before.partitions : [];
     const fresh = partitions
@@ -192,7 +192,7 @@ export class ClusterImage {
     this.#errors.delete(name);
   }
 
-  #miss(name: string, errorCode: number): void {
+  #recordError(name: string, errorCode: number): void {
     // LEADER_NOT_AVAILABLE is temporary, so the cached metadata stays valid.
     if (errorCode !== leaderNotAvailable) this.removeTopic(name);
     this.#errors.set(name, errorCode);

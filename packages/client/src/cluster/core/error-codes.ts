@@ -5,9 +5,9 @@ import { ErrorCode } from '@tidelog/protocol';
  * Returns every error code in a response, at any depth. The producer and the fetcher do not use this generic traversal,
  * because their responses are large.
  */
-export function codesOf(answer: unknown): number[] {
+export function codesOf(response: unknown): number[] {
   const codes: number[] = [];
-  collect(answer, codes);
+  collect(response, codes);
   return codes;
 }
 
@@ -25,7 +25,7 @@ function collect(value: unknown, codes: number[]): void {
   }
 }
 
-const passing: ReadonlySet<number> = new Set([
+const transient: ReadonlySet<number> = new Set([
   ErrorCode.LEADER_NOT_AVAILABLE,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.FENCED_LEADER_EPOCH,
@@ -47,5 +47,5 @@ const passing: ReadonlySet<number> = new Set([
  * This is narrower than Kafka's "retriable", which also includes UNKNOWN_TOPIC_OR_PARTITION.
  */
 export function isTransient(errorCode: number): boolean {
-  return passing.has(errorCode);
+  return transient.has(errorCode);
 }

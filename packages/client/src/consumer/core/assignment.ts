@@ -1,7 +1,7 @@
 /** Partition numbers by topic name, in ascending order. Topics without partitions are omitted. */
 export type Assignment = ReadonlyMap<string, readonly number[]>;
 
-export const nothing: Assignment = new Map();
+export const emptyAssignment: Assignment = new Map();
 
 /** Builds an assignment from topic-partition pairs in any order, ignoring duplicates. */
 export function assignmentOf(pairs: Iterable<readonly [topic: string, partition: number]>): Assignment {

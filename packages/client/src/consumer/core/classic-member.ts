@@ -20,12 +20,12 @@ import {
   type ResponseOf,
   type SyncGroup,
 } from '@tidelog/protocol';
-import { assignmentOf, nothing, pairsOf, sizeOf, without, type Assignment } from './assignment.ts';
+import { assignmentOf, emptyAssignment, pairsOf, sizeOf, without, type Assignment } from './assignment.ts';
 import type {
   Assignor,
-  RawAssignor,
-  PartitionCounts,
   MemberSubscription,
+  PartitionCounts,
+  RawAssignor,
   RawSubscription,
 } from './assignors/assignor.ts';
 import {
@@ -35,8 +35,14 @@ import {
   type MembershipEffect,
   type MembershipInput,
 } from './membership.ts';
-import { RetryPause } from './retry-pause.ts';
-import { assignmentBytes, assignmentIn, noShare, subscriptionBytes, subscriptionIn } from './subscription-bytes.ts';
+import { RetryBackoff } from './retry-backoff.ts';
+import {
+  encodeAssignment,
+  decodeAssignment,
+  noOwnedPartitions,
+  encodeSubscription,
+  decodeSubscription,
+} from './subscription-bytes.ts';
 
 export interface ClassicMemberOptions extends MemberIdentity {
   /** The assignors in order of preference. They must be all eager or all cooperative. */
@@ -51,27 +57,27 @@ export type ClassicMemberInput =
   | MembershipInput
   | { readonly kind: 'joined'; readonly response: ResponseOf<typeof JoinGroup> }
   /** The result of `fetchMetadata`: the partition count of each topic, or 0 if it does not exist. */
-  | { readonly kind: 'learned'; readonly partitions: PartitionCounts }
+  | { readonly kind: 'metadataFetched'; readonly partitions: PartitionCounts }
   /** The result of `runAssignor`: the encoded assignments by member ID. */
-  | { readonly kind: 'shared'; readonly shares: ReadonlyMap<string, Buffer> }
+  | { readonly kind: 'assignorResult'; readonly assignments: ReadonlyMap<string, Buffer> }
   | { readonly kind: 'synced'; readonly response: ResponseOf<typeof SyncGroup> }
-  | { readonly kind: 'beaten'; readonly response: ResponseOf<typeof Heartbeat> }
+  | { readonly kind: 'heartbeatResponse'; readonly response: ResponseOf<typeof Heartbeat> }
   | { readonly kind: 'left'; readonly response: ResponseOf<typeof LeaveGroup> };
 
 export type ClassicMemberEffect =
   | MembershipEffect
   | { readonly kind: 'join'; readonly request: RequestInputOf<typeof JoinGroup> }
-  | { readonly kind: 'learn'; readonly topics: readonly string[] }
-  | ShareEffect
+  | { readonly kind: 'fetchMetadata'; readonly topics: readonly string[] }
+  | RunAssignorEffect
   | { readonly kind: 'sync'; readonly request: RequestInputOf<typeof SyncGroup> }
-  | { readonly kind: 'beat'; readonly request: RequestInputOf<typeof Heartbeat> }
+  | { readonly kind: 'heartbeat'; readonly request: RequestInputOf<typeof Heartbeat> }
   /** Cancels the in-flight request, which then counts as failed. */
   | { readonly kind: 'abandon' }
   | { readonly kind: 'leave'; readonly request: RequestInputOf<typeof LeaveGroup> };
 
 /** Tells the session to run a RawAssignor. */
-export interface ShareEffect {
-  readonly kind: 'share';
+export interface RunAssignorEffect {
+  readonly kind: 'runAssignor';
   readonly assignor: RawAssignor;
   readonly members: readonly RawSubscription[];
   readonly topics: readonly string[];
@@ -84,18 +90,18 @@ const noGeneration = -1;
 
 export class ClassicMember {
   readonly #options: ClassicMemberOptions;
-  readonly #pause: RetryPause;
+  readonly #backoff: RetryBackoff;
   readonly #isCooperative: boolean;
   #topics: readonly string[] = [];
   /** The topics sent in the last JoinGroup request. */
   #named: readonly string[] = [];
   #memberId = '';
   #generationId = noGeneration;
-  #owned: Assignment = nothing;
+  #owned: Assignment = emptyAssignment;
   /** The owned partitions sent in the last JoinGroup request. No other member gets them in that generation. */
-  #claimed: Assignment = nothing;
+  #claimed: Assignment = emptyAssignment;
   /** The previous assignment, which the sticky assignor sends as user data. */
-  #before = noShare;
+  #before = noOwnedPartitions;
   /** The partitions being revoked. The member does not rejoin until their handlers finish. */
   #revoking: Assignment | undefined;
   #mustJoin = true;
@@ -104,32 +110,32 @@ export class ClassicMember {
   #isClosing = false;
   #isLeaving = false;
   #isEnded = false;
-  #isAsking = false;
-  #quietUntil: Millis = 0;
-  #nextBeatAt: Millis = Infinity;
+  #isRequestInFlight = false;
+  #backoffUntil: Millis = 0;
+  #nextHeartbeatAt: Millis = Infinity;
   /** The JoinGroup response, kept until the SyncGroup request is sent. */
   #leading: Joined | undefined;
   /** The partition counts that this leader last assigned from, used to detect new partitions. */
-  #shared: PartitionCounts | undefined;
+  #assignedCounts: PartitionCounts | undefined;
 
   constructor(options: ClassicMemberOptions) {
     this.#options = options;
     this.#isCooperative = options.assignors.every(({ protocol }) => protocol === 'cooperative');
-    this.#pause = new RetryPause({ random: options.random, firstMs: retryBackoffMs, longestMs: retryBackoffMaxMs });
+    this.#backoff = new RetryBackoff({ random: options.random, firstMs: retryBackoffMs, longestMs: retryBackoffMaxMs });
   }
 
   step(input: ClassicMemberInput, now: Millis, out: Out): void {
     if (this.#isEnded) return;
     this.#take(input, now, out);
-    this.#goOn(now, out);
+    this.#advance(now, out);
   }
 
   nextDeadline(): Millis {
-    if (this.#isEnded || this.#isAsking) return Infinity;
+    if (this.#isEnded || this.#isRequestInFlight) return Infinity;
     const waitsForHandlers = this.#revoking !== undefined;
     if ((this.#mustJoin || this.#isClosing) && !waitsForHandlers)
-      return this.#topics.length > 0 ? this.#quietUntil : Infinity;
-    return Math.max(this.#quietUntil, this.#nextBeatAt);
+      return this.#topics.length > 0 ? this.#backoffUntil : Infinity;
+    return Math.max(this.#backoffUntil, this.#nextHeartbeatAt);
   }
 
   #take(input: ClassicMemberInput, now: Millis, out: Out): void {
@@ -139,40 +145,41 @@ export class ClassicMember {
         this.#topics = input.topics;
         return;
       case 'topicsChanged':
-        if (this.#shared !== undefined && hasChanged(this.#shared, input.partitions)) this.#mustJoin = true;
+        if (this.#assignedCounts !== undefined && hasChanged(this.#assignedCounts, input.partitions))
+          this.#mustJoin = true;
         return;
       case 'closed':
         this.#isClosing = true;
-        if (this.#isAsking) out.push({ kind: 'abandon' });
+        if (this.#isRequestInFlight) out.push({ kind: 'abandon' });
         return;
-      case 'gaveUp':
-        this.#owned = without(this.#owned, this.#revoking ?? nothing);
+      case 'revoked':
+        this.#owned = without(this.#owned, this.#revoking ?? emptyAssignment);
         this.#revoking = undefined;
         return;
-      case 'unanswered':
-        this.#isAsking = false;
+      case 'noResponse':
+        this.#isRequestInFlight = false;
         this.#leading = undefined;
         // Rejoin, or the member would stay in the group forever without an assignment.
         if (!this.#isSynced) this.#mustJoin = true;
         if (this.#isLeaving) return this.#end(ErrorCode.NONE, out);
         if (this.#isClosing) return;
         out.push({ kind: 'findCoordinator' });
-        return this.#rest(now);
+        return this.#backOff(now);
       case 'joined':
-        this.#isAsking = false;
+        this.#isRequestInFlight = false;
         return this.#onJoined(input.response, now, out);
-      case 'learned':
-        this.#isAsking = false;
-        return this.#share(input.partitions, out);
-      case 'shared':
-        this.#isAsking = false;
-        return this.#sync(input.shares, out);
+      case 'metadataFetched':
+        this.#isRequestInFlight = false;
+        return this.#assign(input.partitions, out);
+      case 'assignorResult':
+        this.#isRequestInFlight = false;
+        return this.#sync(input.assignments, out);
       case 'synced':
-        this.#isAsking = false;
+        this.#isRequestInFlight = false;
         return this.#onSynced(input.response, now, out);
-      case 'beaten':
-        this.#isAsking = false;
-        return this.#onBeaten(input.response.errorCode, now, out);
+      case 'heartbeatResponse':
+        this.#isRequestInFlight = false;
+        return this.#onHeartbeat(input.response.errorCode, now, out);
       case 'left':
         return this.#end(ErrorCode.NONE, out);
       case 'tick':
@@ -181,21 +188,21 @@ export class ClassicMember {
   }
 
   /** Sends the next request to the coordinator if none is in flight and the backoff has elapsed. */
-  #goOn(now: Millis, out: Out): void {
+  #advance(now: Millis, out: Out): void {
     if (this.#isEnded) return;
     if (this.#isClosing || (this.#mustJoin && !this.#isCooperative)) this.#revoke(this.#owned, out);
-    if (this.#isAsking || now < this.#quietUntil) return;
+    if (this.#isRequestInFlight || now < this.#backoffUntil) return;
     const isFree = this.#revoking === undefined;
     if (this.#isClosing && isFree) return this.#leave(out);
     if (this.#mustJoin && isFree && this.#topics.length > 0) return this.#join(out);
-    if (this.#generationId === noGeneration || now < this.#nextBeatAt) return;
+    if (this.#generationId === noGeneration || now < this.#nextHeartbeatAt) return;
     const { groupId, instanceId: groupInstanceId } = this.#options;
     const request = { groupId, generationId: this.#generationId, memberId: this.#memberId, groupInstanceId };
-    this.#ask({ kind: 'beat', request }, out);
+    this.#send({ kind: 'heartbeat', request }, out);
   }
 
-  #ask(effect: ClassicMemberEffect, out: Out): void {
-    this.#isAsking = true;
+  #send(effect: ClassicMemberEffect, out: Out): void {
+    this.#isRequestInFlight = true;
     out.push(effect);
   }
 
@@ -215,11 +222,11 @@ export class ClassicMember {
         if ('assignRaw' in one) return { name: one.name, metadata: one.encodeSubscription(this.#topics) };
         return {
           name: one.name,
-          metadata: subscriptionBytes(subscription, one.usesStickyUserData ? this.#before : undefined),
+          metadata: encodeSubscription(subscription, one.usesStickyUserData ? this.#before : undefined),
         };
       }),
     };
-    this.#ask({ kind: 'join', request }, out);
+    this.#send({ kind: 'join', request }, out);
   }
 
   #onJoined(response: Joined, now: Millis, out: Out): void {
@@ -235,53 +242,53 @@ export class ClassicMember {
     this.#memberId = response.memberId;
     this.#generationId = response.generationId;
     this.#leading = response;
-    this.#shared = undefined;
+    this.#assignedCounts = undefined;
     if (response.leader !== response.memberId) return this.#sync(new Map(), out);
-    const topics = new Set(response.members.flatMap(({ metadata }) => subscriptionIn(metadata).topics));
-    this.#ask({ kind: 'learn', topics: [...topics].sort() }, out);
+    const topics = new Set(response.members.flatMap(({ metadata }) => decodeSubscription(metadata).topics));
+    this.#send({ kind: 'fetchMetadata', topics: [...topics].sort() }, out);
   }
 
   /** Computes the group's assignment. Runs only on the group leader. */
-  #share(partitions: PartitionCounts, out: Out): void {
+  #assign(partitions: PartitionCounts, out: Out): void {
     const joined = this.#leading;
     if (joined === undefined) return;
-    this.#shared = partitions;
+    this.#assignedCounts = partitions;
     // A returning static leader keeps the existing assignment (KIP-814).
     if (joined.skipAssignment) return this.#sync(new Map(), out);
     const assignor = this.#options.assignors.find(({ name }) => name === joined.protocolName);
     if (assignor !== undefined && 'assignRaw' in assignor) {
       const members = joined.members.map(({ memberId, metadata: subscription }) => ({ memberId, subscription }));
       const topics = [...partitions].flatMap(([name, count]) => (count > 0 ? [name] : []));
-      return this.#ask({ kind: 'share', assignor, members, topics }, out);
+      return this.#send({ kind: 'runAssignor', assignor, members, topics }, out);
     }
     const subscribers = joined.members.map(
       ({ memberId, groupInstanceId: instanceId, metadata }): MemberSubscription => {
-        return { memberId, instanceId, ...subscriptionIn(metadata, assignor?.usesStickyUserData) };
+        return { memberId, instanceId, ...decodeSubscription(metadata, assignor?.usesStickyUserData) };
       },
     );
-    const shares = assignor?.assign(subscribers, partitions) ?? new Map<string, Assignment>();
-    this.#sync(new Map(Array.from(shares, ([memberId, share]) => [memberId, assignmentBytes(share)])), out);
+    const assignments = assignor?.assign(subscribers, partitions) ?? new Map<string, Assignment>();
+    this.#sync(new Map(Array.from(assignments, ([memberId, share]) => [memberId, encodeAssignment(share)])), out);
   }
 
-  #sync(shares: ReadonlyMap<string, Buffer>, out: Out): void {
+  #sync(encoded: ReadonlyMap<string, Buffer>, out: Out): void {
     const { groupId, instanceId: groupInstanceId } = this.#options;
     const { protocolType = null, protocolName = null } = this.#leading ?? {};
-    const assignments = Array.from(shares, ([memberId, assignment]) => ({ memberId, assignment }));
+    const assignments = Array.from(encoded, ([memberId, assignment]) => ({ memberId, assignment }));
     const identity = { groupId, generationId: this.#generationId, memberId: this.#memberId, groupInstanceId };
     this.#leading = undefined;
-    this.#ask({ kind: 'sync', request: { ...identity, protocolType, protocolName, assignments } }, out);
+    this.#send({ kind: 'sync', request: { ...identity, protocolType, protocolName, assignments } }, out);
   }
 
   #onSynced({ errorCode, assignment }: ResponseOf<typeof SyncGroup>, now: Millis, out: Out): void {
-    const assigned = assignmentIn(assignment);
+    const assigned = decodeAssignment(assignment);
     if (errorCode !== ErrorCode.NONE || assigned === undefined) {
       this.#mustJoin = true;
       return this.#onError(errorCode || ErrorCode.INCONSISTENT_GROUP_PROTOCOL, now, out);
     }
     this.#isSynced = true;
     this.#before = { owned: assigned, generationId: this.#generationId };
-    this.#pause.reset();
-    this.#nextBeatAt = now + this.#options.heartbeatIntervalMs;
+    this.#backoff.reset();
+    this.#nextHeartbeatAt = now + this.#options.heartbeatIntervalMs;
     out.push({ kind: 'identify', memberId: this.#memberId, epoch: this.#generationId });
     const moved = without(this.#owned, assigned);
     const given = without(assigned, this.#owned);
@@ -292,16 +299,16 @@ export class ClassicMember {
     if (sizeOf(given) > 0) out.push({ kind: 'own', partitions: given });
   }
 
-  #onBeaten(errorCode: number, now: Millis, out: Out): void {
+  #onHeartbeat(errorCode: number, now: Millis, out: Out): void {
     if (errorCode !== ErrorCode.NONE) return this.#onError(errorCode, now, out);
-    this.#pause.reset();
-    this.#nextBeatAt = now + this.#options.heartbeatIntervalMs;
+    this.#backoff.reset();
+    this.#nextHeartbeatAt = now + this.#options.heartbeatIntervalMs;
   }
 
   #onError(errorCode: number, now: Millis, out: Out): void {
     switch (errorCode) {
       case ErrorCode.REBALANCE_IN_PROGRESS:
-        this.#nextBeatAt = now + this.#options.heartbeatIntervalMs;
+        this.#nextHeartbeatAt = now + this.#options.heartbeatIntervalMs;
         this.#mustJoin = true;
         return;
       case ErrorCode.UNKNOWN_MEMBER_ID:
@@ -312,9 +319,9 @@ export class ClassicMember {
       case ErrorCode.NOT_COORDINATOR:
       case ErrorCode.COORDINATOR_NOT_AVAILABLE:
         out.push({ kind: 'findCoordinator' });
-        return this.#rest(now);
+        return this.#backOff(now);
       default:
-        if (isRetriable(errorCode)) return this.#rest(now);
+        if (isRetriable(errorCode)) return this.#backOff(now);
         this.#loseAll(out);
         return this.#end(errorCode, out);
     }
@@ -323,7 +330,7 @@ export class ClassicMember {
   /** Resets the generation after the member was fenced. Its partitions may already belong to other members. */
   #forget(out: Out): void {
     this.#generationId = noGeneration;
-    this.#nextBeatAt = Infinity;
+    this.#nextHeartbeatAt = Infinity;
     this.#loseAll(out);
     this.#mustJoin = true;
   }
@@ -336,7 +343,7 @@ export class ClassicMember {
 
   #loseAll(out: Out): void {
     if (sizeOf(this.#owned) > 0) out.push({ kind: 'lose', partitions: this.#owned });
-    this.#owned = nothing;
+    this.#owned = emptyAssignment;
     this.#revoking = undefined;
   }
 
@@ -346,7 +353,7 @@ export class ClassicMember {
     if (this.#memberId === '' || instanceId !== null) return this.#end(ErrorCode.NONE, out);
     this.#isLeaving = true;
     const members = [{ memberId: this.#memberId, groupInstanceId: null, reason: 'the consumer was closed' }];
-    this.#ask({ kind: 'leave', request: { groupId, members } }, out);
+    this.#send({ kind: 'leave', request: { groupId, members } }, out);
   }
 
   #end(errorCode: number, out: Out): void {
@@ -354,8 +361,8 @@ export class ClassicMember {
     out.push({ kind: 'end', errorCode });
   }
 
-  #rest(now: Millis): void {
-    this.#quietUntil = now + this.#pause.next();
+  #backOff(now: Millis): void {
+    this.#backoffUntil = now + this.#backoff.next();
   }
 }
 

@@ -19,13 +19,13 @@ export interface ReadPartition {
   readonly leaderEpoch: number;
 }
 
-type Told = Pick<ReadPartition, 'topicId' | 'position' | 'leaderEpoch'>;
+type SentState = Pick<ReadPartition, 'topicId' | 'position' | 'leaderEpoch'>;
 
 export interface SessionRequest<P> {
   readonly sessionId: number;
   readonly sessionEpoch: number;
   /** The partitions that were added or changed since the last request. */
-  readonly named: readonly P[];
+  readonly updated: readonly P[];
   readonly forgotten: readonly P[];
 }
 
@@ -40,36 +40,36 @@ export class FetchSession<P extends ReadPartition> {
   /** The session epoch of the next request. */
   #epoch: number = SessionEpoch.BEGIN;
   /** The state of each partition as last sent to the broker. */
-  readonly #told = new Map<P, Told>();
+  readonly #sent = new Map<P, SentState>();
 
   /** Builds the request that updates the broker's session to exactly these partitions. */
   next(wanted: readonly P[]): SessionRequest<P> {
-    const changed = wanted.filter((partition) => !this.#isTold(partition));
+    const changed = wanted.filter((partition) => !this.#isSent(partition));
     const forgotten = this.#unwanted(wanted);
     const isFull = this.#epoch === SessionEpoch.BEGIN || this.#isReplaced(changed, forgotten);
     if (isFull) {
       this.#epoch = SessionEpoch.BEGIN;
-      this.#told.clear();
+      this.#sent.clear();
     }
-    const named = isFull ? wanted : changed;
-    for (const partition of forgotten) this.#told.delete(partition);
-    for (const partition of named) {
+    const updated = isFull ? wanted : changed;
+    for (const partition of forgotten) this.#sent.delete(partition);
+    for (const partition of updated) {
       const { topicId, position, leaderEpoch } = partition;
-      this.#told.set(partition, { topicId, position, leaderEpoch });
+      this.#sent.set(partition, { topicId, position, leaderEpoch });
     }
-    return { sessionId: this.#id, sessionEpoch: this.#epoch, named, forgotten: isFull ? [] : forgotten };
+    return { sessionId: this.#id, sessionEpoch: this.#epoch, updated, forgotten: isFull ? [] : forgotten };
   }
 
   /** Returns true if the partition's position has not changed since the last request. */
   isAt(partition: P): boolean {
-    return partition.position !== undefined && this.#told.get(partition)?.position === partition.position;
+    return partition.position !== undefined && this.#sent.get(partition)?.position === partition.position;
   }
 
   /**
    * Applies a response. Returns false after a session error, which requires a full fetch. The caller handles other
    * errors.
    */
-  answered({ errorCode, sessionId }: { readonly errorCode: number; readonly sessionId: number }): boolean {
+  onResponse({ errorCode, sessionId }: { readonly errorCode: number; readonly sessionId: number }): boolean {
     const wasFull = this.#epoch === SessionEpoch.BEGIN;
     if (errorCode !== ErrorCode.NONE) {
       this.failed();
@@ -94,18 +94,18 @@ export class FetchSession<P extends ReadPartition> {
     return sessionId === 0 ? undefined : { sessionId, sessionEpoch: SessionEpoch.NONE };
   }
 
-  #isTold(partition: P): boolean {
+  #isSent(partition: P): boolean {
     const { topicId, position, leaderEpoch } = partition;
-    const told = this.#told.get(partition);
-    return told?.position === position && told?.leaderEpoch === leaderEpoch && told.topicId === topicId;
+    const sent = this.#sent.get(partition);
+    return sent?.position === position && sent?.leaderEpoch === leaderEpoch && sent.topicId === topicId;
   }
 
   #unwanted(wanted: readonly P[]): P[] {
     let known = 0;
-    for (const partition of wanted) if (this.#told.has(partition)) known++;
-    if (known === this.#told.size) return [];
+    for (const partition of wanted) if (this.#sent.has(partition)) known++;
+    if (known === this.#sent.size) return [];
     const all = new Set(wanted);
-    return [...this.#told.keys()].filter((partition) => !all.has(partition));
+    return [...this.#sent.keys()].filter((partition) => !all.has(partition));
   }
 
   /**
@@ -113,15 +113,15 @@ export class FetchSession<P extends ReadPartition> {
    * An incremental fetch cannot express that.
    */
   #isReplaced(changed: readonly P[], forgotten: readonly P[]): boolean {
-    if ([...changed, ...forgotten].some((partition) => this.#isOfAnother(partition))) return true;
+    if ([...changed, ...forgotten].some((partition) => this.#hasNewTopicId(partition))) return true;
     if (changed.length === 0 || forgotten.length === 0) return false;
     const names = new Set(forgotten.map(nameOf));
     return changed.some((partition) => names.has(nameOf(partition)));
   }
 
-  #isOfAnother(partition: P): boolean {
-    const told = this.#told.get(partition);
-    return told !== undefined && told.topicId !== partition.topicId;
+  #hasNewTopicId(partition: P): boolean {
+    const sent = this.#sent.get(partition);
+    return sent !== undefined && sent.topicId !== partition.topicId;
   }
 }
 

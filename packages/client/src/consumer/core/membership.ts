@@ -17,9 +17,9 @@ export type MembershipInput =
   /** The partition counts from the latest metadata. */
   | { readonly kind: 'topicsChanged'; readonly partitions: PartitionCounts }
   /** The request got no response, or the coordinator was not found. The coordinator may have processed it. */
-  | { readonly kind: 'unanswered' }
+  | { readonly kind: 'noResponse' }
   /** The consumer has finished revoking the partitions. */
-  | { readonly kind: 'gaveUp' }
+  | { readonly kind: 'revoked' }
   | { readonly kind: 'closed' }
   | { readonly kind: 'tick' };
 

@@ -7,7 +7,7 @@
 import { assert } from '@tidelog/core';
 
 /** A range of records that were delivered together. Only `Progress` modifies it. */
-export interface Piece {
+export interface OffsetRange {
   /** The offset of the first unprocessed record in the range. */
   from: number;
   /** The offset after the last record in the range. */
@@ -18,7 +18,7 @@ export interface Piece {
 
 export class Progress {
   /** The delivered ranges in offset order. `#head` is the index of the first unfinished one. */
-  #open: Piece[] = [];
+  #open: OffsetRange[] = [];
   #head = 0;
   #active = 0;
   #next: number;
@@ -44,16 +44,16 @@ export class Progress {
   }
 
   /** True if no handler is active and abandoned records are waiting to be redelivered. */
-  get isTorn(): boolean {
+  get hasAbandoned(): boolean {
     return this.isIdle && this.#head < this.#open.length;
   }
 
   /** Records that a range was delivered to a handler. */
-  handOut(piece: Piece): void {
-    assert(piece.from >= this.#next, 'records must be delivered in offset order');
-    this.#open.push(piece);
+  deliver(range: OffsetRange): void {
+    assert(range.from >= this.#next, 'records must be delivered in offset order');
+    this.#open.push(range);
     this.#active++;
-    this.#next = piece.end;
+    this.#next = range.end;
   }
 
   /** Skips offsets that have no deliverable record: transaction markers, aborted records and compacted gaps. */
@@ -62,11 +62,11 @@ export class Progress {
   }
 
   /** Marks the records of the range below `offset` as processed. */
-  finish(piece: Piece, offset: number = piece.end): void {
-    if (!piece.isActive) return;
-    piece.from = Math.min(Math.max(piece.from, offset), piece.end);
-    if (piece.from < piece.end) return;
-    this.#end(piece);
+  finish(range: OffsetRange, offset: number = range.end): void {
+    if (!range.isActive) return;
+    range.from = Math.min(Math.max(range.from, offset), range.end);
+    if (range.from < range.end) return;
+    this.#end(range);
     while (isFinished(this.#open[this.#head])) this.#head++;
     if (this.#head === this.#open.length) this.#open = [];
     else if (this.#head < 1024) return;
@@ -75,16 +75,16 @@ export class Progress {
   }
 
   /** Releases a range without finishing it. Its unprocessed records block commits until they are redelivered. */
-  abandon(piece: Piece): void {
-    if (piece.isActive) this.#end(piece);
+  abandon(range: OffsetRange): void {
+    if (range.isActive) this.#end(range);
   }
 
-  #end(piece: Piece): void {
-    piece.isActive = false;
+  #end(range: OffsetRange): void {
+    range.isActive = false;
     this.#active--;
   }
 }
 
-function isFinished(piece: Piece | undefined): boolean {
-  return piece !== undefined && piece.from === piece.end;
+function isFinished(range: OffsetRange | undefined): boolean {
+  return range !== undefined && range.from === range.end;
 }

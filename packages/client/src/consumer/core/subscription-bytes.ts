@@ -14,14 +14,14 @@ import {
   string,
 } from '@tidelog/protocol';
 import type { MemberSubscription } from './assignors/assignor.ts';
-import { assignmentOf, nothing, type Assignment } from './assignment.ts';
+import { assignmentOf, emptyAssignment, type Assignment } from './assignment.ts';
 
 const version = 3;
 const versionBytes = 2;
 
 export type Subscription = Omit<MemberSubscription, 'memberId' | 'instanceId'>;
 /** The partitions that a member owned in a given generation. */
-export type Share = Pick<MemberSubscription, 'owned' | 'generationId'>;
+export type OwnedPartitions = Pick<MemberSubscription, 'owned' | 'generationId'>;
 
 /** The user data that Java's StickyAssignor adds to a subscription. */
 const StickyUserData = data('StickyUserData', {
@@ -32,28 +32,31 @@ const StickyUserData = data('StickyUserData', {
   },
 });
 
-export const noShare: Share = { owned: nothing, generationId: -1 };
+export const noOwnedPartitions: OwnedPartitions = { owned: emptyAssignment, generationId: -1 };
 
 /** Encodes a subscription. If `before` is given, it is included as sticky assignor user data. */
-export function subscriptionBytes({ topics, owned, generationId, rackId }: Subscription, before?: Share): Buffer {
+export function encodeSubscription(
+  { topics, owned, generationId, rackId }: Subscription,
+  before?: OwnedPartitions,
+): Buffer {
   const ownedPartitions = topicPartitionsOf(owned);
-  const said = {
+  const message = {
     topics: [...topics].sort(),
-    userData: before === undefined ? null : shareBytes(before),
+    userData: before === undefined ? null : encodeUserData(before),
     ownedPartitions,
     generationId,
     rackId,
   };
-  return versioned(ConsumerProtocolSubscription.encode(said, version));
+  return versioned(ConsumerProtocolSubscription.encode(message, version));
 }
 
-function shareBytes({ owned, generationId: generation }: Share): Buffer {
+function encodeUserData({ owned, generationId: generation }: OwnedPartitions): Buffer {
   return StickyUserData.encode({ previousAssignment: topicPartitionsOf(owned), generation }, 1).toBuffer();
 }
 
 /** Decodes sticky user data. Version 0 has no generation. Malformed data counts as no previous assignment. */
-function shareIn(userData: Buffer | null): Share {
-  if (userData === null) return noShare;
+function decodeUserData(userData: Buffer | null): OwnedPartitions {
+  if (userData === null) return noOwnedPartitions;
   for (const version of [1, 0]) {
     try {
       const { previousAssignment, generation } = StickyUserData.decode(Chunks.of(userData), version);
@@ -62,34 +65,34 @@ function shareIn(userData: Buffer | null): Share {
       if (!(error instanceof ProtocolError)) throw error;
     }
   }
-  return noShare;
+  return noOwnedPartitions;
 }
 
 /** Decodes a subscription. A malformed one counts as empty, so that one bad member cannot block the group. */
-export function subscriptionIn(bytes: Buffer, remembers = false): Subscription {
+export function decodeSubscription(bytes: Buffer, usesStickyUserData = false): Subscription {
   for (const newest of [ConsumerProtocolSubscription.versions.max, 0]) {
     try {
-      const said = ConsumerProtocolSubscription.decode(Chunks.of(bytes), versionOf(bytes, newest), versionBytes);
-      const { topics, userData, ownedPartitions, generationId, rackId } = said;
-      const share = remembers ? shareIn(userData) : { owned: fromWire(ownedPartitions), generationId };
+      const message = ConsumerProtocolSubscription.decode(Chunks.of(bytes), versionOf(bytes, newest), versionBytes);
+      const { topics, userData, ownedPartitions, generationId, rackId } = message;
+      const share = usesStickyUserData ? decodeUserData(userData) : { owned: fromWire(ownedPartitions), generationId };
       return { topics, rackId, ...share };
     } catch (error) {
       // Retry as version 0: kafkajs assigners write their own version number before version 0 fields.
       if (!(error instanceof ProtocolError)) throw error;
     }
   }
-  return { topics: [], rackId: null, ...noShare };
+  return { topics: [], rackId: null, ...noOwnedPartitions };
 }
 
-export function assignmentBytes(assignment: Assignment): Buffer {
+export function encodeAssignment(assignment: Assignment): Buffer {
   return versioned(
     ConsumerProtocolAssignment.encode({ assignedPartitions: topicPartitionsOf(assignment), userData: null }, version),
   );
 }
 
 /** Decodes an assignment. Empty bytes mean no partitions. Returns undefined if the bytes are malformed. */
-export function assignmentIn(bytes: Buffer): Assignment | undefined {
-  if (bytes.length === 0) return nothing;
+export function decodeAssignment(bytes: Buffer): Assignment | undefined {
+  if (bytes.length === 0) return emptyAssignment;
   try {
     const known = versionOf(bytes, ConsumerProtocolAssignment.versions.max);
     return fromWire(ConsumerProtocolAssignment.decode(Chunks.of(bytes), known, versionBytes).assignedPartitions);

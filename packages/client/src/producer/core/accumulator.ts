@@ -7,7 +7,7 @@
  */
 import type { Millis } from '@tidelog/core';
 import type { Codec } from '@tidelog/protocol';
-import { Batch, maxSizeOf, type Identity, type Receipt, type RecordParts } from './batch.ts';
+import { Batch, maxSizeOf, type ProducerIdAndEpoch, type Receipt, type RecordParts } from './batch.ts';
 import type { PartitionQueue } from './partition-queue.ts';
 
 export interface AccumulatorSettings {
@@ -34,11 +34,11 @@ export interface PlannedRequest {
 export interface Plan {
   readonly requests: readonly PlannedRequest[];
   /** Batches that must be compressed before they are sent. Call `seal` on each, then plan again. */
-  readonly toPack: readonly Batch[];
+  readonly toCompress: readonly Batch[];
   /** Batches whose delivery timeout has expired. */
   readonly expired: readonly Batch[];
   /** Topics that need a metadata refresh, because a partition's leader is unknown or has just failed. */
-  readonly toLookUp: ReadonlySet<string>;
+  readonly toRefresh: ReadonlySet<string>;
   /** When to plan again if nothing else triggers it. */
   readonly wakeAt: Millis;
 }
@@ -48,7 +48,7 @@ export interface PlanContext {
   /** Returns the node ID of the partition's leader, or undefined if it is unknown. */
   readonly leaderOf: (queue: PartitionQueue) => number | undefined;
   /** The producer ID and epoch. Undefined if the producer is not idempotent. */
-  readonly identity: Identity | undefined;
+  readonly identity: ProducerIdAndEpoch | undefined;
 }
 
 interface Draft {
@@ -80,12 +80,12 @@ export class Accumulator {
   }
 
   /** True if batches alone fill the buffer, so waiting records cannot be appended yet. */
-  get isCrowded(): boolean {
+  get isFullOfBatches(): boolean {
     return this.#bufferedBytes >= this.#settings.maxBufferedBytes;
   }
 
   /** True if batches use at most half of the buffer. Waking blocked senders earlier would produce small batches. */
-  get isRoomy(): boolean {
+  get isHalfEmpty(): boolean {
     return this.#bufferedBytes <= this.#settings.maxBufferedBytes / 2;
   }
 
@@ -123,9 +123,9 @@ export class Accumulator {
   plan(context: PlanContext): Plan {
     const { now, leaderOf } = context;
     const drafts = new Map<number, Draft>();
-    const toPack: Batch[] = [];
+    const toCompress: Batch[] = [];
     const expired: Batch[] = [];
-    const toLookUp = new Set<string>();
+    const toRefresh = new Set<string>();
     let wakeAt = Infinity;
     for (const queue of this.#active) {
       for (const batch of queue.expire((one) => this.#deadlineOf(one) <= now)) expired.push(batch);
@@ -138,18 +138,22 @@ export class Accumulator {
         continue;
       }
       const nodeId = leaderOf(queue);
-      const isHeldBack = queue.isHeldBack(nodeId, now);
-      if (isHeldBack) wakeAt = Math.min(wakeAt, queue.notBefore);
-      if (nodeId === undefined || isHeldBack) toLookUp.add(queue.topic);
+      const isBackingOff = queue.isBackingOff(nodeId, now);
+      if (isBackingOff) wakeAt = Math.min(wakeAt, queue.notBefore);
+      if (nodeId === undefined || isBackingOff) toRefresh.add(queue.topic);
       // A batch that cannot be sent yet stays open for more records.
-      else if (queue.maySend(nodeId, now) && this.#hasRoom(drafts, nodeId, head) && this.#isPacked(head, toPack)) {
+      else if (
+        queue.maySend(nodeId, now) &&
+        this.#fitsInRequest(drafts, nodeId, head) &&
+        this.#trySeal(head, toCompress)
+      ) {
         this.#draft(drafts, nodeId, { queue, batch: head });
       }
     }
     for (const batch of expired) this.#release(batch);
     const requests = [...drafts].map(([nodeId, { parts }]) => this.#send(nodeId, parts, context.identity));
     this.#forgetEmpty();
-    return { requests, toPack, expired, toLookUp, wakeAt };
+    return { requests, toCompress, expired, toRefresh, wakeAt };
   }
 
   /** Records that a request to this broker has completed, successfully or not. */
@@ -185,24 +189,24 @@ export class Accumulator {
   }
 
   #readyAt(queue: PartitionQueue, head: Batch): Millis {
-    const isDue = !head.isOpen || head.attempts > 0 || this.flushing > 0 || this.isCrowded;
+    const isDue = !head.isOpen || head.attempts > 0 || this.flushing > 0 || this.isFullOfBatches;
     return isDue ? -Infinity : head.createdAt + this.#settings.lingerMs;
   }
 
-  #isPacked(head: Batch, toPack: Batch[]): boolean {
-    if (head.isPacked) return true;
-    if (head.isPacking) return false;
+  #trySeal(head: Batch, toCompress: Batch[]): boolean {
+    if (head.isSealed) return true;
+    if (head.isCompressing) return false;
     head.close();
     if (head.codec === 'none') {
-      head.pack();
+      head.seal();
       return true;
     }
-    head.packing();
-    toPack.push(head);
+    head.beginCompression();
+    toCompress.push(head);
     return false;
   }
 
-  #hasRoom(drafts: ReadonlyMap<number, Draft>, nodeId: number, { wireLength }: Batch): boolean {
+  #fitsInRequest(drafts: ReadonlyMap<number, Draft>, nodeId: number, { wireLength }: Batch): boolean {
     const { maxInFlight, maxRequestBytes } = this.#settings;
     const draft = drafts.get(nodeId);
     if (draft !== undefined) return draft.bytes + wireLength <= maxRequestBytes;
@@ -216,7 +220,7 @@ export class Accumulator {
     draft.bytes += part.batch.wireLength;
   }
 
-  #send(nodeId: number, parts: readonly Sendable[], identity: Identity | undefined): PlannedRequest {
+  #send(nodeId: number, parts: readonly Sendable[], identity: ProducerIdAndEpoch | undefined): PlannedRequest {
     this.#inFlight.set(nodeId, (this.#inFlight.get(nodeId) ?? 0) + 1);
     for (const { queue } of parts) {
       queue.send(nodeId, identity);

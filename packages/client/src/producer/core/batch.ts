@@ -30,27 +30,27 @@ export interface RecordParts {
 /** Receives the outcome of one record. */
 export interface Receipt {
   /** Called when the record is acknowledged. `offset` is -1 if the broker did not report one. */
-  onDelivered(offset: number, place: BatchPlace): void;
+  onDelivered(offset: number, info: AppendInfo): void;
   onFailed(error: Error): void;
 }
 
 /** The fields of a Produce response that apply to a whole batch. */
-export interface BatchPlace {
+export interface AppendInfo {
   /** The broker's append time, or -1 if the topic uses CreateTime. */
   readonly logAppendTimeMs: number;
   readonly logStartOffset: number;
 }
 
-export interface Identity {
+export interface ProducerIdAndEpoch {
   readonly producerId: number;
   readonly epoch: number;
 }
 
-export const noIdentity: Identity = { producerId: -1, epoch: -1 };
+export const noIdentity: ProducerIdAndEpoch = { producerId: -1, epoch: -1 };
 
 const firstCapacity = 1024;
 
-/** Keep the private fields first, so that V8 stores them inside the object (ARCHITECTURE.md, "The process"). */
+/** Keep the private fields first, or V8 may switch instances to dictionary mode (docs/design/process.md). */
 export class Batch {
   #bytes: Buffer;
   #end = batchHeaderLength;
@@ -58,9 +58,9 @@ export class Batch {
   #baseTimestamp = 0;
   #maxTimestamp = -1;
   /** The header and compressed records, if compression made the batch smaller. */
-  #packed: Buffer | undefined;
-  #state: 'open' | 'closed' | 'packing' | 'packed' = 'open';
-  readonly #watchers: (() => void)[] = [];
+  #compressed: Buffer | undefined;
+  #state: 'open' | 'closed' | 'compressing' | 'sealed' = 'open';
+  readonly #listeners: (() => void)[] = [];
   readonly #receipts: { readonly index: number; readonly receipt: Receipt }[] = [];
   /** The creation time on the monotonic clock. */
   readonly createdAt: Millis;
@@ -70,7 +70,7 @@ export class Batch {
   ordinal = 0;
   /** The base sequence number, assigned on the first send. -1 before that and for non-idempotent producers. */
   sequence = -1;
-  identity: Identity = noIdentity;
+  identity: ProducerIdAndEpoch = noIdentity;
   attempts = 0;
   /** The error from the last failed attempt. */
   failure: Error | undefined;
@@ -85,12 +85,12 @@ export class Batch {
     return this.#state === 'open';
   }
 
-  get isPacked(): boolean {
-    return this.#state === 'packed';
+  get isSealed(): boolean {
+    return this.#state === 'sealed';
   }
 
-  get isPacking(): boolean {
-    return this.#state === 'packing';
+  get isCompressing(): boolean {
+    return this.#state === 'compressing';
   }
 
   get count(): number {
@@ -104,7 +104,7 @@ export class Batch {
 
   /** The size in bytes as sent, after compression. */
   get wireLength(): number {
-    return this.#packed?.length ?? this.#end;
+    return this.#compressed?.length ?? this.#end;
   }
 
   /** The uncompressed records, without the header. */
@@ -151,15 +151,15 @@ export class Batch {
   }
 
   /** Registers a callback for when the batch is delivered or fails. */
-  onSettled(watcher: () => void): void {
-    this.#watchers.push(watcher);
+  onSettled(listener: () => void): void {
+    this.#listeners.push(listener);
   }
 
   /** Transfers completion to the parts of a split batch. This batch is settled when all parts are. */
-  handOver(parts: readonly Batch[]): void {
+  delegateTo(parts: readonly Batch[]): void {
     let left = parts.length;
     const onSettled = (): void => {
-      if (--left === 0) for (const watcher of this.#watchers) watcher();
+      if (--left === 0) for (const listener of this.#listeners) listener();
     };
     for (const part of parts) part.onSettled(onSettled);
   }
@@ -169,22 +169,22 @@ export class Batch {
   }
 
   /** Marks the batch as being compressed. It must not be sent until `seal` is called. */
-  packing(): void {
-    this.#state = 'packing';
+  beginCompression(): void {
+    this.#state = 'compressing';
   }
 
   /** Makes the batch ready to send. Uses `compressed` only if it is smaller than the original records. */
-  pack(compressed?: Buffer): void {
-    this.#state = 'packed';
+  seal(compressed?: Buffer): void {
+    this.#state = 'sealed';
     if (compressed === undefined || compressed.length >= this.#end - batchHeaderLength) return;
-    this.#packed = Buffer.allocUnsafeSlow(batchHeaderLength + compressed.length);
-    this.#packed.set(compressed, batchHeaderLength);
+    this.#compressed = Buffer.allocUnsafeSlow(batchHeaderLength + compressed.length);
+    this.#compressed.set(compressed, batchHeaderLength);
   }
 
   /** Returns the encoded batch with a header for its current producer ID, epoch and sequence number. */
   toBytes(isTransactional: boolean): Buffer {
-    const bytes = this.#packed ?? this.#bytes.subarray(0, this.#end);
-    const codec = this.#packed === undefined ? 'none' : this.codec;
+    const bytes = this.#compressed ?? this.#bytes.subarray(0, this.#end);
+    const codec = this.#compressed === undefined ? 'none' : this.codec;
     writeBatchHeader(bytes, {
       baseOffset: 0,
       partitionLeaderEpoch: -1,
@@ -200,16 +200,16 @@ export class Batch {
     return bytes;
   }
 
-  deliver(baseOffset: number, place: BatchPlace): void {
+  deliver(baseOffset: number, info: AppendInfo): void {
     for (const { index, receipt } of this.#receipts) {
-      receipt.onDelivered(baseOffset < 0 ? -1 : baseOffset + index, place);
+      receipt.onDelivered(baseOffset < 0 ? -1 : baseOffset + index, info);
     }
-    for (const watcher of this.#watchers) watcher();
+    for (const listener of this.#listeners) listener();
   }
 
   fail(error: Error): void {
     for (const { receipt } of this.#receipts) receipt.onFailed(error);
-    for (const watcher of this.#watchers) watcher();
+    for (const listener of this.#listeners) listener();
   }
 
   #grow(needed: number, maxBytes: number): void {

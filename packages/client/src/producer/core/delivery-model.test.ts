@@ -78,14 +78,14 @@ function run(seed: number, { losesRecords }: { readonly losesRecords: boolean })
   const accepted: string[][] = [[], []];
   const delivered = new Map<string, number>();
   const leaders = [1, 2];
-  let onTheirWay: PlannedRequest[] = [];
+  let inFlight: PlannedRequest[] = [];
   let now = 0;
   let next = 0;
 
   const fail = (parts: readonly Sendable[]): void => {
     for (const { queue, batch } of parts) queue.failed(batch, 'same', now + random.below(20));
   };
-  const answer = (part: Sendable, nodeId: number, isLost: boolean): void => {
+  const response = (part: Sendable, nodeId: number, isLost: boolean): void => {
     const { queue, batch } = part;
     const isLeader = leaders[queue.partition] === nodeId;
     const log = logs[queue.partition] as Log;
@@ -101,21 +101,21 @@ function run(seed: number, { losesRecords }: { readonly losesRecords: boolean })
     else queue.failed(batch, outcome === 'newEpoch' ? 'newEpoch' : 'same', now);
   };
   const arrive = (): void => {
-    const [first] = onTheirWay;
+    const [first] = inFlight;
     if (first === undefined) return;
-    onTheirWay.shift();
+    inFlight.shift();
     const { nodeId, parts } = first;
     // When the connection breaks, this request may have arrived, but later requests on it did not.
     const breaks = random.below(12) === 0;
     if (breaks && random.below(2) === 0) fail(parts);
-    else for (const part of parts) answer(part, nodeId, breaks);
+    else for (const part of parts) response(part, nodeId, breaks);
     accumulator.ended(nodeId);
     if (!breaks) return;
-    for (const request of onTheirWay.filter((one) => one.nodeId === nodeId)) {
+    for (const request of inFlight.filter((one) => one.nodeId === nodeId)) {
       fail(request.parts);
       accumulator.ended(nodeId);
     }
-    onTheirWay = onTheirWay.filter((one) => one.nodeId !== nodeId);
+    inFlight = inFlight.filter((one) => one.nodeId !== nodeId);
   };
   const accept = (): void => {
     const partition = random.below(2);
@@ -144,7 +144,7 @@ function run(seed: number, { losesRecords }: { readonly losesRecords: boolean })
       identity: { producerId: 7, epoch: 0 },
       leaderOf: ({ partition }) => (random.below(50) === 0 ? undefined : leaders[partition]),
     });
-    for (const request of plan.requests) onTheirWay.push(request);
+    for (const request of plan.requests) inFlight.push(request);
     if (random.below(3) > 0) arrive();
     if (step > 100_000) throw new Error(`seed ${seed} did not terminate`);
   }

@@ -24,6 +24,6 @@ test('the retry backoff applies only while the leader is unchanged', () => {
   queue.add(batch);
   queue.send(1, undefined);
   queue.failed(batch, 'same', 500);
-  expect([1, 2].map((leader) => queue.isHeldBack(leader, 100))).toEqual([true, false]);
-  expect(queue.isHeldBack(1, 500)).toBe(false);
+  expect([1, 2].map((leader) => queue.isBackingOff(leader, 100))).toEqual([true, false]);
+  expect(queue.isBackingOff(1, 500)).toBe(false);
 });

@@ -14,10 +14,10 @@
  * were rejected, for example as too large, the second batch would overtake it.
  */
 import { assert, type Millis } from '@tidelog/core';
-import type { Batch, Identity } from './batch.ts';
+import type { Batch, ProducerIdAndEpoch } from './batch.ts';
 
 /** How to retry a failed batch. */
-export type Again =
+export type RetryMode =
   /** Resend it unchanged. */
   | 'same'
   /** Resend it under a new epoch, because the broker has lost the producer's state or earlier records. */
@@ -42,12 +42,12 @@ export class PartitionQueue {
   /** Until this time, the broker can be assumed to know this producer's last sequence number. */
   #knownUntil: Millis = -Infinity;
   #needsEpoch = false;
-  #identity: Identity | undefined;
+  #identity: ProducerIdAndEpoch | undefined;
   #nextSequence = 0;
   #notBefore: Millis = -Infinity;
   #failures = 0;
   #nextOrdinal = 0;
-  #spentId = -1;
+  #exhaustedId = -1;
   #expectedBytes = 0;
 
   constructor(topic: string, partition: number) {
@@ -92,7 +92,7 @@ export class PartitionQueue {
   }
 
   /** Returns true during the retry backoff. The backoff does not apply if the leader has changed. */
-  isHeldBack(leader: number | undefined, now: Millis): boolean {
+  isBackingOff(leader: number | undefined, now: Millis): boolean {
     return now < this.#notBefore && leader === this.#sentTo;
   }
 
@@ -104,8 +104,8 @@ export class PartitionQueue {
   }
 
   /** Returns true if all epochs of this producer ID are used up, so that a new ID is required. */
-  hasSpent({ producerId }: Identity): boolean {
-    return this.#spentId === producerId;
+  hasExhaustedEpochs({ producerId }: ProducerIdAndEpoch): boolean {
+    return this.#exhaustedId === producerId;
   }
 
   /** When the retry backoff ends. */
@@ -114,7 +114,7 @@ export class PartitionQueue {
   }
 
   /** Moves the next batch to in flight. `identity` is undefined for a non-idempotent producer. */
-  send(nodeId: number, identity: Identity | undefined): Batch {
+  send(nodeId: number, identity: ProducerIdAndEpoch | undefined): Batch {
     const batch = this.#waiting.shift();
     assert(batch !== undefined, 'no batch is waiting to be sent');
     batch.close();
@@ -128,7 +128,7 @@ export class PartitionQueue {
 
   /** Removes an in-flight batch that was delivered or has failed permanently. */
   settled(batch: Batch, { delivered }: { readonly delivered: boolean }): void {
-    this.#land(batch);
+    this.#removeInFlight(batch);
     if (delivered) {
       this.#failures = 0;
       this.#knownUntil = batch.createdAt + knownForMs;
@@ -137,9 +137,9 @@ export class PartitionQueue {
   }
 
   /** Queues an in-flight batch for a retry, after a retriable error or a missing response. */
-  failed(batch: Batch, again: Again, notBefore: Millis): void {
-    if (again === 'newEpoch' && this.isNext(batch)) this.#needsEpoch = true;
-    this.#land(batch);
+  failed(batch: Batch, mode: RetryMode, notBefore: Millis): void {
+    if (mode === 'newEpoch' && this.isNext(batch)) this.#needsEpoch = true;
+    this.#removeInFlight(batch);
     this.#returned.push(batch);
     this.#notBefore = Math.max(this.#notBefore, notBefore);
     this.#restore();
@@ -152,7 +152,7 @@ export class PartitionQueue {
 
   /** Replaces an oversized batch with smaller batches that contain the same records. */
   split(batch: Batch, parts: readonly Batch[]): void {
-    this.#land(batch);
+    this.#removeInFlight(batch);
     let { sequence } = batch;
     for (const part of parts) {
       part.ordinal = batch.ordinal;
@@ -176,7 +176,7 @@ export class PartitionQueue {
     return [...this.#returned.splice(0), ...this.#waiting.splice(0)];
   }
 
-  #number(batch: Batch, identity: Identity): void {
+  #number(batch: Batch, identity: ProducerIdAndEpoch): void {
     const known = this.#identity;
     if (known?.producerId !== identity.producerId) this.#knownUntil = -Infinity;
     // A transactional producer gets new epochs from its coordinator. An idempotent one bumps its epoch locally.
@@ -189,7 +189,7 @@ export class PartitionQueue {
     this.#nextSequence = (this.#nextSequence + batch.count) % maxSequence;
   }
 
-  #land(batch: Batch): void {
+  #removeInFlight(batch: Batch): void {
     const at = this.#inFlight.indexOf(batch);
     assert(at >= 0, 'the batch is not in flight');
     this.#inFlight.splice(at, 1);
@@ -200,17 +200,17 @@ export class PartitionQueue {
     if (this.#inFlight.length > 0 || this.#returned.length === 0) return;
     this.#failures++;
     this.#waiting.unshift(...this.#returned.splice(0).toSorted((one, other) => one.ordinal - other.ordinal));
-    if (this.#needsEpoch) this.#beginAgain();
+    if (this.#needsEpoch) this.#bumpEpoch();
   }
 
   /** Bumps the epoch and restarts at sequence 0. The broker then rejects batches from the old epoch. */
-  #beginAgain(): void {
+  #bumpEpoch(): void {
     this.#needsEpoch = false;
     this.#knownUntil = -Infinity;
     this.#nextSequence = 0;
-    const { producerId, epoch } = this.#identity as Identity;
+    const { producerId, epoch } = this.#identity as ProducerIdAndEpoch;
     if (epoch < maxEpoch) this.#identity = { producerId, epoch: epoch + 1 };
-    else this.#spentId = producerId;
+    else this.#exhaustedId = producerId;
     for (const batch of this.#waiting) batch.sequence = -1;
   }
 }

@@ -4,7 +4,7 @@ import { ErrorCode, isRetriable } from '@tidelog/protocol';
 export type ProduceOutcome =
   | 'delivered'
   /** A retriable error: resend the same batch. */
-  | 'again'
+  | 'retry'
   /** The broker has lost the preceding sequence numbers. See PartitionQueue. */
   | 'newEpoch'
   /** The batch is too large for the topic and must be split. */
@@ -25,6 +25,6 @@ export function produceOutcome(errorCode: number, recordCount: number): ProduceO
     case ErrorCode.RECORD_LIST_TOO_LARGE:
       return recordCount > 1 ? 'split' : 'rejected';
     default:
-      return isRetriable(errorCode) ? 'again' : 'rejected';
+      return isRetriable(errorCode) ? 'retry' : 'rejected';
   }
 }

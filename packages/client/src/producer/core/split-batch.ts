@@ -17,7 +17,7 @@ export function splitBatch(batch: Batch): Batch[] {
     part.append({ key, value, headers: pairs, timestamp }, Infinity, receipts.get(index));
     index++;
   }
-  batch.handOver(parts);
+  batch.delegateTo(parts);
   for (const part of parts) part.close();
   return [...parts];
 }

@@ -67,14 +67,14 @@ export interface RawSubscription {
 }
 
 /** Collects the partitions assigned to each member. */
-export class Shares {
+export class AssignmentBuilder {
   readonly #pairs = new Map<string, [string, number][]>();
 
   constructor(subscribers: readonly MemberSubscription[]) {
     for (const { memberId } of subscribers) this.#pairs.set(memberId, []);
   }
 
-  give(memberId: string, topic: string, partition: number): void {
+  add(memberId: string, topic: string, partition: number): void {
     this.#pairs.get(memberId)?.push([topic, partition]);
   }
 

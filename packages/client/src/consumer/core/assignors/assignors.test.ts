@@ -1,6 +1,6 @@
 import { array, assert as holds, constantFrom, integer, nat, property, tuple, uniqueArray } from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { assignmentOf, nothing, pairsOf, sizeOf, without, type Assignment } from '../assignment.ts';
+import { assignmentOf, emptyAssignment, pairsOf, sizeOf, without, type Assignment } from '../assignment.ts';
 import type { Assignor, MemberSubscription } from './assignor.ts';
 import { range } from './range.ts';
 import { roundRobin } from './round-robin.ts';
@@ -11,15 +11,15 @@ const seed = 20261218;
 function member(
   memberId: string,
   topics: readonly string[],
-  owned: Assignment = nothing,
+  owned: Assignment = emptyAssignment,
   generationId = 1,
 ): MemberSubscription {
   return { memberId, instanceId: null, topics, owned, generationId, rackId: null };
 }
 
-function shown(shares: ReadonlyMap<string, Assignment>): Record<string, string> {
+function shown(assignments: ReadonlyMap<string, Assignment>): Record<string, string> {
   return Object.fromEntries(
-    Array.from(shares, ([id, share]) => [
+    Array.from(assignments, ([id, share]) => [
       id,
       Array.from(share, ([topic, list]) => `${topic}:${list.join(',')}`).join(' '),
     ]),
@@ -35,8 +35,8 @@ describe.each<Assignor>([range, roundRobin, sticky, cooperativeSticky])('$name',
   test('assigns each partition of a subscribed topic to exactly one of its subscribers', () => {
     holds(
       property(members, counts, (subscribers, partitions) => {
-        const shares = assignor.assign(subscribers, partitions);
-        const given = [...shares].flatMap(([, share]) =>
+        const assignments = assignor.assign(subscribers, partitions);
+        const given = [...assignments].flatMap(([, share]) =>
           [...pairsOf(share)].map(([topic, partition]) => `${topic}${partition}`),
         );
         const wanted = new Set(subscribers.flatMap(({ topics }) => topics));
@@ -45,7 +45,7 @@ describe.each<Assignor>([range, roundRobin, sticky, cooperativeSticky])('$name',
         );
         expect(given.sort()).toEqual(all.sort());
         for (const { memberId, topics } of subscribers) {
-          expect(topics).toEqual(expect.arrayContaining([...(shares.get(memberId)?.keys() ?? [])]));
+          expect(topics).toEqual(expect.arrayContaining([...(assignments.get(memberId)?.keys() ?? [])]));
         }
       }),
       { seed, numRuns: 200 },
@@ -80,8 +80,8 @@ test('roundrobin continues its rotation across topics and skips unsubscribed mem
 test('sticky moves the minimum number of partitions in a single rebalance', () => {
   const had = (...partitions: number[]): Assignment => assignmentOf(partitions.map((partition) => ['a', partition]));
   const subscribers = [member('m1', ['a'], had(0, 2, 4)), member('m2', ['a'], had(1, 3, 5)), member('m3', ['a'])];
-  const shares = sticky.assign(subscribers, new Map([['a', 6]]));
-  expect(shown(shares)).toEqual({ m1: 'a:0,2', m2: 'a:1,3', m3: 'a:4,5' });
+  const assignments = sticky.assign(subscribers, new Map([['a', 6]]));
+  expect(shown(assignments)).toEqual({ m1: 'a:0,2', m2: 'a:1,3', m3: 'a:4,5' });
 });
 
 describe('cooperative-sticky', () => {
@@ -112,22 +112,24 @@ describe('cooperative-sticky', () => {
       property(integer({ min: 1, max: 6 }), integer({ min: 1, max: 6 }), nat(30), (before, after, count) => {
         const topic = new Map([['a', count]]);
         const names = (n: number): string[] => Array.from({ length: n }, (_, i) => `m${i}`);
-        let shares = cooperativeSticky.assign(
+        let assignments = cooperativeSticky.assign(
           names(before).map((id) => member(id, ['a'])),
           topic,
         );
-        const start = shares;
+        const start = assignments;
         for (const generation of [2, 3]) {
-          const claims = names(after).map((id) => member(id, ['a'], shares.get(id) ?? nothing, generation));
-          shares = cooperativeSticky.assign(claims, topic);
+          const claims = names(after).map((id) =>
+            member(id, ['a'], assignments.get(id) ?? emptyAssignment, generation),
+          );
+          assignments = cooperativeSticky.assign(claims, topic);
         }
-        const sizes = [...shares.values()].map(sizeOf);
+        const sizes = [...assignments.values()].map(sizeOf);
         expect(Math.max(...sizes) - Math.min(...sizes)).toBeLessThanOrEqual(1);
         expect(sizes.reduce((a, b) => a + b, 0)).toBe(count);
         // A remaining member loses only the partitions above its new quota.
         for (const id of names(Math.min(before, after))) {
-          const old = start.get(id) ?? nothing;
-          const lost = sizeOf(without(old, shares.get(id) ?? nothing));
+          const old = start.get(id) ?? emptyAssignment;
+          const lost = sizeOf(without(old, assignments.get(id) ?? emptyAssignment));
           expect(lost).toBeLessThanOrEqual(Math.max(0, sizeOf(old) - Math.floor(count / after)));
         }
       }),

@@ -3,25 +3,25 @@
  * members get one extra. Topics with the same subscribers and partition count are co-partitioned, so records with the
  * same key reach the same member.
  */
-import { inOrder, Shares, topicsOf, type Assignor } from './assignor.ts';
+import { inOrder, AssignmentBuilder, topicsOf, type Assignor } from './assignor.ts';
 
 export const range: Assignor = {
   name: 'range',
   protocol: 'eager',
   assign(subscribers, partitions) {
-    const shares = new Shares(subscribers);
+    const assignments = new AssignmentBuilder(subscribers);
     const members = inOrder(subscribers);
     for (const topic of topicsOf(subscribers, partitions)) {
-      const takers = members.filter(({ topics }) => topics.includes(topic));
+      const eligible = members.filter(({ topics }) => topics.includes(topic));
       const count = partitions.get(topic) ?? 0;
-      const each = Math.floor(count / takers.length);
-      const withOneMore = count % takers.length;
+      const each = Math.floor(count / eligible.length);
+      const withOneMore = count % eligible.length;
       let next = 0;
-      for (const [index, { memberId }] of takers.entries()) {
+      for (const [index, { memberId }] of eligible.entries()) {
         const end = next + each + (index < withOneMore ? 1 : 0);
-        for (; next < end; next++) shares.give(memberId, topic, next);
+        for (; next < end; next++) assignments.add(memberId, topic, next);
       }
     }
-    return shares.result;
+    return assignments.result;
   },
 };

@@ -1,11 +1,11 @@
 /** The `roundrobin` assignor (eager). Assigns the partitions of all topics to their subscribers in rotation. */
-import { inOrder, Shares, topicsOf, type Assignor } from './assignor.ts';
+import { inOrder, AssignmentBuilder, topicsOf, type Assignor } from './assignor.ts';
 
 export const roundRobin: Assignor = {
   name: 'roundrobin',
   protocol: 'eager',
   assign(subscribers, partitions) {
-    const shares = new Shares(subscribers);
+    const assignments = new AssignmentBuilder(subscribers);
     const members = inOrder(subscribers);
     let turn = 0;
     for (const topic of topicsOf(subscribers, partitions)) {
@@ -13,10 +13,10 @@ export const roundRobin: Assignor = {
       for (let partition = 0; partition < count; partition++) {
         // This loop terminates because `topicsOf` returns only topics with a subscriber.
         while (members[turn % members.length]?.topics.includes(topic) !== true) turn++;
-        shares.give(members[turn % members.length]?.memberId ?? '', topic, partition);
+        assignments.add(members[turn % members.length]?.memberId ?? '', topic, partition);
         turn++;
       }
     }
-    return shares.result;
+    return assignments.result;
   },
 };

@@ -25,11 +25,11 @@ export const cooperativeSticky: Assignor = {
     const owners = ownersOf(subscribers, partitions);
     return new Map(
       Array.from(new StickyTarget(subscribers, partitions, owners).result, ([memberId, assignment]) => {
-        const stillAnothers = [...pairsOf(assignment)].filter(([topic, partition]) => {
+        const ownedByOthers = [...pairsOf(assignment)].filter(([topic, partition]) => {
           const owner = owners.get(keyOf(topic, partition));
           return owner !== undefined && owner.memberId !== memberId;
         });
-        return [memberId, without(assignment, assignmentOf(stillAnothers))];
+        return [memberId, without(assignment, assignmentOf(ownedByOthers))];
       }),
     );
   },
@@ -68,7 +68,7 @@ function keyOf(topic: string, partition: number): string {
 /** Computes a sticky assignment: keeps current owners, gives the rest to the least loaded members, then balances. */
 class StickyTarget {
   readonly #pairs = new Map<string, Pair[]>();
-  readonly #takersOf = new Map<string, string[]>();
+  readonly #eligibleByTopic = new Map<string, string[]>();
 
   constructor(
     subscribers: readonly MemberSubscription[],
@@ -79,8 +79,8 @@ class StickyTarget {
     for (const { memberId } of members) this.#pairs.set(memberId, []);
     const free: Pair[] = [];
     for (const topic of topicsOf(subscribers, partitions)) {
-      const takers = members.filter(({ topics }) => topics.includes(topic)).map(({ memberId }) => memberId);
-      this.#takersOf.set(topic, takers);
+      const eligible = members.filter(({ topics }) => topics.includes(topic)).map(({ memberId }) => memberId);
+      this.#eligibleByTopic.set(topic, eligible);
       for (let partition = 0; partition < (partitions.get(topic) ?? 0); partition++) {
         const owner = owners.get(keyOf(topic, partition));
         if (owner?.topics.includes(topic) === true) this.#pairs.get(owner.memberId)?.push([topic, partition]);
@@ -88,7 +88,7 @@ class StickyTarget {
       }
     }
     // Assign the partitions with the fewest eligible members first.
-    free.sort(([a], [b]) => this.#takers(a).length - this.#takers(b).length);
+    free.sort(([a], [b]) => this.#eligible(a).length - this.#eligible(b).length);
     for (const pair of free) this.#pairs.get(this.#least(pair[0]))?.push(pair);
     while (this.#moveOne());
   }
@@ -97,8 +97,8 @@ class StickyTarget {
     return new Map(Array.from(this.#pairs, ([memberId, pairs]) => [memberId, assignmentOf(pairs)]));
   }
 
-  #takers(topic: string): readonly string[] {
-    return this.#takersOf.get(topic) ?? [];
+  #eligible(topic: string): readonly string[] {
+    return this.#eligibleByTopic.get(topic) ?? [];
   }
 
   #load(memberId: string): number {
@@ -106,7 +106,7 @@ class StickyTarget {
   }
 
   #least(topic: string): string {
-    return this.#takers(topic).reduce((a, b) => (this.#load(b) < this.#load(a) ? b : a));
+    return this.#eligible(topic).reduce((a, b) => (this.#load(b) < this.#load(a) ? b : a));
   }
 
   /**
@@ -118,10 +118,10 @@ class StickyTarget {
     for (const [, pairs] of fullestFirst) {
       const topics = new Set(pairs.map(([topic]) => topic));
       for (const topic of topics) {
-        const taker = this.#least(topic);
-        if (this.#load(taker) > pairs.length - 2) continue;
+        const receiver = this.#least(topic);
+        if (this.#load(receiver) > pairs.length - 2) continue;
         const index = pairs.findLastIndex(([of]) => of === topic);
-        this.#pairs.get(taker)?.push(...pairs.splice(index, 1));
+        this.#pairs.get(receiver)?.push(...pairs.splice(index, 1));
         return true;
       }
     }

@@ -6,7 +6,7 @@
 import type { Logger, Millis, World } from '@tidelog/core';
 import { Connections, type Connection, type ConnectionSecurity, type Endpoint, type ExpectedPeers } from '@tidelog/net';
 
-export interface LinksOptions {
+export interface ConnectionPoolOptions {
   readonly world: World;
   readonly clientId: string;
   readonly logger: Logger;
@@ -22,12 +22,12 @@ export interface LinksOptions {
  */
 export type ConnectionPurpose = 'general' | 'produce' | 'fetch' | 'group' | (string & {});
 
-export class Links {
-  readonly #options: LinksOptions;
+export class ConnectionPool {
+  readonly #options: ConnectionPoolOptions;
   readonly #byPurpose = new Map<ConnectionPurpose, Connections>();
   #closed = false;
 
-  constructor(options: LinksOptions) {
+  constructor(options: ConnectionPoolOptions) {
     this.#options = options;
   }
 
@@ -51,7 +51,7 @@ export class Links {
   }
 
   /** Closes the connections for a purpose and fails their in-flight requests. The next request reconnects. */
-  hangUp(purpose: ConnectionPurpose): void {
+  closePurpose(purpose: ConnectionPurpose): void {
     this.#byPurpose.get(purpose)?.close();
     this.#byPurpose.delete(purpose);
   }

@@ -14,7 +14,7 @@ import { describeFeatures } from '../admin/features.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';
 import { throwIfError, isRetriableError, KafkaError, brokerError } from '../kafka-error.ts';
-import type { Identity } from './core/batch.ts';
+import type { ProducerIdAndEpoch } from './core/batch.ts';
 import { TransactionScope } from './transaction-scope.ts';
 
 /** A consumer offset to commit. */
@@ -42,7 +42,7 @@ export interface ConsumerGroupMetadata {
   readonly epoch: number;
 }
 
-export interface TransactionalIdOptions {
+export interface TransactionManagerOptions {
   readonly cluster: Cluster;
   readonly transactionalId: string;
   /** transaction.timeout.ms */
@@ -54,22 +54,22 @@ const ownEpochsSince = 2;
 /** The highest request versions that use the older transaction protocol. */
 const older = { produce: 11, end: 4, commitOffsets: 4 };
 
-export class TransactionalId {
+export class TransactionManager {
   readonly id: string;
   readonly #cluster: Cluster;
   readonly #timeoutMs: Millis;
   readonly #coordinator: RequestTarget;
   /** True if the current transaction has records or offsets, and therefore needs an EndTxn request. */
   isUsed = false;
-  #identity: Identity | undefined;
+  #identity: ProducerIdAndEpoch | undefined;
   /** The producer ID and epoch of a transaction whose EndTxn has not succeeded yet. */
-  #unanswered: Identity | undefined;
+  #unresolved: ProducerIdAndEpoch | undefined;
   /** The previous producer ID and epoch. InitProducerId sends them so that a fenced producer is rejected (KIP-360). */
-  #former: Identity | undefined;
+  #former: ProducerIdAndEpoch | undefined;
   /** Set only for clusters below transaction.version 2, where an epoch lasts until a transaction is aborted. */
   #scope: TransactionScope | undefined;
 
-  constructor({ cluster, transactionalId, timeoutMs }: TransactionalIdOptions) {
+  constructor({ cluster, transactionalId, timeoutMs }: TransactionManagerOptions) {
     this.id = transactionalId;
     this.#cluster = cluster;
     this.#timeoutMs = timeoutMs;
@@ -77,17 +77,17 @@ export class TransactionalId {
   }
 
   /** Returns the producer ID and epoch for the next transaction. The first call fences older producers with this ID. */
-  async begin(): Promise<Identity> {
-    if (this.#unanswered !== undefined) await this.#endUnanswered(this.#unanswered);
+  async begin(): Promise<ProducerIdAndEpoch> {
+    if (this.#unresolved !== undefined) await this.#endUnresolved(this.#unresolved);
     if (this.#identity !== undefined) return this.#identity;
     const { 'transaction.version': feature } = await describeFeatures(this.#cluster, {});
     const isOlder = (feature?.level ?? 0) < ownEpochsSince;
     this.#scope = isOlder ? new TransactionScope(this.#cluster, this.id) : undefined;
     const { producerId = -1, epoch: producerEpoch = -1 } = this.#former ?? {};
     const request = { transactionalId: this.id, transactionTimeoutMs: this.#timeoutMs, producerId, producerEpoch };
-    const answer = await this.#cluster.request(this.#coordinator, InitProducerId, request);
-    throwIfError(`Cannot initialize transactional ID ${this.id}`, answer.errorCode);
-    this.#identity = { producerId: answer.producerId, epoch: answer.producerEpoch };
+    const response = await this.#cluster.request(this.#coordinator, InitProducerId, request);
+    throwIfError(`Cannot initialize transactional ID ${this.id}`, response.errorCode);
+    this.#identity = { producerId: response.producerId, epoch: response.producerEpoch };
     return this.#identity;
   }
 
@@ -99,23 +99,23 @@ export class TransactionalId {
     const identity = await this.begin();
     this.isUsed = false;
     this.#identity = undefined;
-    this.#unanswered = identity;
+    this.#unresolved = identity;
     let attempts = 1;
     try {
       await this.#end(identity, committed, () => attempts++);
     } catch (error) {
       if (!committed) throw error;
-      if (error instanceof KafkaError && error.code === 'INVALID_TXN_STATE') throw this.#tooLate(error);
+      if (error instanceof KafkaError && error.code === 'INVALID_TXN_STATE') throw this.#timedOut(error);
       // Only a rejected first attempt proves failure. If a retry is rejected, an earlier attempt may have committed.
       if (attempts === 1 && !isRetriableError(error)) throw error;
       const text = `The outcome of the transaction commit for ${this.id} is unknown`;
-      const todo = "Check the transaction's records or committed offsets before retrying it";
-      throw new KafkaError('COMMIT_UNKNOWN', `${text}: ${(error as Error).message}. ${todo}`, { cause: error });
+      const advice = "Check the transaction's records or committed offsets before retrying it";
+      throw new KafkaError('COMMIT_UNKNOWN', `${text}: ${(error as Error).message}. ${advice}`, { cause: error });
     }
   }
 
   /** True if partitions must be added to the transaction before records are sent to them. */
-  get mustEnter(): boolean {
+  get mustAddPartitions(): boolean {
     return this.#scope !== undefined;
   }
 
@@ -124,23 +124,23 @@ export class TransactionalId {
     return this.#scope && older.produce;
   }
 
-  async enter(partitions: readonly TopicPartition[]): Promise<void> {
+  async addPartitions(partitions: readonly TopicPartition[]): Promise<void> {
     await this.#scope?.addPartitions(must(this.#identity), partitions);
   }
 
   /** Maps INVALID_PRODUCER_EPOCH to a transaction timeout, the only cause left once fencing has been ruled out. */
-  explain(error: unknown): unknown {
-    return error instanceof KafkaError && error.code === 'INVALID_PRODUCER_EPOCH' ? this.#tooLate(error) : error;
+  translateError(error: unknown): unknown {
+    return error instanceof KafkaError && error.code === 'INVALID_PRODUCER_EPOCH' ? this.#timedOut(error) : error;
   }
 
-  #tooLate(cause: KafkaError): KafkaError {
+  #timedOut(cause: KafkaError): KafkaError {
     const text = `The transaction of ${this.id} was aborted because it exceeded its timeout of ${this.#timeoutMs} ms`;
     return new KafkaError('TRANSACTION_ABORTABLE', `${text}. Shorten the transaction or raise transactionTimeoutMs`, {
       cause,
     });
   }
 
-  async #endUnanswered(identity: Identity): Promise<void> {
+  async #endUnresolved(identity: ProducerIdAndEpoch): Promise<void> {
     try {
       await this.#end(identity, false);
     } catch (error) {
@@ -152,7 +152,7 @@ export class TransactionalId {
       } else if (code === 'INVALID_PRODUCER_ID_MAPPING') {
         // The transactional ID has expired on the coordinator.
         this.#former = identity;
-        this.#unanswered = undefined;
+        this.#unresolved = undefined;
       } else throw error;
     }
     // The older protocol needs a new epoch here, or a delayed EndTxn could end the next transaction.
@@ -165,17 +165,17 @@ export class TransactionalId {
   #neverBegun(failure: unknown): void {
     const isOpenNowhere = failure instanceof KafkaError && failure.code === 'INVALID_TXN_STATE';
     if (this.#scope === undefined || !isOpenNowhere) throw failure;
-    this.#unanswered = undefined;
+    this.#unresolved = undefined;
   }
 
-  async #end(identity: Identity, committed: boolean, onRetry?: () => void): Promise<void> {
+  async #end(identity: ProducerIdAndEpoch, committed: boolean, onRetry?: () => void): Promise<void> {
     const { producerId, epoch: producerEpoch } = identity;
     const request = { transactionalId: this.id, producerId, producerEpoch, committed };
     const options = { maxVersion: this.#scope && older.end, onRetry };
-    const answer = await this.#cluster.request(this.#coordinator, EndTxn, request, options);
-    throwIfError(`Cannot ${committed ? 'commit' : 'abort'} the transaction of ${this.id}`, answer.errorCode);
-    this.#unanswered = undefined;
-    if (this.#scope === undefined) this.#identity = { producerId: answer.producerId, epoch: answer.producerEpoch };
+    const response = await this.#cluster.request(this.#coordinator, EndTxn, request, options);
+    throwIfError(`Cannot ${committed ? 'commit' : 'abort'} the transaction of ${this.id}`, response.errorCode);
+    this.#unresolved = undefined;
+    if (this.#scope === undefined) this.#identity = { producerId: response.producerId, epoch: response.producerEpoch };
     else if (committed) this.#identity = identity;
     // Force a new epoch after an abort, so that in-flight requests cannot join the next transaction.
     else this.#former = identity;
@@ -209,8 +209,8 @@ export class TransactionalId {
     const producer = { transactionalId: this.id, producerId, producerEpoch };
     const request = { ...producer, groupId, memberId, generationIdOrMemberEpoch, topics };
     const options = { maxVersion: this.#scope && older.commitOffsets };
-    const answer = await this.#cluster.request(routeTo.groupCoordinator(groupId), TxnOffsetCommit, request, options);
-    for (const { partitions } of answer.topics) {
+    const response = await this.#cluster.request(routeTo.groupCoordinator(groupId), TxnOffsetCommit, request, options);
+    for (const { partitions } of response.topics) {
       for (const { errorCode } of partitions) {
         if (errorCode !== ErrorCode.NONE) throw brokerError(`Cannot commit offsets of group ${groupId}`, errorCode);
       }

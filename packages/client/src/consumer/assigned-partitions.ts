@@ -1,24 +1,24 @@
 /** The consumer's assigned partitions. Holds their buffers and pause state, and delivers from them round-robin. */
 import { KafkaError } from '../kafka-error.ts';
-import type { OffsetToCommit } from '../producer/transactional-id.ts';
+import type { OffsetToCommit } from '../producer/transaction-manager.ts';
 import { assignmentOf, pairsOf, type Assignment } from './core/assignment.ts';
-import type { HandedOut, PartitionBuffer } from './partition-buffer.ts';
+import type { RecordLease, PartitionBuffer } from './partition-buffer.ts';
 import { Wakeup } from './wakeup.ts';
 
 /** How many consecutive records one partition may deliver before the next partition is served. */
-const recordsInARow = 500;
+const maxConsecutiveRecords = 500;
 
-export class Feeds {
+export class AssignedPartitions {
   /** Signaled when new records may be deliverable or the consumer has stopped. */
   readonly filled = new Wakeup();
   /** Called when a partition may have become fetchable. */
-  onHungry: () => void = () => undefined;
-  readonly #feeds = new Map<string, PartitionBuffer>();
+  onFetchable: () => void = () => undefined;
+  readonly #buffers = new Map<string, PartitionBuffer>();
   /** The pause state of each topic and the partitions that are exceptions to it. It survives rebalances. */
   readonly #pauses = new Map<string, { readonly isPaused: boolean; readonly others: Set<number> }>();
   #order: PartitionBuffer[] = [];
-  #turn = 0;
-  #inARow = 0;
+  #current = 0;
+  #consecutive = 0;
 
   get all(): readonly PartitionBuffer[] {
     return this.#order;
@@ -30,21 +30,21 @@ export class Feeds {
 
   get bufferedBytes(): number {
     let bytes = 0;
-    for (const feed of this.#order) bytes += feed.bufferedBytes;
+    for (const buffer of this.#order) bytes += buffer.bufferedBytes;
     return bytes;
   }
 
   get(topic: string, partition: number): PartitionBuffer | undefined {
-    return this.#feeds.get(keyOf(topic, partition));
+    return this.#buffers.get(keyOf(topic, partition));
   }
 
   /** Returns the buffer for a seek or commit. Throws INVALID_ARGUMENT for an unassigned partition or invalid offset. */
-  mine({ topic, partition, offset }: Pick<OffsetToCommit, 'topic' | 'partition' | 'offset'>): PartitionBuffer {
+  getAssigned({ topic, partition, offset }: Pick<OffsetToCommit, 'topic' | 'partition' | 'offset'>): PartitionBuffer {
     if (!Number.isSafeInteger(offset) || offset < 0) {
       throw new KafkaError('INVALID_ARGUMENT', `Invalid offset ${offset}: expected a non-negative integer`);
     }
-    const feed = this.get(topic, partition);
-    if (feed !== undefined) return feed;
+    const buffer = this.get(topic, partition);
+    if (buffer !== undefined) return buffer;
     const text = `Partition ${topic}-${partition} is not assigned to this consumer`;
     throw new KafkaError('INVALID_ARGUMENT', text);
   }
@@ -53,27 +53,28 @@ export class Feeds {
     return [...pairsOf(partitions)].flatMap(([topic, partition]) => this.get(topic, partition) ?? []);
   }
 
-  add(feeds: readonly PartitionBuffer[]): void {
-    for (const feed of feeds) {
-      feed.isPaused = this.#isPaused(feed);
-      this.#feeds.set(keyOf(feed.topic.name, feed.partition), feed);
+  add(buffers: readonly PartitionBuffer[]): void {
+    for (const buffer of buffers) {
+      buffer.setPaused(this.#isPaused(buffer));
+      this.#buffers.set(keyOf(buffer.topic.name, buffer.partition), buffer);
     }
-    this.#order = [...this.#feeds.values()];
+    this.#order = [...this.#buffers.values()];
   }
 
   /** Returns true if this buffer is still current: its partition was not revoked, or lost and reassigned. */
-  has(feed: PartitionBuffer): boolean {
-    return this.get(feed.topic.name, feed.partition) === feed;
+  has(buffer: PartitionBuffer): boolean {
+    return this.get(buffer.topic.name, buffer.partition) === buffer;
   }
 
-  remove(feeds: readonly PartitionBuffer[]): void {
-    for (const feed of feeds) if (this.has(feed)) this.#feeds.delete(keyOf(feed.topic.name, feed.partition));
-    this.#order = [...this.#feeds.values()];
+  remove(buffers: readonly PartitionBuffer[]): void {
+    for (const buffer of buffers)
+      if (this.has(buffer)) this.#buffers.delete(keyOf(buffer.topic.name, buffer.partition));
+    this.#order = [...this.#buffers.values()];
   }
 
   /** Rewinds a partition to its abandoned records and wakes the fetcher, which is idle if the buffer was full. */
-  rewind(feed: PartitionBuffer): void {
-    if (feed.rewind()) this.onHungry();
+  rewind(buffer: PartitionBuffer): void {
+    if (buffer.rewind()) this.onFetchable();
   }
 
   /** Pauses or resumes one partition, or a whole topic including partitions that are assigned later. */
@@ -85,8 +86,8 @@ export class Feeds {
       else before.others.add(partition);
       this.#pauses.set(topic, before);
     }
-    for (const feed of this.#order) feed.isPaused = this.#isPaused(feed);
-    this.onHungry();
+    for (const buffer of this.#order) buffer.setPaused(this.#isPaused(buffer));
+    this.onFetchable();
     this.filled.wake();
   }
 
@@ -99,22 +100,22 @@ export class Feeds {
    * Takes up to `maxRecords` buffered records from one partition for which `isFree` is true. Returns undefined if none
    * are buffered.
    */
-  take(maxRecords: number, isFree: (feed: PartitionBuffer) => boolean = () => true): HandedOut | undefined {
-    const feeds = this.#order;
+  take(maxRecords: number, isFree: (buffer: PartitionBuffer) => boolean = () => true): RecordLease | undefined {
+    const buffers = this.#order;
     // One extra iteration lets the current partition continue if no other partition has records.
-    for (let tried = 0; tried <= feeds.length; tried++) {
-      const feed = feeds[this.#turn % feeds.length];
-      if (feed !== undefined && this.#inARow < recordsInARow && feed.isReadable && isFree(feed)) {
-        const before = feed.bufferedBytes;
-        const handedOut = feed.take(maxRecords);
-        if (feed.bufferedBytes < before) this.onHungry();
-        if (handedOut !== undefined) {
-          this.#inARow += handedOut.records.length;
-          return handedOut;
+    for (let tried = 0; tried <= buffers.length; tried++) {
+      const buffer = buffers[this.#current % buffers.length];
+      if (buffer !== undefined && this.#consecutive < maxConsecutiveRecords && buffer.isReadable && isFree(buffer)) {
+        const before = buffer.bufferedBytes;
+        const lease = buffer.take(maxRecords);
+        if (buffer.bufferedBytes < before) this.onFetchable();
+        if (lease !== undefined) {
+          this.#consecutive += lease.records.length;
+          return lease;
         }
       }
-      this.#turn++;
-      this.#inARow = 0;
+      this.#current++;
+      this.#consecutive = 0;
     }
     return undefined;
   }

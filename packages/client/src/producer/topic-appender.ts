@@ -30,11 +30,11 @@ export interface Accepted {
 }
 
 /** A receipt that is also notified of the record's partition and timestamp. */
-export interface PlacedReceipt extends Receipt {
-  onPlaced(partition: number, timestamp: number): void;
+export interface RecordReceipt extends Receipt {
+  onPartitioned(partition: number, timestamp: number): void;
 }
 
-export interface TopicLaneOptions {
+export interface TopicAppenderOptions {
   readonly cluster: Cluster;
   readonly accumulator: Accumulator;
   readonly partitioner: Partitioner | undefined;
@@ -42,7 +42,7 @@ export interface TopicLaneOptions {
   readonly maxRecordBytes: number;
   readonly deliveryTimeoutMs: Millis;
   /** Resolves when buffer space is available. */
-  readonly room: () => Promise<void>;
+  readonly waitForSpace: () => Promise<void>;
   /** Called after a record is appended to a batch or fails. */
   readonly onChange: () => void;
   /** Called when a record without a receipt (from `enqueue`) fails before it reaches a batch. */
@@ -51,7 +51,7 @@ export interface TopicLaneOptions {
 
 interface Waiting {
   readonly record: Accepted;
-  readonly receipt: PlacedReceipt | undefined;
+  readonly receipt: RecordReceipt | undefined;
   readonly size: number;
   readonly acceptedAt: Millis;
   /** The producer's codec at the time the record was accepted. */
@@ -60,9 +60,9 @@ interface Waiting {
   passed?: PromiseWithResolvers<void>;
 }
 
-export class TopicLane {
+export class TopicAppender {
   readonly #name: string;
-  readonly #options: TopicLaneOptions;
+  readonly #options: TopicAppenderOptions;
   readonly #world: World;
   readonly #sticky: StickyPartition;
   /** The queues by partition. They live as long as the producer, because they hold the sequence numbers. */
@@ -74,7 +74,7 @@ export class TopicLane {
   #working: Promise<void> | undefined;
   readonly #now = (): Millis => this.#world.clock.monotonic();
 
-  constructor(name: string, options: TopicLaneOptions) {
+  constructor(name: string, options: TopicAppenderOptions) {
     this.#name = name;
     this.#options = options;
     this.#world = options.cluster.world;
@@ -103,7 +103,7 @@ export class TopicLane {
   }
 
   /** Accepts a record. Throws if the record can be appended immediately and is invalid. */
-  accept(record: Accepted, receipt: PlacedReceipt | undefined): void {
+  accept(record: Accepted, receipt: RecordReceipt | undefined): void {
     const { key, value } = record;
     const isKnown = this.#topic !== undefined && !this.#isBeyond(record);
     const isReady = this.#working === undefined && isKnown && !this.#options.accumulator.isFull;
@@ -165,17 +165,17 @@ export class TopicLane {
     }
     const key = record.key instanceof Promise ? await record.key : record.key;
     const value = record.value instanceof Promise ? await record.value : record.value;
-    if (accumulator.isCrowded) await this.#untilRoomFor(waiting);
+    if (accumulator.isFullOfBatches) await this.#untilSpaceFor(waiting);
     this.#append({ ...record, key, value }, record.partition, receipt, waiting.codec);
     this.#pass(waiting);
   }
 
   /** Waits for buffer space. The timeout runs from acceptance, so that the waits of queued records do not add up. */
-  async #untilRoomFor({ acceptedAt }: Waiting): Promise<void> {
-    const { room, deliveryTimeoutMs } = this.#options;
+  async #untilSpaceFor({ acceptedAt }: Waiting): Promise<void> {
+    const { waitForSpace, deliveryTimeoutMs } = this.#options;
     const leftMs = acceptedAt + deliveryTimeoutMs - this.#now();
-    const hasRoom = leftMs > 0 && (await within(this.#world, leftMs, room()).catch(() => false)) !== false;
-    if (hasRoom) return;
+    const hasSpace = leftMs > 0 && (await within(this.#world, leftMs, waitForSpace()).catch(() => false)) !== false;
+    if (hasSpace) return;
     const text = `No buffer space for a record to ${this.#name} within ${deliveryTimeoutMs} ms; it was not sent`;
     throw new KafkaError(
       'TIMED_OUT',
@@ -199,29 +199,29 @@ export class TopicLane {
     onChange();
   }
 
-  #append(record: RecordParts, partition: number | undefined, receipt: PlacedReceipt | undefined, codec?: Codec): void {
+  #append(record: RecordParts, partition: number | undefined, receipt: RecordReceipt | undefined, codec?: Codec): void {
     const { accumulator, onChange, maxRecordBytes } = this.#options;
     const size = sizeOf(record.key) + sizeOf(record.value);
     if (size > maxRecordBytes) {
       const text = `A record of ${size} bytes for ${this.#name} exceeds maxRequestBytes (${maxRecordBytes})`;
       throw new KafkaError('MESSAGE_TOO_LARGE', `${text}. Raise it together with the topic's max.message.bytes`);
     }
-    const number = this.#place(record, partition, size);
+    const number = this.#partitionFor(record, partition, size);
     const queue = (this.#queues[number] ??= new PartitionQueue(this.#name, number));
-    receipt?.onPlaced(number, record.timestamp);
+    receipt?.onPartitioned(number, record.timestamp);
     accumulator.append(queue, record, this.#now, receipt, codec);
     onChange();
   }
 
-  #place({ key, value }: RecordParts, partition: number | undefined, size: number): number {
+  #partitionFor({ key, value }: RecordParts, partition: number | undefined, size: number): number {
     const { partitioner } = this.#options;
     const { length } = must(this.#topic).partitions;
     if (partition === undefined && partitioner === undefined) {
       return key === null ? this.#sticky.next(this.#available, size) : choosePartition(key, length);
     }
-    const ask = (): number | undefined =>
+    const callPartitioner = (): number | undefined =>
       partitioner?.({ topic: this.#name, partitionCount: length, key: toBuffer(key), value: toBuffer(value) });
-    const number = partition ?? ask() ?? -1;
+    const number = partition ?? callPartitioner() ?? -1;
     if (Number.isInteger(number) && number >= 0 && number < length) return number;
     const text = `Invalid partition ${number}: topic ${this.#name} has partitions 0 to ${length - 1}`;
     throw new KafkaError('INVALID_ARGUMENT', text);

@@ -1,17 +1,17 @@
 /** Exponential backoff with 20% jitter for consecutive failures. */
 import type { Millis, Random } from '@tidelog/core';
 
-export interface RetryPauseOptions {
+export interface RetryBackoffOptions {
   readonly random: Random;
   readonly firstMs: Millis;
   readonly longestMs: Millis;
 }
 
-export class RetryPause {
-  readonly #options: RetryPauseOptions;
+export class RetryBackoff {
+  readonly #options: RetryBackoffOptions;
   #failures = 0;
 
-  constructor(options: RetryPauseOptions) {
+  constructor(options: RetryBackoffOptions) {
     this.#options = options;
   }
 

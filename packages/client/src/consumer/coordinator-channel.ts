@@ -8,7 +8,7 @@ import { ErrorCode, type Api, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
 import { isRetriableError, brokerError } from '../kafka-error.ts';
-import type { MemberPlace } from './committer.ts';
+import type { ConsumerGroupMetadata } from '../producer/transaction-manager.ts';
 import type { Assignment } from './core/assignment.ts';
 import type { MemberIdentity, MembershipEffect } from './core/membership.ts';
 
@@ -22,7 +22,7 @@ export interface SessionHost extends MemberIdentity {
   /** Revokes partitions. Resolves when their handlers have finished and the final commit has completed. */
   readonly revoke: (partitions: Assignment) => Promise<void>;
   readonly lose: (partitions: Assignment) => void;
-  readonly onIdentity: (place: MemberPlace) => void;
+  readonly onIdentity: (member: ConsumerGroupMetadata) => void;
   /** Called when membership ends permanently. `error` is undefined after a normal `close`. */
   readonly onEnd: (error?: unknown) => void;
 }
@@ -30,7 +30,7 @@ export interface SessionHost extends MemberIdentity {
 /** A consumer's group membership, independent of the group protocol. */
 export interface Session {
   /** When the coordinator last responded, or when the session started if it has not responded yet. */
-  readonly heardAt: Millis;
+  readonly lastResponseAt: Millis;
   subscribe(topics: readonly string[]): void;
   /** Notifies the session of a metadata update. */
   refreshed(): void;
@@ -40,16 +40,16 @@ export interface Session {
   stop(): void;
 }
 
-interface Answers<Response> {
-  readonly onAnswer: (response: Response) => void;
+interface ResponseHandlers<Response> {
+  readonly onResponse: (response: Response) => void;
   /** Called if no response arrives. The coordinator may still have processed the request. */
-  readonly onSilence: () => void;
+  readonly onNoResponse: () => void;
   readonly timeoutMs?: Millis;
 }
 
-export class GroupLink {
+export class CoordinatorChannel {
   /** When the coordinator last responded, or when the session started if it has not responded yet. */
-  heardAt: Millis;
+  lastResponseAt: Millis;
   readonly #host: SessionHost;
   #request = new AbortController();
   /** Identifies the current revocation. A revocation that was superseded by a partition loss is not reported. */
@@ -57,21 +57,25 @@ export class GroupLink {
 
   constructor(host: SessionHost) {
     this.#host = host;
-    this.heardAt = host.cluster.world.clock.monotonic();
+    this.lastResponseAt = host.cluster.world.clock.monotonic();
   }
 
-  ask<A extends Api>(api: A, request: RequestFor<A>, { onAnswer, onSilence, timeoutMs }: Answers<ResponseOf<A>>): void {
+  send<A extends Api>(
+    api: A,
+    request: RequestFor<A>,
+    { onResponse, onNoResponse, timeoutMs }: ResponseHandlers<ResponseOf<A>>,
+  ): void {
     const { cluster, groupId, purpose, onEnd } = this.#host;
     const { signal } = this.#request;
     const options = { purpose, requestTimeoutMs: timeoutMs, signal };
-    const answered = (response: ResponseOf<A>): void => {
-      this.heardAt = cluster.world.clock.monotonic();
-      onAnswer(response);
+    const onSuccess = (response: ResponseOf<A>): void => {
+      this.lastResponseAt = cluster.world.clock.monotonic();
+      onResponse(response);
     };
-    cluster.requestOnce(routeTo.groupCoordinator(groupId), api, request, options).then(answered, (error: unknown) => {
+    cluster.requestOnce(routeTo.groupCoordinator(groupId), api, request, options).then(onSuccess, (error: unknown) => {
       if (!signal.aborted && !isRetriableError(error)) return onEnd(error);
       cluster.logger.debug({ group: groupId, api: api.name, error }, 'no response from the group coordinator');
-      onSilence();
+      onNoResponse();
     });
   }
 
@@ -83,7 +87,7 @@ export class GroupLink {
     this.#host.cluster.closeConnections(this.#host.purpose);
   }
 
-  perform(effect: MembershipEffect, gaveUp: () => void): void {
+  perform(effect: MembershipEffect, onRevoked: () => void): void {
     const { cluster, groupId, own, lose, revoke, onIdentity, onEnd } = this.#host;
     switch (effect.kind) {
       case 'findCoordinator':
@@ -98,7 +102,7 @@ export class GroupLink {
       case 'revoke': {
         const revocation = ++this.#revocation;
         const report = (): void => {
-          if (revocation === this.#revocation) gaveUp();
+          if (revocation === this.#revocation) onRevoked();
         };
         revoke(effect.partitions).then(report, onEnd);
         return;

@@ -1,0 +1,66 @@
+/** The committed offset of one partition, and how explicit commits and seeks affect the next commit. */
+import { assert } from '@tidelog/core';
+
+export class CommitState {
+  #offset = -1;
+  #metadata: string | undefined;
+  /** The offset of the application's last explicit commit, or -1 if the position has moved since. */
+  #requested = -1;
+  #hasUncommittedSeek = false;
+
+  /** The group's committed offset, or -1 if there is none. */
+  get offset(): number {
+    return this.#offset;
+  }
+
+  /** The metadata stored with the committed offset. */
+  get metadata(): string | undefined {
+    return this.#metadata;
+  }
+
+  /** True if the application has called `seek` and no transaction has committed the new position yet. */
+  get hasUncommittedSeek(): boolean {
+    return this.#hasUncommittedSeek;
+  }
+
+  /** Returns the offset to commit next. It never undoes a successful explicit commit that is ahead of `processed`. */
+  next(processed: number): number {
+    return Math.max(processed, Math.min(this.#requested, this.#offset));
+  }
+
+  /** Records that the application has asked to commit this offset. */
+  onRequested(offset: number): void {
+    assert(offset >= 0, 'an offset to commit must not be negative');
+    this.#requested = offset;
+  }
+
+  /** Records an offset that the coordinator has accepted or reported. It may be lower than the previous one. */
+  onCommitted(offset: number, metadata: string | undefined): void {
+    assert(offset >= 0, 'a committed offset must not be negative');
+    this.#offset = offset;
+    this.#metadata = metadata;
+  }
+
+  /** Records an offset that a transaction has committed, unless a higher one is already known. */
+  onCommittedInTransaction(offset: number): void {
+    this.#offset = Math.max(this.#offset, offset);
+  }
+
+  /** Records that the position was set, after which the next commit may be lower than an explicit one. */
+  onRepositioned(): void {
+    this.#requested = -1;
+  }
+
+  onApplicationSeek(): void {
+    this.#hasUncommittedSeek = true;
+  }
+
+  onSeekCommitted(): void {
+    assert(this.#hasUncommittedSeek, 'there is no seek to commit');
+    this.#hasUncommittedSeek = false;
+  }
+
+  onTopicRecreated(): void {
+    this.#offset = -1;
+  }
+}

@@ -1,0 +1,96 @@
+/** The fetch bookkeeping of one partition: which replica to read, when to retry, and where the log ends. */
+import { assert, type Millis } from '@tidelog/core';
+
+export class FetchState {
+  #endOffset: number | undefined;
+  #stopOffset: number | undefined;
+  #preferredReplica: number | undefined;
+  #validatedEpoch = -1;
+  #lastServed = 0;
+  #backoffUntil: Millis = 0;
+  #lastResponseAt: Millis;
+
+  constructor(now: Millis) {
+    this.#lastResponseAt = now;
+  }
+
+  /** The high watermark, or the last stable offset with read_committed. Undefined until the first response. */
+  get endOffset(): number | undefined {
+    return this.#endOffset;
+  }
+
+  /** The end offset when the consumer started on this partition. Set only with `stopAtEnd`. */
+  get stopOffset(): number | undefined {
+    return this.#stopOffset;
+  }
+
+  /** The node ID of the follower to fetch from (KIP-392). Undefined means the leader. */
+  get preferredReplica(): number | undefined {
+    return this.#preferredReplica;
+  }
+
+  /** The leader epoch at which the position was last checked for log truncation (KIP-320), or -1. */
+  get validatedEpoch(): number {
+    return this.#validatedEpoch;
+  }
+
+  /** The number of the last fetch that returned records. The least recently served partition is requested first. */
+  get lastServed(): number {
+    return this.#lastServed;
+  }
+
+  /** When the last successful fetch completed, or when the partition was assigned if there has been none. */
+  get lastResponseAt(): Millis {
+    return this.#lastResponseAt;
+  }
+
+  isBackingOff(now: Millis): boolean {
+    return this.#backoffUntil > now;
+  }
+
+  onEndOffset(offset: number): void {
+    this.#endOffset = offset;
+  }
+
+  /** Sets the offset at which `stopAtEnd` stops. Later calls do not move it. */
+  onStopOffset(offset: number): void {
+    assert(offset >= 0, 'the stop offset must not be negative');
+    this.#stopOffset ??= offset;
+  }
+
+  /** Records that a fetch returned records for this partition. */
+  onServed(fetchNumber: number): void {
+    assert(fetchNumber >= this.#lastServed, 'fetch numbers must not decrease');
+    this.#lastServed = fetchNumber;
+  }
+
+  /** Records a completed fetch. It does not count if the partition had an error or has never had a response. */
+  onResponse(now: Millis): void {
+    if (this.#endOffset !== undefined && !this.isBackingOff(now)) this.#lastResponseAt = now;
+  }
+
+  onValidated(leaderEpoch: number): void {
+    this.#validatedEpoch = leaderEpoch;
+  }
+
+  useReplica(nodeId: number): void {
+    assert(nodeId >= 0, 'the preferred replica must be a node ID');
+    this.#preferredReplica = nodeId;
+  }
+
+  useLeader(): void {
+    this.#preferredReplica = undefined;
+  }
+
+  /** Suspends fetching after an error. The next fetch goes to the leader. */
+  backOff(until: Millis): void {
+    this.useLeader();
+    this.#backoffUntil = until;
+  }
+
+  /** Discards the offsets and the epoch that belonged to a deleted topic. */
+  onTopicRecreated(): void {
+    this.#validatedEpoch = -1;
+    this.#endOffset = this.#stopOffset = undefined;
+  }
+}
