@@ -26,8 +26,7 @@ function channelForThisTest(name: string): object {
 }
 
 function program(bootstrap: string): string {
-  const [forApplications = ''] = readme.split('## Low-level requests');
-  const blocks = Array.from(forApplications.matchAll(/^```ts\n(.*?)^```/gms), ([, code]) => code);
+  const blocks = Array.from(readme.matchAll(/^```ts\n(.*?)^```/gms), ([, code]) => code);
   const imports = /^import (.*?) from ('.*?');/gm;
   const code = stripTypeScriptTypes(blocks.join('\n')).replace(imports, 'const $1 = modules[$2];');
   return code.replaceAll("'localhost:9092'", `'${bootstrap}'`);

@@ -25,7 +25,7 @@ export function requireTopics(what: string, list: readonly { readonly topic: str
   requireThat(isUnique, `Invalid ${what} array, it cannot have multiple entries for the same topic`);
 }
 
-/** Requires one of the values of an enum-like object from `numbers.ts`. */
+/** Requires one of the values of an enum-like object from `enums.ts`. */
 export function requireNumberOf(what: string, numbers: object, value: number): void {
   requireThat(Object.values(numbers).includes(value), `Invalid ${what} ${value}`);
 }

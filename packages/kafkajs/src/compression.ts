@@ -1,7 +1,7 @@
 /** Compression codecs. The client has all four built in and never reads `CompressionCodecs`. */
 import { compressAsync, decompressAsync, type Codec } from '@tidelog/client';
+import { CompressionTypes } from './enums.ts';
 import { KafkaJSNotImplemented } from './errors.ts';
-import { CompressionTypes } from './numbers.ts';
 
 const codecs: readonly Codec[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 

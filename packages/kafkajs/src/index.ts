@@ -2,7 +2,7 @@
 export { Kafka } from './kafka.ts';
 export { CompressionCodecs } from './compression.ts';
 export * from './errors.ts';
-export * from './numbers.ts';
+export * from './enums.ts';
 export type { ITopicMetadata, PartitionMetadata } from './metadata.ts';
 export type { LogEntry, logCreator, Logger, LoggerEntryContent } from './logger.ts';
 export type {

@@ -1,6 +1,6 @@
 /** kafkajs-compatible logging. The KAFKAJS_LOG_LEVEL environment variable overrides the `logLevel` option. */
 import type { KafkaOptions } from '@tidelog/client';
-import { logLevel } from './numbers.ts';
+import { logLevel } from './enums.ts';
 
 /** The content of a log entry. Extra fields appear as additional properties. */
 export interface LoggerEntryContent {

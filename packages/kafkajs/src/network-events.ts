@@ -40,7 +40,7 @@ export type NetworkPayloads<Owner extends string> = Record<`${Owner}.network.req
 type Owner = 'admin' | 'consumer' | 'producer';
 
 /** Creates a request listener that emits the `network.*` events of a producer, consumer or admin client. */
-export function networkWatcher(owner: Owner, listeners: object, clientId = 'kafkajs'): RequestListener {
+export function networkListener(owner: Owner, listeners: object, clientId = 'kafkajs'): RequestListener {
   const events = listeners as Events<NetworkPayloads<Owner>>;
   let correlationId = 0;
   const waiting = new Map<string, number>();

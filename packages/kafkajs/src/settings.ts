@@ -100,7 +100,7 @@ const retryDefaults = { maxRetryTime: 30_000, initialRetryTime: 300, multiplier:
 const longestMs = 2 ** 31 - 1;
 
 /** Returns the sum of all backoffs that kafkajs would wait. The client limits retries by time, not by count. */
-export function patienceMs(retry: RetryOptions = {}): number {
+export function totalBackoffMs(retry: RetryOptions = {}): number {
   const { maxRetryTime, initialRetryTime, multiplier, retries } = retryOf(retry);
   let pause = initialRetryTime;
   let sum = 0;
@@ -140,7 +140,7 @@ export async function clientOptions(settings: ClientSettings): Promise<KafkaOpti
     clientId,
     requestTimeoutMs: requestTimeout,
     connectTimeoutMs: connectionTimeout,
-    timeoutMs: Math.min(requestTimeout + patienceMs(retry), longestMs),
+    timeoutMs: Math.min(requestTimeout + totalBackoffMs(retry), longestMs),
     retryBackoffMs: retry.initialRetryTime,
     retryBackoffMaxMs: retry.maxRetryTime,
     metadataMaxAgeMs: metadataMaxAge,

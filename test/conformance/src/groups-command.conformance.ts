@@ -106,7 +106,7 @@ test.each([
 
 test('reset-offsets rejects a group that has members', async () => {
   const request = ['--group', 'group-kafkajs', '--topic', topic, '--to-earliest'];
-  await expect(groups('reset-offsets', ...request, '--execute')).rejects.toThrow('NON_EMPTY_GROUP. Stop the members');
+  await expect(groups('reset-offsets', ...request, '--execute')).rejects.toThrow('NON_EMPTY_GROUP. Stop the group');
 });
 
 test('delete rejects a group that has members', async () => {

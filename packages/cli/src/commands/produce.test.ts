@@ -62,9 +62,9 @@ test('produces records from arguments and files, with keys and headers', async (
 test('an unreachable cluster or an unknown topic is reported immediately', async () => {
   const nowhere = ['--bootstrap-server', '127.0.0.1:1'];
   const sent = runCommand(addProduce, 'produce', 'hello', 'one', ...nowhere);
-  await expect(sent).rejects.toThrow('No broker answers at 127.0.0.1:1');
+  await expect(sent).rejects.toThrow('Cannot reach any broker at 127.0.0.1:1');
   const read = runCommand(addConsume, 'consume', 'hello', ...nowhere);
-  await expect(read).rejects.toThrow('No broker answers at 127.0.0.1:1');
+  await expect(read).rejects.toThrow('Cannot reach any broker at 127.0.0.1:1');
 
   await using nodes = await FormattedNodes.create(1);
   await nodes.format(1, '--standalone');

@@ -68,7 +68,7 @@ test('an unreachable cluster fails immediately on a terminal, but not in a scrip
   const run = (): Promise<string> =>
     withClient({ bootstrapServer: '127.0.0.1:1', timeout: '30000' }, async () => 'begun');
   process.stderr.isTTY = true;
-  await expect(run()).rejects.toThrow('No broker answers at 127.0.0.1:1');
+  await expect(run()).rejects.toThrow('Cannot reach any broker at 127.0.0.1:1');
   process.stderr.isTTY = false;
   expect(await run()).toBe('begun');
 });

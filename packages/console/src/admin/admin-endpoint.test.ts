@@ -306,7 +306,7 @@ test('responses match their schemas in the OpenAPI document', async () => {
 test('error responses have an HTTP status, an error code and an explanation', async () => {
   expect(await call('/topics/none')).toMatchObject({
     status: 404,
-    body: { title: 'UNKNOWN_TOPIC_OR_PARTITION', detail: expect.stringContaining('Create the topic first') },
+    body: { title: 'UNKNOWN_TOPIC_OR_PARTITION', detail: expect.stringContaining('create the topic') },
   });
   expect(await post('/topics', { name: 'a b' })).toMatchObject({
     status: 400,

@@ -1,8 +1,8 @@
 /** kafkajs's ACL methods. They use kafkajs's numeric constants, which equal the protocol's codes. */
 import { ErrorCode, type Acl as ClientAcl, type AclFilter as ClientAclFilter } from '@tidelog/client';
 import { requireList, requireNumberOf, requireThat } from '../check.ts';
-import { protocolError } from '../explain.ts';
-import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from '../numbers.ts';
+import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from '../enums.ts';
+import { protocolError } from '../translate-error.ts';
 import { withProtocolErrors, type OpenClient } from './open-client.ts';
 
 export interface Acl {

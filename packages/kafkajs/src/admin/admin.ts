@@ -2,12 +2,12 @@
  * kafkajs's admin client, built on the `Admin` of `@tidelog/client`. The other files here implement its methods by
  * subject.
  */
+import { ClientHandle } from '../client-handle.ts';
 import { Events, type Listen } from '../events.ts';
-import { explaining } from '../explain.ts';
-import { Link } from '../link.ts';
 import type { Logger } from '../logger.ts';
-import { networkWatcher, type NetworkEvents, type NetworkPayloads } from '../network-events.ts';
+import { networkListener, type NetworkEvents, type NetworkPayloads } from '../network-events.ts';
 import type { ClientSettings, RetryOptions } from '../settings.ts';
+import { withKafkaJSErrors } from '../translate-error.ts';
 import { aclAdmin, type AclAdmin } from './acls.ts';
 import { configAdmin, type ConfigAdmin } from './configs.ts';
 import {
@@ -64,7 +64,7 @@ export interface Admin extends TopicAdmin, OffsetAdmin, ConfigAdmin, AclAdmin, R
 export function createAdmin(settings: ClientSettings): Admin {
   const logger = settings.logger.namespace('Admin');
   const events = new Events<AdminPayloads>(adminEvents, logger);
-  const link = new Link({ ...settings, logger }, [networkWatcher('admin', events, settings.config.clientId)]);
+  const link = new ClientHandle({ ...settings, logger }, [networkListener('admin', events, settings.config.clientId)]);
   const open: OpenClient = () => link.connect();
   return {
     async connect() {
@@ -77,7 +77,7 @@ export function createAdmin(settings: ClientSettings): Admin {
     },
     async describeCluster() {
       const { admin, cluster } = await open();
-      const { brokers, clusterId } = await explaining(() => admin.describeCluster());
+      const { brokers, clusterId } = await withKafkaJSErrors(() => admin.describeCluster());
       const { controllerId } = cluster.metadata.image;
       return {
         brokers: brokers.map(({ nodeId, host, port }) => ({ nodeId, host, port })),

@@ -1,7 +1,7 @@
 /** kafkajs's group methods. Member metadata and assignments are returned as bytes, which `AssignerProtocol` decodes. */
 import { DeleteGroups, settle, type Kafka } from '@tidelog/client';
 import { KafkaJSDeleteGroupsError, KafkaJSNonRetriableError, KafkaJSProtocolError } from '../errors.ts';
-import { explained, failureOf } from '../explain.ts';
+import { toKafkaJSError, failureOf } from '../translate-error.ts';
 import { withProtocolErrors } from './open-client.ts';
 
 export interface MemberDescription {
@@ -73,7 +73,7 @@ export async function deleteGroups({ admin }: Kafka, groupIds: string[]): Promis
   const { failures } = await withProtocolErrors(settle(admin.deleteConsumerGroups(groupIds)));
   const errors = Object.entries(failures).map(([groupId, failure]) => {
     const error = failureOf(failure);
-    if (!(error instanceof KafkaJSProtocolError)) throw explained(failure);
+    if (!(error instanceof KafkaJSProtocolError)) throw toKafkaJSError(failure);
     return { groupId, errorCode: error.code, error };
   });
   if (errors.length > 0) throw new KafkaJSDeleteGroupsError('Error in DeleteGroups', errors);

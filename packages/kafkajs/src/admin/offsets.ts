@@ -7,8 +7,8 @@ import {
   KafkaJSNonRetriableError,
   type KafkaJSError,
 } from '../errors.ts';
-import { explained, explaining } from '../explain.ts';
 import type { PartitionOffset } from '../producer/transaction.ts';
+import { toKafkaJSError, withKafkaJSErrors } from '../translate-error.ts';
 import { withProtocolErrors, type OpenClient } from './open-client.ts';
 
 export interface SeekEntry extends PartitionOffset {}
@@ -89,12 +89,12 @@ export function offsetAdmin(open: OpenClient): OffsetAdmin {
 }
 
 async function offsetsAt({ admin }: Kafka, topic: string, at: OffsetSpec): Promise<Map<number, number>> {
-  const found = await explaining(() => admin.listOffsets({ [topic]: at }));
+  const found = await withKafkaJSErrors(() => admin.listOffsets({ [topic]: at }));
   return new Map(Object.entries(found[topic] ?? {}).map(([partition, offset]) => [Number(partition), offset]));
 }
 
 async function groupOffsets({ admin, cluster }: Kafka, groupId: string, names: string[]): Promise<GroupOffsets[]> {
-  const topics = await explaining(() => Promise.all(names.map((name) => cluster.topicMetadata(name))));
+  const topics = await withKafkaJSErrors(() => Promise.all(names.map((name) => cluster.topicMetadata(name))));
   const committed = (await withProtocolErrors(admin.listConsumerGroupOffsets([groupId])))[groupId] ?? {};
   const wanted =
     names.length === 0
@@ -127,7 +127,7 @@ async function commitOffsets(kafka: Kafka, { groupId, topic, partitions }: Offse
   try {
     await kafka.admin.alterConsumerGroupOffsets(groupId, { [topic]: Object.fromEntries(offsets) });
   } catch (error) {
-    if (!(error instanceof KafkaError && error.code === 'NON_EMPTY_GROUP')) throw explained(error);
+    if (!(error instanceof KafkaError && error.code === 'NON_EMPTY_GROUP')) throw toKafkaJSError(error);
     throw new KafkaJSNonRetriableError('The consumer group must have no running instances', { cause: error });
   }
 }
@@ -135,7 +135,7 @@ async function commitOffsets(kafka: Kafka, { groupId, topic, partitions }: Offse
 /** Deletes records. If any of the partitions has no leader, it deletes nothing. */
 async function deleteRecords(kafka: Kafka, topic: string, partitions: readonly SeekEntry[]): Promise<void> {
   const { admin, cluster } = kafka;
-  const known = await explaining(() => cluster.topicMetadata(topic));
+  const known = await withKafkaJSErrors(() => cluster.topicMetadata(topic));
   const hasLeader = ({ partition }: SeekEntry): boolean => (known.partitions[partition]?.leaderId ?? -1) >= 0;
   const leaderless = partitions.filter((one) => !hasLeader(one));
   if (leaderless.length > 0) {
@@ -147,10 +147,12 @@ async function deleteRecords(kafka: Kafka, topic: string, partitions: readonly S
   const before = partitions.map(({ partition, offset }) => {
     return [partition, Number(offset) === latest ? Infinity : Number(offset)] as const;
   });
-  const { failures } = await explaining(() => settle(admin.deleteRecords({ [topic]: Object.fromEntries(before) })));
+  const { failures } = await withKafkaJSErrors(() =>
+    settle(admin.deleteRecords({ [topic]: Object.fromEntries(before) })),
+  );
   const failed = partitions.flatMap(({ partition, offset }) => {
     const error = failures[partitionName({ topic, partition })];
-    return error === undefined ? [] : [{ partition, offset, error: explained(error) as KafkaJSError }];
+    return error === undefined ? [] : [{ partition, offset, error: toKafkaJSError(error) as KafkaJSError }];
   });
   if (failed.length === 0) return;
   const failure = new KafkaJSDeleteTopicRecordsError({ partitions: failed });

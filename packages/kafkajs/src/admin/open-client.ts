@@ -1,7 +1,7 @@
 /** Gives the admin operations access to the underlying client, and converts that client's errors. */
 import { ItemsFailedError, KafkaError, type Kafka } from '@tidelog/client';
 import { KafkaJSProtocolError } from '../errors.ts';
-import { explained, failureOf } from '../explain.ts';
+import { toKafkaJSError, failureOf } from '../translate-error.ts';
 
 /** Returns the client, connecting it first if necessary. */
 export type OpenClient = () => Promise<Kafka>;
@@ -13,6 +13,6 @@ export async function withProtocolErrors<T>(call: Promise<T>): Promise<T> {
   } catch (error) {
     const cause = error instanceof ItemsFailedError ? error.cause : error;
     const failure = cause instanceof KafkaError && cause.code !== 'TIMED_OUT' ? failureOf(cause) : undefined;
-    throw failure instanceof KafkaJSProtocolError ? failure : explained(cause);
+    throw failure instanceof KafkaJSProtocolError ? failure : toKafkaJSError(cause);
   }
 }

@@ -3,7 +3,7 @@ import { nestPartitions, partitionName, settle } from '@tidelog/client';
 import { requireList, requireThat, requireTopics } from '../check.ts';
 import type { TopicPartitions } from '../consumer/paused-partitions.ts';
 import { KafkaJSAggregateError, KafkaJSAlterPartitionReassignmentsError } from '../errors.ts';
-import { failureOf } from '../explain.ts';
+import { failureOf } from '../translate-error.ts';
 import { withProtocolErrors, type OpenClient } from './open-client.ts';
 import type { ReplicaAssignment } from './topics.ts';
 

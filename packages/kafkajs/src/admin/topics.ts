@@ -2,8 +2,8 @@
 import { ItemsFailedError, type Kafka, type Topic } from '@tidelog/client';
 import { requireList, requireName, requireThat, requireTopics } from '../check.ts';
 import { KafkaJSAggregateError, KafkaJSCreateTopicError, KafkaJSTimeout } from '../errors.ts';
-import { explaining, failureOf } from '../explain.ts';
 import { partitionMetadata, type ITopicMetadata } from '../metadata.ts';
+import { withKafkaJSErrors, failureOf } from '../translate-error.ts';
 import { withProtocolErrors, type OpenClient } from './open-client.ts';
 
 export interface ReplicaAssignment {
@@ -65,7 +65,7 @@ export function topicAdmin(open: OpenClient): TopicAdmin {
       requireList('topics', topics);
       for (const topic of topics) requireName('topic', topic);
       const { admin } = await open();
-      await explaining(() => admin.deleteTopics(topics, { timeoutMs: timeout }));
+      await withKafkaJSErrors(() => admin.deleteTopics(topics, { timeoutMs: timeout }));
     },
     async createPartitions(request) {
       requireTopics('topic partitions', request.topicPartitions);
@@ -75,14 +75,15 @@ export function topicAdmin(open: OpenClient): TopicAdmin {
     async fetchTopicMetadata({ topics: names } = { topics: [] }) {
       for (const name of names) requireName('topic', name);
       const kafka = await open();
-      const topics = names.length === 0 ? await allTopics(kafka) : await explaining(() => describe(kafka, names));
+      const topics =
+        names.length === 0 ? await allTopics(kafka) : await withKafkaJSErrors(() => describe(kafka, names));
       return { topics: topics.map((topic) => ({ name: topic.name, partitions: partitionMetadata(topic) })) };
     },
   };
 }
 
 async function allTopics({ cluster }: Kafka): Promise<Topic[]> {
-  await explaining(() => cluster.metadata.refreshAll());
+  await withKafkaJSErrors(() => cluster.metadata.refreshAll());
   return [...cluster.metadata.image.topics.values()];
 }
 
@@ -100,7 +101,7 @@ async function createTopics({ admin, cluster }: Kafka, request: CreateTopicsRequ
   try {
     await admin.createTopics(Object.fromEntries(wanted), { validateOnly, timeoutMs });
   } catch (error) {
-    if (!(error instanceof ItemsFailedError)) return await explaining(() => Promise.reject(error));
+    if (!(error instanceof ItemsFailedError)) return await withKafkaJSErrors(() => Promise.reject(error));
     const errors = Object.entries(error.failures).map(([topic, failure]) => {
       return new KafkaJSCreateTopicError(failureOf(failure), topic);
     });
@@ -109,7 +110,7 @@ async function createTopics({ admin, cluster }: Kafka, request: CreateTopicsRequ
   }
   const names = topics.map(({ topic }) => topic);
   if (waitForLeaders && validateOnly !== true)
-    await explaining(() => waitUntilLeadersElected(cluster, names, timeoutMs));
+    await withKafkaJSErrors(() => waitUntilLeadersElected(cluster, names, timeoutMs));
   return true;
 }
 

@@ -1,7 +1,7 @@
 /** Auto-commits offsets after each batch, and within a batch per `autoCommitInterval` and `autoCommitThreshold`. */
 import type { Consumer } from '@tidelog/client';
-import { explaining } from '../explain.ts';
 import type { Offsets, TopicOffsets } from '../producer/transaction.ts';
+import { withKafkaJSErrors } from '../translate-error.ts';
 import type { ConsumerRunConfig } from './consumer-config.ts';
 
 export class Commits {
@@ -34,7 +34,7 @@ export class Commits {
   }
 
   async ifNecessary(): Promise<void> {
-    if (this.#isDue) await explaining(() => this.#commit());
+    if (this.#isDue) await withKafkaJSErrors(() => this.#commit());
   }
 
   /** Returns the offsets that are processed but not yet committed. */

@@ -1,12 +1,12 @@
 import { describeGroups, type GroupDescription } from '../admin/groups.ts';
 import { partitionIn } from '../check.ts';
+import { ClientHandle } from '../client-handle.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { Events, type Listen } from '../events.ts';
-import { explaining } from '../explain.ts';
-import { Link } from '../link.ts';
 import type { Logger } from '../logger.ts';
-import { networkWatcher } from '../network-events.ts';
+import { networkListener } from '../network-events.ts';
 import type { ClientSettings } from '../settings.ts';
+import { withKafkaJSErrors } from '../translate-error.ts';
 import type { ConsumerConfig, ConsumerRunConfig } from './consumer-config.ts';
 import { consumerEvents, type ConsumerEvents, type ConsumerPayloads } from './consumer-events.ts';
 import { GroupRun } from './group-run.ts';
@@ -35,7 +35,7 @@ export class Consumer {
   readonly #settings: ClientSettings;
   readonly #logger: Logger;
   readonly #events: Events<ConsumerPayloads>;
-  readonly #link: Link;
+  readonly #client: ClientHandle;
   readonly #subscriptions = new Subscriptions();
   readonly #paused = new PausedPartitions();
   #run: GroupRun | undefined;
@@ -59,8 +59,8 @@ export class Consumer {
       wanted: () => (this.#subscriptions.hasPatterns ? undefined : this.#subscriptions.names),
       onJoined: () => this.#run?.onJoined(),
     });
-    const watchers = [group, networkWatcher('consumer', this.#events, settings.config.clientId)];
-    this.#link = new Link({ ...settings, logger: this.#logger }, watchers);
+    const watchers = [group, networkListener('consumer', this.#events, settings.config.clientId)];
+    this.#client = new ClientHandle({ ...settings, logger: this.#logger }, watchers);
   }
 
   /** Returns the logger with the `Consumer` namespace. */
@@ -73,14 +73,14 @@ export class Consumer {
    * @throws {KafkaJSSASLAuthenticationError} If authentication fails.
    */
   readonly connect = async (): Promise<void> => {
-    await this.#link.connect();
+    await this.#client.connect();
     this.#events.emit('consumer.connect', null);
   };
 
   /** Calls {@link stop}, then closes the connections. */
   readonly disconnect = async (): Promise<void> => {
     await this.stop();
-    await explaining(() => this.#link.disconnect());
+    await withKafkaJSErrors(() => this.#client.disconnect());
     this.#events.emit('consumer.disconnect', null);
   };
 
@@ -94,9 +94,9 @@ export class Consumer {
       throw new KafkaJSNonRetriableError('Cannot subscribe to topic while consumer is running');
     }
     this.#subscriptions.add(subscription);
-    const { cluster } = await this.#link.connect();
+    const { cluster } = await this.#client.connect();
     const create = this.#config.allowAutoTopicCreation ?? true;
-    await explaining(() => cluster.metadata.refresh(this.#subscriptions.names, { create }));
+    await withKafkaJSErrors(() => cluster.metadata.refresh(this.#subscriptions.names, { create }));
   };
 
   /**
@@ -111,7 +111,7 @@ export class Consumer {
     }
     // Assign this synchronously, so that `seek` and `pause` work before the connection is established.
     this.#run = new GroupRun({
-      connect: () => this.#link.connect(),
+      connect: () => this.#client.connect(),
       run,
       config: this.#config,
       subscriptions: this.#subscriptions,
@@ -201,14 +201,14 @@ export class Consumer {
   /** Returns the state and members of this consumer's group. */
   readonly describeGroup = async (): Promise<GroupDescription> => {
     const { groupId } = this.#config;
-    const { groups } = await describeGroups(await this.#link.connect(), [groupId]);
+    const { groups } = await describeGroups(await this.#client.connect(), [groupId]);
     return groups[0] as GroupDescription;
   };
 
   async #terminate(): Promise<void> {
     this.#run = undefined;
     this.#events.emit('consumer.stop', null);
-    await this.#link.disconnect();
+    await this.#client.disconnect();
     this.#events.emit('consumer.disconnect', null);
   }
 

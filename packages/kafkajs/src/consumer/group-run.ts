@@ -10,10 +10,10 @@ import { cooperativeSticky, type Consumer as ClientConsumer, type Kafka, type Of
 import { partitionIn } from '../check.ts';
 import { KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import type { Events } from '../events.ts';
-import { explained, explaining } from '../explain.ts';
 import type { Logger } from '../logger.ts';
 import type { Offsets } from '../producer/transaction.ts';
 import { retryOf, type RetryOptions } from '../settings.ts';
+import { toKafkaJSError, withKafkaJSErrors } from '../translate-error.ts';
 import { assignorsOf, PartitionAssigners } from './assigners.ts';
 import { BatchWork } from './batch-work.ts';
 import { kafkaBatch } from './batch.ts';
@@ -63,7 +63,7 @@ export class GroupRun {
       const kafka = await this.#options.connect();
       if (!this.#stopping.signal.aborted) await this.#join(kafka);
     } catch (error) {
-      await this.#crash(explained(error) as Error);
+      await this.#crash(toKafkaJSError(error) as Error);
     }
   }
 
@@ -92,7 +92,7 @@ export class GroupRun {
     const maxMessages = eachBatch === undefined ? undefined : Infinity;
     consumer
       .runBatches((batch) => this.#watched(batch, () => new BatchWork(host, batch).run()), { concurrency, maxMessages })
-      .catch((error: unknown) => this.#crash(explained(error) as Error))
+      .catch((error: unknown) => this.#crash(toKafkaJSError(error) as Error))
       .finally(this.#joined.resolve);
     await this.#joined.promise;
   }
@@ -100,7 +100,7 @@ export class GroupRun {
   async stop(): Promise<void> {
     clearTimeout(this.#restart);
     this.#stopping.abort();
-    await explaining(() => this.#consumer?.close());
+    await withKafkaJSErrors(() => this.#consumer?.close());
   }
 
   /** Seeks a partition. If it is not assigned yet, the seek applies once it is. */
@@ -129,7 +129,7 @@ export class GroupRun {
         return { topic, partition: partitionIn(partition), offset: Number(offset), metadata: metadata ?? undefined };
       });
     });
-    await explaining(() => this.#consumer?.commit(offsets));
+    await withKafkaJSErrors(() => this.#consumer?.commit(offsets));
   }
 
   /** The assigned partitions and their pause state. */

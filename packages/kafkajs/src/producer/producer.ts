@@ -1,15 +1,16 @@
 /** The kafkajs producer. It uses one client producer per `acks` value, and one more for transactions. */
-import type { Kafka, RecordMetadata as ClientRecordMetadata, Producer as ClientProducer, Topic } from '@tidelog/client';
+import type { Kafka, Producer as ClientProducer, RecordMetadata as ClientRecordMetadata, Topic } from '@tidelog/client';
+import { ClientHandle } from '../client-handle.ts';
+import { codecOf } from '../compression.ts';
 import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts';
 import { Events, type Listen } from '../events.ts';
-import { explaining } from '../explain.ts';
-import { codecOf } from '../compression.ts';
-import { Link } from '../link.ts';
 import type { Logger } from '../logger.ts';
-import { networkWatcher } from '../network-events.ts';
 import { partitionMetadata, type PartitionMetadata } from '../metadata.ts';
-import { patienceMs, type ClientSettings, type RetryOptions } from '../settings.ts';
+import { networkListener } from '../network-events.ts';
+import { totalBackoffMs, type ClientSettings, type RetryOptions } from '../settings.ts';
+import { withKafkaJSErrors } from '../translate-error.ts';
 import { Partitioners, type ICustomPartitioner } from './partitioners.ts';
+import { producerEvents, type ProducerEvents, type ProducerPayloads } from './producer-events.ts';
 import {
   checkTopicMessages,
   metadataOf,
@@ -19,7 +20,6 @@ import {
   type RecordMetadata,
   type TopicMessages,
 } from './record.ts';
-import { producerEvents, type ProducerEvents, type ProducerPayloads } from './producer-events.ts';
 import { openTransaction, type Transaction } from './transaction.ts';
 
 /** Options for `kafka.producer()`. */
@@ -83,7 +83,7 @@ export class Producer {
   readonly #deliveryTimeoutMs: number;
   readonly #logger: Logger;
   readonly #events: Events<ProducerPayloads>;
-  readonly #link: Link;
+  readonly #client: ClientHandle;
   readonly #partition: ReturnType<ICustomPartitioner>;
   readonly #metadata = new WeakMap<Topic, PartitionMetadata[]>();
   readonly #producers = new Map<string, ClientProducer>();
@@ -101,11 +101,11 @@ export class Producer {
     this.#config = config;
     this.#logger = settings.logger.namespace('Producer');
     this.#events = new Events(producerEvents, this.#logger);
-    const watcher = networkWatcher('producer', this.#events, settings.config.clientId);
-    this.#link = new Link({ ...settings, logger: this.#logger }, [watcher]);
+    const watcher = networkListener('producer', this.#events, settings.config.clientId);
+    this.#client = new ClientHandle({ ...settings, logger: this.#logger }, [watcher]);
     this.#partition = createPartitioner();
     const { requestTimeout = 30_000, retry: common } = settings.config;
-    this.#deliveryTimeoutMs = requestTimeout + patienceMs({ ...common, ...retry });
+    this.#deliveryTimeoutMs = requestTimeout + totalBackoffMs({ ...common, ...retry });
     this.on = this.#events.on;
   }
 
@@ -125,7 +125,7 @@ export class Producer {
    * @throws {KafkaJSSASLAuthenticationError} If authentication fails.
    */
   readonly connect = async (): Promise<void> => {
-    this.#kafka = await this.#link.connect();
+    this.#kafka = await this.#client.connect();
     this.#events.emit('producer.connect', null);
   };
 
@@ -136,7 +136,7 @@ export class Producer {
     try {
       // Sends that are waiting for topic metadata have not reached the client yet, so its flush would miss them.
       if (this.#lookups.size > 0) await Promise.allSettled(this.#lookups.values());
-      await explaining(() => this.#link.disconnect());
+      await withKafkaJSErrors(() => this.#client.disconnect());
     } finally {
       this.#kafka = undefined;
       this.#isDisconnecting = false;
@@ -241,7 +241,7 @@ export class Producer {
       const records = messages.map((message) => recordOf(message, this.#partitionFor(topic, partitions, message)));
       return metadataOf(records, await send(topic, records));
     });
-    return (await explaining(() => Promise.all(sent))).flat();
+    return (await withKafkaJSErrors(() => Promise.all(sent))).flat();
   }
 
   async #partitionsOf({ cluster }: Kafka, name: string): Promise<PartitionMetadata[]> {

@@ -1,7 +1,7 @@
 /** Converts between kafkajs messages and results and the client's records. */
 import type { PlainRecord, RecordMetadata as ClientRecordMetadata } from '@tidelog/client';
+import type { CompressionTypes } from '../enums.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import type { CompressionTypes } from '../numbers.ts';
 
 /** Message headers by name. An array holds the values of a repeated header. */
 export interface IHeaders {

@@ -2,7 +2,7 @@
 import type { Producer, Transaction as ClientTransaction } from '@tidelog/client';
 import { partitionIn } from '../check.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import { explained, explaining } from '../explain.ts';
+import { toKafkaJSError, withKafkaJSErrors } from '../translate-error.ts';
 import type { ProducerBatch, ProducerRecord, RecordMetadata } from './record.ts';
 
 /** An offset in one partition of a topic. */
@@ -66,13 +66,13 @@ export async function openTransaction(producer: Producer, send: SendIn): Promise
     begun.resolve(transaction);
     return ending.promise;
   });
-  ended.catch((error: unknown) => begun.reject(explained(error)));
+  ended.catch((error: unknown) => begun.reject(toKafkaJSError(error)));
   const transaction = await begun.promise;
 
   const whileActive = async <T>(run: () => Promise<T>): Promise<T> => {
     if (!isActive)
       throw new KafkaJSNonRetriableError('This transaction was already committed or aborted: begin a new one');
-    return await explaining(run);
+    return await withKafkaJSErrors(run);
   };
   // Track sends for `commit`. One that is waiting for topic metadata has not reached the client's transaction yet.
   const sending = new Set<Promise<unknown>>();

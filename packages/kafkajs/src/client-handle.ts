@@ -2,10 +2,10 @@
  * Owns the underlying client of a producer, consumer or admin client. `connect` creates it and `disconnect` closes it.
  */
 import { Kafka, type RequestListener } from '@tidelog/client';
-import { explaining } from './explain.ts';
-import { clientOptions, patienceMs, type ClientSettings } from './settings.ts';
+import { clientOptions, totalBackoffMs, type ClientSettings } from './settings.ts';
+import { withKafkaJSErrors } from './translate-error.ts';
 
-export class Link {
+export class ClientHandle {
   readonly #settings: ClientSettings;
   readonly #watchers: readonly RequestListener[];
   #kafka: Promise<Kafka> | undefined;
@@ -21,7 +21,7 @@ export class Link {
 
   /** Creates the client if needed, and resolves when a broker has responded. */
   connect(): Promise<Kafka> {
-    this.#kafka ??= explaining(() => this.#open()).catch((error: unknown) => {
+    this.#kafka ??= withKafkaJSErrors(() => this.#open()).catch((error: unknown) => {
       this.#kafka = undefined;
       throw error;
     });
@@ -42,7 +42,7 @@ export class Link {
     };
     const kafka = new Kafka({ ...(await clientOptions(this.#settings)), requestListener });
     try {
-      await kafka.cluster.connect({ timeoutMs: patienceMs({ ...config.retry, ...retry }) });
+      await kafka.cluster.connect({ timeoutMs: totalBackoffMs({ ...config.retry, ...retry }) });
       return kafka;
     } catch (error) {
       kafka.cluster.close();

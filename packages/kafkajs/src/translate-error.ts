@@ -25,7 +25,7 @@ const saslErrorCodes = new Set(['SASL_AUTHENTICATION_FAILED', 'UNSUPPORTED_SASL_
  * Translates an error. The client has already exhausted its retries, so a retriable failure is wrapped in
  * KafkaJSNumberOfRetriesExceeded. Application errors are returned unchanged.
  */
-export function explained(error: unknown): unknown {
+export function toKafkaJSError(error: unknown): unknown {
   if (!(error instanceof KafkaError)) return error;
   const last = failureOf(error);
   if (!(last instanceof KafkaJSProtocolError) || last instanceof KafkaJSSASLAuthenticationError) {
@@ -63,11 +63,11 @@ export function protocolError(code: number, message: string, retriable = isRetri
 }
 
 /** Runs a client operation and translates its error. */
-export async function explaining<T>(run: () => T | Promise<T>): Promise<T> {
+export async function withKafkaJSErrors<T>(run: () => T | Promise<T>): Promise<T> {
   try {
     return await run();
   } catch (error) {
-    throw explained(error);
+    throw toKafkaJSError(error);
   }
 }
 
