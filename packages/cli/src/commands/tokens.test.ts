@@ -43,9 +43,7 @@ test('a client can authenticate with a delegation token until the token is expir
 
   expect(await run(bob, addTokens, 'tokens', 'list')).toContain(hmac);
   expect(await run(bob, addTokens, 'tokens', 'renew', hmac)).toContain('The token is valid until');
-  await expect(run(admin, addTokens, 'tokens', 'expire', hmac)).rejects.toThrow(
-    'owner or one of its renewers',
-  );
+  await expect(run(admin, addTokens, 'tokens', 'expire', hmac)).rejects.toThrow('owner or one of its renewers');
   expect(await run(alice, addTokens, 'tokens', 'expire', '--hmac', hmac)).toBe('The token has been expired.');
   await expect(run(job, addUsers, 'users', 'list')).rejects.toMatchObject({ code: 'SASL_AUTHENTICATION_FAILED' });
 });

@@ -132,7 +132,7 @@ test.each(['run', 'runBatches'] as const)('%s ignores a handler error for a lost
   await consumer.close();
 });
 
-test.each([undefined, 'anew'])('from latest reads a recreated topic from its start: group %s', async (group) => {
+test.each([undefined, 'recreated'])('from latest reads a recreated topic from its start: group %s', async (group) => {
   const { kafka } = shared;
   const topic = `latest-${group}`;
   await kafka.admin.createTopics({ [topic]: {} });

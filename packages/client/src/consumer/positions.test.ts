@@ -49,10 +49,10 @@ test('validates a position against the new leader if the old leader fails meanwh
 
 test('stale metadata for a recreated topic does not reset the position in the new topic', () => {
   const { cluster } = shared.kafka;
-  const buffer = new PartitionBuffer(topic('anew', { value: string }), 0, 0);
+  const buffer = new PartitionBuffer(topic('recreated', { value: string }), 0, 0);
   const positions = positionsIn(cluster);
   const applyMetadata = (topicId: string): number | undefined => {
-    const response = { errorCode: 0, name: 'anew', topicId, isInternal: false, partitions: [] };
+    const response = { errorCode: 0, name: 'recreated', topicId, isInternal: false, partitions: [] };
     cluster.metadata.image.update({ clusterId: null, controllerId: 1, brokers: [], topics: [response] });
     positions.renew([buffer]);
     return buffer.position;

@@ -184,15 +184,15 @@ test('an invalid record fails without affecting the other records in its batch',
 
 test('with acks=0, closing the client does not drop data still buffered in the socket', async () => {
   await using reader = new Kafka(servers.bootstrap);
-  await reader.admin.createTopics({ withoutReceipt: { partitions: 1, replicationFactor: 1 } });
+  await reader.admin.createTopics({ unacked: { partitions: 1, replicationFactor: 1 } });
   const kafka = new Kafka(servers.bootstrap);
   const producer = kafka.producer({ acks: 0 });
   const value = 'x'.repeat(900_000);
   // More data than the socket buffers can hold.
-  const sent = Array.from({ length: 40 }, () => producer.send('unheard', { value }));
+  const sent = Array.from({ length: 40 }, () => producer.send('unacked', { value }));
   await Promise.all(sent);
   await kafka.close();
-  const end = async (): Promise<unknown> => (await reader.admin.listOffsets({ withoutReceipt: 'latest' }))['unheard'];
+  const end = async (): Promise<unknown> => (await reader.admin.listOffsets({ unacked: 'latest' }))['unacked'];
   await expect.poll(end).toEqual({ 0: 40 });
 });
 

@@ -167,16 +167,16 @@ function faultyCluster(): FaultyCluster {
 
 test('transform writes each record exactly once when a commit response is lost', async () => {
   await using kafka = new Kafka(servers.bootstrap);
-  await kafka.admin.createTopics({ published: {}, copied: {} });
+  await kafka.admin.createTopics({ source: {}, copied: {} });
   const values = Array.from({ length: 60 }, (_, i) => String(i).padStart(2, '0'));
   await kafka.producer().send(
-    'heard',
+    'source',
     values.map((value) => ({ value })),
   );
   await using cluster = faultyCluster();
   cluster.dropResponses = 2;
   await using producer = new Producer(cluster, { transactionalId: 'deaf' });
-  await using consumer = new Consumer(cluster, { group: 'deaf', topics: ['heard'], stopAtEnd: true }, () => undefined);
+  await using consumer = new Consumer(cluster, { group: 'deaf', topics: ['source'], stopAtEnd: true }, () => undefined);
   const copy = (batch: Iterable<Message>, transaction: Transaction): void => {
     for (const { value } of batch) void transaction.send('copied', { value });
   };
