@@ -1,4 +1,4 @@
-/** Whole nodes whose wall clocks jump, some of them or all. */
+/** Tests a running cluster in which the wall clocks of some or all nodes jump. */
 import { SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { pickSettings, withoutAdditions } from './cluster/settings.ts';
@@ -6,7 +6,7 @@ import { SimCluster, type LogLine } from './cluster/sim-cluster.ts';
 
 const weekMs = 7 * 86_400_000;
 
-test('two of three nodes whose clocks jump do not confirm each other; with the third all believe it', async () => {
+test('a wall clock jump is confirmed only after the clocks of all three nodes have jumped', async () => {
   const random = new SeededRandom(1);
   const picked = { ...pickSettings(random), ...withoutAdditions };
   const overrides = { ...picked.overrides, 'log.retention.check.interval.ms': '1000' };
@@ -21,7 +21,7 @@ test('two of three nodes whose clocks jump do not confirm each other; with the t
   };
   for (const node of cluster.nodes) node.start();
   await cluster.runUntil(() => false, 10_000);
-  // The active controller is in one of these pairs at least.
+  // The clocks of nodes 1 and 2 agree first, then those of 2 and 3.
   await jump([1, 2], weekMs);
   await jump([1], -weekMs);
   await jump([3], weekMs);

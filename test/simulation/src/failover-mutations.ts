@@ -1,4 +1,4 @@
-/** Bugs that Tidelog had where leaders change and logs are cut or recovered, each with the fault that shows it. */
+/** Mutations that reintroduce past bugs in failover, truncation and log recovery, each with a staged fault. */
 import type { Replica } from '@tidelog/broker';
 import { must } from '@tidelog/core';
 import { Checkpoints, LogOfflineError, LogRecovery, LogState, LogSyncer, Producers } from '@tidelog/log';
@@ -15,7 +15,9 @@ import {
 } from './faults/failover-faults.ts';
 import { onceSeen, redefine, together, wrap, type Mutation } from './mutating.ts';
 
-/** What staged faults expect: no segment rolls, and no leader or ISR changes, unless they bring it about. */
+/**
+ * Returns the settings that staged faults require: segments, leaders and ISRs change only when the fault changes them.
+ */
 function staged({ overrides, ...own }: Partial<ClusterSettings> = {}): Mutation['settings'] {
   return (picked) => ({
     ...picked,
@@ -32,7 +34,7 @@ function staged({ overrides, ...own }: Partial<ClusterSettings> = {}): Mutation[
 }
 
 const producersReadLate: Mutation = {
-  name: 'a log that was cut takes batches while it reads its producers again',
+  name: 'a truncated log accepts batches while it reloads its producer state',
   breaks: ['duplicate'],
   faults: [electionAfterCut],
   settings: staged(),
@@ -45,7 +47,7 @@ const producersReadLate: Mutation = {
           this.clear();
         };
       }),
-      // The truncation asks first, and begins to read. Appends are not told.
+      // Only the first caller, the truncation, sees that the state is lost and reloads it. Appends do not wait.
       redefine(Producers.prototype, 'isLost', function isLost() {
         return emptied.delete(this);
       }),
@@ -54,7 +56,7 @@ const producersReadLate: Mutation = {
 };
 
 const answerMakesIsr: Mutation = {
-  name: 'the answer to AlterPartition shrinks the ISR before a raised min.insync.replicas is read',
+  name: 'an AlterPartition response shrinks the ISR before the leader reads an increased min.insync.replicas',
   breaks: ['leader completeness'],
   faults: [raiseUnknownToLeader],
   settings: staged({ minInsyncReplicas: 1, overrides: { 'replica.lag.time.max.ms': '1500' } }),
@@ -73,9 +75,9 @@ const answerMakesIsr: Mutation = {
     }),
 };
 
-/** No follower can reach the start of the epoch and join, and without one nothing is appended. */
+/** No follower can reach the epoch's start offset and join the ISR, and without one the leader accepts no appends. */
 const epochBeyondEnd: Mutation = {
-  name: 'a leadership begins behind appends that were lost',
+  name: 'a leader epoch starts after appends that failed',
   breaks: ['liveness'],
   faults: [fullDiskOfNewLeader],
   settings: staged(),
@@ -90,8 +92,8 @@ const epochBeyondEnd: Mutation = {
 };
 
 const staleEpochs: Mutation = {
-  name: 'an epoch that was cut off survives a power loss',
-  breaks: ['epochs differ from batches'],
+  name: 'a truncated leader epoch reappears after a power loss',
+  breaks: ['epoch checkpoint differs from batches'],
   faults: [powerLossAfterCut],
   settings: staged(),
   apply: () =>
@@ -109,7 +111,7 @@ const staleEpochs: Mutation = {
 };
 
 const shortLogOpened: Mutation = {
-  name: 'a log that ends below its recovery point opens as if it were whole',
+  name: 'a log that ends below its recovery point opens without an error',
   breaks: ['leader completeness', 'committed record lost'],
   faults: [shortenedSegment],
   settings: staged({ replicationFactor: 1, minInsyncReplicas: 1, flushBeforeAck: true }),
@@ -123,9 +125,9 @@ const shortLogOpened: Mutation = {
 };
 
 const cutWithoutCheckpoint: Mutation = {
-  name: 'a log is cut although its lowered recovery point could not be written',
-  // The old records are there again, under the epochs of the new ones.
-  breaks: ['epochs differ from batches', 'replicas differ'],
+  name: 'a log is truncated although its lowered recovery point could not be written',
+  // The truncated records reappear under the leader epochs of the records that replaced them.
+  breaks: ['epoch checkpoint differs from batches', 'replicas differ'],
   faults: [syncErrorAtCut],
   settings: staged(),
   apply: () =>
@@ -135,7 +137,7 @@ const cutWithoutCheckpoint: Mutation = {
           return original.call(this, directory).catch(() => undefined);
         };
       }),
-      // The sync of the snapshot behind a cut would fail too, and stop the log in time.
+      // Otherwise syncing the producer snapshot after the truncation would also fail and take the log offline in time.
       wrap(LogSyncer.prototype, 'saveProducers', () => () => undefined),
     ),
 };
@@ -153,7 +155,9 @@ function wrapStep(cluster: SimCluster, wrapped: (original: Step) => Step): () =>
 
 type Recover = (instead?: LogRecovery) => Promise<number>;
 
-/** A recovery keeps its log to itself: it is the one whose segments were opened just before. */
+/**
+ * Wraps log recovery. `LogRecovery` keeps its log private, so this uses the log that most recently opened a segment.
+ */
 function wrapRecovery(around: (state: LogState, recover: Recover) => Promise<number>): () => void {
   const last: { state?: LogState } = {};
   return together(

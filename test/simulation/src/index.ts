@@ -1,4 +1,4 @@
-/** The deterministic simulator: production nodes under virtual time, with faults and an oracle. */
+/** The deterministic simulator: runs production nodes in virtual time, injects faults and checks invariants. */
 export { runSeed, type RunOptions, type RunResult } from './run-seed.ts';
 export type { Mutation } from './mutating.ts';
 export { mutations } from './mutations.ts';

@@ -1,4 +1,4 @@
-/** Bugs that show when a machine's clock or files are wrong, or topics are reconfigured, put in on purpose. */
+/** Mutations that are exposed by wrong clocks, corrupt files or topic reconfiguration. */
 import { Replicas } from '@tidelog/broker';
 import { AgingTime, CheckedBytes, PartitionLog } from '@tidelog/log';
 import { largeChange } from './faults/churn-faults.ts';
@@ -7,7 +7,7 @@ import { faultsNamed, redefine, together, wrap, type Mutation } from './mutating
 const settings: Mutation['settings'] = (picked) => ({ ...picked, brokers: 3, machineFaults: true });
 
 const dateBelieved: Mutation = {
-  name: 'records grow old by a wall clock that has jumped by days',
+  name: 'retention trusts a wall clock that has jumped by days',
   breaks: ['leader completeness', 'acknowledged record lost', 'committed record lost', 'served before commit'],
   faults: faultsNamed('wrong date'),
   settings,
@@ -15,12 +15,12 @@ const dateBelieved: Mutation = {
 };
 
 const cleanStopTrusted: Mutation = {
-  name: 'what was there before a clean stop is served unchecked',
+  name: 'segments are served without CRC checks after a clean shutdown',
   shownBy: 2,
-  // Or nobody ever finds it.
+  // The liveness check fails if the corruption is never detected.
   breaks: ['corrupt record served', 'liveness'],
-  faults: faultsNamed('damage at rest'),
-  // Read from the replica in one's rack, the damaged one need not lead.
+  faults: faultsNamed('corruption at rest'),
+  // With follower fetching, consumers can read the corrupt replica even if it is not the leader.
   settings: (picked) => ({ ...settings(picked), racks: 3 }),
   apply: () =>
     together(
@@ -30,9 +30,9 @@ const cleanStopTrusted: Mutation = {
 };
 
 const syncAwaited: Mutation = {
-  name: 'who waits for a sync hears of nothing when flush.before.ack is switched off',
+  name: 'appends that wait for a sync never complete after flush.before.ack is disabled',
   breaks: ['liveness'],
-  faults: faultsNamed('flush switch', 'slow disk'),
+  faults: faultsNamed('flush.before.ack change', 'slow disk'),
   settings: (picked) => ({ ...settings(picked), flushBeforeAck: false }),
   apply: () =>
     wrap(PartitionLog.prototype, 'reconfigure', (original) => {
@@ -46,8 +46,8 @@ const syncAwaited: Mutation = {
 };
 
 const foundByName: Mutation = {
-  name: 'a name means the replica of a deleted topic as long as that is there',
-  breaks: ['acknowledged elsewhere'],
+  name: 'a topic name resolves to the replica of a deleted topic until that replica is removed',
+  breaks: ['acknowledged by the wrong log'],
   faults: [largeChange],
   settings: (picked) => ({ ...picked, brokers: 3, partitions: 1, churn: true, flushBeforeAck: false }),
   apply: () =>

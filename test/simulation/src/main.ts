@@ -1,6 +1,6 @@
 /**
- * `npm run simulate`: runs seeds, each twice, and compares the trace hashes. The first failure prints the seed, what
- * was violated and the command that replays it, and ends with exit code 1. `--help` has examples.
+ * The entry point of `npm run simulate`. Runs each seed twice and compares the trace hashes. On the first failure it
+ * prints the seed, the violated invariant and the replay command, and exits with code 1. See `--help` for examples.
  */
 import { readFlags } from '@tidelog/harness';
 import type { ClusterSettings } from './cluster/settings.ts';
@@ -62,7 +62,7 @@ async function runTwice(seed: number): Promise<RunResult> {
   const again = await runSeed(options);
   if (again.traceHash === result.traceHash) return result;
   const [one, other] = [result, again].map(({ traceHash, events }) => `${traceHash} after ${events} events`);
-  const message = `two runs differ: ${one}, ${other}`;
+  const message = `two runs of the seed produced different traces: ${one}, ${other}`;
   return { ...result, violation: new Error(message) };
 }
 
@@ -78,7 +78,8 @@ function faultsOf(names: string | undefined): readonly Fault[] | undefined {
   if (names === undefined) return undefined;
   return names.split(',').map((name) => {
     const found = allFaults.find((fault) => fault.name === name.trim());
-    if (found === undefined) throw new Error(`no fault "${name}"; one of: ${allFaults.map((f) => f.name).join(', ')}`);
+    if (found === undefined)
+      throw new Error(`unknown fault "${name}"; expected one of: ${allFaults.map((f) => f.name).join(', ')}`);
     return found;
   });
 }
@@ -86,7 +87,8 @@ function faultsOf(names: string | undefined): readonly Fault[] | undefined {
 function mutationOf(name: string | undefined): Mutation | undefined {
   if (name === undefined) return undefined;
   const found = mutations.find((mutation) => mutation.name.includes(name));
-  if (found === undefined) throw new Error(`no mutation "${name}"; one of: ${mutations.map((m) => m.name).join(', ')}`);
+  if (found === undefined)
+    throw new Error(`unknown mutation "${name}"; expected one of: ${mutations.map((m) => m.name).join(', ')}`);
   return found;
 }
 
@@ -122,14 +124,14 @@ function freshSeed(): number {
 
 function help(): string {
   return [
-    'npm run simulate                                one seed, a random one',
-    'npm run simulate -- --seed 7 --verbose          this one, with the log lines of all nodes (--debug: all lines)',
-    'npm run simulate -- --seeds 50                  fifty seeds from a random one on',
-    'npm run simulate -- --minutes 8 --keep          fresh seeds for so long, also after a failure',
-    'npm run simulate -- --once                      without the second run that must give the same trace',
-    "npm run simulate -- --mutation 'name'           with a known mistake built in, which must be found",
+    'npm run simulate                           run one random seed',
+    'npm run simulate -- --seed 7 --verbose     run seed 7 and print the node logs (--debug adds debug lines)',
+    'npm run simulate -- --seeds 50             run 50 consecutive seeds, starting at a random one',
+    'npm run simulate -- --minutes 8 --keep     run seeds for 8 minutes and continue after failures',
+    'npm run simulate -- --once                 skip the second run that checks determinism',
+    "npm run simulate -- --mutation 'name'      inject a known bug, which the simulator should detect",
     '',
-    'To make a failure smaller:',
+    'To reduce a failing run:',
     "  --faults 'kill,pause' --fault-seconds 20 --settings '{\"partitions\":1}'",
     '',
     `Faults: ${allFaults.map(({ name }) => name).join(', ')}`,

@@ -1,4 +1,4 @@
-/** What a mutation is, and the ways to put one into production classes and to take it out again. */
+/** The `Mutation` type, and helpers that patch production classes and restore them afterward. */
 import type { Replica } from '@tidelog/broker';
 import type { ClusterSettings } from './cluster/settings.ts';
 import type { SimCluster } from './cluster/sim-cluster.ts';
@@ -7,16 +7,18 @@ import { allFaults } from './faults/nemesis.ts';
 
 export interface Mutation {
   readonly name: string;
-  /** The invariants that it breaks; a violation of another one does not count. */
+  /** The invariants that the mutation is expected to violate. Other violations do not count as detecting it. */
   readonly breaks: readonly string[];
-  /** The first seed that shows it today, if that is not 1. */
+  /** The first seed that currently detects the mutation. Defaults to 1. */
   readonly shownBy?: number;
-  /** It takes too long for every `npm test`: `npm run simulate -- --mutation 'its name' --seeds 25 --once`. */
+  /**
+   * True if it is too slow for `npm test`. Run it with `npm run simulate -- --mutation 'its name' --seeds 25 --once`.
+   */
   readonly byHand?: boolean;
-  /** The faults that bring it out. */
+  /** The faults that expose the bug. */
   readonly faults: readonly Fault[];
   readonly settings: (settings: ClusterSettings) => ClusterSettings;
-  /** Puts the bug in; what comes back takes it out. */
+  /** Injects the bug and returns a function that removes it. */
   readonly apply: (cluster: SimCluster) => () => void;
 }
 
@@ -24,12 +26,12 @@ export function faultsNamed(...names: readonly string[]): Fault[] {
   return allFaults.filter(({ name }) => names.includes(name));
 }
 
-/** Takes several changes out as one. */
+/** Combines several undo functions into one. */
 export function together(...undos: readonly (() => void)[]): () => void {
   return () => undos.forEach((undo) => undo());
 }
 
-/** Wraps a method of a class; what comes back unwraps it. */
+/** Wraps a method of a class and returns a function that restores the original. */
 export function wrap<T extends object, K extends keyof T>(
   prototype: T,
   name: K,
@@ -40,7 +42,7 @@ export function wrap<T extends object, K extends keyof T>(
   return () => void (prototype[name] = original);
 }
 
-/** The same for a getter. */
+/** Replaces a getter and returns a function that restores the original. */
 export function redefine<T extends object, K extends keyof T>(
   prototype: T,
   name: K,
@@ -54,12 +56,14 @@ export function redefine<T extends object, K extends keyof T>(
   };
 }
 
-/** Of all objects of one's class. */
+/** Replaces a getter for all instances of the object's class. */
 export function replaceGetter<T extends object, K extends keyof T>(of: T, name: K, get: (this: T) => T[K]): () => void {
   return redefine(Object.getPrototypeOf(of) as T, name, get);
 }
 
-/** Production classes are reached through the first object of theirs that a node makes. */
+/**
+ * Polls the replicas until `find` returns an object, then calls `mutate` with it. Gives access to unexported classes.
+ */
 export function onceSeen<T>(
   cluster: SimCluster,
   find: (replica: Replica) => T | undefined,

@@ -1,6 +1,6 @@
 /**
- * Bugs put in on purpose, to show that the simulator would find them, and call them by their name. They are injected
- * here, through the simulated disk or a wrapped method of a production class: production code has no switch for them.
+ * Mutations are bugs injected on purpose, to show that the simulator detects them and reports the right invariant. They
+ * work through the simulated disk or by wrapping methods, so production code needs no hooks for them.
  */
 import type { Replica } from '@tidelog/broker';
 import { LogStore } from '@tidelog/log';
@@ -11,14 +11,14 @@ import { faultsNamed, onceSeen, redefine, replaceGetter, type Mutation } from '.
 import { transactionMutations } from './transactions/transaction-mutations.ts';
 import { voterMutations } from './voter-mutations.ts';
 
-/** The ways in which it shows that committed records are gone; which one comes first is chance. */
+/** The invariants that detect the loss of committed records. Which one fails first depends on the seed. */
 const losses = ['leader completeness', 'acknowledged record lost', 'inconsistent offset', 'committed record lost'];
 
-/** A leader acknowledges alone, while everybody else relies on two in-sync replicas. */
+/** The leader acknowledges writes with an ISR of one, while the rest of the cluster relies on two in-sync replicas. */
 const minInsyncIgnored: Mutation = {
   name: 'min.insync.replicas is ignored',
   breaks: ['committed before replicated', 'acknowledged before commit', 'served before commit', ...losses],
-  faults: faultsNamed('kill', 'isolation', 'cut between two', 'pause', 'death of a lone leader'),
+  faults: faultsNamed('kill', 'isolation', 'partition between two nodes', 'pause', 'kill of the only ISR member'),
   settings: (settings) => ({
     ...settings,
     brokers: 3,
@@ -36,7 +36,9 @@ const minInsyncIgnored: Mutation = {
     ),
 };
 
-/** With three in sync it goes well as long as nobody looks: min.insync.replicas have every record. */
+/**
+ * With three ISR members, clients cannot observe this bug, because min.insync.replicas replicas still have each record.
+ */
 const followerIgnored: Mutation = {
   name: 'the high watermark does not wait for one of two in-sync followers',
   breaks: ['committed before replicated'],
@@ -47,7 +49,7 @@ const followerIgnored: Mutation = {
 
 type Leadership = NonNullable<Replica['core']['leader']>;
 
-/** A fetch of one follower counts for all of them. */
+/** Makes the leader count one follower's fetch offset for all followers. */
 function takeOneForAnother(leader: Leadership): () => void {
   const prototype = Object.getPrototypeOf(leader) as Pick<Leadership, 'onFetched'>;
   const original = prototype.onFetched;
@@ -62,12 +64,12 @@ function takeOneForAnother(leader: Leadership): () => void {
   };
 }
 
-/** A broker claims to have stopped cleanly, and what has lost its records stays in sync or eligible (KIP-966). */
+/** Brokers always report a clean shutdown, so a replica that lost records stays in the ISR or ELR (KIP-966). */
 const everyStopClean: Mutation = {
-  name: 'every stop counts as a clean one',
+  name: 'every shutdown is reported as clean',
   shownBy: 8,
   breaks: ['committed before replicated', ...losses],
-  faults: faultsNamed('last replica standing', 'loss of a lone leader', 'power loss', 'replaced disk'),
+  faults: faultsNamed('last replica standing', 'data loss on the only ISR member', 'power loss', 'replaced disk'),
   settings: (settings) => ({ ...settings, brokers: 3, flushBeforeAck: false, lossesByPartition: true }),
   apply: ({ views, scheduler }) => {
     const { prototype } = LogStore;
@@ -75,11 +77,11 @@ const everyStopClean: Mutation = {
   },
 };
 
-/** The vote is visible to the process and gone after a power loss. */
+/** The process can read the vote that it wrote, but a power loss discards it. */
 const voteNotSynced: Mutation = {
   name: 'the vote is not synced',
   breaks: ['vote forgotten', 'epoch forgotten', 'election safety'],
-  faults: faultsNamed('isolation', 'power loss', 'power loss everywhere', 'power loss in an election'),
+  faults: faultsNamed('isolation', 'power loss', 'cluster-wide power loss', 'power loss during an election'),
   settings: (settings) => ({ ...settings, flushBeforeAck: true }),
   apply: ({ nodes }) => {
     for (const { volumes } of nodes) for (const { faults } of volumes) faults.unsyncedReplacement = /quorum-state$/;
@@ -87,7 +89,7 @@ const voteNotSynced: Mutation = {
   },
 };
 
-/** A leader serves what no other has, and says that it is committed. */
+/** The leader reports its log end offset as the high watermark and serves unreplicated records. */
 const logEndServed: Mutation = {
   name: 'consumers are served up to the end of the log',
   breaks: ['served before commit'],
@@ -105,16 +107,16 @@ const logEndServed: Mutation = {
     ),
 };
 
-/** A follower takes for committed what it has, and says so. */
+/** A follower uses its log end offset as the high watermark. */
 const followersLogEndServed: Mutation = {
-  name: 'followers serve what their leader has not committed',
+  name: 'followers serve records that the leader has not committed',
   breaks: ['served before commit'],
   faults: faultsNamed('slow and lossy link'),
   settings: (settings) => ({ ...settings, racks: 3 }),
   apply: (cluster) => onceSeen(cluster, (replica) => replica, followLogEnd),
 };
 
-/** Wraps the class of all replicas. */
+/** Patches the `Replica` class, which affects all replicas. */
 function followLogEnd(replica: Replica): () => void {
   const prototype = Object.getPrototypeOf(replica) as Pick<Replica, 'followLeader'>;
   const original = prototype.followLeader;
@@ -126,16 +128,16 @@ function followLogEnd(replica: Replica): () => void {
   };
 }
 
-/** Before KIP-101: whoever begins to follow cuts its log to its own high watermark. */
+/** The behavior before KIP-101: a replica truncates to its own high watermark when it becomes a follower. */
 const truncationByHighWatermark: Mutation = {
   name: 'followers truncate to the high watermark',
   breaks: losses,
-  faults: faultsNamed('kill', 'isolation', 'preferred election', 'pause', 'death of a new leader'),
+  faults: faultsNamed('kill', 'isolation', 'preferred election', 'pause', 'kill of a new leader'),
   settings: (settings) => ({ ...settings, brokers: 3 }),
   apply: (cluster) => onceSeen(cluster, (replica) => replica, cutAtHighWatermark),
 };
 
-/** Wraps the class of all replicas. */
+/** Patches the `Replica` class, which affects all replicas. */
 function cutAtHighWatermark(replica: Replica): () => void {
   const prototype = Object.getPrototypeOf(replica) as Pick<Replica, 'assign'>;
   const original = prototype.assign;

@@ -1,19 +1,19 @@
-/** Seeds that once failed, with what they found. They run in the tests and stay for good. */
+/** Seeds that exposed a bug in the past. `npm test` replays them. */
 import { withoutAdditions, type ClusterSettings } from './cluster/settings.ts';
 import seeds from './seeds.json' with { type: 'json' };
 
 export interface RegressionSeed {
   readonly seed: number;
-  /** How long faults last in the run. */
+  /** The duration of the safety phase, in virtual seconds. */
   readonly faultSeconds: number;
   readonly found: string;
-  /** The additions (`withoutAdditions`) that the run had, as the seed chose them; it is replayed without the others. */
+  /** The optional features (keys of `withoutOptionalFeatures`) that the seed may choose. All others are disabled. */
   readonly with?: readonly string[];
 }
 
 export const regressionSeeds: readonly RegressionSeed[] = seeds;
 
-/** What it must not choose by itself. */
+/** Returns the setting overrides that disable the optional features which the seed does not list. */
 export function settingsOf({ with: kept = [] }: RegressionSeed): Partial<ClusterSettings> {
   return Object.fromEntries(Object.entries(withoutAdditions).filter(([name]) => !kept.includes(name)));
 }

@@ -1,8 +1,8 @@
 /**
- * One seed, from nothing to a verdict. Everything that happens derives from the seed.
+ * Runs one seed and returns the result. The seed determines every event.
  *
- *   start ─▶ topics ─▶ load and faults (safety phase) ─▶ heal ─▶ everything makes progress (liveness phase) ─▶ rest ─▶
- *   all logs are read and compared with what the clients were promised
+ *   start ─▶ create topics ─▶ load and faults (safety phase) ─▶ heal ─▶ require progress (liveness phase) ─▶
+ *   compare all logs with what the clients observed
  */
 import { SeededRandom } from '@tidelog/core';
 import { pickSettings, withoutAdditions, type ClusterSettings } from './cluster/settings.ts';
@@ -31,9 +31,9 @@ import { Workload } from './workload/workload.ts';
 
 export interface RunOptions {
   readonly seed: number;
-  /** How long faults last, in virtual time; default: the seed's choice, one to three minutes. */
+  /** The duration of the safety phase in virtual milliseconds. By default the seed chooses one to three minutes. */
   readonly faultMs?: number | undefined;
-  /** Only these faults. */
+  /** The faults to inject. By default the seed chooses them. */
   readonly faults?: readonly Fault[] | undefined;
   readonly mutation?: Mutation | undefined;
   readonly settings?: Partial<ClusterSettings> | undefined;
@@ -43,7 +43,7 @@ export interface RunOptions {
 export interface RunResult {
   readonly seed: number;
   readonly violation: Error | undefined;
-  /** What the nodes thought when it happened. */
+  /** A description of the nodes and clients at the time of the violation. */
   readonly state: string;
   readonly traceHash: string;
   readonly virtualMs: number;
@@ -59,14 +59,14 @@ const lookEveryMs = 50;
 const startWithinMs = 60_000;
 const progressWithinMs = 120_000;
 const restWithinMs = 120_000;
-/** A fetch whose answer was lost is given up by then: before, its reader may not know that there is more. */
+/** The time after which a client abandons a fetch whose response was lost. Until then its reported lag may be stale. */
 const lostFetchMs = 31_000;
 
 export async function runSeed(options: RunOptions): Promise<RunResult> {
   const startedAt = performance.now();
   const random = new SeededRandom(options.seed);
   const picked = { ...pickSettings(random.fork()), ...options.settings };
-  // A mutation says itself what it takes to find it.
+  // A mutation chooses the optional features that it needs.
   const settings = options.mutation?.settings({ ...picked, ...withoutAdditions }) ?? picked;
   const cluster = new SimCluster({ random: random.fork(), settings, onLine: options.onLine ?? (() => undefined) });
   const workload = new Workload(cluster, random.fork());
@@ -137,15 +137,15 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
     cluster.views.look();
   });
   for (const node of cluster.nodes) node.start();
-  await must(cluster, 'the cluster starts and creates topics', workload.createTopics(), startWithinMs);
-  await must(cluster, 'the topic of the groups is created', groups.createTopics(), startWithinMs);
-  await must(cluster, 'the topics of transactions are created', transactions.createTopics(), startWithinMs);
+  await must(cluster, 'the cluster starts and creates the topics', workload.createTopics(), startWithinMs);
+  await must(cluster, "the consumer groups' topics are created", groups.createTopics(), startWithinMs);
+  await must(cluster, 'the transactional topics are created', transactions.createTopics(), startWithinMs);
   workload.start();
   groups.start();
   transactions.start();
   for (const nemesis of nemeses) nemesis.start();
   await cluster.runUntil(() => false, faultMs);
-  cluster.note('faults end, everything heals');
+  cluster.note('the safety phase ends; healing all faults');
   for (const nemesis of nemeses) nemesis.heal();
   groups.heal();
   transactions.heal();
@@ -153,25 +153,30 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
     for (const node of cluster.nodes) node.start();
     workload.admin.electUnclean(cluster.views.emptyWithoutLeader());
   });
-  await must(cluster, 'every producer gets an acknowledgement', workload.progress(), progressWithinMs);
+  await must(cluster, 'every producer gets an acknowledgment', workload.progress(), progressWithinMs);
   await must(cluster, 'every writer commits transactions', transactions.progress(), progressWithinMs);
   await must(cluster, 'every partition has one owner in every group', () => groups.allShared(), progressWithinMs);
   for (const clients of [workload, groups, transactions]) clients.stopProducing();
   const allAcknowledged = (): boolean => workload.allAcknowledged() && groups.allAcknowledged();
   await must(cluster, 'every record sent is acknowledged', allAcknowledged, restWithinMs);
-  await must(cluster, 'what is damaged is fetched anew', () => cluster.rot === undefined, restWithinMs);
-  // A node that was stopping when the faults ended is damaged after that.
+  await must(cluster, 'corrupt replicas are rebuilt', () => cluster.rot === undefined, restWithinMs);
+  // A node that was still stopping at the end of the safety phase may be corrupted later.
   const isWhole = (): boolean => inSyncEverywhere(cluster) && cluster.rot === undefined;
   await must(cluster, 'every replica is in sync', isWhole, restWithinMs);
   await must(cluster, 'every controller is a voter', () => votersAreWhole(cluster), restWithinMs);
-  await must(cluster, 'consumers read everything', () => workload.allRead(), restWithinMs);
+  await must(cluster, 'the consumers reach the end of the log', () => workload.allRead(), restWithinMs);
   await must(cluster, 'every record is delivered to every group', () => groups.allDelivered(), restWithinMs);
   if (transactions.isPresent) await cluster.runUntil(() => false, lostFetchMs);
-  await must(cluster, 'all is read, copied and handled', () => transactions.allAtRest(), restWithinMs);
-  await must(cluster, 'every group comes to rest', () => groups.allAtRest(), restWithinMs);
-  // What followers have not been told yet: the last high watermark.
+  await must(
+    cluster,
+    'all transactional records are read, copied and processed',
+    () => transactions.allAtRest(),
+    restWithinMs,
+  );
+  await must(cluster, 'every group becomes stable', () => groups.allAtRest(), restWithinMs);
+  // This wait also lets the followers learn the final high watermark.
   const isUpset = await cluster.runUntil(() => !groups.allOwned(), 2000);
-  if (isUpset) throw new Violation('a group at rest rebalances', groups.describe());
+  if (isUpset) throw new Violation('stable group rebalanced', groups.describe());
   if (cluster.violation !== undefined) return;
   await workload.check();
   await checkLogs(cluster, new Map([...workload.histories, ...groups.histories]));
@@ -181,13 +186,13 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
 
 async function must(cluster: SimCluster, what: string, condition: () => boolean, withinMs: number): Promise<void> {
   if (cluster.violation !== undefined) return;
-  cluster.note(`waiting: ${what}`);
+  cluster.note(`waiting until ${what}`);
   if ((await cluster.runUntil(condition, withinMs)) || cluster.violation !== undefined) return;
-  throw new Violation('liveness', `not within ${withinMs / 1000} s of virtual time: ${what}`);
+  throw new Violation('liveness', `timed out after ${withinMs / 1000} virtual seconds waiting until ${what}`);
 }
 
 function repeat(cluster: SimCluster, run: () => void): void {
-  cluster.scheduler.after(lookEveryMs, undefined, 'look', () => {
+  cluster.scheduler.after(lookEveryMs, undefined, 'poll', () => {
     run();
     repeat(cluster, run);
   });

@@ -1,20 +1,20 @@
 /**
- * Virtual time. One queue of events for all nodes, popped in order of their time; between two events all microtasks
- * run, so that promises inside production code are as deterministic as callbacks. Nothing here waits: an hour passes as
- * fast as its events can be handled.
+ * The virtual-time scheduler. All nodes share one event queue, ordered by time. All microtasks run between two events,
+ * so promises in production code are as deterministic as callbacks. Virtual time advances as fast as events can be
+ * processed.
  *
- *   pop ─▶ owner dead? dropped ─▶ paused? parked until it resumes ─▶ busy? later ─▶ run ─▶ microtasks ─▶ pop
+ *   pop ─▶ owner dead? drop ─▶ paused? park until resumed ─▶ busy? requeue ─▶ run ─▶ microtasks ─▶ pop
  *
- * Every event that runs goes into the trace hash with its time, owner and kind. Two runs of a seed must agree on it.
+ * The trace hash covers the time, owner and kind of every event. Two runs of the same seed must produce the same hash.
  */
 import { DeadlineQueue, type DeadlineEntry, type Millis } from '@tidelog/core';
 
-/** Whose event it is: one life of a process. Events of a dead one never run. */
+/** The process incarnation that an event belongs to. Events of a dead owner never run. */
 export interface Owner {
   readonly id: number;
   dead: boolean;
   paused: boolean;
-  /** Something synchronous (a slow write) holds the process until then. */
+  /** The time until which a synchronous operation, such as a slow write, blocks the process. */
   busyUntil: Millis;
   readonly parked: SimEvent[];
 }
@@ -27,7 +27,9 @@ export interface SimEvent {
 
 export type ErrorSink = (error: unknown, owner: Owner | undefined) => void;
 
-/** Immediates are queued in runs, since one pass of the real loop costs more than most events. */
+/**
+ * The number of immediates queued at once, because a real event loop iteration costs more than most simulated events.
+ */
 const eventsPerPass = 256;
 
 export function createOwner(id: number): Owner {
@@ -35,14 +37,14 @@ export function createOwner(id: number): Owner {
 }
 
 export class Scheduler {
-  /** Milliseconds of virtual time since the start of the run. */
+  /** The virtual time since the start of the run, in milliseconds. */
   now: Millis = 0;
-  /** What an event threw, or a promise that nobody handled. */
+  /** Called with any error that an event throws. */
   onError: ErrorSink = (error) => {
     throw error;
   };
   events = 0;
-  /** Called with every event that runs, for --trace. */
+  /** Called for every event that runs. Useful for debugging. */
   onEvent: ((event: SimEvent, now: Millis) => void) | undefined;
   readonly #queue = new DeadlineQueue<SimEvent>();
   readonly #float = new Float64Array(1);
@@ -51,7 +53,7 @@ export class Scheduler {
   #hash2 = 0x9e3779b9;
   #current: Owner | undefined;
 
-  /** The owner of the event that runs, or ran last. */
+  /** The owner of the current event, or of the last one if no event is running. */
   get current(): Owner | undefined {
     return this.#current;
   }
@@ -60,7 +62,9 @@ export class Scheduler {
     return [this.#hash, this.#hash2].map((word) => (word >>> 0).toString(16).padStart(8, '0')).join('');
   }
 
-  /** Not before now; events of one time run in the order in which they were asked for. */
+  /**
+   * Schedules an event at `time`, or now if that is in the past. Events with equal times run in the order scheduled.
+   */
   at(time: Millis, owner: Owner | undefined, kind: string, run: () => void): DeadlineEntry<SimEvent> {
     return this.#queue.add({ owner, kind, run }, Math.max(time, this.now));
   }
@@ -73,20 +77,20 @@ export class Scheduler {
     this.#queue.remove(entry);
   }
 
-  /** What a paused process missed comes in, in the order in which it happened. */
+  /** Resumes a paused process and delivers its parked events in their original order. */
   resume(owner: Owner): void {
     owner.paused = false;
     const parked = owner.parked.splice(0);
     for (const event of parked) this.#queue.add(event, this.now);
   }
 
-  /** Adds something to the trace: bytes that arrived, a fault. */
+  /** Mixes a value, such as the checksum of received bytes, into the trace hash. */
   mix(word: number): void {
     this.#hash = Math.imul(this.#hash ^ word, 0x01000193);
     this.#hash2 = Math.imul(this.#hash2 ^ word, 0x85ebca6b) + 0x27d4eb2f;
   }
 
-  /** Runs until the condition holds, nothing is left, or the time has come; rejects with what `onError` throws. */
+  /** Runs events until `until` returns true or the deadline is reached. Rejects if `onError` throws. */
   run({ until = () => false, deadline = Infinity }: { until?: () => boolean; deadline?: Millis }): Promise<void> {
     return new Promise((resolve, reject) => {
       let finished = false;
@@ -117,7 +121,7 @@ export class Scheduler {
 
   #next(): void {
     const time = this.#queue.nextDeadline();
-    if (time === Infinity) throw new Error('nothing will ever happen again');
+    if (time === Infinity) throw new Error('the event queue is empty');
     const event = this.#queue.popDue(time);
     if (event === undefined) return;
     this.now = time;

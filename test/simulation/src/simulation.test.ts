@@ -1,7 +1,4 @@
-/**
- * Two seeds, each twice with one trace; the seeds that failed once; and the check that the oracle can fail. Fresh seeds
- * are for `npm run explore`.
- */
+/** Tests determinism, replays the regression seeds and checks that the oracle detects each mutation. */
 import { expect, test } from 'vitest';
 import { withoutWiderWorld } from './cluster/settings.ts';
 import type { Mutation } from './mutating.ts';
@@ -13,7 +10,7 @@ import { Violation } from './violation.ts';
 const faultMs = 12_000;
 const mutatedMs = 60_000;
 
-test.each([1, 2])('seed %i holds and is the same twice', { timeout: 600_000 }, async (seed) => {
+test.each([1, 2])('seed %i passes and produces the same trace twice', { timeout: 600_000 }, async (seed) => {
   const first = await runSeed({ seed, faultMs, settings: withoutWiderWorld });
   expect(first.violation, first.state).toBeUndefined();
   expect(first.acknowledged).toBeGreaterThan(20);
@@ -21,7 +18,7 @@ test.each([1, 2])('seed %i holds and is the same twice', { timeout: 600_000 }, a
   expect(second.traceHash).toBe(first.traceHash);
 });
 
-test.each(regressionSeeds)('seed $seed, which once found: $found', async (regression) => {
+test.each(regressionSeeds)('regression seed $seed passes: $found', async (regression) => {
   const { seed, faultSeconds } = regression;
   const settings = settingsOf(regression);
   const { violation, state } = await runSeed({ seed, faultMs: faultSeconds * 1000, settings });
@@ -30,10 +27,10 @@ test.each(regressionSeeds)('seed $seed, which once found: $found', async (regres
 
 const quick = mutations.filter(({ byHand }) => byHand !== true);
 
-test.each(quick)('finds that $name, and nothing without it', { timeout: 600_000 }, async (mutation) => {
+test.each(quick)('detects the mutation: $name', { timeout: 600_000 }, async (mutation) => {
   const { seed, virtualMs } = await firstFound(mutation);
   const without = { ...mutation, apply: () => () => undefined };
-  // The same faults as far as they were needed.
+  // Without the mutation, the same faults must cause no violation.
   const { violation, state } = await runSeed({ seed, mutation: without, faultMs: Math.min(virtualMs, mutatedMs) });
   expect(violation, state).toBeUndefined();
 });
@@ -44,8 +41,8 @@ interface Found {
 }
 
 /**
- * Any seed does: a bug that needs a special one would not be found in fresh ones either. What breaks first may be
- * another promise than the one that the mistake is known by; then the next seed has to show that one.
+ * Runs up to 25 seeds until one violates an invariant that the mutation lists. A bug that needs a more special seed
+ * would not be found by random seeds either. Seeds that violate another invariant first are skipped.
  */
 async function firstFound(mutation: Mutation): Promise<Found> {
   const { shownBy = 1 } = mutation;
@@ -57,5 +54,5 @@ async function firstFound(mutation: Mutation): Promise<Found> {
     if (mutation.breaks.includes(violation.invariant)) return { seed, virtualMs };
     others.add(violation.invariant);
   }
-  return expect.unreachable(`no seed found that ${mutation.name}, only ${[...others].join(', ')}`);
+  return expect.unreachable(`no seed detected "${mutation.name}"; other violations: ${[...others].join(', ')}`);
 }

@@ -1,4 +1,4 @@
-/** A promise of the system that did not hold. `invariant` names it; the message says where and with which values. */
+/** An invariant violation. `invariant` names the invariant, and the message gives the location and the values. */
 export class Violation extends Error {
   override readonly name = 'Violation';
   readonly invariant: string;

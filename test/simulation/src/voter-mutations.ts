@@ -1,14 +1,11 @@
-/**
- * Bugs of the quorum when its voters change, put in on purpose by wrapping the step of every member's core, and the
- * invariants that they break.
- */
+/** Mutations of voter changes in the metadata quorum. They wrap `RaftCore.step` on every node. */
 import { RaftCore } from '@tidelog/raft';
 import { faultsNamed, wrap, type Mutation } from './mutating.ts';
 
 type Input = Parameters<RaftCore['step']>[0];
 
 interface VoterBug extends Pick<Mutation, 'name' | 'breaks'> {
-  /** Before a step of a leader; what comes back is done after it. */
+  /** Runs before each step of a leader. The returned function runs after the step. */
   readonly around: (core: RaftCore, input: Input) => () => void;
 }
 
@@ -31,9 +28,9 @@ function voterMutation({ around, ...bug }: VoterBug): Mutation {
   };
 }
 
-/** KIP-853 has one change at a time, and the next one only when it is committed (Raft dissertation 4.1). */
+/** KIP-853 allows a voter change only after the previous one is committed (Raft dissertation 4.1). */
 const changeNotAwaited = voterMutation({
-  name: 'a voter is removed while another change is not committed',
+  name: 'a voter is removed while another voter change is uncommitted',
   breaks: ['voter sets'],
   around: ({ role, log: { voterSets } }, input) => {
     const isRemoval = input.kind === 'requestReceived' && input.request.kind === 'removeVoter';
@@ -53,9 +50,9 @@ function latestOf(history: Histories): Histories['latest'] {
   return Reflect.get(Object.getPrototypeOf(history) as Histories, 'latest', history);
 }
 
-/** It counts in the place of the voter that has least. */
+/** Counts the removed leader's log in place of the log of the slowest voter. */
 const removedLeaderCounts = voterMutation({
-  name: 'a leader that was removed counts itself in the majority',
+  name: 'a removed leader counts itself toward the majority',
   breaks: ['committed by a majority'],
   around: ({ role, log, isVoter }) => {
     if (role.role === 'leader' && !isVoter) {

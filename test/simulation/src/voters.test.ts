@@ -1,12 +1,12 @@
-/** Quorums whose voters change: what must hold holds. That it can fail, the mutations show. */
+/** Runs dynamic quorums with voter changes. The voter mutations show that these invariants can fail. */
 import { expect, test } from 'vitest';
 import { withoutWiderWorld, type QuorumKind } from './cluster/settings.ts';
 import { voterFaults } from './faults/voter-faults.ts';
 import { runSeed } from './run-seed.ts';
 
-const kinds: readonly QuorumKind[] = ['dynamic', 'auto-join', 'raised'];
+const kinds: readonly QuorumKind[] = ['dynamic', 'auto-join', 'upgraded'];
 
-test.each(kinds)('a quorum (%s) survives changes of its voters', async (quorum) => {
+test.each(kinds)('a quorum (%s) violates no invariant while its voters change', async (quorum) => {
   const options = {
     seed: 101,
     faultMs: 35_000,

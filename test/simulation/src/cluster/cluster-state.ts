@@ -1,14 +1,14 @@
-/** The part of a simulated cluster that its oracles and its loss budget can read. */
+/** The part of a simulated cluster that the oracles and the loss budget can read. */
 import type { DeletedRecords } from '../oracle/deleted-records.ts';
 import type { Scheduler } from '../scheduler.ts';
 import type { ClusterSettings } from './settings.ts';
 import type { SimNode } from './sim-node.ts';
 
-/** A bit of some replica's files has flipped, and nobody has repaired it yet: readers may come upon it. */
+/** A bit flip in a replica's files that has not been repaired yet. Fetches may encounter it. */
 export interface Rot {
   readonly node: SimNode;
   readonly directory: string;
-  /** Absent: an operator comes. */
+  /** Returns true once the broker has repaired the replica by itself. Undefined if the operator repairs it. */
   readonly isMended?: () => boolean;
 }
 
@@ -19,6 +19,6 @@ export interface ClusterState {
   readonly upNodes: readonly SimNode[];
   readonly deletedRecords: DeletedRecords;
   readonly rot: Rot | undefined;
-  /** Reports a violated invariant. The first one ends the run. */
+  /** Reports an invariant violation. The first violation ends the run. */
   fail(error: unknown): void;
 }

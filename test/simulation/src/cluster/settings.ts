@@ -1,6 +1,6 @@
 /**
- * What differs from seed to seed besides the faults: sizes, timeouts, durability, load. Every value is one that an
- * operator could have chosen.
+ * The cluster settings that each seed chooses: sizes, timeouts, durability and workloads. Every value is one that an
+ * operator could configure.
  */
 import type { Properties } from '@tidelog/config';
 import { randomUuid, type SeededRandom } from '@tidelog/core';
@@ -9,67 +9,70 @@ import { groupProperties, pickGroups, type GroupKind } from '../groups/group-set
 import { pickTransactions, transactionProperties, type TransactionKind } from '../transactions/transaction-settings.ts';
 
 /**
- * Who the controllers' voters are: named by the configuration, or by records of the quorum itself (KIP-853): formatted
- * with all of them (--initial-controllers), or with the first one alone (--standalone), whom the others join by
- * themselves; or begun with a configuration that names them, and raised to kraft.version 1 by the operator.
+ * How the voters of the metadata quorum are determined:
+ *
+ *  - static: by controller.quorum.voters
+ *  - dynamic: formatted with --initial-controllers (KIP-853)
+ *  - auto-join: the first node is formatted with --standalone, and the others join automatically
+ *  - upgraded: starts as a static quorum, and the operator upgrades it to kraft.version 1
  */
-export type QuorumKind = 'static' | 'dynamic' | 'auto-join' | 'raised';
+export type QuorumKind = 'static' | 'dynamic' | 'auto-join' | 'upgraded';
 
 export interface ClusterSettings {
-  /** The first three are controllers as well. */
+  /** The number of brokers. The first three are also controllers. */
   readonly brokers: number;
   readonly partitions: number;
-  /** Of the clients' topics, as the two after it. */
+  /** The replication factor of the workloads' topics. */
   readonly replicationFactor: number;
-  /** What topics are created with, and what the oracle relies on. */
+  /** The min.insync.replicas that the workloads' topics are created with. The oracle relies on this value. */
   readonly minInsyncReplicas: number;
   readonly flushBeforeAck: boolean;
   readonly segmentBytes: number;
   readonly segmentMs: number;
-  /** The metadata log on a volume of its own. */
+  /** True if the metadata log has its own volume. */
   readonly separateMetadataVolume: boolean;
   readonly overrides: Readonly<Record<string, string>>;
-  /** One group of each of these kinds. */
+  /** The consumer groups to run, one per entry. */
   readonly groups: readonly GroupKind[];
   readonly quorum: QuorumKind;
-  /** Log directories of each broker, each on a volume of its own. */
+  /** The number of log directories per broker, each on its own volume. */
   readonly dataVolumes: 1 | 2;
-  /** How many may be lost at a time is counted for each partition by itself, and not for the cluster. */
+  /** True if the loss budget is tracked per partition instead of for the whole cluster. */
   readonly lossesByPartition: boolean;
-  /** Faults of single connections and of clients' ways to the brokers, besides the usual ones. */
+  /** Enables faults of individual connections and of the links between clients and brokers. */
   readonly connectionFaults: boolean;
-  /** What befalls machines: busy processors, wrong dates, files that change while a broker is stopped. */
+  /** Enables CPU starvation, clocks that are wrong by days, and file corruption while a broker is stopped. */
   readonly machineFaults: boolean;
-  /** An operator changes configurations. */
+  /** Enables topic configuration changes and DeleteRecords requests. */
   readonly operatorFaults: boolean;
-  /** One fast producer, which writes some 25 MB. */
+  /** Adds a high-throughput producer that writes about 25 MB. */
   readonly bulk: boolean;
-  /** A topic that is deleted and created again while producers write to it. */
+  /** Adds a topic that is repeatedly deleted and recreated while producers write to it. */
   readonly churn: boolean;
-  /** How much of each partition of the producers' topic retention keeps; -1: all. */
+  /** The retention.bytes of the load topic, or -1 for no limit. */
   readonly retentionBytes: number;
-  /** So many racks, and consumers that read from the replica in theirs (KIP-392); 0: none. */
+  /** The number of racks, or 0 for none. With racks, consumers fetch from the replica in their own rack (KIP-392). */
   readonly racks: number;
   readonly transactions: TransactionKind;
-  /** Transactional ids have been in use for so long that their producers' epochs run out. */
+  /** True if the transactional IDs start with producer epochs close to the maximum, so that the epochs overflow. */
   readonly wornIds: boolean;
-  /** Replicas of a broker that stays away are made anew on another, where there is one. */
+  /** True if the controller reassigns the replicas of a broker that stays down. Requires a spare broker. */
   readonly replacesLost: boolean;
-  /** An operator moves the partitions of transactions and of their coordinators, where there are any. */
+  /** Enables reassignments of transactional topics and of __transaction_state. */
   readonly transactionMoves: boolean;
 }
 
-/** A batch of the fast producer has to fit into a segment. */
+/** The minimum segment size in runs with the bulk producer, whose batches must fit into one segment. */
 export const bulkSegmentBytes = 150_000;
 
-/** What most people choose, and topics of the brokers themselves have. */
+/** The most common replication settings. The internal topics always use them. */
 export const usualReplication = { replicationFactor: 3, minInsyncReplicas: 2 } as const;
 
 export function minInsyncReplicasOf(topic: string, settings: ClusterSettings): number {
   return (topic.startsWith('__') ? usualReplication : settings).minInsyncReplicas;
 }
 
-/** Machines, operators and clients that behave. */
+/** Settings that disable machine faults, operator actions, retention and the heavier workloads. */
 export const withoutWiderWorld = {
   machineFaults: false,
   operatorFaults: false,
@@ -80,7 +83,7 @@ export const withoutWiderWorld = {
   ...usualReplication,
 } as const;
 
-/** What came later than the first seeds that failed, and is not theirs. */
+/** Settings that disable every optional feature. Regression seeds and mutations start from these. */
 export const withoutAdditions = {
   groups: [],
   quorum: 'static',
@@ -94,7 +97,7 @@ export const withoutAdditions = {
   ...withoutWiderWorld,
 } satisfies Partial<ClusterSettings>;
 
-/** What plain producers write to, and consumers read from the beginning. */
+/** The topic that the non-transactional producers write to and that the consumers read from the beginning. */
 export const loadTopic = 'load';
 export const metadataVolume = '/meta';
 export const dataVolume = '/data';
@@ -124,7 +127,7 @@ export function pickSettings(random: SeededRandom): ClusterSettings {
       'max.incremental.fetch.session.cache.slots': String(oneOf(1000, 2)),
     },
     groups: pickGroups(random),
-    quorum: random.next() < 1 / 3 ? oneOf('dynamic', 'auto-join', 'raised') : 'static',
+    quorum: random.next() < 1 / 3 ? oneOf('dynamic', 'auto-join', 'upgraded') : 'static',
     dataVolumes: random.next() < 0.4 ? 2 : 1,
     lossesByPartition: random.next() < 0.7,
     connectionFaults: random.next() < 0.6,
@@ -182,7 +185,7 @@ export function propertiesOf(nodeId: number, settings: ClusterSettings): Propert
 
 function quorumProperties({ quorum }: ClusterSettings): Readonly<Record<string, string>> {
   const servers = controllerIds.map((id) => `n${id}:${controllerPort}`);
-  if (quorum === 'static' || quorum === 'raised') {
+  if (quorum === 'static' || quorum === 'upgraded') {
     return { 'controller.quorum.voters': servers.map((server, i) => `${controllerIds[i]}@${server}`).join(',') };
   }
   return {
@@ -191,12 +194,12 @@ function quorumProperties({ quorum }: ClusterSettings): Readonly<Record<string, 
   };
 }
 
-/** Whom each node of a new cluster is told to be the first voters, as by `tidelog storage format`. */
+/** Returns the initial voters that each node of a new cluster is formatted with, as by `tidelog storage format`. */
 export function firstVotersOf(
   { quorum }: ClusterSettings,
   random: SeededRandom,
 ): (nodeId: number) => InitialVoters | undefined {
-  if (quorum === 'static' || quorum === 'raised') return () => undefined;
+  if (quorum === 'static' || quorum === 'upgraded') return () => undefined;
   if (quorum === 'auto-join') return (nodeId) => ({ kind: nodeId === 1 ? 'standalone' : 'none' });
   const voters = controllerIds.map((nodeId) => {
     return { nodeId, host: `n${nodeId}`, port: controllerPort, directoryId: randomUuid(random) };
@@ -208,7 +211,7 @@ function dataVolumesOf({ dataVolumes }: ClusterSettings): string[] {
   return dataVolumes === 1 ? [dataVolume] : [dataVolume, secondDataVolume];
 }
 
-/** Of the so many-th broker, or client; empty: it has none. */
+/** Returns the rack of the broker or client with this number, or an empty string if the run has no racks. */
 export function rackOf(number: number, { racks }: ClusterSettings): string {
   return racks === 0 ? '' : `r${number % racks}`;
 }

@@ -1,6 +1,6 @@
 /**
- * A whole cluster under virtual time: machines, network, the log lines of all nodes, and the one place where a broken
- * promise is reported. The first violation ends the run.
+ * A cluster in virtual time: its nodes, network and log output. All invariant violations are reported here, and the
+ * first one ends the run.
  */
 import { shardFailureMessage } from '@tidelog/coordinator';
 import type { LogFields, SeededRandom } from '@tidelog/core';
@@ -18,7 +18,7 @@ import { SimNode, type NodeHost } from './sim-node.ts';
 
 export interface LogLine {
   readonly time: number;
-  /** 0: the simulation itself. */
+  /** The ID of the node that logged the line, or 0 for the simulator. */
   readonly node: number;
   readonly level: string;
   readonly message: string;
@@ -32,7 +32,7 @@ export interface SimClusterOptions {
 }
 
 const clusterId = 'c2ltdWxhdGlvbi1jbHVzdA';
-/** A crystal is off by some millionths; a bad one by thousandths. */
+/** The range of clock drift rates. Good oscillators drift by parts per million, bad ones by parts per thousand. */
 const worstDrift = 0.002;
 
 export class SimCluster {
@@ -44,10 +44,10 @@ export class SimCluster {
   readonly views: PartitionViews = new PartitionViews(this);
   readonly deletedRecords = new DeletedRecords();
   readonly budget: LossBudget;
-  /** What hears of every node that serves. */
+  /** Called whenever a node has finished starting. */
   onUp: (node: SimNode) => void = () => undefined;
   onStart: (node: SimNode) => void = () => undefined;
-  /** What all nodes thought at the violation. */
+  /** A description of all nodes at the time of the violation. */
   violationState = '';
   readonly #onLine: (line: LogLine) => void;
   #rot: Rot | undefined;
@@ -90,7 +90,7 @@ export class SimCluster {
     });
   }
 
-  /** The first promise that was broken, or error that nobody expected. */
+  /** The first invariant violation or unexpected error, if any. */
   get violation(): Error | undefined {
     return this.#violation;
   }
@@ -112,18 +112,18 @@ export class SimCluster {
     this.#line({ node: 0, level: 'info', message, fields });
   }
 
-  /** What a client did, for --debug. */
+  /** Logs a client action. Printed only with --debug. */
   trace(message: string): void {
     this.#line({ node: 0, level: 'debug', message, fields: {} });
   }
 
-  /** Ends the run. */
+  /** Records a violation or an unexpected error and ends the run. */
   fail(error: unknown, owner?: Owner): void {
     if (this.#violation !== undefined) return;
     if (error instanceof Violation) this.#violation = error;
     else {
       const where =
-        owner === undefined ? 'the simulation' : owner.id < 100 ? `node ${owner.id}` : `client ${owner.id - 100}`;
+        owner === undefined ? 'the simulator' : owner.id < 100 ? `node ${owner.id}` : `client ${owner.id - 100}`;
       const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
       this.#violation = new Violation('uncaught error', `${where}: ${text}`);
     }
@@ -131,7 +131,9 @@ export class SimCluster {
     this.note(`VIOLATION ${this.#violation.message}`);
   }
 
-  /** Until the condition holds or so much time has passed; false for the latter. Ends early at a violation. */
+  /**
+   * Runs until the condition holds, `withinMs` has passed or a violation occurs. Returns whether the condition holds.
+   */
   async runUntil(condition: () => boolean, withinMs: number): Promise<boolean> {
     const deadline = this.scheduler.now + withinMs;
     await this.scheduler.run({ deadline, until: () => this.#violation !== undefined || condition() });
@@ -139,9 +141,9 @@ export class SimCluster {
   }
 
   #onFatal(node: SimNode, error: Error): void {
-    this.note(`node ${node.id} ends by itself: ${error.message}`);
+    this.note(`node ${node.id} exits with a fatal error: ${error.message}`);
     if (node.excuses > 0 || (node.state === 'starting' && node.hasFullVolume)) return;
-    this.fail(new Violation('a healthy node ended', `node ${node.id}: ${error.stack ?? error.message}`));
+    this.fail(new Violation('healthy node crashed', `node ${node.id}: ${error.stack ?? error.message}`));
   }
 
   #line(line: Omit<LogLine, 'time'>): void {
@@ -152,10 +154,13 @@ export class SimCluster {
     if (reason === 'retention.ms') this.deletedRecords.onAged(String(log), Number(logStartOffset));
   }
 
-  /** It is loaded anew, so that clients may never notice: a bug all the same, unless a disk gave it wrong bytes. */
+  /**
+   * Reports a coordinator shard failure as a violation unless a disk fault explains it. The broker reloads the shard,
+   * so clients might never notice the bug.
+   */
   #onBrokenShard({ node: id, fields }: Omit<LogLine, 'time'>): void {
     const node = this.nodes.find((each) => each.id === id);
     const hasExcuse = node === undefined || node.excuses > 0 || node.hasFullVolume || this.rot?.node === node;
-    if (!hasExcuse) this.fail(new Violation('a coordinator broke', `node ${id}: ${JSON.stringify(fields)}`));
+    if (!hasExcuse) this.fail(new Violation('coordinator shard failed', `node ${id}: ${JSON.stringify(fields)}`));
   }
 }

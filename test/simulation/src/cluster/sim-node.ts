@@ -1,7 +1,7 @@
 /**
- * One machine with one Tidelog process on it: production code, unmodified, in a world of its own per life. It can be
- * started, stopped in good order, killed, cut off from power, paused and resumed. A process that cannot go on, or
- * cannot start, is started again after a while, as a supervisor would.
+ * A simulated machine that runs one Tidelog process with unmodified production code. Each incarnation of the process
+ * gets its own `World`. The node can be started, stopped cleanly, killed, powered off, paused and resumed. A simulated
+ * supervisor restarts the process after a fatal error or a failed start.
  *
  *   down ─start─▶ starting ─▶ up ─stop─▶ stopping ─▶ down
  *                    └──── kill, power loss, fatal ────▶ down
@@ -31,12 +31,12 @@ export interface NodeHost {
   readonly fabric: Fabric;
   readonly clusterId: string;
   log(line: { readonly node: number; readonly level: string; readonly message: string; fields: LogFields }): void;
-  /** The process ended by itself. */
+  /** Called when the process exits with a fatal error. */
   onFatal(node: SimNode, error: Error): void;
   onUp(node: SimNode): void;
-  /** A life is about to begin on what the disks hold. */
+  /** Called just before a new incarnation of the process starts. */
   onStart(node: SimNode): void;
-  /** A life is about to end. */
+  /** Called just before the process ends, for any reason. */
   onEnd(node: SimNode): void;
 }
 
@@ -44,7 +44,7 @@ export interface SimNodeOptions {
   readonly id: number;
   readonly texts: Properties;
   readonly mountPoints: readonly string[];
-  /** What the machine is formatted with before its first start; undefined: the first start formats it. */
+  /** The voters to format the node with before its first start. If undefined, the node formats itself at startup. */
   readonly initialVoters: InitialVoters | undefined;
   readonly random: SeededRandom;
   readonly wall: WallClock;
@@ -58,20 +58,20 @@ export class SimNode {
   readonly hostName: string;
   readonly wall: WallClock;
   readonly volumes: readonly Volume[];
-  /** Raised with every life. */
+  /** The number of times that the process has been started. */
   life = 0;
   state: NodeState = 'down';
-  /** Faults of its disks at present that may end the process or keep it from starting. */
+  /** The number of active disk faults that may legitimately crash the process or prevent it from starting. */
   excuses = 0;
-  /** Started again by itself after it ended. */
+  /** True if the supervisor restarts the process after it exits. */
   supervised = true;
-  /** This life began on a full disk: what could not be opened then stays offline until the next one. */
+  /** True if the process started with a full disk. Logs that it could not open stay offline until the next restart. */
   startedFull = false;
   readonly #options: SimNodeOptions;
   readonly #random: SeededRandom;
   #owner: Owner | undefined;
   #node: TidelogNode | undefined;
-  /** Of the disk that is in the machine; it never changes there. */
+  /** Caches the directory ID of the current metadata disk. The ID of a disk never changes. */
   #identity: { readonly disk: unknown; readonly directoryId: Uuid } | undefined;
 
   constructor(options: SimNodeOptions) {
@@ -93,7 +93,7 @@ export class SimNode {
     this.volumes = options.mountPoints.map((path) => new Volume(path, this.#random.fork(), host));
   }
 
-  /** The running production node; undefined before it serves and after its end. */
+  /** The running production node, or undefined while the process is starting or down. */
   get node(): TidelogNode | undefined {
     return this.#node;
   }
@@ -106,14 +106,14 @@ export class SimNode {
     return this.id <= controllers;
   }
 
-  /** The volume of the metadata log, the vote and the directory id that makes this node a voter. */
+  /** The volume that holds the metadata log, the quorum state and the voter's directory ID. */
   get metadataVolume(): Volume {
     const volume = this.volumes.find(({ mountPoint }) => mountPoint === metadataVolume) ?? this.volumes[0];
     if (volume === undefined) throw new Error(`node ${this.id} has no disk`);
     return volume;
   }
 
-  /** The id of the metadata log's directory, as somebody at the machine reads it; undefined on an empty disk. */
+  /** The directory ID of the metadata log directory, read from disk. Undefined if the disk is not formatted. */
   get directoryId(): Uuid | undefined {
     const volume = this.metadataVolume;
     const { mountPoint, disk } = volume;
@@ -123,12 +123,12 @@ export class SimNode {
     return directoryId;
   }
 
-  /** Where partitions are. */
+  /** The volumes that hold partition logs. */
   get dataVolumes(): readonly Volume[] {
     return this.volumes.filter(({ mountPoint }) => mountPoint !== metadataVolume);
   }
 
-  /** It has stopped in good order, and says so when it starts again. */
+  /** True if every volume has a clean shutdown marker. */
   get stoppedCleanly(): boolean {
     return this.volumes.every(({ mountPoint, disk }) => disk.stat(`${mountPoint}/.kafka_cleanshutdown`) !== undefined);
   }
@@ -189,7 +189,7 @@ export class SimNode {
     });
   }
 
-  /** SIGTERM; `onDown` when the process has ended. A process that takes too long is killed. */
+  /** Simulates SIGTERM and calls `onDown` when the process has exited. Kills the process after `graceMs`. */
   stop(graceMs: Millis, onDown: () => void): void {
     const owner = this.#owner;
     const node = this.#node;
@@ -208,13 +208,13 @@ export class SimNode {
     scheduler.after(graceMs, undefined, 'grace', ended);
   }
 
-  /** SIGKILL: the page cache survives. */
+  /** Simulates SIGKILL. Unsynced data in the page cache survives. */
   kill(): void {
     this.#end(true);
     for (const volume of this.volumes) volume.disk.killProcess();
   }
 
-  /** The machine loses power: of what was not synced each sector survives with the given probability. */
+  /** Simulates a power loss. Each unsynced sector survives with the given probability. */
   losePower(keepProbability: number): void {
     this.#end(false);
     this.#options.host.fabric.setPower(this.hostName, false);
@@ -251,7 +251,7 @@ export class SimNode {
   #onFatal(owner: Owner, error: Error): void {
     if (owner !== this.#owner || this.state === 'down') return;
     const { host } = this.#options;
-    // The process ends after this event: what it still does in it, it does before its end.
+    // The process exits in a later event, so the rest of the current event still runs.
     host.scheduler.after(0, undefined, 'exit', () => {
       if (owner !== this.#owner) return;
       this.kill();

@@ -1,4 +1,4 @@
-/** Who the voters of the quorum should be and are: every controller, each with the disk that is in its machine. */
+/** Compares the actual voters of the quorum with the expected ones: every controller with its current directory ID. */
 import type { Uuid } from '@tidelog/core';
 import type { ClusterState } from './cluster-state.ts';
 import type { SimNode } from './sim-node.ts';
@@ -12,7 +12,7 @@ export function voterName({ id, directoryId }: VoterKey): string {
   return `${id}:${directoryId}`;
 }
 
-/** Whether every node that serves knows all controllers, with their present disks, as the voters, and nobody else. */
+/** Returns true if every running node's voter set is exactly the controllers with their current directory IDs. */
 export function votersAreWhole({ nodes, settings }: ClusterState): boolean {
   if (settings.quorum === 'static') return true;
   const wanted = nodes
@@ -22,7 +22,7 @@ export function votersAreWhole({ nodes, settings }: ClusterState): boolean {
   return views.length > 0 && views.every((voters) => voters.map(voterName).join() === wanted.join());
 }
 
-/** The node that leads the quorum, by its own word. */
+/** Returns a running node that considers itself the quorum leader. */
 export function quorumLeader({ upNodes }: ClusterState): SimNode | undefined {
   return upNodes.find(({ node }) => node?.raft.state().role === 'leader');
 }

@@ -1,4 +1,4 @@
-/** What an operator does at bad times: moves replicas, changes leaders, creates and deletes a topic of one name. */
+/** Operator actions during faults: partition reassignments, preferred leader elections and topic recreation. */
 import { duration, pick, type Fault, type FaultContext } from './fault.ts';
 
 interface MovedTopic {
@@ -21,7 +21,7 @@ const reassignment: Fault = {
 const preferredElection: Fault = {
   name: 'preferred election',
   inject({ admin, note }) {
-    note('preferred leaders are elected');
+    note('the operator triggers a preferred leader election');
     admin.electPreferred();
     return true;
   },
@@ -30,13 +30,13 @@ const preferredElection: Fault = {
 const recreation: Fault = {
   name: 'topic recreation',
   inject({ admin, note }) {
-    note('the topic "churn" is deleted and created again');
+    note('the topic "churn" is deleted and recreated');
     admin.recreate('churn');
     return true;
   },
 };
 
-/** Moves one of the partitions anywhere; now and then to one replica fewer, for a while. */
+/** Reassigns a random partition to random brokers. Sometimes removes one replica temporarily. */
 export function move(
   { admin, random, cluster, note, later }: FaultContext,
   { topic, partitions, replicationFactor }: MovedTopic,
@@ -48,7 +48,7 @@ export function move(
   const partition = random.below(partitions);
   const isFewer = random.next() < 0.3 && replicationFactor > 2;
   const few = ids.slice(0, isFewer ? replicationFactor - 1 : replicationFactor);
-  note(`${topic}-${partition} moves to nodes ${few.join(', ')}`);
+  note(`${topic}-${partition} is reassigned to nodes ${few.join(', ')}`);
   admin.reassign({ topic, partition, replicas: few });
   if (!isFewer) return;
   const all = ids.slice(0, replicationFactor);

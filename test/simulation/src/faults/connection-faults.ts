@@ -1,7 +1,7 @@
 /**
- * Faults of single connections, and of the ways between clients and brokers. TCP neither repeats nor reorders what it
- * delivers on a connection; what a server sees twice or too late comes over several: one breaks for its sender while
- * its bytes are still under way, the sender asks again over the next one, and the old request arrives behind the new.
+ * Faults of individual connections and of the links between clients and brokers. TCP never duplicates or reorders data
+ * within a connection, but a server can still see duplicate and late requests: the sender abandons a connection with
+ * bytes in flight and retries on a new one, and the old request arrives after the retry.
  */
 import { cutForAWhile } from './network-faults.ts';
 import { duration, pick, type Fault, type FaultContext } from './fault.ts';
@@ -19,7 +19,7 @@ function clients({ cluster }: FaultContext): Process[] {
   return cluster.fabric.processes().filter(({ host }) => !machines.has(host));
 }
 
-/** A broker as often as a client. */
+/** Picks a random process. Brokers and clients are equally likely. */
 function anyProcess(context: FaultContext): Process | undefined {
   const { cluster, random } = context;
   if (random.next() < 0.5) return pick(random, clients(context));
@@ -27,9 +27,9 @@ function anyProcess(context: FaultContext): Process | undefined {
   return node?.owner === undefined ? undefined : { host: node.hostName, owner: node.owner };
 }
 
-/** Later connections of the process overtake these; some it takes for broken when it has sent something over them. */
+/** Delays the data on some of a process's connections. The process abandons some of them and retries on new ones. */
 const stranding: Fault = {
-  name: 'stranded requests',
+  name: 'delayed requests',
   inject(context) {
     const { cluster, random, later, note } = context;
     const { fabric } = cluster;
@@ -37,9 +37,9 @@ const stranding: Fault = {
     if (process === undefined) return false;
     const share = random.next();
     const sockets = fabric.socketsOf(process.owner).filter(() => random.next() < share);
-    // Long enough for most of them to be used.
+    // Hold the connections long enough that the process sends a request on most of them.
     const ms = 1000 + longestHoldMs * random.next() ** 2;
-    note(`${sockets.length} connections of ${process.host} do not get its bytes through for ${Math.round(ms)} ms`);
+    note(`outgoing data on ${sockets.length} connections of ${process.host} is delayed for ${Math.round(ms)} ms`);
     fabric.hold(sockets);
     for (const socket of sockets) if (random.next() < 0.7) loseWhenSent(context, socket);
     later(ms, () => fabric.release(sockets));
@@ -55,9 +55,9 @@ function loseWhenSent(context: FaultContext, socket: SimSocket): void {
   });
 }
 
-/** Whoever asks again asks for what has been done. */
+/** Breaks connections when the next response arrives, so that the sender retries a request that already succeeded. */
 const lostAnswers: Fault = {
-  name: 'lost answers',
+  name: 'lost responses',
   inject(context) {
     const { cluster, random, note } = context;
     const process = anyProcess(context);
@@ -65,17 +65,17 @@ const lostAnswers: Fault = {
     const share = random.next();
     const dialed = cluster.fabric.socketsOf(process.owner).filter(({ isDialed }) => isDialed);
     const sockets = dialed.filter(() => random.next() < share);
-    note(`${sockets.length} connections of ${process.host} break when the next answer comes`);
+    note(`${sockets.length} connections of ${process.host} will break when the next response arrives`);
     for (const socket of sockets) socket.losesNextAnswer = true;
     return true;
   },
 };
 
 const tornSegments: Fault = {
-  name: 'torn segments',
+  name: 'TCP fragmentation',
   inject({ cluster, random, later, note }) {
     const links = [...cluster.fabric.links()].filter(() => random.next() < 0.5);
-    note(`segments are torn and merged on ${links.length} links`);
+    note(`TCP segments are split and merged on ${links.length} links`);
     for (const { settings } of links) settings.tears = true;
     later(duration(random, longestTroubleMs), () => {
       for (const { settings } of links) settings.tears = false;
@@ -85,7 +85,7 @@ const tornSegments: Fault = {
 };
 
 const clientCut: Fault = {
-  name: 'client cut off',
+  name: 'client partition',
   inject(context) {
     const { cluster, random } = context;
     const client = pick(random, clients(context));
@@ -98,14 +98,14 @@ const clientCut: Fault = {
       const back = { from: hostName, to: client.host };
       return [[to], [back], [to, back]][direction] ?? [];
     });
-    const way = direction === 2 ? '' : ', one way';
+    const way = direction === 2 ? '' : ', in one direction';
     const whom = from.length === 1 ? node.hostName : 'all nodes';
-    return cutForAWhile(context, cuts, `client ${client.host} is cut off from ${whom}${way}`);
+    return cutForAWhile(context, cuts, `client ${client.host} is partitioned from ${whom}${way}`);
   },
 };
 
 const clientDelay: Fault = {
-  name: 'slow way to a client',
+  name: 'slow client link',
   inject(context) {
     const { cluster, random, later, note } = context;
     const client = pick(random, clients(context));
@@ -118,7 +118,7 @@ const clientDelay: Fault = {
     const worse = isClogged
       ? { bytesPerMs: 0.2 + 5 * random.next() }
       : { latencyMs: latency, jitterMs: latency, loss: 0.2 * random.next() };
-    note(`what ${client.host} and ${node.hostName} say to one another ${isClogged ? 'is clogged' : 'takes its time'}`);
+    note(`the link between ${client.host} and ${node.hostName} has ${isClogged ? 'low bandwidth' : 'high latency'}`);
     for (const { settings } of ways) Object.assign(settings, worse);
     later(duration(random, longestTroubleMs), () => {
       for (const { settings } of ways) Object.assign(settings, { latencyMs, jitterMs, bytesPerMs, loss });

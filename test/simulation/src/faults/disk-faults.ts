@@ -1,4 +1,4 @@
-/** Disks that are slow, full, fail to read or to sync, rot, or are replaced by empty ones. */
+/** Disk faults: slow and full disks, read and sync errors, bit flips, and replacement by an empty disk. */
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { Volume } from '../world/sim-disk.ts';
@@ -19,13 +19,15 @@ const slowDisk: Fault = {
   },
 };
 
-/** One that is there alone is not drawn. */
+/** Picks one of the node's data volumes. Consumes no random number if there is only one. */
 export function someDataVolume({ random }: FaultContext, node: SimNode | undefined): Volume | undefined {
   const volumes = node?.dataVolumes ?? [];
   return volumes.length > 1 ? pick(random, volumes) : volumes[0];
 }
 
-/** A process whose log directories failed stays as it is until somebody restarts it; here somebody does. */
+/**
+ * Ends the fault after a random time and restarts the node, because a failed log directory stays offline until then.
+ */
 function restartAfterFault({ later, random }: FaultContext, node: SimNode, mend: () => void): void {
   node.excuses++;
   later(duration(random, 10_000), () => {
@@ -42,7 +44,7 @@ const syncError: Fault = {
     const node = healthyNode(context);
     const volume = pick(context.random, node?.volumes ?? []);
     if (node === undefined || volume === undefined || node.excuses > 0 || !context.budget.mayLose(node)) return false;
-    context.note(`syncs of ${volume.mountPoint} of node ${node.id} fail`);
+    context.note(`fsync fails on ${volume.mountPoint} of node ${node.id}`);
     volume.faults.syncError = true;
     restartAfterFault(context, node, () => (volume.faults.syncError = false));
     return true;
@@ -55,7 +57,7 @@ const readError: Fault = {
     const node = healthyNode(context);
     const volume = pick(context.random, node?.volumes ?? []);
     if (node === undefined || volume === undefined || node.excuses > 0 || !context.budget.mayLose(node)) return false;
-    context.note(`reads of ${volume.mountPoint} of node ${node.id} fail now and then`);
+    context.note(`reads fail intermittently on ${volume.mountPoint} of node ${node.id}`);
     volume.faults.readError = true;
     restartAfterFault(context, node, () => (volume.faults.readError = false));
     return true;
@@ -63,8 +65,8 @@ const readError: Fault = {
 };
 
 /**
- * Room comes back without a restart, and the process must live through it and go on by itself. One that was started
- * meanwhile could not open what it has: an operator restarts it.
+ * Fills a disk temporarily. The broker must survive and recover without a restart once space is free. Only a broker
+ * that started with the full disk is restarted, because it could not open its logs.
  */
 const diskFull: Fault = {
   name: 'disk full',
@@ -86,7 +88,7 @@ const diskFull: Fault = {
   },
 };
 
-/** The log of the quorum and the vote go with it where they have no volume of their own. */
+/** Replaces a data volume by an empty disk. The metadata log and quorum state are lost too if they share the volume. */
 const replacedDisk: Fault = {
   name: 'replaced disk',
   inject(context) {
@@ -109,8 +111,8 @@ const replacedDisk: Fault = {
 };
 
 /**
- * Rot at rest. What notices it takes the replica offline and waits for an operator, who removes the replica's files so
- * that it is fetched anew; what does not notice it goes on with the file. Either way the operator comes after a while.
+ * Flips a bit in a segment during a power loss. A broker that detects the corruption takes the replica offline. Whether
+ * or not it does, the operator later deletes the replica's files so that the broker replicates them again.
  */
 const bitFlip: Fault = {
   name: 'bit flip',
@@ -130,7 +132,7 @@ const bitFlip: Fault = {
     const size = disk.stat(path)?.size ?? 0;
     if (size === 0 || cluster.rot !== undefined || !budget.mayDamage(node, replica)) return false;
     const position = random.below(size);
-    note(`a bit at ${position} of ${path} of node ${node.id} flips, and its machine restarts`);
+    note(`a bit flips at position ${position} of ${path} on node ${node.id}, and the machine reboots`);
     node.excuses++;
     node.losePower(1);
     cluster.rot = { node, directory };
@@ -145,7 +147,7 @@ const bitFlip: Fault = {
   },
 };
 
-/** The operator: stops the broker, removes the rotten replica and starts the broker again. */
+/** Acts as the operator: stops the broker, deletes the corrupt replica and restarts the broker. */
 export function repairRot(cluster: SimCluster): void {
   const { rot } = cluster;
   if (rot === undefined || rot.isMended !== undefined) return;

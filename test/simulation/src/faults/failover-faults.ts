@@ -1,6 +1,6 @@
 /**
- * Staged faults around a change of leaders: the second mishap comes while a replica still deals with the first one.
- * They expect two replicas unless they say otherwise, one log directory, and the metadata log on a volume of its own.
+ * Staged faults around a leader change, in which a second failure occurs while a replica is still handling the first.
+ * Unless stated otherwise, they require two replicas, one log directory and a separate metadata volume.
  */
 import { must } from '@tidelog/core';
 import { dataVolume, loadTopic } from '../cluster/settings.ts';
@@ -11,7 +11,7 @@ import { elect, endOf, replicaOf, stagedFault, type Stage, type Steps } from './
 
 const directory = `${dataVolume}/${loadTopic}-0`;
 
-export const electionAfterCut: Fault = stagedFault('election after a cut', function* steps(stage) {
+export const electionAfterCut: Fault = stagedFault('election after truncation', function* steps(stage) {
   const { leader } = stage;
   yield* leaveBehind(stage);
   yield* depose(stage);
@@ -21,11 +21,11 @@ export const electionAfterCut: Fault = stagedFault('election after a cut', funct
   yield 1000;
 });
 
-/** The topic has min.insync.replicas=1. The leader's slow disk keeps it from reading that it was raised. */
-export const raiseUnknownToLeader: Fault = stagedFault('raise unknown to the leader', function* steps(stage) {
+/** Increases min.insync.replicas from 1 to 2 while a slow disk prevents the leader from reading the change. */
+export const raiseUnknownToLeader: Fault = stagedFault('min.insync.replicas increase unknown to the leader', function* steps(stage) {
   const { leader, admin, held } = stage;
   const follower = followerOf(stage);
-  // The disk of the quorum's leader would hold up the raise itself.
+  // A slow disk on the quorum leader would delay the configuration change itself.
   if (leader.node?.raft.state().role === 'leader') {
     yield* elect(stage, follower);
     return;
@@ -41,11 +41,11 @@ export const raiseUnknownToLeader: Fault = stagedFault('raise unknown to the lea
   yield 500;
 });
 
-export const fullDiskOfNewLeader: Fault = stagedFault('full disk of a new leader', function* steps(stage) {
+export const fullDiskOfNewLeader: Fault = stagedFault('full disk on a new leader', function* steps(stage) {
   const follower = followerOf(stage);
   const volume = volumeOf(follower);
   const isWriting = (): boolean => (replicaOf(follower)?.nextOffset ?? -1) > endOf(follower);
-  // After writes that stall a log writes off the loop.
+  // After slow writes, the log switches to asynchronous writes.
   Object.assign(volume.faults, { slowness: 300, delayMs: 4000 });
   yield isWriting;
   stage.leader.kill();
@@ -54,8 +54,8 @@ export const fullDiskOfNewLeader: Fault = stagedFault('full disk of a new leader
   yield () => !isWriting();
 });
 
-/** The follower leads for a moment, and then has to replace the records of its epoch by those of an older one. */
-export const powerLossAfterCut: Fault = stagedFault('power loss after a cut', function* steps(stage) {
+/** The follower becomes leader briefly, then must replace the records of its own epoch by records of an older epoch. */
+export const powerLossAfterCut: Fault = stagedFault('power loss after truncation', function* steps(stage) {
   const follower = followerOf(stage);
   const volume = volumeOf(follower);
   yield* leaveBehind(stage);
@@ -73,10 +73,10 @@ export const powerLossAfterCut: Fault = stagedFault('power loss after a cut', fu
 });
 
 /**
- * What is cut off was synced, and what replaces it is not. All reaches the disk by itself, except that a segment has
- * become shorter.
+ * Fails fsync while synced records are truncated and replaced by unsynced ones. At the power loss, everything has been
+ * written back except the truncation of the segment.
  */
-export const syncErrorAtCut: Fault = stagedFault('sync error at a cut', function* steps(stage) {
+export const syncErrorAtCut: Fault = stagedFault('sync error during truncation', function* steps(stage) {
   const { leader, held, admin } = stage;
   const follower = followerOf(stage);
   const volume = volumeOf(leader);
@@ -96,7 +96,7 @@ export const syncErrorAtCut: Fault = stagedFault('sync error at a cut', function
   leader.losePower(0);
 });
 
-/** The topic has one replica and flush.before.ack. A file loses its last batches, and an operator restores it. */
+/** Removes the last batches from a segment file and later restores it. Requires one replica and flush.before.ack. */
 export const shortenedSegment: Fault = stagedFault('shortened segment', function* steps({ leader, cluster }) {
   const volume = volumeOf(leader);
   const { disk } = volume;
@@ -108,7 +108,7 @@ export const shortenedSegment: Fault = stagedFault('shortened segment', function
   const whole = disk.readFile(path);
   disk.replaceFile(path, short);
   leader.start();
-  // Also when the time of faults is over by then.
+  // Use the scheduler directly, so that the file is restored even if the safety phase has ended.
   cluster.scheduler.after(4000, undefined, 'operator', () => {
     leader.kill();
     disk.replaceFile(path, whole);
@@ -117,7 +117,7 @@ export const shortenedSegment: Fault = stagedFault('shortened segment', function
   yield 5000;
 });
 
-/** The follower is in sync and lacks records. The answer to its last fetch has brought some that are not committed. */
+/** Makes the follower lag while it stays in the ISR. Its last fetch response contained uncommitted records. */
 function* leaveBehind(stage: Stage): Steps {
   const follower = followerOf(stage);
   stage.held.add(follower);
@@ -125,7 +125,7 @@ function* leaveBehind(stage: Stage): Steps {
   yield () => endOf(stage.leader) > endOf(follower);
 }
 
-/** The follower leads, and the former leader does not learn yet where their logs part. */
+/** Elects the follower and blocks the former leader's fetches, so that it does not learn the diverging offset yet. */
 function* depose(stage: Stage): Steps {
   stage.held.add(stage.leader);
   yield* elect(stage, followerOf(stage));
@@ -138,7 +138,7 @@ function* cut({ held }: Stage, node: SimNode): Steps {
 }
 
 function followerOf({ followers }: Stage): SimNode {
-  return must(followers[0], 'a fault that needs a follower');
+  return must(followers[0], 'this fault requires a follower');
 }
 
 function volumeOf({ dataVolumes }: SimNode): Volume {
@@ -155,7 +155,7 @@ function segmentsOf(volume: Volume): string[] {
     .toSorted();
 }
 
-/** The recovery point that a restart would find. */
+/** Returns the recovery point that the broker would read from the checkpoint file at startup. */
 function checkpointOf({ disk }: Volume): number {
   const path = `${dataVolume}/recovery-point-offset-checkpoint`;
   const lines = disk.stat(path) === undefined ? [] : disk.readFile(path).toString().split('\n');

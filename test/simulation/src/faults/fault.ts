@@ -1,4 +1,4 @@
-/** One kind of fault: when it may happen, how it happens and how it ends. */
+/** The interface that every fault implements, and helpers for choosing targets and durations. */
 import type { SeededRandom } from '@tidelog/core';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
@@ -10,15 +10,17 @@ export interface FaultContext {
   readonly random: SeededRandom;
   readonly admin: Admin;
   readonly budget: LossBudget;
-  /** Tells the run what happens. */
+  /** Logs a message as the simulator. */
   readonly note: (what: string) => void;
-  /** Runs later, unless the time of faults is over by then. */
+  /** Runs the callback after the delay, unless the safety phase has ended by then. */
   readonly later: (delayMs: number, run: () => void) => void;
 }
 
 export interface Fault {
   readonly name: string;
-  /** Does it, or answers false when it cannot be done now. What lasts undoes itself through `later`. */
+  /**
+   * Injects the fault, or returns false if that is not possible now. A lasting fault schedules its end with `later`.
+   */
   inject(context: FaultContext): boolean;
 }
 
@@ -26,12 +28,12 @@ export function pick<T>(random: SeededRandom, from: readonly T[]): T | undefined
   return from[random.below(Math.max(1, from.length))];
 }
 
-/** Mostly short, sometimes long. */
+/** Returns a random duration in milliseconds, strongly biased toward short values. */
 export function duration(random: SeededRandom, longestMs: number): number {
   return 20 + longestMs * random.next() ** 3;
 }
 
-/** A node that serves and is not held up by another fault of its process. */
+/** Picks a random node that is up and not paused. */
 export function healthyNode({ cluster, random }: FaultContext): SimNode | undefined {
   return pick(
     random,

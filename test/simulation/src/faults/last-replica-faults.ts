@@ -1,7 +1,7 @@
 /**
- * The last replica in sync is lost, while another one that left the in-sync set has everything that is committed
- * (KIP-966): that one must lead, however long it takes until it is back, and nobody else. Only where losses are counted
- * by partition (partition-losses.ts), which says who that is.
+ * Faults that make the last in-sync replica lose data while an eligible leader replica has all committed records
+ * (KIP-966). Only that replica may become leader, however long it takes to return. These faults require the
+ * per-partition loss budget (partition-losses.ts), which tracks the eligible replicas.
  */
 import type { Millis } from '@tidelog/core';
 import { loadTopic } from '../cluster/settings.ts';
@@ -20,7 +20,7 @@ function restartLater({ later, random }: FaultContext, node: SimNode, longestMs:
   });
 }
 
-/** Its unsynced pages, or a whole disk; where the account does not allow that it only dies. */
+/** Makes the node lose its unsynced data or a whole disk. Returns false if the loss budget does not allow it. */
 function lose(context: FaultContext, node: SimNode): boolean {
   const { budget, random, cluster, note } = context;
   const volume = someDataVolume(context, node);
@@ -28,14 +28,14 @@ function lose(context: FaultContext, node: SimNode): boolean {
   if (volume === undefined) return false;
   if (losesDisk && volume === node.metadataVolume && !budget.mayLoseVoter(node)) return false;
   if (!budget.mayLose(node)) return false;
-  note(`node ${node.id} loses ${losesDisk ? volume.mountPoint : 'what is not synced'}`);
+  note(`node ${node.id} loses ${losesDisk ? volume.mountPoint : 'its unsynced data'}`);
   node.losePower(losesDisk ? 1 : 0);
   if (losesDisk) volume.replace();
   restartLater(context, node, 8000);
   return true;
 }
 
-/** The followers of a partition stop cleanly, one after the other; then its leader, alone in sync, is lost. */
+/** Stops a partition's followers cleanly, one at a time, then makes its leader, the only ISR member, lose data. */
 const lastReplicaStanding: Fault = {
   name: 'last replica standing',
   inject(context) {
@@ -49,7 +49,7 @@ const lastReplicaStanding: Fault = {
     const leader = pick(random, leaders);
     const followers = cluster.upNodes.filter((node) => node !== leader);
     if (leader === undefined || followers.length < 2) return false;
-    note(`all stop but node ${leader.id}, which is going to be lost`);
+    note(`all nodes stop except node ${leader.id}, which will then lose data`);
     if (random.next() < 0.5) followers.reverse();
     const next = (index: number): void => {
       const follower = followers[index];
@@ -67,9 +67,9 @@ const lastReplicaStanding: Fault = {
 };
 
 const lossOfLoneLeader: Fault = {
-  name: 'loss of a lone leader',
+  name: 'data loss on the only ISR member',
   inject(context) {
-    context.note('whoever leads alone in sync is going to be lost');
+    context.note('any leader that is the only ISR member will lose data');
     watch(context, 200, () => {
       const node = loneLeader(context);
       if (node !== undefined && !node.isPaused) lose(context, node);

@@ -1,20 +1,19 @@
 /**
- * What the configuration promises, and so which faults may happen together.
+ * Decides which faults may overlap, so that the simulator injects only what the configuration is designed to survive.
  *
- * acks=all with min.insync.replicas=2 survives that one replica loses acknowledged data, and not two at once. With 1
- * none may: a follower that restarts before the loss is noticed leaves the loser alone in sync, and it leads again.
- * With flush.before.ack=true a loss of unsynced pages loses nothing that was acknowledged, so power may fail anywhere
- * at any time. With flush.before.ack=false it counts as a loss, as do a replaced disk and a flipped bit in any case.
- * While a loss is being repaired no other process dies without a clean stop either, because the controller must take
- * such a death for a loss (KIP-966).
+ * With acks=all and min.insync.replicas=2, one replica at a time may lose acknowledged data. With min.insync.replicas=1
+ * none may: if a follower restarts before the loss is detected, the affected replica is the only ISR member and becomes
+ * leader again. With flush.before.ack=true, unsynced data is never acknowledged, so any node may lose power at any
+ * time. With flush.before.ack=false a power loss counts as data loss. A replaced disk and a bit flip always do. While a
+ * replica recovers from a loss, no other process may shut down uncleanly, because the controller must assume that it
+ * lost data too (KIP-966).
  *
- * The account is kept for each partition by itself (partition-losses.ts), or, in some seeds, for the cluster: there is
- * no loss before every replica is in sync, and the next one waits until it is so again.
+ * The budget is tracked per partition (partition-losses.ts) or, in some seeds, for the whole cluster. In the second
+ * case a loss is allowed only while all replicas are in sync.
  *
- * The quorum survives the loss of a minority of its voters. A dynamic one has an account of its own: a voter's disk may
- * be lost while all controllers are voters with the disks that they have, so that one of three is lost; it is whole
- * again when the old voter is removed and the new one has joined. And while nobody can have been asked to remove one
- * that is alive: of two voters, one of them lost, neither is a minority, and that request may arrive late.
+ * The quorum survives the loss of a minority of its voters. In a dynamic quorum, a voter may lose its disk only while
+ * all controllers are voters with their current directory IDs, so that at most one of three is lost. No RemoveRaftVoter
+ * request for a live voter may be in flight either: if it arrived late, it would leave two voters, one of them lost.
  */
 import type { Replica } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
@@ -23,7 +22,9 @@ import type { SimNode } from '../cluster/sim-node.ts';
 import { votersAreWhole } from '../cluster/voters.ts';
 import { PartitionLosses } from './partition-losses.ts';
 
-/** How long a request may be under way: in a connection or a process that is held up, or forwarded by a broker. */
+/**
+ * The longest time that a request can be in flight: on a delayed connection, in a paused process or being forwarded.
+ */
 const requestLifetimeMs: Millis = 90_000;
 
 export class LossBudget {
@@ -35,13 +36,13 @@ export class LossBudget {
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;
     const { lossesByPartition, minInsyncReplicas } = cluster.settings;
-    // What may be there once may not be lost even while all is in sync.
+    // With min.insync.replicas=1 a record may have only one replica, so no loss is safe even while all are in sync.
     this.#partitions = lossesByPartition || minInsyncReplicas === 1 ? new PartitionLosses(cluster) : undefined;
   }
 
   get isRepairing(): boolean {
     if (this.#partitions !== undefined) return this.#partitions.isRepairing;
-    // A fault that lasts takes its toll when it ends: until then everything may still look well.
+    // A lasting fault may lose data only when it ends. Until then all replicas can appear to be in sync.
     const loser = this.#loser;
     const isIll = loser === undefined || loser.excuses > 0 || loser.hasFullVolume || loser.hasFailedVolume;
     const isOver = !isIll && this.#cluster.rot === undefined;
@@ -49,17 +50,20 @@ export class LossBudget {
     return this.#loser !== undefined;
   }
 
-  /** Whether the process may end without a clean stop. */
+  /** Returns true if the process may shut down uncleanly. */
   mayDie(node: SimNode): boolean {
     return this.#partitions?.mayDie(node) ?? (!this.isRepairing || this.#loser === node);
   }
 
-  /** Whether pages that were not synced may be lost; takes the budget if that is needed. */
+  /** Returns true if the node may lose its unsynced data, and charges the budget if that counts as data loss. */
   mayLoseUnsynced(node: SimNode): boolean {
     return this.#cluster.settings.flushBeforeAck ? this.mayDie(node) : this.mayLose(node);
   }
 
-  /** Whether acknowledged data may be lost; takes the budget. Without a restart the loss is over when it is in sync. */
+  /**
+   * Returns true and charges the budget if the node may lose acknowledged data. With `restarts: false`, the loss ends
+   * as soon as the node is back in the ISR.
+   */
   mayLose(node: SimNode, { restarts = true }: { readonly restarts?: boolean } = {}): boolean {
     if (this.#partitions !== undefined) return this.#partitions.mayLose(node, { restarts });
     if (this.isRepairing || !this.#allInSync()) return false;
@@ -68,8 +72,8 @@ export class LossBudget {
   }
 
   /**
-   * Whether a file of the replica may be damaged; takes the budget. Damage shows only when it is read: until then the
-   * replica may catch up, and end a move that leaves no other.
+   * Returns true and charges the budget if a file of the replica may be corrupted. Corruption is detected only on read,
+   * so until then the replica could catch up and complete a reassignment that removes all other replicas.
    */
   mayDamage(node: SimNode, { topicId, partition }: Replica): boolean {
     const placed = node.node?.broker?.broker.replicas.image.topics.partition(topicId, partition);
@@ -77,34 +81,34 @@ export class LossBudget {
     return !mayBeLast && this.mayLose(node);
   }
 
-  /** Whether the disk with a node's metadata log and vote may be lost. */
+  /** Returns true if the node may lose the disk that holds its metadata log and quorum state. */
   mayLoseVoter(node: SimNode): boolean {
     const { settings, scheduler } = this.#cluster;
     if (!node.isVoter) return true;
     if (this.#partitions?.mayLoseVoter(node) === false) return false;
-    // Of a static voter that is a loss as any other: see fresh-voter.ts.
+    // A static voter rejoins safely with an empty disk, so this counts as an ordinary loss (see fresh-voter.ts).
     if (settings.quorum === 'static') return true;
     return votersAreWhole(this.#cluster) && scheduler.now - this.#lastRemoval > requestLifetimeMs;
   }
 
-  /** A voter that is alive is being removed. */
+  /** Records that the operator is removing a live voter. */
   onVoterRemoval(): void {
     this.#lastRemoval = this.#cluster.scheduler.now;
   }
 
-  /** A process ends, for whatever reason. */
+  /** Called when a process ends, for any reason. */
   onEnd(node: SimNode): void {
     this.#partitions?.onEnd(node);
   }
 
-  /** Every node serves and says, from metadata of its own, that every replica is in sync. */
+  /** Returns true if every node is running and its metadata image shows all replicas in the ISR. */
   #allInSync(): boolean {
     const { nodes } = this.#cluster;
     return nodes.every((node) => node.state === 'up' && !node.isPaused) && inSyncEverywhere(this.#cluster);
   }
 }
 
-/** Whether all nodes see every replica of every partition in its in-sync set, and see the same partitions. */
+/** Returns true if all nodes have the same partition epochs, and every partition has a leader and a full ISR. */
 export function inSyncEverywhere(cluster: ObservedCluster): boolean {
   const epochs = new Set<string>();
   for (const node of cluster.nodes) {

@@ -1,6 +1,5 @@
 /**
- * What befalls a machine without its doing: a processor that others use as well, a clock that is days off, a file that
- * changes while the broker is stopped.
+ * Machine faults: CPU starvation, a wall clock that is wrong by days, and file corruption while the broker is stopped.
  */
 import { Chunks } from '@tidelog/core';
 import { batchesOf } from '@tidelog/protocol';
@@ -9,28 +8,31 @@ import { duration, healthyNode, pick, type Fault, type FaultContext } from './fa
 
 const graceMs = 20_000;
 const dayMs = 86_400_000;
-/** What stands before it in a batch is the broker's own, and not in the checksum. */
+/**
+ * The first byte of a batch whose corruption is detectable. The broker assigns the earlier fields, and no CRC covers
+ * them.
+ */
 const noticedFrom = 16;
-/** Longer than a slice of work that is given back to the loop. */
+/** The longest delay per clock read. It exceeds the time slice after which background work yields to the event loop. */
 const longestLookMs = 40;
 
-/** Each look at the clock finds it later: work that is done in slices is interrupted wherever it can be. */
+/** Makes every clock read take virtual time, so that time-sliced work yields at every opportunity. */
 const busyProcessor: Fault = {
-  name: 'busy processor',
+  name: 'CPU starvation',
   inject(context) {
     const { random, later, note } = context;
     const { wall, id } = healthyNode(context) ?? {};
     if (wall === undefined || wall.lookMs !== 0) return false;
     wall.lookMs = longestLookMs * random.next();
-    note(`a look at the clock of node ${id} takes up to ${wall.lookMs.toFixed(1)} ms`);
+    note(`each clock read on node ${id} takes up to ${wall.lookMs.toFixed(1)} ms`);
     later(1000 + duration(random, 20_000), () => (wall.lookMs = 0));
     return true;
   },
 };
 
 /**
- * One clock at a time, and no two by as much: two that agree are believed, also when what one of them says comes late,
- * and then what they say has grown old may be deleted.
+ * Shifts one wall clock at a time, always by a different amount. Two clocks that agree, even through a delayed message,
+ * would confirm each other, and retention could then legitimately delete records.
  */
 const wrongDate: Fault = {
   name: 'wrong date',
@@ -46,19 +48,19 @@ const wrongDate: Fault = {
 };
 
 /**
- * After a clean stop nothing is scanned. Whoever finds the damage, a reader or the scrub, has the replica fetched anew
- * from another one, without an operator.
+ * Corrupts a segment after a clean shutdown, when no recovery scan runs. Once a fetch or the scrubber detects the
+ * corruption, the broker must replicate the partition again without operator help.
  */
 const damageAtRest: Fault = {
-  name: 'damage at rest',
+  name: 'corruption at rest',
   inject(context) {
     const { cluster, random, later, note, budget } = context;
     const node = healthyNode(context);
     const replica = pick(random, [...(node?.node?.broker?.broker.replicas.all() ?? [])]);
-    // One that stops for this has not lost anything yet.
+    // An unsupervised node may be stopping for this same fault, with its corruption still to come.
     const isUnderWay = cluster.rot !== undefined || cluster.nodes.some(({ supervised }) => !supervised);
     if (node === undefined || replica === undefined || isUnderWay || !budget.mayDamage(node, replica)) return false;
-    note(`node ${node.id} stops, and a file of ${replica.topic}-${replica.partition} is going to be damaged`);
+    note(`node ${node.id} stops, and a segment of ${replica.topic}-${replica.partition} will be corrupted`);
     const { life } = node;
     node.supervised = false;
     node.stop(graceMs, () => {
@@ -73,7 +75,7 @@ const damageAtRest: Fault = {
 };
 
 function damage({ cluster, random, note }: FaultContext, node: SimNode, name: string): void {
-  // A bit has flipped elsewhere while the node stopped. The cluster knows of one at a time, and would forget that one.
+  // Another bit flipped while the node was stopping, and the cluster tracks only one corruption at a time.
   if (cluster.rot !== undefined) return;
   const volume = node.dataVolumes.find(({ mountPoint, disk }) => disk.stat(`${mountPoint}/${name}`) !== undefined);
   if (volume === undefined) return;
@@ -86,9 +88,9 @@ function damage({ cluster, random, note }: FaultContext, node: SimNode, name: st
   if (batch === undefined) return;
   const position = batch.position + noticedFrom + random.below(batch.header.sizeInBytes - noticedFrom);
   disk.flipBit(path, { position, bit: random.below(8) });
-  note(`a bit at ${position} of ${path} of node ${node.id} flips`);
-  // A replica that was fetched anew has files of the same names. Where they are compacted other batches stand in the
-  // same place, and one byte of those may well be like the flipped one: only the whole batch tells.
+  note(`a bit flips at position ${position} of ${path} on node ${node.id}`);
+  // A rebuilt replica has files with the same names. In a compacted log, another batch may be at the same position and
+  // match the flipped byte by chance, so compare the whole batch.
   const batchIn = (content: Buffer): Buffer =>
     content.subarray(batch.position, batch.position + batch.header.sizeInBytes);
   const damaged = batchIn(read());

@@ -1,6 +1,6 @@
 /**
- * Picks the faults of a run (swarm testing: each seed has a random subset with rates of its own, so that rare pairs get
- * a seed of their own), injects them at random times, and heals everything at the end.
+ * Chooses a run's faults, injects them at random times and heals them at the end. Each seed enables a random subset of
+ * the faults with its own rate (swarm testing), so that rare combinations dominate some seeds.
  */
 import type { SeededRandom } from '@tidelog/core';
 import type { ClusterSettings } from '../cluster/settings.ts';
@@ -43,13 +43,13 @@ export interface NemesisOptions {
   readonly cluster: SimCluster;
   readonly random: SeededRandom;
   readonly admin: Admin;
-  /** The faults of this run; undefined: the seed's choice. */
+  /** The faults to inject. If undefined, the seed chooses them. */
   readonly faults?: readonly Fault[] | undefined;
 }
 
 export class Nemesis {
   readonly faults: readonly Fault[];
-  /** Faults that were injected, by name. */
+  /** The number of injections, by fault name. */
   readonly injected = new Map<string, number>();
   readonly #context: FaultContext;
   readonly #meanMs: number;
@@ -78,12 +78,12 @@ export class Nemesis {
     this.#next();
   }
 
-  /** No new faults, and none that undoes itself. */
+  /** Stops injecting faults and cancels the scheduled recoveries. */
   stop(): void {
     this.#active = false;
   }
 
-  /** Ends the faults and everything they left behind. */
+  /** Stops injecting faults and repairs all their effects. */
   heal(): void {
     this.stop();
     const { cluster } = this.#context;
@@ -118,7 +118,7 @@ export class Nemesis {
 function chooseFaults(random: SeededRandom, { quorum, dataVolumes, lossesByPartition }: ClusterSettings): Fault[] {
   const share = 0.15 + 0.6 * random.next();
   const isChosen = (): boolean => random.next() < share;
-  // Drawn only where they can happen: a seed without them stays the run that it is.
+  // Draw random numbers only for applicable faults, so that other seeds keep their random sequence.
   return [
     ...usualFaults.filter(isChosen),
     ...(quorum === 'static' ? [] : voterFaults.filter(() => random.next() < 0.8)),

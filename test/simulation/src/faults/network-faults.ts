@@ -1,4 +1,4 @@
-/** Links that are cut, in one direction or both, slow, lossy or clogged; connections that are reset. */
+/** Network faults: one-way and two-way partitions, latency, packet loss, low bandwidth and connection resets. */
 import { duration, pick, type Fault, type FaultContext } from './fault.ts';
 
 interface Cut {
@@ -33,24 +33,28 @@ const isolate: Fault = {
       { from: one, to: other },
       { from: other, to: one },
     ]);
-    return cutForAWhile(context, cuts, `${one} is cut off from the other nodes`);
+    return cutForAWhile(context, cuts, `${one} is partitioned from the other nodes`);
   },
 };
 
 const oneWay: Fault = {
-  name: 'one-way cut',
+  name: 'one-way partition',
   inject(context) {
     const hosts = hostsOf(context);
     const one = pick(context.random, hosts) ?? '';
     const others = hosts.filter((host) => host !== one);
     const inward = context.random.next() < 0.5;
     const cuts = others.map((other) => (inward ? { from: other, to: one } : { from: one, to: other }));
-    return cutForAWhile(context, cuts, `nothing gets ${inward ? 'to' : 'out of'} ${one} from or to other nodes`);
+    return cutForAWhile(
+      context,
+      cuts,
+      `traffic ${inward ? 'to' : 'from'} ${one} is dropped on its links with the other nodes`,
+    );
   },
 };
 
 const pairCut: Fault = {
-  name: 'cut between two',
+  name: 'partition between two nodes',
   inject(context) {
     const hosts = hostsOf(context);
     const one = pick(context.random, hosts) ?? '';
@@ -61,7 +65,11 @@ const pairCut: Fault = {
     if (other === undefined) return false;
     const both = context.random.next() < 0.5;
     const cuts = [{ from: one, to: other }, ...(both ? [{ from: other, to: one }] : [])];
-    return cutForAWhile(context, cuts, `${one} and ${other} are cut ${both ? 'both ways' : 'one way'}`);
+    return cutForAWhile(
+      context,
+      cuts,
+      `${one} and ${other} are partitioned ${both ? 'in both directions' : 'in one direction'}`,
+    );
   },
 };
 
@@ -72,7 +80,7 @@ const slowLink: Fault = {
     const chosen = links.filter(() => random.next() < 0.3);
     const latencyMs = 1 + 300 * random.next() ** 2;
     const loss = random.next() < 0.5 ? 0 : 0.2 * random.next();
-    note(`${chosen.length} links take ${Math.round(latencyMs)} ms and lose ${Math.round(loss * 100)} %`);
+    note(`${chosen.length} links have ${Math.round(latencyMs)} ms latency and ${Math.round(loss * 100)} % packet loss`);
     const before = chosen.map((link) => ({ ...link.settings }));
     for (const { settings } of chosen) Object.assign(settings, { latencyMs, jitterMs: latencyMs, loss });
     later(duration(random, 20_000), () => {
@@ -86,11 +94,11 @@ const slowLink: Fault = {
 };
 
 const clog: Fault = {
-  name: 'clog',
+  name: 'low bandwidth',
   inject({ cluster, random, later, note }) {
     const link = pick(random, [...cluster.fabric.links()]);
     if (link === undefined) return false;
-    note('a link is clogged');
+    note('a link has low bandwidth');
     const { bytesPerMs } = link.settings;
     link.settings.bytesPerMs = 0.5 + 20 * random.next();
     later(duration(random, 10_000), () => (link.settings.bytesPerMs = bytesPerMs));

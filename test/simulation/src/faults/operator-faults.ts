@@ -1,7 +1,7 @@
 /**
- * An operator who changes the configuration of topics while they are written to, and deletes old records. What the
- * oracle relies on stays: min.insync.replicas is not less than a topic was created with, and flush.before.ack is
- * switched only where losses of what is not synced are counted anyway.
+ * Operator actions under load: topic configuration changes and DeleteRecords. They preserve the oracle's assumptions:
+ * min.insync.replicas never drops below its initial value, and flush.before.ack is toggled only in runs where losing
+ * unsynced data is already charged to the loss budget.
  */
 import { bulkSegmentBytes } from '../cluster/settings.ts';
 import { pick, type Fault, type FaultContext } from './fault.ts';
@@ -10,19 +10,19 @@ function configure({ admin, random, note }: FaultContext, name: string, values: 
   const topic = pick(random, admin.topics);
   const value = pick(random, values);
   if (topic === undefined || value === undefined) return false;
-  note(`${name} of ${topic} is ${value} from now on`);
+  note(`the operator sets ${name}=${value} on ${topic}`);
   admin.configure(topic, { name, value });
   return true;
 }
 
 const flushSwitch: Fault = {
-  name: 'flush switch',
+  name: 'flush.before.ack change',
   inject: (context) =>
     !context.cluster.settings.flushBeforeAck && configure(context, 'flush.before.ack', ['true', 'false']),
 };
 
 const minInsyncChange: Fault = {
-  name: 'changed min.insync.replicas',
+  name: 'min.insync.replicas change',
   inject(context) {
     const { minInsyncReplicas: least } = context.cluster.settings;
     return configure(context, 'min.insync.replicas', [String(least), String(least + 1)]);
@@ -30,7 +30,7 @@ const minInsyncChange: Fault = {
 };
 
 const segmentChange: Fault = {
-  name: 'changed segments',
+  name: 'segment settings change',
   inject(context) {
     if (context.random.next() < 0.5) return configure(context, 'segment.ms', ['604800000', '10000', '1000']);
     const least = context.cluster.settings.bulk ? bulkSegmentBytes : 5000;
@@ -39,7 +39,7 @@ const segmentChange: Fault = {
 };
 
 const recordChange: Fault = {
-  name: 'changed record format',
+  name: 'record format change',
   inject: (context) =>
     context.random.next() < 0.5
       ? configure(context, 'compression.type', ['producer', 'uncompressed', 'gzip', 'lz4', 'zstd'])
@@ -47,7 +47,7 @@ const recordChange: Fault = {
 };
 
 const recordDeletion: Fault = {
-  name: 'deleted records',
+  name: 'record deletion',
   inject({ cluster, admin, random, note }) {
     const led = cluster.upNodes.flatMap(({ id, node }) => {
       const replicas = [...(node?.broker?.broker.replicas.all() ?? [])];
@@ -59,7 +59,7 @@ const recordDeletion: Fault = {
     if (found === undefined) return false;
     const { topic, partition, highWatermark } = found.one;
     const offset = Math.floor(highWatermark * random.next());
-    note(`the records of ${topic}-${partition} below ${offset} are deleted`);
+    note(`the operator deletes the records of ${topic}-${partition} below offset ${offset}`);
     cluster.deletedRecords.onAsked(`${topic}-${partition}`, offset);
     admin.deleteRecords(found.id, { topic, partition, offset });
     return true;

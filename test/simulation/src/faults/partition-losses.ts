@@ -1,31 +1,31 @@
 /**
- * The account of losses by partition. A partition with min.insync.replicas=2 survives the loss of one replica that has
- * everything, whatever the others do meanwhile: they may lag, hang, be cut off or out of sync (KIP-966).
+ * The per-partition loss budget. With min.insync.replicas=2, a partition survives data loss on one fully replicated
+ * replica even while the others lag, hang, are partitioned or are out of the ISR (KIP-966).
  *
- * A replica is harmed from its death, or its loss, until it is back in the in-sync set in a later registration: before
- * that the controller takes it out of the ISR and of the eligible replicas, or is going to. Who may lead some day is
- * the partition's pool: the ISR, who is about to join it, the eligible replicas, and the last known leader.
+ * A replica is *suspect* from its unclean shutdown or data loss until it rejoins the ISR with a newer broker epoch.
+ * Until then, the controller has removed it from the ISR and ELR or is about to. A partition's *candidates* are the
+ * replicas that could become leader: the ISR, replicas about to join it, the ELR and the last known leader.
  *
- *   a replica may be lost  while nobody else in the pool is harmed, and another one of ISR and ELR has everything; with
- *                          min.insync.replicas=1 never, for that other one may leave the ISR before the loss is noticed
- *   a process may die      while nobody else in the pool has lost anything: it keeps its data, but the controller
- *                          must take its death for a loss, and elects whoever led last when nobody is eligible
+ *  - A replica may lose data if no other candidate is suspect and another ISR or ELR member has all committed records.
+ *    With min.insync.replicas=1 it never may, because that member could leave the ISR before the loss is detected.
+ *  - A process may be killed if no other candidate has lost data. It keeps its data, but the controller must assume a
+ *    loss, and elects the last known leader when the ELR is empty.
  *
- * A fault that lasts takes its toll when it ends, so that it counts as being in the pool all the time. Of the voters of
- * the quorum one at a time may lose its metadata log.
+ * A lasting disk fault may lose data only when it ends, so the node counts as a candidate throughout. Only one voter at
+ * a time may lose its metadata log.
  */
 import type { ObservedCluster, PartitionView } from '../oracle/partition-views.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 
 interface Harm {
-  /** The life and the broker epoch that it befell. */
+  /** The incarnation and broker epoch in which the failure occurred. */
   readonly life: number;
   readonly epoch: number;
 }
 
 export class PartitionLosses {
   readonly #cluster: ObservedCluster;
-  /** The newest of each node. */
+  /** The most recent unclean shutdown of each node, by node ID. */
   readonly #deaths = new Map<number, Harm>();
   readonly #losses = new Map<number, Harm>();
 
@@ -33,7 +33,7 @@ export class PartitionLosses {
     this.#cluster = cluster;
   }
 
-  /** Some replica has lost something and may still be taken for one that has everything. */
+  /** True if a replica has lost data and could still be mistaken for a complete one. */
   get isRepairing(): boolean {
     this.#cluster.views.look();
     const { nodes } = this.#cluster;
@@ -48,7 +48,10 @@ export class PartitionLosses {
     return true;
   }
 
-  /** Takes the loss into the account; `restarts`: it is over when the node is in sync again after a restart. */
+  /**
+   * Returns true and records the loss if it is allowed. With `restarts`, it lasts until the node restarts and rejoins
+   * the ISR.
+   */
   mayLose(node: SimNode, { restarts }: { readonly restarts: boolean }): boolean {
     this.#cluster.views.look();
     if (this.#isIll(node)) return false;
@@ -61,12 +64,14 @@ export class PartitionLosses {
       if (!holders.some((other) => this.#cluster.views.holdsAll(other, view))) return false;
     }
     const { life, id } = node;
-    // Who is not restarted is back in whatever epoch it is in sync.
+    // A node that is not restarted has recovered once it is in the ISR, whatever its broker epoch.
     this.#losses.set(id, { life, epoch: restarts ? this.#cluster.views.brokerEpoch(id) : -1 });
     return true;
   }
 
-  /** Whether the metadata log and the vote of a voter may be lost: not while another one may have lost them. */
+  /**
+   * Returns true if the voter may lose its metadata log and quorum state, which requires that no other voter may have.
+   */
   mayLoseVoter(voter: SimNode): boolean {
     return this.#cluster.nodes.every((other) => {
       const loss = this.#losses.get(other.id);
@@ -83,7 +88,7 @@ export class PartitionLosses {
     if (this.#losses.has(id)) this.#losses.set(id, harm);
   }
 
-  /** Nothing of what it lost last is missing any more. */
+  /** Returns true if the node has fully recovered from its last data loss. */
   #isWhole(node: SimNode): boolean {
     const loss = this.#losses.get(node.id);
     if (loss === undefined || node.node === undefined || this.#isIll(node)) return false;
@@ -92,7 +97,7 @@ export class PartitionLosses {
     );
   }
 
-  /** The partitions in whose pool the node is. */
+  /** Yields the partitions for which the node is a leader candidate. */
   *#pools(node: SimNode): Generator<PartitionView> {
     for (const view of this.#cluster.views.all()) if (this.#isInPool(node, view)) yield view;
   }
@@ -107,7 +112,7 @@ export class PartitionLosses {
     return this.#isIll(node) && replicas.includes(id);
   }
 
-  /** A fault of its disks lasts. */
+  /** Returns true if a disk fault is active on the node. */
   #isIll(node: SimNode): boolean {
     return node.excuses > 0 || node.hasFullVolume || node.hasFailedVolume || this.#cluster.rot?.node === node;
   }

@@ -1,4 +1,4 @@
-/** Processes that die, lose power, stop, stall, and clocks that jump. */
+/** Process faults: kills, power losses, clean restarts, pauses and wall clock jumps. */
 import type { SimNode } from '../cluster/sim-node.ts';
 import { duration, healthyNode, type Fault, type FaultContext } from './fault.ts';
 
@@ -25,14 +25,14 @@ const kill: Fault = {
   },
 };
 
-/** Includes torn writes: each sector that was not synced survives by itself. */
+/** Cuts a node's power. Each unsynced sector survives independently, which produces torn writes. */
 const powerLoss: Fault = {
   name: 'power loss',
   inject(context) {
     const node = healthyNode(context);
     if (node === undefined || !context.budget.mayLoseUnsynced(node)) return false;
     const kept = keepProbability(context);
-    context.note(`node ${node.id} loses power; of unsynced sectors ${Math.round(kept * 100)} % survive`);
+    context.note(`node ${node.id} loses power; ${Math.round(kept * 100)} % of its unsynced sectors survive`);
     node.losePower(kept);
     restartLater(context, node, 15_000);
     return true;
@@ -40,12 +40,12 @@ const powerLoss: Fault = {
 };
 
 const powerLossEverywhere: Fault = {
-  name: 'power loss everywhere',
+  name: 'cluster-wide power loss',
   inject(context) {
     const { cluster, budget, note } = context;
     if (!cluster.settings.flushBeforeAck || budget.isRepairing) return false;
     const kept = keepProbability(context);
-    note(`all nodes lose power; of unsynced sectors ${Math.round(kept * 100)} % survive`);
+    note(`all nodes lose power; ${Math.round(kept * 100)} % of their unsynced sectors survive`);
     for (const node of cluster.nodes) {
       node.losePower(kept);
       restartLater(context, node, 5000);
@@ -63,7 +63,7 @@ const cleanRestart: Fault = {
   inject(context) {
     const node = healthyNode(context);
     if (node === undefined) return false;
-    // Whoever is killed after its grace period has died.
+    // The shutdown becomes unclean if it exceeds the grace period.
     if (!context.budget.mayDie(node)) return false;
     context.note(`clean restart of node ${node.id}`);
     node.supervised = false;

@@ -1,7 +1,7 @@
 /**
- * A fault of several steps, each of which waits for what the one before it brings about: for states that chance seldom
- * reaches. It begins while every replica is in sync, and asks no loss budget: so it is the only fault of its
- * run, and no seed draws it.
+ * A staged fault is a scripted sequence of steps that reaches a state which random faults rarely produce. It starts
+ * while all replicas are in sync and ignores the loss budget, so it must be the only fault in its run. Random seeds
+ * never choose staged faults.
  */
 import type { Replica } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
@@ -10,19 +10,21 @@ import type { SimNode } from '../cluster/sim-node.ts';
 import type { Fault, FaultContext } from './fault.ts';
 import { inSyncEverywhere } from './loss-budget.ts';
 
-/** Yields what it waits for: a time, or a condition. It is ended when a condition does not come true. */
+/**
+ * A script that yields a delay or a condition to wait for. It is aborted if a condition does not become true in time.
+ */
 export type Steps = Generator<Millis | (() => boolean), void, void>;
 
 export interface Stage extends FaultContext {
-  /** Of the first partition of the producers' topic, as the steps begin. */
+  /** The leader of partition 0 of the load topic when the script starts. */
   readonly leader: SimNode;
   readonly followers: readonly SimNode[];
-  /** Nodes whose fetches of partitions are held up. They go on taking part in the quorum. */
+  /** The nodes whose replica fetches are blocked. They still take part in the metadata quorum. */
   readonly held: Set<SimNode>;
 }
 
 const lookMs: Millis = 5;
-/** Between nodes: no request and its answer pass between two looks. */
+/** The latency between nodes. It is high enough that no round trip completes between two polls. */
 const latencyMs: Millis = 2 * lookMs;
 const patienceMs: Millis = 10_000;
 
@@ -34,7 +36,7 @@ export function stagedFault(name: string, stepsOf: (stage: Stage) => Steps): Fau
       const { cluster, note } = context;
       const leader = cluster.nodes.find((node) => replicaOf(node)?.role === 'leader');
       if (leader === undefined || underWay.has(context) || !inSyncEverywhere(cluster)) return false;
-      note(`${name}: node ${leader.id} leads`);
+      note(`${name}: node ${leader.id} is the leader`);
       underWay.add(context);
       const hosts = cluster.nodes.map(({ hostName }) => hostName);
       for (const from of hosts) for (const to of hosts) cluster.fabric.link(from, to).settings.latencyMs = latencyMs;
@@ -60,7 +62,7 @@ function play(stage: Stage, steps: Steps, onEnd: () => void): void {
       step = steps.next();
       since = scheduler.now;
     } else if (waitedMs > patienceMs) {
-      stage.note('the fault is given up: what it waits for does not come');
+      stage.note('the staged fault is aborted: timed out waiting for a condition');
       step = steps.return();
     }
     holdFetches(stage);
@@ -93,14 +95,14 @@ export function replicaOf({ node }: SimNode): Replica | undefined {
   return node?.broker?.broker.replicas.get(loadTopic, 0);
 }
 
-/** Of the node's log; -1 while it has none. */
+/** Returns the node's log end offset for partition 0 of the load topic, or -1 if it has no log. */
 export function endOf(node: SimNode): number {
   return replicaOf(node)?.log?.logEndOffset ?? -1;
 }
 
-/** The operator makes the node the preferred leader, and has it elected. */
+/** Makes the node the preferred leader and triggers a preferred leader election. */
 export function* elect({ admin, leader, followers, note }: Stage, node: SimNode): Steps {
-  note(`node ${node.id} is to lead`);
+  note(`the operator moves leadership to node ${node.id}`);
   const replicas = [...new Set([node, leader, ...followers])].map(({ id }) => id);
   admin.reassign({ topic: loadTopic, partition: 0, replicas });
   yield () => replicaOf(node)?.core.assignment?.replicas[0] === node.id;

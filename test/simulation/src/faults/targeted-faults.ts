@@ -1,6 +1,6 @@
 /**
- * Faults that wait for the moment in which they hurt most: the death of a leader that is alone in sync, or has only
- * just begun to lead, and of a voter in the midst of an election. Each looks out for its moment for a while.
+ * Faults that wait for a critical moment: they kill a leader that is the only ISR member or was just elected, or power
+ * off a voter during an election. Each fault polls for its moment for a limited time.
  */
 import type { Millis } from '@tidelog/core';
 import type { SimNode } from '../cluster/sim-node.ts';
@@ -8,7 +8,7 @@ import type { Fault, FaultContext } from './fault.ts';
 
 const watchMs: Millis = 20_000;
 
-/** Looks every so often until the time is over. */
+/** Calls `poll` every `everyMs` for the duration of `watchMs`. */
 export function watch(context: FaultContext, everyMs: Millis, look: () => void): void {
   const { cluster, later } = context;
   const endsAt = cluster.scheduler.now + watchMs;
@@ -19,16 +19,18 @@ export function watch(context: FaultContext, everyMs: Millis, look: () => void):
   later(everyMs, again);
 }
 
-/** With min.insync.replicas=2 a lone leader acknowledges nothing, so that others may lead on without it. */
+/**
+ * With min.insync.replicas=2, a leader that is alone in the ISR acknowledges nothing, so another replica can take over.
+ */
 const deathOfLoneLeader: Fault = {
-  name: 'death of a lone leader',
+  name: 'kill of the only ISR member',
   inject(context) {
     const { later, note, budget } = context;
-    note('whoever leads alone in sync is going to die');
+    note('any leader that is the only ISR member will be killed');
     watch(context, 1000, () => {
       const node = loneLeader(context);
       if (node === undefined || !budget.mayDie(node)) return;
-      note(`kill -9 of node ${node.id}, which leads alone in sync`);
+      note(`kill -9 of node ${node.id}, which is a leader and the only ISR member`);
       node.kill();
       later(500, () => node.start());
     });
@@ -43,12 +45,14 @@ export function loneLeader({ cluster }: FaultContext): SimNode | undefined {
   });
 }
 
-/** Its followers have just been told where to cut their logs, and have nobody to fetch what they cut. */
+/**
+ * Kills a new leader right after its followers have truncated, so that they cannot fetch the truncated records again.
+ */
 const deathOfNewLeader: Fault = {
-  name: 'death of a new leader',
+  name: 'kill of a new leader',
   inject(context) {
     const { later, note, budget } = context;
-    note('whoever begins to lead is going to die');
+    note('newly elected leaders will be killed');
     let before = leadersOf(context);
     watch(context, 20, () => {
       const now = leadersOf(context);
@@ -57,7 +61,7 @@ const deathOfNewLeader: Fault = {
       if (begun === undefined || context.random.next() < 0.5) return;
       const [partition, node] = begun;
       if (!budget.mayDie(node)) return;
-      note(`kill -9 of node ${node.id}, which begins to lead ${partition}`);
+      note(`kill -9 of node ${node.id}, which just became the leader of ${partition}`);
       node.kill();
       later(500, () => node.start());
     });
@@ -75,13 +79,13 @@ function leadersOf({ cluster }: FaultContext): Map<string, SimNode> {
   return leaders;
 }
 
-/** A voter that has just voted loses its power and is back at once: it must not vote again in that epoch. */
+/** Power-cycles a voter right after it has voted. It must not vote again in the same epoch. */
 const powerLossInElection: Fault = {
-  name: 'power loss in an election',
+  name: 'power loss during an election',
   inject(context) {
     const { cluster, later, note, budget } = context;
-    note('whoever votes in an election is going to lose its power');
-    // Slow links make candidates of one epoch likely.
+    note('voters will lose power during elections');
+    // High latency makes several candidates in the same epoch likely.
     const links = cluster.nodes.flatMap(({ hostName: from }) =>
       cluster.nodes.map(({ hostName: to }) => cluster.fabric.link(from, to).settings),
     );

@@ -1,6 +1,6 @@
 /**
- * An operator moves what transactions stand on: the partitions that they write to, and the logs of their coordinators.
- * A new replica has open transactions, aborted ones and producers only from what it fetches, and is made to lead.
+ * Reassigns transactional topics and __transaction_state. A new replica must rebuild its open transactions, aborted
+ * transactions and producer state from the fetched batches alone, and is then elected leader.
  */
 import { usualReplication } from '../cluster/settings.ts';
 import { statePartitions, stateTopic } from '../transactions/state-topic.ts';
@@ -9,7 +9,7 @@ import { move } from './cluster-faults.ts';
 import { duration, type Fault, type FaultContext } from './fault.ts';
 
 const partitionMove: Fault = {
-  name: 'move under transactions',
+  name: 'transactional topic reassignment',
   inject(context) {
     const { random, cluster } = context;
     if (cluster.settings.transactions === 'none') return false;
@@ -22,7 +22,7 @@ const partitionMove: Fault = {
 };
 
 const coordinatorMove: Fault = {
-  name: 'move of a transaction coordinator',
+  name: 'transaction coordinator reassignment',
   inject(context) {
     if (context.cluster.settings.transactions === 'none') return false;
     const { replicationFactor } = usualReplication;
@@ -32,7 +32,10 @@ const coordinatorMove: Fault = {
   },
 };
 
-/** A leader that stays a replica would go on leading, and what the new one has would be shown to no reader. */
+/**
+ * Triggers a preferred leader election. Otherwise the old leader could stay, and no consumer would read the new
+ * replica.
+ */
 function electSoon({ admin, random, later }: FaultContext): void {
   later(duration(random, 10_000), () => admin.electPreferred());
 }

@@ -1,10 +1,10 @@
-/** One of several log directories fails for good, and the broker lives on with the others (KIP-112, KIP-858). */
+/** One of several log directories fails, and the broker continues with the others (KIP-112, KIP-858). */
 import { someDataVolume } from './disk-faults.ts';
 import { duration, healthyNode, type Fault } from './fault.ts';
 
 /**
- * Nothing on it works, until an operator mends it, or puts an empty one in its place, and restarts the broker. Only the
- * loss of the metadata log may end the process; whatever else restarts it meanwhile has to start it with what is left.
+ * Fails all I/O on a volume until the operator repairs or replaces it and restarts the broker. The process may exit
+ * only if the volume holds the metadata log. If it restarts in the meantime, it must start with the remaining volumes.
  */
 const failedVolume: Fault = {
   name: 'failed volume',
@@ -19,9 +19,9 @@ const failedVolume: Fault = {
     if (holdsMetadata) node.excuses++;
     volume.faults.failed = true;
     later(duration(random, 20_000), () => {
-      // The voters of a dynamic quorum may have changed since it was asked whether one of them may be lost.
+      // The voters of a dynamic quorum may have changed since the loss budget was checked.
       const isReplaced = random.next() < 0.4 && !(holdsMetadata && cluster.settings.quorum !== 'static');
-      note(`${volume.mountPoint} of node ${node.id} is ${isReplaced ? 'replaced by an empty disk' : 'mended'}`);
+      note(`${volume.mountPoint} of node ${node.id} is ${isReplaced ? 'replaced by an empty disk' : 'repaired'}`);
       node.kill();
       volume.faults.failed = false;
       if (isReplaced) volume.replace();

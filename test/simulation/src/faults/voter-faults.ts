@@ -1,8 +1,7 @@
 /**
- * Changes of the quorum's voters at bad times (KIP-853): voters that are removed although nothing is wrong with them,
- * the leader among them, one alone or two at once, and controllers whose disk is replaced by an empty one, after which
- * they are no voters. Who comes back is for the operator (workload/voter-keeper.ts), or for
- * controller.quorum.auto.join.enable.
+ * Voter changes during faults (KIP-853): removing one or two healthy voters, possibly the leader, and replacing a
+ * controller's disk, after which it is no longer a voter. The operator (workload/voter-operator.ts) or
+ * controller.quorum.auto.join.enable adds them back.
  */
 import type { SimNode } from '../cluster/sim-node.ts';
 import { quorumLeader, votersAreWhole } from '../cluster/voters.ts';
@@ -17,7 +16,7 @@ const voterRemoval: Fault = {
     const leader = quorumLeader(cluster);
     const first = leader !== undefined && random.next() < 0.4 ? leader : pick(random, voters);
     const others = voters.filter((voter) => voter !== first);
-    // The second one has to wait for the first: it is rejected, or comes later.
+    // Only one change may be in progress, so the second removal is rejected or applied after the first.
     const second = random.next() < 0.3 ? pick(random, others) : undefined;
     budget.onVoterRemoval();
     for (const node of [first, second]) remove(context, node);
@@ -27,15 +26,15 @@ const voterRemoval: Fault = {
 
 function remove({ admin, note }: FaultContext, node: SimNode | undefined): void {
   if (node?.directoryId === undefined) return;
-  note(`the voter ${node.id} is removed`);
+  note(`the operator removes voter ${node.id}`);
   admin.removeVoter({ id: node.id, directoryId: node.directoryId }, (answer) =>
-    note(`to remove ${node.id}: ${answer}`),
+    note(`RemoveRaftVoter for ${node.id}: ${answer}`),
   );
 }
 
-/** Of one that has a volume for the metadata alone: replicas stay. Otherwise everything goes. */
+/** Replaces a voter's metadata disk. Its replicas are lost too, unless the metadata log has its own volume. */
 const replacedVoterDisk: Fault = {
-  name: 'replaced disk of a voter',
+  name: 'replaced voter disk',
   inject(context) {
     const { cluster, random, later, note, budget } = context;
     const node = healthyNode(context);
@@ -43,8 +42,8 @@ const replacedVoterDisk: Fault = {
     const losesReplicas = !cluster.settings.separateMetadataVolume;
     if (!(losesReplicas ? budget.mayLose(node) : budget.mayDie(node))) return false;
     const volume = node.metadataVolume;
-    note(`${volume.mountPoint} of node ${node.id}, a voter, is replaced by an empty disk`);
-    // A loss of power would take young replicas with it, whose names are not synced yet.
+    note(`${volume.mountPoint} of voter ${node.id} is replaced by an empty disk`);
+    // A power loss could also destroy new replicas on other volumes, whose directory entries are not synced yet.
     if (losesReplicas) node.losePower(1);
     else node.kill();
     volume.replace();

@@ -1,9 +1,9 @@
-/** The leader's part of the classic protocol: who gets what. */
+/** The assignors that the group leader runs in the classic protocol. */
 import type { Claim } from './embedded-protocol.ts';
 
 export type Shares = ReadonlyMap<string, readonly number[]>;
 
-/** In turn; nobody keeps anything on purpose. */
+/** Assigns the partitions round-robin, ignoring current ownership. */
 export function assignInTurn(members: readonly string[], partitions: number): Shares {
   const shares = new Map<string, number[]>(members.map((memberId) => [memberId, []]));
   const lists = [...shares.values()];
@@ -12,8 +12,9 @@ export function assignInTurn(members: readonly string[], partitions: number): Sh
 }
 
 /**
- * Who has something keeps it as far as its share goes, and what moves is first with nobody, so that its owner gives it
- * up before another gets it (KIP-429). Of two who claim a partition the one of the later generation has it.
+ * Assigns partitions cooperatively (KIP-429). Each member keeps its partitions up to its fair share. A partition that
+ * moves is left unassigned for one generation, so that its owner revokes it first. If two members claim a partition,
+ * the one with the later generation keeps it.
  */
 export function assignCooperatively(claims: readonly Claim[], partitions: number): Shares {
   const ownerOf = new Map<number, Claim>();

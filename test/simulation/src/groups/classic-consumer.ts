@@ -1,10 +1,10 @@
 /**
- * A consumer of the classic protocol.
+ * A consumer that uses the classic group protocol.
  *
- *   joining ─▶ syncing ─▶ beating ─(rebalance, generation lost)─▶ joining
+ *   joining ─▶ syncing ─▶ heartbeating ─(rebalance, illegal generation)─▶ joining
  *
- * An eager one gives everything up before it joins. A cooperative one keeps what it has, says so, and joins once more
- * when it was told to give something up.
+ * An eager consumer revokes all partitions before it joins. A cooperative consumer keeps them, lists them in its
+ * subscription, and rejoins after it has revoked any.
  */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode, Heartbeat, JoinGroup, LeaveGroup, SyncGroup, type ResponseOf } from '@tidelog/protocol';
@@ -21,7 +21,10 @@ type Joined = ResponseOf<typeof JoinGroup>;
 
 interface Assigned {
   readonly generationId: number;
-  /** By the coordinator, in a group that others share by the consumer protocol, and not by one of the members. */
+  /**
+   * True if the coordinator computed the assignment, as it does in a consumer group (KIP-848), instead of a group
+   * leader.
+   */
   readonly isCoordinated: boolean;
   readonly partitions: readonly number[];
 }
@@ -29,9 +32,9 @@ interface Assigned {
 export class ClassicConsumer extends GroupConsumer {
   readonly #isCooperative: boolean;
   #mustJoin = true;
-  /** When it first asked to join since it was last told what it has. */
+  /** The time of the first JoinGroup request since the last assignment. */
   #joiningSince: Millis | undefined;
-  /** As a leader: the partitions that were there when it assigned. */
+  /** The topic's partition count when this member computed the assignment. Undefined unless it is the group leader. */
   #assignedCount: number | undefined;
 
   constructor(options: GroupConsumerOptions) {
@@ -108,12 +111,12 @@ export class ClassicConsumer extends GroupConsumer {
     );
   }
 
-  /** As a leader: what everybody gets. */
+  /** Computes the assignment if this member is the group leader. Otherwise returns an empty map. */
   #assign({ leader, memberId, members, skipAssignment }: Joined): Shares {
     this.#assignedCount = undefined;
     if (leader !== memberId) return new Map();
     const count = this.client.partitionsOf(sharedTopic);
-    // What is in force was assigned when nobody knows how many partitions there were: it is assigned anew soon.
+    // With skipAssignment, the partition count behind the current assignment is unknown, so 0 forces another rebalance.
     this.#assignedCount = skipAssignment ? 0 : count;
     if (skipAssignment) return new Map();
     const claims = members.map((each) => claimOf(each.memberId, each.metadata));
@@ -127,7 +130,7 @@ export class ClassicConsumer extends GroupConsumer {
   async #onAssigned({ generationId, isCoordinated, partitions }: Assigned, answer: Answer<unknown>): Promise<void> {
     const { member, reader } = this;
     const revoked = reader.partitions.filter((partition) => !partitions.includes(partition));
-    // What it held through a generation that it missed may have been another's.
+    // If the member missed a generation, another member may have owned its partitions in the meantime.
     const isLost = !isCoordinated && generationId !== member.epoch + 1;
     if (isLost) reader.giveUp();
     member.epoch = generationId;
@@ -148,13 +151,14 @@ export class ClassicConsumer extends GroupConsumer {
     const answer = await this.link.ask(Heartbeat, request, { channel: 'group' });
     if (answer === undefined) return await this.#pause();
     if (answer.response.errorCode !== ErrorCode.NONE) return await this.#onError(answer.response.errorCode);
-    // A coordinator that is loading has nothing against anybody, as in Kafka (seed 12011031).
+    // A coordinator that is still loading accepts every heartbeat, as in Kafka (seed 12011031).
     const wasCurrent = answer.wasCurrent && answer.wasLoaded;
-    if (fencedBy !== undefined && wasCurrent) history.failFenced(member, 'is told that all is well', fencedBy);
+    if (fencedBy !== undefined && wasCurrent)
+      history.failFenced(member, 'sent a heartbeat that was accepted', fencedBy);
     this.onAccepted({ ...answer, wasCurrent });
     await client.sleep(heartbeatMs * (0.5 + client.random.next()));
     if (this.#assignedCount === undefined) return;
-    // The leader watches the topic for all.
+    // The group leader triggers a rebalance when the topic gets more partitions.
     await client.refresh();
     if (client.partitionsOf(sharedTopic) > this.#assignedCount) this.#mustJoin = true;
   }
@@ -167,7 +171,8 @@ export class ClassicConsumer extends GroupConsumer {
     }
     if (error === ErrorCode.UNKNOWN_MEMBER_ID) this.member.memberId = '';
     if (error === ErrorCode.REBALANCE_IN_PROGRESS) this.#mustJoin = true;
-    else if (!this.link.mustRetry(error) && !this.#mustJoin) throw new Error(`a classic member is told ${error}`);
+    else if (!this.link.mustRetry(error) && !this.#mustJoin)
+      throw new Error(`a classic group member received the unexpected error code ${error}`);
     await this.#pause();
   }
 

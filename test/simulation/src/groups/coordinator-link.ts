@@ -1,4 +1,4 @@
-/** A consumer's way to its group's coordinator: finds it, asks it, and looks for it again when it is not the one. */
+/** Sends a consumer's requests to its group coordinator, and rediscovers the coordinator after errors. */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode, FindCoordinator, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { onlyNetworkErrors, type SimClient } from '../workload/sim-client.ts';
@@ -13,9 +13,11 @@ export interface CoordinatorLinkOptions {
 export interface Answer<Response> {
   readonly response: Response;
   readonly sentAt: Millis;
-  /** The broker was the coordinator when it was asked, by the best knowledge there is. */
+  /**
+   * True if the broker was the coordinator, according to the newest metadata on any node, when the request was sent.
+   */
   readonly wasCurrent: boolean;
-  /** It had the group loaded from then until the answer came. */
+  /** True if the broker had the group loaded from the request until the response. */
   readonly wasLoaded: boolean;
 }
 
@@ -31,7 +33,10 @@ export class CoordinatorLink {
     return this.#options.client.now;
   }
 
-  /** Undefined when there is no coordinator just now, or when it does not answer: the request may have been served. */
+  /**
+   * Sends a request. Returns undefined if no coordinator is available or it does not respond; the request may have been
+   * processed.
+   */
   async ask<A extends Api>(
     api: A,
     request: RequestInputOf<A>,
@@ -52,7 +57,7 @@ export class CoordinatorLink {
     return undefined;
   }
 
-  /** Looks for another one after an error that says so; true when the request may be sent again as it is. */
+  /** Returns true if the error is retriable. Discards the cached coordinator if the error requires rediscovery. */
   mustRetry(error: number): boolean {
     if (error === ErrorCode.NOT_COORDINATOR || error === ErrorCode.COORDINATOR_NOT_AVAILABLE) {
       this.#nodeId = undefined;

@@ -1,7 +1,7 @@
 /**
- * Which broker coordinates a group, as nobody inside the cluster can know it: the newest leader that any node has heard
- * of. A coordinator that was replaced while it is cut off answers what needs no record (heartbeats, reads of offsets)
- * from what it knew, here as in Kafka. Its answers are true of the past, so they are no evidence.
+ * Determines a group's actual coordinator from the newest leader epoch in any node's metadata. As in Kafka, a
+ * partitioned former coordinator still serves heartbeats and offset fetches from its stale state. The oracle must
+ * ignore those responses.
  */
 import { coordinatorPartition } from '@tidelog/core';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
@@ -29,7 +29,7 @@ export class Coordinators {
     return this.#newest.get(partition)?.leader === nodeId;
   }
 
-  /** The leader epoch in which a broker has the group loaded; undefined while it has not. */
+  /** Returns the leader epoch in which the broker has loaded the group, or undefined if it has not. */
   loadedIn(nodeId: number, groupId: string): number | undefined {
     const broker = this.#cluster.nodes.find(({ id }) => id === nodeId)?.node?.broker?.broker;
     const count = broker?.replicas.image.topics.get(offsetsTopic)?.partitions.size;

@@ -1,4 +1,4 @@
-/** What classic consumers say to each other through the coordinator, in version 3: subscriptions and assignments. */
+/** Encodes and decodes the subscriptions and assignments of the classic consumer protocol, version 3. */
 import { Chunks } from '@tidelog/core';
 import { ConsumerProtocolAssignment, ConsumerProtocolSubscription } from '@tidelog/protocol';
 import { sharedTopic } from './group-settings.ts';

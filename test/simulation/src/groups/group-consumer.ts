@@ -1,4 +1,4 @@
-/** One consumer process of a group: what the two protocols have in common, and what a run can do to it. */
+/** The base class for a group's consumer processes. Holds the logic that both group protocols share. */
 import type { Millis } from '@tidelog/core';
 import type { PartitionHistory } from '../oracle/partition-history.ts';
 import type { SimClient } from '../workload/sim-client.ts';
@@ -17,7 +17,7 @@ export interface GroupConsumerOptions {
   readonly coordinators: Coordinators;
   readonly records: (partition: number) => PartitionHistory | undefined;
   readonly toleratesRot: () => boolean;
-  /** Another process has its instance id. */
+  /** Called when another process has taken over the group instance ID. */
   readonly onFenced: () => void;
 }
 
@@ -25,9 +25,9 @@ export abstract class GroupConsumer {
   readonly client: SimClient;
   readonly member: GroupMember;
   readonly reader: PartitionReader;
-  /** Says nothing to the coordinator, and goes on reading and committing. */
+  /** While true, the consumer sends no heartbeats but keeps fetching and committing. */
   stalls = false;
-  /** When it sent what the coordinator accepted last. */
+  /** The send time of the last request that the coordinator accepted. */
   heardAt: Millis = -Infinity;
   protected readonly history: GroupHistory;
   protected readonly link: CoordinatorLink;
@@ -44,7 +44,7 @@ export abstract class GroupConsumer {
     this.#onFenced = onFenced;
   }
 
-  /** Has what it was given, and knows of nothing that will change. */
+  /** True if the consumer has its assignment and knows of no pending rebalance. */
   abstract get isSettled(): boolean;
 
   start(): void {
@@ -61,24 +61,26 @@ export abstract class GroupConsumer {
     });
   }
 
-  /** In good order, after what it is about to hear; `onGone` when the coordinator has heard, or cannot be reached. */
+  /** Leaves the group after the current request. Calls `onGone` once the leave request has succeeded or failed. */
   leave(onGone: () => void): void {
     this.#onGone ??= onGone;
   }
 
-  /** The coordinator took it for one of the group; `revokingSince` as for `SingleOwner`. */
+  /**
+   * Records that the coordinator accepted a request from this member. See `SingleOwner.onAlive` for `revokingSince`.
+   */
   protected onAccepted(answer: Answer<unknown>, revokingSince: Millis = answer.sentAt): void {
     this.heardAt = answer.sentAt;
     this.history.onAlive(this.member, answer, revokingSince);
   }
 
-  /** One exchange with the coordinator, and the time until the next one. */
+  /** Performs one round of the group protocol and waits until the next one is due. */
   protected abstract speak(): Promise<void>;
 
-  /** True when it was heard. */
+  /** Sends the leave request. Returns true if the coordinator accepted it. */
   protected abstract sayGoodbye(): Promise<boolean>;
 
-  /** Its place is another's: the process ends. */
+  /** Ends the process after FENCED_INSTANCE_ID. */
   protected fenced(): void {
     this.#isFenced = true;
     this.reader.giveUp();
@@ -86,7 +88,7 @@ export abstract class GroupConsumer {
     this.#onFenced();
   }
 
-  /** Nothing is its own any more. */
+  /** Drops all partitions without committing and resets the member epoch. */
   protected lose(epoch: number): void {
     this.reader.giveUp();
     this.member.epoch = epoch;

@@ -1,14 +1,11 @@
-/**
- * Bugs of a group coordinator, put in on purpose by wrapping methods of production classes, and the invariants that
- * they break.
- */
+/** Mutations of the group coordinator, with the invariants that each one violates. */
 import { GroupCore, StepContext, type GroupInput } from '@tidelog/coordinator';
 import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
 import type { GroupKind } from './group-settings.ts';
 
 interface GroupBug extends Pick<Mutation, 'name' | 'shownBy' | 'breaks' | 'apply'> {
   readonly kind: GroupKind;
-  /** Names of faults, if not the usual ones. */
+  /** The names of the faults to inject. Defaults to the failover faults. */
   readonly under?: readonly string[];
 }
 
@@ -19,7 +16,7 @@ function groupMutation({ kind, under = failovers, ...bug }: GroupBug): Mutation 
   return { ...bug, faults, settings: (settings) => ({ ...settings, brokers: 3, groups: [kind] }) };
 }
 
-/** Gives a core another input instead of the one that came; undefined: none at all. */
+/** Rewrites the inputs of every `GroupCore`. If `change` returns undefined, the input is dropped. */
 function changeInput(change: (core: GroupCore, input: GroupInput) => GroupInput | undefined): () => void {
   return wrap(GroupCore.prototype, 'step', (original) => {
     return function step(this: GroupCore, input, turn): void {
@@ -30,18 +27,18 @@ function changeInput(change: (core: GroupCore, input: GroupInput) => GroupInput 
 }
 
 const notLoaded = groupMutation({
-  name: 'a coordinator serves before it has loaded',
+  name: 'a coordinator serves requests without loading its state',
   shownBy: 2,
-  // Or it gives all partitions to who joins, while the members that it does not know have theirs.
-  breaks: ['a committed offset went back', 'a fenced member committed', 'two owners'],
+  // It may also assign all partitions to a joining member while the members that it forgot still own them.
+  breaks: ['committed offset decreased', 'fenced member accepted', 'partition has two owners'],
   kind: 'eager',
   apply: () => wrap(GroupCore.prototype, 'load', () => () => undefined),
 });
 
 const generationIgnored = groupMutation({
-  name: 'the generation of a commit is not checked',
+  name: 'the generation of an offset commit is not validated',
   shownBy: 2,
-  breaks: ['a fenced member committed'],
+  breaks: ['fenced member accepted'],
   kind: 'eager',
   apply: () =>
     changeInput((core, input) => {
@@ -67,24 +64,24 @@ function ignoreMemberEpochs(): () => void {
 }
 
 const epochIgnored = groupMutation({
-  name: 'the member epoch of a commit is not checked',
+  name: 'the member epoch of an offset commit is not validated',
   shownBy: 18,
-  breaks: ['a fenced member committed'],
+  breaks: ['fenced member accepted'],
   kind: 'consumer',
   apply: ignoreMemberEpochs,
 });
 
 const epochIgnoredWhileMixed = groupMutation({
-  name: 'the member epoch of a commit is not checked while members change their protocol',
+  name: 'the member epoch of an offset commit is not validated during a protocol migration',
   shownBy: 4,
-  breaks: ['a fenced member committed'],
+  breaks: ['fenced member accepted'],
   kind: 'mixed',
   apply: ignoreMemberEpochs,
 });
 
 const answersEarly = groupMutation({
-  name: 'answers do not wait for their records',
-  breaks: ['a committed offset went back'],
+  name: 'the coordinator responds before its records are committed',
+  breaks: ['committed offset decreased'],
   kind: 'consumer',
   apply: () =>
     wrap(StepContext.prototype, 'reply', () => {
@@ -95,8 +92,8 @@ const answersEarly = groupMutation({
 });
 
 const givenTooEarly = groupMutation({
-  name: 'a partition is given before its owner has given it up',
-  breaks: ['two owners'],
+  name: 'a partition is assigned before its owner has revoked it',
+  breaks: ['partition has two owners'],
   kind: 'consumer',
   apply: () => {
     const group = { prototype: undefined as { ownerOf: () => undefined } | undefined };
@@ -117,16 +114,16 @@ const givenTooEarly = groupMutation({
 });
 
 const growthUnheard = groupMutation({
-  name: 'groups hear nothing of new partitions',
+  name: 'the coordinator ignores new partitions',
   breaks: ['liveness'],
   kind: 'consumer',
-  // A coordinator that loads has the newest metadata.
+  // Avoid failovers, because a coordinator reads the newest metadata when it loads.
   under: ['clock jump'],
   apply: () => changeInput((_, input) => (input.type === 'metadataChanged' ? undefined : input)),
 });
 
 const offsetsMoved = groupMutation({
-  name: 'more is committed than was asked for',
+  name: 'the coordinator stores a higher offset than the consumer committed',
   breaks: ['phantom commit'],
   kind: 'cooperative',
   apply: () =>
@@ -141,8 +138,8 @@ const offsetsMoved = groupMutation({
 });
 
 const restless = groupMutation({
-  name: 'a member is told now and then that its generation is over',
-  breaks: ['a group at rest rebalances'],
+  name: 'the coordinator rejects some valid heartbeats with ILLEGAL_GENERATION',
+  breaks: ['stable group rebalanced'],
   kind: 'eager',
   apply: () => {
     let heartbeats = 0;
@@ -155,13 +152,13 @@ const restless = groupMutation({
 });
 
 const throwing = groupMutation({
-  name: 'a coordinator throws now and then',
-  breaks: ['a coordinator broke'],
+  name: 'the coordinator throws on some heartbeats',
+  breaks: ['coordinator shard failed'],
   kind: 'consumer',
   apply: () => {
     let heartbeats = 0;
     return changeInput((_, input) => {
-      if (input.type === 'consumerHeartbeat' && ++heartbeats % 50 === 0) throw new Error('on purpose');
+      if (input.type === 'consumerHeartbeat' && ++heartbeats % 50 === 0) throw new Error('injected failure');
       return input;
     });
   },

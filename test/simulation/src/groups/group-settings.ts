@@ -1,14 +1,14 @@
 /**
- * The groups of a seed and what the brokers are told about groups. Sessions are as short as the brokers allow, so that
- * members are lost and found again many times in a run; the rebalance timeout is longer than a session, which is what
- * makes a live session a lease on the partitions that its member was given, unless it is late to give some of them up.
+ * Chooses a seed's consumer groups and the brokers' group settings. Sessions are short, so that members expire and
+ * rejoin many times per run. The rebalance timeout exceeds the session timeout, so a live session acts as a lease on
+ * the member's partitions unless the member is late to revoke some.
  */
 import type { Millis, SeededRandom } from '@tidelog/core';
 
-/** How a member shares: by the classic protocol in its two ways, or by the consumer protocol (KIP-848). */
+/** A member's rebalance protocol: classic with eager or cooperative rebalancing, or the consumer protocol (KIP-848). */
 export type MemberKind = 'eager' | 'cooperative' | 'consumer';
 
-/** How a group's members share: all in one way, or on their way from one protocol to the other and back. */
+/** A group's rebalance protocol. A `mixed` group migrates back and forth between the classic and consumer protocols. */
 export type GroupKind = MemberKind | 'mixed';
 
 export const sessionTimeoutMs: Millis = 6000;
@@ -16,14 +16,14 @@ export const rebalanceTimeoutMs: Millis = 9000;
 export const heartbeatMs: Millis = 1000;
 
 export const offsetsTopic = '__consumer_offsets';
-/** What the groups read. */
+/** The topic that all groups consume. */
 export const sharedTopic = 'shared';
 export const mostPartitions = 6;
 export const coordinatorPartitions = 2;
 
 const kinds: readonly GroupKind[] = ['eager', 'cooperative', 'consumer', 'mixed'];
 
-/** None for most seeds; one or two groups for every third. */
+/** Chooses one or two groups for a third of the seeds, and none for the rest. */
 export function pickGroups(random: SeededRandom): readonly GroupKind[] {
   if (random.next() >= 1 / 3) return [];
   const first = random.below(kinds.length);
@@ -32,12 +32,12 @@ export function pickGroups(random: SeededRandom): readonly GroupKind[] {
   return both.filter((kind) => kind !== undefined);
 }
 
-/** What a node needs for them, over what it has for every seed. */
+/** Returns the additional broker settings for runs with consumer groups. */
 export function groupProperties(): Readonly<Record<string, string>> {
   const session = String(sessionTimeoutMs);
   const heartbeat = String(heartbeatMs);
   return {
-    // A committed offset is promised as much as a record is that has three replicas.
+    // Makes committed offsets as durable as records with replication factor 3.
     'min.insync.replicas': '2',
     'log.cleaner.backoff.ms': '1000',
     'group.min.session.timeout.ms': session,

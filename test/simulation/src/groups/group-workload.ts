@@ -1,6 +1,6 @@
 /**
- * The groups of a run: what they read, a topic that grows while they read it, and the operator who lets it grow and
- * moves the coordinators about.
+ * Runs the consumer groups, the producers of their topic, and an operator that adds partitions and moves the
+ * coordinators.
  */
 import type { SeededRandom } from '@tidelog/core';
 import { CreatePartitions, CreateTopics, ErrorCode } from '@tidelog/protocol';
@@ -13,7 +13,7 @@ import { Coordinators } from './coordinators.ts';
 import { coordinatorPartitions, mostPartitions, offsetsTopic, sharedTopic } from './group-settings.ts';
 import { SimGroup } from './sim-group.ts';
 
-/** Far from the numbers of the other clients. */
+/** The first client ID. It is chosen not to overlap with the IDs of the other workloads. */
 const firstClient = 100;
 const firstPartitions = 3;
 const meanMs = 9000;
@@ -52,7 +52,7 @@ export class GroupWorkload {
     });
   }
 
-  /** Begins; the answer says whether the topic is there. */
+  /** Starts creating the topics. The returned function reports whether they exist. */
   createTopics(): () => boolean {
     let missing = 2;
     if (this.#groups.length === 0) return () => true;
@@ -90,22 +90,24 @@ export class GroupWorkload {
     return this.#producers.every((producer) => producer.isIdle);
   }
 
-  /** The topic grows no more, and every partition of it has one owner in every group. */
+  /**
+   * Returns true if no partitions are being added, all members are settled, and each partition has one owner per group.
+   */
   allShared(): boolean {
     return this.#all((group, partitions) => group.isShared(partitions));
   }
 
-  /** And nothing is to come that would change that. */
+  /** Returns true if all groups are assigned and the coordinators confirm that no rebalance is pending. */
   allAtRest(): boolean {
     return this.#all((group, partitions) => group.isAtRest(partitions));
   }
 
-  /** Every partition has one owner in every group, at rest or not. */
+  /** Returns true if each partition has exactly one owner per group, even during a rebalance. */
   allOwned(): boolean {
     return this.#all((group, partitions) => group.isOwned(partitions));
   }
 
-  /** Every group was given everything up to where the leaders' logs end. */
+  /** Returns true if every group has consumed every partition up to the leader's log end offset. */
   allDelivered(): boolean {
     return this.#producers.every((_, partition) => {
       const end = this.#endOf(partition);
@@ -117,7 +119,7 @@ export class GroupWorkload {
     return this.#groups.map((group) => group.describe()).join('\n');
   }
 
-  /** As the first group would have it, but with segments small enough to be rolled and compacted all the time. */
+  /** Creates __consumer_offsets, in most seeds with segments so small that they are rolled and compacted constantly. */
   async #createOffsetsTopic(): Promise<void> {
     const segmentBytes = [1_073_741_824, 20_000, 4000][this.#random.below(3)];
     const configs = [
@@ -171,7 +173,7 @@ export class GroupWorkload {
 
   #grow(): void {
     const count = this.#partitions() + 1;
-    // While no node is up nobody knows how many there are.
+    // The count is too low while no node is up, because it is read from the nodes' metadata.
     if (this.#isGrowing || count <= firstPartitions || count > mostPartitions) return;
     this.#isGrowing = true;
     this.#cluster.note(`the topic "${sharedTopic}" grows to ${count} partitions`);
@@ -180,7 +182,7 @@ export class GroupWorkload {
       for (;;) {
         const response = await this.#operator.ask(CreatePartitions, { topics, timeoutMs: 4000, validateOnly: false });
         const error = response?.results[0]?.errorCode;
-        // The second is what a repetition is told.
+        // A retry of a successful request gets INVALID_PARTITIONS.
         if (error === ErrorCode.NONE || error === ErrorCode.INVALID_PARTITIONS) break;
         await this.#operator.sleep(300);
       }
@@ -188,13 +190,15 @@ export class GroupWorkload {
     });
   }
 
-  /** Another order of the replicas: another one leads when the preferred leaders are elected. */
+  /**
+   * Reassigns a partition of __consumer_offsets and triggers a preferred leader election, which moves the coordinator.
+   */
   #moveCoordinator(): void {
     const ids = this.#cluster.nodes.map(({ id }) => id);
     const first = this.#random.below(ids.length);
     const replicas = [...ids.slice(first), ...ids.slice(0, first)].slice(0, 3);
     const partition = this.#random.below(coordinatorPartitions);
-    this.#cluster.note(`${offsetsTopic}-${partition} moves to nodes ${replicas.join(', ')}`);
+    this.#cluster.note(`${offsetsTopic}-${partition} is reassigned to nodes ${replicas.join(', ')}`);
     this.#admin.reassign({ topic: offsetsTopic, partition, replicas });
     this.#cluster.scheduler.after(1000 + 2000 * this.#random.next(), undefined, 'group', () => {
       this.#admin.electPreferred();
@@ -213,7 +217,7 @@ export class GroupWorkload {
       partition,
       history,
       idempotent: true,
-      // The first batches of a new partition may not overtake each other: its leader knows no sequence yet.
+      // The first batches to a new partition must not be reordered, because the leader accepts any initial sequence.
       maxInFlight: 1,
       intervalMs: 700,
       codec: 'none',

@@ -1,4 +1,4 @@
-/** Whom a group's coordinator takes for its members, asked again and again. */
+/** Polls the coordinator for the members of a group. */
 import { ConsumerGroupDescribe, DescribeGroups, ErrorCode } from '@tidelog/protocol';
 import type { SimClient } from '../workload/sim-client.ts';
 import type { Answer, CoordinatorLink } from './coordinator-link.ts';
@@ -21,7 +21,7 @@ interface Described {
 
 export class MemberList {
   readonly #options: MemberListOptions;
-  /** Of a stable group. */
+  /** The member IDs from the last poll, or undefined if the group was not stable. */
   #memberIds: ReadonlySet<string> | undefined;
 
   constructor(options: MemberListOptions) {
@@ -38,7 +38,7 @@ export class MemberList {
     });
   }
 
-  /** The group is stable, and has these members and no others. */
+  /** Returns true if the group is stable and has exactly these members. */
   isOf(memberIds: readonly string[]): boolean {
     const known = this.#memberIds;
     return known?.size === memberIds.length && memberIds.every((id) => known.has(id));
@@ -50,12 +50,15 @@ export class MemberList {
     const group = answer?.response.groups[0];
     if (answer === undefined || group === undefined) return undefined;
     if (group.errorCode !== ErrorCode.NONE) return void link.mustRetry(group.errorCode);
-    // Who was the coordinator once describes the group as it was then.
+    // A former coordinator returns stale state.
     if (!answer.wasCurrent) return void link.mustRetry(ErrorCode.NOT_COORDINATOR);
     return group.groupState === 'Stable' ? new Set(group.members.map(({ memberId }) => memberId)) : undefined;
   }
 
-  /** As what it is; a mixed group is what its members have made of it. */
+  /**
+   * Describes the group with the API for its type. For a mixed group, tries ConsumerGroupDescribe and then
+   * DescribeGroups.
+   */
   async #describe(): Promise<Answer<{ readonly groups: readonly Described[] }> | undefined> {
     const { link, groupId, kind } = this.#options;
     const channel = { channel: 'describe' };

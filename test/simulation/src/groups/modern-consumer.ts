@@ -1,6 +1,6 @@
 /**
- * A consumer of the consumer protocol (KIP-848): one heartbeat says and hears everything. After a heartbeat whose
- * answer was lost it says everything anew, since the coordinator may have told it something.
+ * A consumer that uses the consumer group protocol (KIP-848). After a lost heartbeat response it sends a full
+ * heartbeat, because the response may have contained a new assignment.
  */
 import type { Millis } from '@tidelog/core';
 import { ConsumerGroupHeartbeat, ErrorCode, type ResponseOf } from '@tidelog/protocol';
@@ -17,9 +17,9 @@ type Told = ResponseOf<typeof ConsumerGroupHeartbeat>;
 
 export class ModernConsumer extends GroupConsumer {
   #saysAll = true;
-  /** What it last said it owns, and was heard. */
+  /** The owned partitions in the last heartbeat that succeeded, joined by commas. */
   #said = '';
-  /** When it sent the first heartbeat since the last that was answered. */
+  /** The send time of the first heartbeat since the last successful one. */
   #unheardSince: Millis | undefined;
 
   override get isSettled(): boolean {
@@ -81,8 +81,9 @@ export class ModernConsumer extends GroupConsumer {
   }
 
   /**
-   * True when there is something to say at once. What it is asked to give up at the epoch that it has is its own still;
-   * what is missing at a later one may be another's, and is not committed any more.
+   * Applies the assignment in a heartbeat response. Returns true if it changed, so that the next heartbeat is due
+   * immediately. Partitions revoked in the current member epoch are committed first. Partitions missing in a later
+   * epoch may already have another owner and are not.
    */
   async #onTold(
     answer: Answer<Told>,
@@ -109,7 +110,7 @@ export class ModernConsumer extends GroupConsumer {
     this.#saysAll = true;
     if (isOut) this.lose(joinEpoch);
     else if (error !== ErrorCode.UNRELEASED_INSTANCE_ID && !this.link.mustRetry(error)) {
-      throw new Error(`a member of the consumer protocol is told ${error}`);
+      throw new Error(`a consumer protocol member received the unexpected error code ${error}`);
     }
     await this.#pause();
   }

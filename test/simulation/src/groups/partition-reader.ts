@@ -1,8 +1,8 @@
 /**
- * The reading half of a group's consumer: reads what it has been given, from where the group has committed, and commits
- * how far it has come. It goes on as long as it believes that it owns its partitions, whoever else does.
+ * Fetches a group member's assigned partitions from their committed offsets and commits its position periodically. It
+ * continues for as long as the member believes that it owns them, even if it has been fenced.
  *
- *   given ─▶ committed offset read ─▶ fetch, deliver, now and then commit ─▶ given up
+ *   assigned ─▶ committed offset fetched ─▶ fetch, deliver, commit ─▶ revoked
  */
 import {
   batchesOf,
@@ -32,17 +32,17 @@ export interface PartitionReaderOptions {
   readonly member: GroupMember;
   readonly history: GroupHistory;
   readonly records: (partition: number) => PartitionHistory | undefined;
-  /** A fetch that is rejected is repeated instead of reported: a disk of the cluster rots. */
+  /** Returns true while a replica is corrupt. Fetch errors are then retried instead of reported as violations. */
   readonly toleratesRot: () => boolean;
 }
 
 interface Owned {
   readonly partition: number;
-  /** The member's epoch when it was given the partition. */
+  /** The member's epoch when the partition was assigned. */
   readonly since: number;
-  /** Of the next record; undefined until the committed offset is known. */
+  /** The offset of the next record, or undefined until the committed offset is known. */
   position: number | undefined;
-  /** Of the record before: whoever leads in an earlier epoch may not have come so far (KIP-320). */
+  /** The leader epoch of the last record. A leader with an older epoch may not have that record (KIP-320). */
   leaderEpoch: number;
   committed: number;
 }
@@ -62,12 +62,12 @@ export class PartitionReader {
     this.#options = options;
   }
 
-  /** The partitions it believes to own. */
+  /** The partitions that the member believes it owns. */
   get partitions(): number[] {
     return [...this.#owned.keys()];
   }
 
-  /** How far it has come, as it would commit it. */
+  /** The offsets that the member would commit now. */
   get progress(): (CommitAttempt & { readonly leaderEpoch: number })[] {
     return [...this.#owned.values()].flatMap(({ partition, since, position, leaderEpoch }) => {
       return position === undefined ? [] : [{ partition, since, offset: position, leaderEpoch }];
@@ -93,7 +93,7 @@ export class PartitionReader {
     this.#options.history.onGivenUp(this.#options.member, partitions);
   }
 
-  /** Commits how far it has come; at the end it has an answer, or has given up on one. */
+  /** Commits the current positions. Resolves when the request has completed or failed. */
   commit(): Promise<void> {
     return (this.#committing = this.#committing.then(() => this.#commit()));
   }
@@ -108,7 +108,7 @@ export class PartitionReader {
     }
   }
 
-  /** False when it should be tried again after a while. */
+  /** Fetches once from every leader. Returns false if the caller should back off before retrying. */
   async #readOnce(): Promise<boolean> {
     const { client } = this.#options;
     await this.#seek();
@@ -131,7 +131,7 @@ export class PartitionReader {
     return false;
   }
 
-  /** Asks for the committed offsets of what has no position yet. */
+  /** Fetches the committed offsets of the partitions that have no position yet. */
   async #seek(): Promise<void> {
     const { client, link, member, history } = this.#options;
     const topicId = client.topicId(sharedTopic);
@@ -146,7 +146,7 @@ export class PartitionReader {
     const group = answer?.response.groups?.[0];
     if (answer === undefined || group === undefined) return;
     if (group.errorCode !== ErrorCode.NONE) return void link.mustRetry(group.errorCode);
-    // Who was the coordinator once answers from what it knew then.
+    // A former coordinator returns stale offsets.
     if (!answer.wasCurrent) return void link.mustRetry(ErrorCode.NOT_COORDINATOR);
     for (const { partitionIndex, committedOffset, committedLeaderEpoch, errorCode } of group.topics[0]?.partitions ??
       []) {
@@ -176,7 +176,7 @@ export class PartitionReader {
     let isGood = fetched.length > 0 || response?.errorCode === ErrorCode.NONE;
     for (const one of fetched) {
       const owned = wanted.find(({ partition }) => partition === one.partitionIndex);
-      // Meanwhile it may have been given up, or given up and given again.
+      // The partition may have been revoked, or revoked and reassigned, during the fetch.
       if (owned === undefined || this.#owned.get(owned.partition) !== owned) continue;
       if (!this.#deliver(owned, one)) isGood = false;
     }
@@ -189,20 +189,21 @@ export class PartitionReader {
     if (errorCode !== ErrorCode.NONE) {
       if (isRetriable(errorCode) || toleratesRot()) return false;
       this.#fail(
-        'unexpected rejection',
+        'unexpected error code',
         partition,
-        `a fetch at ${owned.position} is rejected: ${errorName(errorCode)}`,
+        `the fetch at offset ${owned.position} failed with ${errorName(errorCode)}`,
       );
     }
     if (records === null) return true;
     for (const { header, bytes } of batchesOf(records)) {
       if (!verifyCrc(bytes, 0, header)) {
-        this.#fail('corrupt record served', partition, `the batch at ${header.baseOffset} has a wrong checksum`);
+        this.#fail('corrupt record served', partition, `the batch at offset ${header.baseOffset} has an invalid CRC`);
       }
       for (const { offset, value } of recordsOf(bytes)) {
         const position = owned.position ?? 0;
         if (offset < position) continue;
-        if (offset > position) this.#fail('poll skip', partition, `${position} is asked for and ${offset} comes`);
+        if (offset > position)
+          this.#fail('offset skipped', partition, `expected offset ${position}, but received ${offset}`);
         owned.position = offset + 1;
         owned.leaderEpoch = header.partitionLeaderEpoch;
         this.#options.records(partition)?.onSeen(offset, nameOf(value));
@@ -238,7 +239,7 @@ export class PartitionReader {
       const error = results.get(owned.partition);
       tell(error);
       if (error === ErrorCode.NONE) owned.committed = Math.max(owned.committed, offset);
-      // Who is fenced hears so at its next heartbeat.
+      // A fenced member finds out with its next heartbeat.
       else if (error !== undefined) link.mustRetry(error);
     }
   }

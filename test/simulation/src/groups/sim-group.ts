@@ -1,8 +1,8 @@
 /**
- * One group under load: a few places for consumer processes, and the dice that say what happens to them. A process is
- * started, crashes (and may come back as a zombie that commits as who it was), is paused, stalls, leaves, is cut off
- * from a broker, or meets a second process with its instance id. A mixed group is rolled to the other protocol and back
- * too, one process after the other, and some of these upgrades and downgrades stop half-way.
+ * One consumer group with a few slots for consumer processes, and the client faults that affect them. A process can
+ * crash (and return as a zombie that commits with its old identity), pause, stop heartbeating, leave, be partitioned
+ * from a broker, or be duplicated with the same instance ID. A mixed group also does rolling migrations between the
+ * protocols, some of which stop halfway.
  */
 import type { Millis, SeededRandom } from '@tidelog/core';
 import { OffsetCommit } from '@tidelog/protocol';
@@ -26,13 +26,13 @@ export interface SimGroupOptions {
   readonly kind: GroupKind;
   readonly coordinators: Coordinators;
   readonly records: (partition: number) => PartitionHistory | undefined;
-  /** A client on a machine of its own. */
+  /** Creates a client on its own host. */
   readonly newClient: () => SimClient;
 }
 
 interface Place {
   readonly instanceId: string | null;
-  /** What the next process speaks. */
+  /** The protocol of the next process in this slot. */
   kind: MemberKind;
   consumer: GroupConsumer | undefined;
   lives: number;
@@ -40,7 +40,7 @@ interface Place {
 
 const mostPlaces = 4;
 const longestAwayMs = 15_000;
-/** How often something that happens to a mixed group is that it is rolled to the other protocol. */
+/** The probability that a fault in a mixed group also starts a rolling migration to the other protocol. */
 const rollShare = 0.15;
 
 export class SimGroup {
@@ -48,7 +48,7 @@ export class SimGroup {
   readonly #options: SimGroupOptions;
   readonly #places: Place[];
   readonly #meanMs: number;
-  /** Of a mixed group: its classic members have to have a protocol in common. */
+  /** The rebalance protocol of a mixed group's classic members, which must all use the same one. */
   readonly #classicKind: MemberKind;
   #isTroubled = true;
   #healedAt: Millis = Infinity;
@@ -76,7 +76,7 @@ export class SimGroup {
     this.#next();
   }
 
-  /** No more trouble: every process that is there goes on, and those that are missing start. */
+  /** Stops injecting faults, resumes all processes and starts one in every empty slot. */
   heal(): void {
     const { cluster, newClient, groupId, kind, coordinators } = this.#options;
     this.#isTroubled = false;
@@ -92,12 +92,15 @@ export class SimGroup {
     }
   }
 
-  /** Every partition has one owner and every consumer is at rest, by their own account. */
+  /** Returns true if, according to the consumers, all are settled and each partition has one owner. */
   isShared(partitions: number): boolean {
     return this.#places.every(({ consumer }) => consumer?.isSettled === true) && this.isOwned(partitions);
   }
 
-  /** And by the coordinator's: no session is left that could end, so nothing changes any more. */
+  /**
+   * Returns true if the group is assigned and the coordinator lists no other members, whose sessions could still
+   * expire.
+   */
   isAtRest(partitions: number): boolean {
     const consumers = this.#places.flatMap(({ consumer }) => consumer ?? []);
     const heardAll = consumers.every(({ heardAt }) => heardAt >= this.#healedAt);
@@ -105,7 +108,7 @@ export class SimGroup {
     return this.isShared(partitions) && heardAll && this.#memberList?.isOf(memberIds) === true;
   }
 
-  /** Every partition has one owner, by their own account. */
+  /** Returns true if, according to the consumers, each partition has exactly one owner. */
   isOwned(partitions: number): boolean {
     const owners = new Array<number>(partitions).fill(0);
     for (const { consumer } of this.#places) {
@@ -117,10 +120,10 @@ export class SimGroup {
   describe(): string {
     const { groupId, kind } = this.#options;
     const places = this.#places.map(({ consumer }, i) => {
-      if (consumer === undefined) return `${i} empty`;
+      if (consumer === undefined) return `slot ${i} is empty`;
       const { member, reader } = consumer;
       const { memberId, epoch } = member;
-      return `${member.name} ${memberId} at ${epoch} has ${reader.partitions.join() || 'nothing'}`;
+      return `${member.name} ${memberId} in epoch ${epoch} owns ${reader.partitions.join() || 'nothing'}`;
     });
     return `group ${groupId} (${kind}), delivered up to ${this.history.delivery.ends.join()}: ${places.join('; ')}`;
   }
@@ -143,22 +146,22 @@ export class SimGroup {
     else if (dice < 22) this.#crash(place, consumer);
     else if (dice < 40) this.#leave(place, consumer);
     else if (dice < 58) this.#forAWhile(consumer, 'is paused', () => (consumer.client.owner.paused = true));
-    else if (dice < 75) this.#forAWhile(consumer, 'stalls', () => (consumer.stalls = true));
+    else if (dice < 75) this.#forAWhile(consumer, 'stops heartbeating', () => (consumer.stalls = true));
     else if (dice < 90) this.#cutOff(consumer);
     else if (place.instanceId !== null) {
-      // Its successor is there before it is gone.
+      // Start a duplicate static member before this one exits.
       this.#start(place);
       this.#later(() => this.#end(consumer, true));
     }
   }
 
-  /** To the other protocol, one process after the other; some are left as they are. */
+  /** Migrates some or all of the processes to the other protocol, one at a time. */
   #roll(): void {
     const { cluster, random, groupId } = this.#options;
     const isUpgrade = this.#places[0]?.kind !== 'consumer';
     const kind = isUpgrade ? 'consumer' : this.#classicKind;
     const count = random.next() < 0.6 ? this.#places.length : 1 + random.below(this.#places.length);
-    cluster.note(`group ${groupId} is rolled to the ${isUpgrade ? 'consumer' : 'classic'} protocol`);
+    cluster.note(`group ${groupId} migrates to the ${isUpgrade ? 'consumer' : 'classic'} protocol`);
     for (const place of this.#places.slice(0, count)) {
       this.#later(() => {
         if (!this.#isTroubled || place.kind === kind) return;
@@ -183,7 +186,7 @@ export class SimGroup {
       epoch: kind === 'consumer' ? 0 : -1,
     };
     const onFenced = (): void => {
-      cluster.note(`${member.name} is fenced and ends`);
+      cluster.note(`${member.name} is fenced and exits`);
       if (place.consumer === consumer) place.consumer = undefined;
       this.#end(consumer, true);
       if (!this.#isTroubled && place.consumer === undefined) this.#start(place);
@@ -206,7 +209,7 @@ export class SimGroup {
     if (random.next() < 0.5) this.#later(() => this.#haunt(consumer));
   }
 
-  /** Commits of a process that is no more, as who it was. */
+  /** Commits the offsets of a crashed consumer with its old member ID and epoch. */
   #haunt({ member, reader }: GroupConsumer): void {
     const { newClient, coordinators, cluster } = this.#options;
     const { history } = this;
@@ -217,7 +220,7 @@ export class SimGroup {
       await client.refresh();
       const topicId = client.topicId(sharedTopic);
       if (topicId === undefined || reader.progress.length === 0) return;
-      cluster.note(`${member.name} is back as a zombie`);
+      cluster.note(`${member.name} returns as a zombie`);
       const attempts = reader.progress.map((attempt) => ({ attempt, tell: history.onCommit(member, attempt) }));
       const partitions = attempts.map(({ attempt }) => ({
         partitionIndex: attempt.partition,
@@ -246,7 +249,7 @@ export class SimGroup {
     this.#later(() => this.#goOn(consumer));
   }
 
-  /** Requests are lost, or answers to what was done, or both. */
+  /** Partitions the consumer from one broker, so that requests, responses or both are lost. */
   #cutOff({ member, client }: GroupConsumer): void {
     const { cluster, random } = this.#options;
     const node = cluster.nodes[random.below(cluster.nodes.length)];
@@ -254,7 +257,7 @@ export class SimGroup {
     const to = cluster.fabric.link(client.hostName, node.hostName);
     const from = cluster.fabric.link(node.hostName, client.hostName);
     const cuts = [[to], [from], [to, from]][random.below(3)] ?? [];
-    cluster.note(`${member.name} is cut off from node ${node.id}${cuts.length < 2 ? ', one way' : ''}`);
+    cluster.note(`${member.name} is partitioned from node ${node.id}${cuts.length < 2 ? ', in one direction' : ''}`);
     for (const link of cuts) link.cut();
     this.#later(() => {
       for (const link of cuts) link.heal();
@@ -267,7 +270,7 @@ export class SimGroup {
     if (owner.paused && !owner.dead) this.#options.cluster.scheduler.resume(owner);
   }
 
-  /** Whatever comes after the time of trouble does no harm. */
+  /** Runs the callback after a random delay. It must be harmless if the safety phase has ended by then. */
   #later(run: () => void): void {
     const { cluster, random } = this.#options;
     cluster.scheduler.after(longestAwayMs * random.next(), undefined, 'group', run);

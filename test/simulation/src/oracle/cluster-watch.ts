@@ -1,11 +1,11 @@
 /**
- * Looks into all nodes again and again and holds what it sees against what it saw before:
+ * Polls the internal state of all nodes and checks these invariants:
  *
- *  - election safety: one quorum leader per epoch (Raft 5.2), and an epoch that was seen is not forgotten (Raft 5.1)
- *  - state-machine safety: the committed metadata log is one and the same everywhere (Raft 5.4.3)
- *  - one leader per (topic id, partition, leader epoch), by the replicas themselves
- *  - the high watermark of a leader never goes back within its epoch, and never passes the end of its log
- *  - leader completeness: a later leader has everything below the high watermark of an earlier one (KIP-101, KIP-966)
+ *  - Election safety: there is one quorum leader per epoch (Raft 5.2), and no node forgets an epoch (Raft 5.1).
+ *  - State machine safety: the committed metadata log is identical on all nodes (Raft 5.4.3).
+ *  - At most one replica considers itself the leader of a partition in each leader epoch.
+ *  - A leader's high watermark never decreases within its epoch and never exceeds its log end offset.
+ *  - Leader completeness: a leader has all records below the high watermarks of earlier leaders (KIP-101, KIP-966).
  */
 import { crc32c, type Millis } from '@tidelog/core';
 import type { Replica } from '@tidelog/broker';
@@ -14,7 +14,7 @@ import type { SimNode } from '../cluster/sim-node.ts';
 import { Violation } from '../violation.ts';
 import { partitionKey } from './partition-key.ts';
 
-/** Whoever was seen in an epoch for so long has it on its disk. */
+/** A node that has been running in an epoch for this long must have persisted that epoch. */
 const settledMs: Millis = 1000;
 
 interface Led {
@@ -24,9 +24,9 @@ interface Led {
 }
 
 interface PartitionFacts {
-  /** By leader epoch. */
+  /** The observed leaders, by leader epoch. */
   readonly leaders: Map<number, Led>;
-  /** The highest high watermark that any leader had, and its epoch. */
+  /** The highest high watermark of any leader so far. `committedEpoch` is that leader's epoch. */
   committedEnd: number;
   committedEpoch: number;
 }
@@ -34,9 +34,9 @@ interface PartitionFacts {
 export class ClusterWatch {
   readonly #cluster: SimCluster;
   readonly #quorumLeaders = new Map<number, number>();
-  /** Of every replica of the metadata log, which is a node with a directory: another disk is another replica. */
+  /** The last observed epoch of each metadata log replica, keyed by node ID and directory ID. */
   readonly #quorumEpochs = new Map<string, number>();
-  /** The epoch each of them is in, and from when until when it was seen at work in it. */
+  /** Each metadata log replica's current epoch, and the interval in which it was observed running in that epoch. */
   readonly #settledEpochs = new Map<string, { readonly epoch: number; readonly since: Millis; until: Millis }>();
   readonly #metadata = new Map<number, string>();
   readonly #partitions = new Map<string, PartitionFacts>();
@@ -46,7 +46,7 @@ export class ClusterWatch {
     this.#cluster = cluster;
   }
 
-  /** The node's metadata log is compared from its beginning on. */
+  /** Subscribes to the node's metadata log and compares every committed batch with those of the other nodes. */
   onUp(node: SimNode): void {
     node.node?.raft.subscribe({
       onCommitted: ({ baseOffset, lastOffset, epoch, records }) => {
@@ -58,7 +58,9 @@ export class ClusterWatch {
     });
   }
 
-  /** Epoch and vote are durable before anything follows from them (Raft, figure 2): a start finds them. */
+  /**
+   * Checks that the epoch and vote are on disk at startup. Raft persists them before acting on them (Raft, figure 2).
+   */
   onStart(node: SimNode): void {
     const known = this.#settledEpochs.get(replicaOf(node));
     if (known === undefined || known.until - known.since < settledMs) return;
@@ -69,7 +71,10 @@ export class ClusterWatch {
       const text = volume.withoutFaults(() => disk.readFile(path)).toString('utf8');
       const { leaderEpoch } = JSON.parse(text) as { leaderEpoch: number };
       if (leaderEpoch >= known.epoch) continue;
-      this.#fail('vote forgotten', `node ${node.id} was in epoch ${known.epoch}; its quorum-state says ${leaderEpoch}`);
+      this.#fail(
+        'vote forgotten',
+        `node ${node.id} was in epoch ${known.epoch}, but its quorum-state file has epoch ${leaderEpoch}`,
+      );
     }
   }
 
@@ -89,18 +94,21 @@ export class ClusterWatch {
     const replica = replicaOf(node);
     const known = this.#quorumEpochs.get(replica) ?? -1;
     if (leaderEpoch < known) {
-      this.#fail('epoch forgotten', `node ${node.id} was in epoch ${known} of the quorum and is in ${leaderEpoch}`);
+      this.#fail('epoch forgotten', `node ${node.id} went back from quorum epoch ${known} to ${leaderEpoch}`);
     }
-    // A turn on a busy processor may take seconds, and what it has heard is written only in the next one.
+    // Under CPU starvation an event loop iteration may take seconds, and a new epoch is persisted only in the next one.
     const isBusy = (node.owner?.busyUntil ?? 0) > this.#cluster.scheduler.now;
     if (!isBusy) this.#quorumEpochs.set(replica, leaderEpoch);
-    // While there is no room for an epoch, a node that is in it has not written it, and acts on nothing that it says.
+    // A node with a full disk cannot persist its new epoch, and does not act on that epoch until it has.
     if (node.hasFullVolume) this.#settledEpochs.delete(replica);
     else if (node.state === 'up' && !node.isPaused && !isBusy) this.#settle(replica, leaderEpoch);
     if (role !== 'leader') return;
     const leader = this.#quorumLeaders.get(leaderEpoch);
     if (leader !== undefined && leader !== node.id) {
-      this.#fail('election safety', `nodes ${leader} and ${node.id} both lead the quorum in epoch ${leaderEpoch}`);
+      this.#fail(
+        'election safety',
+        `nodes ${leader} and ${node.id} are both the quorum leader in epoch ${leaderEpoch}`,
+      );
     }
     this.#quorumLeaders.set(leaderEpoch, node.id);
   }
@@ -116,7 +124,7 @@ export class ClusterWatch {
     const known = this.#metadata.get(baseOffset);
     if (known === undefined) this.#metadata.set(baseOffset, content);
     else if (known !== content) {
-      const detail = `node ${node.id} committed at ${baseOffset}: up to ${content}; before: up to ${known}`;
+      const detail = `the batch at ${baseOffset} ends at ${content} on node ${node.id}, but was committed ending at ${known}`;
       this.#fail('metadata log differs', detail);
     }
   }
@@ -132,22 +140,28 @@ export class ClusterWatch {
       if (leaderEpoch > facts.committedEpoch && logEndOffset < facts.committedEnd) {
         this.#fail(
           'leader completeness',
-          `${name()}: node ${node.id} leads epoch ${leaderEpoch} and ends at ${logEndOffset}; epoch ` +
-            `${facts.committedEpoch} had committed up to ${facts.committedEnd}`,
+          `${name()}: node ${node.id} is the leader in epoch ${leaderEpoch} with log end offset ` +
+            `${logEndOffset}, but epoch ${facts.committedEpoch} committed up to ${facts.committedEnd}`,
         );
       }
     } else {
       if (led.node !== node.id) {
-        this.#fail('one leader per epoch', `${name()}: nodes ${led.node} and ${node.id} lead epoch ${leaderEpoch}`);
+        this.#fail(
+          'one leader per epoch',
+          `${name()}: nodes ${led.node} and ${node.id} are both the leader in epoch ${leaderEpoch}`,
+        );
       }
       if (led.life === node.life && highWatermark < led.highWatermark) {
-        const detail = `${name()}: node ${node.id} went back from ${led.highWatermark} to ${highWatermark}`;
+        const detail = `${name()}: the high watermark on node ${node.id} fell from ${led.highWatermark} to ${highWatermark}`;
         this.#fail('high watermark monotonic', `${detail} in epoch ${leaderEpoch}`);
       }
       led.highWatermark = highWatermark;
     }
     if (highWatermark > logEndOffset) {
-      this.#fail('high watermark within the log', `${name()}: node ${node.id} has ${highWatermark} of ${logEndOffset}`);
+      this.#fail(
+        'high watermark within the log',
+        `${name()}: node ${node.id} has high watermark ${highWatermark} and log end offset ${logEndOffset}`,
+      );
     }
     if (highWatermark > facts.committedEnd) {
       facts.committedEnd = highWatermark;

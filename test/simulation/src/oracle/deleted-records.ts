@@ -1,7 +1,6 @@
 /**
- * How far an operator has asked for the records of a partition to be deleted, or retention.bytes has done so. What is
- * below may be gone from then on, on some replicas or on all, also when nobody has said that it was done; nothing else
- * may be.
+ * Tracks the offset below which each partition's records may have been deleted by DeleteRecords or retention. Those
+ * records may be missing on any replica, even if the deletion was never acknowledged. No other record may be missing.
  */
 export class DeletedRecords {
   readonly #ends = new Map<string, number>();
@@ -11,17 +10,17 @@ export class DeletedRecords {
     this.#ends.set(partition, Math.max(offset, this.endOf(partition)));
   }
 
-  /** A leader whose clock is days behind has put its time on records up to here (seed 12013073). */
+  /** Records that a leader whose clock is days behind assigned timestamps to records up to `end` (seed 12013073). */
   onBackdated(partition: string, end: number): void {
     this.#backdatedEnds.set(partition, Math.max(end, this.#backdatedEnds.get(partition) ?? 0));
   }
 
-  /** retention.ms has deleted so far. No run is long enough for that, but with records that were old when they came. */
+  /** Records a deletion by retention.ms. Runs are too short for that, so it is accepted only for backdated records. */
   onAged(partition: string, offset: number): void {
     if (offset <= (this.#backdatedEnds.get(partition) ?? 0)) this.onAsked(partition, offset);
   }
 
-  /** 0: nothing was to be deleted. */
+  /** Returns the offset below which records may have been deleted, or 0 if none may. */
   endOf(partition: string): number {
     return this.#ends.get(partition) ?? 0;
   }

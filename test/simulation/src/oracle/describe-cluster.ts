@@ -1,4 +1,4 @@
-/** The state of all nodes in a few lines, for the report of a run in which something did not come to its end. */
+/** Summarizes the state of all nodes and replicas for the report of a failed run. */
 import type { Replica } from '@tidelog/broker';
 import { DirectoryId, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import type { ClusterState } from '../cluster/cluster-state.ts';
@@ -13,17 +13,17 @@ export function describeCluster(cluster: ClusterState): string {
     }
     const { role, leaderId, leaderEpoch, highWatermark, logEndOffset } = running.raft.state();
     const broker = running.broker?.broker;
-    const quorum = `${role} of ${leaderId} in epoch ${leaderEpoch}, ${highWatermark}/${logEndOffset}`;
+    const quorum = `${role}, leader ${leaderId} in epoch ${leaderEpoch}, ${highWatermark}/${logEndOffset}`;
     lines.push(`node ${node.id}: ${node.state}, ${broker?.state ?? 'no broker'}; quorum: ${quorum}`);
     for (const replica of broker?.replicas.all() ?? []) {
       const { topic, partition, leaderId: leader, leaderEpoch: epoch, logEndOffset: end } = replica;
       const image = broker?.replicas.image.topics.partition(replica.topicId, partition);
       lines.push(
-        `  ${topic}-${partition}: ${replica.role} of ${leader} in epoch ${epoch}, ${replica.highWatermark}/${end}` +
-          `${replica.log === undefined ? ', offline' : ''}; in sync ${replica.inSyncReplicas.join(',')}; ` +
-          `metadata: leader ${image?.leader} in ${image?.leaderEpoch}/${image?.partitionEpoch}, ` +
-          `in sync ${image?.isr.join(',')} of ${image?.replicas.join(',')}${eligibleOf(image)}` +
-          `${lostOf(broker?.replicas.image, image)}${progressOf(replica)}`,
+        `  ${topic}-${partition}: ${replica.role}, leader ${leader} in epoch ${epoch}, ` +
+          `${replica.highWatermark}/${end}${replica.log === undefined ? ', offline' : ''}; ISR ` +
+          `${replica.inSyncReplicas.join(',')}; metadata: leader ${image?.leader} in ` +
+          `${image?.leaderEpoch}/${image?.partitionEpoch}, ISR ${image?.isr.join(',')} of ` +
+          `${image?.replicas.join(',')}${eligibleOf(image)}${lostOf(broker?.replicas.image, image)}${progressOf(replica)}`,
       );
     }
   }
@@ -32,20 +32,20 @@ export function describeCluster(cluster: ClusterState): string {
 
 function eligibleOf(partition: PartitionImage | undefined): string {
   if (partition === undefined || partition.elr.length + partition.lastKnownElr.length === 0) return '';
-  return `, eligible ${partition.elr.join(',')}, last known ${partition.lastKnownElr.join(',')}`;
+  return `, ELR ${partition.elr.join(',')}, last known ELR ${partition.lastKnownElr.join(',')}`;
 }
 
-/** Replicas whose directory their broker has not registered. */
+/** Describes the replicas that are assigned to a log directory that their broker has not registered. */
 function lostOf(image: MetadataImage | undefined, partition: PartitionImage | undefined): string {
   const lost = partition?.replicas.flatMap((id, i) => {
     const directory = partition.directories[i] ?? DirectoryId.UNASSIGNED;
     const isThere = directory === DirectoryId.UNASSIGNED || image?.cluster.broker(id)?.logDirs.includes(directory);
     return isThere === true ? [] : [`${id} in ${directory}`];
   });
-  return lost === undefined || lost.length === 0 ? '' : `, in no directory that is registered: ${lost.join(', ')}`;
+  return lost === undefined || lost.length === 0 ? '' : `, in unregistered directories: ${lost.join(', ')}`;
 }
 
-/** What a leader knows of its followers. */
+/** Describes the leader's view of its followers and any pending ISR change. */
 function progressOf({ core }: Replica): string {
   const { leader } = core;
   if (leader === undefined) return '';

@@ -1,6 +1,6 @@
 /**
- * When everything has healed and come to rest: all replicas of a partition hold the same records at the same offsets,
- * and they are what the clients were promised.
+ * The final check, which runs after all faults have healed: all replicas of a partition have the same records at the
+ * same offsets, and those records match what the clients observed.
  */
 import { batchesOf, recordsOf, verifyCrc, type BatchSlice } from '@tidelog/protocol';
 import type { Replica } from '@tidelog/broker';
@@ -17,7 +17,7 @@ interface ReplicaContent {
   readonly records: ReadonlyMap<number, string>;
 }
 
-/** A history is told what all replicas have. */
+/** Compares the replicas of each partition with each other and with the partition's client history. */
 export async function checkLogs(
   cluster: SimCluster,
   histories: ReadonlyMap<string, Pick<PartitionHistory, 'check'>>,
@@ -30,20 +30,20 @@ export async function checkLogs(
         const { logStartOffset: startOffset } = replica;
         const deletedEnd = cluster.deletedRecords.endOf(name);
         if (startOffset > deletedEnd) {
-          const detail = `${name} begins at ${startOffset} on node ${node.id}; up to ${deletedEnd} it was asked for`;
-          throw new Violation('more deleted than asked for', detail);
+          const detail = `${name} starts at ${startOffset} on node ${node.id}, but only offsets below ${deletedEnd} may be deleted`;
+          throw new Violation('records deleted unexpectedly', detail);
         }
         contents.push({ node: node.id, startOffset, records: await contentOf(cluster, replica, node.id) });
       }
     }
     const [first, ...others] = contents;
-    if (first === undefined) throw new Violation('replica missing', `${name} is nowhere`);
+    if (first === undefined) throw new Violation('replica missing', `no node has a replica of ${name}`);
     for (const other of others) compare(name, first, other);
     history.check(first.records);
   }
 }
 
-/** What a replica holds, by offset. */
+/** Reads a replica and returns the names of its records by offset. */
 export async function contentOf(cluster: SimCluster, replica: Replica, node: number): Promise<Map<number, string>> {
   const records = new Map<number, string>();
   for await (const { bytes } of batchesIn(cluster, replica, node)) {
@@ -52,12 +52,15 @@ export async function contentOf(cluster: SimCluster, replica: Replica, node: num
   return records;
 }
 
-/** The topics of the coordinators are, and no others. */
+/** Returns true if the replica's topic is compacted. In the simulator, only the internal topics are. */
 export function isCompacted({ topic }: Replica): boolean {
   return topic.startsWith('__');
 }
 
-/** Every batch that a replica has, in order, with no holes but compaction's, of the epoch that its log has noted. */
+/**
+ * Yields a replica's batches in order. Checks their CRCs, their leader epochs and, unless the log is compacted, for
+ * gaps.
+ */
 export async function* batchesIn(cluster: SimCluster, replica: Replica, node: number): AsyncGenerator<BatchSlice> {
   const where = `${replica.topic}-${replica.partition} on node ${node}`;
   const deletedEnd = cluster.deletedRecords.endOf(`${replica.topic}-${replica.partition}`);
@@ -72,24 +75,27 @@ export async function* batchesIn(cluster: SimCluster, replica: Replica, node: nu
     for (const batch of batchesOf(outcome.records)) {
       const { header, bytes } = batch;
       if (header.baseOffset > offset && !isCompacted(replica)) {
-        throw new Violation('hole in a log', `${where}: ${offset} is followed by ${header.baseOffset}`);
+        throw new Violation('offset gap', `${where}: ${offset} is followed by ${header.baseOffset}`);
       }
       if (!verifyCrc(bytes, 0, header)) throw new Violation('replica corrupt', `${where} at ${header.baseOffset}`);
       const epoch = replica.log?.epochAt(header.lastOffset);
-      // What was deleted just before a power failure may be there again, as in Kafka, and its epochs forgotten.
+      // As in Kafka, segments deleted just before a power loss may reappear without their leader epoch entries.
       const isForgotten = epoch === -1 && header.lastOffset < deletedEnd;
       if (epoch !== header.partitionLeaderEpoch && !isForgotten) {
-        const detail = `${where}: ${header.lastOffset} is of epoch ${header.partitionLeaderEpoch}, noted as ${epoch}`;
-        throw new Violation('epochs differ from batches', detail);
+        const detail =
+          `${where}: offset ${header.lastOffset} has epoch ${header.partitionLeaderEpoch} in its batch and ` +
+          `${epoch} in the checkpoint`;
+        throw new Violation('epoch checkpoint differs from batches', detail);
       }
       yield batch;
       offset = header.lastOffset + 1;
     }
-    if (offset === from) throw new Violation('replica unreadable', `${where} at ${offset}: no whole batch`);
+    if (offset === from)
+      throw new Violation('replica unreadable', `${where} at ${offset}: the read returned no complete batch`);
   }
 }
 
-/** Reads from the simulated disk complete in virtual time. */
+/** Advances virtual time until the promise settles, which disk reads require. */
 async function settled<T>(cluster: SimCluster, promise: Promise<T>): Promise<T> {
   let done = false;
   const mark = (): void => {
@@ -102,7 +108,7 @@ async function settled<T>(cluster: SimCluster, promise: Promise<T>): Promise<T> 
 
 function compare(name: string, one: ReplicaContent, other: ReplicaContent): void {
   const end = Math.max(...one.records.keys(), ...other.records.keys()) + 1;
-  // Of what was deleted a replica may have more than another.
+  // Replicas may have different log start offsets.
   for (let offset = Math.max(one.startOffset, other.startOffset); offset < end; offset++) {
     const a = one.records.get(offset);
     const b = other.records.get(offset);

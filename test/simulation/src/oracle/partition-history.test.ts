@@ -1,4 +1,4 @@
-/** Which records may be deleted ones, so that a broker need not know them. What else it finds, the mutations show. */
+/** Tests when the oracle accepts that a record may have been deleted. The mutations test its other checks. */
 import { SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { pickSettings } from '../cluster/settings.ts';
@@ -7,7 +7,7 @@ import { wrap } from '../mutating.ts';
 import { PartitionHistory } from './partition-history.ts';
 
 interface Past {
-  /** Record `a.1` is number 1 of producer `a`. */
+  /** The acknowledged offsets by record name. `a.1` is the record with index 1 of producer `a`. */
   readonly acknowledged: Readonly<Record<string, number>>;
   readonly deletedEnd: number;
 }
@@ -26,12 +26,22 @@ function historyOf({ acknowledged, deletedEnd }: Past): PartitionHistory {
 }
 
 test.each<Past & { why: string; mayBe: boolean }>([
-  { why: 'it was seen below the start', acknowledged: { 'a.2': 7 }, deletedEnd: 8, mayBe: true },
-  { why: 'it was seen at the start', acknowledged: { 'a.2': 8 }, deletedEnd: 8, mayBe: false },
-  { why: 'there is room behind its predecessor', acknowledged: { 'a.1': 6 }, deletedEnd: 8, mayBe: true },
-  { why: 'its predecessor is the last that is deleted', acknowledged: { 'a.1': 7 }, deletedEnd: 8, mayBe: false },
-  { why: 'another producer has the room', acknowledged: { 'a.1': 6, 'b.0': 7 }, deletedEnd: 8, mayBe: false },
-  { why: 'its predecessor needs the room', acknowledged: { 'a.0': 6, 'a.1': -1 }, deletedEnd: 8, mayBe: false },
+  { why: 'it is below the log start offset', acknowledged: { 'a.2': 7 }, deletedEnd: 8, mayBe: true },
+  { why: 'it is at the log start offset', acknowledged: { 'a.2': 8 }, deletedEnd: 8, mayBe: false },
+  { why: 'a deleted offset follows its predecessor', acknowledged: { 'a.1': 6 }, deletedEnd: 8, mayBe: true },
+  { why: 'its predecessor has the last deleted offset', acknowledged: { 'a.1': 7 }, deletedEnd: 8, mayBe: false },
+  {
+    why: 'another producer has the last deleted offset',
+    acknowledged: { 'a.1': 6, 'b.0': 7 },
+    deletedEnd: 8,
+    mayBe: false,
+  },
+  {
+    why: 'its predecessor needs the last deleted offset',
+    acknowledged: { 'a.0': 6, 'a.1': -1 },
+    deletedEnd: 8,
+    mayBe: false,
+  },
   { why: 'nothing is deleted', acknowledged: {}, deletedEnd: 0, mayBe: false },
 ])('a record may be deleted when $why: $mayBe', ({ mayBe, ...past }) => {
   expect(historyOf(past).mayBeDeleted('a.2')).toBe(mayBe);

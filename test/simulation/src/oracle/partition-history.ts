@@ -1,6 +1,6 @@
 /**
- * What clients know of one partition: what they sent, what was acknowledged and where, what consumers saw. It speaks up
- * at once when two of these cannot be true together: a record with two offsets, twice in the log, or lost.
+ * The clients' view of one partition: the records that were sent, acknowledged and consumed. Throws a violation as soon
+ * as two observations conflict, for example if a record is duplicated, moved or lost.
  */
 import { must } from '@tidelog/core';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
@@ -8,7 +8,7 @@ import { Violation } from '../violation.ts';
 
 export interface Sent {
   readonly producer: string;
-  /** Position in what the producer sent to this partition. */
+  /** The record's position among the records that the producer sent to this partition. */
   readonly index: number;
   readonly idempotent: boolean;
 }
@@ -16,7 +16,7 @@ export interface Sent {
 export class PartitionHistory {
   readonly name: string;
   readonly #sent = new Map<string, Sent>();
-  /** Value to offset; -1 when the broker did not say (a duplicate it no longer remembers). */
+  /** The acknowledged offset of each record, or -1 if the broker reported a duplicate without an offset. */
   readonly #acknowledged = new Map<string, number>();
   readonly #seen: (string | undefined)[] = [];
   readonly #offsetOf = new Map<string, number>();
@@ -37,20 +37,23 @@ export class PartitionHistory {
     return this.#acknowledged.size;
   }
 
-  /** Whoever reads below may find nothing there. */
+  /** The offset below which records may have been deleted. */
   get deletedEnd(): number {
     return this.#cluster.deletedRecords.endOf(this.name);
   }
 
   /**
-   * Whether a record of an idempotent producer is at a deleted offset. Of one that no client has seen (seed 24002490):
-   * whether there is a deleted offset behind its predecessors at which nobody saw another.
+   * Returns true if an idempotent producer's record may be at a deleted offset. If no client has seen its offset (seed
+   * 24002490), returns whether a deleted offset after its predecessors is not known to hold another record.
    */
   mayBeDeleted(value: string): boolean {
     return (this.#offsetOf.get(value) ?? this.#firstPlaceFor(value)) < this.deletedEnd;
   }
 
-  /** Whether the node is not the leader by the newest metadata, which neither it nor a client may have heard of. */
+  /**
+   * Returns true if the newest metadata on any node shows another leader. The node and its clients may not know that
+   * yet.
+   */
   isDeposed(nodeId: number, topicId: string): boolean {
     const { views } = this.#cluster;
     views.look();
@@ -68,45 +71,48 @@ export class PartitionHistory {
     if (!this.#isReplicated(offset)) {
       this.#fail(
         'acknowledged before commit',
-        `${value}, acknowledged at ${offset}, is not on min.insync.replicas replicas`,
+        `${value} was acknowledged at offset ${offset} before it was fully replicated`,
       );
     }
     const seen = this.#seen[offset];
     if (seen !== undefined && seen !== value) {
-      this.#fail('inconsistent offset', `${value} is acknowledged at ${offset}, where a consumer saw ${seen}`);
+      this.#fail(
+        'inconsistent offset',
+        `${value} was acknowledged at offset ${offset}, where a consumer received ${seen}`,
+      );
     }
     this.#place(value, offset);
   }
 
-  /** A consumer was given a record. */
+  /** Records that a consumer received a record. */
   onSeen(offset: number, value: string): void {
     const before = this.#seen[offset];
     if (before === value) return;
     if (before !== undefined) {
       this.#fail('inconsistent offset', `offset ${offset} was ${before} for one consumer and ${value} for another`);
     }
-    if (!this.#sent.has(value)) this.#fail('phantom', `offset ${offset} holds ${value}, which nobody sent`);
+    if (!this.#sent.has(value)) this.#fail('phantom record', `offset ${offset} contains ${value}, which no producer sent`);
     if (!this.#isReplicated(offset)) {
-      this.#fail('served before commit', `${value}, served at ${offset}, is not on min.insync.replicas replicas`);
+      this.#fail('served before commit', `${value} was served at offset ${offset} before it was fully replicated`);
     }
     this.#seen[offset] = value;
     this.#place(value, offset);
   }
 
-  /** Everything is over: holds what the replicas have against what was promised. */
+  /** Compares the final content of the log with everything that the clients observed. */
   check(log: ReadonlyMap<number, string>): void {
     for (const [offset, value] of this.#seen.entries()) {
       if (offset < this.deletedEnd && !log.has(offset)) continue;
       if (value !== undefined && log.get(offset) !== value) {
         this.#fail(
           'served before commit',
-          `a consumer saw ${value} at ${offset}; there is ${log.get(offset) ?? 'nothing'}`,
+          `a consumer received ${value} at offset ${offset}, but the log has ${log.get(offset) ?? 'nothing'}`,
         );
       }
     }
     const places = new Map<string, number[]>();
     for (const [offset, value] of log) {
-      if (!this.#sent.has(value)) this.#fail('phantom', `offset ${offset} holds ${value}, which nobody sent`);
+      if (!this.#sent.has(value)) this.#fail('phantom record', `offset ${offset} contains ${value}, which no producer sent`);
       const at = places.get(value);
       if (at === undefined) places.set(value, [offset]);
       else at.push(offset);
@@ -119,9 +125,10 @@ export class PartitionHistory {
     for (const [value, offset] of this.#acknowledged) {
       const at = places.get(value);
       if (at === undefined && (this.#offsetOf.get(value) ?? 0) < this.deletedEnd) continue;
-      // A plain producer may have written it twice, and the one that it heard of may be the one that is deleted.
+      // A non-idempotent producer may have written it twice, and the acknowledged duplicate may be the deleted one.
       if (offset >= 0 && offset < this.deletedEnd && this.#sent.get(value)?.idempotent === false) continue;
-      if (at === undefined) this.#fail('acknowledged record lost', `${value}, acknowledged at ${offset}, is nowhere`);
+      if (at === undefined)
+        this.#fail('acknowledged record lost', `${value} was acknowledged at offset ${offset}, but is not in the log`);
       if (offset >= 0 && !at.includes(offset)) {
         this.#fail('acknowledged record moved', `${value} was acknowledged at ${offset} and is at ${at.join(', ')}`);
       }
@@ -138,7 +145,7 @@ export class PartitionHistory {
       const before = last.get(sent.producer);
       const offset = offsets[0] ?? -1;
       if (before !== undefined && before.index >= sent.index) {
-        this.#fail('reordered', `${value} (number ${sent.index}) at ${offset} follows number ${before.index}`);
+        this.#fail('reordered', `${value} (index ${sent.index}) at offset ${offset} follows index ${before.index}`);
       }
       last.set(sent.producer, { index: sent.index, offset });
     }
@@ -164,7 +171,7 @@ export class PartitionHistory {
     const known = this.#offsetOf.get(value);
     if (known === undefined) this.#offsetOf.set(value, offset);
     if (known === undefined || known === offset || this.#sent.get(value)?.idempotent !== true) return;
-    // A replica that began anew behind what was deleted cannot know it for a repetition, as in Kafka (seed 23005589).
+    // As in Kafka, a replica created after the original was deleted cannot detect the duplicate (seed 23005589).
     if (Math.min(known, offset) < this.deletedEnd) return;
     this.#fail('duplicate', `${value} is at ${known} and at ${offset}`);
   }

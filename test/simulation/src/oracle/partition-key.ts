@@ -1,4 +1,4 @@
-/** What a partition is called in the oracle's maps: made once for each replica, since all are looked at so often. */
+/** Caches each replica's key for the oracle's maps, because all replicas are polled frequently. */
 import type { Replica } from '@tidelog/broker';
 
 const keys = new WeakMap<Replica, string>();

@@ -1,7 +1,6 @@
 /**
- * What has been decided about each partition, as far as anybody can have acted on it: the newest of what all nodes have
- * read in the metadata log and of what leaders were answered by the controller. It also counts the elections that are
- * about eligible leader replicas (KIP-966).
+ * Tracks the newest state of each partition that any node can have acted on, from all nodes' metadata images and from
+ * the AlterPartition responses that leaders received. Also counts elections of eligible leader replicas (KIP-966).
  */
 import type { Replica } from '@tidelog/broker';
 import { hasDirectory, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
@@ -18,23 +17,23 @@ export interface PartitionView {
   readonly leaderEpoch: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
-  /** Who may lead when nobody of the ISR can: the eligible, and whoever led last. */
+  /** The eligible leader replicas. They, and then `lastKnown`, can be elected when no ISR member is available. */
   readonly elr: readonly number[];
   readonly lastKnown: readonly number[];
-  /** Whose joining the leader has proposed. */
+  /** The replicas that the leader has proposed to add to the ISR. */
   readonly joining: readonly number[];
 }
 
 export class PartitionViews {
-  /** Leaders that were elected from the ELR, and because they had led last while nobody was eligible. */
+  /** The number of leaders elected from the ELR, and elected as the last known leader while the ELR was empty. */
   readonly elections = { eligible: 0, lastKnown: 0 };
   readonly #cluster: ClusterState;
   readonly #views = new Map<string, PartitionView>();
   readonly #brokerEpochs = new Map<number, number>();
   readonly #images = new Map<number, MetadataImage>();
-  /** The highest high watermark that any replica had, by partition. */
+  /** The highest high watermark of any replica so far, by partition. */
   readonly #committedEnds = new Map<string, number>();
-  /** Where the log of each replica was when its process ended. */
+  /** The end offset of each replica's log when its process last ended. */
   readonly #lastEnds = new Map<string, number>();
   #newest: MetadataImage | undefined;
 
@@ -42,7 +41,7 @@ export class PartitionViews {
     this.#cluster = cluster;
   }
 
-  /** Of the partitions that there are. */
+  /** Yields the views of all partitions that have not been deleted. */
   *all(): Generator<PartitionView> {
     for (const [key, view] of this.#views) {
       if (this.#newest?.topics.getById(view.topicId) === undefined) this.#views.delete(key);
@@ -55,8 +54,9 @@ export class PartitionViews {
   }
 
   /**
-   * Partitions that never had a committed record and wait for an operator: who led last has lost its disk. One that is
-   * made on brokers which are dead and not yet fenced begins beyond the budget of losses (seed 25002620).
+   * Returns the partitions that have no committed records and need an unclean election, because their last leader lost
+   * its disk. A partition created on dead brokers that are not yet fenced starts outside the loss budget (seed
+   * 25002620).
    */
   emptyWithoutLeader(): { readonly topic: string; readonly partitions: number[] }[] {
     return [...this.all()].flatMap(({ topicId, partition, isr, elr, lastKnown }) => {
@@ -67,17 +67,17 @@ export class PartitionViews {
     });
   }
 
-  /** The epoch of a broker's newest registration. */
+  /** Returns the broker epoch of the broker's newest registration, or -1 if it has none. */
   brokerEpoch(id: number): number {
     return this.#brokerEpochs.get(id) ?? -1;
   }
 
-  /** Whether the node's log of the partition reaches as far as anything is committed. */
+  /** Returns true if the node's replica has all committed records of the partition. */
   holdsAll({ id, node }: SimNode, { topicId, partition }: PartitionView): boolean {
     const key = `${topicId}-${partition}`;
     const replica = node?.broker?.broker.replicas.getById(topicId, partition);
     const end = replica?.log === undefined ? -1 : replica.ackableEndOffset;
-    // What is down has what it had.
+    // For a node that is down, use the end offset from when it stopped.
     return (node === undefined ? (this.#lastEnds.get(`${key}:${id}`) ?? -1) : end) >= this.#committedEndOf(key);
   }
 
@@ -112,14 +112,16 @@ export class PartitionViews {
     }
   }
 
-  /** Whose directory has failed fetches no more, and is not in sync (KIP-858). */
+  /** Checks that no ISR member is assigned to a failed log directory (KIP-858). */
   #checkDirectories(name: string, decided: PartitionImage, image: MetadataImage): void {
     for (const id of decided.isr) {
       const broker = image.cluster.broker(id);
       if (broker === undefined || hasDirectory(decided, broker)) continue;
       const directory = decided.directories[decided.replicas.indexOf(id)];
-      const detail = `${name}: ${id} is in sync in ${directory}, and its broker has ${broker.logDirs.join(', ')}`;
-      this.#cluster.fail(new Violation('in sync in a failed directory', detail));
+      const detail =
+        `${name}: ISR member ${id} is in directory ${directory}, but its broker registered ` +
+        `${broker.logDirs.join(', ')}`;
+      this.#cluster.fail(new Violation('ISR member in a failed directory', detail));
     }
   }
 
@@ -158,7 +160,7 @@ export class PartitionViews {
       if (joining.length > 0 || known.joining.length > 0) this.#views.set(key, { ...known, joining });
       return;
     }
-    // The controller has answered, and no node has read it in the metadata log yet.
+    // The leader has an AlterPartition response that no node has read from the metadata log yet.
     const isEnough = isr.length >= leader.effectiveMinInsyncReplicas;
     const left = [...known.elr, ...known.isr].filter((id) => !isr.includes(id));
     const elr = isEnough ? [] : left;
@@ -166,7 +168,7 @@ export class PartitionViews {
   }
 }
 
-/** A cluster together with the views of its partitions. */
+/** A cluster's state together with its partition views. */
 export interface ObservedCluster extends ClusterState {
   readonly views: PartitionViews;
 }

@@ -1,14 +1,13 @@
 /**
- * How far each partition is committed, by the logs themselves and not by what a leader says: whenever the high
- * watermark of a leader rises beyond every earlier one, each replica that it has to wait for must have the records, on
- * stable storage with flush.before.ack. These are the ISR of the leader's partition epoch and whoever may have joined
- * it since (the maximal ISR, KIP-497), at least min.insync.replicas (KIP-966). Whatever is served to consumers or
- * acknowledged with acks=all is below that.
+ * Verifies commits against the replicas' logs instead of trusting the leader. Whenever a leader's high watermark
+ * reaches a new maximum, every member of its maximal ISR (KIP-497) must have the records, on stable storage if
+ * flush.before.ack is set. The ISR must also have at least min.insync.replicas members (KIP-966). Records may be served
+ * or acknowledged with acks=all only below a verified high watermark.
  *
- * The leader's own view is the one that counts. A controller that has changed the ISR already, unknown to the leader,
- * has shrunk it, or let in a replica whose joining this leader proposed, or elected another leader out of it; each of
- * them had these records when the leader counted them. What a leader counts is what a follower had when it sent its
- * fetch, in the incarnation that sent it: of one that died since, what it had at its end.
+ * The check uses the leader's view of the ISR. If the controller has already changed the ISR, it has shrunk it, added a
+ * replica that this leader proposed or elected another ISR member, and each of those had the records. A follower's
+ * progress is that of the incarnation that sent the fetch. If that incarnation has ended, its final log end offset is
+ * used.
  */
 import type { Replica } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
@@ -21,36 +20,36 @@ import { Violation } from '../violation.ts';
 interface Replication {
   readonly topic: string;
   readonly partition: number;
-  /** The high watermark up to which every replica that counts was looked at. */
+  /** The highest high watermark that was verified against the replicas' logs. */
   committedEnd: number;
-  /** Where the log of each node ended when it was looked at last; a node that is down has what it had. */
+  /** The last observed log end offset on each node, by node ID. Entries are kept while a node is down. */
   readonly ends: Map<number, number>;
-  /** The highest offset that min.insync.replicas replicas had at one time. */
+  /** The highest offset that min.insync.replicas replicas have had at the same time. */
   replicatedEnd: number;
-  /** When it was last led by somebody who cannot be looked into. */
+  /** The last time at which the leader may have been a starting node, whose state the oracle cannot inspect. */
   hiddenAt: Millis;
 }
 
-/** How long an answer of a leader may be under way. */
+/** The longest time that a leader's response can be in flight. */
 const answerMs: Millis = 10_000;
 
 export class ReplicationWatch {
   readonly #cluster: ObservedCluster;
   readonly #partitions = new Map<string, Replication>();
   readonly #watched = new WeakSet<Replica>();
-  /** By partition, node and broker epoch: where the log ended when that incarnation did. */
+  /** The final log end offset of each ended incarnation, keyed by partition, node ID and broker epoch. */
   readonly #lastEnds = new Map<string, number>();
 
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;
   }
 
-  /** Before the first record: what a node had is known only if it was looked at before its end. */
+  /** Starts tracking a partition. Call it before the first record, so that no node's final log end offset is missed. */
   watch(topic: string, partition: number): void {
     this.#of(topic, partition);
   }
 
-  /** The node can be looked into from now on: its leaders are watched, and those that it is going to have. */
+  /** Starts watching the current and future leader replicas of a node that has finished starting. */
   onUp({ id, node }: SimNode): void {
     const replicas = node?.broker?.broker.replicas;
     if (replicas === undefined) return;
@@ -69,25 +68,26 @@ export class ReplicationWatch {
       this.#lastEnds.set(keyOf(replica, id, epoch), this.#promisedEndOf(replica));
   }
 
-  /** Whether every record up to the offset is, or was, committed. */
+  /** Returns true if all records up to and including the offset have been committed. */
   isReplicated(topic: string, partition: number, offset: number): boolean {
     const known = this.#of(topic, partition);
     if (offset < known.committedEnd) return true;
     this.#look(known);
     if (offset < known.committedEnd) return true;
     if (this.#cluster.scheduler.now - known.hiddenAt >= answerMs) return false;
-    // Of a leader that cannot be looked into no more is known than how many have the records; it may be the only one.
+    // If the leader cannot be inspected, count the replicas that have the record. With a minimum of 1, the leader
+    // suffices.
     return minInsyncReplicasOf(topic, this.#cluster.settings) === 1 || offset < known.replicatedEnd;
   }
 
-  /** Time has passed, or a node is about to end. */
+  /** Samples all partitions. Called periodically and before a node ends. */
   look(): void {
     for (const known of this.#partitions.values()) this.#look(known);
   }
 
   #watchReplica(id: number, replica: Replica | undefined): void {
     if (replica === undefined) return;
-    // Risen before, under who knows which ISR.
+    // The high watermark advanced earlier, under an unknown ISR, so the ISR size is not checked.
     this.#onHighWatermark(id, replica, { rises: false });
     if (this.#watched.has(replica)) return;
     this.#watched.add(replica);
@@ -131,17 +131,21 @@ export class ReplicationWatch {
     if (isEnough && lacking.every(({ other }) => this.#isOut(other, replica))) return;
     const described = ends.map(({ other, end }) => `${other} ends at ${end}`).join(', ');
     const detail =
-      `${topic}-${partition}: node ${id} leads in epoch ${core.leaderEpoch}/${partitionEpoch} and has the high ` +
-      `watermark ${highWatermark}; in sync are ${decided.join(', ')}, proposed ${proposed.join(', ')}: ${described}`;
+      `${topic}-${partition}: leader ${id} in epoch ${core.leaderEpoch}/${partitionEpoch} has high watermark ` +
+      `${highWatermark}; ISR ${decided.join(', ')}, proposed ${proposed.join(', ')}: ${described}`;
     this.#cluster.fail(new Violation('committed before replicated', detail));
   }
 
-  /** What is written counts, unless everything has to be synced all the time. */
+  /**
+   * Returns the offset up to which a replica counts as having records: synced with flush.before.ack, otherwise written.
+   */
   #promisedEndOf({ logEndOffset, ackableEndOffset }: Replica): number {
     return this.#cluster.settings.flushBeforeAck ? ackableEndOffset : logEndOffset;
   }
 
-  /** Unknown to its leader: it may have thrown its log away since it was counted, a damaged one for example. */
+  /**
+   * Returns true if the replica left the ISR without the leader's knowledge. It may have discarded a corrupt log since.
+   */
   #isOut(id: number, replica: Replica): boolean {
     const { views } = this.#cluster;
     views.look();
@@ -150,20 +154,20 @@ export class ReplicationWatch {
     return newest !== undefined && newest.partitionEpoch > known && !newest.isr.includes(id);
   }
 
-  /** As the metadata log has it, if the node has read it as far as its leader was answered. */
+  /** Returns the ISR from the node's metadata image, or undefined if the image has a different partition epoch. */
   #decidedIsr(id: number, { topicId, partition }: Replica, partitionEpoch: number): readonly number[] | undefined {
     const image = this.#cluster.nodes[id - 1]?.node?.broker?.broker.replicas.image.topics.partition(topicId, partition);
     return image?.partitionEpoch === partitionEpoch ? image.isr : undefined;
   }
 
-  /** What the incarnation of a follower that fetched last has, or had at its end; Infinity: nobody can tell. */
+  /** Returns the end offset of the follower incarnation with this broker epoch, or Infinity if it is unknown. */
   #endOf(id: number, replica: Replica, brokerEpoch: number): number {
     const replicas = this.#cluster.nodes[id - 1]?.node?.broker?.broker.replicas;
     const known = this.#lastEnds.get(keyOf(replica, id, brokerEpoch));
     if (replicas?.image.cluster.brokerEpoch(id) !== brokerEpoch) return known ?? Infinity;
     const follower = replicas.getById(replica.topicId, replica.partition);
     if (follower === undefined) return known ?? Infinity;
-    // A cut for a later leader lowers the recovery point below what is synced, and was when it fetched (seed 25000505).
+    // Truncating for a later leader lowers the recovery point below what was synced at fetch time (seed 25000505).
     return follower.core.leaderEpoch > replica.core.leaderEpoch ? follower.logEndOffset : this.#promisedEndOf(follower);
   }
 
@@ -172,25 +176,26 @@ export class ReplicationWatch {
     const { nodes, settings, scheduler } = this.#cluster;
     let leader = -1;
     const seen = new Map<number, number>();
-    // A leader that does not know of its successor knows less than that one's followers (seed 23004883).
+    // Keep the maximum, because a deposed leader has older follower offsets than its successor (seed 23004883).
     const onEnd = (id: number, end: number): void => void seen.set(id, Math.max(end, seen.get(id) ?? 0));
     for (const { id, node } of nodes) {
       const replica = node?.broker?.broker.replicas.get(topic, partition);
       if (replica === undefined) continue;
       if (replica.role === 'leader') this.#watchReplica(id, replica);
       if (replica.logEndOffset >= 0) onEnd(id, replica.logEndOffset);
-      // A node that has not started entirely cannot be looked into, and takes part already.
+      // A starting node already fetches but cannot be inspected, so use the leader's view of it.
       for (const { brokerId, logEndOffset } of replica.core.leader?.followers.values() ?? []) {
         if (nodes[brokerId - 1]?.state === 'starting') onEnd(brokerId, logEndOffset);
       }
       leader = replica.core.assignment?.leader ?? -1;
       if (leader < 0 || nodes[leader - 1]?.state !== 'starting') continue;
       known.hiddenAt = scheduler.now;
-      // What a follower has, its leader has.
+      // A leader has every record that its follower has.
       onEnd(leader, Math.max(ends.get(leader) ?? 0, replica.logEndOffset));
     }
     if (nodes.some(({ state }) => state === 'starting')) {
-      // Such a node may be the controller too, and have elected a leader that no other has heard of (seed 25002064).
+      // A starting node may be the controller and may have elected a leader that no other node knows of (seed
+      // 25002064).
       if (leader < 0 || quorumLeader(this.#cluster) === undefined) known.hiddenAt = scheduler.now;
     }
     const news = [...seen].filter(([id, end]) => ends.get(id) !== end);

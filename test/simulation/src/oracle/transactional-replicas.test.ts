@@ -1,4 +1,6 @@
-/** The comparison of replicas can fail: followers differ from their leader in what no client of a run sees. */
+/**
+ * Shows that the replica comparison can fail, by making followers differ from their leader in ways that no client sees.
+ */
 import type { Replica } from '@tidelog/broker';
 import { expect, test } from 'vitest';
 import { offsetsTopic } from '../groups/group-settings.ts';
@@ -15,7 +17,7 @@ function followerOf(topic: string): (replica: Replica) => Replica | undefined {
 
 const bugs: readonly Bug[] = [
   {
-    name: 'a follower knows of no aborted transaction',
+    name: 'a follower has no aborted transactions',
     breaks: ['aborted transactions differ from markers'],
     apply: (cluster) =>
       onceSeen(
@@ -25,13 +27,13 @@ const bugs: readonly Bug[] = [
       ),
   },
   {
-    name: 'the last stable offset of a follower stands still',
-    breaks: ['stable offsets differ'],
+    name: "a follower's last stable offset never advances",
+    breaks: ['last stable offsets differ'],
     apply: (cluster) =>
       onceSeen(cluster, followerOf(offsetsTopic), (replica) => redefine(replica, 'lastStableOffset', () => 0)),
   },
   {
-    name: 'a follower has lost the last states of transactions',
+    name: 'a follower has lost the latest transaction states',
     breaks: ['replicas differ'],
     apply: (cluster) =>
       onceSeen(cluster, followerOf(stateTopic), (replica) =>
@@ -40,7 +42,7 @@ const bugs: readonly Bug[] = [
   },
 ];
 
-test.each(bugs)('finds that $name', { timeout: 600_000 }, async (bug) => {
+test.each(bugs)('detects that $name', { timeout: 600_000 }, async (bug) => {
   const mutation: Mutation = {
     ...bug,
     faults: [],

@@ -1,9 +1,10 @@
 /**
- * When everything has come to rest: whichever replica of a partition with transactions would lead, a reader of
- * committed data would be given the same, and so would a coordinator that loads it.
+ * A final check for partitions with transactions: whichever replica became leader, a read_committed consumer or a
+ * loading coordinator would read the same records.
  *
- * Coordinators go on writing, and each replica compacts when it likes. So all is judged below the leader's last stable
- * offset of one moment, and of a compacted partition only the last value of each key has to be everywhere.
+ * Coordinators keep writing and each replica compacts independently. The check therefore covers only offsets below one
+ * sample of the last stable offset, and in a compacted partition only the last value of each key must be on all
+ * replicas.
  */
 import type { Replica } from '@tidelog/broker';
 import { must } from '@tidelog/core';
@@ -12,7 +13,9 @@ import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Violation } from '../violation.ts';
 import { batchesIn, isCompacted } from './final-check.ts';
 
-/** A follower whose answer was lost asks again by then. */
+/**
+ * The time within which every follower learns the high watermark, even if it has to retry after a lost fetch response.
+ */
 const toldWithinMs = 60_000;
 
 interface Held {
@@ -23,11 +26,11 @@ interface Held {
 interface Served {
   readonly offset: number;
   readonly key: string;
-  /** Undefined for a tombstone. */
+  /** The value in hex, or undefined for a tombstone. */
   readonly value: string | undefined;
-  /** All about it that has to be the same on every replica. */
+  /** A description of everything about the record that must be equal on all replicas. */
   readonly text: string;
-  /** Neither a marker nor aborted. */
+  /** True if the record is neither a transaction marker nor aborted. */
   readonly counts: boolean;
 }
 
@@ -45,18 +48,18 @@ export async function checkTransactionalReplicas(cluster: SimCluster, topics: re
   }
 }
 
-/** The highest last stable offset that a replica has now, once all have it. */
+/** Waits until all replicas have reached the currently highest last stable offset, and returns that offset. */
 async function commonStableOffset(cluster: SimCluster, name: string, held: readonly Held[]): Promise<number> {
   const end = Math.max(...held.map(({ replica }) => replica.lastStableOffset));
   const behind = (): Held | undefined => held.find(({ replica }) => replica.lastStableOffset < end);
   if (behind() !== undefined) await cluster.runUntil(() => behind() === undefined, toldWithinMs);
   const late = behind();
   if (late === undefined) return end;
-  const detail = `${name} is stable up to ${end}, on node ${late.node} up to ${late.replica.lastStableOffset}`;
-  throw new Violation('stable offsets differ', detail);
+  const detail = `${name}: the last stable offset is ${end}, but only ${late.replica.lastStableOffset} on node ${late.node}`;
+  throw new Violation('last stable offsets differ', detail);
 }
 
-/** Every record of a replica. What it would tell a reader about a batch is held against the marker that follows. */
+/** Reads all records of a replica, and checks its aborted transaction index against the markers in its log. */
 async function servedBy(cluster: SimCluster, { node, replica }: Held): Promise<Served[]> {
   const where = `${replica.topic}-${replica.partition} on node ${node}`;
   const { lastStableOffset } = replica;
@@ -72,14 +75,16 @@ async function servedBy(cluster: SimCluster, { node, replica }: Held): Promise<S
       const marker = readControlRecord(must(records[0]).key)?.name;
       const wrong = open.get(producerId)?.find((batch) => batch.isAborted !== (marker === 'ABORT'));
       if (wrong !== undefined) {
-        const detail = `${where}: ${wrong.offset} is not served as its marker says, ${marker} at ${from}`;
+        const detail =
+          `${where}: the transaction index entry for offset ${wrong.offset} contradicts the ${marker} marker at ` +
+          `${from}`;
         throw new Violation('aborted transactions differ from markers', detail);
       }
       open.delete(producerId);
     } else if (header.isTransactional && from < lastStableOffset) {
       open.set(producerId, [...(open.get(producerId) ?? []), { offset: from, isAborted }]);
     }
-    // Compaction forgets an aborted transaction with the last of its records.
+    // Compaction drops an aborted transaction from the index together with its last record.
     const ranges = isCompacted(replica) ? '' : `, aborted ${JSON.stringify(aborted)}`;
     for (const record of records) {
       const [key = '', value] = [record.key, record.value].map((part) => part?.toString('hex'));
@@ -89,10 +94,13 @@ async function servedBy(cluster: SimCluster, { node, replica }: Held): Promise<S
   }
   const [unended] = [...open.values()].flat();
   if (unended === undefined) return served;
-  throw new Violation('a transaction never ended', `${where}: at ${unended.offset}, stable to ${lastStableOffset}`);
+  throw new Violation(
+    'hanging transaction',
+    `${where}: offset ${unended.offset} has no marker, but the last stable offset is ${lastStableOffset}`,
+  );
 }
 
-/** By node: what it has to say about a thing, which has to be the same for all. */
+/** For each node, a map of labeled values that must be equal on all nodes. */
 type View = readonly (readonly [node: number, said: ReadonlyMap<string, string | undefined>])[];
 type Contents = ReadonlyMap<number, readonly Served[]>;
 
@@ -107,7 +115,10 @@ function wholeViews(contents: Contents, end: number): View[] {
   return [byOffset(contents, (offset) => offset < end)];
 }
 
-/** The records that all still have, and the last values. A key that is written again may have lost its old one. */
+/**
+ * Returns views of the records that all replicas still have and of each key's last value, except for keys rewritten
+ * after `end`.
+ */
 function compactedViews(contents: Contents, end: number): View[] {
   const logs = [...contents.values()];
   const offsets = logs.map((served) => new Set(served.map(({ offset }) => offset)));

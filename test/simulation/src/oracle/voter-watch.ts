@@ -1,11 +1,9 @@
 /**
- * What must hold across the voter sets of a dynamic quorum (KIP-853, Raft dissertation 4), by what each member's core
- * says of its log:
+ * Checks the invariants of a dynamic quorum (KIP-853, Raft dissertation chapter 4) against each node's Raft state:
  *
- *  - voter sets: there is one history of committed voter sets, and those that follow each other differ by one voter, so
- *    that their majorities meet; a leader has at most one that is not committed
- *  - committed by a majority: what a leader says is committed is on stable storage of a majority of the voters, who
- *    does not vote any more not among them
+ *  - Voter sets: all nodes agree on the committed voter sets, and consecutive sets differ by one voter, so that their
+ *    majorities overlap. A leader has at most one uncommitted voter set.
+ *  - Majority commit: a committed offset is on stable storage on a majority of the current voters.
  */
 import { voterChangeSafety, type RaftNode } from '@tidelog/raft';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
@@ -17,14 +15,14 @@ type Core = NonNullable<ReturnType<RaftNode['inspect']>>;
 type VoterSet = Core['log']['voters'];
 
 interface Committed {
-  /** From here on these were the voters. */
+  /** The metadata log offset at which this voter set took effect. */
   readonly offset: number;
   readonly names: readonly string[];
 }
 
 export class VoterWatch {
   readonly #cluster: SimCluster;
-  /** By offset. */
+  /** The committed voter sets, in offset order. */
   readonly #history: Committed[] = [];
   readonly #changeSafety = voterChangeSafety();
 
@@ -32,7 +30,7 @@ export class VoterWatch {
     this.#cluster = cluster;
   }
 
-  /** Every change is seen when it is committed: the log forgets voter sets that others have replaced. */
+  /** Checks the node after every commit, because the log discards superseded voter sets. */
   onUp(node: SimNode): void {
     if (this.#cluster.settings.quorum === 'static') return;
     node.node?.raft.subscribe({
@@ -53,21 +51,21 @@ export class VoterWatch {
     this.#lookAtHistory(node, core);
     const { role } = core.role;
     if (role === 'leader') this.#lookAtChange(node, core);
-    // One that was removed commits that as its last act.
+    // A removed leader commits its own removal and then resigns.
     if (role === 'leader' || role === 'resigned') this.#lookAtCommit(node, core.log);
   }
 
   #lookAtHistory(node: SimNode, { log }: Core): void {
     const found: Committed[] = [];
     let { offset, value } = log.voterSets.before(log.highWatermark);
-    // Before kraft.version 1 the voters are the configuration's, whatever disks they have.
+    // Before kraft.version 1, the voters come from the configuration and have no directory IDs.
     while (offset >= 0 && value.voters.every(({ id }) => value.isDirectoryKnown(id))) {
       found.push({ offset, names: value.voters.map(voterName) });
       const before = log.voterSets.before(offset);
       if (before.offset >= offset) break;
       ({ offset, value } = before);
     }
-    // The oldest first: a new leader may commit two changes at once.
+    // Record the oldest first, because a new leader may commit two changes at once.
     for (const committed of found.reverse()) this.#record(node, committed);
   }
 
@@ -77,13 +75,13 @@ export class VoterWatch {
     const known = this.#history[index];
     if (known?.offset === found.offset) {
       if (known.names.join() !== found.names.join()) {
-        this.#fail(`node ${node.id} committed ${describe(found)}; before: ${describe(known)}`);
+        this.#fail(`node ${node.id} committed ${describe(found)}, which conflicts with ${describe(known)}`);
       }
       return;
     }
     for (const neighbor of [this.#history[index - 1], known]) {
       if (neighbor === undefined || difference(neighbor, found) <= 1) continue;
-      this.#fail(`node ${node.id} committed ${describe(found)}, beside ${describe(neighbor)}`);
+      this.#fail(`node ${node.id} committed ${describe(found)}, more than one change from ${describe(neighbor)}`);
     }
     this.#history.splice(index, 0, found);
   }
@@ -101,23 +99,23 @@ export class VoterWatch {
   }
 
   #lookAtCommit(node: SimNode, { voterSets, highWatermark }: Core['log']): void {
-    // Before that it may have been another set's majority.
+    // Earlier offsets may have been committed by a majority of a previous voter set.
     if (highWatermark <= voterSets.latest.offset) return;
     const voters = voterSets.latest.value;
     const lacking = this.#lacking(voters, highWatermark);
     if (lacking.length <= voters.size - voters.majority) return;
-    const said = `node ${node.id} says that ${highWatermark} is committed`;
-    const detail = `${said}; of ${voters.size} voters ${lacking.join(', ')}`;
+    const said = `node ${node.id} has high watermark ${highWatermark}`;
+    const detail = `${said}, but among ${voters.size} voters, ${lacking.join(', ')}`;
     this.#cluster.fail(new Violation('committed by a majority', detail));
   }
 
-  /** The voters that cannot have everything below the offset; one that is down may. */
+  /** Describes the running voters that have not synced up to the high watermark. Voters that are down may have. */
   #lacking(voters: VoterSet, highWatermark: number): string[] {
     return voters.voters.flatMap(({ id, directoryId }) => {
       const member = this.#cluster.nodes.find((node) => node.id === id && node.directoryId === directoryId);
       const log = member?.node?.raft.inspect()?.log;
       if (log === undefined || log.syncedOffset >= highWatermark) return [];
-      return [`${id} has ${log.syncedOffset}`];
+      return [`${id} has synced up to ${log.syncedOffset}`];
     });
   }
 
@@ -130,7 +128,7 @@ function describe({ offset, names }: Committed): string {
   return `${names.join(' ')} at ${offset}`;
 }
 
-/** How many voters joined or left. */
+/** Returns the number of voters that are in only one of the two sets. */
 function difference(one: Committed, other: Committed): number {
   const only = (from: Committed, to: Committed): number => from.names.filter((name) => !to.names.includes(name)).length;
   return only(one, other) + only(other, one);

@@ -1,6 +1,6 @@
 /**
- * A process of an application that uses `@tidelog/client`, in a world of its own: it can be paused, go on, and be
- * killed, with its machine or alone.
+ * A simulated application process that uses `@tidelog/client`. It can be paused, resumed and killed, with or without
+ * its host.
  */
 import { Kafka, type Assignment, type Consumer, type ConsumerOptions, type RequestEvent } from '@tidelog/client';
 import type { Logger, Millis, SeededRandom } from '@tidelog/core';
@@ -14,11 +14,11 @@ export interface ApplicationOptions {
   readonly cluster: SimCluster;
   readonly random: SeededRandom;
   readonly name: string;
-  /** Of the machine; no two processes share one. */
+  /** The host number, which is unique per process. */
   readonly number: number;
 }
 
-/** Shorter than an application would have it, so that every timeout is reached in a run. */
+/** Client timeouts that are shorter than the defaults, so that they expire during a run. */
 const patience = { timeoutMs: 20_000, requestTimeoutMs: 5000, metadataMaxAgeMs: 20_000 };
 
 export class Application {
@@ -26,13 +26,16 @@ export class Application {
   readonly hostName: string;
   readonly kafka: Kafka;
   readonly random: SeededRandom;
-  /** By which it is a member of a group. */
+  /** The application's group consumer, if it has joined a group. */
   member: Consumer | undefined;
   readonly #cluster: SimCluster;
   readonly #owner: Owner;
-  /** Infinity while it lives. */
+  /** The time at which the process was killed, or Infinity while it is alive. */
   diedAt: Millis = Infinity;
-  /** When it last gave up a request for a transactional id that it had sent, and that may still arrive. */
+  /**
+   * The last time that an InitProducerId request failed after being sent. Such a request may still reach the
+   * coordinator.
+   */
   lostInitAt: Millis | undefined;
 
   constructor({ cluster, random, name, number }: ApplicationOptions) {
@@ -73,7 +76,7 @@ export class Application {
     return this.#owner.dead;
   }
 
-  /** Joins a group of readers of the ledger, with a session as short as the brokers allow. */
+  /** Joins a consumer group on the ledger topic, with the shortest session timeout that the brokers allow. */
   join(group: string, options: Pick<ConsumerOptions, 'protocol' | 'commitIntervalMs'>): Consumer {
     const tell = (what: string) => (partitions: Assignment) => {
       const names = Array.from(partitions, ([topic, numbers]) => `${topic}-${numbers.join()}`);
@@ -85,15 +88,15 @@ export class Application {
       sessionTimeoutMs: 6000,
       heartbeatIntervalMs: 1000,
       rebalanceTimeoutMs: 9000,
-      onAssigned: tell('is given'),
-      onRevoked: tell('gives up'),
-      onLost: tell('has lost'),
+      onAssigned: tell('is assigned'),
+      onRevoked: tell('revokes'),
+      onLost: tell('loses'),
       ...options,
     });
     return this.member;
   }
 
-  /** Begins in the process's own time. What the program rejects with ends the process and is given to `onEnd`. */
+  /** Runs the program as this process. Calls `onEnd` with its error, or with undefined if it succeeds. */
   run(program: () => Promise<void>, onEnd: (error: unknown) => void): void {
     this.#cluster.scheduler.after(0, this.#owner, 'spawn', () => {
       program().then(() => onEnd(undefined), onEnd);
@@ -112,7 +115,7 @@ export class Application {
     if (this.isPaused && !this.isDead) this.#cluster.scheduler.resume(this.#owner);
   }
 
-  /** Unannounced: its machine is gone too, and nobody hears that its connections are broken. */
+  /** Kills the process. Unless `announced`, its host fails too, so its peers receive no connection resets. */
   kill({ announced }: { readonly announced: boolean }): void {
     if (this.isDead) return;
     this.diedAt = this.#cluster.scheduler.now;

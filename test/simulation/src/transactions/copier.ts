@@ -1,6 +1,6 @@
 /**
- * An application that reads, processes and writes exactly once: every record of the ledger has one copy in the
- * partition of the same number, and every batch one record more in the next partition.
+ * An exactly-once consume-transform-produce application. It copies each ledger record to the same partition of the
+ * output topic, and writes one extra record per batch to the next partition.
  */
 import { KafkaError } from '@tidelog/client';
 import type { Application } from './application.ts';
@@ -45,5 +45,5 @@ export async function copy({ application, life, history, protocol }: CopierOptio
 
 function abort(history: TransactionHistory, transaction: Transaction): never {
   history.onAborted(transaction);
-  throw new KafkaError('TRANSACTION_ABORTABLE', 'aborted on purpose');
+  throw new KafkaError('TRANSACTION_ABORTABLE', 'aborted deliberately');
 }

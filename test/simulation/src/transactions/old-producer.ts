@@ -1,7 +1,7 @@
 /**
- * Transactions as clients made them before KIP-890, with the versions of the requests that they had: the producer
- * adds the partitions that it is going to write to, and one epoch lasts for many transactions. Where something failed
- * it asks for the next epoch, so that nothing late is taken for the next transaction's (KIP-360).
+ * A transactional producer that uses the protocol from before KIP-890. It sends AddPartitionsToTxn itself and keeps one
+ * producer epoch for many transactions. After a failure it bumps the epoch, so that late requests cannot affect the
+ * next transaction (KIP-360).
  */
 import { Chunks } from '@tidelog/core';
 import { throwIfError, KafkaError, brokerError, routeTo, type Cluster } from '@tidelog/client';
@@ -33,7 +33,7 @@ export class OldProducer {
   readonly #options: OldProducerOptions;
   #producer = { producerId: -1, producerEpoch: -1 };
   #needsEpoch = true;
-  /** Of the next record, by partition. */
+  /** The next sequence number of each partition. */
   #sequences = new Map<string, number>();
 
   constructor(cluster: Cluster, options: OldProducerOptions) {
@@ -41,7 +41,9 @@ export class OldProducer {
     this.#options = options;
   }
 
-  /** Writes when the function has returned; its promises say nothing. */
+  /**
+   * Runs a transaction. Records are buffered until `work` returns, so the promises from `send` are not acknowledgments.
+   */
   async transaction<Result>(
     work: (writing: { send: (topic: string, record: OldRecord) => Promise<void> }) => Promise<Result>,
   ): Promise<Result> {
@@ -52,7 +54,7 @@ export class OldProducer {
       records.set(topic, partitions.set(partition, [...(partitions.get(partition) ?? []), value]));
       return Promise.resolve();
     };
-    // Until the end is known, nothing is.
+    // Once all records are written, a failure must not trigger an abort, because the commit may have succeeded.
     let isWritten = false;
     try {
       const result = await work({ send });
@@ -65,7 +67,9 @@ export class OldProducer {
       return result;
     } catch (error) {
       if (this.#needsEpoch && !isWritten) await this.#end(false).catch(() => undefined);
-      throw isOutdated(error) ? new KafkaError('TRANSACTION_ABORTABLE', 'Its epoch is over', { cause: error }) : error;
+      throw isOutdated(error)
+        ? new KafkaError('TRANSACTION_ABORTABLE', 'The producer epoch is stale', { cause: error })
+        : error;
     }
   }
 
@@ -73,7 +77,7 @@ export class OldProducer {
     const request = { ...this.#options, ...this.#producer };
     const target = routeTo.transactionCoordinator(this.#options.transactionalId);
     const answer = await this.#cluster.request(target, InitProducerId, request, { maxVersion: 4 });
-    throwIfError('No epoch', answer.errorCode);
+    throwIfError('InitProducerId failed', answer.errorCode);
     this.#producer = { producerId: answer.producerId, producerEpoch: answer.producerEpoch };
     this.#sequences = new Map();
     this.#needsEpoch = false;
@@ -145,7 +149,7 @@ export class OldProducer {
   }
 }
 
-/** Its transaction took too long, or another producer has its place: who asks for the next epoch is told which. */
+/** Returns true if the transaction timed out or the producer was fenced. The next InitProducerId reveals which. */
 function isOutdated(error: unknown): boolean {
   return error instanceof KafkaError && (error.code === 'INVALID_PRODUCER_EPOCH' || error.code === 'PRODUCER_FENCED');
 }

@@ -1,6 +1,6 @@
 /**
- * A place for one application process after another, and what happens to them: a process crashes, is paused, is cut off
- * from a broker, or is taken for dead and replaced, and comes back as a zombie that goes on as who it was.
+ * Runs successive incarnations of one application and injects client faults. A process can crash, be paused, be
+ * partitioned from a broker, or be presumed dead and replaced and then return as a zombie.
  */
 import type { Millis, SeededRandom } from '@tidelog/core';
 import { KafkaError } from '@tidelog/client';
@@ -13,7 +13,7 @@ export interface PlaceOptions {
   readonly random: SeededRandom;
   readonly name: string;
   readonly nextNumber: () => number;
-  /** What a process does; it ends when that does. */
+  /** The program that each process runs. The process exits when the program ends. */
   readonly program: (application: Application, life: number) => Promise<void>;
 }
 
@@ -33,7 +33,7 @@ export class Place {
     this.#options = options;
   }
 
-  /** Its program has come to its end by itself. */
+  /** True if the program has completed successfully. */
   get isDone(): boolean {
     return this.#isDone;
   }
@@ -68,7 +68,7 @@ export class Place {
     else this.#replace(application);
   }
 
-  /** No more trouble: the process goes on or starts, and zombies have had their time. */
+  /** Resumes or starts the process. Zombies are resumed too, and killed after a delay. */
   heal(): void {
     for (const zombie of this.#zombies) zombie.resume();
     this.#application?.resume();
@@ -80,10 +80,8 @@ export class Place {
 
   describe(): string {
     const application = this.#application;
-    const state = application === undefined ? 'nobody' : application.isPaused ? 'paused' : 'running';
-    const read = application?.member
-      ?.lag()
-      .map(({ topic, partition, lag }) => ` ${topic}-${partition} (${lag} behind)`);
+    const state = application === undefined ? 'down' : application.isPaused ? 'paused' : 'running';
+    const read = application?.member?.lag().map(({ topic, partition, lag }) => ` ${topic}-${partition} (lag ${lag})`);
     return `${this.name}.${this.#lives} ${this.#isDone ? 'done' : state}${read?.join('') ?? ''}`;
   }
 
@@ -101,16 +99,16 @@ export class Place {
     this.#later(() => application.resume());
   }
 
-  /** The next process is there before this one is gone, or knows that it should be. */
+  /** Starts a replacement while the current process is still alive, which makes that process a zombie. */
   #replace(application: Application): void {
     const { random, cluster } = this.#options;
-    cluster.note(`${application.name} is taken for dead`);
+    cluster.note(`${application.name} is presumed dead and replaced`);
     if (random.next() < 0.8) application.pause();
     this.#zombies.push(application);
     this.#application = undefined;
     this.start();
     this.#later(() => {
-      if (application.isPaused) cluster.note(`${application.name} is back as a zombie`);
+      if (application.isPaused) cluster.note(`${application.name} returns as a zombie`);
       application.resume();
     });
   }
@@ -122,14 +120,14 @@ export class Place {
     const to = cluster.fabric.link(hostName, node.hostName);
     const from = cluster.fabric.link(node.hostName, hostName);
     const cuts = [[to], [from], [to, from]][random.below(3)] ?? [];
-    cluster.note(`${name} is cut off from node ${node.id}${cuts.length < 2 ? ', one way' : ''}`);
+    cluster.note(`${name} is partitioned from node ${node.id}${cuts.length < 2 ? ', in one direction' : ''}`);
     for (const link of cuts) link.cut();
     this.#later(() => {
       for (const link of cuts) link.heal();
     });
   }
 
-  /** Whatever comes after the time of trouble does no harm. */
+  /** Runs the callback after a random delay. It must be harmless if the safety phase has ended by then. */
   #later(run: () => void): void {
     const { cluster, random } = this.#options;
     cluster.scheduler.after(longestAwayMs * random.next(), undefined, 'application', run);
@@ -138,7 +136,7 @@ export class Place {
   #onEnd(application: Application, error: unknown): void {
     const { cluster, random } = this.#options;
     if (error instanceof Violation || (error !== undefined && !(error instanceof KafkaError))) throw error;
-    cluster.note(`${application.name} ends: ${error === undefined ? 'it is done' : error.message}`);
+    cluster.note(`${application.name} exits: ${error === undefined ? 'done' : error.message}`);
     application.kill({ announced: true });
     if (application !== this.#application) return;
     this.#application = undefined;

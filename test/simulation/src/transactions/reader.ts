@@ -1,4 +1,7 @@
-/** Applications that read what is committed: all of it alone, or a share of it in a group that handles every record. */
+/**
+ * The read_committed applications: standalone readers of all partitions, and a group of auditors that processes each
+ * record.
+ */
 import type { ByPartition, Consumer } from '@tidelog/client';
 import type { Application } from './application.ts';
 import type { ReaderProgress, TransactionHistory } from './oracle/transaction-history.ts';
@@ -17,7 +20,10 @@ export async function read(consumer: Consumer, history: TransactionHistory): Pro
   }
 }
 
-/** At least once: a record counts as handled when its handler is done. */
+/**
+ * Processes the ledger at least once as a member of the auditor group. A record is processed when its handler
+ * completes.
+ */
 export async function audit(
   application: Application,
   history: TransactionHistory,
@@ -34,7 +40,9 @@ export async function audit(
   );
 }
 
-/** Looks at how far the auditors say that they are. What an older coordinator answers was true once, and has to be. */
+/**
+ * Polls and checks the auditor group's committed offsets. Stale offsets from a former coordinator must also be valid.
+ */
 export async function inspect(application: Application, history: TransactionHistory): Promise<void> {
   const { admin } = application.kafka;
   for (;;) {

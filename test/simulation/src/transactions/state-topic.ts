@@ -1,4 +1,4 @@
-/** The log of the transaction coordinators: as the first transaction would have it, but with smaller segments. */
+/** Creates __transaction_state in advance, so that it can have smaller segments than the default. */
 import { CreateTopics, ErrorCode } from '@tidelog/protocol';
 import type { SimClient } from '../workload/sim-client.ts';
 

@@ -1,7 +1,6 @@
 /**
- * Bugs that Apache Kafka had in its transactions, and one of our own, put in on purpose by wrapping methods of
- * production classes, and the invariants that they break. The number of Kafka's issue is in the name. The other bugs
- * that Kafka had are tests beside what they would be in, by their numbers too.
+ * Transaction mutations: bugs that Apache Kafka has had, named with their issue numbers, and one client bug. Other
+ * Kafka bugs are covered by unit tests, which also cite the issue numbers.
  */
 import { Replicas } from '@tidelog/broker';
 import { Consumer } from '@tidelog/client';
@@ -9,17 +8,17 @@ import { TransactionsCore } from '@tidelog/coordinator';
 import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
 
 interface TransactionBug extends Pick<Mutation, 'name' | 'breaks' | 'apply' | 'byHand'> {
-  /** Names of faults. */
+  /** The names of the faults to inject. */
   readonly under: readonly string[];
 }
 
-/** The ways in which it shows that a transaction was ended by what was meant for another one. */
+/** The invariants that detect a transaction that was ended by another transaction's marker. */
 const mixedUp = [
-  'an open transaction was read',
-  'an aborted transaction was read',
-  'a torn transaction',
-  'a committed transaction is lost',
-  'the last stable offset is stuck',
+  'open transaction read',
+  'aborted transaction read',
+  'partially committed transaction',
+  'committed transaction lost',
+  'last stable offset stuck',
   'liveness',
 ];
 
@@ -32,13 +31,13 @@ function transactionMutation({ under, ...rest }: TransactionBug): Mutation {
 const lateMarkers = transactionMutation({
   name: 'a late marker ends the next transaction (KAFKA-19446)',
   breaks: mixedUp,
-  under: ['lost answers', 'connection resets'],
+  under: ['lost responses', 'connection resets'],
   apply: ({ scheduler }) =>
     wrap(Replicas.prototype, 'appendAndCommit', (original) => {
       return function appendAndCommit(this: Replicas, append) {
         if (append.transactionVersion === undefined) return original.call(this, append);
         const old = { ...append, transactionVersion: 0 };
-        // As one would come that was sent again, and was under way for long.
+        // Simulate a retried marker that arrives late.
         scheduler.after(60, scheduler.current, 'mutation', () => void original.call(this, old));
         return original.call(this, old);
       };
@@ -46,8 +45,8 @@ const lateMarkers = transactionMutation({
 });
 
 const idsTwice = transactionMutation({
-  name: 'a producer id is given to two producers (KAFKA-20031)',
-  breaks: [...mixedUp, 'a lone producer is fenced', 'unexpected rejection', 'reordered'],
+  name: 'two producers get the same producer ID (KAFKA-20031)',
+  breaks: [...mixedUp, 'producer fenced without a successor', 'unexpected error code', 'reordered'],
   under: ['kill', 'pause', 'isolation', 'clean restart', 'preferred election', 'connection resets'],
   byHand: true,
   apply: () =>
@@ -60,8 +59,8 @@ const idsTwice = transactionMutation({
 });
 
 const committedEarly = transactionMutation({
-  name: 'the client commits what its handlers have not done yet',
-  breaks: ['committed before it was handled'],
+  name: 'the client commits offsets before its handlers complete',
+  breaks: ['offset committed before processing'],
   under: ['clock jump'],
   apply: () =>
     wrap(Consumer.prototype, 'run', (original) => {

@@ -1,30 +1,32 @@
-/** The transactions of a seed, and what the brokers are told about them. */
+/** Chooses a seed's transactional workload and the brokers' transaction settings. */
 import type { Millis, SeededRandom } from '@tidelog/core';
 
 /**
- * How transactional producers speak: every transaction in an epoch of its own (transaction.version 2, KIP-890), as
- * clients did before, or in both ways, where an application changes with a new process. `none`: there are none.
+ * The protocol that transactional producers use. `new` bumps the epoch with every transaction (transaction.version 2,
+ * KIP-890), `old` does not, `mixed` chooses per process, and `none` disables the transactional workload.
  */
 export type TransactionKind = 'none' | 'old' | 'new' | 'mixed';
 
-/** What writers write to. */
+/** The topic that the transactional writers produce to. */
 export const ledgerTopic = 'ledger';
-/** What copiers make of it, exactly once. */
+/** The topic to which the copiers copy the ledger, exactly once. */
 export const copiesTopic = 'copies';
 export const ledgerPartitions = 3;
 
 export const copierGroup = 'copiers';
 export const auditGroup = 'auditors';
 
-/** transaction.timeout.ms of every producer. */
+/** The transaction.timeout.ms of every producer. */
 export const transactionTimeoutMs: Millis = 8000;
 const abortIntervalMs: Millis = 1000;
-/** After so long nothing of a producer that is gone holds back readers any more, once everything has healed. */
+/**
+ * The longest time that a dead producer's transaction may block the last stable offset after all faults have healed.
+ */
 export const mostUnstableMs: Millis = transactionTimeoutMs + abortIntervalMs + 15_000;
 
 const kinds: readonly TransactionKind[] = ['new', 'new', 'mixed', 'old'];
 
-/** For every second seed. */
+/** Enables transactions for half of the seeds. */
 export function pickTransactions(random: SeededRandom): TransactionKind {
   const kind = kinds[random.below(kinds.length)] ?? 'new';
   return random.next() < 0.5 ? kind : 'none';

@@ -1,7 +1,7 @@
 /**
- * The transactions of a run, made and read by `@tidelog/client`: writers that write to several partitions at once,
- * copiers that read, process and write, members of a group that handle every record, and readers of all that is
- * committed.
+ * The transactional workload, which uses `@tidelog/client`. Writers produce to several partitions per transaction,
+ * copiers consume, transform and produce, auditors process each record in a group, and readers consume all committed
+ * records.
  */
 import type { SeededRandom } from '@tidelog/core';
 import type { Consumer } from '@tidelog/client';
@@ -20,7 +20,7 @@ import { copiesTopic, ledgerPartitions, ledgerTopic } from './transaction-settin
 import { wearIds } from './worn-ids.ts';
 import { write } from './writer.ts';
 
-/** Far from the numbers of the other clients. */
+/** The first host number. It is chosen not to overlap with the IDs of the other workloads. */
 const firstApplication = 1000;
 const writers = 3;
 const copiers = 2;
@@ -34,7 +34,7 @@ export class TransactionWorkload {
   readonly #stableOffsets: StableOffsets;
   readonly #places: Place[] = [];
   readonly #writers: Place[] = [];
-  /** Of the readers of everything. */
+  /** The readers' current consumers, by reader name. */
   readonly #consumers = new Map<string, Consumer>();
   readonly #commits = new Map<string, number>();
   readonly #meanMs: number;
@@ -65,7 +65,7 @@ export class TransactionWorkload {
     return this.#cluster.settings.transactions !== 'none';
   }
 
-  /** Begins; the answer says whether the topics are there. */
+  /** Starts creating the topics. The returned function reports whether they are ready. */
   createTopics(): () => boolean {
     if (!this.isPresent) return () => true;
     const { scheduler, fabric, settings } = this.#cluster;
@@ -110,7 +110,7 @@ export class TransactionWorkload {
     if (this.isPresent) this.#stableOffsets.watch();
   }
 
-  /** From now on: the answer says whether every writer has committed something since. */
+  /** Returns a function that reports whether every writer has committed a new transaction since this call. */
   progress(): () => boolean {
     const before = new Map(this.#commits);
     return () => this.#writers.every(({ name }) => this.#commitsOf(name) > (before.get(name) ?? 0) + 1);
@@ -120,7 +120,7 @@ export class TransactionWorkload {
     this.#isStopped = true;
   }
 
-  /** Writers are done, no transaction is open, and everybody has read, copied and handled everything. */
+  /** Returns true if the writers are done, no transaction is open, and all records are read, copied and processed. */
   allAtRest(): boolean {
     if (!this.isPresent) return true;
     return (
@@ -135,25 +135,25 @@ export class TransactionWorkload {
   describe(): string {
     if (!this.isPresent) return '';
     const places = this.#places.map((place) => place.describe()).join(', ');
-    const unread = this.#unread().join(', ') || 'all is read';
+    const unread = this.#unread().join(', ') || 'all records are read';
     return `transactions: ${this.#stableOffsets.describe()}; ${unread}; ${places}`;
   }
 
-  /** What somebody has yet to read, copy or handle. */
+  /** Describes the records that have not been read, copied or processed yet. */
   #unread(): string[] {
     const unread: string[] = [];
     for (const [name, consumer] of this.#consumers) {
       const lags = consumer.lag();
       const behind = lags.filter(({ lag }) => lag !== 0);
       if (lags.length < 2 * ledgerPartitions) unread.push(`${name} has ${lags.length} partitions`);
-      for (const { topic, partition, lag } of behind) unread.push(`${name} is ${lag} behind in ${topic}-${partition}`);
+      for (const { topic, partition, lag } of behind) unread.push(`${name} has lag ${lag} in ${topic}-${partition}`);
     }
     for (let partition = 0; partition < ledgerPartitions; partition++) {
       const written = this.#history.shownIn(ledgerTopic, partition);
       const copied = this.#history.copiedOf(partition);
       const next = written.find((record) => !this.#history.isAudited(record));
       const name = `${ledgerTopic}-${partition}`;
-      if (next !== undefined) unread.push(`${next.offset} of ${name} is not handled`);
+      if (next !== undefined) unread.push(`offset ${next.offset} of ${name} is not processed`);
       if (copied < written.length) unread.push(`${copied} of ${written.length} records of ${name} are copied`);
     }
     return unread;

@@ -1,11 +1,11 @@
-/** Transactions of both kinds of clients under faults: what must hold holds. That it can fail, the mutations show. */
+/** Runs transactional clients under faults. The transaction mutations show that these invariants can fail. */
 import { expect, test } from 'vitest';
 import { withoutAdditions, withoutWiderWorld } from '../cluster/settings.ts';
 import { transactionFaults } from '../faults/transaction-faults.ts';
 import { runSeed } from '../run-seed.ts';
 
 test(
-  'transactions keep their promises while applications change from one version to the other',
+  'transactions violate no invariant while applications switch between the old and new protocol',
   { timeout: 600_000 },
   async () => {
     const { violation, state } = await runSeed({
@@ -18,7 +18,7 @@ test(
 );
 
 test(
-  'transactions keep their promises while their partitions and coordinators move',
+  'transactions violate no invariant while their partitions and coordinators are reassigned',
   { timeout: 600_000 },
   async () => {
     const { violation, state, injected } = await runSeed({

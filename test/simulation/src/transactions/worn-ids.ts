@@ -1,7 +1,6 @@
 /**
- * Transactional ids that have been in use for so long that the epochs of their producers run out in a moment: what it
- * takes to see that new producer ids follow, whatever happens then. Their state is written into the coordinators' log,
- * which every broker reads when it starts again.
+ * Starts transactional IDs at producer epochs close to the maximum, to test the switch to a new producer ID under
+ * faults. Writes their state directly to __transaction_state and restarts the brokers, so that they load it.
  */
 import { routeTo } from '@tidelog/client';
 import { TransactionsCore } from '@tidelog/coordinator';
@@ -17,16 +16,16 @@ export interface WearOptions {
   readonly cluster: SimCluster;
   readonly random: SeededRandom;
   readonly ids: readonly string[];
-  /** Of the machine from which it is done. */
+  /** The host number of the client that writes the state. */
   readonly number: number;
 }
 
 const lastEpoch = 32_766;
-/** Clients must not write to internal topics, but for this one. */
+/** The only client ID that may produce to internal topics. */
 const clientId = '__admin_client';
 const lookEveryMs = 100;
 
-/** Begins; the answer says whether it is done. The topic is there. */
+/** Starts writing the state. The returned function reports whether that is done. __transaction_state must exist. */
 export function wearIds(options: WearOptions): () => boolean {
   const { cluster, random, number } = options;
   let isDone = false;
@@ -48,7 +47,7 @@ async function writeStates({ kafka, random }: Application, ids: readonly string[
   });
   const wall = kafka.cluster.world.clock.wall();
   for (const transactionalId of ids) {
-    // One that nobody else will be given.
+    // Allocate a real producer ID, so that no other producer gets it.
     const { producerId } = await kafka.cluster.request(routeTo.anyBroker, InitProducerId, {
       transactionalId: null,
       transactionTimeoutMs,
@@ -71,7 +70,7 @@ async function writeStates({ kafka, random }: Application, ids: readonly string[
   }
 }
 
-/** One broker after the other, so that nothing is lost. */
+/** Performs a rolling restart, waiting for full ISRs before each broker. */
 function restart(cluster: SimCluster, index: number, onDone: () => void): void {
   cluster.scheduler.after(lookEveryMs, undefined, 'restart', () => {
     const isWhole = cluster.upNodes.length === cluster.nodes.length && inSyncEverywhere(cluster);

@@ -1,6 +1,6 @@
 /**
- * An application that writes to several partitions in one transaction, and aborts some on purpose. It ends when its
- * producer cannot go on; its place then gets another process.
+ * An application that writes to several partitions per transaction and aborts some transactions deliberately. It exits
+ * on a fatal producer error, and its slot then starts another process.
  */
 import { KafkaError } from '@tidelog/client';
 import { Violation } from '../violation.ts';
@@ -14,13 +14,13 @@ export interface WriterOptions {
   readonly application: Application;
   readonly life: WriterLife;
   readonly history: TransactionHistory;
-  /** Speaks as clients did before each transaction had its epoch. */
+  /** True to use the transaction protocol from before KIP-890. */
   readonly isOld: boolean;
   readonly isStopped: () => boolean;
   readonly onCommitted: () => void;
 }
 
-/** What a transaction is made with, by the client or by its predecessor. */
+/** The part of the transaction API that both the client's producer and `OldProducer` provide. */
 interface Writing {
   send(topic: string, record: { readonly partition: number; readonly value: string }): Promise<unknown>;
 }
@@ -28,7 +28,7 @@ interface Writing {
 const mostRecords = 6;
 const longestPauseMs = 600;
 
-/** Thrown in a transaction to abort it. */
+/** Thrown inside a transaction to abort it. */
 class OnPurpose extends Error {}
 
 export async function write(options: WriterOptions): Promise<void> {
@@ -39,7 +39,7 @@ export async function write(options: WriterOptions): Promise<void> {
     ? new OldProducer(kafka.cluster, name)
     : kafka.producer({ ...name, deliveryTimeoutMs: 15_000, lingerMs: random.below(2) * 5 });
   for (let number = 0; !isStopped(); number++) {
-    // Mostly the next transaction begins while the markers of the last one are being written.
+    // The delay is usually so short that the next transaction starts while the previous markers are being written.
     await application.sleep(longestPauseMs * random.next() ** 4);
     let transaction = undefined as Transaction | undefined;
     try {
@@ -52,12 +52,12 @@ export async function write(options: WriterOptions): Promise<void> {
       history.onCommitted(transaction);
       options.onCommitted();
     } catch (error) {
-      // What was not let go is never committed.
+      // A transaction whose commit was never requested must not be committed.
       if (transaction?.outcome === 'open') history.onAborted(transaction);
       if (error instanceof OnPurpose) continue;
       if (!(error instanceof KafkaError)) throw error;
       if (!isOld && error.code === 'INVALID_TXN_STATE' && transaction?.outcome === 'aborted') {
-        throw new Violation('unexpected rejection', `${transaction.name}: ${error.message}`);
+        throw new Violation('unexpected error code', `${transaction.name}: ${error.message}`);
       }
       if (!error.fatal) continue;
       history.onFenced(life, error.message);
@@ -80,10 +80,10 @@ async function fill(
     const value = transaction.nameNext();
     history.onWrite(transaction, `${ledgerTopic}-${partition}`, value);
     sent.push(writing.send(ledgerTopic, { partition, value }));
-    // Now and then for longer than the transaction may take.
+    // Occasionally sleep for longer than the transaction timeout.
     if (waits) await application.sleep(random.next() ** 6 * 2 * transactionTimeoutMs);
   }
-  if (random.next() < 0.2) throw new OnPurpose('aborted on purpose');
+  if (random.next() < 0.2) throw new OnPurpose('aborted deliberately');
   if (random.next() < 0.5) await Promise.all(sent);
-  if (random.next() < 0.1) throw new OnPurpose('aborted on purpose when all was written');
+  if (random.next() < 0.1) throw new OnPurpose('aborted deliberately after all writes');
 }

@@ -1,4 +1,4 @@
-/** The operator: creates topics and asks for changes, and asks again until some broker has taken it in. */
+/** The simulated operator's admin client. Creates topics and requests changes, with retries where they must succeed. */
 import {
   AlterPartitionReassignments,
   CreateTopics,
@@ -21,7 +21,7 @@ export interface Move {
   readonly replicas: readonly number[];
 }
 
-/** What a configuration belongs to, as IncrementalAlterConfigs has it. */
+/** The resource type of a topic in IncrementalAlterConfigs. */
 const topicResource = 2;
 const retryMs = 200;
 const attempts = 20;
@@ -39,7 +39,7 @@ export class Admin {
     this.topics = topics;
   }
 
-  /** Creates the topics; `onDone` once they are there. */
+  /** Creates the topics and calls `onDone` once they exist. */
   createTopics(onDone: () => void): void {
     this.#client.spawn(async () => {
       for (const name of this.topics) await this.create(name, Infinity);
@@ -62,13 +62,14 @@ export class Admin {
         const response = await this.#client.ask(IncrementalAlterConfigs, { resources, validateOnly: false });
         const { errorCode = ErrorCode.REQUEST_TIMED_OUT, errorMessage } = response?.responses[0] ?? {};
         if (errorCode === ErrorCode.NONE) return;
-        if (!isRetriable(errorCode)) throw new Error(`${config.name} of ${topic}: ${errorCode} ${errorMessage}`);
+        if (!isRetriable(errorCode))
+          throw new Error(`cannot set ${config.name} on ${topic}: ${errorCode} ${errorMessage}`);
         await this.#client.sleep(retryMs);
       }
     });
   }
 
-  /** Asks the leader once: what comes of it, the replicas tell. */
+  /** Sends one DeleteRecords request to the leader and ignores the result. The oracle checks the replicas instead. */
   deleteRecords(
     nodeId: number,
     { topic, partition, offset }: { topic: string; partition: number; offset: number },
@@ -87,7 +88,7 @@ export class Admin {
     });
   }
 
-  /** Asks once, unless it is still asking. */
+  /** Requests an unclean leader election, unless such a request is already in flight. */
   electUnclean(topicPartitions: { readonly topic: string; readonly partitions: number[] }[]): void {
     if (topicPartitions.length === 0 || this.#isElecting) return;
     this.#isElecting = true;
@@ -101,11 +102,11 @@ export class Admin {
     this.#client.spawn(async () => {
       const request = { clusterId: null, voterId: id, voterDirectoryId: directoryId };
       const { errorCode, errorMessage } = (await this.#client.ask(RemoveRaftVoter, request)) ?? {};
-      onAnswer(`${errorCode ?? 'no answer'} ${errorMessage ?? ''}`);
+      onAnswer(`${errorCode ?? 'no response'} ${errorMessage ?? ''}`);
     });
   }
 
-  /** Like the other topics, except for what is given. */
+  /** Deletes and recreates a topic with the run's settings, overridden by `own`. */
   recreate(name: string, own: Partial<ClusterSettings> = {}): void {
     const admin = new Admin(this.#client, { settings: { ...this.#settings, ...own }, topics: [name] });
     this.#client.spawn(() => admin.recreateNow(name));
@@ -116,7 +117,7 @@ export class Admin {
     await this.create(name, attempts);
   }
 
-  /** Asks at most so many times. */
+  /** Creates a topic, making at most `maxAttempts` attempts. */
   async create(name: string, most: number): Promise<void> {
     const { partitions, replicationFactor, minInsyncReplicas, flushBeforeAck, segmentMs, machineFaults, bulk } =
       this.#settings;
@@ -126,10 +127,10 @@ export class Admin {
       { name: 'flush.before.ack', value: String(flushBeforeAck) },
       { name: 'segment.ms', value: String(segmentMs) },
       { name: 'internal.segment.bytes', value: String(segmentBytes) },
-      // Nothing grows so old in a run, whatever the date of one machine says.
+      // No record reaches this age during a run, so a wrong clock on one node must not delete any.
       { name: 'retention.ms', value: machineFaults ? String(86_400_000) : '-1' },
       { name: 'retention.bytes', value: String(name === loadTopic ? this.#settings.retentionBytes : -1) },
-      // Wall clocks jump by an hour, or by days.
+      // Allow for wall clocks that jump by an hour, or by days with machine faults.
       { name: 'message.timestamp.after.max.ms', value: String(machineFaults ? 1e12 : 86_400_000) },
     ];
     const topic = { name, numPartitions: partitions, replicationFactor, assignments: [], configs };
@@ -138,7 +139,7 @@ export class Admin {
       const { errorCode, errorMessage } = response?.topics[0] ?? { errorCode: ErrorCode.REQUEST_TIMED_OUT };
       if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return;
       if (!isRetriable(errorCode) && errorCode !== ErrorCode.INVALID_REPLICATION_FACTOR) {
-        throw new Error(`the topic ${name} cannot be created: ${errorCode} ${errorMessage ?? ''}`);
+        throw new Error(`cannot create topic ${name}: ${errorCode} ${errorMessage ?? ''}`);
       }
       await this.#client.sleep(retryMs);
     }

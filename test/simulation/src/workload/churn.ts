@@ -1,6 +1,7 @@
 /**
- * A topic that is deleted and created again, and grown, while producers write to it. What is acknowledged to a topic by
- * its id is in that topic, at its offset, until it is deleted. By name a record may end up in either, as in Kafka.
+ * Deletes, recreates and expands a topic while producers write to it. A record that is acknowledged for a topic ID must
+ * stay at its offset in that topic until the topic is deleted. As in Kafka, a record produced by topic name may end up
+ * in either incarnation.
  */
 import { Chunks, type Millis } from '@tidelog/core';
 import { buildBatch, CreatePartitions, ErrorCode, errorName, isRetriable, Produce } from '@tidelog/protocol';
@@ -15,12 +16,14 @@ export const churnTopic = 'churn';
 const firstPartitions = 5;
 const mostPartitions = 7;
 const longestLifeMs: Millis = 6000;
-/** Of each partition: one that waits for a leader whose followers know that the topic is gone holds up no other. */
+/**
+ * Producers per partition. With several, one request that waits on a deleted topic's leader does not stall the load.
+ */
 const producers = 3;
 const intervalMs: Millis = 200;
 const retryMs: Millis = 40;
 const produceTimeoutMs: Millis = 3000;
-/** The last that knows topics by their names only. */
+/** The last Produce version that identifies topics by name. */
 const byName = 12;
 
 interface Written {
@@ -40,7 +43,7 @@ export interface ChurnOptions {
 
 export class Churn {
   readonly #options: ChurnOptions;
-  /** By topic id and partition: what was acknowledged, by offset. */
+  /** The acknowledged records by offset, keyed by topic ID and partition. */
   readonly #acknowledged = new Map<string, Map<number, string>>();
   #records = 0;
   #isOver = false;
@@ -56,22 +59,22 @@ export class Churn {
     for (let i = 0; i < mostPartitions * producers; i++) client.spawn(() => this.#produce(i % mostPartitions, i));
   }
 
-  /** How it is created. */
+  /** Returns the settings that the topic is created with. */
   static settingsOf(settings: ClusterSettings): ClusterSettings {
     return { ...settings, partitions: firstPartitions };
   }
 
-  /** The topic that there is stays. */
+  /** Stops producing and recreating. The last incarnation of the topic remains. */
   stop(): void {
     this.#isOver = true;
   }
 
-  /** Nothing is under way any more. */
+  /** True once the producers and the operator have finished. */
   get isAtRest(): boolean {
     return this.#busy === 0;
   }
 
-  /** Of the topic that is left. */
+  /** Checks that the last incarnation of the topic contains all of its acknowledged records. */
   async check(): Promise<void> {
     const { cluster } = this.#options;
     for (const node of cluster.nodes) {
@@ -82,8 +85,11 @@ export class Churn {
         for (const [offset, value] of acknowledged) {
           if (records.get(offset) === value) continue;
           const found = records.get(offset) ?? 'nothing';
-          const where = `${churnTopic}-${replica.partition} (${replica.topicId}) of node ${node.id}`;
-          throw new Violation('acknowledged record lost', `${where} has ${found} at ${offset} and not ${value}`);
+          const where = `${churnTopic}-${replica.partition} (${replica.topicId}) on node ${node.id}`;
+          throw new Violation(
+            'acknowledged record lost',
+            `${where} has ${found} at offset ${offset}, expected ${value}`,
+          );
         }
       }
     }
@@ -94,14 +100,14 @@ export class Churn {
     while (!this.#isOver) {
       if (client.random.next() < 0.15) await this.#grow();
       else {
-        cluster.note(`the topic "${churnTopic}" is deleted and created again`);
+        cluster.note(`the topic "${churnTopic}" is deleted and recreated`);
         await admin.recreateNow(churnTopic);
-        // Producers know it before all brokers have made room for it.
+        // Let the producers learn the new topic ID before all brokers have deleted the old replicas.
         await client.refresh();
       }
       await client.sleep(longestLifeMs * client.random.next() ** 2);
     }
-    // Whatever became of the last attempt.
+    // Make sure that the topic exists, even if the last attempt to recreate it failed.
     await admin.create(churnTopic, Infinity);
     this.#busy--;
   }
@@ -146,8 +152,8 @@ export class Churn {
     if (isWritten && !isByName) this.#onAcknowledged({ topicId, partition, offset, value, leader, acks });
     if (isWritten || isRetriable(errorCode)) return isWritten;
     throw new Violation(
-      'unexpected rejection',
-      `${churnTopic}-${partition}: ${value} is rejected: ${errorName(errorCode)}`,
+      'unexpected error code',
+      `${churnTopic}-${partition}: producing ${value} failed with ${errorName(errorCode)}`,
     );
   }
 
@@ -162,18 +168,24 @@ export class Churn {
       const other = known.get(offset);
       known.set(offset, value);
       if (other !== undefined) {
-        throw new Violation('inconsistent offset', `${where}: ${other} and ${value} are acknowledged at ${offset}`);
+        throw new Violation(
+          'inconsistent offset',
+          `${where}: both ${other} and ${value} were acknowledged at offset ${offset}`,
+        );
       }
     }
     const end = this.#endOf(written);
     if (end > offset) return;
     throw new Violation(
-      'acknowledged elsewhere',
-      `${where}: ${value} is acknowledged at ${offset}; its log ends at ${end}`,
+      'acknowledged by the wrong log',
+      `${where}: ${value} was acknowledged at offset ${offset}, but the log ends at ${end}`,
     );
   }
 
-  /** Of the leader that was asked; Infinity when it does not lead any more, or the topic may be gone. */
+  /**
+   * Returns the log end offset of the acknowledging leader, or Infinity if leadership changed or the topic may be
+   * deleted.
+   */
   #endOf({ topicId, partition, leader }: Written): number {
     const { nodes, views } = this.#options.cluster;
     views.look();

@@ -1,7 +1,6 @@
 /**
- * A client process outside the cluster, over net's outbound connections in the simulated network: knows which broker
- * leads what, never goes back to an older leader epoch (KIP-320), and asks again after a failure. What producers,
- * consumers and the admin of the simulation share.
+ * A minimal protocol client, shared by the simulator's producers, consumers and admin client. It manages connections
+ * and caches partition leaders, and never goes back to an older leader epoch (KIP-320).
  */
 import { silentLogger, type Millis, type SeededRandom, type World } from '@tidelog/core';
 import { Connection, NetworkError } from '@tidelog/net';
@@ -58,7 +57,7 @@ export class SimClient {
     return this.#options.scheduler.now;
   }
 
-  /** Begins something in this client's own time. Never awaited: it reports by itself. */
+  /** Starts an asynchronous task as this client's process. A rejection is unhandled and fails the run. */
   spawn(run: () => Promise<void>): void {
     this.#options.scheduler.after(0, this.owner, 'spawn', () => void run());
   }
@@ -67,7 +66,9 @@ export class SimClient {
     return new Promise((resolve) => void this.world.timers.after(ms, resolve));
   }
 
-  /** `channel` keeps what may block apart from what must not wait behind it. */
+  /**
+   * Sends a request to a broker. Each `channel` has its own connection, so blocking requests do not delay the others.
+   */
   send<A extends Api>(
     to: { nodeId: number; channel: string; timeoutMs?: Millis | undefined; maxVersion?: number },
     api: A,
@@ -95,7 +96,7 @@ export class SimClient {
     });
   }
 
-  /** Some broker, any broker. Undefined when it does not answer. */
+  /** Sends a request to a random broker. Returns undefined after a network error. */
   async ask<A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A> | undefined> {
     const nodeId = 1 + this.random.below(this.brokers);
     return await this.send({ nodeId, channel: 'any' }, api, request).catch(onlyNetworkErrors);
@@ -109,18 +110,18 @@ export class SimClient {
     return this.#topicIds.get(topic);
   }
 
-  /** The most partitions that it has heard of. */
+  /** Returns the highest partition count that the client has seen for the topic. */
   partitionsOf(topic: string): number {
     return this.#partitionCounts.get(topic) ?? 0;
   }
 
-  /** Asks a broker who leads; many who want to know share one request. */
+  /** Refreshes the metadata. Concurrent callers share one request. */
   refresh(): Promise<void> {
     this.#refreshing ??= this.#refresh().finally(() => (this.#refreshing = undefined));
     return this.#refreshing;
   }
 
-  /** It was another topic: its leader epochs say nothing of the one that has its name now. */
+  /** Discards the metadata of a recreated topic, because its leader epochs restart. */
   #forget(topic: string): void {
     for (let i = 0; i < this.partitionsOf(topic); i++) this.#leaders.delete(`${topic}-${i}`);
     this.#partitionCounts.delete(topic);
@@ -144,7 +145,9 @@ export class SimClient {
   }
 }
 
-/** For catch(): what the network does is expected, everything else is a defect of the simulation or the protocol. */
+/**
+ * A `catch` handler that ignores network errors. Rethrows all other errors, which indicate a simulator or protocol bug.
+ */
 export function onlyNetworkErrors(error: unknown): undefined {
   if (error instanceof NetworkError && error.code !== 'protocol' && error.code !== 'unsupportedVersion')
     return undefined;

@@ -1,8 +1,7 @@
 /**
- * A consumer of one partition that reads committed offsets from the beginning on, from the leader or, when it is in a
- * rack, from the follower that the leader names (KIP-392). It holds the brokers to the order and completeness of what
- * they serve: the next record is the next offset, whoever serves it. One that rereads goes back now and then, to what
- * only files have, and on where it was after a few fetches.
+ * Consumes one partition from the beginning, from the leader or from the preferred read replica in its rack (KIP-392).
+ * Checks that offsets are consecutive, whichever replica serves them. With `rereads`, it occasionally seeks back for a
+ * few fetches, which forces reads from disk.
  */
 import type { Millis } from '@tidelog/core';
 import {
@@ -24,16 +23,16 @@ export interface SimConsumerOptions {
   readonly topic: string;
   readonly partition: number;
   readonly history: PartitionHistory;
-  /** Empty: in none. */
+  /** The consumer's rack, or an empty string for none. */
   readonly rack: string;
-  /** A fetch that is rejected is repeated instead of reported: a disk of the cluster rots. */
+  /** Returns true while a replica is corrupt. Fetch errors are then retried instead of reported as violations. */
   readonly toleratesRot: () => boolean;
   readonly rereads: boolean;
 }
 
 type Fetched = ResponseOf<typeof Fetch>['responses'][number]['partitions'][number];
 
-/** Where it reads when that is not the leader, and until when: then the leader is asked again. */
+/** The preferred read replica, and the time at which the consumer returns to the leader. */
 interface ReadReplica {
   readonly nodeId: number;
   readonly until: Millis;
@@ -42,13 +41,13 @@ interface ReadReplica {
 const retryMs = 40;
 const rereadChance = 0.03;
 const rereadFetches = 20;
-/** A consumer keeps to a follower for metadata.max.age.ms. */
+/** How long the consumer keeps a preferred read replica. Corresponds to metadata.max.age.ms. */
 const readReplicaMs: Millis = 8000;
 
 export class SimConsumer {
   readonly #options: SimConsumerOptions;
   #position = 0;
-  /** Where it goes on after so many more fetches of what it has read before. */
+  /** The highest position so far. The consumer returns to it after `#fetchesBack` more fetches of older records. */
   #frontier = 0;
   #fetchesBack = 0;
   #readReplica: ReadReplica | undefined;
@@ -75,7 +74,7 @@ export class SimConsumer {
     this.#stopped = true;
   }
 
-  /** Reads on to the end, and stays there. */
+  /** Stops seeking back, so that the consumer reaches the end of the log. */
   settle(): void {
     this.#isSettled = true;
   }
@@ -86,7 +85,7 @@ export class SimConsumer {
       if (rereads) this.#turn();
       const fetched = await this.#fetch();
       if (fetched !== undefined && this.#take(fetched)) continue;
-      // A follower that is only behind in the metadata is asked again.
+      // Keep the read replica if only its metadata is stale.
       if (fetched?.errorCode !== ErrorCode.UNKNOWN_LEADER_EPOCH) this.#readReplica = undefined;
       await client.sleep(retryMs * (1 + client.random.next()));
       await client.refresh();
@@ -129,24 +128,27 @@ export class SimConsumer {
     return response?.responses[0]?.partitions[0];
   }
 
-  /** False when it should be asked again after a while. */
+  /** Checks and consumes a fetch response. Returns false if the caller should back off and refresh the metadata. */
   #take(fetched: Fetched): boolean {
-    // A follower may be behind; the leader is not.
+    // A follower may lag behind the position, so retry on the leader.
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && this.#readReplica !== undefined) return false;
     const { deletedEnd } = this.#options.history;
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && this.#position < deletedEnd) {
-      // No further than this leader says: it may have been replaced, and never have had what the next one deleted.
+      // Skip only to this leader's log start offset. It may be deposed and lack the records that its successor deleted.
       this.#position = Math.min(deletedEnd, Math.max(this.#position, fetched.logStartOffset));
       return false;
     }
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      this.#fail('committed record lost', `offset ${this.#position}, read up to before, is out of the leader's range`);
+      this.#fail(
+        'committed record lost',
+        `offset ${this.#position} was reached earlier, but is now out of range on the leader`,
+      );
     }
     if (fetched.errorCode !== ErrorCode.NONE) {
       if (isRetriable(fetched.errorCode) || this.#options.toleratesRot()) return false;
       this.#fail(
-        'unexpected rejection',
-        `a fetch at ${this.#position} is rejected with ${errorName(fetched.errorCode)}`,
+        'unexpected error code',
+        `the fetch at offset ${this.#position} failed with ${errorName(fetched.errorCode)}`,
       );
     }
     if (fetched.preferredReadReplica >= 0) {
@@ -156,10 +158,13 @@ export class SimConsumer {
     for (const { header, bytes } of batchesOf(fetched.records)) {
       if (header.lastOffset < this.#position) continue;
       if (!verifyCrc(bytes, 0, header)) {
-        this.#fail('corrupt record served', `the batch at ${header.baseOffset} has a wrong checksum`);
+        this.#fail('corrupt record served', `the batch at offset ${header.baseOffset} has an invalid CRC`);
       }
       if (header.lastOffset >= fetched.highWatermark) {
-        this.#fail('served before commit', `the batch at ${header.baseOffset} is past ${fetched.highWatermark}`);
+        this.#fail(
+          'served before commit',
+          `the batch at ${header.baseOffset} is beyond high watermark ${fetched.highWatermark}`,
+        );
       }
       for (const { offset, value } of recordsOf(bytes)) this.#see(offset, value);
     }
@@ -169,7 +174,7 @@ export class SimConsumer {
   #see(offset: number, value: Buffer | null): void {
     if (offset < this.#position) return;
     if (offset > this.#position) {
-      this.#fail('poll skip', `the record after ${this.#position - 1} has the offset ${offset}`);
+      this.#fail('offset skipped', `expected offset ${this.#position}, but received ${offset}`);
     }
     this.#position = offset + 1;
     this.#options.history.onSeen(offset, nameOf(value));
@@ -181,7 +186,7 @@ export class SimConsumer {
   }
 }
 
-/** What the producer called the record: its value up to the padding. */
+/** Returns the name that the producer gave a record, which is its value without the padding. */
 export function nameOf(value: Buffer | null): string {
   const text = value?.toString('latin1') ?? '';
   const end = text.indexOf(' ');

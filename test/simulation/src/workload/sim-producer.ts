@@ -1,10 +1,10 @@
 /**
- * A producer for one partition. An idempotent one keeps several batches under way and, when one fails, sends everything
- * from it on again in its order, with the sequences it had; a plain one has one batch under way and may duplicate. Both
- * use acks=all and never give up. Now and then an acknowledged batch is sent once more over another connection, as a
- * confused network would.
+ * A producer for one partition, with acks=all and unlimited retries. An idempotent producer has several batches in
+ * flight and, after a failure, resends them in order with their original sequence numbers. A non-idempotent producer
+ * has one batch in flight and may create duplicates. Occasionally an acknowledged batch is resent on another connection
+ * to test deduplication.
  *
- *   idle ─▶ sending (up to maxInFlight) ─failure─▶ recovering (nothing under way, new metadata) ─▶ sending
+ *   idle ─▶ sending (up to maxInFlight) ─failure─▶ recovering (drain, refresh metadata) ─▶ sending
  */
 import { Chunks, must, type Millis } from '@tidelog/core';
 import {
@@ -29,15 +29,15 @@ export interface SimProducerOptions {
   readonly history: PartitionHistory;
   readonly idempotent: boolean;
   readonly maxInFlight: number;
-  /** Between batches, on average. */
+  /** The mean time between batches, in milliseconds. */
   readonly intervalMs: Millis;
   readonly codec: Codec;
-  /** Its first so many records are of up to 32 KiB. */
+  /** The number of initial records that are padded to as much as 32 KiB. */
   readonly largeRecords?: number;
 }
 
 interface Batch {
-  /** Counts the producer's batches. */
+  /** The batch's position among the producer's batches. */
   readonly number: number;
   readonly baseSequence: number;
   readonly values: readonly string[];
@@ -50,8 +50,8 @@ type Answer = ResponseOf<typeof Produce>['responses'][number]['partitionResponse
 
 const maxWaiting = 30;
 /**
- * A broker recognizes the last five batches of a producer. Whoever may have to repeat one must not have sent more than
- * that from it on, whatever of them is acknowledged already.
+ * The broker deduplicates only a producer's last five batches. The producer therefore never sends more than five
+ * batches starting from the oldest unacknowledged one.
  */
 const rememberedBatches = 5;
 const retryMs: Millis = 40;
@@ -74,7 +74,7 @@ export class SimProducer {
     this.#options = options;
   }
 
-  /** Everything that was sent is acknowledged. */
+  /** True if all batches are acknowledged. */
   get isIdle(): boolean {
     return this.#queue.length === 0;
   }
@@ -83,7 +83,7 @@ export class SimProducer {
     this.#options.client.spawn(() => this.#run());
   }
 
-  /** Makes no new records; what was made is still brought to its end. */
+  /** Stops creating records. Queued batches are still sent until they are acknowledged. */
   stop(): void {
     this.#stopped = true;
   }
@@ -133,8 +133,8 @@ export class SimProducer {
 
   #pump(): void {
     const { maxInFlight, idempotent } = this.#options;
-    // A partition takes any sequence from a producer that it does not know, as Kafka does: were the first batch rejected
-    // and the second one taken, the first could never follow.
+    // As in Kafka, a partition accepts any sequence number from an unknown producer. If the second batch succeeded
+    // after the first one failed, the first could never be appended.
     const most = idempotent && this.acknowledgedBatches > 0 ? maxInFlight : 1;
     if (this.#recovering) return;
     const first = this.#queue[0]?.number ?? 0;
@@ -192,20 +192,20 @@ export class SimProducer {
   #isSuccess(batch: Batch, { errorCode, errorMessage }: Answer): boolean {
     if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return true;
     if (isRetriable(errorCode) && errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return false;
-    // A batch that overtook one that failed is rejected; that is what the sequence is for.
+    // This error is expected for a batch that follows a failed one.
     if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && batch !== this.#queue[0]) return false;
     const { name, topic, partition, history } = this.#options;
-    // A replica that was made after a batch was deleted cannot know it for a repetition, as in Kafka.
+    // As in Kafka, a replica created after the batch was deleted cannot recognize the retry as a duplicate.
     const isOutOfOrder = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
     if (isOutOfOrder && batch.values.some((value) => history.mayBeDeleted(value))) return true;
-    // A former leader lacks what its successor has acknowledged (seed 25002770). A loss shows again at the next one.
+    // A deposed leader lacks batches that its successor acknowledged (seed 25002770). A real loss also fails the retry.
     const { nodeId, topicId } = must(batch.sentTo);
     if (isOutOfOrder && history.isDeposed(nodeId, topicId)) return false;
     throw new Violation(
-      isOutOfOrder ? 'acknowledged record lost' : 'unexpected rejection',
-      `${topic}-${partition}: ${name}'s batch at sequence ${batch.baseSequence}, whose predecessors are all ` +
-        `acknowledged, is rejected by node ${nodeId} with ` +
-        `${errorName(errorCode)} (${errorMessage ?? 'no detail'})`,
+      isOutOfOrder ? 'acknowledged record lost' : 'unexpected error code',
+      `${topic}-${partition}: node ${nodeId} rejected the batch of ${name} at sequence ${batch.baseSequence} ` +
+        `with ${errorName(errorCode)} (${errorMessage ?? 'no detail'}), although all earlier batches are ` +
+        'acknowledged',
     );
   }
 
@@ -237,7 +237,7 @@ export class SimProducer {
   }
 }
 
-/** Records of different sizes, the same at every attempt. */
+/** Pads a value to a size that is derived from the value, so that retries are identical. */
 function padded(value: string, isLarge: boolean): string {
   let hash = 7;
   for (let i = 0; i < value.length; i++) hash = (hash * 31 + value.charCodeAt(i)) & 0xffff;

@@ -1,8 +1,7 @@
 /**
- * The operator of a dynamic quorum: sees to it that every controller is a voter. Looks at the quorum now and then
- * (DescribeQuorum) and takes one step at a time, as KIP-853 has it: removes a voter whose disk is not there any more,
- * adds a controller that is none. Raises kraft.version first where voters can not change yet. Learns directory ids at
- * the machines, as `tidelog storage info` shows them.
+ * The operator of a dynamic quorum, who keeps every controller a voter. Polls DescribeQuorum and makes one change at a
+ * time (KIP-853): removes a voter whose disk was replaced, or adds a controller that is not a voter. Upgrades
+ * kraft.version first if necessary. Reads directory IDs from the nodes' disks, like `tidelog storage info`.
  */
 import type { Millis } from '@tidelog/core';
 import { AddRaftVoter, DescribeQuorum, ErrorCode, RemoveRaftVoter, UpdateFeatures } from '@tidelog/protocol';
@@ -17,13 +16,13 @@ const longestRestMs: Millis = 8000;
 export class VoterKeeper {
   readonly #client: SimClient;
   readonly #cluster: SimCluster;
-  /** At kraft.version 0 voters can not change. */
+  /** True while kraft.version is 0, which does not allow voter changes. */
   #isFixed: boolean;
 
   constructor(client: SimClient, cluster: SimCluster) {
     this.#client = client;
     this.#cluster = cluster;
-    this.#isFixed = cluster.settings.quorum === 'raised';
+    this.#isFixed = cluster.settings.quorum === 'upgraded';
   }
 
   start(): void {
@@ -45,7 +44,7 @@ export class VoterKeeper {
     );
     if (stale !== undefined) return await this.#remove(stale);
     const missing = wanted.find(({ id }) => voters.every((voter) => voter.id !== id));
-    // Its new disk is not formatted before it has been started.
+    // A replaced disk has no directory ID until the node has started and formatted it.
     if (missing?.directoryId === undefined) return;
     await this.#add({ id: missing.id, directoryId: missing.directoryId });
   }
@@ -61,22 +60,22 @@ export class VoterKeeper {
   }
 
   async #raise(): Promise<void> {
-    this.#cluster.note('the operator raises kraft.version to 1');
+    this.#cluster.note('the operator upgrades kraft.version to 1');
     const featureUpdates = [{ feature: 'kraft.version', maxVersionLevel: 1, upgradeType: 1 }];
     const response = await this.#client.ask(UpdateFeatures, { timeoutMs: catchUpMs, featureUpdates });
-    this.#cluster.note(`to raise kraft.version: ${response?.errorCode} ${response?.errorMessage ?? ''}`);
+    this.#cluster.note(`UpdateFeatures for kraft.version: ${response?.errorCode} ${response?.errorMessage ?? ''}`);
     this.#isFixed = response?.errorCode !== ErrorCode.NONE;
   }
 
   async #remove(voter: VoterKey): Promise<void> {
-    this.#cluster.note(`the operator removes the voter ${voterName(voter)}, whose disk is gone`);
+    this.#cluster.note(`the operator removes voter ${voterName(voter)}, whose disk was replaced`);
     const request = { clusterId: null, voterId: voter.id, voterDirectoryId: voter.directoryId };
     const response = await this.#client.ask(RemoveRaftVoter, request);
-    this.#cluster.note(`to remove ${voter.id}: ${response?.errorCode} ${response?.errorMessage ?? ''}`);
+    this.#cluster.note(`RemoveRaftVoter for ${voter.id}: ${response?.errorCode} ${response?.errorMessage ?? ''}`);
   }
 
   async #add(voter: VoterKey): Promise<void> {
-    this.#cluster.note(`the operator adds the voter ${voterName(voter)}`);
+    this.#cluster.note(`the operator adds voter ${voterName(voter)}`);
     const response = await this.#client.ask(AddRaftVoter, {
       clusterId: null,
       timeoutMs: catchUpMs,
@@ -84,6 +83,6 @@ export class VoterKeeper {
       voterDirectoryId: voter.directoryId,
       listeners: [{ name: controllerListener, host: `n${voter.id}`, port: controllerPort }],
     });
-    this.#cluster.note(`to add ${voter.id}: ${response?.errorCode} ${response?.errorMessage ?? ''}`);
+    this.#cluster.note(`AddRaftVoter for ${voter.id}: ${response?.errorCode} ${response?.errorMessage ?? ''}`);
   }
 }

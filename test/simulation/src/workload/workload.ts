@@ -1,4 +1,4 @@
-/** The clients of a run: producers and consumers on every partition, and the operator. */
+/** The base workload of every run: producers and consumers on each partition of the load topic, and the operator. */
 import type { SeededRandom } from '@tidelog/core';
 import type { Codec } from '@tidelog/protocol';
 import { loadTopic as topic, rackOf } from '../cluster/settings.ts';
@@ -37,9 +37,9 @@ export class Workload {
     for (let i = 0; i < producers; i++) this.#addProducers(i);
     if (cluster.settings.bulk) this.#addBulkProducer();
     for (let i = 0; i < consumers; i++) this.#addConsumers(i);
-    // Where controllers join by themselves there is nothing to do for an operator.
+    // With auto-join, the controllers add themselves as voters and need no operator.
     const { quorum } = cluster.settings;
-    const needsKeeper = quorum === 'dynamic' || quorum === 'raised';
+    const needsKeeper = quorum === 'dynamic' || quorum === 'upgraded';
     if (needsKeeper) this.#voterKeeper = new VoterKeeper(this.#client(), cluster);
     if (!cluster.settings.churn) return;
     const client = this.#client([churnTopic]);
@@ -53,7 +53,7 @@ export class Workload {
     return sum;
   }
 
-  /** Begins; the answer says whether they are there. */
+  /** Starts creating the topics. The returned function reports whether they exist. */
   createTopics(): () => boolean {
     let done = false;
     this.admin.createTopics(() => (done = true));
@@ -66,7 +66,7 @@ export class Workload {
     this.#churn?.start();
   }
 
-  /** From now on: the answer says whether every producer has had an acknowledgement since. */
+  /** Returns a function that reports whether every producer has had a new batch acknowledged since this call. */
   progress(): () => boolean {
     const before = this.#producers.map((producer) => producer.acknowledgedBatches);
     return () => this.#producers.every((producer, i) => producer.acknowledgedBatches > (before[i] ?? 0) + 1);
@@ -86,7 +86,7 @@ export class Workload {
     await this.#churn?.check();
   }
 
-  /** Consumers are where the leaders' logs end. */
+  /** Returns true if every consumer has reached its leader's log end offset. */
   allRead(): boolean {
     return this.#consumers.every((consumer) => consumer.position === this.#endOf(consumer.partition));
   }
@@ -115,14 +115,14 @@ export class Workload {
         codec,
         name: `p${index}-${partition}`,
         history: this.#historyOf(partition),
-        // The last one is plain, in half of the seeds.
+        // The last producer is non-idempotent with a probability of one half.
         idempotent: index < producers - 1 || this.#random.next() < 0.5,
       });
       this.#producers.push(producer);
     }
   }
 
-  /** Fast and large: writes, syncs and fetches are under way whatever happens. */
+  /** Adds a producer with large, frequent batches, so that faults hit writes, syncs and fetches in progress. */
   #addBulkProducer(): void {
     const producer = new SimProducer({
       client: this.#client(),
@@ -154,7 +154,7 @@ export class Workload {
   #historyOf(partition: number): PartitionHistory {
     const name = `${topic}-${partition}`;
     const history = this.histories.get(name);
-    if (history === undefined) throw new Error(`no partition ${name}`);
+    if (history === undefined) throw new Error(`unknown partition ${name}`);
     return history;
   }
 

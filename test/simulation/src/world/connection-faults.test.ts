@@ -1,4 +1,4 @@
-/** What becomes of a connection that is broken for one side only, held up, torn, or broken when an answer comes. */
+/** Tests simulated connections that are half-open, delayed, fragmented or broken when a response arrives. */
 import { SeededRandom, type Socket } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { createOwner, Scheduler } from '../scheduler.ts';
@@ -39,13 +39,13 @@ async function network() {
     await pass(5);
     const end = fabric.socketsOf(clientOwner).at(-1);
     const peer = accepted.at(-1);
-    if (end === undefined || peer === undefined) return expect.unreachable('no connection');
+    if (end === undefined || peer === undefined) return expect.unreachable('the connection was not established');
     return { socket, heard, end, peer };
   };
   return { fabric, pass, dial, clientOwner };
 }
 
-test('what was sent before the sender lost its connection arrives behind what came over the next one', async () => {
+test('data on an abandoned connection can arrive after data on its replacement', async () => {
   const { fabric, pass, dial } = await network();
   const first = await dial();
   fabric.hold([first.end]);
@@ -61,39 +61,39 @@ test('what was sent before the sender lost its connection arrives behind what ca
   await pass(1000);
   expect(first.peer.heard.bytes).toBe('old');
   expect(first.peer.heard.closedWith).toBe('open');
-  first.peer.socket.write([Buffer.from('answer')]);
+  first.peer.socket.write([Buffer.from('response')]);
   await pass(5);
   expect(first.peer.heard.closedWith).toBeInstanceOf(Error);
 });
 
-test('what a process had sent arrives after its death, and then the end', async () => {
+test('delayed data arrives after the sender has died, followed by the end of the stream', async () => {
   const { fabric, pass, dial, clientOwner } = await network();
   const { socket, end, peer } = await dial();
   fabric.hold([end]);
-  socket.write([Buffer.from('last words')]);
+  socket.write([Buffer.from('final bytes')]);
   fabric.abandon(clientOwner, true);
   await pass(100);
   expect(peer.heard).toMatchObject({ bytes: '', ends: 0 });
   fabric.heal();
   await pass(1000);
-  expect(peer.heard).toMatchObject({ bytes: 'last words', ends: 1 });
+  expect(peer.heard).toMatchObject({ bytes: 'final bytes', ends: 1 });
 });
 
-test('an answer that is lost takes the connection with it, and what was asked was heard', async () => {
+test('a lost response breaks the connection after the server received the request', async () => {
   const { pass, dial } = await network();
   const { socket, heard, end, peer } = await dial();
   end.losesNextAnswer = true;
-  socket.write([Buffer.from('question')]);
+  socket.write([Buffer.from('request')]);
   await pass(5);
-  peer.socket.write([Buffer.from('answer')]);
+  peer.socket.write([Buffer.from('response')]);
   await pass(5);
-  expect(peer.heard.bytes).toBe('question');
+  expect(peer.heard.bytes).toBe('request');
   expect(heard.bytes).toBe('');
   expect(heard.closedWith).toBeInstanceOf(Error);
   expect(peer.heard.closedWith).toBeInstanceOf(Error);
 });
 
-test('a torn write arrives in pieces, and what has arrived may be read as one', async () => {
+test('a fragmenting link splits large writes and merges small ones', async () => {
   const { fabric, pass, dial } = await network();
   const { socket, end, peer } = await dial();
   for (const link of fabric.links()) link.settings.tears = true;

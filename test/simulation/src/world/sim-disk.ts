@@ -1,7 +1,7 @@
 /**
- * The disks of one machine: volumes, each an in-memory disk with its own faults, mounted under paths. A volume outlives
- * the process. What an asynchronous operation takes is drawn from the seed; a slow volume also holds up the process in
- * its synchronous writes, as a full page cache does.
+ * The disks of one simulated machine. Each volume is an in-memory disk with its own faults and mount point, and
+ * outlives the process. The seed determines the latency of asynchronous operations. A slow volume also blocks the
+ * process in synchronous writes, as a full page cache does.
  */
 import {
   DiskError,
@@ -15,23 +15,23 @@ import {
 } from '@tidelog/core';
 
 export interface VolumeHost {
-  /** Runs a completion later, in the life of the process that asked for it. */
+  /** Schedules the completion of a disk operation as an event of the process that started it. */
   defer(delayMs: Millis, completion: () => void): void;
-  /** Holds the process. */
+  /** Blocks the process for the given time. */
   stall(ms: Millis): void;
   wall(): Millis;
 }
 
 export interface VolumeFaults {
-  /** Nothing works any more. */
+  /** True if every operation fails with EIO. */
   failed: boolean;
   readError: boolean;
   syncError: boolean;
-  /** How much slower than usual; 1 is healthy. */
+  /** The latency multiplier. A healthy disk has 1. */
   slowness: number;
-  /** What every asynchronous operation takes on top of that. */
+  /** The additional latency of every asynchronous operation, in milliseconds. */
   delayMs: Millis;
-  /** Names of files whose durable replacement is not synced: a fault of the program, for the mutation check. */
+  /** Matches files for which `replaceFile` is not durable. Mutations use it to simulate a missing fsync. */
   unsyncedReplacement: RegExp | undefined;
 }
 
@@ -73,7 +73,7 @@ export class Volume {
     Object.assign(this.faults, { failed: false, readError: false, syncError: false, slowness: 1, delayMs: 0 });
   }
 
-  /** The kernel makes the content of these files durable unasked, as it may at any time. */
+  /** Makes the content of these files durable, as kernel writeback may do at any time. */
   writeBack(paths: readonly string[]): void {
     for (const path of paths) {
       const file = this.disk.open(path, 'write');
@@ -82,17 +82,17 @@ export class Volume {
     }
   }
 
-  /** The same for the names of all files: they get durable in their order, so with the newest one all are. */
+  /** Makes all directory entries durable. They become durable in order, so syncing a new one covers all of them. */
   writeBackNames(): void {
     this.withoutFaults(() => this.disk.replaceFile(`${this.mountPoint}/.formatted`, Buffer.alloc(0)));
   }
 
-  /** The machine comes back with another, empty disk. */
+  /** Replaces the disk by an empty one. */
   replace(): void {
     this.disk = this.#newDisk();
   }
 
-  /** The simulation's own look at the disk: what fails for the process does not fail here. */
+  /** Runs the callback with fault injection disabled, so that the simulator can inspect the disk. */
   withoutFaults<T>(look: () => T): T {
     const { disk } = this;
     const { fault } = disk;
@@ -104,7 +104,9 @@ export class Volume {
     }
   }
 
-  /** As Disk.replaceFile; the old content is remembered where the mutation says that the new one never gets durable. */
+  /**
+   * Implements `Disk.replaceFile`. If the path matches `unsyncedReplacement`, a power loss restores the old content.
+   */
   replaceFile(path: string, content: Uint8Array): void {
     if (this.faults.unsyncedReplacement?.test(path) === true && !this.#unsynced.has(path)) {
       this.#unsynced.set(path, this.disk.stat(path) === undefined ? undefined : this.disk.readFile(path));
@@ -112,7 +114,7 @@ export class Volume {
     this.disk.replaceFile(path, content);
   }
 
-  /** Of what was not synced each sector survives with the given probability. */
+  /** Simulates a power loss. Each unsynced sector survives with the given probability. */
   losePower(random: Random, keepProbability: number): void {
     this.disk.crash(random, keepProbability);
     for (const [path, old] of this.#unsynced) {
@@ -147,7 +149,7 @@ export class Volume {
   }
 }
 
-/** The volumes as one tree of names, for one life. Locks go with the life that took them. */
+/** Presents a machine's volumes to one process incarnation as a single file system. Locks are released when it ends. */
 export class MountedDisk implements Disk {
   readonly #volumes: readonly Volume[];
 

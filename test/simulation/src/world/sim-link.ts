@@ -1,23 +1,22 @@
 /**
- * One direction between two machines. Packets of a connection keep their order (TCP does that), those of different
- * connections do not. While a direction is cut, what was sent waits, as retransmission would have it, and goes on when
- * it heals.
+ * One direction of the network link between two hosts. Packets stay in order within a connection, as in TCP, but not
+ * across connections. While the link is partitioned, packets wait, as if retransmitted, and arrive after it heals.
  */
 import type { Millis, Random } from '@tidelog/core';
 
 export interface LinkSettings {
-  /** Nothing passes. */
+  /** True if no packets pass. */
   cut: boolean;
   latencyMs: Millis;
   jitterMs: Millis;
   bytesPerMs: number;
-  /** Chance that a packet is lost and sent again after the retransmission timeout. */
+  /** The probability that a packet is lost and retransmitted after a timeout. */
   loss: number;
-  /** Segments end and are merged wherever it happens, regardless of how the sender wrote them. */
+  /** True if TCP segments are split and merged at random positions, regardless of the sender's write boundaries. */
   tears: boolean;
 }
 
-/** How a link is when nothing is wrong with it. */
+/** The settings of a link without faults. */
 export const healthyLink: Readonly<LinkSettings> = {
   cut: false,
   latencyMs: 0.15,
@@ -42,24 +41,24 @@ export class Link {
     return this.settings.cut;
   }
 
-  /** How long so many bytes take, lost packets included. */
+  /** Returns the delivery time for a packet of this size, including any retransmission. */
   delayMs(bytes: number): Millis {
     const { latencyMs, jitterMs, bytesPerMs, loss } = this.settings;
     const lost = loss > 0 && this.#random.next() < loss ? retransmissionMs * (1 + this.#random.next()) : 0;
     return latencyMs + jitterMs * this.#random.next() ** 2 + bytes / bytesPerMs + lost;
   }
 
-  /** How many of so many bytes the next segment has. */
+  /** Returns the size of the next TCP segment when `bytes` bytes are ready to send. */
   tornAt(bytes: number): number {
     return this.settings.tears ? 1 + Math.floor(this.#random.next() * bytes) : bytes;
   }
 
-  /** How many of the segments that wait are read as one. */
+  /** Returns how many of the waiting segments the receiver gets in one read. */
   mergedTo(segments: number): number {
     return this.settings.tears ? 1 + Math.floor(this.#random.next() * segments) : 1;
   }
 
-  /** Calls back once, when the cut has healed. */
+  /** Calls the callback once, when the partition heals. */
   whenHealed(callback: () => void): void {
     this.#onHealed.push(callback);
   }
@@ -74,7 +73,7 @@ export class Link {
     for (const callback of this.#onHealed.splice(0)) callback();
   }
 
-  /** Until a sender tries again after a cut has healed. */
+  /** Returns the delay until the sender retransmits after a partition has healed. */
   retryMs(): Millis {
     return 5 + retransmissionMs * this.#random.next() * 3;
   }

@@ -1,7 +1,7 @@
 /**
- * The network between all machines: links, listening ports, and the making of connections. A connection needs packets
- * both ways, so none is made over a direction that is cut. The kernel of a machine accepts while its process is paused,
- * and rejects for one that is not there; a machine that is down answers nothing.
+ * The simulated network: links, listening ports and connection setup. A connection can be established only if both
+ * directions work. A host's kernel accepts connections for a paused process and refuses them if no process listens. A
+ * host that is powered off does not respond.
  */
 import { assert, type SeededRandom } from '@tidelog/core';
 import type { ConnectOptions, ListeningSocket, ListenOptions, Millis, Network, Socket } from '@tidelog/core';
@@ -9,7 +9,7 @@ import type { Owner, Scheduler } from '../scheduler.ts';
 import { healthyLink, Link } from './sim-link.ts';
 import { SimSocket } from './sim-socket.ts';
 
-/** A life of a process, and the machine that it runs on. */
+/** A process incarnation and the host that it runs on. */
 export interface Process {
   readonly host: string;
   readonly owner: Owner;
@@ -51,12 +51,12 @@ export class Fabric {
     return this.#links.values();
   }
 
-  /** All that live. */
+  /** Returns all live processes. */
   processes(): Process[] {
     return Array.from(this.#hosts, ([owner, host]) => ({ owner, host }));
   }
 
-  /** The open connections of a process: its ends of them. */
+  /** Returns the open sockets of a process. */
   socketsOf(owner: Owner): SimSocket[] {
     return [...(this.#sockets.get(owner) ?? [])].filter(({ isClosed }) => !isClosed);
   }
@@ -78,7 +78,9 @@ export class Fabric {
     else this.#down.add(host);
   }
 
-  /** The process is gone with its ports and sockets; `announced`: its machine lives and tells the peers. */
+  /**
+   * Closes the ports and sockets of a dead process. If `announced`, its host is still up and resets the connections.
+   */
   abandon(owner: Owner, announced: boolean): void {
     for (const [key, listener] of this.#listeners) if (listener.owner === owner) this.#listeners.delete(key);
     for (const socket of this.#sockets.get(owner) ?? []) socket.abandon(announced);
@@ -86,7 +88,7 @@ export class Fabric {
     this.#hosts.delete(owner);
   }
 
-  /** What these ends have sent gets no further until `release`. */
+  /** Delays the outgoing data of these sockets until `release` is called. */
   hold(sockets: readonly SimSocket[]): void {
     for (const socket of sockets) {
       socket.out.hold();
@@ -101,7 +103,7 @@ export class Fabric {
     }
   }
 
-  /** Nothing happens to connections any more, nor to the ways between machines. */
+  /** Removes all link and connection faults. */
   heal(): void {
     for (const { settings } of this.#links.values()) Object.assign(settings, { ...healthyLink, cut: settings.cut });
     for (const link of this.#links.values()) link.heal();
@@ -109,7 +111,7 @@ export class Fabric {
     for (const sockets of this.#sockets.values()) for (const socket of sockets) socket.losesNextAnswer = false;
   }
 
-  /** Resets some connections of the process, as a middlebox would; answers how many. */
+  /** Resets a random share of the process's connections, as a middlebox might. Returns the number of resets. */
   resetSome(owner: Owner, share: number): number {
     let count = 0;
     for (const socket of this.#sockets.get(owner) ?? []) {
@@ -145,7 +147,7 @@ export class Fabric {
   }
 
   #connect(host: string, owner: Owner, options: ConnectOptions): Socket {
-    assert(options.tls === undefined, 'the simulated network is plaintext');
+    assert(options.tls === undefined, 'the simulated network does not support TLS');
     const forth = this.link(host, options.host);
     const back = this.link(options.host, host);
     const scheduler = this.#scheduler;
@@ -162,7 +164,8 @@ export class Fabric {
     const timeoutMs = Math.min(options.timeoutMs ?? Infinity, kernelConnectTimeoutMs);
     let stands = false;
     scheduler.after(timeoutMs, owner, 'timeout', () => {
-      if (!stands) client.failed(new Error(`no connection to ${options.host}:${options.port} within ${timeoutMs} ms`));
+      if (!stands)
+        client.failed(new Error(`connecting to ${options.host}:${options.port} timed out after ${timeoutMs} ms`));
     });
     const attempt = (retryMs: Millis): void => {
       if (client.isClosed || owner.dead) return;
@@ -176,7 +179,7 @@ export class Fabric {
     return client;
   }
 
-  /** The first packet has reached the other machine; false when it rejects. */
+  /** Completes the handshake once the SYN has reached the server's host. Returns false if the connection is refused. */
   #handshake(client: SimSocket, from: { host: string; port: number }, to: ConnectOptions): boolean {
     const forth = this.link(from.host, to.host);
     const back = this.link(to.host, from.host);

@@ -1,9 +1,9 @@
 /**
- * One direction of a connection: what the sender has queued, what is under way, what waits at the receiver.
+ * One direction of a simulated TCP connection, with flow control.
  *
- *   write ─▶ queue ─(window)─▶ under way, in order ─▶ inbox of the receiver's kernel ─▶ onData ─▶ acknowledged
+ *   write ─▶ send queue ─(window)─▶ in flight, in order ─▶ receive buffer ─▶ onData ─▶ acknowledged
  *
- * The window closes when the receiver does not read, or when acknowledgements cannot come back.
+ * The window closes when the receiver does not read or when its acknowledgments cannot get back.
  */
 import type { Millis } from '@tidelog/core';
 import type { Scheduler } from '../scheduler.ts';
@@ -15,9 +15,9 @@ const segmentBytes = 65_536;
 export type Segment = { readonly kind: 'data'; readonly bytes: Buffer } | { readonly kind: 'end' };
 
 export interface PipeEnds {
-  /** The bytes have left the sender's buffer entirely after a write had to wait. */
+  /** Called when the send queue becomes empty after a write had to wait. */
   onDrained(): void;
-  /** A segment has reached the receiver's machine. */
+  /** Called when a segment reaches the receiver's host. */
   onArrived(segment: Segment): void;
 }
 
@@ -59,12 +59,12 @@ export class Pipe {
     return this.#held;
   }
 
-  /** Something was sent that has not arrived. */
+  /** True if a segment has been sent and has not arrived yet. */
   get isUnderWay(): boolean {
     return this.#underWay.length > 0;
   }
 
-  /** The connection stands: what is queued may leave. */
+  /** Starts sending the queued data once the connection is established. */
   open(): void {
     this.#open = true;
     this.#pump();
@@ -80,27 +80,27 @@ export class Pipe {
     if (this.#queuedBytes > 0) this.#wantsDrain = true;
   }
 
-  /** After what is queued. */
+  /** Sends the end of the stream after the queued data. */
   end(): void {
     this.#ending = true;
     this.#pump();
   }
 
-  /** Drops what has not left. */
+  /** Discards the data that has not been sent yet. */
   clear(): void {
     this.#queue = [];
     this.#queuedBytes = 0;
     this.#wantsDrain = false;
   }
 
-  /** Nothing under way arrives any more. */
+  /** Discards all queued and in-flight data and stops sending. */
   break(): void {
     this.clear();
     this.#broken = true;
     this.#underWay.length = 0;
   }
 
-  /** What is under way, and whatever follows, gets no further until `release`, whatever becomes of its sender. */
+  /** Delays all current and future in-flight data until `release` is called, even if the sender dies. */
   hold(): void {
     this.#held = true;
   }
@@ -112,7 +112,7 @@ export class Pipe {
     this.#later(this.#forth.retryMs(), () => this.#arrive());
   }
 
-  /** The receiver has read so much; the sender learns of it when the way back is free. */
+  /** Reopens the window by the bytes that the receiver has read, once the acknowledgment can reach the sender. */
   acknowledge(bytes: number): void {
     const free = (): void => {
       if (this.#back.isCut) return this.#back.whenHealed(() => this.#later(this.#back.retryMs(), free));
@@ -141,7 +141,7 @@ export class Pipe {
     }
   }
 
-  /** Copies, since the sender may change its pieces once they have left. */
+  /** Removes up to `maxBytes` from the queue. Returns a copy, because the sender may reuse its buffers. */
   #take(most: number): Buffer {
     const taken: Uint8Array[] = [];
     let size = 0;

@@ -1,9 +1,9 @@
 /**
- * One end of a simulated connection. The machine takes in what arrives, also while the process is paused; the process
- * hears of it in events of its own. A socket of a dead process is gone: what reaches it is answered with a reset, or
- * with nothing while the machine is down.
+ * One end of a simulated TCP connection. The host buffers incoming data even while the process is paused, and the
+ * process reads it in separate events. Data for a dead process is answered with a reset, or ignored while its host is
+ * down.
  *
- *   connecting ─▶ open ─▶ (end of the peer heard) ─▶ closed
+ *   connecting ─▶ open ─▶ (peer's FIN received) ─▶ closed
  */
 import { crc32c, type Millis, type Socket, type SocketHandlers } from '@tidelog/core';
 import type { Owner, Scheduler } from '../scheduler.ts';
@@ -15,11 +15,11 @@ export interface SimSocketOptions {
   readonly owner: Owner;
   readonly remoteAddress: string;
   readonly remotePort: number;
-  /** To the peer, and back. */
+  /** The links to and from the peer. */
   readonly links: { readonly forth: Link; readonly back: Link };
-  /** This end asked for the connection. */
+  /** True if this end initiated the connection. */
   readonly isDialed: boolean;
-  /** Whether the socket's machine runs, so that it can answer for a process that is gone. */
+  /** Returns true if the socket's host is powered on and can therefore send resets for a dead process. */
   readonly machineIsUp: () => boolean;
 }
 
@@ -29,9 +29,9 @@ const silentRetryMs = 1000;
 export class SimSocket implements Socket {
   readonly remoteAddress: string;
   readonly remotePort: number;
-  /** What this end sends. */
+  /** The outgoing direction of the connection. */
   readonly out: Pipe;
-  /** The next answer that comes finds the connection broken at this end: what was asked has been done. */
+  /** If true, the connection breaks when the next data arrives, so the response to a processed request is lost. */
   losesNextAnswer = false;
   readonly #options: SimSocketOptions;
   #peer: SimSocket | undefined;
@@ -68,31 +68,31 @@ export class SimSocket implements Socket {
     return this.#options.owner;
   }
 
-  /** Both ends know each other from the first packet on; the pipe opens when the connection stands. */
+  /** Sets the other end of the connection during the handshake. */
   pairWith(peer: SimSocket): void {
     this.#peer = peer;
   }
 
-  /** The connection stands. */
+  /** Marks the connection as established, and calls `onOpen` if `notify` is true. */
   opened(tell: boolean): void {
     if (this.#closed) return;
     if (tell) this.#process('open', () => this.#handlers?.onOpen?.());
     this.out.open();
   }
 
-  /** The connection could not be had, or was reset by the peer. */
+  /** Closes the socket because the connection attempt failed or the peer reset the connection. */
   failed(reason: Error | undefined): void {
     if (this.#closed) return;
     this.#close(reason);
     this.out.break();
   }
 
-  /** The process is gone; `announced`: its machine lives and says so to the peer. */
+  /** Closes the socket of a dead process. If `announced`, its host is still up and notifies the peer. */
   abandon(announced: boolean): void {
     if (this.#closed) return;
     this.#closed = true;
     if (this.out.isHeld) {
-      // What is under way outlives the process, and so does the news of its end.
+      // Delayed data outlives the process, and the end of the stream follows it.
       this.out.clear();
       if (announced) this.out.end();
       return;
@@ -101,25 +101,25 @@ export class SimSocket implements Socket {
     if (announced) this.#reset();
   }
 
-  /** This end takes the connection for broken. The other end does not, and is still given what was sent to it. */
+  /** Closes only this end. The peer does not notice and still receives the data that is in flight. */
   lose(): void {
     if (this.#closed) return;
     this.#close(new Error('ETIMEDOUT: the connection was lost'));
     this.out.clear();
   }
 
-  /** Both ends hear that something between them has reset the connection. */
+  /** Resets the connection at both ends, as a middlebox would. */
   destroyedByNetwork(): void {
     if (this.#closed) return;
     this.#reset();
-    this.failed(new Error('ECONNRESET: the connection was reset on its way'));
+    this.failed(new Error('ECONNRESET: the connection was reset by the network'));
   }
 
-  /** Something has come to this end's machine. */
+  /** Handles a segment that has reached this socket's host. */
   receive(segment: Segment): void {
     const { scheduler, owner, machineIsUp } = this.#options;
     if (!machineIsUp() || (this.#closed && this.out.isHeld)) {
-      // Nobody answers, or no answer gets through; the sender's machine tries again until one does.
+      // The sender gets no acknowledgment and keeps retransmitting.
       scheduler.after(silentRetryMs, undefined, 'packet', () => this.receive(segment));
       return;
     }
@@ -204,7 +204,7 @@ export class SimSocket implements Socket {
     this.#scheduleRead(0);
   }
 
-  /** What arrived apart may be read as one. */
+  /** Removes the next segment from the receive buffer, possibly merged with the following ones. */
   #takeIn(): Segment | undefined {
     const first = this.#inbox.shift();
     if (first?.kind !== 'data') return first;
@@ -218,7 +218,7 @@ export class SimSocket implements Socket {
     return { kind: 'data', bytes: Buffer.concat(merged) };
   }
 
-  /** The peer has read so much of what was sent here. */
+  /** Called when the peer has read this many of the bytes that this socket sent. */
   acknowledged(bytes: number): void {
     if (!this.#closed || this.#ending) this.out.acknowledge(bytes);
   }

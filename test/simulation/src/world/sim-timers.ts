@@ -1,25 +1,25 @@
 /**
- * The clocks and timers of one life of a process, as Node has them: delays are whole milliseconds and at least one, a
- * timer is late by a little, callbacks of the end of a turn run together without microtasks between them, and what they
- * ask for in turn runs in the same turn up to a number of passes. What their promises ask for runs in a turn of its
- * own, where Node adds it to the same one: so anything may come in between. The wall clock is skewed and jumps; the
- * monotonic one only drifts.
+ * The clocks and timers of one process incarnation, modeled on Node.js. Delays are whole milliseconds and at least one,
+ * and timers fire slightly late. End-of-iteration callbacks run together with no microtasks between them, and callbacks
+ * that they add run in the same iteration, up to a limit. Unlike in Node.js, callbacks added by their promises run in a
+ * later iteration, so other events may interleave. The wall clock is skewed and can jump; the monotonic clock only
+ * drifts.
  */
 import { maxPassesPerTurn, TurnCallbacks } from '@tidelog/core';
 import type { Clock, Millis, Random, Timer, Timers } from '@tidelog/core';
 import type { Owner, Scheduler } from '../scheduler.ts';
 
-/** How long a turn goes on to take in what arrives: at most so much. */
+/** The maximum duration of an event loop iteration, in milliseconds. Events within it are handled before it ends. */
 const turnMs = 0.05;
-/** 2025-11-21: an arbitrary beginning. */
+/** The wall clock time at the start of every run: 2025-11-21, chosen arbitrarily. */
 export const epochMs = 1_763_700_000_000;
 
-/** Belongs to the machine, not to the process. */
+/** The clock state of a machine. It survives process restarts. */
 export interface WallClock {
   offsetMs: Millis;
-  /** Virtual milliseconds per real one of this machine's crystal; near 1. */
+  /** The rate of this machine's clock relative to virtual time. Close to 1. */
   readonly drift: number;
-  /** While others use its processor too: the most that a look at the clock takes. */
+  /** The maximum time that one clock read takes under CPU starvation, in milliseconds, or 0 on a healthy machine. */
   lookMs: Millis;
 }
 

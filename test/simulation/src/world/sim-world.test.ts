@@ -1,4 +1,4 @@
-/** The simulated disk and network keep the contracts that the Node ones keep. */
+/** Runs the contract tests of the Node.js disk and network against the simulated ones. */
 import { SeededRandom, type ListeningSocket, type Network } from '@tidelog/core';
 import { testDiskContract, testNetworkContract, type NetworkUnderTest } from '@tidelog/core/testing';
 import { createOwner, Scheduler } from '../scheduler.ts';
@@ -25,7 +25,7 @@ testDiskContract('simulated disk', () => {
 });
 
 testNetworkContract('simulated network', () => makeNetwork({ tears: false }));
-testNetworkContract('simulated network that tears segments', () => makeNetwork({ tears: true }));
+testNetworkContract('simulated network with fragmentation', () => makeNetwork({ tears: true }));
 
 function makeNetwork({ tears }: { readonly tears: boolean }): NetworkUnderTest {
   const scheduler = new Scheduler();

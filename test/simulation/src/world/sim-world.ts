@@ -1,4 +1,4 @@
-/** The world of one life of a process, over the machine that it runs on: everything that production code can reach. */
+/** Creates the `World` of one process incarnation, through which production code does all its I/O. */
 import type { SeededRandom, World } from '@tidelog/core';
 import type { Owner, Scheduler } from '../scheduler.ts';
 import { MountedDisk, type Volume } from './sim-disk.ts';

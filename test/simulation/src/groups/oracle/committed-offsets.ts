@@ -1,16 +1,17 @@
 /**
- * A committed offset never goes back: what a group reads is at least what it was promised or shown before it asked.
+ * Checks that committed offsets never move backward: an OffsetFetch returns at least every offset that was acknowledged
+ * or read before the request was sent.
  *
- * A commit whose fate is unknown may be under way still, over a connection that its member has given up, and arrive
- * behind a later one of the same member. So it bounds what may be read until a later owner has read: by then the member
- * is fenced, and a commit of it that comes after that is a violation.
+ * A commit with an unknown outcome may still be in flight on an abandoned connection and overwrite a later commit of
+ * the same member. It therefore lowers the bound until a later owner has fetched the offset. By then the member is
+ * fenced, and applying its commit is a violation.
  */
 import { Violation } from '../../violation.ts';
 
 export interface CommitAttempt {
   readonly partition: number;
   readonly offset: number;
-  /** The epoch at which the member was given the partition. */
+  /** The generation or member epoch in which the partition was assigned to the member. */
   readonly since: number;
 }
 
@@ -21,7 +22,7 @@ export interface Read {
 }
 
 interface PartitionOffsets {
-  /** Promised or shown; -1 for none. */
+  /** The highest offset that was acknowledged or read, or -1 if there is none. */
   floor: number;
   highestSent: number;
   readonly unknown: Set<CommitAttempt>;
@@ -51,7 +52,7 @@ export class CommittedOffsets {
     known.floor = Math.max(known.floor, attempt.offset);
   }
 
-  /** It was checked and is not, and will not be, committed. */
+  /** Records that the coordinator rejected the commit, so it can never take effect. */
   onRejected(attempt: CommitAttempt): void {
     this.#of(attempt.partition).unknown.delete(attempt);
   }
@@ -60,15 +61,22 @@ export class CommittedOffsets {
     return [...this.#of(partition).unknown];
   }
 
-  /** `floor` as it was when the read was sent; by then nothing can come any more of an attempt that `isOver`. */
+  /**
+   * Checks an OffsetFetch result. `read.floor` is the floor when the request was sent, and `read.isOver` identifies
+   * commits that can no longer take effect.
+   */
   onRead(partition: number, read: Read): void {
     const known = this.#of(partition);
     const lowest = Array.from(known.unknown, ({ offset }) => offset).reduce((a, b) => Math.min(a, b), read.floor);
     if (read.offset < lowest) {
-      this.#fail('a committed offset went back', partition, `${read.offset} is read after ${read.floor}`);
+      this.#fail('committed offset decreased', partition, `fetched offset ${read.offset} after ${read.floor}`);
     }
     if (read.offset > known.highestSent) {
-      this.#fail('phantom commit', partition, `${read.offset} is read; nobody committed beyond ${known.highestSent}`);
+      this.#fail(
+        'phantom commit',
+        partition,
+        `fetched offset ${read.offset}, but the highest commit sent is ${known.highestSent}`,
+      );
     }
     for (const attempt of known.unknown) if (read.isOver(attempt)) known.unknown.delete(attempt);
     if (read.offset > known.floor || read.offset < read.floor) known.floor = read.offset;

@@ -1,9 +1,9 @@
-/** Every record is given to the group at least once: whoever begins, begins where others have been, or next to it. */
+/** Checks at-least-once delivery: no member of the group skips a record that no other member has received. */
 import { Violation } from '../../violation.ts';
 
 export class Delivery {
   readonly #groupId: string;
-  /** By partition: everything below was given to some member. */
+  /** For each partition, the offset below which every record was delivered to some member. */
   readonly ends: number[] = [];
 
   constructor(groupId: string) {
@@ -19,7 +19,7 @@ export class Delivery {
     if (offset > end) {
       throw new Violation(
         'record not delivered',
-        `group ${this.#groupId}, partition ${partition}: ${offset} is delivered, ${end} never was`,
+        `group ${this.#groupId}, partition ${partition}: offset ${offset} was delivered, but ${end} was skipped`,
       );
     }
     if (offset === end) this.ends[partition] = end + 1;

@@ -1,11 +1,11 @@
 /**
- * Fenced members cannot commit. A member is fenced for a partition when a later generation was told its assignment
- * (classic), or when the partition was given to somebody at a later epoch (KIP-848, and mixed groups); and for good,
- * when the log says that it has left or that its static successor is in.
+ * Checks that fenced members cannot commit. A member is fenced for a partition once a later generation has received its
+ * assignment (classic protocol) or the partition was assigned in a later epoch (KIP-848 and mixed groups). It is fenced
+ * permanently once its departure or its static replacement is in the log.
  *
- * A cooperative member learns what it has to give up with its new generation, and commits that once more at it. In a
- * group that changes its protocol meanwhile somebody else may have it by then, at a later epoch; the generation stays
- * valid until the member has joined again, or has been too long about it.
+ * A cooperative member learns which partitions to revoke with its new generation and commits them once more in that
+ * generation. In a mixed group, another member may already own them in a later epoch. The generation stays valid until
+ * the member rejoins or its rebalance timeout expires.
  */
 import type { Millis } from '@tidelog/core';
 import { Violation } from '../../violation.ts';
@@ -14,7 +14,7 @@ import { nameOfMember, type GroupMember } from './group-member.ts';
 
 export interface Given {
   readonly epoch: number;
-  /** When the member sent what was answered with it. */
+  /** The send time of the request whose response contained the assignment. */
   readonly askedAt: Millis;
 }
 
@@ -22,7 +22,7 @@ export class FencedMembers {
   readonly #now: () => Millis;
   #generation = -1;
   readonly #given = new Map<number, Given[]>();
-  /** By member id, in mixed groups: when the member heard that it is one of the group. */
+  /** The time at which each member of a mixed group received its join response, by member ID. */
   readonly #joinedAt = new Map<string, Millis>();
   readonly #gone = new Set<string>();
   readonly #instances = new Map<string, { readonly memberId: string; readonly heardAt: Millis }>();
@@ -31,12 +31,12 @@ export class FencedMembers {
     this.#now = now;
   }
 
-  /** A generation is stable: its assignment is in the log, and members hear of it. */
+  /** Records that a generation is stable: its assignment is in the log and is being sent to the members. */
   onGeneration(generation: number): void {
     this.#generation = Math.max(this.#generation, generation);
   }
 
-  /** The partition was given to a member that did not have it. */
+  /** Records that the partition was newly assigned to a member. */
   onGiven(partition: number, given: Given): void {
     const all = this.#given.get(partition);
     if (all === undefined) this.#given.set(partition, [given]);
@@ -44,8 +44,8 @@ export class FencedMembers {
   }
 
   /**
-   * A mixed group that was empty begins with its first epoch again when the next member speaks the other protocol. What
-   * was given before a member joined says nothing of it then.
+   * Records when a member joined a mixed group. An empty group restarts its epochs when the next member uses the other
+   * protocol, so assignments from before the join cannot fence the member.
    */
   onJoined({ memberId }: GroupMember, now: Millis): void {
     this.#joinedAt.set(memberId, now);
@@ -56,8 +56,8 @@ export class FencedMembers {
   }
 
   /**
-   * A static member is in the log under this id. Its former self is out for sure only when it had been told of its own
-   * joining before this one asked: of two that ask at once, either may be the last.
+   * Records that a static member's new member ID is in the log. The previous member is certainly fenced only if it had
+   * received its join response before this one sent its request. Of two concurrent joins, either may win.
    */
   onStatic({ instanceId, memberId }: GroupMember, { sentAt, heardAt }: { sentAt: Millis; heardAt: Millis }): void {
     if (instanceId === null) return;
@@ -70,14 +70,16 @@ export class FencedMembers {
     else this.#instances.delete(instanceId);
   }
 
-  /** Whether somebody was given the partition at a later epoch than this one. */
+  /** Returns true if the partition was assigned to a member in a later epoch than `epoch`. */
   isGivenAfter(partition: number, epoch: number): boolean {
     return this.#given.get(partition)?.some((given) => given.epoch > epoch) === true;
   }
 
-  /** Why nothing that the member sends from now on may be accepted; undefined when it may. */
+  /**
+   * Returns the reason why the coordinator must reject the member's requests, or undefined if the member is not fenced.
+   */
   reasonFor({ memberId, epoch, isClassic }: GroupMember, partition?: number): string | undefined {
-    if (this.#gone.has(memberId)) return 'it has left, or its place was taken';
+    if (this.#gone.has(memberId)) return 'it has left or was replaced';
     if (isClassic && epoch < this.#generation) return `generation ${this.#generation} is stable`;
     if (partition === undefined) return undefined;
     const joinedAt = this.#joinedAt.get(memberId) ?? -Infinity;
@@ -86,12 +88,12 @@ export class FencedMembers {
     const later = this.#given.get(partition)?.find((given) => {
       return epoch < given.epoch && joinedAt < given.askedAt && given.askedAt <= until;
     });
-    return later === undefined ? undefined : `the partition was given away at epoch ${later.epoch}`;
+    return later === undefined ? undefined : `the partition was reassigned in epoch ${later.epoch}`;
   }
 
   fail(member: GroupMember, what: string, reason: string): never {
     throw new Violation(
-      'a fenced member committed',
+      'fenced member accepted',
       `group ${member.groupId}: ${nameOfMember(member)} ${what}, although ${reason}`,
     );
   }

@@ -1,6 +1,6 @@
 /**
- * All that the consumers of one group do and hear, told to the invariants. What an answer is worth depends on when it
- * was asked for: every check takes what was known when the request was sent.
+ * Records the requests and responses of one group's consumers and passes them to the invariant checks. Each check uses
+ * the state at the time when the request was sent.
  */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -10,7 +10,7 @@ import { FencedMembers } from './fenced-members.ts';
 import type { GroupMember } from './group-member.ts';
 import { SingleOwner } from './single-owner.ts';
 
-/** Rejections after which the commit is not, and will never be, in the log. */
+/** Errors that guarantee that an offset commit is not in the log and never will be. */
 const rejections: ReadonlySet<number> = new Set([
   ErrorCode.ILLEGAL_GENERATION,
   ErrorCode.UNKNOWN_MEMBER_ID,
@@ -20,7 +20,7 @@ const rejections: ReadonlySet<number> = new Set([
   ErrorCode.REBALANCE_IN_PROGRESS,
 ]);
 
-/** A request whose acceptance says something: what was known when it was sent. */
+/** When a request was sent, and whether its target was the current coordinator at that time. */
 export interface Asked {
   readonly sentAt: Millis;
   readonly wasCurrent: boolean;
@@ -29,7 +29,7 @@ export interface Asked {
 export interface GroupHistoryOptions {
   readonly now: () => Millis;
   readonly trace: (what: string) => void;
-  /** Its members change from one protocol to the other. */
+  /** True if the members migrate between the classic and consumer protocols. */
   readonly isMixed?: boolean;
 }
 
@@ -37,7 +37,7 @@ export class GroupHistory {
   readonly groupId: string;
   readonly delivery: Delivery;
   readonly #isMixed: boolean;
-  /** Who sent a commit whose fate is unknown, as it was then. */
+  /** The sender of each commit, with its member ID and epoch at the time of sending. */
   readonly #senders = new WeakMap<CommitAttempt, GroupMember>();
   readonly #owners: SingleOwner;
   readonly #offsets: CommittedOffsets;
@@ -56,57 +56,58 @@ export class GroupHistory {
     this.#trace = (what) => trace(`group ${groupId}: ${what}`);
   }
 
-  /** The coordinator took the member for one of the group; `revokingSince` as for `SingleOwner`. */
+  /** Records that the coordinator accepted a request from the member. See `SingleOwner.onAlive` for `revokingSince`. */
   onAlive(member: GroupMember, { sentAt, wasCurrent }: Asked, revokingSince = sentAt): void {
     if (wasCurrent) this.#owners.onAlive(member, sentAt, revokingSince);
   }
 
-  /** As for `SingleOwner`. */
+  /** Records a heartbeat that got no response. See `SingleOwner.onUnanswered`. */
   onUnheard(member: GroupMember, owned: readonly number[], sentAt: Millis): void {
     this.#owners.onUnheard(member, owned, sentAt);
   }
 
   /**
-   * A classic member asks to join. In a mixed group it has no lease until it is told what it has: what a rebalance of
-   * the classic protocol takes from it without its knowledge is free when a member of the other protocol comes.
-   * A static one that has no id yet may be let in, and what its former self had given to others, before it hears of it.
+   * Records that a classic member sends JoinGroup. In a mixed group it has no lease until it receives its assignment,
+   * because partitions that a classic rebalance took from it become free when a consumer protocol member joins. A
+   * static member without a member ID may be admitted, and its predecessor's partitions reassigned, before it gets the
+   * response.
    */
   onJoining(member: GroupMember): void {
     if (member.instanceId !== null && member.memberId === '') this.#owners.onSucceeded(member);
     if (this.#isMixed) this.#owners.onJoining(member);
   }
 
-  /** A static member is in; whoever had its instance id before is not any more. */
+  /** Records a successful join. A static member replaces the previous member with its instance ID. */
   onJoined(member: GroupMember, { wasCurrent }: Asked): void {
     if (this.#isMixed) this.#fenced.onJoined(member, this.#now());
     if (member.instanceId !== null && wasCurrent) this.#owners.onSucceeded(member);
   }
 
-  /** By this id the member is one of the group, whoever it was that let it in: its former self is out. */
+  /** Records a successful SyncGroup, which proves that a static member has replaced its predecessor. */
   onSynced(member: GroupMember, { wasCurrent }: Asked): void {
     if (member.instanceId !== null && wasCurrent) this.#owners.onSucceeded(member);
   }
 
   /**
-   * That the member joined, by this request, is in the log. Until then the next coordinator may know its former self
-   * only: a classic group forgets a rebalance that was under way, as in Kafka.
+   * Records that the member's join is in the log. Until then, the next coordinator may know only its predecessor,
+   * because a classic group loses an unfinished rebalance on failover, as in Kafka.
    */
   onWritten(member: GroupMember, { sentAt, wasCurrent }: Asked): void {
     if (member.instanceId !== null && wasCurrent) this.#fenced.onStatic(member, { sentAt, heardAt: this.#now() });
   }
 
-  /** What a member was told that it did not have; `epoch` is its generation or member epoch by then. */
+  /** Records the partitions that were newly assigned to a member in its current generation or member epoch. */
   onGiven(member: GroupMember, partitions: readonly number[], { sentAt, wasCurrent }: Asked): void {
-    this.#trace(`${member.name} is given ${partitions.join(', ')} at ${member.epoch}`);
+    this.#trace(`${member.name} is assigned ${partitions.join(', ')} in epoch ${member.epoch}`);
     this.#owners.onGiven(member, partitions);
     if (member.isClassic && !this.#isMixed) return this.#fenced.onGeneration(member.epoch);
     if (this.#isMixed && !wasCurrent) return;
     for (const partition of partitions) this.#fenced.onGiven(partition, { epoch: member.epoch, askedAt: sentAt });
   }
 
-  /** Before the coordinator hears of it. */
+  /** Records that a member revokes partitions. Must be called before the member informs the coordinator. */
   onGivenUp(member: GroupMember, partitions: readonly number[]): void {
-    if (partitions.length > 0) this.#trace(`${member.name} gives up ${partitions.join(', ')}`);
+    if (partitions.length > 0) this.#trace(`${member.name} revokes ${partitions.join(', ')}`);
     this.#owners.onGivenUp(member, partitions);
   }
 
@@ -116,11 +117,11 @@ export class GroupHistory {
 
   onLeft(member: GroupMember): void {
     this.#owners.onGone(member);
-    // Classic members are out for sure only with the next generation.
+    // A classic member is certainly fenced only by the next generation.
     if (!member.isClassic) this.#fenced.onLeft(member);
   }
 
-  /** A commit is sent: the answer is to be told to what comes back. */
+  /** Records that an offset commit is sent. Call the returned function with the response's error code. */
   onCommit(member: GroupMember, attempt: CommitAttempt): (error: number | undefined) => void {
     const { partition, offset } = attempt;
     const fencedBy = this.#fenced.reasonFor(member, partition);
@@ -131,15 +132,16 @@ export class GroupHistory {
       if (error === undefined) return;
       if (rejections.has(error)) return this.#offsets.onRejected(attempt);
       if (error !== ErrorCode.NONE) return;
-      this.#trace(`${sender.name} commits ${offset} of partition ${partition}`);
-      if (fencedBy !== undefined) this.#fenced.fail(sender, `committed ${offset} of partition ${partition}`, fencedBy);
-      // The last commit of a cooperative member may overwrite one of the next owner, as in Kafka (seed 23004325).
+      this.#trace(`${sender.name} commits offset ${offset} of partition ${partition}`);
+      if (fencedBy !== undefined)
+        this.#fenced.fail(sender, `committed offset ${offset} of partition ${partition}`, fencedBy);
+      // As in Kafka, a cooperative member's last commit may overwrite a commit of the next owner (seed 23004325).
       const isLate = this.#isMixed && sender.isClassic && this.#fenced.isGivenAfter(partition, attempt.since);
       if (!isLate) this.#offsets.onAcknowledged(attempt);
     };
   }
 
-  /** Why the coordinator may not take the member for one of the group any more. */
+  /** Returns the reason why the coordinator must reject the member, or undefined if the member is not fenced. */
   fencedBy(member: GroupMember): string | undefined {
     return this.#fenced.reasonFor(member);
   }
@@ -148,14 +150,17 @@ export class GroupHistory {
     return this.#fenced.fail(member, what, reason);
   }
 
-  /** A read of committed offsets is sent: what it finds is to be told to what comes back. */
+  /** Records that an OffsetFetch is sent. Call the returned function with the fetched offset. */
   onOffsetFetch(partition: number, since: number): (offset: number) => void {
     const floor = this.#offsets.floorOf(partition);
     const isOver = this.#isMixed ? this.#overIn(partition) : (attempt: CommitAttempt) => attempt.since < since;
     return (offset) => this.#offsets.onRead(partition, { offset, floor, isOver });
   }
 
-  /** Epochs of a mixed group may begin anew: whose commits can come no more is what fences say. */
+  /**
+   * Identifies commits whose senders are fenced. Epochs cannot be compared for this, because a mixed group restarts
+   * them.
+   */
   #overIn(partition: number): (attempt: CommitAttempt) => boolean {
     const over = this.#offsets.unknownOf(partition).filter((attempt) => {
       const sender = this.#senders.get(attempt);

@@ -1,15 +1,15 @@
-/** Who speaks, as the oracle knows it: one life of one consumer process. */
+/** The oracle's identity for one incarnation of a consumer process. */
 export interface GroupMember {
   readonly groupId: string;
-  /** Of the process, for messages. */
+  /** The process name, for messages. */
   readonly name: string;
   readonly isClassic: boolean;
   readonly instanceId: string | null;
   memberId: string;
-  /** Generation or member epoch. */
+  /** The generation (classic protocol) or member epoch (KIP-848). */
   epoch: number;
 }
 
 export function nameOfMember({ name, memberId, epoch }: GroupMember): string {
-  return `${name} (${memberId === '' ? 'no id yet' : memberId}, at ${epoch})`;
+  return `${name} (${memberId === '' ? 'no member ID yet' : memberId}, epoch ${epoch})`;
 }

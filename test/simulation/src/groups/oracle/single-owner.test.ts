@@ -1,4 +1,4 @@
-/** How long a member of a group has what it was given. What the oracle finds in a cluster, the mutations show. */
+/** Tests how long a member's lease on its partitions lasts. The group mutations test the oracle against a cluster. */
 import { expect, test } from 'vitest';
 import { rebalanceTimeoutMs, sessionTimeoutMs } from '../group-settings.ts';
 import type { GroupMember } from './group-member.ts';
@@ -8,7 +8,9 @@ function newMember(memberId: string): GroupMember {
   return { groupId: 'g', name: memberId, isClassic: false, instanceId: null, memberId, epoch: 1 };
 }
 
-/** Another member is given what the first one has, at `now`; the first one's last heartbeat is of `sentAt`. */
+/**
+ * Assigns the first member's partition to a second member at `now`. The first member's last heartbeat was at `sentAt`.
+ */
 function given({ now, sentAt, revokingSince }: { now: number; sentAt: number; revokingSince?: number }): void {
   const owners = new SingleOwner(() => now);
   const [first, second] = [newMember('first'), newMember('second')];
@@ -21,23 +23,25 @@ function given({ now, sentAt, revokingSince }: { now: number; sentAt: number; re
 
 const asked = 1000;
 const overdue = asked + rebalanceTimeoutMs;
-/** The answers in between were lost. */
+/** The time of a late heartbeat. The responses to the heartbeats before it were lost. */
 const late = overdue - sessionTimeoutMs / 2;
 
-test('a member with a session has what it was given', () => {
-  expect(() => given({ now: overdue, sentAt: late })).toThrow('has it for another');
+test('a member keeps its partitions while its session is alive', () => {
+  expect(() => given({ now: overdue, sentAt: late })).toThrow('owns it for another');
 });
 
-test('a member that was asked to give something up may be out after its rebalance timeout', () => {
+test('a member that must revoke partitions loses its lease after the rebalance timeout', () => {
   expect(() => given({ now: overdue, sentAt: late, revokingSince: asked })).not.toThrow();
 });
 
-test('a member that was asked to give something up has the rest until its rebalance timeout', () => {
+test('a member that must revoke partitions keeps the others until the rebalance timeout', () => {
   const now = asked + rebalanceTimeoutMs * 0.9;
-  expect(() => given({ now, sentAt: late, revokingSince: asked })).toThrow('has it for another');
+  expect(() => given({ now, sentAt: late, revokingSince: asked })).toThrow('owns it for another');
 });
 
-/** Another member is given what the first one has, after a heartbeat of the first that named `owned` had no answer. */
+/**
+ * Assigns one of the first member's partitions to a second member, after an unanswered heartbeat that listed `owned`.
+ */
 function givenAfterUnheard(owned: readonly number[], partition: number): void {
   const owners = new SingleOwner(() => asked);
   const [first, second] = [newMember('first'), newMember('second')];
@@ -48,20 +52,20 @@ function givenAfterUnheard(owned: readonly number[], partition: number): void {
   owners.onGiven(second, [partition]);
 }
 
-test('what a heartbeat without an answer did not name may be taken for given up when it comes', () => {
+test('a partition that an unanswered heartbeat omitted may be reassigned', () => {
   expect(() => givenAfterUnheard([0], 1)).not.toThrow();
 });
 
-test('what a heartbeat without an answer named stays with its member', () => {
-  expect(() => givenAfterUnheard([0], 0)).toThrow('has it for another');
+test('a partition that an unanswered heartbeat listed may not be reassigned', () => {
+  expect(() => givenAfterUnheard([0], 0)).toThrow('owns it for another');
 });
 
-test('a member whose heartbeat has no answer may not be given what another has', () => {
+test("a member with an unanswered heartbeat may not be assigned another member's partition", () => {
   const owners = new SingleOwner(() => asked);
   const [first, second] = [newMember('first'), newMember('second')];
   owners.onAlive(first, asked);
   owners.onGiven(first, [0]);
   owners.onUnheard(second, [], 0);
   owners.onAlive(second, asked);
-  expect(() => owners.onGiven(second, [0])).toThrow('has it for another');
+  expect(() => owners.onGiven(second, [0])).toThrow('owns it for another');
 });

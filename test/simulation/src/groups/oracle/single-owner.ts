@@ -1,23 +1,25 @@
 /**
- * At most one owner per partition. A member whose session is alive has a lease on what it was given: until it gives a
- * partition up, or its session has run out since the last request that the coordinator accepted, nobody else may be
- * given it. One that has to give something up has its rebalance timeout for that too, however alive its session is. And
- * nothing in the protocol tells an old heartbeat that comes late from a new one, when it is a join (KAFKA-19233), or of
- * the epoch that the member still has: what it does not name counts as given up.
+ * Checks that each partition has at most one owner. A member holds a lease on its partitions until it revokes them or a
+ * session timeout has passed since its last accepted request. A member that must revoke partitions loses its lease
+ * after the rebalance timeout, even if its session is alive. The protocol cannot distinguish a delayed heartbeat from a
+ * new one if it is a join (KAFKA-19233) or has the current member epoch, so partitions that it omits count as revoked.
  */
 import type { Millis } from '@tidelog/core';
 import { Violation } from '../../violation.ts';
 import { rebalanceTimeoutMs, sessionTimeoutMs } from '../group-settings.ts';
 import { nameOfMember, type GroupMember } from './group-member.ts';
 
-/** Clocks drift by thousandths. */
+/** Slightly shorter than the session timeout, to allow for clock drift. */
 const leaseMs: Millis = sessionTimeoutMs * 0.95;
 const revocationMs: Millis = rebalanceTimeoutMs * 0.95;
 
-/** Connections are held up, and then links are cut, and then brokers are paused. */
+/**
+ * The longest time that a request can be in flight: on a delayed connection, across a partition, then in a paused
+ * broker.
+ */
 const longestUnderWayMs: Millis = 60_000;
 
-/** A heartbeat without an answer. */
+/** A heartbeat that got no response. */
 interface Unheard {
   readonly owned: readonly number[];
   readonly until: Millis;
@@ -38,8 +40,8 @@ export class SingleOwner {
   }
 
   /**
-   * The coordinator accepted what the member sent then: its session is alive since. `revokingSince` is the earliest
-   * that it can have been asked for what it has yet to give up.
+   * Renews the member's lease after the coordinator accepted a request sent at `sentAt`. `revokingSince` is the
+   * earliest time at which the coordinator can have requested a revocation that is still pending.
    */
   onAlive(member: GroupMember, sentAt: Millis, revokingSince = sentAt): void {
     const lease = this.#leaseOf(member);
@@ -50,12 +52,12 @@ export class SingleOwner {
     );
   }
 
-  /** A heartbeat that named all that the member owned then has no answer, and may yet come to the coordinator. */
+  /** Records a heartbeat that listed the `owned` partitions and got no response. It may still reach the coordinator. */
   onUnheard(member: GroupMember, owned: readonly number[], sentAt: Millis): void {
     this.#leaseOf(member).unheard.push({ owned, until: sentAt + longestUnderWayMs });
   }
 
-  /** Until it is told what it has, others may have it. */
+  /** Suspends the member's lease until it receives its next assignment. */
   onJoining(member: GroupMember): void {
     this.#leaseOf(member).until = -Infinity;
   }
@@ -71,12 +73,12 @@ export class SingleOwner {
     for (const partition of partitions) lease.partitions.delete(partition);
   }
 
-  /** The process has ended, or another one has taken its place. */
+  /** Removes the lease of a process that has ended or was replaced. */
   onGone(member: GroupMember): void {
     this.#leases.delete(member);
   }
 
-  /** A static member's former self is fenced the moment that its successor is let in. */
+  /** Removes the leases of a static member's predecessors, which are fenced as soon as the member is admitted. */
   onSucceeded({ instanceId, memberId }: GroupMember): void {
     for (const other of this.#leases.keys()) {
       if (other.instanceId === instanceId && other.memberId !== memberId) this.#leases.delete(other);
@@ -91,9 +93,9 @@ export class SingleOwner {
       for (const partition of partitions) {
         if (!this.#isLeased(theirs, partition)) continue;
         throw new Violation(
-          'two owners',
-          `group ${member.groupId}: partition ${partition} is with ${nameOfMember(member)} while ` +
-            `${nameOfMember(other)} has it for another ${Math.round(theirs.until - now)} ms`,
+          'partition has two owners',
+          `group ${member.groupId}: partition ${partition} is assigned to ${nameOfMember(member)} while ` +
+            `${nameOfMember(other)} owns it for another ${Math.round(theirs.until - now)} ms`,
         );
       }
     }

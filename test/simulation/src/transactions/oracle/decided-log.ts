@@ -1,7 +1,7 @@
 /**
- * What was decided in the end, read from the logs themselves: which records a partition's markers committed. It is held
- * against what applications were told and readers were shown: a transaction is in all of its partitions or in none,
- * nothing that was committed is lost, and what was copied is the source, record by record.
+ * The final check of transactions. Derives the committed records from the markers in the logs and compares them with
+ * what the clients observed: each transaction is atomic, no committed transaction is lost, and the copies match their
+ * sources.
  */
 import { must } from '@tidelog/core';
 import { readControlRecord, recordsOf } from '@tidelog/protocol';
@@ -37,7 +37,7 @@ export async function checkTransactions(cluster: SimCluster, history: Transactio
   checkCopies(history);
 }
 
-/** By the order of the log, without what was aborted. Nothing may be open any more. */
+/** Returns the partition's committed records in offset order. Throws a violation if a transaction is still open. */
 async function decidedIn(cluster: SimCluster, topic: string, partition: number): Promise<Decided[]> {
   const node = cluster.nodes.find((each) => {
     return each.node?.broker?.broker.replicas.get(topic, partition)?.role === 'leader';
@@ -60,7 +60,10 @@ async function decidedIn(cluster: SimCluster, topic: string, partition: number):
   }
   const [[producerId] = []] = open;
   if (producerId !== undefined) {
-    throw new Violation('a transaction never ended', `of producer ${producerId} in ${topic}-${partition}`);
+    throw new Violation(
+      'hanging transaction',
+      `producer ${producerId} has an open transaction in ${topic}-${partition}`,
+    );
   }
   return decided.toSorted((a, b) => a.offset - b.offset);
 }
@@ -73,8 +76,8 @@ function checkShown(
   for (let i = 0; i < Math.max(shown.length, decided.length); i++) {
     const [read, there] = [shown[i], decided[i]];
     if (read?.offset === there?.offset && read?.value === there?.value) continue;
-    const detail = `readers got ${read?.value} at ${read?.offset}, the log has ${there?.value} at ${there?.offset}`;
-    throw new Violation('readers are shown something else', `${topic}-${partition}: ${detail}`);
+    const detail = `consumers received ${read?.value} at ${read?.offset}, but the log has ${there?.value} at ${there?.offset}`;
+    throw new Violation('consumed records differ from the log', `${topic}-${partition}: ${detail}`);
   }
 }
 
@@ -82,11 +85,11 @@ function checkWhole(history: TransactionHistory, committed: ReadonlyMap<string, 
   for (const [name, { records, outcome }] of history.transactions) {
     const values = committed.get(name);
     if (values === undefined && (outcome !== 'committed' || records.size === 0)) continue;
-    if (values === undefined) throw new Violation('a committed transaction is lost', name);
+    if (values === undefined) throw new Violation('committed transaction lost', name);
     const missing = [...records].find(([value]) => !values.has(value));
     if (missing === undefined) continue;
     const [value, partition] = missing;
-    throw new Violation('a torn transaction', `${name} is committed without ${value} in ${partition}`);
+    throw new Violation('partially committed transaction', `${name} is committed without ${value} in ${partition}`);
   }
 }
 
@@ -97,8 +100,8 @@ function checkCopies(history: TransactionHistory): void {
     for (let i = 0; i < Math.max(copies.length, sources.length); i++) {
       const source = sources[i]?.value;
       if (copies[i] === source) continue;
-      const detail = `record ${i} is ${source ?? 'nothing'}, its copy is of ${copies[i] ?? 'nothing'}`;
-      throw new Violation('a copy differs', `${ledgerTopic}-${partition}: ${detail}`);
+      const detail = `record ${i} is ${source ?? 'missing'}, but its copy is ${copies[i] ?? 'missing'}`;
+      throw new Violation('copy differs from source', `${ledgerTopic}-${partition}: ${detail}`);
     }
   }
 }

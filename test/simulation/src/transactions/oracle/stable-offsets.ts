@@ -1,6 +1,6 @@
 /**
- * The last stable offset always moves on: once everything has healed, no transaction holds back readers for longer than
- * it may take, and the time that its end takes.
+ * Detects hanging transactions. After all faults have healed, no transaction may block the last stable offset for
+ * longer than the transaction timeout plus the time needed to abort it.
  */
 import type { Replica } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
@@ -14,7 +14,7 @@ const topics = new Set([ledgerTopic, copiesTopic, offsetsTopic]);
 
 export class StableOffsets {
   readonly #cluster: SimCluster;
-  /** Where readers are held back, by partition, and since when. */
+  /** For each blocked partition, its last stable offset and the time since which it has been blocked. */
   readonly #heldBack = new Map<string, { readonly at: number; readonly since: Millis }>();
 
   constructor(cluster: SimCluster) {
@@ -22,13 +22,13 @@ export class StableOffsets {
   }
 
   watch(): void {
-    this.#cluster.scheduler.after(lookEveryMs, undefined, 'look', () => {
+    this.#cluster.scheduler.after(lookEveryMs, undefined, 'poll', () => {
       this.#look();
       this.watch();
     });
   }
 
-  /** Nothing holds back a reader anywhere. */
+  /** Returns true if the last stable offset equals the log end offset on every leader. */
   areAtTheEnd(): boolean {
     return this.#leaders().every(({ lastStableOffset, logEndOffset }) => lastStableOffset === logEndOffset);
   }
@@ -36,9 +36,9 @@ export class StableOffsets {
   describe(): string {
     const open = this.#leaders().filter(({ lastStableOffset, logEndOffset }) => lastStableOffset < logEndOffset);
     const partitions = open.map(({ topic, partition, lastStableOffset, logEndOffset }) => {
-      return `${topic}-${partition} is stable up to ${lastStableOffset} of ${logEndOffset}`;
+      return `${topic}-${partition} has last stable offset ${lastStableOffset} and log end offset ${logEndOffset}`;
     });
-    return partitions.join(', ') || 'all is stable';
+    return partitions.join(', ') || 'no open transactions';
   }
 
   #look(): void {
@@ -50,8 +50,8 @@ export class StableOffsets {
       else if (before?.at !== at) this.#heldBack.set(name, { at, since: now });
       else if (now - before.since > mostUnstableMs) {
         const seconds = Math.round((now - before.since) / 1000);
-        const detail = `${name} is stable up to ${at} for ${seconds} s, and committed up to ${highWatermark}`;
-        throw new Violation('the last stable offset is stuck', detail);
+        const detail = `${name}: the last stable offset has been ${at} for ${seconds} s, with high watermark ${highWatermark}`;
+        throw new Violation('last stable offset stuck', detail);
       }
     }
   }

@@ -1,7 +1,7 @@
 /**
- * What transactional writers did and what readers of committed records are shown, held against each other at once:
- * nothing aborted or open is read, everybody is shown the same, a writer's records stay in order, and nothing is
- * committed that a process wrote after another one had its transactional id.
+ * Compares what transactional producers wrote with what read_committed consumers receive, as it happens. Checks that no
+ * open or aborted record is read, all consumers read the same records, each producer's records stay in order, and no
+ * zombie producer commits.
  */
 import type { Millis } from '@tidelog/core';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
@@ -16,18 +16,18 @@ export interface ReadRecord {
   readonly value: string;
 }
 
-/** Where a reader is in what a partition shows: the number of records that it was given. */
+/** The number of records that a consumer has received from each partition. */
 export type ReaderProgress = Map<string, number>;
 
 interface Shown {
   readonly records: ReadRecord[];
-  /** The last record of each writer. */
+  /** The transaction of the last record from each transactional ID. */
   readonly last: Map<string, Transaction>;
-  /** What was copied there already. */
+  /** The source records that have been copied to this partition. */
   readonly sources: Set<string>;
 }
 
-/** For so long may a request be held up in the network, and by a broker that hangs. */
+/** The longest time that a request can be delayed by the network and by a paused broker. */
 const longestUnderWayMs: Millis = 60_000;
 
 export class TransactionHistory {
@@ -35,14 +35,14 @@ export class TransactionHistory {
   readonly #cluster: SimCluster;
   readonly #shown = new Map<string, Shown>();
   readonly #lives = new Map<string, WriterLife[]>();
-  /** Records that the auditors have handled, by partition and offset. */
+  /** The records that the auditor group has processed, keyed by partition and offset. */
   readonly #audited = new Set<string>();
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
   }
 
-  /** A process begins that is going to write under the name of its place. */
+  /** Records the start of a process that will use the transactional ID. */
   onStart(place: string, life: number, process: WriterLife['process']): WriterLife {
     const { now } = this.#cluster.scheduler;
     const started = { place, life, startedAt: now, establishedAt: undefined, committedAt: -Infinity, process };
@@ -52,7 +52,7 @@ export class TransactionHistory {
     return started;
   }
 
-  /** The coordinator has given the id to the process, now or before: it may write. */
+  /** Records the start of a transaction, which proves that the process has obtained its transactional ID. */
   onBegun(life: WriterLife, number: number): Transaction {
     life.establishedAt ??= this.#cluster.scheduler.now;
     const transaction = new Transaction(life, number);
@@ -60,7 +60,7 @@ export class TransactionHistory {
     return transaction;
   }
 
-  /** Before it is sent. */
+  /** Adds a record to the transaction. Must be called before the record is sent. */
   onWrite(transaction: Transaction, partition: string, value: string): void {
     transaction.records.set(value, partition);
     if (this.#isFenced(transaction.life)) transaction.isFenced = true;
@@ -78,18 +78,20 @@ export class TransactionHistory {
     this.#cluster.trace(`${transaction.name} is aborted`);
   }
 
-  /** A process was told that another one has its id: there has to be one, or one whose last words came late. */
+  /**
+   * Checks that a fenced producer really has a competitor: a live process, or one whose request may have arrived late.
+   */
   onFenced(life: WriterLife, message: string): void {
     const { place, committedAt } = life;
-    // No coordinator can tell its own InitProducerId that comes late from the first word of another process.
+    // The coordinator cannot distinguish the producer's own delayed InitProducerId from that of a new process.
     const { lostInitAt } = life.process;
     if (lostInitAt !== undefined && committedAt <= lostInitAt + longestUnderWayMs) return;
     const others = (this.#lives.get(place) ?? []).filter((other) => other !== life);
     const isLone = others.every(({ process }) => process.diedAt + longestUnderWayMs < committedAt);
-    if (isLone) this.#fail('a lone producer is fenced', `${place}.${life.life}: ${message}`);
+    if (isLone) this.#fail('producer fenced without a successor', `${place}.${life.life}: ${message}`);
   }
 
-  /** A consumer of committed records was given one. */
+  /** Checks a record that a read_committed consumer received. */
   onRead(progress: ReaderProgress, record: ReadRecord): void {
     const { topic, partition, offset, value } = record;
     const name = `${topic}-${partition}`;
@@ -104,31 +106,31 @@ export class TransactionHistory {
     if (before.offset === offset && before.value === value) return;
     const others = `${before.value} at ${before.offset}`;
     this.#fail(
-      'readers are shown different records',
-      `${name}: ${value} at ${offset}, where others were given ${others}`,
+      'consumers read different records',
+      `${name}: received ${value} at ${offset}, but other consumers received ${others}`,
     );
   }
 
-  /** A member of the auditors has handled a record. */
+  /** Records that a member of the auditor group has processed a record. */
   onAudited(by: string, { topic, partition, offset }: Omit<ReadRecord, 'value'>): void {
-    this.#cluster.trace(`${by} has handled ${offset} of ${topic}-${partition}`);
+    this.#cluster.trace(`${by} processed offset ${offset} of ${topic}-${partition}`);
     this.#audited.add(`${topic}-${partition} ${offset}`);
   }
 
-  /** The group has committed this offset: every record below it was handled. */
+  /** Checks that the auditor group has processed every record below an offset that it committed. */
   onAuditCommitted({ topic, partition, offset }: Omit<ReadRecord, 'value'>): void {
     const missed = this.shownIn(topic, partition).find((record) => record.offset < offset && !this.isAudited(record));
     if (missed === undefined) return;
-    const detail = `${topic}-${partition}: ${offset} is committed, and the record at ${missed.offset} was not handled`;
-    this.#fail('committed before it was handled', detail);
+    const detail = `${topic}-${partition}: offset ${offset} is committed, but offset ${missed.offset} was not processed`;
+    this.#fail('offset committed before processing', detail);
   }
 
-  /** What readers were shown of a partition, in order. */
+  /** Returns the records that consumers have received from the partition, in order. */
   shownIn(topic: string, partition: number): readonly ReadRecord[] {
     return this.#shownOf(`${topic}-${partition}`).records;
   }
 
-  /** How many records of a partition of the ledger have their copy. */
+  /** Returns the number of records of a ledger partition whose copies have been consumed. */
   copiedOf(partition: number): number {
     return this.#shownOf(`${copiesTopic}-${partition}`).sources.size;
   }
@@ -140,13 +142,13 @@ export class TransactionHistory {
   #checkNews(name: string, shown: Shown, { topic, partition, offset, value }: ReadRecord): void {
     const what = `${value} at ${offset} of ${name}`;
     const transaction = this.transactions.get(transactionOf(value));
-    if (transaction?.records.get(value) !== name) this.#fail('phantom', `${what}, which nobody wrote there`);
+    if (transaction?.records.get(value) !== name) this.#fail('phantom record', `${what} was never sent to that partition`);
     const { outcome, life, number } = transaction;
-    if (outcome === 'open') this.#fail('an open transaction was read', what);
-    if (outcome === 'aborted') this.#fail('an aborted transaction was read', what);
+    if (outcome === 'open') this.#fail('open transaction read', what);
+    if (outcome === 'aborted') this.#fail('aborted transaction read', what);
     if (transaction.isFenced) this.#failFenced(transaction);
     if (!this.#cluster.replication.isReplicated(topic, partition, offset)) {
-      this.#fail('served before commit', `${what} is not on min.insync.replicas replicas`);
+      this.#fail('served before commit', `${what} is not fully replicated`);
     }
     const last = shown.last.get(life.place);
     if (last !== undefined && last.life === life && last.number > number) {
@@ -156,7 +158,7 @@ export class TransactionHistory {
     shown.last.set(life.place, transaction);
     const source = sourceOf(value);
     if (source === undefined) return;
-    if (shown.sources.has(source)) this.#fail('copied twice', `${what}: its source was copied before`);
+    if (shown.sources.has(source)) this.#fail('copied twice', `${what}: its source record was already copied`);
     shown.sources.add(source);
   }
 
@@ -176,8 +178,8 @@ export class TransactionHistory {
 
   #failFenced({ name, life }: Transaction): never {
     const successor = this.#lives.get(life.place)?.findLast(({ establishedAt }) => establishedAt !== undefined);
-    const detail = `${name} is committed, with records written after process ${successor?.life} had the id`;
-    return this.#fail('a zombie committed', detail);
+    const detail = `${name} committed records written after process ${successor?.life} took over the transactional ID`;
+    return this.#fail('zombie producer committed', detail);
   }
 
   #fail(invariant: string, message: string): never {
@@ -185,7 +187,7 @@ export class TransactionHistory {
   }
 }
 
-/** It has asked for the id when the other one had it, and was given it. */
+/** Returns true if `one` started after `other` had obtained the transactional ID, and then obtained the ID itself. */
 function isSuccessor(one: WriterLife, other: WriterLife): boolean {
   return one.establishedAt !== undefined && one.startedAt > (other.establishedAt ?? Infinity);
 }

@@ -1,17 +1,17 @@
-/** One transaction, as the application that makes it sees it, and the process that it is made in. */
+/** The oracle's record of a transaction and of the process that runs it. */
 import type { Millis } from '@tidelog/core';
 
-/** `ending`: the application has let it go, and was not told what became of it. */
+/** A transaction's state as its application knows it. `ending` means that it requested a commit and has no result. */
 export type Outcome = 'open' | 'ending' | 'committed' | 'aborted';
 
-/** A process that writes under a transactional id, which is called like its place. */
+/** One incarnation of a process that uses a transactional ID. */
 export interface WriterLife {
   readonly place: string;
   readonly life: number;
   readonly startedAt: Millis;
-  /** When it was first heard that the coordinator had given it the transactional id. */
+  /** The time by which the process had certainly obtained the transactional ID, or undefined if it may not have. */
   establishedAt: Millis | undefined;
-  /** Its last commit that was acknowledged. */
+  /** The time of the last acknowledged commit. */
   committedAt: Millis;
   readonly process: { readonly diedAt: Millis; readonly lostInitAt?: Millis | undefined };
 }
@@ -20,10 +20,10 @@ export class Transaction {
   readonly name: string;
   readonly life: WriterLife;
   readonly number: number;
-  /** What it writes, with the partition. */
+  /** The partition of each record in the transaction, by record value. */
   readonly records = new Map<string, string>();
   outcome: Outcome = 'open';
-  /** Something was written in it after the id had been given to another process for certain. */
+  /** True if a record was written after another process had certainly taken over the transactional ID. */
   isFenced = false;
 
   constructor(life: WriterLife, number: number) {
@@ -32,18 +32,21 @@ export class Transaction {
     this.name = `${life.place}.${life.life}.${number}`;
   }
 
-  /** The name of its next record: `writer.life.transaction/record`, and what it stands for. */
+  /**
+   * Returns the value of the next record: `writer.incarnation.transaction/record`, followed by `=text` if there is
+   * text.
+   */
   nameNext(text = ''): string {
     return `${this.name}/${this.records.size}${text === '' ? '' : `=${text}`}`;
   }
 }
 
-/** Of the transaction in which a record was written. */
+/** Returns the name of the transaction that wrote a record. */
 export function transactionOf(value: string): string {
   return value.slice(0, value.indexOf('/'));
 }
 
-/** What a copier has copied; undefined for its other records, and for those of writers. */
+/** Returns the value of the source record if this record is a copy, and otherwise undefined. */
 export function sourceOf(value: string): string | undefined {
   const at = value.indexOf('=');
   return at < 0 ? undefined : value.slice(at + 1);
