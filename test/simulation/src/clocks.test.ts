@@ -1,14 +1,14 @@
 /** Tests a running cluster in which the wall clocks of some or all nodes jump. */
 import { SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
-import { pickSettings, withoutAdditions } from './cluster/settings.ts';
+import { pickSettings, withoutOptionalFeatures } from './cluster/settings.ts';
 import { SimCluster, type LogLine } from './cluster/sim-cluster.ts';
 
 const weekMs = 7 * 86_400_000;
 
 test('a wall clock jump is confirmed only after the clocks of all three nodes have jumped', async () => {
   const random = new SeededRandom(1);
-  const picked = { ...pickSettings(random), ...withoutAdditions };
+  const picked = { ...pickSettings(random), ...withoutOptionalFeatures };
   const overrides = { ...picked.overrides, 'log.retention.check.interval.ms': '1000' };
   const confirmed = new Set<number>();
   const onLine = ({ node, message }: LogLine): void => {

@@ -6,12 +6,12 @@ import { ErrorCode } from '@tidelog/protocol';
 import type { ClusterSettings } from './cluster/settings.ts';
 import type { SimCluster } from './cluster/sim-cluster.ts';
 import {
-  electionAfterCut,
+  electionAfterTruncation,
   fullDiskOfNewLeader,
-  powerLossAfterCut,
-  raiseUnknownToLeader,
+  powerLossAfterTruncation,
+  minIsrIncreaseUnknownToLeader,
   shortenedSegment,
-  syncErrorAtCut,
+  syncErrorDuringTruncation,
 } from './faults/failover-faults.ts';
 import { onceSeen, redefine, together, wrap, type Mutation } from './mutating.ts';
 
@@ -36,7 +36,7 @@ function staged({ overrides, ...own }: Partial<ClusterSettings> = {}): Mutation[
 const producersReadLate: Mutation = {
   name: 'a truncated log accepts batches while it reloads its producer state',
   breaks: ['duplicate'],
-  faults: [electionAfterCut],
+  faults: [electionAfterTruncation],
   settings: staged(),
   apply: () => {
     const emptied = new WeakSet<Producers>();
@@ -55,10 +55,10 @@ const producersReadLate: Mutation = {
   },
 };
 
-const answerMakesIsr: Mutation = {
+const earlyIsrShrink: Mutation = {
   name: 'an AlterPartition response shrinks the ISR before the leader reads an increased min.insync.replicas',
   breaks: ['leader completeness'],
-  faults: [raiseUnknownToLeader],
+  faults: [minIsrIncreaseUnknownToLeader],
   settings: staged({ minInsyncReplicas: 1, overrides: { 'replica.lag.time.max.ms': '1500' } }),
   apply: (cluster) =>
     wrapStep(cluster, (original) => {
@@ -94,7 +94,7 @@ const epochBeyondEnd: Mutation = {
 const staleEpochs: Mutation = {
   name: 'a truncated leader epoch reappears after a power loss',
   breaks: ['epoch checkpoint differs from batches'],
-  faults: [powerLossAfterCut],
+  faults: [powerLossAfterTruncation],
   settings: staged(),
   apply: () =>
     wrapRecovery(async ({ epochs, epochFile }, recover) => {
@@ -124,11 +124,11 @@ const shortLogOpened: Mutation = {
     ),
 };
 
-const cutWithoutCheckpoint: Mutation = {
+const truncationWithoutCheckpoint: Mutation = {
   name: 'a log is truncated although its lowered recovery point could not be written',
   // The truncated records reappear under the leader epochs of the records that replaced them.
   breaks: ['epoch checkpoint differs from batches', 'replicas differ'],
-  faults: [syncErrorAtCut],
+  faults: [syncErrorDuringTruncation],
   settings: staged(),
   apply: () =>
     together(
@@ -177,9 +177,9 @@ function wrapRecovery(around: (state: LogState, recover: Recover) => Promise<num
 
 export const failoverMutations: readonly Mutation[] = [
   producersReadLate,
-  answerMakesIsr,
+  earlyIsrShrink,
   epochBeyondEnd,
   staleEpochs,
   shortLogOpened,
-  cutWithoutCheckpoint,
+  truncationWithoutCheckpoint,
 ];

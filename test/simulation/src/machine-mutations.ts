@@ -6,7 +6,7 @@ import { faultsNamed, redefine, together, wrap, type Mutation } from './mutating
 
 const settings: Mutation['settings'] = (picked) => ({ ...picked, brokers: 3, machineFaults: true });
 
-const dateBelieved: Mutation = {
+const clockJumpTrusted: Mutation = {
   name: 'retention trusts a wall clock that has jumped by days',
   breaks: ['leader completeness', 'acknowledged record lost', 'committed record lost', 'served before commit'],
   faults: faultsNamed('wrong date'),
@@ -16,7 +16,7 @@ const dateBelieved: Mutation = {
 
 const cleanStopTrusted: Mutation = {
   name: 'segments are served without CRC checks after a clean shutdown',
-  shownBy: 2,
+  firstDetectingSeed: 2,
   // The liveness check fails if the corruption is never detected.
   breaks: ['corrupt record served', 'liveness'],
   faults: faultsNamed('corruption at rest'),
@@ -58,4 +58,4 @@ const foundByName: Mutation = {
     }),
 };
 
-export const machineMutations: readonly Mutation[] = [syncAwaited, dateBelieved, cleanStopTrusted, foundByName];
+export const machineMutations: readonly Mutation[] = [syncAwaited, clockJumpTrusted, cleanStopTrusted, foundByName];

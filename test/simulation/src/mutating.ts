@@ -10,11 +10,11 @@ export interface Mutation {
   /** The invariants that the mutation is expected to violate. Other violations do not count as detecting it. */
   readonly breaks: readonly string[];
   /** The first seed that currently detects the mutation. Defaults to 1. */
-  readonly shownBy?: number;
+  readonly firstDetectingSeed?: number;
   /**
    * True if it is too slow for `npm test`. Run it with `npm run simulate -- --mutation 'its name' --seeds 25 --once`.
    */
-  readonly byHand?: boolean;
+  readonly manualOnly?: boolean;
   /** The faults that expose the bug. */
   readonly faults: readonly Fault[];
   readonly settings: (settings: ClusterSettings) => ClusterSettings;
@@ -70,12 +70,12 @@ export function onceSeen<T>(
   mutate: (found: T) => () => void,
 ): () => void {
   let undo = (): void => undefined;
-  const look = (): void => {
+  const poll = (): void => {
     const replicas = cluster.upNodes.flatMap(({ node }) => [...(node?.broker?.broker.replicas.all() ?? [])]);
     const found = replicas.map(find).find((one) => one !== undefined);
-    if (found === undefined) cluster.scheduler.after(10, undefined, 'mutation', look);
+    if (found === undefined) cluster.scheduler.after(10, undefined, 'mutation', poll);
     else undo = mutate(found);
   };
-  look();
+  poll();
   return () => undo();
 }

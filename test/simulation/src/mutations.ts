@@ -44,13 +44,13 @@ const followerIgnored: Mutation = {
   breaks: ['committed before replicated'],
   faults: faultsNamed('slow and lossy link', 'slow disk'),
   settings: (settings) => ({ ...settings, brokers: 3 }),
-  apply: (cluster) => onceSeen(cluster, (replica) => replica.core.leader, takeOneForAnother),
+  apply: (cluster) => onceSeen(cluster, (replica) => replica.core.leader, countFetchForAll),
 };
 
 type Leadership = NonNullable<Replica['core']['leader']>;
 
 /** Makes the leader count one follower's fetch offset for all followers. */
-function takeOneForAnother(leader: Leadership): () => void {
+function countFetchForAll(leader: Leadership): () => void {
   const prototype = Object.getPrototypeOf(leader) as Pick<Leadership, 'onFetched'>;
   const original = prototype.onFetched;
   prototype.onFetched = function onFetched(this: Leadership, fetch, now, out): void {
@@ -67,7 +67,7 @@ function takeOneForAnother(leader: Leadership): () => void {
 /** Brokers always report a clean shutdown, so a replica that lost records stays in the ISR or ELR (KIP-966). */
 const everyStopClean: Mutation = {
   name: 'every shutdown is reported as clean',
-  shownBy: 8,
+  firstDetectingSeed: 8,
   breaks: ['committed before replicated', ...losses],
   faults: faultsNamed('last replica standing', 'data loss on the only ISR member', 'power loss', 'replaced disk'),
   settings: (settings) => ({ ...settings, brokers: 3, flushBeforeAck: false, lossesByPartition: true }),
@@ -134,11 +134,11 @@ const truncationByHighWatermark: Mutation = {
   breaks: losses,
   faults: faultsNamed('kill', 'isolation', 'preferred election', 'pause', 'kill of a new leader'),
   settings: (settings) => ({ ...settings, brokers: 3 }),
-  apply: (cluster) => onceSeen(cluster, (replica) => replica, cutAtHighWatermark),
+  apply: (cluster) => onceSeen(cluster, (replica) => replica, truncateToHighWatermark),
 };
 
 /** Patches the `Replica` class, which affects all replicas. */
-function cutAtHighWatermark(replica: Replica): () => void {
+function truncateToHighWatermark(replica: Replica): () => void {
   const prototype = Object.getPrototypeOf(replica) as Pick<Replica, 'assign'>;
   const original = prototype.assign;
   prototype.assign = function assign(this: Replica, assignment, settings): void {

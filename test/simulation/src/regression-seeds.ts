@@ -1,5 +1,5 @@
 /** Seeds that exposed a bug in the past. `npm test` replays them. */
-import { withoutAdditions, type ClusterSettings } from './cluster/settings.ts';
+import { withoutOptionalFeatures, type ClusterSettings } from './cluster/settings.ts';
 import seeds from './seeds.json' with { type: 'json' };
 
 export interface RegressionSeed {
@@ -15,5 +15,5 @@ export const regressionSeeds: readonly RegressionSeed[] = seeds;
 
 /** Returns the setting overrides that disable the optional features which the seed does not list. */
 export function settingsOf({ with: kept = [] }: RegressionSeed): Partial<ClusterSettings> {
-  return Object.fromEntries(Object.entries(withoutAdditions).filter(([name]) => !kept.includes(name)));
+  return Object.fromEntries(Object.entries(withoutOptionalFeatures).filter(([name]) => !kept.includes(name)));
 }

@@ -5,9 +5,9 @@
  *   compare all logs with what the clients observed
  */
 import { SeededRandom } from '@tidelog/core';
-import { pickSettings, withoutAdditions, type ClusterSettings } from './cluster/settings.ts';
+import { pickSettings, withoutOptionalFeatures, type ClusterSettings } from './cluster/settings.ts';
 import { SimCluster, type LogLine } from './cluster/sim-cluster.ts';
-import { votersAreWhole } from './cluster/voters.ts';
+import { allControllersAreVoters } from './cluster/voters.ts';
 import type { Fault } from './faults/fault.ts';
 import { inSyncEverywhere } from './faults/loss-budget.ts';
 import { connectionFaults } from './faults/connection-faults.ts';
@@ -55,7 +55,7 @@ export interface RunResult {
   readonly settings: ClusterSettings;
 }
 
-const lookEveryMs = 50;
+const pollIntervalMs = 50;
 const startWithinMs = 60_000;
 const progressWithinMs = 120_000;
 const restWithinMs = 120_000;
@@ -67,7 +67,7 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   const random = new SeededRandom(options.seed);
   const picked = { ...pickSettings(random.fork()), ...options.settings };
   // A mutation chooses the optional features that it needs.
-  const settings = options.mutation?.settings({ ...picked, ...withoutAdditions }) ?? picked;
+  const settings = options.mutation?.settings({ ...picked, ...withoutOptionalFeatures }) ?? picked;
   const cluster = new SimCluster({ random: random.fork(), settings, onLine: options.onLine ?? (() => undefined) });
   const workload = new Workload(cluster, random.fork());
   const { admin } = workload;
@@ -76,9 +76,9 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   const faultMs = options.faultMs ?? 60_000 + random.below(120_000);
   const groups = new GroupWorkload(cluster, random.fork());
   const addNemesis = (isOn: boolean, family: readonly Fault[]): void => {
-    const dice = random.fork();
-    const more = isOn && faults === undefined ? chooseSome(dice, family) : [];
-    nemeses.push(new Nemesis({ cluster, random: dice, admin, faults: more }));
+    const draw = random.fork();
+    const more = isOn && faults === undefined ? chooseSome(draw, family) : [];
+    nemeses.push(new Nemesis({ cluster, random: draw, admin, faults: more }));
   };
   addNemesis(settings.connectionFaults, connectionFaults);
   const transactions = new TransactionWorkload(cluster, random.fork());
@@ -131,10 +131,10 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   };
   cluster.onStart = (node) => watch.onStart(node);
   repeat(cluster, () => {
-    watch.look();
-    voters.look();
-    cluster.replication.look();
-    cluster.views.look();
+    watch.poll();
+    voters.poll();
+    cluster.replication.poll();
+    cluster.views.poll();
   });
   for (const node of cluster.nodes) node.start();
   await must(cluster, 'the cluster starts and creates the topics', workload.createTopics(), startWithinMs);
@@ -155,28 +155,28 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   });
   await must(cluster, 'every producer gets an acknowledgment', workload.progress(), progressWithinMs);
   await must(cluster, 'every writer commits transactions', transactions.progress(), progressWithinMs);
-  await must(cluster, 'every partition has one owner in every group', () => groups.allShared(), progressWithinMs);
+  await must(cluster, 'every partition has one owner in every group', () => groups.allAssigned(), progressWithinMs);
   for (const clients of [workload, groups, transactions]) clients.stopProducing();
   const allAcknowledged = (): boolean => workload.allAcknowledged() && groups.allAcknowledged();
   await must(cluster, 'every record sent is acknowledged', allAcknowledged, restWithinMs);
-  await must(cluster, 'corrupt replicas are rebuilt', () => cluster.rot === undefined, restWithinMs);
+  await must(cluster, 'corrupt replicas are rebuilt', () => cluster.corruption === undefined, restWithinMs);
   // A node that was still stopping at the end of the safety phase may be corrupted later.
-  const isWhole = (): boolean => inSyncEverywhere(cluster) && cluster.rot === undefined;
-  await must(cluster, 'every replica is in sync', isWhole, restWithinMs);
-  await must(cluster, 'every controller is a voter', () => votersAreWhole(cluster), restWithinMs);
+  const isRecovered = (): boolean => inSyncEverywhere(cluster) && cluster.corruption === undefined;
+  await must(cluster, 'every replica is in sync', isRecovered, restWithinMs);
+  await must(cluster, 'every controller is a voter', () => allControllersAreVoters(cluster), restWithinMs);
   await must(cluster, 'the consumers reach the end of the log', () => workload.allRead(), restWithinMs);
   await must(cluster, 'every record is delivered to every group', () => groups.allDelivered(), restWithinMs);
   if (transactions.isPresent) await cluster.runUntil(() => false, lostFetchMs);
   await must(
     cluster,
     'all transactional records are read, copied and processed',
-    () => transactions.allAtRest(),
+    () => transactions.allQuiescent(),
     restWithinMs,
   );
-  await must(cluster, 'every group becomes stable', () => groups.allAtRest(), restWithinMs);
+  await must(cluster, 'every group becomes stable', () => groups.allQuiescent(), restWithinMs);
   // This wait also lets the followers learn the final high watermark.
-  const isUpset = await cluster.runUntil(() => !groups.allOwned(), 2000);
-  if (isUpset) throw new Violation('stable group rebalanced', groups.describe());
+  const rebalanced = await cluster.runUntil(() => !groups.allOwned(), 2000);
+  if (rebalanced) throw new Violation('stable group rebalanced', groups.describe());
   if (cluster.violation !== undefined) return;
   await workload.check();
   await checkLogs(cluster, new Map([...workload.histories, ...groups.histories]));
@@ -192,7 +192,7 @@ async function must(cluster: SimCluster, what: string, condition: () => boolean,
 }
 
 function repeat(cluster: SimCluster, run: () => void): void {
-  cluster.scheduler.after(lookEveryMs, undefined, 'poll', () => {
+  cluster.scheduler.after(pollIntervalMs, undefined, 'poll', () => {
     run();
     repeat(cluster, run);
   });

@@ -1,6 +1,6 @@
 /** Tests determinism, replays the regression seeds and checks that the oracle detects each mutation. */
 import { expect, test } from 'vitest';
-import { withoutWiderWorld } from './cluster/settings.ts';
+import { withoutExtendedFeatures } from './cluster/settings.ts';
 import type { Mutation } from './mutating.ts';
 import { mutations } from './mutations.ts';
 import { regressionSeeds, settingsOf } from './regression-seeds.ts';
@@ -11,10 +11,10 @@ const faultMs = 12_000;
 const mutatedMs = 60_000;
 
 test.each([1, 2])('seed %i passes and produces the same trace twice', { timeout: 600_000 }, async (seed) => {
-  const first = await runSeed({ seed, faultMs, settings: withoutWiderWorld });
+  const first = await runSeed({ seed, faultMs, settings: withoutExtendedFeatures });
   expect(first.violation, first.state).toBeUndefined();
   expect(first.acknowledged).toBeGreaterThan(20);
-  const second = await runSeed({ seed, faultMs, settings: withoutWiderWorld });
+  const second = await runSeed({ seed, faultMs, settings: withoutExtendedFeatures });
   expect(second.traceHash).toBe(first.traceHash);
 });
 
@@ -25,7 +25,7 @@ test.each(regressionSeeds)('regression seed $seed passes: $found', async (regres
   expect(violation, state).toBeUndefined();
 });
 
-const quick = mutations.filter(({ byHand }) => byHand !== true);
+const quick = mutations.filter(({ manualOnly }) => manualOnly !== true);
 
 test.each(quick)('detects the mutation: $name', { timeout: 600_000 }, async (mutation) => {
   const { seed, virtualMs } = await firstFound(mutation);
@@ -45,9 +45,9 @@ interface Found {
  * would not be found by random seeds either. Seeds that violate another invariant first are skipped.
  */
 async function firstFound(mutation: Mutation): Promise<Found> {
-  const { shownBy = 1 } = mutation;
+  const { firstDetectingSeed = 1 } = mutation;
   const others = new Set<string>();
-  for (let seed = shownBy; seed < shownBy + 25; seed++) {
+  for (let seed = firstDetectingSeed; seed < firstDetectingSeed + 25; seed++) {
     const { violation, virtualMs } = await runSeed({ seed, mutation, faultMs: mutatedMs });
     if (violation === undefined) continue;
     if (!(violation instanceof Violation)) throw violation;

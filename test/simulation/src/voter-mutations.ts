@@ -50,7 +50,7 @@ function latestOf(history: Histories): Histories['latest'] {
   return Reflect.get(Object.getPrototypeOf(history) as Histories, 'latest', history);
 }
 
-/** Counts the removed leader's log in place of the log of the slowest voter. */
+/** Counts the removed leader's progress instead of that of the slowest voter. */
 const removedLeaderCounts = voterMutation({
   name: 'a removed leader counts itself toward the majority',
   breaks: ['committed by a majority'],

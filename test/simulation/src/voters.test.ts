@@ -1,6 +1,6 @@
 /** Runs dynamic quorums with voter changes. The voter mutations show that these invariants can fail. */
 import { expect, test } from 'vitest';
-import { withoutWiderWorld, type QuorumKind } from './cluster/settings.ts';
+import { withoutExtendedFeatures, type QuorumKind } from './cluster/settings.ts';
 import { voterFaults } from './faults/voter-faults.ts';
 import { runSeed } from './run-seed.ts';
 
@@ -11,7 +11,7 @@ test.each(kinds)('a quorum (%s) violates no invariant while its voters change', 
     seed: 101,
     faultMs: 35_000,
     faults: voterFaults,
-    settings: { ...withoutWiderWorld, quorum, groups: [] },
+    settings: { ...withoutExtendedFeatures, quorum, groups: [] },
   };
   const first = await runSeed(options);
   expect(first.violation, first.state).toBeUndefined();

@@ -5,11 +5,11 @@ import type { ClusterSettings } from './settings.ts';
 import type { SimNode } from './sim-node.ts';
 
 /** A bit flip in a replica's files that has not been repaired yet. Fetches may encounter it. */
-export interface Rot {
+export interface Corruption {
   readonly node: SimNode;
   readonly directory: string;
   /** Returns true once the broker has repaired the replica by itself. Undefined if the operator repairs it. */
-  readonly isMended?: () => boolean;
+  readonly isRepaired?: () => boolean;
 }
 
 export interface ClusterState {
@@ -18,7 +18,7 @@ export interface ClusterState {
   readonly nodes: readonly SimNode[];
   readonly upNodes: readonly SimNode[];
   readonly deletedRecords: DeletedRecords;
-  readonly rot: Rot | undefined;
+  readonly corruption: Corruption | undefined;
   /** Reports an invariant violation. The first violation ends the run. */
   fail(error: unknown): void;
 }

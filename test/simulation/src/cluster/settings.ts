@@ -55,7 +55,7 @@ export interface ClusterSettings {
   readonly racks: number;
   readonly transactions: TransactionKind;
   /** True if the transactional IDs start with producer epochs close to the maximum, so that the epochs overflow. */
-  readonly wornIds: boolean;
+  readonly epochOverflow: boolean;
   /** True if the controller reassigns the replicas of a broker that stays down. Requires a spare broker. */
   readonly replacesLost: boolean;
   /** Enables reassignments of transactional topics and of __transaction_state. */
@@ -66,25 +66,25 @@ export interface ClusterSettings {
 export const bulkSegmentBytes = 150_000;
 
 /** The most common replication settings. The internal topics always use them. */
-export const usualReplication = { replicationFactor: 3, minInsyncReplicas: 2 } as const;
+export const defaultReplication = { replicationFactor: 3, minInsyncReplicas: 2 } as const;
 
 export function minInsyncReplicasOf(topic: string, settings: ClusterSettings): number {
-  return (topic.startsWith('__') ? usualReplication : settings).minInsyncReplicas;
+  return (topic.startsWith('__') ? defaultReplication : settings).minInsyncReplicas;
 }
 
 /** Settings that disable machine faults, operator actions, retention and the heavier workloads. */
-export const withoutWiderWorld = {
+export const withoutExtendedFeatures = {
   machineFaults: false,
   operatorFaults: false,
   transactionMoves: false,
   churn: false,
   bulk: false,
   retentionBytes: -1,
-  ...usualReplication,
+  ...defaultReplication,
 } as const;
 
 /** Settings that disable every optional feature. Regression seeds and mutations start from these. */
-export const withoutAdditions = {
+export const withoutOptionalFeatures = {
   groups: [],
   quorum: 'static',
   dataVolumes: 1,
@@ -92,9 +92,9 @@ export const withoutAdditions = {
   connectionFaults: false,
   racks: 0,
   transactions: 'none',
-  wornIds: false,
+  epochOverflow: false,
   replacesLost: false,
-  ...withoutWiderWorld,
+  ...withoutExtendedFeatures,
 } satisfies Partial<ClusterSettings>;
 
 /** The topic that the non-transactional producers write to and that the consumers read from the beginning. */
@@ -133,12 +133,12 @@ export function pickSettings(random: SeededRandom): ClusterSettings {
     connectionFaults: random.next() < 0.6,
     racks: oneOf(0, 0, 2, 3),
     transactions: pickTransactions(random),
-    wornIds: random.next() < 0.4,
+    epochOverflow: random.next() < 0.4,
     machineFaults: random.next() < 0.6,
     operatorFaults: random.next() < 0.5,
     churn: random.next() < 0.4,
     bulk: random.next() < 0.2,
-    ...(random.next() < 0.7 ? usualReplication : pickReplication(random, brokers)),
+    ...(random.next() < 0.7 ? defaultReplication : pickReplication(random, brokers)),
     retentionBytes: random.next() < 0.7 ? -1 : oneOf(10_000, 50_000, 200_000),
     replacesLost: random.next() < 0.5,
     transactionMoves: random.next() < 0.6,
@@ -195,7 +195,7 @@ function quorumProperties({ quorum }: ClusterSettings): Readonly<Record<string, 
 }
 
 /** Returns the initial voters that each node of a new cluster is formatted with, as by `tidelog storage format`. */
-export function firstVotersOf(
+export function initialVotersOf(
   { quorum }: ClusterSettings,
   random: SeededRandom,
 ): (nodeId: number) => InitialVoters | undefined {

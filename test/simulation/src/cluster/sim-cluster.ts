@@ -11,9 +11,9 @@ import { PartitionViews } from '../oracle/partition-views.ts';
 import { ReplicationWatch } from '../oracle/replication-watch.ts';
 import { Scheduler, type Owner } from '../scheduler.ts';
 import { Violation } from '../violation.ts';
-import { Fabric } from '../world/sim-network.ts';
-import type { Rot } from './cluster-state.ts';
-import { firstVotersOf, mountPointsOf, propertiesOf, type ClusterSettings } from './settings.ts';
+import { SimNetwork } from '../world/sim-network.ts';
+import type { Corruption } from './cluster-state.ts';
+import { initialVotersOf, mountPointsOf, propertiesOf, type ClusterSettings } from './settings.ts';
 import { SimNode, type NodeHost } from './sim-node.ts';
 
 export interface LogLine {
@@ -33,12 +33,12 @@ export interface SimClusterOptions {
 
 const clusterId = 'c2ltdWxhdGlvbi1jbHVzdA';
 /** The range of clock drift rates. Good oscillators drift by parts per million, bad ones by parts per thousand. */
-const worstDrift = 0.002;
+const driftRange = 0.002;
 
 export class SimCluster {
   readonly scheduler = new Scheduler();
   readonly settings: ClusterSettings;
-  readonly fabric: Fabric;
+  readonly network: SimNetwork;
   readonly nodes: readonly SimNode[];
   readonly replication: ReplicationWatch = new ReplicationWatch(this);
   readonly views: PartitionViews = new PartitionViews(this);
@@ -50,18 +50,18 @@ export class SimCluster {
   /** A description of all nodes at the time of the violation. */
   violationState = '';
   readonly #onLine: (line: LogLine) => void;
-  #rot: Rot | undefined;
+  #corruption: Corruption | undefined;
   #violation: Error | undefined;
 
   constructor({ random, settings, onLine }: SimClusterOptions) {
     this.settings = settings;
     this.#onLine = onLine;
     this.budget = new LossBudget(this);
-    this.fabric = new Fabric(this.scheduler, random.fork());
+    this.network = new SimNetwork(this.scheduler, random.fork());
     this.scheduler.onError = (error, owner) => this.fail(error, owner);
     const host: NodeHost = {
       scheduler: this.scheduler,
-      fabric: this.fabric,
+      network: this.network,
       clusterId,
       log: (line) => this.#line(line),
       onFatal: (node, error) => this.#onFatal(node, error),
@@ -76,7 +76,7 @@ export class SimCluster {
         this.budget.onEnd(node);
       },
     };
-    const initialVoters = firstVotersOf(settings, random);
+    const initialVoters = initialVotersOf(settings, random);
     this.nodes = Array.from({ length: settings.brokers }, (_, i) => {
       return new SimNode({
         id: i + 1,
@@ -84,7 +84,7 @@ export class SimCluster {
         initialVoters: initialVoters(i + 1),
         mountPoints: mountPointsOf(settings),
         random: random.fork(),
-        wall: { offsetMs: (random.next() - 0.5) * 2000, drift: 1 + (random.next() - 0.5) * worstDrift, lookMs: 0 },
+        wall: { offsetMs: (random.next() - 0.5) * 2000, drift: 1 + (random.next() - 0.5) * driftRange, clockReadMs: 0 },
         host,
       });
     });
@@ -95,13 +95,13 @@ export class SimCluster {
     return this.#violation;
   }
 
-  get rot(): Rot | undefined {
-    if (this.#rot?.isMended?.() === true) this.#rot = undefined;
-    return this.#rot;
+  get corruption(): Corruption | undefined {
+    if (this.#corruption?.isRepaired?.() === true) this.#corruption = undefined;
+    return this.#corruption;
   }
 
-  set rot(rot: Rot | undefined) {
-    this.#rot = rot;
+  set corruption(corruption: Corruption | undefined) {
+    this.#corruption = corruption;
   }
 
   get upNodes(): SimNode[] {
@@ -142,7 +142,7 @@ export class SimCluster {
 
   #onFatal(node: SimNode, error: Error): void {
     this.note(`node ${node.id} exits with a fatal error: ${error.message}`);
-    if (node.excuses > 0 || (node.state === 'starting' && node.hasFullVolume)) return;
+    if (node.activeDiskFaults > 0 || (node.state === 'starting' && node.hasFullVolume)) return;
     this.fail(new Violation('healthy node crashed', `node ${node.id}: ${error.stack ?? error.message}`));
   }
 
@@ -150,7 +150,7 @@ export class SimCluster {
     this.#onLine({ ...line, time: this.scheduler.now });
     if (line.message === shardFailureMessage) this.#onBrokenShard(line);
     const { log, reason, logStartOffset } = line.fields;
-    if (reason === 'retention.bytes') this.deletedRecords.onAsked(String(log), Number(logStartOffset));
+    if (reason === 'retention.bytes') this.deletedRecords.allowBelow(String(log), Number(logStartOffset));
     if (reason === 'retention.ms') this.deletedRecords.onAged(String(log), Number(logStartOffset));
   }
 
@@ -160,7 +160,8 @@ export class SimCluster {
    */
   #onBrokenShard({ node: id, fields }: Omit<LogLine, 'time'>): void {
     const node = this.nodes.find((each) => each.id === id);
-    const hasExcuse = node === undefined || node.excuses > 0 || node.hasFullVolume || this.rot?.node === node;
-    if (!hasExcuse) this.fail(new Violation('coordinator shard failed', `node ${id}: ${JSON.stringify(fields)}`));
+    const hasDiskFault =
+      node === undefined || node.activeDiskFaults > 0 || node.hasFullVolume || this.corruption?.node === node;
+    if (!hasDiskFault) this.fail(new Violation('coordinator shard failed', `node ${id}: ${JSON.stringify(fields)}`));
   }
 }

@@ -19,7 +19,7 @@ import {
 } from '@tidelog/server';
 import { createOwner, type Owner, type Scheduler } from '../scheduler.ts';
 import { Volume } from '../world/sim-disk.ts';
-import type { Fabric } from '../world/sim-network.ts';
+import type { SimNetwork } from '../world/sim-network.ts';
 import { epochMs, type WallClock } from '../world/sim-timers.ts';
 import { createSimWorld } from '../world/sim-world.ts';
 import { controllers, metadataVolume } from './settings.ts';
@@ -28,7 +28,7 @@ export type NodeState = 'down' | 'starting' | 'up' | 'stopping';
 
 export interface NodeHost {
   readonly scheduler: Scheduler;
-  readonly fabric: Fabric;
+  readonly network: SimNetwork;
   readonly clusterId: string;
   log(line: { readonly node: number; readonly level: string; readonly message: string; fields: LogFields }): void;
   /** Called when the process exits with a fatal error. */
@@ -59,10 +59,10 @@ export class SimNode {
   readonly wall: WallClock;
   readonly volumes: readonly Volume[];
   /** The number of times that the process has been started. */
-  life = 0;
+  incarnation = 0;
   state: NodeState = 'down';
   /** The number of active disk faults that may legitimately crash the process or prevent it from starting. */
-  excuses = 0;
+  activeDiskFaults = 0;
   /** True if the supervisor restarts the process after it exits. */
   supervised = true;
   /** True if the process started with a full disk. Logs that it could not open stay offline until the next restart. */
@@ -151,13 +151,13 @@ export class SimNode {
     host.onStart(this);
     const owner = createOwner(this.id);
     this.#owner = owner;
-    this.life++;
+    this.incarnation++;
     this.startedFull = this.hasFullVolume;
     this.state = 'starting';
-    host.fabric.setPower(this.hostName, true);
+    host.network.setPower(this.hostName, true);
     const world = createSimWorld({
       scheduler: host.scheduler,
-      fabric: host.fabric,
+      network: host.network,
       host: this.hostName,
       owner,
       wall: this.wall,
@@ -175,7 +175,7 @@ export class SimNode {
   async #run(world: World, owner: Owner): Promise<TidelogNode> {
     const { host, texts, initialVoters } = this.#options;
     const { clusterId } = host;
-    if (this.life === 1 && initialVoters !== undefined) {
+    if (this.incarnation === 1 && initialVoters !== undefined) {
       await formatNode({ world, config: nodeConfigOf(texts), clusterId, initialVoters });
     }
     return await TidelogNode.start({
@@ -217,7 +217,7 @@ export class SimNode {
   /** Simulates a power loss. Each unsynced sector survives with the given probability. */
   losePower(keepProbability: number): void {
     this.#end(false);
-    this.#options.host.fabric.setPower(this.hostName, false);
+    this.#options.host.network.setPower(this.hostName, false);
     for (const volume of this.volumes) volume.losePower(this.#random.fork(), keepProbability);
   }
 
@@ -238,7 +238,7 @@ export class SimNode {
     if (owner === undefined) return;
     owner.dead = true;
     owner.parked.length = 0;
-    this.#options.host.fabric.abandon(owner, announced);
+    this.#options.host.network.abandon(owner, announced);
   }
 
   #onStarted(owner: Owner, node: TidelogNode): void {

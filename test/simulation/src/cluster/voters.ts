@@ -13,7 +13,7 @@ export function voterName({ id, directoryId }: VoterKey): string {
 }
 
 /** Returns true if every running node's voter set is exactly the controllers with their current directory IDs. */
-export function votersAreWhole({ nodes, settings }: ClusterState): boolean {
+export function allControllersAreVoters({ nodes, settings }: ClusterState): boolean {
   if (settings.quorum === 'static') return true;
   const wanted = nodes
     .filter(({ isVoter }) => isVoter)

@@ -3,20 +3,20 @@
  * within a connection, but a server can still see duplicate and late requests: the sender abandons a connection with
  * bytes in flight and retries on a new one, and the old request arrives after the retry.
  */
-import { cutForAWhile } from './network-faults.ts';
+import { partitionTemporarily } from './network-faults.ts';
 import { duration, pick, type Fault, type FaultContext } from './fault.ts';
 import { healthyLink } from '../world/sim-link.ts';
 import type { Process } from '../world/sim-network.ts';
 import type { SimSocket } from '../world/sim-socket.ts';
 
 const longestHoldMs = 15_000;
-const longestPatienceMs = 500;
+const maxAbandonDelayMs = 500;
 const longestDelayMs = 2000;
-const longestTroubleMs = 20_000;
+const maxFaultMs = 20_000;
 
 function clients({ cluster }: FaultContext): Process[] {
   const machines = new Set(cluster.nodes.map(({ hostName }) => hostName));
-  return cluster.fabric.processes().filter(({ host }) => !machines.has(host));
+  return cluster.network.processes().filter(({ host }) => !machines.has(host));
 }
 
 /** Picks a random process. Brokers and clients are equally likely. */
@@ -28,63 +28,63 @@ function anyProcess(context: FaultContext): Process | undefined {
 }
 
 /** Delays the data on some of a process's connections. The process abandons some of them and retries on new ones. */
-const stranding: Fault = {
+const delayedRequests: Fault = {
   name: 'delayed requests',
   inject(context) {
     const { cluster, random, later, note } = context;
-    const { fabric } = cluster;
+    const { network } = cluster;
     const process = anyProcess(context);
     if (process === undefined) return false;
     const share = random.next();
-    const sockets = fabric.socketsOf(process.owner).filter(() => random.next() < share);
+    const sockets = network.socketsOf(process.owner).filter(() => random.next() < share);
     // Hold the connections long enough that the process sends a request on most of them.
     const ms = 1000 + longestHoldMs * random.next() ** 2;
     note(`outgoing data on ${sockets.length} connections of ${process.host} is delayed for ${Math.round(ms)} ms`);
-    fabric.hold(sockets);
+    network.hold(sockets);
     for (const socket of sockets) if (random.next() < 0.7) loseWhenSent(context, socket);
-    later(ms, () => fabric.release(sockets));
+    later(ms, () => network.release(sockets));
     return true;
   },
 };
 
 function loseWhenSent(context: FaultContext, socket: SimSocket): void {
   const { random, later } = context;
-  later(longestPatienceMs * random.next(), () => {
-    if (socket.out.isUnderWay) socket.lose();
+  later(maxAbandonDelayMs * random.next(), () => {
+    if (socket.out.isInFlight) socket.lose();
     else if (socket.out.isHeld) loseWhenSent(context, socket);
   });
 }
 
 /** Breaks connections when the next response arrives, so that the sender retries a request that already succeeded. */
-const lostAnswers: Fault = {
+const lostResponses: Fault = {
   name: 'lost responses',
   inject(context) {
     const { cluster, random, note } = context;
     const process = anyProcess(context);
     if (process === undefined) return false;
     const share = random.next();
-    const dialed = cluster.fabric.socketsOf(process.owner).filter(({ isDialed }) => isDialed);
+    const dialed = cluster.network.socketsOf(process.owner).filter(({ isDialed }) => isDialed);
     const sockets = dialed.filter(() => random.next() < share);
     note(`${sockets.length} connections of ${process.host} will break when the next response arrives`);
-    for (const socket of sockets) socket.losesNextAnswer = true;
+    for (const socket of sockets) socket.losesNextResponse = true;
     return true;
   },
 };
 
-const tornSegments: Fault = {
+const fragmentation: Fault = {
   name: 'TCP fragmentation',
   inject({ cluster, random, later, note }) {
-    const links = [...cluster.fabric.links()].filter(() => random.next() < 0.5);
+    const links = [...cluster.network.links()].filter(() => random.next() < 0.5);
     note(`TCP segments are split and merged on ${links.length} links`);
-    for (const { settings } of links) settings.tears = true;
-    later(duration(random, longestTroubleMs), () => {
-      for (const { settings } of links) settings.tears = false;
+    for (const { settings } of links) settings.fragments = true;
+    later(duration(random, maxFaultMs), () => {
+      for (const { settings } of links) settings.fragments = false;
     });
     return true;
   },
 };
 
-const clientCut: Fault = {
+const clientPartition: Fault = {
   name: 'client partition',
   inject(context) {
     const { cluster, random } = context;
@@ -100,7 +100,7 @@ const clientCut: Fault = {
     });
     const way = direction === 2 ? '' : ', in one direction';
     const whom = from.length === 1 ? node.hostName : 'all nodes';
-    return cutForAWhile(context, cuts, `client ${client.host} is partitioned from ${whom}${way}`);
+    return partitionTemporarily(context, cuts, `client ${client.host} is partitioned from ${whom}${way}`);
   },
 };
 
@@ -111,7 +111,7 @@ const clientDelay: Fault = {
     const client = pick(random, clients(context));
     const node = pick(random, cluster.nodes);
     if (client === undefined || node === undefined) return false;
-    const ways = [cluster.fabric.link(client.host, node.hostName), cluster.fabric.link(node.hostName, client.host)];
+    const ways = [cluster.network.link(client.host, node.hostName), cluster.network.link(node.hostName, client.host)];
     const { latencyMs, jitterMs, bytesPerMs, loss } = healthyLink;
     const isClogged = random.next() < 0.5;
     const latency = 10 + longestDelayMs * random.next() ** 2;
@@ -120,11 +120,17 @@ const clientDelay: Fault = {
       : { latencyMs: latency, jitterMs: latency, loss: 0.2 * random.next() };
     note(`the link between ${client.host} and ${node.hostName} has ${isClogged ? 'low bandwidth' : 'high latency'}`);
     for (const { settings } of ways) Object.assign(settings, worse);
-    later(duration(random, longestTroubleMs), () => {
+    later(duration(random, maxFaultMs), () => {
       for (const { settings } of ways) Object.assign(settings, { latencyMs, jitterMs, bytesPerMs, loss });
     });
     return true;
   },
 };
 
-export const connectionFaults: readonly Fault[] = [stranding, lostAnswers, tornSegments, clientCut, clientDelay];
+export const connectionFaults: readonly Fault[] = [
+  delayedRequests,
+  lostResponses,
+  fragmentation,
+  clientPartition,
+  clientDelay,
+];

@@ -28,13 +28,13 @@ export function someDataVolume({ random }: FaultContext, node: SimNode | undefin
 /**
  * Ends the fault after a random time and restarts the node, because a failed log directory stays offline until then.
  */
-function restartAfterFault({ later, random }: FaultContext, node: SimNode, mend: () => void): void {
-  node.excuses++;
+function restartAfterFault({ later, random }: FaultContext, node: SimNode, repair: () => void): void {
+  node.activeDiskFaults++;
   later(duration(random, 10_000), () => {
-    mend();
+    repair();
     node.kill();
     node.start();
-    later(3000, () => node.excuses--);
+    later(3000, () => node.activeDiskFaults--);
   });
 }
 
@@ -43,7 +43,8 @@ const syncError: Fault = {
   inject(context) {
     const node = healthyNode(context);
     const volume = pick(context.random, node?.volumes ?? []);
-    if (node === undefined || volume === undefined || node.excuses > 0 || !context.budget.mayLose(node)) return false;
+    if (node === undefined || volume === undefined || node.activeDiskFaults > 0 || !context.budget.mayLose(node))
+      return false;
     context.note(`fsync fails on ${volume.mountPoint} of node ${node.id}`);
     volume.faults.syncError = true;
     restartAfterFault(context, node, () => (volume.faults.syncError = false));
@@ -56,7 +57,8 @@ const readError: Fault = {
   inject(context) {
     const node = healthyNode(context);
     const volume = pick(context.random, node?.volumes ?? []);
-    if (node === undefined || volume === undefined || node.excuses > 0 || !context.budget.mayLose(node)) return false;
+    if (node === undefined || volume === undefined || node.activeDiskFaults > 0 || !context.budget.mayLose(node))
+      return false;
     context.note(`reads fail intermittently on ${volume.mountPoint} of node ${node.id}`);
     volume.faults.readError = true;
     restartAfterFault(context, node, () => (volume.faults.readError = false));
@@ -74,7 +76,7 @@ const diskFull: Fault = {
     const { random, later, note, budget } = context;
     const node = healthyNode(context);
     const volume = someDataVolume(context, node);
-    if (node === undefined || volume === undefined || node.excuses > 0) return false;
+    if (node === undefined || volume === undefined || node.activeDiskFaults > 0) return false;
     if (!budget.mayLose(node, { restarts: false })) return false;
     note(`${volume.mountPoint} of node ${node.id} is full`);
     volume.isFull = true;
@@ -130,35 +132,35 @@ const bitFlip: Fault = {
     const logs = disk.list(directory).filter((name) => name.endsWith('.log'));
     const path = `${directory}/${pick(random, logs)}`;
     const size = disk.stat(path)?.size ?? 0;
-    if (size === 0 || cluster.rot !== undefined || !budget.mayDamage(node, replica)) return false;
+    if (size === 0 || cluster.corruption !== undefined || !budget.mayCorrupt(node, replica)) return false;
     const position = random.below(size);
     note(`a bit flips at position ${position} of ${path} on node ${node.id}, and the machine reboots`);
-    node.excuses++;
+    node.activeDiskFaults++;
     node.losePower(1);
-    cluster.rot = { node, directory };
+    cluster.corruption = { node, directory };
     if (disk.stat(path) !== undefined) disk.flipBit(path, { position, bit: random.below(8) });
     node.supervised = false;
     later(duration(random, 5000), () => {
       node.supervised = true;
       node.start();
-      later(3000 + duration(random, 10_000), () => repairRot(cluster));
+      later(3000 + duration(random, 10_000), () => repairCorruption(cluster));
     });
     return true;
   },
 };
 
 /** Acts as the operator: stops the broker, deletes the corrupt replica and restarts the broker. */
-export function repairRot(cluster: SimCluster): void {
-  const { rot } = cluster;
-  if (rot === undefined || rot.isMended !== undefined) return;
-  const { node, directory } = rot;
+export function repairCorruption(cluster: SimCluster): void {
+  const { corruption } = cluster;
+  if (corruption === undefined || corruption.isRepaired !== undefined) return;
+  const { node, directory } = corruption;
   cluster.note(`the operator removes ${directory} of node ${node.id}`);
   node.kill();
   for (const { mountPoint, disk } of node.dataVolumes) {
     if (directory.startsWith(`${mountPoint}/`)) disk.removeDirectory(directory);
   }
-  cluster.rot = undefined;
-  node.excuses--;
+  cluster.corruption = undefined;
+  node.activeDiskFaults--;
   node.supervised = true;
   node.start();
 }

@@ -11,35 +11,38 @@ import { elect, endOf, replicaOf, stagedFault, type Stage, type Steps } from './
 
 const directory = `${dataVolume}/${loadTopic}-0`;
 
-export const electionAfterCut: Fault = stagedFault('election after truncation', function* steps(stage) {
+export const electionAfterTruncation: Fault = stagedFault('election after truncation', function* steps(stage) {
   const { leader } = stage;
-  yield* leaveBehind(stage);
+  yield* makeFollowerLag(stage);
   yield* depose(stage);
   volumeOf(leader).faults.delayMs = 1000;
-  yield* cut(stage, leader);
+  yield* truncate(stage, leader);
   yield* elect(stage, leader);
   yield 1000;
 });
 
 /** Increases min.insync.replicas from 1 to 2 while a slow disk prevents the leader from reading the change. */
-export const raiseUnknownToLeader: Fault = stagedFault('min.insync.replicas increase unknown to the leader', function* steps(stage) {
-  const { leader, admin, held } = stage;
-  const follower = followerOf(stage);
-  // A slow disk on the quorum leader would delay the configuration change itself.
-  if (leader.node?.raft.state().role === 'leader') {
-    yield* elect(stage, follower);
-    return;
-  }
-  held.add(follower);
-  leader.metadataVolume.faults.delayMs = 5000;
-  admin.configure(loadTopic, { name: 'min.insync.replicas', value: '2' });
-  yield () => replicaOf(follower)?.core.assignment?.isr.length === 1;
-  yield 200;
-  leader.kill();
-  yield () => replicaOf(follower)?.role === 'leader';
-  admin.configure(loadTopic, { name: 'min.insync.replicas', value: '1' });
-  yield 500;
-});
+export const minIsrIncreaseUnknownToLeader: Fault = stagedFault(
+  'min.insync.replicas increase unknown to the leader',
+  function* steps(stage) {
+    const { leader, admin, held } = stage;
+    const follower = followerOf(stage);
+    // A slow disk on the quorum leader would delay the configuration change itself.
+    if (leader.node?.raft.state().role === 'leader') {
+      yield* elect(stage, follower);
+      return;
+    }
+    held.add(follower);
+    leader.metadataVolume.faults.delayMs = 5000;
+    admin.configure(loadTopic, { name: 'min.insync.replicas', value: '2' });
+    yield () => replicaOf(follower)?.core.assignment?.isr.length === 1;
+    yield 200;
+    leader.kill();
+    yield () => replicaOf(follower)?.role === 'leader';
+    admin.configure(loadTopic, { name: 'min.insync.replicas', value: '1' });
+    yield 500;
+  },
+);
 
 export const fullDiskOfNewLeader: Fault = stagedFault('full disk on a new leader', function* steps(stage) {
   const follower = followerOf(stage);
@@ -55,16 +58,16 @@ export const fullDiskOfNewLeader: Fault = stagedFault('full disk on a new leader
 });
 
 /** The follower becomes leader briefly, then must replace the records of its own epoch by records of an older epoch. */
-export const powerLossAfterCut: Fault = stagedFault('power loss after truncation', function* steps(stage) {
+export const powerLossAfterTruncation: Fault = stagedFault('power loss after truncation', function* steps(stage) {
   const follower = followerOf(stage);
   const volume = volumeOf(follower);
-  yield* leaveBehind(stage);
+  yield* makeFollowerLag(stage);
   const common = endOf(follower);
   yield* depose(stage);
   yield () => endOf(follower) > common;
   yield* elect(stage, stage.leader);
   yield 1000;
-  yield* cut(stage, follower);
+  yield* truncate(stage, follower);
   volume.writeBack(filesOf(volume));
   volume.writeBackNames();
   yield () => endOf(follower) > common;
@@ -76,18 +79,18 @@ export const powerLossAfterCut: Fault = stagedFault('power loss after truncation
  * Fails fsync while synced records are truncated and replaced by unsynced ones. At the power loss, everything has been
  * written back except the truncation of the segment.
  */
-export const syncErrorAtCut: Fault = stagedFault('sync error during truncation', function* steps(stage) {
+export const syncErrorDuringTruncation: Fault = stagedFault('sync error during truncation', function* steps(stage) {
   const { leader, held, admin } = stage;
   const follower = followerOf(stage);
   const volume = volumeOf(leader);
   admin.configure(loadTopic, { name: 'flush.before.ack', value: 'true' });
-  yield* leaveBehind(stage);
+  yield* makeFollowerLag(stage);
   yield () => checkpointOf(volume) > endOf(follower);
   admin.configure(loadTopic, { name: 'flush.before.ack', value: 'false' });
   yield* depose(stage);
   yield () => endOf(follower) >= checkpointOf(volume);
   const old = segmentsOf(volume);
-  leader.excuses++;
+  leader.activeDiskFaults++;
   volume.faults.syncError = true;
   held.clear();
   yield 1000;
@@ -118,7 +121,7 @@ export const shortenedSegment: Fault = stagedFault('shortened segment', function
 });
 
 /** Makes the follower lag while it stays in the ISR. Its last fetch response contained uncommitted records. */
-function* leaveBehind(stage: Stage): Steps {
+function* makeFollowerLag(stage: Stage): Steps {
   const follower = followerOf(stage);
   stage.held.add(follower);
   yield 1000;
@@ -131,7 +134,7 @@ function* depose(stage: Stage): Steps {
   yield* elect(stage, followerOf(stage));
 }
 
-function* cut({ held }: Stage, node: SimNode): Steps {
+function* truncate({ held }: Stage, node: SimNode): Steps {
   const end = endOf(node);
   held.clear();
   yield () => endOf(node) < end;

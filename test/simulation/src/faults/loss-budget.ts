@@ -19,7 +19,7 @@ import type { Replica } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
 import type { ObservedCluster } from '../oracle/partition-views.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
-import { votersAreWhole } from '../cluster/voters.ts';
+import { allControllersAreVoters } from '../cluster/voters.ts';
 import { PartitionLosses } from './partition-losses.ts';
 
 /**
@@ -30,7 +30,7 @@ const requestLifetimeMs: Millis = 90_000;
 export class LossBudget {
   readonly #cluster: ObservedCluster;
   readonly #partitions: PartitionLosses | undefined;
-  #loser: SimNode | undefined;
+  #affectedNode: SimNode | undefined;
   #lastRemoval: Millis = -Infinity;
 
   constructor(cluster: ObservedCluster) {
@@ -43,16 +43,20 @@ export class LossBudget {
   get isRepairing(): boolean {
     if (this.#partitions !== undefined) return this.#partitions.isRepairing;
     // A lasting fault may lose data only when it ends. Until then all replicas can appear to be in sync.
-    const loser = this.#loser;
-    const isIll = loser === undefined || loser.excuses > 0 || loser.hasFullVolume || loser.hasFailedVolume;
-    const isOver = !isIll && this.#cluster.rot === undefined;
-    if (isOver && this.#allInSync()) this.#loser = undefined;
-    return this.#loser !== undefined;
+    const affectedNode = this.#affectedNode;
+    const hasDiskFault =
+      affectedNode === undefined ||
+      affectedNode.activeDiskFaults > 0 ||
+      affectedNode.hasFullVolume ||
+      affectedNode.hasFailedVolume;
+    const isOver = !hasDiskFault && this.#cluster.corruption === undefined;
+    if (isOver && this.#allInSync()) this.#affectedNode = undefined;
+    return this.#affectedNode !== undefined;
   }
 
   /** Returns true if the process may shut down uncleanly. */
   mayDie(node: SimNode): boolean {
-    return this.#partitions?.mayDie(node) ?? (!this.isRepairing || this.#loser === node);
+    return this.#partitions?.mayDie(node) ?? (!this.isRepairing || this.#affectedNode === node);
   }
 
   /** Returns true if the node may lose its unsynced data, and charges the budget if that counts as data loss. */
@@ -67,7 +71,7 @@ export class LossBudget {
   mayLose(node: SimNode, { restarts = true }: { readonly restarts?: boolean } = {}): boolean {
     if (this.#partitions !== undefined) return this.#partitions.mayLose(node, { restarts });
     if (this.isRepairing || !this.#allInSync()) return false;
-    this.#loser = node;
+    this.#affectedNode = node;
     return true;
   }
 
@@ -75,7 +79,7 @@ export class LossBudget {
    * Returns true and charges the budget if a file of the replica may be corrupted. Corruption is detected only on read,
    * so until then the replica could catch up and complete a reassignment that removes all other replicas.
    */
-  mayDamage(node: SimNode, { topicId, partition }: Replica): boolean {
+  mayCorrupt(node: SimNode, { topicId, partition }: Replica): boolean {
     const placed = node.node?.broker?.broker.replicas.image.topics.partition(topicId, partition);
     const mayBeLast = placed !== undefined && placed.replicas.length - placed.removingReplicas.length === 1;
     return !mayBeLast && this.mayLose(node);
@@ -88,7 +92,7 @@ export class LossBudget {
     if (this.#partitions?.mayLoseVoter(node) === false) return false;
     // A static voter rejoins safely with an empty disk, so this counts as an ordinary loss (see fresh-voter.ts).
     if (settings.quorum === 'static') return true;
-    return votersAreWhole(this.#cluster) && scheduler.now - this.#lastRemoval > requestLifetimeMs;
+    return allControllersAreVoters(this.#cluster) && scheduler.now - this.#lastRemoval > requestLifetimeMs;
   }
 
   /** Records that the operator is removing a live voter. */

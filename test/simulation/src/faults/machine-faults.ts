@@ -12,20 +12,20 @@ const dayMs = 86_400_000;
  * The first byte of a batch whose corruption is detectable. The broker assigns the earlier fields, and no CRC covers
  * them.
  */
-const noticedFrom = 16;
+const firstCheckedByte = 16;
 /** The longest delay per clock read. It exceeds the time slice after which background work yields to the event loop. */
-const longestLookMs = 40;
+const maxClockReadMs = 40;
 
 /** Makes every clock read take virtual time, so that time-sliced work yields at every opportunity. */
-const busyProcessor: Fault = {
+const cpuStarvation: Fault = {
   name: 'CPU starvation',
   inject(context) {
     const { random, later, note } = context;
     const { wall, id } = healthyNode(context) ?? {};
-    if (wall === undefined || wall.lookMs !== 0) return false;
-    wall.lookMs = longestLookMs * random.next();
-    note(`each clock read on node ${id} takes up to ${wall.lookMs.toFixed(1)} ms`);
-    later(1000 + duration(random, 20_000), () => (wall.lookMs = 0));
+    if (wall === undefined || wall.clockReadMs !== 0) return false;
+    wall.clockReadMs = maxClockReadMs * random.next();
+    note(`each clock read on node ${id} takes up to ${wall.clockReadMs.toFixed(1)} ms`);
+    later(1000 + duration(random, 20_000), () => (wall.clockReadMs = 0));
     return true;
   },
 };
@@ -51,20 +51,21 @@ const wrongDate: Fault = {
  * Corrupts a segment after a clean shutdown, when no recovery scan runs. Once a fetch or the scrubber detects the
  * corruption, the broker must replicate the partition again without operator help.
  */
-const damageAtRest: Fault = {
+const corruptionAtRest: Fault = {
   name: 'corruption at rest',
   inject(context) {
     const { cluster, random, later, note, budget } = context;
     const node = healthyNode(context);
     const replica = pick(random, [...(node?.node?.broker?.broker.replicas.all() ?? [])]);
     // An unsupervised node may be stopping for this same fault, with its corruption still to come.
-    const isUnderWay = cluster.rot !== undefined || cluster.nodes.some(({ supervised }) => !supervised);
-    if (node === undefined || replica === undefined || isUnderWay || !budget.mayDamage(node, replica)) return false;
+    const isInProgress = cluster.corruption !== undefined || cluster.nodes.some(({ supervised }) => !supervised);
+    if (node === undefined || replica === undefined || isInProgress || !budget.mayCorrupt(node, replica)) return false;
     note(`node ${node.id} stops, and a segment of ${replica.topic}-${replica.partition} will be corrupted`);
-    const { life } = node;
+    const { incarnation } = node;
     node.supervised = false;
     node.stop(graceMs, () => {
-      if (node.stoppedCleanly && node.life === life) damage(context, node, `${replica.topic}-${replica.partition}`);
+      if (node.stoppedCleanly && node.incarnation === incarnation)
+        corrupt(context, node, `${replica.topic}-${replica.partition}`);
       later(duration(random, 4000), () => {
         node.supervised = true;
         node.start();
@@ -74,9 +75,9 @@ const damageAtRest: Fault = {
   },
 };
 
-function damage({ cluster, random, note }: FaultContext, node: SimNode, name: string): void {
+function corrupt({ cluster, random, note }: FaultContext, node: SimNode, name: string): void {
   // Another bit flipped while the node was stopping, and the cluster tracks only one corruption at a time.
-  if (cluster.rot !== undefined) return;
+  if (cluster.corruption !== undefined) return;
   const volume = node.dataVolumes.find(({ mountPoint, disk }) => disk.stat(`${mountPoint}/${name}`) !== undefined);
   if (volume === undefined) return;
   const { disk, mountPoint } = volume;
@@ -86,16 +87,16 @@ function damage({ cluster, random, note }: FaultContext, node: SimNode, name: st
   const read = (): Buffer => volume.withoutFaults(() => disk.readFile(path));
   const batch = pick(random, [...batchesOf(Chunks.of(read()))]);
   if (batch === undefined) return;
-  const position = batch.position + noticedFrom + random.below(batch.header.sizeInBytes - noticedFrom);
+  const position = batch.position + firstCheckedByte + random.below(batch.header.sizeInBytes - firstCheckedByte);
   disk.flipBit(path, { position, bit: random.below(8) });
   note(`a bit flips at position ${position} of ${path} on node ${node.id}`);
   // A rebuilt replica has files with the same names. In a compacted log, another batch may be at the same position and
   // match the flipped byte by chance, so compare the whole batch.
   const batchIn = (content: Buffer): Buffer =>
     content.subarray(batch.position, batch.position + batch.header.sizeInBytes);
-  const damaged = batchIn(read());
-  const isMended = (): boolean => disk.stat(path) === undefined || !batchIn(read()).equals(damaged);
-  cluster.rot = { node, directory, isMended };
+  const corrupted = batchIn(read());
+  const isRepaired = (): boolean => disk.stat(path) === undefined || !batchIn(read()).equals(corrupted);
+  cluster.corruption = { node, directory, isRepaired };
 }
 
-export const machineFaults: readonly Fault[] = [busyProcessor, wrongDate, damageAtRest];
+export const machineFaults: readonly Fault[] = [cpuStarvation, wrongDate, corruptionAtRest];

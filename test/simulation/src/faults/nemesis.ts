@@ -8,7 +8,7 @@ import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { Admin } from '../workload/admin.ts';
 import { clusterFaults } from './cluster-faults.ts';
 import { connectionFaults } from './connection-faults.ts';
-import { diskFaults, repairRot } from './disk-faults.ts';
+import { diskFaults, repairCorruption } from './disk-faults.ts';
 import { pick, type Fault, type FaultContext } from './fault.ts';
 import { lastReplicaFaults } from './last-replica-faults.ts';
 import { machineFaults } from './machine-faults.ts';
@@ -20,7 +20,7 @@ import { transactionFaults } from './transaction-faults.ts';
 import { volumeFaults } from './volume-faults.ts';
 import { voterFaults } from './voter-faults.ts';
 
-const usualFaults: readonly Fault[] = [
+const baseFaults: readonly Fault[] = [
   ...processFaults,
   ...networkFaults,
   ...diskFaults,
@@ -29,7 +29,7 @@ const usualFaults: readonly Fault[] = [
 ];
 
 export const allFaults: readonly Fault[] = [
-  ...usualFaults,
+  ...baseFaults,
   ...voterFaults,
   ...volumeFaults,
   ...lastReplicaFaults,
@@ -87,18 +87,18 @@ export class Nemesis {
   heal(): void {
     this.stop();
     const { cluster } = this.#context;
-    cluster.fabric.heal();
+    cluster.network.heal();
     for (const node of cluster.nodes) {
-      const wasIll = node.excuses > 0 || node.startedFull || node.hasFailedVolume;
+      const hadDiskFault = node.activeDiskFaults > 0 || node.startedFull || node.hasFailedVolume;
       for (const volume of node.volumes) volume.heal();
       node.supervised = true;
-      node.wall.lookMs = 0;
+      node.wall.clockReadMs = 0;
       if (node.isPaused) node.resume();
-      if (wasIll) node.kill();
+      if (hadDiskFault) node.kill();
       node.start();
     }
-    repairRot(cluster);
-    for (const node of cluster.nodes) node.excuses = 0;
+    repairCorruption(cluster);
+    for (const node of cluster.nodes) node.activeDiskFaults = 0;
   }
 
   #next(): void {
@@ -120,7 +120,7 @@ function chooseFaults(random: SeededRandom, { quorum, dataVolumes, lossesByParti
   const isChosen = (): boolean => random.next() < share;
   // Draw random numbers only for applicable faults, so that other seeds keep their random sequence.
   return [
-    ...usualFaults.filter(isChosen),
+    ...baseFaults.filter(isChosen),
     ...(quorum === 'static' ? [] : voterFaults.filter(() => random.next() < 0.8)),
     ...(dataVolumes > 1 ? volumeFaults.filter(isChosen) : []),
     ...(lossesByPartition ? lastReplicaFaults.filter(isChosen) : []),

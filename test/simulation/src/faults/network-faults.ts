@@ -6,19 +6,19 @@ interface Cut {
   readonly to: string;
 }
 
-const longestCutMs = 25_000;
+const maxPartitionMs = 25_000;
 
 function hostsOf({ cluster }: FaultContext): string[] {
   return cluster.nodes.map(({ hostName }) => hostName);
 }
 
-export function cutForAWhile(context: FaultContext, cuts: readonly Cut[], what: string): boolean {
+export function partitionTemporarily(context: FaultContext, cuts: readonly Cut[], what: string): boolean {
   const { cluster, random, later, note } = context;
-  const ms = duration(random, longestCutMs);
+  const ms = duration(random, maxPartitionMs);
   note(`${what} for ${Math.round(ms)} ms`);
-  for (const { from, to } of cuts) cluster.fabric.link(from, to).cut();
+  for (const { from, to } of cuts) cluster.network.link(from, to).cut();
   later(ms, () => {
-    for (const { from, to } of cuts) cluster.fabric.link(from, to).heal();
+    for (const { from, to } of cuts) cluster.network.link(from, to).heal();
   });
   return true;
 }
@@ -33,7 +33,7 @@ const isolate: Fault = {
       { from: one, to: other },
       { from: other, to: one },
     ]);
-    return cutForAWhile(context, cuts, `${one} is partitioned from the other nodes`);
+    return partitionTemporarily(context, cuts, `${one} is partitioned from the other nodes`);
   },
 };
 
@@ -45,7 +45,7 @@ const oneWay: Fault = {
     const others = hosts.filter((host) => host !== one);
     const inward = context.random.next() < 0.5;
     const cuts = others.map((other) => (inward ? { from: other, to: one } : { from: one, to: other }));
-    return cutForAWhile(
+    return partitionTemporarily(
       context,
       cuts,
       `traffic ${inward ? 'to' : 'from'} ${one} is dropped on its links with the other nodes`,
@@ -53,7 +53,7 @@ const oneWay: Fault = {
   },
 };
 
-const pairCut: Fault = {
+const pairPartition: Fault = {
   name: 'partition between two nodes',
   inject(context) {
     const hosts = hostsOf(context);
@@ -65,7 +65,7 @@ const pairCut: Fault = {
     if (other === undefined) return false;
     const both = context.random.next() < 0.5;
     const cuts = [{ from: one, to: other }, ...(both ? [{ from: other, to: one }] : [])];
-    return cutForAWhile(
+    return partitionTemporarily(
       context,
       cuts,
       `${one} and ${other} are partitioned ${both ? 'in both directions' : 'in one direction'}`,
@@ -76,7 +76,7 @@ const pairCut: Fault = {
 const slowLink: Fault = {
   name: 'slow and lossy link',
   inject({ cluster, random, later, note }) {
-    const links = [...cluster.fabric.links()];
+    const links = [...cluster.network.links()];
     const chosen = links.filter(() => random.next() < 0.3);
     const latencyMs = 1 + 300 * random.next() ** 2;
     const loss = random.next() < 0.5 ? 0 : 0.2 * random.next();
@@ -96,7 +96,7 @@ const slowLink: Fault = {
 const clog: Fault = {
   name: 'low bandwidth',
   inject({ cluster, random, later, note }) {
-    const link = pick(random, [...cluster.fabric.links()]);
+    const link = pick(random, [...cluster.network.links()]);
     if (link === undefined) return false;
     note('a link has low bandwidth');
     const { bytesPerMs } = link.settings;
@@ -111,10 +111,10 @@ const resets: Fault = {
   inject({ cluster, random, note }) {
     const node = pick(random, cluster.upNodes);
     if (node?.owner === undefined) return false;
-    const count = cluster.fabric.resetSome(node.owner, random.next());
+    const count = cluster.network.resetSome(node.owner, random.next());
     note(`${count} connections of node ${node.id} are reset`);
     return true;
   },
 };
 
-export const networkFaults: readonly Fault[] = [isolate, oneWay, pairCut, slowLink, clog, resets];
+export const networkFaults: readonly Fault[] = [isolate, oneWay, pairPartition, slowLink, clog, resets];

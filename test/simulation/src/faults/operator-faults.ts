@@ -24,8 +24,8 @@ const flushSwitch: Fault = {
 const minInsyncChange: Fault = {
   name: 'min.insync.replicas change',
   inject(context) {
-    const { minInsyncReplicas: least } = context.cluster.settings;
-    return configure(context, 'min.insync.replicas', [String(least), String(least + 1)]);
+    const { minInsyncReplicas: min } = context.cluster.settings;
+    return configure(context, 'min.insync.replicas', [String(min), String(min + 1)]);
   },
 };
 
@@ -33,8 +33,8 @@ const segmentChange: Fault = {
   name: 'segment settings change',
   inject(context) {
     if (context.random.next() < 0.5) return configure(context, 'segment.ms', ['604800000', '10000', '1000']);
-    const least = context.cluster.settings.bulk ? bulkSegmentBytes : 5000;
-    return configure(context, 'internal.segment.bytes', ['1073741824', '200000', String(least)]);
+    const min = context.cluster.settings.bulk ? bulkSegmentBytes : 5000;
+    return configure(context, 'internal.segment.bytes', ['1073741824', '200000', String(min)]);
   },
 };
 
@@ -60,7 +60,7 @@ const recordDeletion: Fault = {
     const { topic, partition, highWatermark } = found.one;
     const offset = Math.floor(highWatermark * random.next());
     note(`the operator deletes the records of ${topic}-${partition} below offset ${offset}`);
-    cluster.deletedRecords.onAsked(`${topic}-${partition}`, offset);
+    cluster.deletedRecords.allowBelow(`${topic}-${partition}`, offset);
     admin.deleteRecords(found.id, { topic, partition, offset });
     return true;
   },

@@ -17,17 +17,17 @@
 import type { ObservedCluster, PartitionView } from '../oracle/partition-views.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 
-interface Harm {
+interface Failure {
   /** The incarnation and broker epoch in which the failure occurred. */
-  readonly life: number;
+  readonly incarnation: number;
   readonly epoch: number;
 }
 
 export class PartitionLosses {
   readonly #cluster: ObservedCluster;
   /** The most recent unclean shutdown of each node, by node ID. */
-  readonly #deaths = new Map<number, Harm>();
-  readonly #losses = new Map<number, Harm>();
+  readonly #deaths = new Map<number, Failure>();
+  readonly #losses = new Map<number, Failure>();
 
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;
@@ -35,14 +35,16 @@ export class PartitionLosses {
 
   /** True if a replica has lost data and could still be mistaken for a complete one. */
   get isRepairing(): boolean {
-    this.#cluster.views.look();
+    this.#cluster.views.poll();
     const { nodes } = this.#cluster;
-    return nodes.some((node) => this.#isIll(node) || [...this.#pools(node)].some((view) => this.#hasLost(node, view)));
+    return nodes.some(
+      (node) => this.#hasDiskFault(node) || [...this.#candidacies(node)].some((view) => this.#hasLost(node, view)),
+    );
   }
 
   mayDie(node: SimNode): boolean {
-    this.#cluster.views.look();
-    for (const view of this.#pools(node)) {
+    this.#cluster.views.poll();
+    for (const view of this.#candidacies(node)) {
       if (this.#others(node, view).some((other) => this.#hasLost(other, view))) return false;
     }
     return true;
@@ -53,19 +55,19 @@ export class PartitionLosses {
    * the ISR.
    */
   mayLose(node: SimNode, { restarts }: { readonly restarts: boolean }): boolean {
-    this.#cluster.views.look();
-    if (this.#isIll(node)) return false;
+    this.#cluster.views.poll();
+    if (this.#hasDiskFault(node)) return false;
     const mayBeAlone = this.#cluster.settings.minInsyncReplicas === 1;
-    for (const view of this.#pools(node)) {
+    for (const view of this.#candidacies(node)) {
       if (mayBeAlone) return false;
       const others = this.#others(node, view);
-      if (others.some((other) => this.#isHarmed(other, view))) return false;
+      if (others.some((other) => this.#isSuspect(other, view))) return false;
       const holders = others.filter(({ id }) => view.isr.includes(id) || view.elr.includes(id));
       if (!holders.some((other) => this.#cluster.views.holdsAll(other, view))) return false;
     }
-    const { life, id } = node;
+    const { incarnation, id } = node;
     // A node that is not restarted has recovered once it is in the ISR, whatever its broker epoch.
-    this.#losses.set(id, { life, epoch: restarts ? this.#cluster.views.brokerEpoch(id) : -1 });
+    this.#losses.set(id, { incarnation, epoch: restarts ? this.#cluster.views.brokerEpoch(id) : -1 });
     return true;
   }
 
@@ -76,59 +78,62 @@ export class PartitionLosses {
     return this.#cluster.nodes.every((other) => {
       const loss = this.#losses.get(other.id);
       if (other === voter || loss === undefined || !other.isVoter) return true;
-      return !this.#isIll(other) && other.state === 'up' && other.life > loss.life;
+      return !this.#hasDiskFault(other) && other.state === 'up' && other.incarnation > loss.incarnation;
     });
   }
 
   onEnd(node: SimNode): void {
-    const { id, life, stoppedCleanly } = node;
-    if (this.#isWhole(node)) this.#losses.delete(id);
-    const harm = { life, epoch: this.#cluster.views.brokerEpoch(id) };
-    if (!stoppedCleanly) this.#deaths.set(id, harm);
-    if (this.#losses.has(id)) this.#losses.set(id, harm);
+    const { id, incarnation, stoppedCleanly } = node;
+    if (this.#isRecovered(node)) this.#losses.delete(id);
+    const failure = { incarnation, epoch: this.#cluster.views.brokerEpoch(id) };
+    if (!stoppedCleanly) this.#deaths.set(id, failure);
+    if (this.#losses.has(id)) this.#losses.set(id, failure);
   }
 
   /** Returns true if the node has fully recovered from its last data loss. */
-  #isWhole(node: SimNode): boolean {
+  #isRecovered(node: SimNode): boolean {
     const loss = this.#losses.get(node.id);
-    if (loss === undefined || node.node === undefined || this.#isIll(node)) return false;
+    if (loss === undefined || node.node === undefined || this.#hasDiskFault(node)) return false;
     return (
-      (loss.epoch < 0 || node.life > loss.life) && ![...this.#pools(node)].some((view) => this.#hasLost(node, view))
+      (loss.epoch < 0 || node.incarnation > loss.incarnation) &&
+      ![...this.#candidacies(node)].some((view) => this.#hasLost(node, view))
     );
   }
 
   /** Yields the partitions for which the node is a leader candidate. */
-  *#pools(node: SimNode): Generator<PartitionView> {
-    for (const view of this.#cluster.views.all()) if (this.#isInPool(node, view)) yield view;
+  *#candidacies(node: SimNode): Generator<PartitionView> {
+    for (const view of this.#cluster.views.all()) if (this.#isCandidate(node, view)) yield view;
   }
 
   #others(node: SimNode, view: PartitionView): SimNode[] {
-    return this.#cluster.nodes.filter((other) => other !== node && this.#isInPool(other, view));
+    return this.#cluster.nodes.filter((other) => other !== node && this.#isCandidate(other, view));
   }
 
-  #isInPool(node: SimNode, { isr, elr, lastKnown, joining, replicas }: PartitionView): boolean {
+  #isCandidate(node: SimNode, { isr, elr, lastKnown, joining, replicas }: PartitionView): boolean {
     const { id } = node;
     if ([isr, elr, lastKnown, joining].some((ids) => ids.includes(id))) return true;
-    return this.#isIll(node) && replicas.includes(id);
+    return this.#hasDiskFault(node) && replicas.includes(id);
   }
 
   /** Returns true if a disk fault is active on the node. */
-  #isIll(node: SimNode): boolean {
-    return node.excuses > 0 || node.hasFullVolume || node.hasFailedVolume || this.#cluster.rot?.node === node;
+  #hasDiskFault(node: SimNode): boolean {
+    return (
+      node.activeDiskFaults > 0 || node.hasFullVolume || node.hasFailedVolume || this.#cluster.corruption?.node === node
+    );
   }
 
-  #isHarmed(node: SimNode, view: PartitionView): boolean {
-    return node.state === 'stopping' || this.#lasts(this.#deaths, node, view) || this.#hasLost(node, view);
+  #isSuspect(node: SimNode, view: PartitionView): boolean {
+    return node.state === 'stopping' || this.#isUnrecovered(this.#deaths, node, view) || this.#hasLost(node, view);
   }
 
   #hasLost(node: SimNode, view: PartitionView): boolean {
-    return this.#lasts(this.#losses, node, view);
+    return this.#isUnrecovered(this.#losses, node, view);
   }
 
-  #lasts(harms: ReadonlyMap<number, Harm>, node: SimNode, { isr }: PartitionView): boolean {
-    const harm = harms.get(node.id);
-    if (harm === undefined) return false;
-    const isBack = isr.includes(node.id) && this.#cluster.views.brokerEpoch(node.id) > harm.epoch;
-    return !isBack || this.#isIll(node);
+  #isUnrecovered(failures: ReadonlyMap<number, Failure>, node: SimNode, { isr }: PartitionView): boolean {
+    const failure = failures.get(node.id);
+    if (failure === undefined) return false;
+    const isBack = isr.includes(node.id) && this.#cluster.views.brokerEpoch(node.id) > failure.epoch;
+    return !isBack || this.#hasDiskFault(node);
   }
 }

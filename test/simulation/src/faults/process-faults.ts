@@ -102,9 +102,9 @@ const pause: Fault = {
     const ms = duration(random, 25_000);
     note(`node ${node.id} is paused for ${Math.round(ms)} ms`);
     node.pause();
-    const { life } = node;
+    const { incarnation } = node;
     later(ms, () => {
-      if (node.life === life) node.resume();
+      if (node.incarnation === incarnation) node.resume();
     });
     return true;
   },

@@ -23,26 +23,26 @@ export interface Stage extends FaultContext {
   readonly held: Set<SimNode>;
 }
 
-const lookMs: Millis = 5;
+const pollIntervalMs: Millis = 5;
 /** The latency between nodes. It is high enough that no round trip completes between two polls. */
-const latencyMs: Millis = 2 * lookMs;
-const patienceMs: Millis = 10_000;
+const latencyMs: Millis = 2 * pollIntervalMs;
+const timeoutMs: Millis = 10_000;
 
 export function stagedFault(name: string, stepsOf: (stage: Stage) => Steps): Fault {
-  const underWay = new WeakSet<FaultContext>();
+  const inFlight = new WeakSet<FaultContext>();
   return {
     name,
     inject(context) {
       const { cluster, note } = context;
       const leader = cluster.nodes.find((node) => replicaOf(node)?.role === 'leader');
-      if (leader === undefined || underWay.has(context) || !inSyncEverywhere(cluster)) return false;
+      if (leader === undefined || inFlight.has(context) || !inSyncEverywhere(cluster)) return false;
       note(`${name}: node ${leader.id} is the leader`);
-      underWay.add(context);
+      inFlight.add(context);
       const hosts = cluster.nodes.map(({ hostName }) => hostName);
-      for (const from of hosts) for (const to of hosts) cluster.fabric.link(from, to).settings.latencyMs = latencyMs;
+      for (const from of hosts) for (const to of hosts) cluster.network.link(from, to).settings.latencyMs = latencyMs;
       const followers = cluster.nodes.filter((node) => replicaOf(node)?.role === 'follower');
       const stage = { ...context, leader, followers, held: new Set<SimNode>() };
-      play(stage, stepsOf(stage), () => underWay.delete(context));
+      play(stage, stepsOf(stage), () => inFlight.delete(context));
       return true;
     },
   };
@@ -52,41 +52,41 @@ function play(stage: Stage, steps: Steps, onEnd: () => void): void {
   const { scheduler } = stage.cluster;
   let step = steps.next();
   let since = scheduler.now;
-  const look = (): void => {
+  const poll = (): void => {
     if (step.done === true) {
-      mend(stage);
+      repair(stage);
       return onEnd();
     }
     const waitedMs = scheduler.now - since;
     if (typeof step.value === 'number' ? waitedMs >= step.value : step.value()) {
       step = steps.next();
       since = scheduler.now;
-    } else if (waitedMs > patienceMs) {
+    } else if (waitedMs > timeoutMs) {
       stage.note('the staged fault is aborted: timed out waiting for a condition');
       step = steps.return();
     }
     holdFetches(stage);
-    stage.later(lookMs, look);
+    stage.later(pollIntervalMs, poll);
   };
-  look();
+  poll();
 }
 
-function holdFetches({ cluster: { nodes, fabric }, held }: Stage): void {
+function holdFetches({ cluster: { nodes, network }, held }: Stage): void {
   for (const node of nodes) {
-    const sockets = node.owner === undefined ? [] : fabric.socketsOf(node.owner);
+    const sockets = node.owner === undefined ? [] : network.socketsOf(node.owner);
     const toBrokers = sockets.filter(({ isDialed, remotePort }) => isDialed && remotePort !== controllerPort);
-    if (held.has(node)) fabric.hold(toBrokers);
-    else fabric.release(toBrokers.filter(({ out }) => out.isHeld));
+    if (held.has(node)) network.hold(toBrokers);
+    else network.release(toBrokers.filter(({ out }) => out.isHeld));
   }
 }
 
-function mend({ cluster }: Stage): void {
-  cluster.fabric.heal();
+function repair({ cluster }: Stage): void {
+  cluster.network.heal();
   for (const node of cluster.nodes) {
     for (const volume of node.volumes) volume.heal();
-    if (node.excuses > 0) node.kill();
-    node.excuses = 0;
-    node.wall.lookMs = 0;
+    if (node.activeDiskFaults > 0) node.kill();
+    node.activeDiskFaults = 0;
+    node.wall.clockReadMs = 0;
     node.start();
   }
 }

@@ -9,11 +9,11 @@ import type { Fault, FaultContext } from './fault.ts';
 const watchMs: Millis = 20_000;
 
 /** Calls `poll` every `everyMs` for the duration of `watchMs`. */
-export function watch(context: FaultContext, everyMs: Millis, look: () => void): void {
+export function watch(context: FaultContext, everyMs: Millis, poll: () => void): void {
   const { cluster, later } = context;
   const endsAt = cluster.scheduler.now + watchMs;
   const again = (): void => {
-    look();
+    poll();
     if (cluster.scheduler.now < endsAt) later(everyMs, again);
   };
   later(everyMs, again);
@@ -87,7 +87,7 @@ const powerLossInElection: Fault = {
     note('voters will lose power during elections');
     // High latency makes several candidates in the same epoch likely.
     const links = cluster.nodes.flatMap(({ hostName: from }) =>
-      cluster.nodes.map(({ hostName: to }) => cluster.fabric.link(from, to).settings),
+      cluster.nodes.map(({ hostName: to }) => cluster.network.link(from, to).settings),
     );
     const before = links.map(({ latencyMs, jitterMs }) => ({ latencyMs, jitterMs }));
     for (const link of links) Object.assign(link, { latencyMs: 60, jitterMs: 120 });

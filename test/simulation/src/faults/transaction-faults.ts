@@ -2,7 +2,7 @@
  * Reassigns transactional topics and __transaction_state. A new replica must rebuild its open transactions, aborted
  * transactions and producer state from the fetched batches alone, and is then elected leader.
  */
-import { usualReplication } from '../cluster/settings.ts';
+import { defaultReplication } from '../cluster/settings.ts';
 import { statePartitions, stateTopic } from '../transactions/state-topic.ts';
 import { copiesTopic, ledgerPartitions, ledgerTopic } from '../transactions/transaction-settings.ts';
 import { move } from './cluster-faults.ts';
@@ -25,7 +25,7 @@ const coordinatorMove: Fault = {
   name: 'transaction coordinator reassignment',
   inject(context) {
     if (context.cluster.settings.transactions === 'none') return false;
-    const { replicationFactor } = usualReplication;
+    const { replicationFactor } = defaultReplication;
     move(context, { topic: stateTopic, partitions: statePartitions, replicationFactor });
     electSoon(context);
     return true;

@@ -12,11 +12,11 @@ const failedVolume: Fault = {
     const { cluster, random, later, note, budget } = context;
     const node = healthyNode(context);
     const volume = someDataVolume(context, node);
-    if (node === undefined || volume === undefined || node.excuses > 0) return false;
+    if (node === undefined || volume === undefined || node.activeDiskFaults > 0) return false;
     const holdsMetadata = volume === node.metadataVolume;
     if ((holdsMetadata && !budget.mayLoseVoter(node)) || !budget.mayLose(node)) return false;
     note(`${volume.mountPoint} of node ${node.id} fails`);
-    if (holdsMetadata) node.excuses++;
+    if (holdsMetadata) node.activeDiskFaults++;
     volume.faults.failed = true;
     later(duration(random, 20_000), () => {
       // The voters of a dynamic quorum may have changed since the loss budget was checked.
@@ -27,7 +27,7 @@ const failedVolume: Fault = {
       if (isReplaced) volume.replace();
       node.supervised = true;
       node.start();
-      if (holdsMetadata) later(3000, () => node.excuses--);
+      if (holdsMetadata) later(3000, () => node.activeDiskFaults--);
     });
     return true;
   },

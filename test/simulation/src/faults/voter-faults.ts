@@ -4,14 +4,14 @@
  * controller.quorum.auto.join.enable adds them back.
  */
 import type { SimNode } from '../cluster/sim-node.ts';
-import { quorumLeader, votersAreWhole } from '../cluster/voters.ts';
+import { quorumLeader, allControllersAreVoters } from '../cluster/voters.ts';
 import { duration, healthyNode, pick, type Fault, type FaultContext } from './fault.ts';
 
 const voterRemoval: Fault = {
   name: 'voter removal',
   inject(context) {
     const { cluster, random, budget } = context;
-    if (cluster.settings.quorum === 'static' || !votersAreWhole(cluster)) return false;
+    if (cluster.settings.quorum === 'static' || !allControllersAreVoters(cluster)) return false;
     const voters = cluster.nodes.filter(({ isVoter }) => isVoter);
     const leader = quorumLeader(cluster);
     const first = leader !== undefined && random.next() < 0.4 ? leader : pick(random, voters);
@@ -27,8 +27,8 @@ const voterRemoval: Fault = {
 function remove({ admin, note }: FaultContext, node: SimNode | undefined): void {
   if (node?.directoryId === undefined) return;
   note(`the operator removes voter ${node.id}`);
-  admin.removeVoter({ id: node.id, directoryId: node.directoryId }, (answer) =>
-    note(`RemoveRaftVoter for ${node.id}: ${answer}`),
+  admin.removeVoter({ id: node.id, directoryId: node.directoryId }, (reply) =>
+    note(`RemoveRaftVoter for ${node.id}: ${reply}`),
   );
 }
 

@@ -8,8 +8,8 @@
  */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode, Heartbeat, JoinGroup, LeaveGroup, SyncGroup, type ResponseOf } from '@tidelog/protocol';
-import { assignCooperatively, assignInTurn, type Shares } from './classic-assignor.ts';
-import type { Answer } from './coordinator-link.ts';
+import { assignCooperatively, assignRoundRobin, type Assignments } from './classic-assignor.ts';
+import type { Reply } from './coordinator-link.ts';
 import { assignmentBytes, claimOf, partitionsIn, subscriptionBytes } from './embedded-protocol.ts';
 import { GroupConsumer, type GroupConsumerOptions } from './group-consumer.ts';
 import { heartbeatMs, rebalanceTimeoutMs, sessionTimeoutMs, sharedTopic } from './group-settings.ts';
@@ -46,24 +46,24 @@ export class ClassicConsumer extends GroupConsumer {
     return !this.#mustJoin && this.#assignedCount !== 0;
   }
 
-  protected override async speak(): Promise<void> {
+  protected override async runProtocolRound(): Promise<void> {
     if (this.#mustJoin) await this.#join();
-    else await this.#beat();
+    else await this.#heartbeat();
   }
 
-  protected override async sayGoodbye(): Promise<boolean> {
+  protected override async sendLeave(): Promise<boolean> {
     const { groupId, memberId, instanceId: groupInstanceId } = this.member;
     if (memberId === '') return false;
     const request = { groupId, members: [{ memberId, groupInstanceId }] };
-    const answer = await this.link.ask(LeaveGroup, request, { channel: 'group' });
-    return answer?.response.errorCode === ErrorCode.NONE && answer.response.members[0]?.errorCode === ErrorCode.NONE;
+    const reply = await this.link.call(LeaveGroup, request, { channel: 'group' });
+    return reply?.response.errorCode === ErrorCode.NONE && reply.response.members[0]?.errorCode === ErrorCode.NONE;
   }
 
   async #join(): Promise<void> {
     const { member, reader, client } = this;
     if (!this.#isCooperative && reader.partitions.length > 0) {
       await reader.commit();
-      reader.giveUp();
+      reader.revoke();
     }
     const { groupId, memberId, instanceId: groupInstanceId, epoch: generationId } = member;
     const metadata = subscriptionBytes({ owned: reader.partitions, generationId });
@@ -71,26 +71,26 @@ export class ClassicConsumer extends GroupConsumer {
     const request = { groupId, memberId, groupInstanceId, sessionTimeoutMs, rebalanceTimeoutMs, protocols };
     this.history.onJoining(member);
     this.#joiningSince ??= client.now;
-    const answer = await this.link.ask(
+    const reply = await this.link.call(
       JoinGroup,
       { ...request, protocolType: 'consumer' },
       { channel: 'group', timeoutMs: rebalanceTimeoutMs + sessionTimeoutMs },
     );
-    if (answer === undefined) return await this.#pause();
-    const { response } = answer;
+    if (reply === undefined) return await this.#pause();
+    const { response } = reply;
     if (response.errorCode === ErrorCode.MEMBER_ID_REQUIRED) {
       member.memberId = response.memberId;
     } else if (response.errorCode === ErrorCode.NONE) {
       member.memberId = response.memberId;
-      this.history.onJoined(member, answer);
+      this.history.onJoined(member, reply);
       await client.refresh();
-      await this.#sync(answer);
+      await this.#sync(reply);
     } else {
       await this.#onError(response.errorCode);
     }
   }
 
-  async #sync(joined: Answer<Joined>): Promise<void> {
+  async #sync(joined: Reply<Joined>): Promise<void> {
     const { member, link, history } = this;
     const { generationId, protocolType, protocolName, memberId } = joined.response;
     const { groupId, instanceId: groupInstanceId } = member;
@@ -99,20 +99,17 @@ export class ClassicConsumer extends GroupConsumer {
     });
     const identity = { groupId, memberId, groupInstanceId, generationId };
     const request = { ...identity, protocolType, protocolName, assignments };
-    const answer = await link.ask(SyncGroup, request, { channel: 'group', timeoutMs: rebalanceTimeoutMs });
-    if (answer === undefined) return await this.#pause();
-    if (answer.response.errorCode !== ErrorCode.NONE) return await this.#onError(answer.response.errorCode);
-    history.onSynced(member, answer);
-    history.onWritten(member, { sentAt: joined.sentAt, wasCurrent: joined.wasCurrent && answer.wasCurrent });
+    const reply = await link.call(SyncGroup, request, { channel: 'group', timeoutMs: rebalanceTimeoutMs });
+    if (reply === undefined) return await this.#pause();
+    if (reply.response.errorCode !== ErrorCode.NONE) return await this.#onError(reply.response.errorCode);
+    history.onSynced(member, reply);
+    history.onWritten(member, { sentAt: joined.sentAt, wasCurrent: joined.wasCurrent && reply.wasCurrent });
     const isCoordinated = joined.response.leader === '';
-    await this.#onAssigned(
-      { generationId, isCoordinated, partitions: partitionsIn(answer.response.assignment) },
-      answer,
-    );
+    await this.#onAssigned({ generationId, isCoordinated, partitions: partitionsIn(reply.response.assignment) }, reply);
   }
 
   /** Computes the assignment if this member is the group leader. Otherwise returns an empty map. */
-  #assign({ leader, memberId, members, skipAssignment }: Joined): Shares {
+  #assign({ leader, memberId, members, skipAssignment }: Joined): Assignments {
     this.#assignedCount = undefined;
     if (leader !== memberId) return new Map();
     const count = this.client.partitionsOf(sharedTopic);
@@ -121,41 +118,41 @@ export class ClassicConsumer extends GroupConsumer {
     if (skipAssignment) return new Map();
     const claims = members.map((each) => claimOf(each.memberId, each.metadata));
     if (this.#isCooperative) return assignCooperatively(claims, count);
-    return assignInTurn(
+    return assignRoundRobin(
       claims.map((claim) => claim.memberId),
       count,
     );
   }
 
-  async #onAssigned({ generationId, isCoordinated, partitions }: Assigned, answer: Answer<unknown>): Promise<void> {
+  async #onAssigned({ generationId, isCoordinated, partitions }: Assigned, reply: Reply<unknown>): Promise<void> {
     const { member, reader } = this;
     const revoked = reader.partitions.filter((partition) => !partitions.includes(partition));
     // If the member missed a generation, another member may have owned its partitions in the meantime.
     const isLost = !isCoordinated && generationId !== member.epoch + 1;
-    if (isLost) reader.giveUp();
+    if (isLost) reader.revoke();
     member.epoch = generationId;
     if (revoked.length > 0 && !isLost) await reader.commit();
-    reader.giveUp(revoked);
+    reader.revoke(revoked);
     const revokingSince = isCoordinated && revoked.length > 0 ? this.#joiningSince : undefined;
     this.#joiningSince = undefined;
-    this.onAccepted(answer, revokingSince);
-    reader.take(partitions, answer);
+    this.onAccepted(reply, revokingSince);
+    reader.take(partitions, reply);
     this.#mustJoin = revoked.length > 0;
   }
 
-  async #beat(): Promise<void> {
+  async #heartbeat(): Promise<void> {
     const { member, client, history } = this;
     const { groupId, memberId, instanceId: groupInstanceId, epoch: generationId } = member;
     const fencedBy = history.fencedBy(member);
     const request = { groupId, memberId, groupInstanceId, generationId };
-    const answer = await this.link.ask(Heartbeat, request, { channel: 'group' });
-    if (answer === undefined) return await this.#pause();
-    if (answer.response.errorCode !== ErrorCode.NONE) return await this.#onError(answer.response.errorCode);
+    const reply = await this.link.call(Heartbeat, request, { channel: 'group' });
+    if (reply === undefined) return await this.#pause();
+    if (reply.response.errorCode !== ErrorCode.NONE) return await this.#onError(reply.response.errorCode);
     // A coordinator that is still loading accepts every heartbeat, as in Kafka (seed 12011031).
-    const wasCurrent = answer.wasCurrent && answer.wasLoaded;
+    const wasCurrent = reply.wasCurrent && reply.wasLoaded;
     if (fencedBy !== undefined && wasCurrent)
       history.failFenced(member, 'sent a heartbeat that was accepted', fencedBy);
-    this.onAccepted({ ...answer, wasCurrent });
+    this.onAccepted({ ...reply, wasCurrent });
     await client.sleep(heartbeatMs * (0.5 + client.random.next()));
     if (this.#assignedCount === undefined) return;
     // The group leader triggers a rebalance when the topic gets more partitions.

@@ -10,7 +10,7 @@ export interface CoordinatorLinkOptions {
   readonly coordinators: Coordinators;
 }
 
-export interface Answer<Response> {
+export interface Reply<Response> {
   readonly response: Response;
   readonly sentAt: Millis;
   /**
@@ -37,11 +37,11 @@ export class CoordinatorLink {
    * Sends a request. Returns undefined if no coordinator is available or it does not respond; the request may have been
    * processed.
    */
-  async ask<A extends Api>(
+  async call<A extends Api>(
     api: A,
     request: RequestInputOf<A>,
     { channel, timeoutMs, onLost }: { channel: string; timeoutMs?: Millis; onLost?: (sentAt: Millis) => void },
-  ): Promise<Answer<ResponseOf<A>> | undefined> {
+  ): Promise<Reply<ResponseOf<A>> | undefined> {
     const { client, groupId, coordinators } = this.#options;
     const nodeId = (this.#nodeId ??= await this.#find());
     if (nodeId === undefined) return undefined;
@@ -76,7 +76,7 @@ export class CoordinatorLink {
 
   async #find(): Promise<number | undefined> {
     const { client, groupId } = this.#options;
-    const response = await client.ask(FindCoordinator, { keyType: 0, coordinatorKeys: [groupId] });
+    const response = await client.call(FindCoordinator, { keyType: 0, coordinatorKeys: [groupId] });
     const [found] = response?.coordinators ?? [];
     return found?.errorCode === ErrorCode.NONE ? found.nodeId : undefined;
   }

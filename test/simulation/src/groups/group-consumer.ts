@@ -2,7 +2,7 @@
 import type { Millis } from '@tidelog/core';
 import type { PartitionHistory } from '../oracle/partition-history.ts';
 import type { SimClient } from '../workload/sim-client.ts';
-import { CoordinatorLink, type Answer } from './coordinator-link.ts';
+import { CoordinatorLink, type Reply } from './coordinator-link.ts';
 import type { Coordinators } from './coordinators.ts';
 import type { MemberKind } from './group-settings.ts';
 import type { GroupHistory } from './oracle/group-history.ts';
@@ -16,7 +16,7 @@ export interface GroupConsumerOptions {
   readonly history: GroupHistory;
   readonly coordinators: Coordinators;
   readonly records: (partition: number) => PartitionHistory | undefined;
-  readonly toleratesRot: () => boolean;
+  readonly toleratesCorruption: () => boolean;
   /** Called when another process has taken over the group instance ID. */
   readonly onFenced: () => void;
 }
@@ -28,19 +28,19 @@ export abstract class GroupConsumer {
   /** While true, the consumer sends no heartbeats but keeps fetching and committing. */
   stalls = false;
   /** The send time of the last request that the coordinator accepted. */
-  heardAt: Millis = -Infinity;
+  acceptedAt: Millis = -Infinity;
   protected readonly history: GroupHistory;
   protected readonly link: CoordinatorLink;
   readonly #onFenced: () => void;
   #isFenced = false;
   #onGone: (() => void) | undefined;
 
-  constructor({ client, member, history, coordinators, records, toleratesRot, onFenced }: GroupConsumerOptions) {
+  constructor({ client, member, history, coordinators, records, toleratesCorruption, onFenced }: GroupConsumerOptions) {
     this.client = client;
     this.member = member;
     this.history = history;
     this.link = new CoordinatorLink({ client, groupId: member.groupId, coordinators });
-    this.reader = new PartitionReader({ client, link: this.link, member, history, records, toleratesRot });
+    this.reader = new PartitionReader({ client, link: this.link, member, history, records, toleratesCorruption });
     this.#onFenced = onFenced;
   }
 
@@ -52,11 +52,11 @@ export abstract class GroupConsumer {
     this.client.spawn(async () => {
       while (this.#onGone === undefined) {
         if (this.stalls) await this.client.sleep(100);
-        else await this.speak();
+        else await this.runProtocolRound();
       }
       await this.reader.commit();
-      this.reader.giveUp();
-      if (!this.#isFenced && (await this.sayGoodbye())) this.history.onLeft(this.member);
+      this.reader.revoke();
+      if (!this.#isFenced && (await this.sendLeave())) this.history.onLeft(this.member);
       this.#onGone();
     });
   }
@@ -69,28 +69,28 @@ export abstract class GroupConsumer {
   /**
    * Records that the coordinator accepted a request from this member. See `SingleOwner.onAlive` for `revokingSince`.
    */
-  protected onAccepted(answer: Answer<unknown>, revokingSince: Millis = answer.sentAt): void {
-    this.heardAt = answer.sentAt;
-    this.history.onAlive(this.member, answer, revokingSince);
+  protected onAccepted(reply: Reply<unknown>, revokingSince: Millis = reply.sentAt): void {
+    this.acceptedAt = reply.sentAt;
+    this.history.onAlive(this.member, reply, revokingSince);
   }
 
   /** Performs one round of the group protocol and waits until the next one is due. */
-  protected abstract speak(): Promise<void>;
+  protected abstract runProtocolRound(): Promise<void>;
 
   /** Sends the leave request. Returns true if the coordinator accepted it. */
-  protected abstract sayGoodbye(): Promise<boolean>;
+  protected abstract sendLeave(): Promise<boolean>;
 
   /** Ends the process after FENCED_INSTANCE_ID. */
   protected fenced(): void {
     this.#isFenced = true;
-    this.reader.giveUp();
+    this.reader.revoke();
     this.#onGone ??= () => undefined;
     this.#onFenced();
   }
 
   /** Drops all partitions without committing and resets the member epoch. */
   protected lose(epoch: number): void {
-    this.reader.giveUp();
+    this.reader.revoke();
     this.member.epoch = epoch;
   }
 }

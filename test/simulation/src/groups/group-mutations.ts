@@ -3,7 +3,7 @@ import { GroupCore, StepContext, type GroupInput } from '@tidelog/coordinator';
 import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
 import type { GroupKind } from './group-settings.ts';
 
-interface GroupBug extends Pick<Mutation, 'name' | 'shownBy' | 'breaks' | 'apply'> {
+interface GroupBug extends Pick<Mutation, 'name' | 'firstDetectingSeed' | 'breaks' | 'apply'> {
   readonly kind: GroupKind;
   /** The names of the faults to inject. Defaults to the failover faults. */
   readonly under?: readonly string[];
@@ -28,7 +28,7 @@ function changeInput(change: (core: GroupCore, input: GroupInput) => GroupInput 
 
 const notLoaded = groupMutation({
   name: 'a coordinator serves requests without loading its state',
-  shownBy: 2,
+  firstDetectingSeed: 2,
   // It may also assign all partitions to a joining member while the members that it forgot still own them.
   breaks: ['committed offset decreased', 'fenced member accepted', 'partition has two owners'],
   kind: 'eager',
@@ -37,7 +37,7 @@ const notLoaded = groupMutation({
 
 const generationIgnored = groupMutation({
   name: 'the generation of an offset commit is not validated',
-  shownBy: 2,
+  firstDetectingSeed: 2,
   breaks: ['fenced member accepted'],
   kind: 'eager',
   apply: () =>
@@ -65,7 +65,7 @@ function ignoreMemberEpochs(): () => void {
 
 const epochIgnored = groupMutation({
   name: 'the member epoch of an offset commit is not validated',
-  shownBy: 18,
+  firstDetectingSeed: 18,
   breaks: ['fenced member accepted'],
   kind: 'consumer',
   apply: ignoreMemberEpochs,
@@ -73,13 +73,13 @@ const epochIgnored = groupMutation({
 
 const epochIgnoredWhileMixed = groupMutation({
   name: 'the member epoch of an offset commit is not validated during a protocol migration',
-  shownBy: 4,
+  firstDetectingSeed: 4,
   breaks: ['fenced member accepted'],
   kind: 'mixed',
   apply: ignoreMemberEpochs,
 });
 
-const answersEarly = groupMutation({
+const respondsEarly = groupMutation({
   name: 'the coordinator responds before its records are committed',
   breaks: ['committed offset decreased'],
   kind: 'consumer',
@@ -91,7 +91,7 @@ const answersEarly = groupMutation({
     }),
 });
 
-const givenTooEarly = groupMutation({
+const assignedTooEarly = groupMutation({
   name: 'a partition is assigned before its owner has revoked it',
   breaks: ['partition has two owners'],
   kind: 'consumer',
@@ -113,7 +113,7 @@ const givenTooEarly = groupMutation({
   },
 });
 
-const growthUnheard = groupMutation({
+const newPartitionsIgnored = groupMutation({
   name: 'the coordinator ignores new partitions',
   breaks: ['liveness'],
   kind: 'consumer',
@@ -137,7 +137,7 @@ const offsetsMoved = groupMutation({
     }),
 });
 
-const restless = groupMutation({
+const spuriousRebalance = groupMutation({
   name: 'the coordinator rejects some valid heartbeats with ILLEGAL_GENERATION',
   breaks: ['stable group rebalanced'],
   kind: 'eager',
@@ -169,10 +169,10 @@ export const groupMutations: readonly Mutation[] = [
   generationIgnored,
   epochIgnored,
   epochIgnoredWhileMixed,
-  answersEarly,
-  givenTooEarly,
-  growthUnheard,
+  respondsEarly,
+  assignedTooEarly,
+  newPartitionsIgnored,
   offsetsMoved,
-  restless,
+  spuriousRebalance,
   throwing,
 ];

@@ -18,7 +18,7 @@ export const heartbeatMs: Millis = 1000;
 export const offsetsTopic = '__consumer_offsets';
 /** The topic that all groups consume. */
 export const sharedTopic = 'shared';
-export const mostPartitions = 6;
+export const maxPartitions = 6;
 export const coordinatorPartitions = 2;
 
 const kinds: readonly GroupKind[] = ['eager', 'cooperative', 'consumer', 'mixed'];

@@ -10,7 +10,7 @@ import { Admin } from '../workload/admin.ts';
 import { SimClient } from '../workload/sim-client.ts';
 import { SimProducer } from '../workload/sim-producer.ts';
 import { Coordinators } from './coordinators.ts';
-import { coordinatorPartitions, mostPartitions, offsetsTopic, sharedTopic } from './group-settings.ts';
+import { coordinatorPartitions, maxPartitions, offsetsTopic, sharedTopic } from './group-settings.ts';
 import { SimGroup } from './sim-group.ts';
 
 /** The first client ID. It is chosen not to overlap with the IDs of the other workloads. */
@@ -28,7 +28,7 @@ export class GroupWorkload {
   readonly #groups: readonly SimGroup[];
   readonly #producers: SimProducer[] = [];
   #clients = 0;
-  #isTroubled = true;
+  #injectsFaults = true;
   #isGrowing = false;
 
   constructor(cluster: SimCluster, random: SeededRandom) {
@@ -78,7 +78,7 @@ export class GroupWorkload {
   }
 
   heal(): void {
-    this.#isTroubled = false;
+    this.#injectsFaults = false;
     for (const group of this.#groups) group.heal();
   }
 
@@ -93,13 +93,13 @@ export class GroupWorkload {
   /**
    * Returns true if no partitions are being added, all members are settled, and each partition has one owner per group.
    */
-  allShared(): boolean {
-    return this.#all((group, partitions) => group.isShared(partitions));
+  allAssigned(): boolean {
+    return this.#all((group, partitions) => group.isAssigned(partitions));
   }
 
   /** Returns true if all groups are assigned and the coordinators confirm that no rebalance is pending. */
-  allAtRest(): boolean {
-    return this.#all((group, partitions) => group.isAtRest(partitions));
+  allQuiescent(): boolean {
+    return this.#all((group, partitions) => group.isQuiescent(partitions));
   }
 
   /** Returns true if each partition has exactly one owner per group, even during a rebalance. */
@@ -128,7 +128,7 @@ export class GroupWorkload {
     ];
     const topic = { name: offsetsTopic, numPartitions: coordinatorPartitions, replicationFactor: 3, assignments: [] };
     for (;;) {
-      const response = await this.#operator.ask(CreateTopics, { topics: [{ ...topic, configs }], timeoutMs: 4000 });
+      const response = await this.#operator.call(CreateTopics, { topics: [{ ...topic, configs }], timeoutMs: 4000 });
       const error = response?.topics[0]?.errorCode;
       if (error === ErrorCode.NONE || error === ErrorCode.TOPIC_ALREADY_EXISTS) return;
       await this.#operator.sleep(300);
@@ -143,12 +143,12 @@ export class GroupWorkload {
   }
 
   #partitions(): number {
-    let most = 0;
+    let max = 0;
     for (const node of this.#cluster.nodes) {
       const topic = node.node?.broker?.broker.replicas.image.topics.get(sharedTopic);
-      most = Math.max(most, topic?.partitions.size ?? 0);
+      max = Math.max(max, topic?.partitions.size ?? 0);
     }
-    return most;
+    return max;
   }
 
   #endOf(partition: number): number {
@@ -162,10 +162,10 @@ export class GroupWorkload {
   #next(): void {
     const { scheduler } = this.#cluster;
     scheduler.after(-Math.log(1 - this.#random.next()) * meanMs, undefined, 'group', () => {
-      if (!this.#isTroubled) return;
-      const dice = this.#random.next();
-      if (dice < 0.35) this.#grow();
-      else if (dice < 0.8) this.#moveCoordinator();
+      if (!this.#injectsFaults) return;
+      const draw = this.#random.next();
+      if (draw < 0.35) this.#grow();
+      else if (draw < 0.8) this.#moveCoordinator();
       else this.#admin.electPreferred();
       this.#next();
     });
@@ -174,13 +174,13 @@ export class GroupWorkload {
   #grow(): void {
     const count = this.#partitions() + 1;
     // The count is too low while no node is up, because it is read from the nodes' metadata.
-    if (this.#isGrowing || count <= firstPartitions || count > mostPartitions) return;
+    if (this.#isGrowing || count <= firstPartitions || count > maxPartitions) return;
     this.#isGrowing = true;
     this.#cluster.note(`the topic "${sharedTopic}" grows to ${count} partitions`);
     this.#operator.spawn(async () => {
       const topics = [{ name: sharedTopic, count, assignments: null }];
       for (;;) {
-        const response = await this.#operator.ask(CreatePartitions, { topics, timeoutMs: 4000, validateOnly: false });
+        const response = await this.#operator.call(CreatePartitions, { topics, timeoutMs: 4000, validateOnly: false });
         const error = response?.results[0]?.errorCode;
         // A retry of a successful request gets INVALID_PARTITIONS.
         if (error === ErrorCode.NONE || error === ErrorCode.INVALID_PARTITIONS) break;
@@ -231,10 +231,10 @@ export class GroupWorkload {
   }
 
   #newClient(): SimClient {
-    const { scheduler, fabric, settings } = this.#cluster;
+    const { scheduler, network, settings } = this.#cluster;
     return new SimClient({
       scheduler,
-      fabric,
+      network,
       random: this.#random.fork(),
       id: firstClient + this.#clients++,
       brokers: settings.brokers,

@@ -1,13 +1,13 @@
 /** Runs consumer groups under faults. The group mutations show that these invariants can fail. */
 import { expect, test } from 'vitest';
-import { withoutWiderWorld } from '../cluster/settings.ts';
+import { withoutExtendedFeatures } from '../cluster/settings.ts';
 import { runSeed } from '../run-seed.ts';
 import type { GroupKind } from './group-settings.ts';
 
 const kinds: readonly GroupKind[] = ['eager', 'cooperative', 'consumer', 'mixed'];
 
 test.each(kinds)('a consumer group (%s) violates no invariant under faults', async (kind) => {
-  const options = { seed: 5, faultMs: 15_000, settings: { ...withoutWiderWorld, groups: [kind] } };
+  const options = { seed: 5, faultMs: 15_000, settings: { ...withoutExtendedFeatures, groups: [kind] } };
   const first = await runSeed(options);
   expect(first.violation, first.state).toBeUndefined();
   // Check determinism only for the mixed group, which covers both protocols.

@@ -1,7 +1,7 @@
 /** Polls the coordinator for the members of a group. */
 import { ConsumerGroupDescribe, DescribeGroups, ErrorCode } from '@tidelog/protocol';
 import type { SimClient } from '../workload/sim-client.ts';
-import type { Answer, CoordinatorLink } from './coordinator-link.ts';
+import type { Reply, CoordinatorLink } from './coordinator-link.ts';
 import type { GroupKind } from './group-settings.ts';
 
 export interface MemberListOptions {
@@ -32,7 +32,7 @@ export class MemberList {
     const { client } = this.#options;
     client.spawn(async () => {
       for (;;) {
-        this.#memberIds = await this.#ask();
+        this.#memberIds = await this.#call();
         await client.sleep(intervalMs);
       }
     });
@@ -44,14 +44,14 @@ export class MemberList {
     return known?.size === memberIds.length && memberIds.every((id) => known.has(id));
   }
 
-  async #ask(): Promise<ReadonlySet<string> | undefined> {
+  async #call(): Promise<ReadonlySet<string> | undefined> {
     const { link } = this.#options;
-    const answer = await this.#describe();
-    const group = answer?.response.groups[0];
-    if (answer === undefined || group === undefined) return undefined;
+    const reply = await this.#describe();
+    const group = reply?.response.groups[0];
+    if (reply === undefined || group === undefined) return undefined;
     if (group.errorCode !== ErrorCode.NONE) return void link.mustRetry(group.errorCode);
     // A former coordinator returns stale state.
-    if (!answer.wasCurrent) return void link.mustRetry(ErrorCode.NOT_COORDINATOR);
+    if (!reply.wasCurrent) return void link.mustRetry(ErrorCode.NOT_COORDINATOR);
     return group.groupState === 'Stable' ? new Set(group.members.map(({ memberId }) => memberId)) : undefined;
   }
 
@@ -59,16 +59,16 @@ export class MemberList {
    * Describes the group with the API for its type. For a mixed group, tries ConsumerGroupDescribe and then
    * DescribeGroups.
    */
-  async #describe(): Promise<Answer<{ readonly groups: readonly Described[] }> | undefined> {
+  async #describe(): Promise<Reply<{ readonly groups: readonly Described[] }> | undefined> {
     const { link, groupId, kind } = this.#options;
     const channel = { channel: 'describe' };
     const includeAuthorizedOperations = false;
     if (kind === 'consumer' || kind === 'mixed') {
       const request = { groupIds: [groupId], includeAuthorizedOperations };
-      const answer = await link.ask(ConsumerGroupDescribe, request, channel);
-      const isOther = answer?.response.groups[0]?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND;
-      if (kind === 'consumer' || !isOther) return answer;
+      const reply = await link.call(ConsumerGroupDescribe, request, channel);
+      const isOther = reply?.response.groups[0]?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND;
+      if (kind === 'consumer' || !isOther) return reply;
     }
-    return await link.ask(DescribeGroups, { groups: [groupId], includeAuthorizedOperations }, channel);
+    return await link.call(DescribeGroups, { groups: [groupId], includeAuthorizedOperations }, channel);
   }
 }

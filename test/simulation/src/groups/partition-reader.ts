@@ -23,7 +23,7 @@ import { nameOf } from '../workload/sim-consumer.ts';
 import type { CoordinatorLink } from './coordinator-link.ts';
 import { sharedTopic } from './group-settings.ts';
 import type { CommitAttempt } from './oracle/committed-offsets.ts';
-import type { Asked, GroupHistory } from './oracle/group-history.ts';
+import type { RequestInfo, GroupHistory } from './oracle/group-history.ts';
 import type { GroupMember } from './oracle/group-member.ts';
 
 export interface PartitionReaderOptions {
@@ -33,7 +33,7 @@ export interface PartitionReaderOptions {
   readonly history: GroupHistory;
   readonly records: (partition: number) => PartitionHistory | undefined;
   /** Returns true while a replica is corrupt. Fetch errors are then retried instead of reported as violations. */
-  readonly toleratesRot: () => boolean;
+  readonly toleratesCorruption: () => boolean;
 }
 
 interface Owned {
@@ -78,19 +78,19 @@ export class PartitionReader {
     this.#options.client.spawn(() => this.#run());
   }
 
-  take(partitions: readonly number[], asked: Asked): void {
+  take(partitions: readonly number[], requested: RequestInfo): void {
     const { member, history } = this.#options;
     const given = partitions.filter((partition) => !this.#owned.has(partition));
     for (const partition of given) {
       const nothing = { position: undefined, leaderEpoch: -1, committed: -1 };
       this.#owned.set(partition, { partition, since: member.epoch, ...nothing });
     }
-    history.onGiven(member, given, asked);
+    history.onAssigned(member, given, requested);
   }
 
-  giveUp(partitions: readonly number[] = this.partitions): void {
+  revoke(partitions: readonly number[] = this.partitions): void {
     for (const partition of partitions) this.#owned.delete(partition);
-    this.#options.history.onGivenUp(this.#options.member, partitions);
+    this.#options.history.onRevoked(this.#options.member, partitions);
   }
 
   /** Commits the current positions. Resolves when the request has completed or failed. */
@@ -138,21 +138,21 @@ export class PartitionReader {
     const lost = [...this.#owned.values()].filter(({ position }) => position === undefined);
     if (lost.length === 0 || topicId === undefined) return;
     const { groupId, memberId, epoch, isClassic } = member;
-    const told = new Map(lost.map((owned) => [owned, history.onOffsetFetch(owned.partition, owned.since)]));
+    const callbacks = new Map(lost.map((owned) => [owned, history.onOffsetFetch(owned.partition, owned.since)]));
     const topics = [{ name: sharedTopic, topicId, partitionIndexes: lost.map(({ partition }) => partition) }];
     const who = isClassic ? {} : { memberId, memberEpoch: epoch };
     const request = { groups: [{ groupId, ...who, topics }], requireStable: true };
-    const answer = await link.ask(OffsetFetch, request, { channel: 'offsets' });
-    const group = answer?.response.groups?.[0];
-    if (answer === undefined || group === undefined) return;
+    const reply = await link.call(OffsetFetch, request, { channel: 'offsets' });
+    const group = reply?.response.groups?.[0];
+    if (reply === undefined || group === undefined) return;
     if (group.errorCode !== ErrorCode.NONE) return void link.mustRetry(group.errorCode);
     // A former coordinator returns stale offsets.
-    if (!answer.wasCurrent) return void link.mustRetry(ErrorCode.NOT_COORDINATOR);
+    if (!reply.wasCurrent) return void link.mustRetry(ErrorCode.NOT_COORDINATOR);
     for (const { partitionIndex, committedOffset, committedLeaderEpoch, errorCode } of group.topics[0]?.partitions ??
       []) {
       const owned = lost.find(({ partition }) => partition === partitionIndex);
       if (errorCode !== ErrorCode.NONE || owned === undefined) continue;
-      told.get(owned)?.(committedOffset);
+      callbacks.get(owned)?.(committedOffset);
       owned.committed = committedOffset;
       owned.leaderEpoch = committedLeaderEpoch;
       owned.position = Math.max(0, committedOffset);
@@ -184,10 +184,10 @@ export class PartitionReader {
   }
 
   #deliver(owned: Owned, { errorCode, records }: Fetched): boolean {
-    const { history, toleratesRot } = this.#options;
+    const { history, toleratesCorruption } = this.#options;
     const { partition } = owned;
     if (errorCode !== ErrorCode.NONE) {
-      if (isRetriable(errorCode) || toleratesRot()) return false;
+      if (isRetriable(errorCode) || toleratesCorruption()) return false;
       this.#fail(
         'unexpected error code',
         partition,
@@ -220,7 +220,7 @@ export class PartitionReader {
     if (ahead.length === 0 || topicId === undefined) return;
     const attempts = ahead.map((owned) => {
       const { partition, since, position: offset = 0 } = owned;
-      return { owned, offset, tell: history.onCommit(member, { partition, since, offset }) };
+      return { owned, offset, notify: history.onCommit(member, { partition, since, offset }) };
     });
     const partitions = attempts.map(({ owned, offset }) => ({
       partitionIndex: owned.partition,
@@ -231,13 +231,13 @@ export class PartitionReader {
     const { groupId, memberId, instanceId: groupInstanceId, epoch: generationIdOrMemberEpoch } = member;
     const topics = [{ name: sharedTopic, topicId, partitions }];
     const request = { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch, topics };
-    const answer = await link.ask(OffsetCommit, request, { channel: 'offsets' });
+    const reply = await link.call(OffsetCommit, request, { channel: 'offsets' });
     const results = new Map(
-      answer?.response.topics[0]?.partitions.map(({ partitionIndex, errorCode }) => [partitionIndex, errorCode]),
+      reply?.response.topics[0]?.partitions.map(({ partitionIndex, errorCode }) => [partitionIndex, errorCode]),
     );
-    for (const { owned, offset, tell } of attempts) {
+    for (const { owned, offset, notify } of attempts) {
       const error = results.get(owned.partition);
-      tell(error);
+      notify(error);
       if (error === ErrorCode.NONE) owned.committed = Math.max(owned.committed, offset);
       // A fenced member finds out with its next heartbeat.
       else if (error !== undefined) link.mustRetry(error);

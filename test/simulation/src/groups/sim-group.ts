@@ -10,12 +10,12 @@ import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { PartitionHistory } from '../oracle/partition-history.ts';
 import type { SimClient } from '../workload/sim-client.ts';
 import { ClassicConsumer } from './classic-consumer.ts';
+import { ConsumerProtocolMember } from './consumer-protocol-member.ts';
 import { CoordinatorLink } from './coordinator-link.ts';
 import type { Coordinators } from './coordinators.ts';
 import type { GroupConsumer } from './group-consumer.ts';
 import { sharedTopic, type GroupKind, type MemberKind } from './group-settings.ts';
 import { MemberList } from './member-list.ts';
-import { ModernConsumer } from './modern-consumer.ts';
 import { GroupHistory } from './oracle/group-history.ts';
 import type { GroupMember } from './oracle/group-member.ts';
 
@@ -30,27 +30,27 @@ export interface SimGroupOptions {
   readonly newClient: () => SimClient;
 }
 
-interface Place {
+interface Slot {
   readonly instanceId: string | null;
   /** The protocol of the next process in this slot. */
   kind: MemberKind;
   consumer: GroupConsumer | undefined;
-  lives: number;
+  incarnations: number;
 }
 
-const mostPlaces = 4;
-const longestAwayMs = 15_000;
+const maxSlots = 4;
+const maxFaultMs = 15_000;
 /** The probability that a fault in a mixed group also starts a rolling migration to the other protocol. */
 const rollShare = 0.15;
 
 export class SimGroup {
   readonly history: GroupHistory;
   readonly #options: SimGroupOptions;
-  readonly #places: Place[];
+  readonly #slots: Slot[];
   readonly #meanMs: number;
   /** The rebalance protocol of a mixed group's classic members, which must all use the same one. */
   readonly #classicKind: MemberKind;
-  #isTroubled = true;
+  #injectsFaults = true;
   #healedAt: Millis = Infinity;
   #memberList: MemberList | undefined;
 
@@ -63,55 +63,55 @@ export class SimGroup {
       isMixed: kind === 'mixed',
     });
     this.#meanMs = 1000 * 6 ** random.next();
-    const instanceIds = Array.from({ length: 2 + random.below(mostPlaces - 1) }, (_, i) => {
+    const instanceIds = Array.from({ length: 2 + random.below(maxSlots - 1) }, (_, i) => {
       return random.next() < 0.3 ? `${groupId}-i${i}` : null;
     });
     this.#classicKind = kind === 'mixed' && random.next() < 0.5 ? 'eager' : 'cooperative';
     const first = kind === 'mixed' ? this.#classicKind : kind;
-    this.#places = instanceIds.map((instanceId) => ({ instanceId, kind: first, consumer: undefined, lives: 0 }));
+    this.#slots = instanceIds.map((instanceId) => ({ instanceId, kind: first, consumer: undefined, incarnations: 0 }));
   }
 
   start(): void {
-    for (const place of this.#places) this.#start(place);
+    for (const slot of this.#slots) this.#start(slot);
     this.#next();
   }
 
   /** Stops injecting faults, resumes all processes and starts one in every empty slot. */
   heal(): void {
     const { cluster, newClient, groupId, kind, coordinators } = this.#options;
-    this.#isTroubled = false;
+    this.#injectsFaults = false;
     this.#healedAt = cluster.scheduler.now;
     const client = newClient();
     const link = new CoordinatorLink({ client, groupId, coordinators });
     this.#memberList = new MemberList({ client, link, groupId, kind });
     this.#memberList.start();
-    for (const place of this.#places) {
-      const { consumer } = place;
-      if (consumer === undefined) this.#start(place);
-      else this.#goOn(consumer);
+    for (const slot of this.#slots) {
+      const { consumer } = slot;
+      if (consumer === undefined) this.#start(slot);
+      else this.#resume(consumer);
     }
   }
 
   /** Returns true if, according to the consumers, all are settled and each partition has one owner. */
-  isShared(partitions: number): boolean {
-    return this.#places.every(({ consumer }) => consumer?.isSettled === true) && this.isOwned(partitions);
+  isAssigned(partitions: number): boolean {
+    return this.#slots.every(({ consumer }) => consumer?.isSettled === true) && this.isOwned(partitions);
   }
 
   /**
    * Returns true if the group is assigned and the coordinator lists no other members, whose sessions could still
    * expire.
    */
-  isAtRest(partitions: number): boolean {
-    const consumers = this.#places.flatMap(({ consumer }) => consumer ?? []);
-    const heardAll = consumers.every(({ heardAt }) => heardAt >= this.#healedAt);
+  isQuiescent(partitions: number): boolean {
+    const consumers = this.#slots.flatMap(({ consumer }) => consumer ?? []);
+    const allAccepted = consumers.every(({ acceptedAt }) => acceptedAt >= this.#healedAt);
     const memberIds = consumers.map(({ member }) => member.memberId);
-    return this.isShared(partitions) && heardAll && this.#memberList?.isOf(memberIds) === true;
+    return this.isAssigned(partitions) && allAccepted && this.#memberList?.isOf(memberIds) === true;
   }
 
   /** Returns true if, according to the consumers, each partition has exactly one owner. */
   isOwned(partitions: number): boolean {
     const owners = new Array<number>(partitions).fill(0);
-    for (const { consumer } of this.#places) {
+    for (const { consumer } of this.#slots) {
       for (const partition of consumer?.reader.partitions ?? []) owners[partition] = (owners[partition] ?? 0) + 1;
     }
     return owners.length === partitions && owners.every((count) => count === 1);
@@ -119,38 +119,38 @@ export class SimGroup {
 
   describe(): string {
     const { groupId, kind } = this.#options;
-    const places = this.#places.map(({ consumer }, i) => {
+    const slots = this.#slots.map(({ consumer }, i) => {
       if (consumer === undefined) return `slot ${i} is empty`;
       const { member, reader } = consumer;
       const { memberId, epoch } = member;
       return `${member.name} ${memberId} in epoch ${epoch} owns ${reader.partitions.join() || 'nothing'}`;
     });
-    return `group ${groupId} (${kind}), delivered up to ${this.history.delivery.ends.join()}: ${places.join('; ')}`;
+    return `group ${groupId} (${kind}), delivered up to ${this.history.delivery.ends.join()}: ${slots.join('; ')}`;
   }
 
   #next(): void {
     const { cluster, random, kind } = this.#options;
     cluster.scheduler.after(-Math.log(1 - random.next()) * this.#meanMs, undefined, 'group', () => {
-      if (!this.#isTroubled) return;
+      if (!this.#injectsFaults) return;
       if (kind === 'mixed' && random.next() < rollShare) this.#roll();
-      const place = this.#places[random.below(this.#places.length)];
-      if (place !== undefined) this.#trouble(place, random.below(100));
+      const slot = this.#slots[random.below(this.#slots.length)];
+      if (slot !== undefined) this.#injectFault(slot, random.below(100));
       this.#next();
     });
   }
 
-  #trouble(place: Place, dice: number): void {
-    const { consumer } = place;
-    if (consumer === undefined) this.#start(place);
+  #injectFault(slot: Slot, draw: number): void {
+    const { consumer } = slot;
+    if (consumer === undefined) this.#start(slot);
     else if (consumer.client.owner.paused || consumer.stalls) return;
-    else if (dice < 22) this.#crash(place, consumer);
-    else if (dice < 40) this.#leave(place, consumer);
-    else if (dice < 58) this.#forAWhile(consumer, 'is paused', () => (consumer.client.owner.paused = true));
-    else if (dice < 75) this.#forAWhile(consumer, 'stops heartbeating', () => (consumer.stalls = true));
-    else if (dice < 90) this.#cutOff(consumer);
-    else if (place.instanceId !== null) {
+    else if (draw < 22) this.#crash(slot, consumer);
+    else if (draw < 40) this.#leave(slot, consumer);
+    else if (draw < 58) this.#temporarily(consumer, 'is paused', () => (consumer.client.owner.paused = true));
+    else if (draw < 75) this.#temporarily(consumer, 'stops heartbeating', () => (consumer.stalls = true));
+    else if (draw < 90) this.#partitionFromBroker(consumer);
+    else if (slot.instanceId !== null) {
       // Start a duplicate static member before this one exits.
-      this.#start(place);
+      this.#start(slot);
       this.#later(() => this.#end(consumer, true));
     }
   }
@@ -158,59 +158,59 @@ export class SimGroup {
   /** Migrates some or all of the processes to the other protocol, one at a time. */
   #roll(): void {
     const { cluster, random, groupId } = this.#options;
-    const isUpgrade = this.#places[0]?.kind !== 'consumer';
+    const isUpgrade = this.#slots[0]?.kind !== 'consumer';
     const kind = isUpgrade ? 'consumer' : this.#classicKind;
-    const count = random.next() < 0.6 ? this.#places.length : 1 + random.below(this.#places.length);
+    const count = random.next() < 0.6 ? this.#slots.length : 1 + random.below(this.#slots.length);
     cluster.note(`group ${groupId} migrates to the ${isUpgrade ? 'consumer' : 'classic'} protocol`);
-    for (const place of this.#places.slice(0, count)) {
+    for (const slot of this.#slots.slice(0, count)) {
       this.#later(() => {
-        if (!this.#isTroubled || place.kind === kind) return;
-        place.kind = kind;
-        const { consumer } = place;
-        if (consumer !== undefined) this.#leave(place, consumer);
-        this.#start(place);
+        if (!this.#injectsFaults || slot.kind === kind) return;
+        slot.kind = kind;
+        const { consumer } = slot;
+        if (consumer !== undefined) this.#leave(slot, consumer);
+        this.#start(slot);
       });
     }
   }
 
-  #start(place: Place): void {
+  #start(slot: Slot): void {
     const { cluster, groupId, random, newClient, coordinators, records } = this.#options;
-    const { kind } = place;
+    const { kind } = slot;
     const client = newClient();
     const member: GroupMember = {
       groupId,
-      name: `${groupId}.${this.#places.indexOf(place)}.${++place.lives}`,
+      name: `${groupId}.${this.#slots.indexOf(slot)}.${++slot.incarnations}`,
       isClassic: kind !== 'consumer',
-      instanceId: place.instanceId,
+      instanceId: slot.instanceId,
       memberId: kind === 'consumer' ? random.bytes(12).toString('base64url') : '',
       epoch: kind === 'consumer' ? 0 : -1,
     };
     const onFenced = (): void => {
       cluster.note(`${member.name} is fenced and exits`);
-      if (place.consumer === consumer) place.consumer = undefined;
+      if (slot.consumer === consumer) slot.consumer = undefined;
       this.#end(consumer, true);
-      if (!this.#isTroubled && place.consumer === undefined) this.#start(place);
+      if (!this.#injectsFaults && slot.consumer === undefined) this.#start(slot);
     };
-    const toleratesRot = (): boolean => cluster.rot !== undefined;
+    const toleratesCorruption = (): boolean => cluster.corruption !== undefined;
     const { history } = this;
-    const options = { client, kind, member, history, coordinators, records, toleratesRot, onFenced };
-    const consumer = kind === 'consumer' ? new ModernConsumer(options) : new ClassicConsumer(options);
-    place.consumer = consumer;
+    const options = { client, kind, member, history, coordinators, records, toleratesCorruption, onFenced };
+    const consumer = kind === 'consumer' ? new ConsumerProtocolMember(options) : new ClassicConsumer(options);
+    slot.consumer = consumer;
     cluster.note(`${member.name} starts`);
     consumer.start();
   }
 
-  #crash(place: Place, consumer: GroupConsumer): void {
+  #crash(slot: Slot, consumer: GroupConsumer): void {
     const { random, cluster } = this.#options;
     const announced = random.next() < 0.7;
     cluster.note(`${consumer.member.name} crashes${announced ? '' : ' with its machine'}`);
     this.#end(consumer, announced);
-    place.consumer = undefined;
-    if (random.next() < 0.5) this.#later(() => this.#haunt(consumer));
+    slot.consumer = undefined;
+    if (random.next() < 0.5) this.#later(() => this.#commitAsZombie(consumer));
   }
 
   /** Commits the offsets of a crashed consumer with its old member ID and epoch. */
-  #haunt({ member, reader }: GroupConsumer): void {
+  #commitAsZombie({ member, reader }: GroupConsumer): void {
     const { newClient, coordinators, cluster } = this.#options;
     const { history } = this;
     const { groupId, memberId, instanceId: groupInstanceId, epoch: generationIdOrMemberEpoch } = member;
@@ -221,7 +221,7 @@ export class SimGroup {
       const topicId = client.topicId(sharedTopic);
       if (topicId === undefined || reader.progress.length === 0) return;
       cluster.note(`${member.name} returns as a zombie`);
-      const attempts = reader.progress.map((attempt) => ({ attempt, tell: history.onCommit(member, attempt) }));
+      const attempts = reader.progress.map((attempt) => ({ attempt, notify: history.onCommit(member, attempt) }));
       const partitions = attempts.map(({ attempt }) => ({
         partitionIndex: attempt.partition,
         committedOffset: attempt.offset,
@@ -230,32 +230,32 @@ export class SimGroup {
       }));
       const topics = [{ name: sharedTopic, topicId, partitions }];
       const request = { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch, topics };
-      const answer = await link.ask(OffsetCommit, request, { channel: 'offsets' });
-      for (const { partitionIndex, errorCode } of answer?.response.topics[0]?.partitions ?? []) {
-        attempts.find(({ attempt }) => attempt.partition === partitionIndex)?.tell(errorCode);
+      const reply = await link.call(OffsetCommit, request, { channel: 'offsets' });
+      for (const { partitionIndex, errorCode } of reply?.response.topics[0]?.partitions ?? []) {
+        attempts.find(({ attempt }) => attempt.partition === partitionIndex)?.notify(errorCode);
       }
     });
   }
 
-  #leave(place: Place, consumer: GroupConsumer): void {
+  #leave(slot: Slot, consumer: GroupConsumer): void {
     this.#options.cluster.note(`${consumer.member.name} leaves`);
-    place.consumer = undefined;
+    slot.consumer = undefined;
     consumer.leave(() => this.#end(consumer, true));
   }
 
-  #forAWhile(consumer: GroupConsumer, what: string, begin: () => void): void {
+  #temporarily(consumer: GroupConsumer, what: string, begin: () => void): void {
     this.#options.cluster.note(`${consumer.member.name} ${what}`);
     begin();
-    this.#later(() => this.#goOn(consumer));
+    this.#later(() => this.#resume(consumer));
   }
 
   /** Partitions the consumer from one broker, so that requests, responses or both are lost. */
-  #cutOff({ member, client }: GroupConsumer): void {
+  #partitionFromBroker({ member, client }: GroupConsumer): void {
     const { cluster, random } = this.#options;
     const node = cluster.nodes[random.below(cluster.nodes.length)];
     if (node === undefined) return;
-    const to = cluster.fabric.link(client.hostName, node.hostName);
-    const from = cluster.fabric.link(node.hostName, client.hostName);
+    const to = cluster.network.link(client.hostName, node.hostName);
+    const from = cluster.network.link(node.hostName, client.hostName);
     const cuts = [[to], [from], [to, from]][random.below(3)] ?? [];
     cluster.note(`${member.name} is partitioned from node ${node.id}${cuts.length < 2 ? ', in one direction' : ''}`);
     for (const link of cuts) link.cut();
@@ -264,7 +264,7 @@ export class SimGroup {
     });
   }
 
-  #goOn(consumer: GroupConsumer): void {
+  #resume(consumer: GroupConsumer): void {
     const { owner } = consumer.client;
     consumer.stalls = false;
     if (owner.paused && !owner.dead) this.#options.cluster.scheduler.resume(owner);
@@ -273,7 +273,7 @@ export class SimGroup {
   /** Runs the callback after a random delay. It must be harmless if the safety phase has ended by then. */
   #later(run: () => void): void {
     const { cluster, random } = this.#options;
-    cluster.scheduler.after(longestAwayMs * random.next(), undefined, 'group', run);
+    cluster.scheduler.after(maxFaultMs * random.next(), undefined, 'group', run);
   }
 
   #end(consumer: GroupConsumer, announced: boolean): void {
@@ -283,6 +283,6 @@ export class SimGroup {
     if (owner.dead) return;
     owner.dead = true;
     owner.parked.length = 0;
-    cluster.fabric.abandon(owner, announced);
+    cluster.network.abandon(owner, announced);
   }
 }

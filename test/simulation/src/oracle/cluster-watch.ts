@@ -17,15 +17,15 @@ import { partitionKey } from './partition-key.ts';
 /** A node that has been running in an epoch for this long must have persisted that epoch. */
 const settledMs: Millis = 1000;
 
-interface Led {
+interface Leadership {
   readonly node: number;
-  readonly life: number;
+  readonly incarnation: number;
   highWatermark: number;
 }
 
-interface PartitionFacts {
+interface PartitionState {
   /** The observed leaders, by leader epoch. */
-  readonly leaders: Map<number, Led>;
+  readonly leaders: Map<number, Leadership>;
   /** The highest high watermark of any leader so far. `committedEpoch` is that leader's epoch. */
   committedEnd: number;
   committedEpoch: number;
@@ -39,8 +39,8 @@ export class ClusterWatch {
   /** Each metadata log replica's current epoch, and the interval in which it was observed running in that epoch. */
   readonly #settledEpochs = new Map<string, { readonly epoch: number; readonly since: Millis; until: Millis }>();
   readonly #metadata = new Map<number, string>();
-  readonly #partitions = new Map<string, PartitionFacts>();
-  looks = 0;
+  readonly #partitions = new Map<string, PartitionState>();
+  polls = 0;
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
@@ -78,16 +78,16 @@ export class ClusterWatch {
     }
   }
 
-  look(): void {
-    this.looks++;
+  poll(): void {
+    this.polls++;
     for (const node of this.#cluster.nodes) {
       if (node.node === undefined) continue;
-      this.#lookAtQuorum(node);
-      for (const replica of node.node.broker?.broker.replicas.all() ?? []) this.#lookAtReplica(node, replica);
+      this.#checkQuorum(node);
+      for (const replica of node.node.broker?.broker.replicas.all() ?? []) this.#checkReplica(node, replica);
     }
   }
 
-  #lookAtQuorum(node: SimNode): void {
+  #checkQuorum(node: SimNode): void {
     const state = node.node?.raft.state();
     if (state === undefined) return;
     const { leaderEpoch, role } = state;
@@ -124,24 +124,24 @@ export class ClusterWatch {
     const known = this.#metadata.get(baseOffset);
     if (known === undefined) this.#metadata.set(baseOffset, content);
     else if (known !== content) {
-      const detail = `the batch at ${baseOffset} ends at ${content} on node ${node.id}, but was committed ending at ${known}`;
+      const detail = `node ${node.id}: batch ${baseOffset} ends at ${content}; expected ${known}`;
       this.#fail('metadata log differs', detail);
     }
   }
 
-  #lookAtReplica(node: SimNode, replica: Replica): void {
+  #checkReplica(node: SimNode, replica: Replica): void {
     if (replica.role !== 'leader' || replica.log === undefined) return;
     const { leaderEpoch, highWatermark, logEndOffset } = replica;
     const name = (): string => `${replica.topic}-${replica.partition}`;
-    const facts = this.#factsOf(partitionKey(replica));
-    const led = facts.leaders.get(leaderEpoch);
+    const known = this.#stateOf(partitionKey(replica));
+    const led = known.leaders.get(leaderEpoch);
     if (led === undefined) {
-      facts.leaders.set(leaderEpoch, { node: node.id, life: node.life, highWatermark });
-      if (leaderEpoch > facts.committedEpoch && logEndOffset < facts.committedEnd) {
+      known.leaders.set(leaderEpoch, { node: node.id, incarnation: node.incarnation, highWatermark });
+      if (leaderEpoch > known.committedEpoch && logEndOffset < known.committedEnd) {
         this.#fail(
           'leader completeness',
           `${name()}: node ${node.id} is the leader in epoch ${leaderEpoch} with log end offset ` +
-            `${logEndOffset}, but epoch ${facts.committedEpoch} committed up to ${facts.committedEnd}`,
+            `${logEndOffset}, but epoch ${known.committedEpoch} committed up to ${known.committedEnd}`,
         );
       }
     } else {
@@ -151,8 +151,8 @@ export class ClusterWatch {
           `${name()}: nodes ${led.node} and ${node.id} are both the leader in epoch ${leaderEpoch}`,
         );
       }
-      if (led.life === node.life && highWatermark < led.highWatermark) {
-        const detail = `${name()}: the high watermark on node ${node.id} fell from ${led.highWatermark} to ${highWatermark}`;
+      if (led.incarnation === node.incarnation && highWatermark < led.highWatermark) {
+        const detail = `${name()}: node ${node.id} lowered it from ${led.highWatermark} to ${highWatermark}`;
         this.#fail('high watermark monotonic', `${detail} in epoch ${leaderEpoch}`);
       }
       led.highWatermark = highWatermark;
@@ -163,19 +163,19 @@ export class ClusterWatch {
         `${name()}: node ${node.id} has high watermark ${highWatermark} and log end offset ${logEndOffset}`,
       );
     }
-    if (highWatermark > facts.committedEnd) {
-      facts.committedEnd = highWatermark;
-      facts.committedEpoch = leaderEpoch;
+    if (highWatermark > known.committedEnd) {
+      known.committedEnd = highWatermark;
+      known.committedEpoch = leaderEpoch;
     }
   }
 
-  #factsOf(key: string): PartitionFacts {
-    let facts = this.#partitions.get(key);
-    if (facts === undefined) {
-      facts = { leaders: new Map(), committedEnd: 0, committedEpoch: -1 };
-      this.#partitions.set(key, facts);
+  #stateOf(key: string): PartitionState {
+    let known = this.#partitions.get(key);
+    if (known === undefined) {
+      known = { leaders: new Map(), committedEnd: 0, committedEpoch: -1 };
+      this.#partitions.set(key, known);
     }
-    return facts;
+    return known;
   }
 
   #fail(invariant: string, message: string): void {

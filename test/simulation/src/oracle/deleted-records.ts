@@ -6,7 +6,7 @@ export class DeletedRecords {
   readonly #ends = new Map<string, number>();
   readonly #backdatedEnds = new Map<string, number>();
 
-  onAsked(partition: string, offset: number): void {
+  allowBelow(partition: string, offset: number): void {
     this.#ends.set(partition, Math.max(offset, this.endOf(partition)));
   }
 
@@ -17,7 +17,7 @@ export class DeletedRecords {
 
   /** Records a deletion by retention.ms. Runs are too short for that, so it is accepted only for backdated records. */
   onAged(partition: string, offset: number): void {
-    if (offset <= (this.#backdatedEnds.get(partition) ?? 0)) this.onAsked(partition, offset);
+    if (offset <= (this.#backdatedEnds.get(partition) ?? 0)) this.allowBelow(partition, offset);
   }
 
   /** Returns the offset below which records may have been deleted, or 0 if none may. */

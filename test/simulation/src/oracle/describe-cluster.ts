@@ -23,7 +23,8 @@ export function describeCluster(cluster: ClusterState): string {
           `${replica.highWatermark}/${end}${replica.log === undefined ? ', offline' : ''}; ISR ` +
           `${replica.inSyncReplicas.join(',')}; metadata: leader ${image?.leader} in ` +
           `${image?.leaderEpoch}/${image?.partitionEpoch}, ISR ${image?.isr.join(',')} of ` +
-          `${image?.replicas.join(',')}${eligibleOf(image)}${lostOf(broker?.replicas.image, image)}${progressOf(replica)}`,
+          `${image?.replicas.join(',')}${eligibleOf(image)}` +
+          `${lostOf(broker?.replicas.image, image)}${progressOf(replica)}`,
       );
     }
   }

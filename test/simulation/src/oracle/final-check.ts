@@ -30,7 +30,7 @@ export async function checkLogs(
         const { logStartOffset: startOffset } = replica;
         const deletedEnd = cluster.deletedRecords.endOf(name);
         if (startOffset > deletedEnd) {
-          const detail = `${name} starts at ${startOffset} on node ${node.id}, but only offsets below ${deletedEnd} may be deleted`;
+          const detail = `${name} starts at ${startOffset} on node ${node.id}, expected at most ${deletedEnd}`;
           throw new Violation('records deleted unexpectedly', detail);
         }
         contents.push({ node: node.id, startOffset, records: await contentOf(cluster, replica, node.id) });

@@ -16,7 +16,7 @@ function historyOf({ acknowledged, deletedEnd }: Past): PartitionHistory {
   const random = new SeededRandom(1);
   const cluster = new SimCluster({ random, settings: pickSettings(random), onLine: () => undefined });
   wrap(cluster.replication, 'isReplicated', () => () => true);
-  cluster.deletedRecords.onAsked('load-0', deletedEnd);
+  cluster.deletedRecords.allowBelow('load-0', deletedEnd);
   const history = new PartitionHistory(cluster, 'load', 0);
   for (const producer of ['a', 'b']) {
     for (const index of [0, 1, 2]) history.onSent(`${producer}.${index}`, { producer, index, idempotent: true });

@@ -47,7 +47,7 @@ export class PartitionHistory {
    * 24002490), returns whether a deleted offset after its predecessors is not known to hold another record.
    */
   mayBeDeleted(value: string): boolean {
-    return (this.#offsetOf.get(value) ?? this.#firstPlaceFor(value)) < this.deletedEnd;
+    return (this.#offsetOf.get(value) ?? this.#firstPossibleOffset(value)) < this.deletedEnd;
   }
 
   /**
@@ -56,7 +56,7 @@ export class PartitionHistory {
    */
   isDeposed(nodeId: number, topicId: string): boolean {
     const { views } = this.#cluster;
-    views.look();
+    views.poll();
     return (views.of({ topicId, partition: this.#partition })?.leader ?? nodeId) !== nodeId;
   }
 
@@ -81,7 +81,7 @@ export class PartitionHistory {
         `${value} was acknowledged at offset ${offset}, where a consumer received ${seen}`,
       );
     }
-    this.#place(value, offset);
+    this.#recordOffset(value, offset);
   }
 
   /** Records that a consumer received a record. */
@@ -91,12 +91,13 @@ export class PartitionHistory {
     if (before !== undefined) {
       this.#fail('inconsistent offset', `offset ${offset} was ${before} for one consumer and ${value} for another`);
     }
-    if (!this.#sent.has(value)) this.#fail('phantom record', `offset ${offset} contains ${value}, which no producer sent`);
+    if (!this.#sent.has(value))
+      this.#fail('phantom record', `offset ${offset} contains ${value}, which no producer sent`);
     if (!this.#isReplicated(offset)) {
       this.#fail('served before commit', `${value} was served at offset ${offset} before it was fully replicated`);
     }
     this.#seen[offset] = value;
-    this.#place(value, offset);
+    this.#recordOffset(value, offset);
   }
 
   /** Compares the final content of the log with everything that the clients observed. */
@@ -110,20 +111,21 @@ export class PartitionHistory {
         );
       }
     }
-    const places = new Map<string, number[]>();
+    const offsetsByValue = new Map<string, number[]>();
     for (const [offset, value] of log) {
-      if (!this.#sent.has(value)) this.#fail('phantom record', `offset ${offset} contains ${value}, which no producer sent`);
-      const at = places.get(value);
-      if (at === undefined) places.set(value, [offset]);
+      if (!this.#sent.has(value))
+        this.#fail('phantom record', `offset ${offset} contains ${value}, which no producer sent`);
+      const at = offsetsByValue.get(value);
+      if (at === undefined) offsetsByValue.set(value, [offset]);
       else at.push(offset);
     }
-    this.#checkAcknowledged(places);
-    this.#checkOrder(places);
+    this.#checkAcknowledged(offsetsByValue);
+    this.#checkOrder(offsetsByValue);
   }
 
-  #checkAcknowledged(places: ReadonlyMap<string, readonly number[]>): void {
+  #checkAcknowledged(offsetsByValue: ReadonlyMap<string, readonly number[]>): void {
     for (const [value, offset] of this.#acknowledged) {
-      const at = places.get(value);
+      const at = offsetsByValue.get(value);
       if (at === undefined && (this.#offsetOf.get(value) ?? 0) < this.deletedEnd) continue;
       // A non-idempotent producer may have written it twice, and the acknowledged duplicate may be the deleted one.
       if (offset >= 0 && offset < this.deletedEnd && this.#sent.get(value)?.idempotent === false) continue;
@@ -135,9 +137,9 @@ export class PartitionHistory {
     }
   }
 
-  #checkOrder(places: ReadonlyMap<string, readonly number[]>): void {
+  #checkOrder(offsetsByValue: ReadonlyMap<string, readonly number[]>): void {
     const last = new Map<string, { index: number; offset: number }>();
-    const ordered = [...places].toSorted(([, a], [, b]) => (a[0] ?? 0) - (b[0] ?? 0));
+    const ordered = [...offsetsByValue].toSorted(([, a], [, b]) => (a[0] ?? 0) - (b[0] ?? 0));
     for (const [value, offsets] of ordered) {
       const sent = this.#sent.get(value);
       if (sent === undefined || !sent.idempotent) continue;
@@ -151,7 +153,7 @@ export class PartitionHistory {
     }
   }
 
-  #firstPlaceFor(value: string): number {
+  #firstPossibleOffset(value: string): number {
     const { producer, index } = must(this.#sent.get(value));
     let offset = index;
     for (const [other, at] of this.#offsetOf) {
@@ -167,7 +169,7 @@ export class PartitionHistory {
     return this.#cluster.replication.isReplicated(this.#topic, this.#partition, offset);
   }
 
-  #place(value: string, offset: number): void {
+  #recordOffset(value: string, offset: number): void {
     const known = this.#offsetOf.get(value);
     if (known === undefined) this.#offsetOf.set(value, offset);
     if (known === undefined || known === offset || this.#sent.get(value)?.idempotent !== true) return;

@@ -82,13 +82,13 @@ export class PartitionViews {
   }
 
   onEnd({ id, node }: SimNode): void {
-    this.look();
+    this.poll();
     for (const { topicId, partition, ackableEndOffset } of node?.broker?.broker.replicas.all() ?? []) {
       this.#lastEnds.set(`${topicId}-${partition}:${id}`, ackableEndOffset);
     }
   }
 
-  look(): void {
+  poll(): void {
     for (const { id, node } of this.#cluster.nodes) {
       const replicas = node?.broker?.broker.replicas;
       if (replicas === undefined) continue;

@@ -31,7 +31,7 @@ interface Replication {
 }
 
 /** The longest time that a leader's response can be in flight. */
-const answerMs: Millis = 10_000;
+const maxResponseDelayMs: Millis = 10_000;
 
 export class ReplicationWatch {
   readonly #cluster: ObservedCluster;
@@ -61,7 +61,7 @@ export class ReplicationWatch {
   }
 
   onEnd({ id, node }: SimNode): void {
-    this.look();
+    this.poll();
     const replicas = node?.broker?.broker.replicas;
     const epoch = replicas?.image.cluster.brokerEpoch(id) ?? -1;
     for (const replica of replicas?.all() ?? [])
@@ -72,17 +72,17 @@ export class ReplicationWatch {
   isReplicated(topic: string, partition: number, offset: number): boolean {
     const known = this.#of(topic, partition);
     if (offset < known.committedEnd) return true;
-    this.#look(known);
+    this.#poll(known);
     if (offset < known.committedEnd) return true;
-    if (this.#cluster.scheduler.now - known.hiddenAt >= answerMs) return false;
+    if (this.#cluster.scheduler.now - known.hiddenAt >= maxResponseDelayMs) return false;
     // If the leader cannot be inspected, count the replicas that have the record. With a minimum of 1, the leader
     // suffices.
     return minInsyncReplicasOf(topic, this.#cluster.settings) === 1 || offset < known.replicatedEnd;
   }
 
   /** Samples all partitions. Called periodically and before a node ends. */
-  look(): void {
-    for (const known of this.#partitions.values()) this.#look(known);
+  poll(): void {
+    for (const known of this.#partitions.values()) this.#poll(known);
   }
 
   #watchReplica(id: number, replica: Replica | undefined): void {
@@ -114,7 +114,7 @@ export class ReplicationWatch {
     const known = this.#of(topic, partition);
     if (leader === undefined || leader.highWatermark <= known.committedEnd) return;
     const { highWatermark, inSync, followers, partitionEpoch } = leader;
-    const least = Math.min(minInsyncReplicasOf(topic, this.#cluster.settings), followers.size + 1);
+    const min = Math.min(minInsyncReplicasOf(topic, this.#cluster.settings), followers.size + 1);
     const decided = this.#decidedIsr(id, replica, partitionEpoch) ?? inSync.committed;
     const proposed = inSync.pending?.isr.map(({ brokerId }) => brokerId) ?? [];
     const waitsFor = new Set([...inSync.maximal, ...decided, ...proposed]);
@@ -127,7 +127,7 @@ export class ReplicationWatch {
     }));
     known.committedEnd = highWatermark;
     const lacking = ends.filter(({ end }) => end < highWatermark);
-    const isEnough = !rises || decided.length >= least;
+    const isEnough = !rises || decided.length >= min;
     if (isEnough && lacking.every(({ other }) => this.#isOut(other, replica))) return;
     const described = ends.map(({ other, end }) => `${other} ends at ${end}`).join(', ');
     const detail =
@@ -148,7 +148,7 @@ export class ReplicationWatch {
    */
   #isOut(id: number, replica: Replica): boolean {
     const { views } = this.#cluster;
-    views.look();
+    views.poll();
     const newest = views.of(replica);
     const known = replica.core.leader?.partitionEpoch ?? Infinity;
     return newest !== undefined && newest.partitionEpoch > known && !newest.isr.includes(id);
@@ -171,7 +171,7 @@ export class ReplicationWatch {
     return follower.core.leaderEpoch > replica.core.leaderEpoch ? follower.logEndOffset : this.#promisedEndOf(follower);
   }
 
-  #look(known: Replication): void {
+  #poll(known: Replication): void {
     const { topic, partition, ends } = known;
     const { nodes, settings, scheduler } = this.#cluster;
     let leader = -1;

@@ -16,7 +16,7 @@ import { batchesIn, isCompacted } from './final-check.ts';
 /**
  * The time within which every follower learns the high watermark, even if it has to retry after a lost fetch response.
  */
-const toldWithinMs = 60_000;
+const catchUpMs = 60_000;
 
 interface Held {
   readonly node: number;
@@ -52,10 +52,10 @@ export async function checkTransactionalReplicas(cluster: SimCluster, topics: re
 async function commonStableOffset(cluster: SimCluster, name: string, held: readonly Held[]): Promise<number> {
   const end = Math.max(...held.map(({ replica }) => replica.lastStableOffset));
   const behind = (): Held | undefined => held.find(({ replica }) => replica.lastStableOffset < end);
-  if (behind() !== undefined) await cluster.runUntil(() => behind() === undefined, toldWithinMs);
+  if (behind() !== undefined) await cluster.runUntil(() => behind() === undefined, catchUpMs);
   const late = behind();
   if (late === undefined) return end;
-  const detail = `${name}: the last stable offset is ${end}, but only ${late.replica.lastStableOffset} on node ${late.node}`;
+  const detail = `${name}: expected ${end}, but found ${late.replica.lastStableOffset} on node ${late.node}`;
   throw new Violation('last stable offsets differ', detail);
 }
 
@@ -101,7 +101,7 @@ async function servedBy(cluster: SimCluster, { node, replica }: Held): Promise<S
 }
 
 /** For each node, a map of labeled values that must be equal on all nodes. */
-type View = readonly (readonly [node: number, said: ReadonlyMap<string, string | undefined>])[];
+type View = readonly (readonly [node: number, reported: ReadonlyMap<string, string | undefined>])[];
 type Contents = ReadonlyMap<number, readonly Served[]>;
 
 function byOffset(contents: Contents, isWanted: (offset: number) => boolean): View {
@@ -132,9 +132,9 @@ function compactedViews(contents: Contents, end: number): View[] {
 
 function compare(name: string, [first, ...others]: View): void {
   const [firstNode, expected] = must(first);
-  for (const [node, said] of others) {
-    for (const thing of new Set([...expected.keys(), ...said.keys()])) {
-      const [a = 'missing', b = 'missing'] = [expected.get(thing), said.get(thing)];
+  for (const [node, reported] of others) {
+    for (const thing of new Set([...expected.keys(), ...reported.keys()])) {
+      const [a = 'missing', b = 'missing'] = [expected.get(thing), reported.get(thing)];
       if (a === b) continue;
       throw new Violation('replicas differ', `${name}: ${thing} is ${a} on node ${firstNode} and ${b} on node ${node}`);
     }

@@ -34,28 +34,28 @@ export class VoterWatch {
   onUp(node: SimNode): void {
     if (this.#cluster.settings.quorum === 'static') return;
     node.node?.raft.subscribe({
-      onCommitted: () => this.#lookAt(node),
+      onCommitted: () => this.#checkNode(node),
       onSnapshot: () => undefined,
       onLeaderChange: () => undefined,
     });
   }
 
-  look(): void {
+  poll(): void {
     if (this.#cluster.settings.quorum === 'static') return;
-    for (const node of this.#cluster.nodes) this.#lookAt(node);
+    for (const node of this.#cluster.nodes) this.#checkNode(node);
   }
 
-  #lookAt(node: SimNode): void {
+  #checkNode(node: SimNode): void {
     const core = node.node?.raft.inspect();
     if (core === undefined) return;
-    this.#lookAtHistory(node, core);
+    this.#checkHistory(node, core);
     const { role } = core.role;
-    if (role === 'leader') this.#lookAtChange(node, core);
+    if (role === 'leader') this.#checkChange(node, core);
     // A removed leader commits its own removal and then resigns.
-    if (role === 'leader' || role === 'resigned') this.#lookAtCommit(node, core.log);
+    if (role === 'leader' || role === 'resigned') this.#checkCommit(node, core.log);
   }
 
-  #lookAtHistory(node: SimNode, { log }: Core): void {
+  #checkHistory(node: SimNode, { log }: Core): void {
     const found: Committed[] = [];
     let { offset, value } = log.voterSets.before(log.highWatermark);
     // Before kraft.version 1, the voters come from the configuration and have no directory IDs.
@@ -86,10 +86,10 @@ export class VoterWatch {
     this.#history.splice(index, 0, found);
   }
 
-  #lookAtChange(node: SimNode, core: Core): void {
+  #checkChange(node: SimNode, core: Core): void {
     const view = {
       name: `node ${node.id}`,
-      incarnation: node.life,
+      incarnation: node.incarnation,
       core,
       batches: [],
       startOffset: core.log.startOffset,
@@ -98,14 +98,14 @@ export class VoterWatch {
     if (unsafe !== undefined) this.#fail(unsafe);
   }
 
-  #lookAtCommit(node: SimNode, { voterSets, highWatermark }: Core['log']): void {
+  #checkCommit(node: SimNode, { voterSets, highWatermark }: Core['log']): void {
     // Earlier offsets may have been committed by a majority of a previous voter set.
     if (highWatermark <= voterSets.latest.offset) return;
     const voters = voterSets.latest.value;
     const lacking = this.#lacking(voters, highWatermark);
     if (lacking.length <= voters.size - voters.majority) return;
-    const said = `node ${node.id} has high watermark ${highWatermark}`;
-    const detail = `${said}, but among ${voters.size} voters, ${lacking.join(', ')}`;
+    const reported = `node ${node.id} has high watermark ${highWatermark}`;
+    const detail = `${reported}, but among ${voters.size} voters, ${lacking.join(', ')}`;
     this.#cluster.fail(new Violation('committed by a majority', detail));
   }
 

@@ -19,7 +19,7 @@ export interface ApplicationOptions {
 }
 
 /** Client timeouts that are shorter than the defaults, so that they expire during a run. */
-const patience = { timeoutMs: 20_000, requestTimeoutMs: 5000, metadataMaxAgeMs: 20_000 };
+const timeouts = { timeoutMs: 20_000, requestTimeoutMs: 5000, metadataMaxAgeMs: 20_000 };
 
 export class Application {
   readonly name: string;
@@ -44,13 +44,13 @@ export class Application {
     this.random = random;
     this.hostName = `a${number}`;
     this.#owner = createOwner(100 + number);
-    const { scheduler, fabric, nodes } = cluster;
+    const { scheduler, network, nodes } = cluster;
     const world = createSimWorld({
       scheduler,
-      fabric,
+      network,
       host: this.hostName,
       owner: this.#owner,
-      wall: { offsetMs: 0, drift: 1, lookMs: 0 },
+      wall: { offsetMs: 0, drift: 1, clockReadMs: 0 },
       volumes: [],
       random: random.fork(),
     });
@@ -59,7 +59,7 @@ export class Application {
       if (api === InitProducerId && sentAt !== undefined && error !== undefined) this.lostInitAt = scheduler.now;
     };
     this.kafka = new Kafka({
-      ...patience,
+      ...timeouts,
       requestListener: { onCompleted },
       brokers,
       clientId: name,
@@ -78,7 +78,7 @@ export class Application {
 
   /** Joins a consumer group on the ledger topic, with the shortest session timeout that the brokers allow. */
   join(group: string, options: Pick<ConsumerOptions, 'protocol' | 'commitIntervalMs'>): Consumer {
-    const tell = (what: string) => (partitions: Assignment) => {
+    const notify = (what: string) => (partitions: Assignment) => {
       const names = Array.from(partitions, ([topic, numbers]) => `${topic}-${numbers.join()}`);
       this.#cluster.trace(`${this.name} ${what} ${names.join(' ')}`);
     };
@@ -88,9 +88,9 @@ export class Application {
       sessionTimeoutMs: 6000,
       heartbeatIntervalMs: 1000,
       rebalanceTimeoutMs: 9000,
-      onAssigned: tell('is assigned'),
-      onRevoked: tell('revokes'),
-      onLost: tell('loses'),
+      onAssigned: notify('is assigned'),
+      onRevoked: notify('revokes'),
+      onLost: notify('loses'),
       ...options,
     });
     return this.member;
@@ -121,7 +121,7 @@ export class Application {
     this.diedAt = this.#cluster.scheduler.now;
     this.#owner.dead = true;
     this.#owner.parked.length = 0;
-    this.#cluster.fabric.abandon(this.#owner, announced);
+    this.#cluster.network.abandon(this.#owner, announced);
   }
 
   #logger(): Logger {

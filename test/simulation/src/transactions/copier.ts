@@ -4,26 +4,30 @@
  */
 import { KafkaError } from '@tidelog/client';
 import type { Application } from './application.ts';
-import type { Transaction, WriterLife } from './oracle/transaction.ts';
+import type { Transaction, WriterIncarnation } from './oracle/transaction.ts';
 import type { TransactionHistory } from './oracle/transaction-history.ts';
 import { copiesTopic, copierGroup, ledgerPartitions, transactionTimeoutMs } from './transaction-settings.ts';
 
 export interface CopierOptions {
   readonly application: Application;
-  readonly life: WriterLife;
+  readonly incarnation: WriterIncarnation;
   readonly history: TransactionHistory;
   readonly protocol: 'consumer' | 'classic';
 }
 
-export async function copy({ application, life, history, protocol }: CopierOptions): Promise<void> {
+export async function copy({ application, incarnation, history, protocol }: CopierOptions): Promise<void> {
   const { kafka, random } = application;
-  const producer = kafka.producer({ transactionalId: life.place, transactionTimeoutMs, deliveryTimeoutMs: 15_000 });
+  const producer = kafka.producer({
+    transactionalId: incarnation.transactionalId,
+    transactionTimeoutMs,
+    deliveryTimeoutMs: 15_000,
+  });
   const consumer = application.join(copierGroup, { protocol });
   let number = 0;
   const copying = consumer.transform(
     producer,
     async (batch, writing) => {
-      const transaction = history.onBegun(life, number++);
+      const transaction = history.onBegun(incarnation, number++);
       const send = (partition: number, text: string): void => {
         const value = transaction.nameNext(text);
         history.onWrite(transaction, `${copiesTopic}-${partition}`, value);
@@ -38,7 +42,7 @@ export async function copy({ application, life, history, protocol }: CopierOptio
     { maxMessages: 1 + random.below(20) },
   );
   await copying.catch((error: unknown) => {
-    if (error instanceof KafkaError && error.code === 'PRODUCER_FENCED') history.onFenced(life, error.message);
+    if (error instanceof KafkaError && error.code === 'PRODUCER_FENCED') history.onFenced(incarnation, error.message);
     throw error;
   });
 }

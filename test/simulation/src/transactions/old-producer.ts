@@ -76,9 +76,9 @@ export class OldProducer {
   async #init(): Promise<void> {
     const request = { ...this.#options, ...this.#producer };
     const target = routeTo.transactionCoordinator(this.#options.transactionalId);
-    const answer = await this.#cluster.request(target, InitProducerId, request, { maxVersion: 4 });
-    throwIfError('InitProducerId failed', answer.errorCode);
-    this.#producer = { producerId: answer.producerId, producerEpoch: answer.producerEpoch };
+    const reply = await this.#cluster.request(target, InitProducerId, request, { maxVersion: 4 });
+    throwIfError('InitProducerId failed', reply.errorCode);
+    this.#producer = { producerId: reply.producerId, producerEpoch: reply.producerEpoch };
     this.#sequences = new Map();
     this.#needsEpoch = false;
   }
@@ -95,8 +95,8 @@ export class OldProducer {
     };
     const target = routeTo.transactionCoordinator(transactionalId);
     for (let attempt = 0; ; attempt++) {
-      const answer = await this.#cluster.request(target, AddPartitionsToTxn, request, { maxVersion: 3 });
-      const results = answer.resultsByTopicV3AndBelow?.flatMap(({ resultsByPartition }) => resultsByPartition) ?? [];
+      const reply = await this.#cluster.request(target, AddPartitionsToTxn, request, { maxVersion: 3 });
+      const results = reply.resultsByTopicV3AndBelow?.flatMap(({ resultsByPartition }) => resultsByPartition) ?? [];
       const code = results.find(({ partitionErrorCode }) => partitionErrorCode !== ErrorCode.NONE)?.partitionErrorCode;
       if (code === undefined) return;
       const error = brokerError('Cannot add partitions', code);
@@ -127,10 +127,10 @@ export class OldProducer {
     const request = { transactionalId, acks: -1, timeoutMs: 5000, topicData };
     const options = { maxVersion: 11, purpose: 'produce' };
     const target = routeTo.leader(name, index);
-    const answer = await this.#cluster.request(target, Produce, request, { ...options, retryOn: isPassing });
+    const reply = await this.#cluster.request(target, Produce, request, { ...options, retryOn: isRetriableCode });
     throwIfError(
       `Cannot write to ${key}`,
-      answer.responses[0]?.partitionResponses[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR,
+      reply.responses[0]?.partitionResponses[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR,
     );
     this.#sequences.set(key, baseSequence + values.length);
   }
@@ -138,10 +138,10 @@ export class OldProducer {
   async #end(committed: boolean): Promise<void> {
     const { transactionalId } = this.#options;
     const request = { transactionalId, ...this.#producer, committed };
-    const answer = await this.#cluster.request(routeTo.transactionCoordinator(transactionalId), EndTxn, request, {
+    const reply = await this.#cluster.request(routeTo.transactionCoordinator(transactionalId), EndTxn, request, {
       maxVersion: 4,
     });
-    throwIfError('Cannot end the transaction', answer.errorCode);
+    throwIfError('Cannot end the transaction', reply.errorCode);
   }
 
   #sleep(): Promise<void> {
@@ -154,6 +154,6 @@ function isOutdated(error: unknown): boolean {
   return error instanceof KafkaError && (error.code === 'INVALID_PRODUCER_EPOCH' || error.code === 'PRODUCER_FENCED');
 }
 
-function isPassing(code: number): boolean {
+function isRetriableCode(code: number): boolean {
   return code !== ErrorCode.NONE && new KafkaError(brokerError('', code).code, '').retriable;
 }

@@ -15,7 +15,7 @@ export async function createStateTopic(client: SimClient, segmentBytes: number):
   ];
   const topic = { name: stateTopic, numPartitions: statePartitions, replicationFactor: 3, assignments: [], configs };
   for (;;) {
-    const response = await client.ask(CreateTopics, { topics: [topic], timeoutMs: 4000 });
+    const response = await client.call(CreateTopics, { topics: [topic], timeoutMs: 4000 });
     const error = response?.topics[0]?.errorCode;
     if (error === ErrorCode.NONE || error === ErrorCode.TOPIC_ALREADY_EXISTS) return;
     await client.sleep(retryMs);

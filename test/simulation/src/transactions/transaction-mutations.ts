@@ -7,7 +7,7 @@ import { Consumer } from '@tidelog/client';
 import { TransactionsCore } from '@tidelog/coordinator';
 import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
 
-interface TransactionBug extends Pick<Mutation, 'name' | 'breaks' | 'apply' | 'byHand'> {
+interface TransactionBug extends Pick<Mutation, 'name' | 'breaks' | 'apply' | 'manualOnly'> {
   /** The names of the faults to inject. */
   readonly under: readonly string[];
 }
@@ -24,7 +24,7 @@ const mixedUp = [
 
 function transactionMutation({ under, ...rest }: TransactionBug): Mutation {
   const faults = faultsNamed(...under);
-  const settings = { brokers: 3, transactions: 'new', wornIds: false } as const;
+  const settings = { brokers: 3, transactions: 'new', epochOverflow: false } as const;
   return { ...rest, faults, settings: (others) => ({ ...others, ...settings }) };
 }
 
@@ -48,7 +48,7 @@ const idsTwice = transactionMutation({
   name: 'two producers get the same producer ID (KAFKA-20031)',
   breaks: [...mixedUp, 'producer fenced without a successor', 'unexpected error code', 'reordered'],
   under: ['kill', 'pause', 'isolation', 'clean restart', 'preferred election', 'connection resets'],
-  byHand: true,
+  manualOnly: true,
   apply: () =>
     wrap(TransactionsCore.prototype, 'step', (original) => {
       return function step(this: TransactionsCore, input, turn): void {

@@ -22,7 +22,7 @@ const abortIntervalMs: Millis = 1000;
 /**
  * The longest time that a dead producer's transaction may block the last stable offset after all faults have healed.
  */
-export const mostUnstableMs: Millis = transactionTimeoutMs + abortIntervalMs + 15_000;
+export const maxBlockedMs: Millis = transactionTimeoutMs + abortIntervalMs + 15_000;
 
 const kinds: readonly TransactionKind[] = ['new', 'new', 'mixed', 'old'];
 

@@ -3,21 +3,21 @@
  * copiers consume, transform and produce, auditors process each record in a group, and readers consume all committed
  * records.
  */
-import type { SeededRandom } from '@tidelog/core';
 import type { Consumer } from '@tidelog/client';
+import type { SeededRandom } from '@tidelog/core';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Admin } from '../workload/admin.ts';
 import { SimClient } from '../workload/sim-client.ts';
 import { Application } from './application.ts';
 import { copy } from './copier.ts';
+import { ageTransactionalIds } from './epoch-overflow.ts';
 import { checkTransactions } from './oracle/decided-log.ts';
 import { StableOffsets } from './oracle/stable-offsets.ts';
 import { TransactionHistory } from './oracle/transaction-history.ts';
-import { createStateTopic } from './state-topic.ts';
-import { Place, type PlaceOptions } from './place.ts';
 import { audit, everythingOf, inspect, read } from './reader.ts';
+import { Slot, type SlotOptions } from './slot.ts';
+import { createStateTopic } from './state-topic.ts';
 import { copiesTopic, ledgerPartitions, ledgerTopic } from './transaction-settings.ts';
-import { wearIds } from './worn-ids.ts';
 import { write } from './writer.ts';
 
 /** The first host number. It is chosen not to overlap with the IDs of the other workloads. */
@@ -32,15 +32,15 @@ export class TransactionWorkload {
   readonly #random: SeededRandom;
   readonly #history: TransactionHistory;
   readonly #stableOffsets: StableOffsets;
-  readonly #places: Place[] = [];
-  readonly #writers: Place[] = [];
+  readonly #slots: Slot[] = [];
+  readonly #writers: Slot[] = [];
   /** The readers' current consumers, by reader name. */
   readonly #consumers = new Map<string, Consumer>();
   readonly #commits = new Map<string, number>();
   readonly #meanMs: number;
   #applications = firstApplication;
   #isStopped = false;
-  #isTroubled = true;
+  #injectsFaults = true;
 
   constructor(cluster: SimCluster, random: SeededRandom) {
     this.#cluster = cluster;
@@ -53,8 +53,13 @@ export class TransactionWorkload {
     const protocol = random.next() < 0.7 ? 'consumer' : 'classic';
     const history = this.#history;
     for (let i = 0; i < copiers; i++) {
-      this.#add(`copier${i}`, (application, life) => {
-        return copy({ application, history, protocol, life: history.onStart(`copier${i}`, life, application) });
+      this.#add(`copier${i}`, (application, incarnation) => {
+        return copy({
+          application,
+          history,
+          protocol,
+          incarnation: history.onStart(`copier${i}`, incarnation, application),
+        });
       });
     }
     for (let i = 0; i < auditors; i++) this.#add(`auditor${i}`, (application) => audit(application, history, protocol));
@@ -68,11 +73,11 @@ export class TransactionWorkload {
   /** Starts creating the topics. The returned function reports whether they are ready. */
   createTopics(): () => boolean {
     if (!this.isPresent) return () => true;
-    const { scheduler, fabric, settings } = this.#cluster;
+    const { scheduler, network, settings } = this.#cluster;
     const topics = [ledgerTopic, copiesTopic];
     const random = this.#random.fork();
     const id = firstApplication - 1;
-    const client = new SimClient({ scheduler, fabric, random, id, brokers: settings.brokers, topics });
+    const client = new SimClient({ scheduler, network, random, id, brokers: settings.brokers, topics });
     let missing = 2;
     new Admin(client, { settings: { ...settings, partitions: ledgerPartitions }, topics }).createTopics(
       () => missing--,
@@ -81,18 +86,18 @@ export class TransactionWorkload {
       await createStateTopic(client, [1_073_741_824, 20_000, 4000][random.below(3)] ?? 4000);
       missing--;
     });
-    let worn: (() => boolean) | undefined;
+    let isAged: (() => boolean) | undefined;
     return () => {
       if (missing > 0) return false;
-      if (!settings.wornIds) return true;
-      const ids = this.#places.map(({ name }) => name);
-      worn ??= wearIds({ cluster: this.#cluster, random, ids, number: this.#applications++ });
-      return worn();
+      if (!settings.epochOverflow) return true;
+      const ids = this.#slots.map(({ name }) => name);
+      isAged ??= ageTransactionalIds({ cluster: this.#cluster, random, ids, number: this.#applications++ });
+      return isAged();
     };
   }
 
   start(): void {
-    for (const place of this.#places) place.start();
+    for (const slot of this.#slots) slot.start();
     if (!this.isPresent) return;
     this.#next();
     const number = this.#applications++;
@@ -105,8 +110,8 @@ export class TransactionWorkload {
   }
 
   heal(): void {
-    this.#isTroubled = false;
-    for (const place of this.#places) place.heal();
+    this.#injectsFaults = false;
+    for (const slot of this.#slots) slot.heal();
     if (this.isPresent) this.#stableOffsets.watch();
   }
 
@@ -121,10 +126,10 @@ export class TransactionWorkload {
   }
 
   /** Returns true if the writers are done, no transaction is open, and all records are read, copied and processed. */
-  allAtRest(): boolean {
+  allQuiescent(): boolean {
     if (!this.isPresent) return true;
     return (
-      this.#writers.every(({ isDone }) => isDone) && this.#stableOffsets.areAtTheEnd() && this.#unread().length === 0
+      this.#writers.every(({ isDone }) => isDone) && this.#stableOffsets.areAtLogEnd() && this.#unread().length === 0
     );
   }
 
@@ -134,9 +139,9 @@ export class TransactionWorkload {
 
   describe(): string {
     if (!this.isPresent) return '';
-    const places = this.#places.map((place) => place.describe()).join(', ');
+    const slots = this.#slots.map((slot) => slot.describe()).join(', ');
     const unread = this.#unread().join(', ') || 'all records are read';
-    return `transactions: ${this.#stableOffsets.describe()}; ${unread}; ${places}`;
+    return `transactions: ${this.#stableOffsets.describe()}; ${unread}; ${slots}`;
   }
 
   /** Describes the records that have not been read, copied or processed yet. */
@@ -149,7 +154,7 @@ export class TransactionWorkload {
       for (const { topic, partition, lag } of behind) unread.push(`${name} has lag ${lag} in ${topic}-${partition}`);
     }
     for (let partition = 0; partition < ledgerPartitions; partition++) {
-      const written = this.#history.shownIn(ledgerTopic, partition);
+      const written = this.#history.consumedFrom(ledgerTopic, partition);
       const copied = this.#history.copiedOf(partition);
       const next = written.find((record) => !this.#history.isAudited(record));
       const name = `${ledgerTopic}-${partition}`;
@@ -168,17 +173,17 @@ export class TransactionWorkload {
     const history = this.#history;
     for (let i = 0; i < writers; i++) {
       const name = `writer${i}`;
-      const place = this.#add(name, (application, life) => {
+      const slot = this.#add(name, (application, incarnation) => {
         return write({
           application,
           history,
-          life: history.onStart(name, life, application),
+          incarnation: history.onStart(name, incarnation, application),
           isOld: kind === 'old' || (kind === 'mixed' && application.random.next() < 0.5),
           isStopped: () => this.#isStopped,
           onCommitted: () => this.#commits.set(name, this.#commitsOf(name) + 1),
         });
       });
-      this.#writers.push(place);
+      this.#writers.push(slot);
     }
   }
 
@@ -190,18 +195,18 @@ export class TransactionWorkload {
     });
   }
 
-  #add(name: string, program: PlaceOptions['program']): Place {
+  #add(name: string, program: SlotOptions['program']): Slot {
     const random = this.#random.fork();
-    const place = new Place({ cluster: this.#cluster, random, name, program, nextNumber: () => this.#applications++ });
-    this.#places.push(place);
-    return place;
+    const slot = new Slot({ cluster: this.#cluster, random, name, program, nextNumber: () => this.#applications++ });
+    this.#slots.push(slot);
+    return slot;
   }
 
   #next(): void {
     const delayMs = -Math.log(1 - this.#random.next()) * this.#meanMs;
     this.#cluster.scheduler.after(delayMs, undefined, 'application', () => {
-      if (!this.#isTroubled) return;
-      this.#places[this.#random.below(this.#places.length)]?.trouble();
+      if (!this.#injectsFaults) return;
+      this.#slots[this.#random.below(this.#slots.length)]?.injectFault();
       this.#next();
     });
   }

@@ -1,6 +1,6 @@
 /** Runs transactional clients under faults. The transaction mutations show that these invariants can fail. */
 import { expect, test } from 'vitest';
-import { withoutAdditions, withoutWiderWorld } from '../cluster/settings.ts';
+import { withoutOptionalFeatures, withoutExtendedFeatures } from '../cluster/settings.ts';
 import { transactionFaults } from '../faults/transaction-faults.ts';
 import { runSeed } from '../run-seed.ts';
 
@@ -11,7 +11,7 @@ test(
     const { violation, state } = await runSeed({
       seed: 3,
       faultMs: 10_000,
-      settings: { ...withoutWiderWorld, transactions: 'mixed', groups: [] },
+      settings: { ...withoutExtendedFeatures, transactions: 'mixed', groups: [] },
     });
     expect(violation, state).toBeUndefined();
   },
@@ -24,7 +24,7 @@ test(
     const { violation, state, injected } = await runSeed({
       seed: 1,
       faultMs: 10_000,
-      settings: { ...withoutAdditions, brokers: 4, transactions: 'new', transactionMoves: true },
+      settings: { ...withoutOptionalFeatures, brokers: 4, transactions: 'new', transactionMoves: true },
     });
     expect(violation, state).toBeUndefined();
     for (const { name } of transactionFaults) expect(injected.get(name), name).toBeGreaterThan(0);

@@ -6,13 +6,13 @@ import { KafkaError } from '@tidelog/client';
 import { Violation } from '../violation.ts';
 import type { Application } from './application.ts';
 import { OldProducer } from './old-producer.ts';
-import type { Transaction, WriterLife } from './oracle/transaction.ts';
+import type { Transaction, WriterIncarnation } from './oracle/transaction.ts';
 import type { TransactionHistory } from './oracle/transaction-history.ts';
 import { ledgerPartitions, ledgerTopic, transactionTimeoutMs } from './transaction-settings.ts';
 
 export interface WriterOptions {
   readonly application: Application;
-  readonly life: WriterLife;
+  readonly incarnation: WriterIncarnation;
   readonly history: TransactionHistory;
   /** True to use the transaction protocol from before KIP-890. */
   readonly isOld: boolean;
@@ -25,16 +25,16 @@ interface Writing {
   send(topic: string, record: { readonly partition: number; readonly value: string }): Promise<unknown>;
 }
 
-const mostRecords = 6;
+const maxRecords = 6;
 const longestPauseMs = 600;
 
 /** Thrown inside a transaction to abort it. */
-class OnPurpose extends Error {}
+class DeliberateAbort extends Error {}
 
 export async function write(options: WriterOptions): Promise<void> {
-  const { application, life, history, isStopped, isOld } = options;
+  const { application, incarnation, history, isStopped, isOld } = options;
   const { random, kafka } = application;
-  const name = { transactionalId: life.place, transactionTimeoutMs };
+  const name = { transactionalId: incarnation.transactionalId, transactionTimeoutMs };
   const producer = isOld
     ? new OldProducer(kafka.cluster, name)
     : kafka.producer({ ...name, deliveryTimeoutMs: 15_000, lingerMs: random.below(2) * 5 });
@@ -44,7 +44,7 @@ export async function write(options: WriterOptions): Promise<void> {
     let transaction = undefined as Transaction | undefined;
     try {
       await producer.transaction(async (writing: Writing) => {
-        transaction = history.onBegun(life, number);
+        transaction = history.onBegun(incarnation, number);
         await fill(options, transaction, writing);
         transaction.outcome = 'ending';
       });
@@ -54,13 +54,13 @@ export async function write(options: WriterOptions): Promise<void> {
     } catch (error) {
       // A transaction whose commit was never requested must not be committed.
       if (transaction?.outcome === 'open') history.onAborted(transaction);
-      if (error instanceof OnPurpose) continue;
+      if (error instanceof DeliberateAbort) continue;
       if (!(error instanceof KafkaError)) throw error;
       if (!isOld && error.code === 'INVALID_TXN_STATE' && transaction?.outcome === 'aborted') {
         throw new Violation('unexpected error code', `${transaction.name}: ${error.message}`);
       }
       if (!error.fatal) continue;
-      history.onFenced(life, error.message);
+      history.onFenced(incarnation, error.message);
       throw error;
     }
   }
@@ -72,7 +72,7 @@ async function fill(
   writing: Writing,
 ): Promise<void> {
   const { random } = application;
-  const count = 1 + random.below(mostRecords);
+  const count = 1 + random.below(maxRecords);
   const waits = random.next() < 0.3;
   const sent: Promise<unknown>[] = [];
   for (let i = 0; i < count; i++) {
@@ -83,7 +83,7 @@ async function fill(
     // Occasionally sleep for longer than the transaction timeout.
     if (waits) await application.sleep(random.next() ** 6 * 2 * transactionTimeoutMs);
   }
-  if (random.next() < 0.2) throw new OnPurpose('aborted deliberately');
+  if (random.next() < 0.2) throw new DeliberateAbort('aborted deliberately');
   if (random.next() < 0.5) await Promise.all(sent);
-  if (random.next() < 0.1) throw new OnPurpose('aborted deliberately after all writes');
+  if (random.next() < 0.1) throw new DeliberateAbort('aborted deliberately after all writes');
 }

@@ -50,7 +50,7 @@ export class Admin {
   reassign({ topic, partition, replicas }: Move): void {
     const topics = [{ name: topic, partitions: [{ partitionIndex: partition, replicas: [...replicas] }] }];
     this.#client.spawn(async () => {
-      await this.#client.ask(AlterPartitionReassignments, { timeoutMs, topics });
+      await this.#client.call(AlterPartitionReassignments, { timeoutMs, topics });
     });
   }
 
@@ -59,7 +59,7 @@ export class Admin {
     const resources = [{ resourceType: topicResource, resourceName: topic, configs }];
     this.#client.spawn(async () => {
       for (let i = 0; i < attempts; i++) {
-        const response = await this.#client.ask(IncrementalAlterConfigs, { resources, validateOnly: false });
+        const response = await this.#client.call(IncrementalAlterConfigs, { resources, validateOnly: false });
         const { errorCode = ErrorCode.REQUEST_TIMED_OUT, errorMessage } = response?.responses[0] ?? {};
         if (errorCode === ErrorCode.NONE) return;
         if (!isRetriable(errorCode))
@@ -84,7 +84,7 @@ export class Admin {
 
   electPreferred(): void {
     this.#client.spawn(async () => {
-      await this.#client.ask(ElectLeaders, { electionType: 0, topicPartitions: null, timeoutMs });
+      await this.#client.call(ElectLeaders, { electionType: 0, topicPartitions: null, timeoutMs });
     });
   }
 
@@ -93,16 +93,16 @@ export class Admin {
     if (topicPartitions.length === 0 || this.#isElecting) return;
     this.#isElecting = true;
     this.#client.spawn(async () => {
-      await this.#client.ask(ElectLeaders, { electionType: 1, topicPartitions, timeoutMs });
+      await this.#client.call(ElectLeaders, { electionType: 1, topicPartitions, timeoutMs });
       this.#isElecting = false;
     });
   }
 
-  removeVoter({ id, directoryId }: VoterKey, onAnswer: (answer: string) => void): void {
+  removeVoter({ id, directoryId }: VoterKey, onResult: (reply: string) => void): void {
     this.#client.spawn(async () => {
       const request = { clusterId: null, voterId: id, voterDirectoryId: directoryId };
-      const { errorCode, errorMessage } = (await this.#client.ask(RemoveRaftVoter, request)) ?? {};
-      onAnswer(`${errorCode ?? 'no response'} ${errorMessage ?? ''}`);
+      const { errorCode, errorMessage } = (await this.#client.call(RemoveRaftVoter, request)) ?? {};
+      onResult(`${errorCode ?? 'no response'} ${errorMessage ?? ''}`);
     });
   }
 
@@ -113,12 +113,12 @@ export class Admin {
   }
 
   async recreateNow(name: string): Promise<void> {
-    await this.#client.ask(DeleteTopics, { topics: [{ name, topicId: zeroUuid }], timeoutMs });
+    await this.#client.call(DeleteTopics, { topics: [{ name, topicId: zeroUuid }], timeoutMs });
     await this.create(name, attempts);
   }
 
   /** Creates a topic, making at most `maxAttempts` attempts. */
-  async create(name: string, most: number): Promise<void> {
+  async create(name: string, maxAttempts: number): Promise<void> {
     const { partitions, replicationFactor, minInsyncReplicas, flushBeforeAck, segmentMs, machineFaults, bulk } =
       this.#settings;
     const segmentBytes = Math.max(this.#settings.segmentBytes, bulk ? bulkSegmentBytes : 0);
@@ -134,8 +134,8 @@ export class Admin {
       { name: 'message.timestamp.after.max.ms', value: String(machineFaults ? 1e12 : 86_400_000) },
     ];
     const topic = { name, numPartitions: partitions, replicationFactor, assignments: [], configs };
-    for (let i = 0; i < most; i++) {
-      const response = await this.#client.ask(CreateTopics, { topics: [topic], timeoutMs });
+    for (let i = 0; i < maxAttempts; i++) {
+      const response = await this.#client.call(CreateTopics, { topics: [topic], timeoutMs });
       const { errorCode, errorMessage } = response?.topics[0] ?? { errorCode: ErrorCode.REQUEST_TIMED_OUT };
       if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return;
       if (!isRetriable(errorCode) && errorCode !== ErrorCode.INVALID_REPLICATION_FACTOR) {

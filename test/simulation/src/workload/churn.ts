@@ -14,8 +14,8 @@ import { onlyNetworkErrors, type Leader, type SimClient } from './sim-client.ts'
 
 export const churnTopic = 'churn';
 const firstPartitions = 5;
-const mostPartitions = 7;
-const longestLifeMs: Millis = 6000;
+const maxPartitions = 7;
+const maxTopicLifetimeMs: Millis = 6000;
 /**
  * Producers per partition. With several, one request that waits on a deleted topic's leader does not stall the load.
  */
@@ -56,7 +56,7 @@ export class Churn {
   start(): void {
     const { client } = this.#options;
     client.spawn(() => this.#operate());
-    for (let i = 0; i < mostPartitions * producers; i++) client.spawn(() => this.#produce(i % mostPartitions, i));
+    for (let i = 0; i < maxPartitions * producers; i++) client.spawn(() => this.#produce(i % maxPartitions, i));
   }
 
   /** Returns the settings that the topic is created with. */
@@ -70,7 +70,7 @@ export class Churn {
   }
 
   /** True once the producers and the operator have finished. */
-  get isAtRest(): boolean {
+  get isQuiescent(): boolean {
     return this.#busy === 0;
   }
 
@@ -105,7 +105,7 @@ export class Churn {
         // Let the producers learn the new topic ID before all brokers have deleted the old replicas.
         await client.refresh();
       }
-      await client.sleep(longestLifeMs * client.random.next() ** 2);
+      await client.sleep(maxTopicLifetimeMs * client.random.next() ** 2);
     }
     // Make sure that the topic exists, even if the last attempt to recreate it failed.
     await admin.create(churnTopic, Infinity);
@@ -115,10 +115,10 @@ export class Churn {
   async #grow(): Promise<void> {
     const { client, cluster } = this.#options;
     const count = client.partitionsOf(churnTopic) + 1;
-    if (count > mostPartitions) return;
+    if (count > maxPartitions) return;
     cluster.note(`the topic "${churnTopic}" grows to ${count} partitions`);
     const topics = [{ name: churnTopic, count, assignments: null }];
-    await client.ask(CreatePartitions, { topics, timeoutMs: produceTimeoutMs, validateOnly: false });
+    await client.call(CreatePartitions, { topics, timeoutMs: produceTimeoutMs, validateOnly: false });
   }
 
   async #produce(partition: number, producer: number): Promise<void> {
@@ -145,9 +145,9 @@ export class Churn {
     const request = { acks, timeoutMs: produceTimeoutMs, topicData: [{ name: churnTopic, topicId, partitionData }] };
     const to = { nodeId: leader.nodeId, channel, ...(isByName && { maxVersion: byName }) };
     const response = await client.send(to, Produce, request).catch(onlyNetworkErrors);
-    const answer = response?.responses[0]?.partitionResponses[0];
-    if (answer === undefined) return false;
-    const { errorCode, baseOffset: offset } = answer;
+    const reply = response?.responses[0]?.partitionResponses[0];
+    if (reply === undefined) return false;
+    const { errorCode, baseOffset: offset } = reply;
     const isWritten = errorCode === ErrorCode.NONE;
     if (isWritten && !isByName) this.#onAcknowledged({ topicId, partition, offset, value, leader, acks });
     if (isWritten || isRetriable(errorCode)) return isWritten;
@@ -188,7 +188,7 @@ export class Churn {
    */
   #endOf({ topicId, partition, leader }: Written): number {
     const { nodes, views } = this.#options.cluster;
-    views.look();
+    views.poll();
     const view = views.of({ topicId, partition });
     if (view?.leader !== leader.nodeId || view.leaderEpoch !== leader.leaderEpoch) return Infinity;
     const ends = nodes.map(({ id, node }) => {

@@ -6,7 +6,7 @@ import { silentLogger, type Millis, type SeededRandom, type World } from '@tidel
 import { Connection, NetworkError } from '@tidelog/net';
 import { ErrorCode, Metadata, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { createOwner, type Owner, type Scheduler } from '../scheduler.ts';
-import type { Fabric } from '../world/sim-network.ts';
+import type { SimNetwork } from '../world/sim-network.ts';
 import { createSimWorld } from '../world/sim-world.ts';
 
 export interface Leader {
@@ -16,7 +16,7 @@ export interface Leader {
 
 export interface SimClientOptions {
   readonly scheduler: Scheduler;
-  readonly fabric: Fabric;
+  readonly network: SimNetwork;
   readonly random: SeededRandom;
   readonly id: number;
   readonly brokers: number;
@@ -39,14 +39,14 @@ export class SimClient {
   #refreshing: Promise<void> | undefined;
 
   constructor(options: SimClientOptions) {
-    const { scheduler, fabric, random, id } = options;
+    const { scheduler, network, random, id } = options;
     this.#options = options;
     this.hostName = `c${id}`;
     this.owner = createOwner(100 + id);
     this.random = random.fork();
-    const wall = { offsetMs: 0, drift: 1, lookMs: 0 };
+    const wall = { offsetMs: 0, drift: 1, clockReadMs: 0 };
     const { hostName: host, owner } = this;
-    this.world = createSimWorld({ scheduler, fabric, host, owner, wall, volumes: [], random: random.fork() });
+    this.world = createSimWorld({ scheduler, network, host, owner, wall, volumes: [], random: random.fork() });
   }
 
   get brokers(): number {
@@ -97,7 +97,7 @@ export class SimClient {
   }
 
   /** Sends a request to a random broker. Returns undefined after a network error. */
-  async ask<A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A> | undefined> {
+  async call<A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A> | undefined> {
     const nodeId = 1 + this.random.below(this.brokers);
     return await this.send({ nodeId, channel: 'any' }, api, request).catch(onlyNetworkErrors);
   }
@@ -129,7 +129,7 @@ export class SimClient {
 
   async #refresh(): Promise<void> {
     const topics = this.#options.topics.map((name) => ({ name }));
-    const response = await this.ask(Metadata, { topics, allowAutoTopicCreation: false });
+    const response = await this.call(Metadata, { topics, allowAutoTopicCreation: false });
     for (const { errorCode, name, topicId, partitions } of response?.topics ?? []) {
       if (errorCode !== ErrorCode.NONE || name === null) continue;
       if (topicId !== this.#topicIds.get(name)) this.#forget(name);

@@ -26,7 +26,7 @@ export interface SimConsumerOptions {
   /** The consumer's rack, or an empty string for none. */
   readonly rack: string;
   /** Returns true while a replica is corrupt. Fetch errors are then retried instead of reported as violations. */
-  readonly toleratesRot: () => boolean;
+  readonly toleratesCorruption: () => boolean;
   readonly rereads: boolean;
 }
 
@@ -82,7 +82,7 @@ export class SimConsumer {
   async #run(): Promise<void> {
     const { client, rereads } = this.#options;
     while (!this.#stopped) {
-      if (rereads) this.#turn();
+      if (rereads) this.#maybeSeekBack();
       const fetched = await this.#fetch();
       if (fetched !== undefined && this.#take(fetched)) continue;
       // Keep the read replica if only its metadata is stale.
@@ -92,7 +92,7 @@ export class SimConsumer {
     }
   }
 
-  #turn(): void {
+  #maybeSeekBack(): void {
     const { random } = this.#options.client;
     this.#frontier = Math.max(this.#frontier, this.#position);
     if (!this.#isSettled && random.next() < rereadChance) {
@@ -145,7 +145,7 @@ export class SimConsumer {
       );
     }
     if (fetched.errorCode !== ErrorCode.NONE) {
-      if (isRetriable(fetched.errorCode) || this.#options.toleratesRot()) return false;
+      if (isRetriable(fetched.errorCode) || this.#options.toleratesCorruption()) return false;
       this.#fail(
         'unexpected error code',
         `the fetch at offset ${this.#position} failed with ${errorName(fetched.errorCode)}`,

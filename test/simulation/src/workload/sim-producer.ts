@@ -42,11 +42,11 @@ interface Batch {
   readonly baseSequence: number;
   readonly values: readonly string[];
   readonly timestamp: number;
-  underWay: boolean;
+  isInFlight: boolean;
   sentTo?: { readonly nodeId: number; readonly topicId: string };
 }
 
-type Answer = ResponseOf<typeof Produce>['responses'][number]['partitionResponses'][number];
+type PartitionResponse = ResponseOf<typeof Produce>['responses'][number]['partitionResponses'][number];
 
 const maxWaiting = 30;
 /**
@@ -94,7 +94,7 @@ export class SimProducer {
     while (!this.#stopped) {
       await client.sleep(intervalMs * 2 * client.random.next());
       if (this.#queue.length >= maxWaiting) continue;
-      this.#queue.push(this.#makeBatch());
+      this.#queue.push(this.#createBatch());
       this.#pump();
     }
   }
@@ -102,7 +102,7 @@ export class SimProducer {
   async #initialize(): Promise<void> {
     const { client } = this.#options;
     while (this.#producerId < 0) {
-      const response = await client.ask(InitProducerId, { transactionalId: null, transactionTimeoutMs: 60_000 });
+      const response = await client.call(InitProducerId, { transactionalId: null, transactionTimeoutMs: 60_000 });
       if (response?.errorCode === ErrorCode.NONE) {
         this.#producerId = response.producerId;
         this.#producerEpoch = response.producerEpoch;
@@ -112,7 +112,7 @@ export class SimProducer {
     }
   }
 
-  #makeBatch(): Batch {
+  #createBatch(): Batch {
     const { client, name, idempotent, history } = this.#options;
     const { random } = client;
     const baseSequence = this.#nextSequence;
@@ -127,7 +127,7 @@ export class SimProducer {
       baseSequence,
       values,
       timestamp: client.world.clock.wall(),
-      underWay: false,
+      isInFlight: false,
     };
   }
 
@@ -135,31 +135,31 @@ export class SimProducer {
     const { maxInFlight, idempotent } = this.#options;
     // As in Kafka, a partition accepts any sequence number from an unknown producer. If the second batch succeeded
     // after the first one failed, the first could never be appended.
-    const most = idempotent && this.acknowledgedBatches > 0 ? maxInFlight : 1;
+    const max = idempotent && this.acknowledgedBatches > 0 ? maxInFlight : 1;
     if (this.#recovering) return;
     const first = this.#queue[0]?.number ?? 0;
     for (const batch of this.#queue) {
-      if (this.#inFlight >= most || this.#recovering || batch.number >= first + rememberedBatches) return;
-      if (!batch.underWay) this.#send(batch);
+      if (this.#inFlight >= max || this.#recovering || batch.number >= first + rememberedBatches) return;
+      if (!batch.isInFlight) this.#send(batch);
     }
   }
 
   #send(batch: Batch): void {
-    batch.underWay = true;
+    batch.isInFlight = true;
     this.#inFlight++;
     void this.#await(batch);
   }
 
   async #await(batch: Batch): Promise<void> {
-    const answer = await this.#produce(batch, 'produce');
-    batch.underWay = false;
+    const reply = await this.#produce(batch, 'produce');
+    batch.isInFlight = false;
     this.#inFlight--;
-    if (answer !== undefined && this.#isSuccess(batch, answer)) this.#acknowledge(batch, answer);
+    if (reply !== undefined && this.#isSuccess(batch, reply)) this.#acknowledge(batch, reply);
     else this.#recover();
-    this.#afterAnswer();
+    this.#afterResponse();
   }
 
-  async #produce(batch: Batch, channel: string): Promise<Answer | undefined> {
+  async #produce(batch: Batch, channel: string): Promise<PartitionResponse | undefined> {
     const { client, topic, partition, codec, idempotent } = this.#options;
     const leader = client.leaderOf(topic, partition);
     const topicId = client.topicId(topic);
@@ -189,7 +189,7 @@ export class SimProducer {
     return Buffer.from(padded(value, Number(value.slice(name.length + 1)) < largeRecords));
   }
 
-  #isSuccess(batch: Batch, { errorCode, errorMessage }: Answer): boolean {
+  #isSuccess(batch: Batch, { errorCode, errorMessage }: PartitionResponse): boolean {
     if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return true;
     if (isRetriable(errorCode) && errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return false;
     // This error is expected for a batch that follows a failed one.
@@ -209,11 +209,11 @@ export class SimProducer {
     );
   }
 
-  #acknowledge(batch: Batch, answer: Answer): void {
+  #acknowledge(batch: Batch, reply: PartitionResponse): void {
     const { history, client, idempotent } = this.#options;
     this.#queue.splice(this.#queue.indexOf(batch), 1);
     this.acknowledgedBatches++;
-    const base = answer.errorCode === ErrorCode.NONE ? answer.baseOffset : -1;
+    const base = reply.errorCode === ErrorCode.NONE ? reply.baseOffset : -1;
     for (const [i, value] of batch.values.entries()) history.onAcknowledged(value, base < 0 ? -1 : base + i);
     if (idempotent && client.random.next() < replayChance) void this.#produce(batch, 'replay');
   }
@@ -222,7 +222,7 @@ export class SimProducer {
     this.#recovering = true;
   }
 
-  #afterAnswer(): void {
+  #afterResponse(): void {
     if (!this.#recovering) return this.#pump();
     if (this.#inFlight > 0) return;
     void this.#resume();

@@ -9,7 +9,7 @@ import { Churn, churnTopic } from './churn.ts';
 import { SimClient } from './sim-client.ts';
 import { SimConsumer } from './sim-consumer.ts';
 import { SimProducer } from './sim-producer.ts';
-import { VoterKeeper } from './voter-keeper.ts';
+import { VoterOperator } from './voter-operator.ts';
 
 const producers = 2;
 const consumers = 2;
@@ -21,7 +21,7 @@ export class Workload {
   readonly #random: SeededRandom;
   readonly #producers: SimProducer[] = [];
   readonly #consumers: SimConsumer[] = [];
-  readonly #voterKeeper: VoterKeeper | undefined;
+  readonly #voterOperator: VoterOperator | undefined;
   readonly #churn: Churn | undefined;
   #clients = 0;
 
@@ -39,8 +39,8 @@ export class Workload {
     for (let i = 0; i < consumers; i++) this.#addConsumers(i);
     // With auto-join, the controllers add themselves as voters and need no operator.
     const { quorum } = cluster.settings;
-    const needsKeeper = quorum === 'dynamic' || quorum === 'upgraded';
-    if (needsKeeper) this.#voterKeeper = new VoterKeeper(this.#client(), cluster);
+    const needsOperator = quorum === 'dynamic' || quorum === 'upgraded';
+    if (needsOperator) this.#voterOperator = new VoterOperator(this.#client(), cluster);
     if (!cluster.settings.churn) return;
     const client = this.#client([churnTopic]);
     const admin = new Admin(client, { settings: Churn.settingsOf(cluster.settings), topics: [churnTopic] });
@@ -62,7 +62,7 @@ export class Workload {
 
   start(): void {
     for (const client of [...this.#producers, ...this.#consumers]) client.start();
-    this.#voterKeeper?.start();
+    this.#voterOperator?.start();
     this.#churn?.start();
   }
 
@@ -79,7 +79,7 @@ export class Workload {
   }
 
   allAcknowledged(): boolean {
-    return this.#producers.every((producer) => producer.isIdle) && this.#churn?.isAtRest !== false;
+    return this.#producers.every((producer) => producer.isIdle) && this.#churn?.isQuiescent !== false;
   }
 
   async check(): Promise<void> {
@@ -145,9 +145,9 @@ export class Workload {
     const rack = rackOf(index, settings);
     const rereads = settings.machineFaults;
     for (let partition = 0; partition < this.#cluster.settings.partitions; partition++) {
-      const toleratesRot = (): boolean => this.#cluster.rot !== undefined;
+      const toleratesCorruption = (): boolean => this.#cluster.corruption !== undefined;
       const history = this.#historyOf(partition);
-      this.#consumers.push(new SimConsumer({ client, topic, partition, history, rack, toleratesRot, rereads }));
+      this.#consumers.push(new SimConsumer({ client, topic, partition, history, rack, toleratesCorruption, rereads }));
     }
   }
 
@@ -159,10 +159,10 @@ export class Workload {
   }
 
   #client(topics: readonly string[] = [topic]): SimClient {
-    const { scheduler, fabric, settings } = this.#cluster;
+    const { scheduler, network, settings } = this.#cluster;
     return new SimClient({
       scheduler,
-      fabric,
+      network,
       random: this.#random.fork(),
       id: ++this.#clients,
       brokers: settings.brokers,

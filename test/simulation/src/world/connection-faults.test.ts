@@ -2,9 +2,9 @@
 import { SeededRandom, type Socket } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { createOwner, Scheduler } from '../scheduler.ts';
-import { Fabric } from './sim-network.ts';
+import { SimNetwork } from './sim-network.ts';
 
-class Heard {
+class Received {
   bytes = '';
   chunks = 0;
   ends = 0;
@@ -24,23 +24,23 @@ class Heard {
 
 async function network() {
   const scheduler = new Scheduler();
-  const fabric = new Fabric(scheduler, new SeededRandom(3));
+  const fabric = new SimNetwork(scheduler, new SeededRandom(3));
   const [clientOwner, serverOwner] = [createOwner(1), createOwner(2)];
-  const accepted: { readonly socket: Socket; readonly heard: Heard }[] = [];
+  const accepted: { readonly socket: Socket; readonly received: Received }[] = [];
   const pass = (ms: number): Promise<void> => scheduler.run({ deadline: scheduler.now + ms });
   const listening = fabric.networkOf('b', serverOwner).listen({ host: 'b', port: 9 }, (socket) => {
-    accepted.push({ socket, heard: new Heard(socket) });
+    accepted.push({ socket, received: new Received(socket) });
   });
   await pass(1);
   await listening;
   const dial = async () => {
     const socket = fabric.networkOf('a', clientOwner).connect({ host: 'b', port: 9 });
-    const heard = new Heard(socket);
+    const received = new Received(socket);
     await pass(5);
     const end = fabric.socketsOf(clientOwner).at(-1);
     const peer = accepted.at(-1);
     if (end === undefined || peer === undefined) return expect.unreachable('the connection was not established');
-    return { socket, heard, end, peer };
+    return { socket, received, end, peer };
   };
   return { fabric, pass, dial, clientOwner };
 }
@@ -55,15 +55,15 @@ test('data on an abandoned connection can arrive after data on its replacement',
   const second = await dial();
   second.socket.write([Buffer.from('new')]);
   await pass(5);
-  expect(first.heard.closedWith).toBeInstanceOf(Error);
-  expect([first.peer.heard.bytes, second.peer.heard.bytes]).toEqual(['', 'new']);
+  expect(first.received.closedWith).toBeInstanceOf(Error);
+  expect([first.peer.received.bytes, second.peer.received.bytes]).toEqual(['', 'new']);
   fabric.release([first.end]);
   await pass(1000);
-  expect(first.peer.heard.bytes).toBe('old');
-  expect(first.peer.heard.closedWith).toBe('open');
+  expect(first.peer.received.bytes).toBe('old');
+  expect(first.peer.received.closedWith).toBe('open');
   first.peer.socket.write([Buffer.from('response')]);
   await pass(5);
-  expect(first.peer.heard.closedWith).toBeInstanceOf(Error);
+  expect(first.peer.received.closedWith).toBeInstanceOf(Error);
 });
 
 test('delayed data arrives after the sender has died, followed by the end of the stream', async () => {
@@ -73,40 +73,40 @@ test('delayed data arrives after the sender has died, followed by the end of the
   socket.write([Buffer.from('final bytes')]);
   fabric.abandon(clientOwner, true);
   await pass(100);
-  expect(peer.heard).toMatchObject({ bytes: '', ends: 0 });
+  expect(peer.received).toMatchObject({ bytes: '', ends: 0 });
   fabric.heal();
   await pass(1000);
-  expect(peer.heard).toMatchObject({ bytes: 'final bytes', ends: 1 });
+  expect(peer.received).toMatchObject({ bytes: 'final bytes', ends: 1 });
 });
 
 test('a lost response breaks the connection after the server received the request', async () => {
   const { pass, dial } = await network();
-  const { socket, heard, end, peer } = await dial();
-  end.losesNextAnswer = true;
+  const { socket, received, end, peer } = await dial();
+  end.losesNextResponse = true;
   socket.write([Buffer.from('request')]);
   await pass(5);
   peer.socket.write([Buffer.from('response')]);
   await pass(5);
-  expect(peer.heard.bytes).toBe('request');
-  expect(heard.bytes).toBe('');
-  expect(heard.closedWith).toBeInstanceOf(Error);
-  expect(peer.heard.closedWith).toBeInstanceOf(Error);
+  expect(peer.received.bytes).toBe('request');
+  expect(received.bytes).toBe('');
+  expect(received.closedWith).toBeInstanceOf(Error);
+  expect(peer.received.closedWith).toBeInstanceOf(Error);
 });
 
 test('a fragmenting link splits large writes and merges small ones', async () => {
   const { fabric, pass, dial } = await network();
   const { socket, end, peer } = await dial();
-  for (const link of fabric.links()) link.settings.tears = true;
+  for (const link of fabric.links()) link.settings.fragments = true;
   socket.write([Buffer.from('x'.repeat(1000))]);
   await pass(5);
-  expect(peer.heard.bytes).toHaveLength(1000);
-  expect(peer.heard.chunks).toBeGreaterThan(1);
-  const before = peer.heard.chunks;
+  expect(peer.received.bytes).toHaveLength(1000);
+  expect(peer.received.chunks).toBeGreaterThan(1);
+  const before = peer.received.chunks;
   fabric.hold([end]);
   for (let i = 0; i < 100; i++) socket.write([Buffer.from('y')]);
   await pass(5);
   fabric.release([end]);
   await pass(1000);
-  expect(peer.heard.bytes).toHaveLength(1100);
-  expect(peer.heard.chunks - before).toBeLessThan(100);
+  expect(peer.received.bytes).toHaveLength(1100);
+  expect(peer.received.chunks - before).toBeLessThan(100);
 });

@@ -93,12 +93,12 @@ export class Volume {
   }
 
   /** Runs the callback with fault injection disabled, so that the simulator can inspect the disk. */
-  withoutFaults<T>(look: () => T): T {
+  withoutFaults<T>(inspect: () => T): T {
     const { disk } = this;
     const { fault } = disk;
     disk.fault = undefined;
     try {
-      return look();
+      return inspect();
     } finally {
       disk.fault = fault;
     }

@@ -13,7 +13,7 @@ export interface LinkSettings {
   /** The probability that a packet is lost and retransmitted after a timeout. */
   loss: number;
   /** True if TCP segments are split and merged at random positions, regardless of the sender's write boundaries. */
-  tears: boolean;
+  fragments: boolean;
 }
 
 /** The settings of a link without faults. */
@@ -23,7 +23,7 @@ export const healthyLink: Readonly<LinkSettings> = {
   jitterMs: 0.2,
   bytesPerMs: 100_000,
   loss: 0,
-  tears: false,
+  fragments: false,
 };
 
 const retransmissionMs = 200;
@@ -49,13 +49,13 @@ export class Link {
   }
 
   /** Returns the size of the next TCP segment when `bytes` bytes are ready to send. */
-  tornAt(bytes: number): number {
-    return this.settings.tears ? 1 + Math.floor(this.#random.next() * bytes) : bytes;
+  nextSegmentSize(bytes: number): number {
+    return this.settings.fragments ? 1 + Math.floor(this.#random.next() * bytes) : bytes;
   }
 
   /** Returns how many of the waiting segments the receiver gets in one read. */
-  mergedTo(segments: number): number {
-    return this.settings.tears ? 1 + Math.floor(this.#random.next() * segments) : 1;
+  segmentsPerRead(segments: number): number {
+    return this.settings.fragments ? 1 + Math.floor(this.#random.next() * segments) : 1;
   }
 
   /** Calls the callback once, when the partition heals. */

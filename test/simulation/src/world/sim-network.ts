@@ -1,6 +1,6 @@
 /**
  * The simulated network: links, listening ports and connection setup. A connection can be established only if both
- * directions work. A host's kernel accepts connections for a paused process and refuses them if no process listens. A
+ * directions work. A host's kernel accepts connections for a paused process and rejects them if no process listens. A
  * host that is powered off does not respond.
  */
 import { assert, type SeededRandom } from '@tidelog/core';
@@ -24,7 +24,7 @@ const firstSynRetryMs = 1000;
 const kernelConnectTimeoutMs = 127_000;
 const firstEphemeralPort = 32_768;
 
-export class Fabric {
+export class SimNetwork {
   readonly #scheduler: Scheduler;
   readonly #random: SeededRandom;
   readonly #links = new Map<string, Link>();
@@ -108,7 +108,7 @@ export class Fabric {
     for (const { settings } of this.#links.values()) Object.assign(settings, { ...healthyLink, cut: settings.cut });
     for (const link of this.#links.values()) link.heal();
     this.release(this.#held);
-    for (const sockets of this.#sockets.values()) for (const socket of sockets) socket.losesNextAnswer = false;
+    for (const sockets of this.#sockets.values()) for (const socket of sockets) socket.losesNextResponse = false;
   }
 
   /** Resets a random share of the process's connections, as a middlebox might. Returns the number of resets. */
@@ -162,9 +162,9 @@ export class Fabric {
     });
     this.#remember(client);
     const timeoutMs = Math.min(options.timeoutMs ?? Infinity, kernelConnectTimeoutMs);
-    let stands = false;
+    let isEstablished = false;
     scheduler.after(timeoutMs, owner, 'timeout', () => {
-      if (!stands)
+      if (!isEstablished)
         client.failed(new Error(`connecting to ${options.host}:${options.port} timed out after ${timeoutMs} ms`));
     });
     const attempt = (retryMs: Millis): void => {
@@ -173,13 +173,13 @@ export class Fabric {
         scheduler.after(retryMs, undefined, 'packet', () => attempt(retryMs * 2));
         return;
       }
-      stands = this.#handshake(client, { host, port: this.#nextPort++ }, options);
+      isEstablished = this.#handshake(client, { host, port: this.#nextPort++ }, options);
     };
     scheduler.after(forth.delayMs(0), undefined, 'packet', () => attempt(firstSynRetryMs));
     return client;
   }
 
-  /** Completes the handshake once the SYN has reached the server's host. Returns false if the connection is refused. */
+  /** Completes the handshake once the SYN has reached the server's host. Returns false on ECONNREFUSED. */
   #handshake(client: SimSocket, from: { host: string; port: number }, to: ConnectOptions): boolean {
     const forth = this.link(from.host, to.host);
     const back = this.link(to.host, from.host);

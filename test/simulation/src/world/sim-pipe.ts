@@ -21,7 +21,7 @@ export interface PipeEnds {
   onArrived(segment: Segment): void;
 }
 
-interface UnderWay {
+interface InFlight {
   readonly segment: Segment;
   readonly at: Millis;
 }
@@ -34,7 +34,7 @@ export class Pipe {
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
   #inWindow = 0;
-  readonly #underWay: UnderWay[] = [];
+  readonly #inFlight: InFlight[] = [];
   #lastArrival: Millis = 0;
   #arriving = false;
   #wantsDrain = false;
@@ -60,8 +60,8 @@ export class Pipe {
   }
 
   /** True if a segment has been sent and has not arrived yet. */
-  get isUnderWay(): boolean {
-    return this.#underWay.length > 0;
+  get isInFlight(): boolean {
+    return this.#inFlight.length > 0;
   }
 
   /** Starts sending the queued data once the connection is established. */
@@ -97,7 +97,7 @@ export class Pipe {
   break(): void {
     this.clear();
     this.#broken = true;
-    this.#underWay.length = 0;
+    this.#inFlight.length = 0;
   }
 
   /** Delays all current and future in-flight data until `release` is called, even if the sender dies. */
@@ -125,8 +125,8 @@ export class Pipe {
   #pump(): void {
     if (!this.#open || this.#broken) return;
     while (this.#queuedBytes > 0 && this.#inWindow < windowBytes) {
-      const room = Math.min(segmentBytes, windowBytes - this.#inWindow);
-      const bytes = this.#take(this.#forth.tornAt(Math.min(room, this.#queuedBytes)));
+      const capacity = Math.min(segmentBytes, windowBytes - this.#inWindow);
+      const bytes = this.#take(this.#forth.nextSegmentSize(Math.min(capacity, this.#queuedBytes)));
       this.#inWindow += bytes.length;
       this.#send({ kind: 'data', bytes });
     }
@@ -142,17 +142,17 @@ export class Pipe {
   }
 
   /** Removes up to `maxBytes` from the queue. Returns a copy, because the sender may reuse its buffers. */
-  #take(most: number): Buffer {
+  #take(maxBytes: number): Buffer {
     const taken: Uint8Array[] = [];
     let size = 0;
-    while (size < most) {
+    while (size < maxBytes) {
       const piece = this.#queue[0];
       if (piece === undefined) break;
-      const room = most - size;
-      if (piece.length > room) {
-        taken.push(piece.subarray(0, room));
-        this.#queue[0] = piece.subarray(room);
-        size += room;
+      const capacity = maxBytes - size;
+      if (piece.length > capacity) {
+        taken.push(piece.subarray(0, capacity));
+        this.#queue[0] = piece.subarray(capacity);
+        size += capacity;
       } else {
         taken.push(piece);
         this.#queue.shift();
@@ -166,12 +166,12 @@ export class Pipe {
   #send(segment: Segment): void {
     const size = segment.kind === 'data' ? segment.bytes.length : 0;
     this.#lastArrival = Math.max(this.#lastArrival, this.#scheduler.now + this.#forth.delayMs(size));
-    this.#underWay.push({ segment, at: this.#lastArrival });
+    this.#inFlight.push({ segment, at: this.#lastArrival });
     this.#arm();
   }
 
   #arm(): void {
-    const first = this.#underWay[0];
+    const first = this.#inFlight[0];
     if (this.#arriving || first === undefined) return;
     this.#arriving = true;
     this.#scheduler.at(first.at, undefined, 'packet', () => this.#arrive());
@@ -189,7 +189,7 @@ export class Pipe {
       this.#forth.whenHealed(() => this.#later(this.#forth.retryMs(), () => this.#arrive()));
       return;
     }
-    const first = this.#underWay.shift();
+    const first = this.#inFlight.shift();
     if (first === undefined) return;
     this.#ends.onArrived(first.segment);
     this.#arm();

@@ -32,7 +32,7 @@ export class SimSocket implements Socket {
   /** The outgoing direction of the connection. */
   readonly out: Pipe;
   /** If true, the connection breaks when the next data arrives, so the response to a processed request is lost. */
-  losesNextAnswer = false;
+  losesNextResponse = false;
   readonly #options: SimSocketOptions;
   #peer: SimSocket | undefined;
   #handlers: SocketHandlers | undefined;
@@ -74,9 +74,9 @@ export class SimSocket implements Socket {
   }
 
   /** Marks the connection as established, and calls `onOpen` if `notify` is true. */
-  opened(tell: boolean): void {
+  opened(notify: boolean): void {
     if (this.#closed) return;
-    if (tell) this.#process('open', () => this.#handlers?.onOpen?.());
+    if (notify) this.#process('open', () => this.#handlers?.onOpen?.());
     this.out.open();
   }
 
@@ -124,7 +124,7 @@ export class SimSocket implements Socket {
       return;
     }
     if (this.#closed || owner.dead) return this.#reset();
-    if (this.losesNextAnswer && segment.kind === 'data') {
+    if (this.losesNextResponse && segment.kind === 'data') {
       this.lose();
       return this.#reset();
     }
@@ -192,7 +192,7 @@ export class SimSocket implements Socket {
 
   #read(): void {
     if (this.#closed || this.#readPaused) return;
-    const segment = this.#takeIn();
+    const segment = this.#takeSegment();
     if (segment === undefined) return;
     if (segment.kind === 'data') {
       this.#options.scheduler.mix(crc32c(segment.bytes));
@@ -205,13 +205,13 @@ export class SimSocket implements Socket {
   }
 
   /** Removes the next segment from the receive buffer, possibly merged with the following ones. */
-  #takeIn(): Segment | undefined {
+  #takeSegment(): Segment | undefined {
     const first = this.#inbox.shift();
     if (first?.kind !== 'data') return first;
-    const most = this.#options.links.back.mergedTo(1 + this.#inbox.length);
-    if (most === 1) return first;
+    const max = this.#options.links.back.segmentsPerRead(1 + this.#inbox.length);
+    if (max === 1) return first;
     const merged = [first.bytes];
-    for (let next = this.#inbox[0]; merged.length < most && next?.kind === 'data'; next = this.#inbox[0]) {
+    for (let next = this.#inbox[0]; merged.length < max && next?.kind === 'data'; next = this.#inbox[0]) {
       merged.push(next.bytes);
       this.#inbox.shift();
     }

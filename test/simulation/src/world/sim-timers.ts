@@ -20,7 +20,7 @@ export interface WallClock {
   /** The rate of this machine's clock relative to virtual time. Close to 1. */
   readonly drift: number;
   /** The maximum time that one clock read takes under CPU starvation, in milliseconds, or 0 on a healthy machine. */
-  lookMs: Millis;
+  clockReadMs: Millis;
 }
 
 export class SimClock implements Clock {
@@ -37,10 +37,10 @@ export class SimClock implements Clock {
   }
 
   monotonic(): Millis {
-    const { lookMs } = this.#wall;
-    if (lookMs > 0) {
+    const { clockReadMs } = this.#wall;
+    if (clockReadMs > 0) {
       const { busyUntil } = this.#owner;
-      this.#owner.busyUntil = Math.max(this.#scheduler.now, busyUntil) + lookMs * this.#random.next();
+      this.#owner.busyUntil = Math.max(this.#scheduler.now, busyUntil) + clockReadMs * this.#random.next();
     }
     return Math.max(this.#scheduler.now, this.#owner.busyUntil) * this.#wall.drift;
   }

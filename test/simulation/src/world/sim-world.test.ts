@@ -3,7 +3,7 @@ import { SeededRandom, type ListeningSocket, type Network } from '@tidelog/core'
 import { testDiskContract, testNetworkContract, type NetworkUnderTest } from '@tidelog/core/testing';
 import { createOwner, Scheduler } from '../scheduler.ts';
 import { MountedDisk, Volume } from './sim-disk.ts';
-import { Fabric } from './sim-network.ts';
+import { SimNetwork } from './sim-network.ts';
 
 testDiskContract('simulated disk', () => {
   const scheduler = new Scheduler();
@@ -24,13 +24,13 @@ testDiskContract('simulated disk', () => {
   return { disk, root: '/root' };
 });
 
-testNetworkContract('simulated network', () => makeNetwork({ tears: false }));
-testNetworkContract('simulated network with fragmentation', () => makeNetwork({ tears: true }));
+testNetworkContract('simulated network', () => createNetwork({ fragments: false }));
+testNetworkContract('simulated network with fragmentation', () => createNetwork({ fragments: true }));
 
-function makeNetwork({ tears }: { readonly tears: boolean }): NetworkUnderTest {
+function createNetwork({ fragments }: { readonly fragments: boolean }): NetworkUnderTest {
   const scheduler = new Scheduler();
-  const fabric = new Fabric(scheduler, new SeededRandom(7));
-  fabric.link('a', 'a').settings.tears = tears;
+  const fabric = new SimNetwork(scheduler, new SeededRandom(7));
+  fabric.link('a', 'a').settings.fragments = fragments;
   const inner = fabric.networkOf('a', createOwner(1));
   const driven = async <T>(promise: Promise<T>): Promise<T> => {
     promise.catch(() => undefined);

@@ -2,13 +2,13 @@
 import type { SeededRandom, World } from '@tidelog/core';
 import type { Owner, Scheduler } from '../scheduler.ts';
 import { MountedDisk, type Volume } from './sim-disk.ts';
-import type { Fabric } from './sim-network.ts';
+import type { SimNetwork } from './sim-network.ts';
 import { SimClock, SimTimers, type WallClock } from './sim-timers.ts';
 
 export interface SimWorldOptions {
   readonly scheduler: Scheduler;
   readonly owner: Owner;
-  readonly fabric: Fabric;
+  readonly network: SimNetwork;
   readonly host: string;
   readonly wall: WallClock;
   readonly volumes: readonly Volume[];
@@ -16,12 +16,12 @@ export interface SimWorldOptions {
 }
 
 export function createSimWorld(options: SimWorldOptions): World {
-  const { scheduler, owner, fabric, host, wall, volumes, random } = options;
+  const { scheduler, owner, network, host, wall, volumes, random } = options;
   return {
     timers: new SimTimers(scheduler, owner, { random: random.fork(), drift: wall.drift }),
     random: random.fork(),
     clock: new SimClock(scheduler, owner, { wall, random: random.fork() }),
     disk: new MountedDisk(volumes),
-    network: fabric.networkOf(host, owner),
+    network: network.networkOf(host, owner),
   };
 }

@@ -15,7 +15,7 @@ import { nameOfMember, type GroupMember } from './group-member.ts';
 export interface Given {
   readonly epoch: number;
   /** The send time of the request whose response contained the assignment. */
-  readonly askedAt: Millis;
+  readonly requestedAt: Millis;
 }
 
 export class FencedMembers {
@@ -25,7 +25,7 @@ export class FencedMembers {
   /** The time at which each member of a mixed group received its join response, by member ID. */
   readonly #joinedAt = new Map<string, Millis>();
   readonly #gone = new Set<string>();
-  readonly #instances = new Map<string, { readonly memberId: string; readonly heardAt: Millis }>();
+  readonly #instances = new Map<string, { readonly memberId: string; readonly acceptedAt: Millis }>();
 
   constructor(now: () => Millis) {
     this.#now = now;
@@ -37,7 +37,7 @@ export class FencedMembers {
   }
 
   /** Records that the partition was newly assigned to a member. */
-  onGiven(partition: number, given: Given): void {
+  onAssigned(partition: number, given: Given): void {
     const all = this.#given.get(partition);
     if (all === undefined) this.#given.set(partition, [given]);
     else all.push(given);
@@ -59,19 +59,22 @@ export class FencedMembers {
    * Records that a static member's new member ID is in the log. The previous member is certainly fenced only if it had
    * received its join response before this one sent its request. Of two concurrent joins, either may win.
    */
-  onStatic({ instanceId, memberId }: GroupMember, { sentAt, heardAt }: { sentAt: Millis; heardAt: Millis }): void {
+  onStatic(
+    { instanceId, memberId }: GroupMember,
+    { sentAt, acceptedAt }: { sentAt: Millis; acceptedAt: Millis },
+  ): void {
     if (instanceId === null) return;
     const former = this.#instances.get(instanceId);
     if (former?.memberId === memberId) return;
     this.#gone.delete(memberId);
-    this.#instances.set(instanceId, { memberId, heardAt });
+    this.#instances.set(instanceId, { memberId, acceptedAt });
     if (former === undefined) return;
-    if (former.heardAt < sentAt) this.#gone.add(former.memberId);
+    if (former.acceptedAt < sentAt) this.#gone.add(former.memberId);
     else this.#instances.delete(instanceId);
   }
 
   /** Returns true if the partition was assigned to a member in a later epoch than `epoch`. */
-  isGivenAfter(partition: number, epoch: number): boolean {
+  isAssignedAfter(partition: number, epoch: number): boolean {
     return this.#given.get(partition)?.some((given) => given.epoch > epoch) === true;
   }
 
@@ -83,10 +86,10 @@ export class FencedMembers {
     if (isClassic && epoch < this.#generation) return `generation ${this.#generation} is stable`;
     if (partition === undefined) return undefined;
     const joinedAt = this.#joinedAt.get(memberId) ?? -Infinity;
-    const patienceMs = isClassic ? rebalanceTimeoutMs : 0;
-    const until = this.#now() - patienceMs;
+    const timeoutMs = isClassic ? rebalanceTimeoutMs : 0;
+    const until = this.#now() - timeoutMs;
     const later = this.#given.get(partition)?.find((given) => {
-      return epoch < given.epoch && joinedAt < given.askedAt && given.askedAt <= until;
+      return epoch < given.epoch && joinedAt < given.requestedAt && given.requestedAt <= until;
     });
     return later === undefined ? undefined : `the partition was reassigned in epoch ${later.epoch}`;
   }

@@ -1,7 +1,7 @@
 /** Tests when the oracle considers a member fenced. The group mutations test the oracle against a cluster. */
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { GroupHistory, type Asked } from './group-history.ts';
+import { GroupHistory, type RequestInfo } from './group-history.ts';
 import type { GroupMember } from './group-member.ts';
 
 const since = 16;
@@ -13,43 +13,48 @@ function newMember(memberId: string): GroupMember {
 /**
  * Creates a static member whose generation is in the log, and a successor that has joined with the same instance ID.
  */
-function twoLives(): { history: GroupHistory; former: GroupMember; successor: GroupMember; asked: Asked } {
+function predecessorAndSuccessor(): {
+  history: GroupHistory;
+  former: GroupMember;
+  successor: GroupMember;
+  requested: RequestInfo;
+} {
   let now = 0;
   const history = new GroupHistory('g', { now: () => now, trace: () => undefined });
   const former = newMember('former');
   history.onJoined(former, { sentAt: now, wasCurrent: true });
   history.onWritten(former, { sentAt: now, wasCurrent: true });
-  history.onGiven(former, [0], { sentAt: now, wasCurrent: true });
+  history.onAssigned(former, [0], { sentAt: now, wasCurrent: true });
   now = 10;
   const successor = newMember('successor');
-  const asked = { sentAt: now, wasCurrent: true };
-  history.onJoined(successor, asked);
-  return { history, former, successor, asked };
+  const requested = { sentAt: now, wasCurrent: true };
+  history.onJoined(successor, requested);
+  return { history, former, successor, requested };
 }
 
 test('a static member may commit until its successor is in the log', () => {
-  const { history, former } = twoLives();
-  const tell = history.onCommit(former, { partition: 0, offset: 5, since });
-  expect(() => tell(ErrorCode.NONE)).not.toThrow();
+  const { history, former } = predecessorAndSuccessor();
+  const notify = history.onCommit(former, { partition: 0, offset: 5, since });
+  expect(() => notify(ErrorCode.NONE)).not.toThrow();
 });
 
 test('a static member may not commit once its successor is in the log', () => {
-  const { history, former, successor, asked } = twoLives();
-  history.onWritten(successor, asked);
-  const tell = history.onCommit(former, { partition: 0, offset: 5, since });
-  expect(() => tell(ErrorCode.NONE)).toThrow('was replaced');
+  const { history, former, successor, requested } = predecessorAndSuccessor();
+  history.onWritten(successor, requested);
+  const notify = history.onCommit(former, { partition: 0, offset: 5, since });
+  expect(() => notify(ErrorCode.NONE)).toThrow('was replaced');
 });
 
 test("a static member's partitions may be reassigned once its successor has sent JoinGroup", () => {
   const history = new GroupHistory('g', { now: () => 0, trace: () => undefined });
-  const asked = { sentAt: 0, wasCurrent: true };
+  const requested = { sentAt: 0, wasCurrent: true };
   const [former, other] = [newMember('former'), { ...newMember('other'), instanceId: 'o' }];
-  for (const member of [former, other]) history.onAlive(member, asked);
-  history.onGiven(former, [0], asked);
-  expect(() => history.onGiven(other, [0], asked)).toThrow('partition 0 is assigned to other');
-  history.onGivenUp(other, [0]);
+  for (const member of [former, other]) history.onAlive(member, requested);
+  history.onAssigned(former, [0], requested);
+  expect(() => history.onAssigned(other, [0], requested)).toThrow('partition 0 is assigned to other');
+  history.onRevoked(other, [0]);
   history.onJoining(newMember(''));
-  expect(() => history.onGiven(other, [0], asked)).not.toThrow();
+  expect(() => history.onAssigned(other, [0], requested)).not.toThrow();
 });
 
 /**
@@ -63,10 +68,10 @@ function commitsInMixedGroup({ joinedAt, commitsAt = 60_000 }: { joinedAt: numbe
   history.onJoined(former, { sentAt: now, wasCurrent: true });
   now = 20;
   const other = { ...newMember('other'), isClassic: false, epoch: since + 1 };
-  history.onGiven(other, [0], { sentAt: now, wasCurrent: true });
+  history.onAssigned(other, [0], { sentAt: now, wasCurrent: true });
   now = commitsAt;
-  const tell = history.onCommit(former, { partition: 0, offset: 5, since });
-  return () => tell(ErrorCode.NONE);
+  const notify = history.onCommit(former, { partition: 0, offset: 5, since });
+  return () => notify(ErrorCode.NONE);
 }
 
 test('a member of a mixed group may not commit a partition that was reassigned in a later epoch', () => {
@@ -84,7 +89,7 @@ test('an assignment from before a member joined a mixed group does not fence tha
 test("a cooperative member's last commit may overwrite the next owner's commit in a mixed group", () => {
   const history = new GroupHistory('g', { now: () => 0, trace: () => undefined, isMixed: true });
   const other = { ...newMember('other'), isClassic: false, epoch: since + 1 };
-  history.onGiven(other, [0], { sentAt: 0, wasCurrent: true });
+  history.onAssigned(other, [0], { sentAt: 0, wasCurrent: true });
   history.onCommit(other, { partition: 0, offset: 9, since: other.epoch })(ErrorCode.NONE);
   expect(() => history.onOffsetFetch(0, other.epoch)(5)).toThrow('fetched offset 5 after 9');
   history.onCommit({ ...newMember('former'), epoch: other.epoch }, { partition: 0, offset: 5, since })(ErrorCode.NONE);

@@ -21,7 +21,7 @@ const rejections: ReadonlySet<number> = new Set([
 ]);
 
 /** When a request was sent, and whether its target was the current coordinator at that time. */
-export interface Asked {
+export interface RequestInfo {
   readonly sentAt: Millis;
   readonly wasCurrent: boolean;
 }
@@ -57,13 +57,13 @@ export class GroupHistory {
   }
 
   /** Records that the coordinator accepted a request from the member. See `SingleOwner.onAlive` for `revokingSince`. */
-  onAlive(member: GroupMember, { sentAt, wasCurrent }: Asked, revokingSince = sentAt): void {
+  onAlive(member: GroupMember, { sentAt, wasCurrent }: RequestInfo, revokingSince = sentAt): void {
     if (wasCurrent) this.#owners.onAlive(member, sentAt, revokingSince);
   }
 
   /** Records a heartbeat that got no response. See `SingleOwner.onUnanswered`. */
-  onUnheard(member: GroupMember, owned: readonly number[], sentAt: Millis): void {
-    this.#owners.onUnheard(member, owned, sentAt);
+  onUnanswered(member: GroupMember, owned: readonly number[], sentAt: Millis): void {
+    this.#owners.onUnanswered(member, owned, sentAt);
   }
 
   /**
@@ -78,13 +78,13 @@ export class GroupHistory {
   }
 
   /** Records a successful join. A static member replaces the previous member with its instance ID. */
-  onJoined(member: GroupMember, { wasCurrent }: Asked): void {
+  onJoined(member: GroupMember, { wasCurrent }: RequestInfo): void {
     if (this.#isMixed) this.#fenced.onJoined(member, this.#now());
     if (member.instanceId !== null && wasCurrent) this.#owners.onSucceeded(member);
   }
 
   /** Records a successful SyncGroup, which proves that a static member has replaced its predecessor. */
-  onSynced(member: GroupMember, { wasCurrent }: Asked): void {
+  onSynced(member: GroupMember, { wasCurrent }: RequestInfo): void {
     if (member.instanceId !== null && wasCurrent) this.#owners.onSucceeded(member);
   }
 
@@ -92,23 +92,24 @@ export class GroupHistory {
    * Records that the member's join is in the log. Until then, the next coordinator may know only its predecessor,
    * because a classic group loses an unfinished rebalance on failover, as in Kafka.
    */
-  onWritten(member: GroupMember, { sentAt, wasCurrent }: Asked): void {
-    if (member.instanceId !== null && wasCurrent) this.#fenced.onStatic(member, { sentAt, heardAt: this.#now() });
+  onWritten(member: GroupMember, { sentAt, wasCurrent }: RequestInfo): void {
+    if (member.instanceId !== null && wasCurrent) this.#fenced.onStatic(member, { sentAt, acceptedAt: this.#now() });
   }
 
   /** Records the partitions that were newly assigned to a member in its current generation or member epoch. */
-  onGiven(member: GroupMember, partitions: readonly number[], { sentAt, wasCurrent }: Asked): void {
+  onAssigned(member: GroupMember, partitions: readonly number[], { sentAt, wasCurrent }: RequestInfo): void {
     this.#trace(`${member.name} is assigned ${partitions.join(', ')} in epoch ${member.epoch}`);
-    this.#owners.onGiven(member, partitions);
+    this.#owners.onAssigned(member, partitions);
     if (member.isClassic && !this.#isMixed) return this.#fenced.onGeneration(member.epoch);
     if (this.#isMixed && !wasCurrent) return;
-    for (const partition of partitions) this.#fenced.onGiven(partition, { epoch: member.epoch, askedAt: sentAt });
+    for (const partition of partitions)
+      this.#fenced.onAssigned(partition, { epoch: member.epoch, requestedAt: sentAt });
   }
 
   /** Records that a member revokes partitions. Must be called before the member informs the coordinator. */
-  onGivenUp(member: GroupMember, partitions: readonly number[]): void {
+  onRevoked(member: GroupMember, partitions: readonly number[]): void {
     if (partitions.length > 0) this.#trace(`${member.name} revokes ${partitions.join(', ')}`);
-    this.#owners.onGivenUp(member, partitions);
+    this.#owners.onRevoked(member, partitions);
   }
 
   onGone(member: GroupMember): void {
@@ -136,7 +137,7 @@ export class GroupHistory {
       if (fencedBy !== undefined)
         this.#fenced.fail(sender, `committed offset ${offset} of partition ${partition}`, fencedBy);
       // As in Kafka, a cooperative member's last commit may overwrite a commit of the next owner (seed 23004325).
-      const isLate = this.#isMixed && sender.isClassic && this.#fenced.isGivenAfter(partition, attempt.since);
+      const isLate = this.#isMixed && sender.isClassic && this.#fenced.isAssignedAfter(partition, attempt.since);
       if (!isLate) this.#offsets.onAcknowledged(attempt);
     };
   }

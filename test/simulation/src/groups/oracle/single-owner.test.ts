@@ -15,14 +15,14 @@ function given({ now, sentAt, revokingSince }: { now: number; sentAt: number; re
   const owners = new SingleOwner(() => now);
   const [first, second] = [newMember('first'), newMember('second')];
   owners.onAlive(first, 0);
-  owners.onGiven(first, [0]);
+  owners.onAssigned(first, [0]);
   owners.onAlive(first, sentAt, revokingSince);
   owners.onAlive(second, now);
-  owners.onGiven(second, [0]);
+  owners.onAssigned(second, [0]);
 }
 
-const asked = 1000;
-const overdue = asked + rebalanceTimeoutMs;
+const requested = 1000;
+const overdue = requested + rebalanceTimeoutMs;
 /** The time of a late heartbeat. The responses to the heartbeats before it were lost. */
 const late = overdue - sessionTimeoutMs / 2;
 
@@ -31,41 +31,41 @@ test('a member keeps its partitions while its session is alive', () => {
 });
 
 test('a member that must revoke partitions loses its lease after the rebalance timeout', () => {
-  expect(() => given({ now: overdue, sentAt: late, revokingSince: asked })).not.toThrow();
+  expect(() => given({ now: overdue, sentAt: late, revokingSince: requested })).not.toThrow();
 });
 
 test('a member that must revoke partitions keeps the others until the rebalance timeout', () => {
-  const now = asked + rebalanceTimeoutMs * 0.9;
-  expect(() => given({ now, sentAt: late, revokingSince: asked })).toThrow('owns it for another');
+  const now = requested + rebalanceTimeoutMs * 0.9;
+  expect(() => given({ now, sentAt: late, revokingSince: requested })).toThrow('owns it for another');
 });
 
 /**
  * Assigns one of the first member's partitions to a second member, after an unanswered heartbeat that listed `owned`.
  */
-function givenAfterUnheard(owned: readonly number[], partition: number): void {
-  const owners = new SingleOwner(() => asked);
+function assignAfterUnanswered(owned: readonly number[], partition: number): void {
+  const owners = new SingleOwner(() => requested);
   const [first, second] = [newMember('first'), newMember('second')];
-  owners.onUnheard(first, owned, 0);
-  owners.onAlive(first, asked);
-  owners.onGiven(first, [0, 1]);
-  owners.onAlive(second, asked);
-  owners.onGiven(second, [partition]);
+  owners.onUnanswered(first, owned, 0);
+  owners.onAlive(first, requested);
+  owners.onAssigned(first, [0, 1]);
+  owners.onAlive(second, requested);
+  owners.onAssigned(second, [partition]);
 }
 
 test('a partition that an unanswered heartbeat omitted may be reassigned', () => {
-  expect(() => givenAfterUnheard([0], 1)).not.toThrow();
+  expect(() => assignAfterUnanswered([0], 1)).not.toThrow();
 });
 
 test('a partition that an unanswered heartbeat listed may not be reassigned', () => {
-  expect(() => givenAfterUnheard([0], 0)).toThrow('owns it for another');
+  expect(() => assignAfterUnanswered([0], 0)).toThrow('owns it for another');
 });
 
 test("a member with an unanswered heartbeat may not be assigned another member's partition", () => {
-  const owners = new SingleOwner(() => asked);
+  const owners = new SingleOwner(() => requested);
   const [first, second] = [newMember('first'), newMember('second')];
-  owners.onAlive(first, asked);
-  owners.onGiven(first, [0]);
-  owners.onUnheard(second, [], 0);
-  owners.onAlive(second, asked);
-  expect(() => owners.onGiven(second, [0])).toThrow('owns it for another');
+  owners.onAlive(first, requested);
+  owners.onAssigned(first, [0]);
+  owners.onUnanswered(second, [], 0);
+  owners.onAlive(second, requested);
+  expect(() => owners.onAssigned(second, [0])).toThrow('owns it for another');
 });

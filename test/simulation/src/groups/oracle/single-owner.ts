@@ -17,10 +17,10 @@ const revocationMs: Millis = rebalanceTimeoutMs * 0.95;
  * The longest time that a request can be in flight: on a delayed connection, across a partition, then in a paused
  * broker.
  */
-const longestUnderWayMs: Millis = 60_000;
+const maxInFlightMs: Millis = 60_000;
 
 /** A heartbeat that got no response. */
-interface Unheard {
+interface Unanswered {
   readonly owned: readonly number[];
   readonly until: Millis;
 }
@@ -28,7 +28,7 @@ interface Unheard {
 interface Lease {
   until: Millis;
   readonly partitions: Set<number>;
-  readonly unheard: Unheard[];
+  readonly unanswered: Unanswered[];
 }
 
 export class SingleOwner {
@@ -53,8 +53,8 @@ export class SingleOwner {
   }
 
   /** Records a heartbeat that listed the `owned` partitions and got no response. It may still reach the coordinator. */
-  onUnheard(member: GroupMember, owned: readonly number[], sentAt: Millis): void {
-    this.#leaseOf(member).unheard.push({ owned, until: sentAt + longestUnderWayMs });
+  onUnanswered(member: GroupMember, owned: readonly number[], sentAt: Millis): void {
+    this.#leaseOf(member).unanswered.push({ owned, until: sentAt + maxInFlightMs });
   }
 
   /** Suspends the member's lease until it receives its next assignment. */
@@ -62,13 +62,13 @@ export class SingleOwner {
     this.#leaseOf(member).until = -Infinity;
   }
 
-  onGiven(member: GroupMember, partitions: readonly number[]): void {
+  onAssigned(member: GroupMember, partitions: readonly number[]): void {
     const lease = this.#leaseOf(member);
     for (const partition of partitions) lease.partitions.add(partition);
     this.#check(member, partitions);
   }
 
-  onGivenUp(member: GroupMember, partitions: Iterable<number>): void {
+  onRevoked(member: GroupMember, partitions: Iterable<number>): void {
     const lease = this.#leaseOf(member);
     for (const partition of partitions) lease.partitions.delete(partition);
   }
@@ -101,15 +101,17 @@ export class SingleOwner {
     }
   }
 
-  #isLeased({ partitions, unheard }: Lease, partition: number): boolean {
+  #isLeased({ partitions, unanswered }: Lease, partition: number): boolean {
     const now = this.#now();
-    return partitions.has(partition) && unheard.every(({ owned, until }) => until <= now || owned.includes(partition));
+    return (
+      partitions.has(partition) && unanswered.every(({ owned, until }) => until <= now || owned.includes(partition))
+    );
   }
 
   #leaseOf(member: GroupMember): Lease {
     let lease = this.#leases.get(member);
     if (lease === undefined) {
-      this.#leases.set(member, (lease = { until: -Infinity, partitions: new Set(), unheard: [] }));
+      this.#leases.set(member, (lease = { until: -Infinity, partitions: new Set(), unanswered: [] }));
     }
     return lease;
   }

@@ -23,7 +23,7 @@ export async function checkTransactions(cluster: SimCluster, history: Transactio
   for (const topic of [ledgerTopic, copiesTopic]) {
     for (let partition = 0; partition < ledgerPartitions; partition++) {
       const decided = await decidedIn(cluster, topic, partition);
-      checkShown(history, { topic, partition, decided });
+      checkConsumed(history, { topic, partition, decided });
       for (const { value } of decided) {
         const transaction = transactionOf(value);
         const values = committed.get(transaction);
@@ -33,7 +33,7 @@ export async function checkTransactions(cluster: SimCluster, history: Transactio
       }
     }
   }
-  checkWhole(history, committed);
+  checkAtomicity(history, committed);
   checkCopies(history);
 }
 
@@ -68,20 +68,20 @@ async function decidedIn(cluster: SimCluster, topic: string, partition: number):
   return decided.toSorted((a, b) => a.offset - b.offset);
 }
 
-function checkShown(
+function checkConsumed(
   history: TransactionHistory,
   { topic, partition, decided }: { topic: string; partition: number; decided: readonly Decided[] },
 ): void {
-  const shown = history.shownIn(topic, partition);
-  for (let i = 0; i < Math.max(shown.length, decided.length); i++) {
-    const [read, there] = [shown[i], decided[i]];
+  const consumed = history.consumedFrom(topic, partition);
+  for (let i = 0; i < Math.max(consumed.length, decided.length); i++) {
+    const [read, there] = [consumed[i], decided[i]];
     if (read?.offset === there?.offset && read?.value === there?.value) continue;
-    const detail = `consumers received ${read?.value} at ${read?.offset}, but the log has ${there?.value} at ${there?.offset}`;
+    const detail = `consumed ${read?.value} at ${read?.offset}, but the log has ${there?.value} at ${there?.offset}`;
     throw new Violation('consumed records differ from the log', `${topic}-${partition}: ${detail}`);
   }
 }
 
-function checkWhole(history: TransactionHistory, committed: ReadonlyMap<string, ReadonlySet<string>>): void {
+function checkAtomicity(history: TransactionHistory, committed: ReadonlyMap<string, ReadonlySet<string>>): void {
   for (const [name, { records, outcome }] of history.transactions) {
     const values = committed.get(name);
     if (values === undefined && (outcome !== 'committed' || records.size === 0)) continue;
@@ -95,8 +95,8 @@ function checkWhole(history: TransactionHistory, committed: ReadonlyMap<string, 
 
 function checkCopies(history: TransactionHistory): void {
   for (let partition = 0; partition < ledgerPartitions; partition++) {
-    const copies = history.shownIn(copiesTopic, partition).flatMap(({ value }) => sourceOf(value) ?? []);
-    const sources = history.shownIn(ledgerTopic, partition);
+    const copies = history.consumedFrom(copiesTopic, partition).flatMap(({ value }) => sourceOf(value) ?? []);
+    const sources = history.consumedFrom(ledgerTopic, partition);
     for (let i = 0; i < Math.max(copies.length, sources.length); i++) {
       const source = sources[i]?.value;
       if (copies[i] === source) continue;

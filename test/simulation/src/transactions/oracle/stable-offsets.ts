@@ -7,29 +7,29 @@ import type { Millis } from '@tidelog/core';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { offsetsTopic } from '../../groups/group-settings.ts';
 import { Violation } from '../../violation.ts';
-import { copiesTopic, ledgerTopic, mostUnstableMs } from '../transaction-settings.ts';
+import { copiesTopic, ledgerTopic, maxBlockedMs } from '../transaction-settings.ts';
 
-const lookEveryMs: Millis = 500;
+const pollIntervalMs: Millis = 500;
 const topics = new Set([ledgerTopic, copiesTopic, offsetsTopic]);
 
 export class StableOffsets {
   readonly #cluster: SimCluster;
   /** For each blocked partition, its last stable offset and the time since which it has been blocked. */
-  readonly #heldBack = new Map<string, { readonly at: number; readonly since: Millis }>();
+  readonly #blocked = new Map<string, { readonly at: number; readonly since: Millis }>();
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
   }
 
   watch(): void {
-    this.#cluster.scheduler.after(lookEveryMs, undefined, 'poll', () => {
-      this.#look();
+    this.#cluster.scheduler.after(pollIntervalMs, undefined, 'poll', () => {
+      this.#poll();
       this.watch();
     });
   }
 
   /** Returns true if the last stable offset equals the log end offset on every leader. */
-  areAtTheEnd(): boolean {
+  areAtLogEnd(): boolean {
     return this.#leaders().every(({ lastStableOffset, logEndOffset }) => lastStableOffset === logEndOffset);
   }
 
@@ -41,16 +41,16 @@ export class StableOffsets {
     return partitions.join(', ') || 'no open transactions';
   }
 
-  #look(): void {
+  #poll(): void {
     const { now } = this.#cluster.scheduler;
     for (const { topic, partition, lastStableOffset: at, highWatermark } of this.#leaders()) {
       const name = `${topic}-${partition}`;
-      const before = this.#heldBack.get(name);
-      if (at >= highWatermark) this.#heldBack.delete(name);
-      else if (before?.at !== at) this.#heldBack.set(name, { at, since: now });
-      else if (now - before.since > mostUnstableMs) {
+      const before = this.#blocked.get(name);
+      if (at >= highWatermark) this.#blocked.delete(name);
+      else if (before?.at !== at) this.#blocked.set(name, { at, since: now });
+      else if (now - before.since > maxBlockedMs) {
         const seconds = Math.round((now - before.since) / 1000);
-        const detail = `${name}: the last stable offset has been ${at} for ${seconds} s, with high watermark ${highWatermark}`;
+        const detail = `${name}: stuck at offset ${at} for ${seconds} s, with high watermark ${highWatermark}`;
         throw new Violation('last stable offset stuck', detail);
       }
     }

@@ -7,7 +7,7 @@ import type { Millis } from '@tidelog/core';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { Violation } from '../../violation.ts';
 import { copiesTopic } from '../transaction-settings.ts';
-import { sourceOf, Transaction, transactionOf, type WriterLife } from './transaction.ts';
+import { sourceOf, Transaction, transactionOf, type WriterIncarnation } from './transaction.ts';
 
 export interface ReadRecord {
   readonly topic: string;
@@ -19,7 +19,7 @@ export interface ReadRecord {
 /** The number of records that a consumer has received from each partition. */
 export type ReaderProgress = Map<string, number>;
 
-interface Shown {
+interface Consumed {
   readonly records: ReadRecord[];
   /** The transaction of the last record from each transactional ID. */
   readonly last: Map<string, Transaction>;
@@ -28,13 +28,13 @@ interface Shown {
 }
 
 /** The longest time that a request can be delayed by the network and by a paused broker. */
-const longestUnderWayMs: Millis = 60_000;
+const maxInFlightMs: Millis = 60_000;
 
 export class TransactionHistory {
   readonly transactions = new Map<string, Transaction>();
   readonly #cluster: SimCluster;
-  readonly #shown = new Map<string, Shown>();
-  readonly #lives = new Map<string, WriterLife[]>();
+  readonly #consumed = new Map<string, Consumed>();
+  readonly #incarnations = new Map<string, WriterIncarnation[]>();
   /** The records that the auditor group has processed, keyed by partition and offset. */
   readonly #audited = new Set<string>();
 
@@ -43,19 +43,26 @@ export class TransactionHistory {
   }
 
   /** Records the start of a process that will use the transactional ID. */
-  onStart(place: string, life: number, process: WriterLife['process']): WriterLife {
+  onStart(transactionalId: string, incarnation: number, process: WriterIncarnation['process']): WriterIncarnation {
     const { now } = this.#cluster.scheduler;
-    const started = { place, life, startedAt: now, establishedAt: undefined, committedAt: -Infinity, process };
-    const lives = this.#lives.get(place);
-    if (lives === undefined) this.#lives.set(place, [started]);
-    else lives.push(started);
+    const started = {
+      transactionalId,
+      incarnation,
+      startedAt: now,
+      establishedAt: undefined,
+      committedAt: -Infinity,
+      process,
+    };
+    const incarnations = this.#incarnations.get(transactionalId);
+    if (incarnations === undefined) this.#incarnations.set(transactionalId, [started]);
+    else incarnations.push(started);
     return started;
   }
 
   /** Records the start of a transaction, which proves that the process has obtained its transactional ID. */
-  onBegun(life: WriterLife, number: number): Transaction {
-    life.establishedAt ??= this.#cluster.scheduler.now;
-    const transaction = new Transaction(life, number);
+  onBegun(incarnation: WriterIncarnation, number: number): Transaction {
+    incarnation.establishedAt ??= this.#cluster.scheduler.now;
+    const transaction = new Transaction(incarnation, number);
     this.transactions.set(transaction.name, transaction);
     return transaction;
   }
@@ -63,12 +70,12 @@ export class TransactionHistory {
   /** Adds a record to the transaction. Must be called before the record is sent. */
   onWrite(transaction: Transaction, partition: string, value: string): void {
     transaction.records.set(value, partition);
-    if (this.#isFenced(transaction.life)) transaction.isFenced = true;
+    if (this.#isFenced(transaction.incarnation)) transaction.isFenced = true;
   }
 
   onCommitted(transaction: Transaction): void {
     transaction.outcome = 'committed';
-    transaction.life.committedAt = this.#cluster.scheduler.now;
+    transaction.incarnation.committedAt = this.#cluster.scheduler.now;
     this.#cluster.trace(`${transaction.name} is committed`);
     if (transaction.isFenced) this.#failFenced(transaction);
   }
@@ -81,27 +88,28 @@ export class TransactionHistory {
   /**
    * Checks that a fenced producer really has a competitor: a live process, or one whose request may have arrived late.
    */
-  onFenced(life: WriterLife, message: string): void {
-    const { place, committedAt } = life;
+  onFenced(incarnation: WriterIncarnation, message: string): void {
+    const { transactionalId, committedAt } = incarnation;
     // The coordinator cannot distinguish the producer's own delayed InitProducerId from that of a new process.
-    const { lostInitAt } = life.process;
-    if (lostInitAt !== undefined && committedAt <= lostInitAt + longestUnderWayMs) return;
-    const others = (this.#lives.get(place) ?? []).filter((other) => other !== life);
-    const isLone = others.every(({ process }) => process.diedAt + longestUnderWayMs < committedAt);
-    if (isLone) this.#fail('producer fenced without a successor', `${place}.${life.life}: ${message}`);
+    const { lostInitAt } = incarnation.process;
+    if (lostInitAt !== undefined && committedAt <= lostInitAt + maxInFlightMs) return;
+    const others = (this.#incarnations.get(transactionalId) ?? []).filter((other) => other !== incarnation);
+    const isLone = others.every(({ process }) => process.diedAt + maxInFlightMs < committedAt);
+    if (isLone)
+      this.#fail('producer fenced without a successor', `${transactionalId}.${incarnation.incarnation}: ${message}`);
   }
 
   /** Checks a record that a read_committed consumer received. */
   onRead(progress: ReaderProgress, record: ReadRecord): void {
     const { topic, partition, offset, value } = record;
     const name = `${topic}-${partition}`;
-    const shown = this.#shownOf(name);
+    const consumed = this.#consumedOf(name);
     const index = progress.get(name) ?? 0;
     progress.set(name, index + 1);
-    const before = shown.records[index];
+    const before = consumed.records[index];
     if (before === undefined) {
-      shown.records.push(record);
-      return this.#checkNews(name, shown, record);
+      consumed.records.push(record);
+      return this.#checkNewRecord(name, consumed, record);
     }
     if (before.offset === offset && before.value === value) return;
     const others = `${before.value} at ${before.offset}`;
@@ -119,66 +127,71 @@ export class TransactionHistory {
 
   /** Checks that the auditor group has processed every record below an offset that it committed. */
   onAuditCommitted({ topic, partition, offset }: Omit<ReadRecord, 'value'>): void {
-    const missed = this.shownIn(topic, partition).find((record) => record.offset < offset && !this.isAudited(record));
+    const missed = this.consumedFrom(topic, partition).find(
+      (record) => record.offset < offset && !this.isAudited(record),
+    );
     if (missed === undefined) return;
-    const detail = `${topic}-${partition}: offset ${offset} is committed, but offset ${missed.offset} was not processed`;
+    const detail = `${topic}-${partition}: ${offset} is committed, but ${missed.offset} was not processed`;
     this.#fail('offset committed before processing', detail);
   }
 
   /** Returns the records that consumers have received from the partition, in order. */
-  shownIn(topic: string, partition: number): readonly ReadRecord[] {
-    return this.#shownOf(`${topic}-${partition}`).records;
+  consumedFrom(topic: string, partition: number): readonly ReadRecord[] {
+    return this.#consumedOf(`${topic}-${partition}`).records;
   }
 
   /** Returns the number of records of a ledger partition whose copies have been consumed. */
   copiedOf(partition: number): number {
-    return this.#shownOf(`${copiesTopic}-${partition}`).sources.size;
+    return this.#consumedOf(`${copiesTopic}-${partition}`).sources.size;
   }
 
   isAudited({ topic, partition, offset }: ReadRecord): boolean {
     return this.#audited.has(`${topic}-${partition} ${offset}`);
   }
 
-  #checkNews(name: string, shown: Shown, { topic, partition, offset, value }: ReadRecord): void {
+  #checkNewRecord(name: string, consumed: Consumed, { topic, partition, offset, value }: ReadRecord): void {
     const what = `${value} at ${offset} of ${name}`;
     const transaction = this.transactions.get(transactionOf(value));
-    if (transaction?.records.get(value) !== name) this.#fail('phantom record', `${what} was never sent to that partition`);
-    const { outcome, life, number } = transaction;
+    if (transaction?.records.get(value) !== name)
+      this.#fail('phantom record', `${what} was never sent to that partition`);
+    const { outcome, incarnation, number } = transaction;
     if (outcome === 'open') this.#fail('open transaction read', what);
     if (outcome === 'aborted') this.#fail('aborted transaction read', what);
     if (transaction.isFenced) this.#failFenced(transaction);
     if (!this.#cluster.replication.isReplicated(topic, partition, offset)) {
       this.#fail('served before commit', `${what} is not fully replicated`);
     }
-    const last = shown.last.get(life.place);
-    if (last !== undefined && last.life === life && last.number > number) {
+    const last = consumed.last.get(incarnation.transactionalId);
+    if (last !== undefined && last.incarnation === incarnation && last.number > number) {
       this.#fail('reordered', `${what} follows a record of ${last.name}`);
     }
-    if (last !== undefined && isSuccessor(last.life, life)) this.#failFenced(transaction);
-    shown.last.set(life.place, transaction);
+    if (last !== undefined && isSuccessor(last.incarnation, incarnation)) this.#failFenced(transaction);
+    consumed.last.set(incarnation.transactionalId, transaction);
     const source = sourceOf(value);
     if (source === undefined) return;
-    if (shown.sources.has(source)) this.#fail('copied twice', `${what}: its source record was already copied`);
-    shown.sources.add(source);
+    if (consumed.sources.has(source)) this.#fail('copied twice', `${what}: its source record was already copied`);
+    consumed.sources.add(source);
   }
 
-  #isFenced(life: WriterLife): boolean {
-    const lives = this.#lives.get(life.place) ?? [];
-    return lives.some((other) => isSuccessor(other, life));
+  #isFenced(incarnation: WriterIncarnation): boolean {
+    const incarnations = this.#incarnations.get(incarnation.transactionalId) ?? [];
+    return incarnations.some((other) => isSuccessor(other, incarnation));
   }
 
-  #shownOf(name: string): Shown {
-    let shown = this.#shown.get(name);
-    if (shown === undefined) {
-      shown = { records: [], last: new Map(), sources: new Set() };
-      this.#shown.set(name, shown);
+  #consumedOf(name: string): Consumed {
+    let consumed = this.#consumed.get(name);
+    if (consumed === undefined) {
+      consumed = { records: [], last: new Map(), sources: new Set() };
+      this.#consumed.set(name, consumed);
     }
-    return shown;
+    return consumed;
   }
 
-  #failFenced({ name, life }: Transaction): never {
-    const successor = this.#lives.get(life.place)?.findLast(({ establishedAt }) => establishedAt !== undefined);
-    const detail = `${name} committed records written after process ${successor?.life} took over the transactional ID`;
+  #failFenced({ name, incarnation }: Transaction): never {
+    const successor = this.#incarnations
+      .get(incarnation.transactionalId)
+      ?.findLast(({ establishedAt }) => establishedAt !== undefined);
+    const detail = `${name} committed records written after process ${successor?.incarnation} took over the ID`;
     return this.#fail('zombie producer committed', detail);
   }
 
@@ -188,6 +201,6 @@ export class TransactionHistory {
 }
 
 /** Returns true if `one` started after `other` had obtained the transactional ID, and then obtained the ID itself. */
-function isSuccessor(one: WriterLife, other: WriterLife): boolean {
+function isSuccessor(one: WriterIncarnation, other: WriterIncarnation): boolean {
   return one.establishedAt !== undefined && one.startedAt > (other.establishedAt ?? Infinity);
 }

@@ -5,9 +5,9 @@ import type { Millis } from '@tidelog/core';
 export type Outcome = 'open' | 'ending' | 'committed' | 'aborted';
 
 /** One incarnation of a process that uses a transactional ID. */
-export interface WriterLife {
-  readonly place: string;
-  readonly life: number;
+export interface WriterIncarnation {
+  readonly transactionalId: string;
+  readonly incarnation: number;
   readonly startedAt: Millis;
   /** The time by which the process had certainly obtained the transactional ID, or undefined if it may not have. */
   establishedAt: Millis | undefined;
@@ -18,7 +18,7 @@ export interface WriterLife {
 
 export class Transaction {
   readonly name: string;
-  readonly life: WriterLife;
+  readonly incarnation: WriterIncarnation;
   readonly number: number;
   /** The partition of each record in the transaction, by record value. */
   readonly records = new Map<string, string>();
@@ -26,10 +26,10 @@ export class Transaction {
   /** True if a record was written after another process had certainly taken over the transactional ID. */
   isFenced = false;
 
-  constructor(life: WriterLife, number: number) {
-    this.life = life;
+  constructor(incarnation: WriterIncarnation, number: number) {
+    this.incarnation = incarnation;
     this.number = number;
-    this.name = `${life.place}.${life.life}.${number}`;
+    this.name = `${incarnation.transactionalId}.${incarnation.incarnation}.${number}`;
   }
 
   /**

@@ -13,7 +13,7 @@ import type { SimClient } from './sim-client.ts';
 const catchUpMs: Millis = 4000;
 const longestRestMs: Millis = 8000;
 
-export class VoterKeeper {
+export class VoterOperator {
   readonly #client: SimClient;
   readonly #cluster: SimCluster;
   /** True while kraft.version is 0, which does not allow voter changes. */
@@ -29,12 +29,12 @@ export class VoterKeeper {
     this.#client.spawn(async () => {
       for (;;) {
         await this.#client.sleep(100 + longestRestMs * this.#client.random.next() ** 2);
-        await this.#tend();
+        await this.#reconcile();
       }
     });
   }
 
-  async #tend(): Promise<void> {
+  async #reconcile(): Promise<void> {
     if (this.#isFixed) return await this.#raise();
     const voters = await this.#voters();
     if (voters === undefined) return;
@@ -51,7 +51,7 @@ export class VoterKeeper {
 
   async #voters(): Promise<readonly VoterKey[] | undefined> {
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
-    const response = await this.#client.ask(DescribeQuorum, { topics });
+    const response = await this.#client.call(DescribeQuorum, { topics });
     const partition = response?.topics[0]?.partitions[0];
     if (partition?.errorCode !== ErrorCode.NONE) return undefined;
     return partition.currentVoters.map(({ replicaId, replicaDirectoryId }) => {
@@ -62,7 +62,7 @@ export class VoterKeeper {
   async #raise(): Promise<void> {
     this.#cluster.note('the operator upgrades kraft.version to 1');
     const featureUpdates = [{ feature: 'kraft.version', maxVersionLevel: 1, upgradeType: 1 }];
-    const response = await this.#client.ask(UpdateFeatures, { timeoutMs: catchUpMs, featureUpdates });
+    const response = await this.#client.call(UpdateFeatures, { timeoutMs: catchUpMs, featureUpdates });
     this.#cluster.note(`UpdateFeatures for kraft.version: ${response?.errorCode} ${response?.errorMessage ?? ''}`);
     this.#isFixed = response?.errorCode !== ErrorCode.NONE;
   }
@@ -70,13 +70,13 @@ export class VoterKeeper {
   async #remove(voter: VoterKey): Promise<void> {
     this.#cluster.note(`the operator removes voter ${voterName(voter)}, whose disk was replaced`);
     const request = { clusterId: null, voterId: voter.id, voterDirectoryId: voter.directoryId };
-    const response = await this.#client.ask(RemoveRaftVoter, request);
+    const response = await this.#client.call(RemoveRaftVoter, request);
     this.#cluster.note(`RemoveRaftVoter for ${voter.id}: ${response?.errorCode} ${response?.errorMessage ?? ''}`);
   }
 
   async #add(voter: VoterKey): Promise<void> {
     this.#cluster.note(`the operator adds voter ${voterName(voter)}`);
-    const response = await this.#client.ask(AddRaftVoter, {
+    const response = await this.#client.call(AddRaftVoter, {
       clusterId: null,
       timeoutMs: catchUpMs,
       voterId: voter.id,

@@ -12,7 +12,7 @@ import { Application } from './application.ts';
 import { statePartitions, stateTopic } from './state-topic.ts';
 import { transactionTimeoutMs } from './transaction-settings.ts';
 
-export interface WearOptions {
+export interface AgingOptions {
   readonly cluster: SimCluster;
   readonly random: SeededRandom;
   readonly ids: readonly string[];
@@ -23,10 +23,10 @@ export interface WearOptions {
 const lastEpoch = 32_766;
 /** The only client ID that may produce to internal topics. */
 const clientId = '__admin_client';
-const lookEveryMs = 100;
+const pollIntervalMs = 100;
 
 /** Starts writing the state. The returned function reports whether that is done. __transaction_state must exist. */
-export function wearIds(options: WearOptions): () => boolean {
+export function ageTransactionalIds(options: AgingOptions): () => boolean {
   const { cluster, random, number } = options;
   let isDone = false;
   const application = new Application({ cluster, random, name: clientId, number });
@@ -72,9 +72,9 @@ async function writeStates({ kafka, random }: Application, ids: readonly string[
 
 /** Performs a rolling restart, waiting for full ISRs before each broker. */
 function restart(cluster: SimCluster, index: number, onDone: () => void): void {
-  cluster.scheduler.after(lookEveryMs, undefined, 'restart', () => {
-    const isWhole = cluster.upNodes.length === cluster.nodes.length && inSyncEverywhere(cluster);
-    if (!isWhole) return restart(cluster, index, onDone);
+  cluster.scheduler.after(pollIntervalMs, undefined, 'restart', () => {
+    const isRecovered = cluster.upNodes.length === cluster.nodes.length && inSyncEverywhere(cluster);
+    if (!isRecovered) return restart(cluster, index, onDone);
     const node = cluster.nodes[index];
     if (node === undefined) return onDone();
     node.kill();

@@ -4,7 +4,7 @@
  */
 import type { Millis } from '@tidelog/core';
 import { ConsumerGroupHeartbeat, ErrorCode, type ResponseOf } from '@tidelog/protocol';
-import type { Answer } from './coordinator-link.ts';
+import type { Reply } from './coordinator-link.ts';
 import { GroupConsumer } from './group-consumer.ts';
 import { heartbeatMs, rebalanceTimeoutMs, sharedTopic } from './group-settings.ts';
 
@@ -13,20 +13,20 @@ const joinEpoch = 0;
 const leaveEpoch = -1;
 const staticLeaveEpoch = -2;
 
-type Told = ResponseOf<typeof ConsumerGroupHeartbeat>;
+type HeartbeatResponse = ResponseOf<typeof ConsumerGroupHeartbeat>;
 
-export class ModernConsumer extends GroupConsumer {
-  #saysAll = true;
+export class ConsumerProtocolMember extends GroupConsumer {
+  #sendsFullHeartbeat = true;
   /** The owned partitions in the last heartbeat that succeeded, joined by commas. */
-  #said = '';
+  #reported = '';
   /** The send time of the first heartbeat since the last successful one. */
-  #unheardSince: Millis | undefined;
+  #unansweredSince: Millis | undefined;
 
   override get isSettled(): boolean {
-    return this.member.epoch > joinEpoch && !this.#saysAll;
+    return this.member.epoch > joinEpoch && !this.#sendsFullHeartbeat;
   }
 
-  protected override async speak(): Promise<void> {
+  protected override async runProtocolRound(): Promise<void> {
     const { member, client } = this;
     const topicId = client.topicId(sharedTopic);
     if (topicId === undefined) {
@@ -36,48 +36,48 @@ export class ModernConsumer extends GroupConsumer {
     const isJoining = member.epoch === joinEpoch;
     const { partitions } = this.reader;
     const owned = partitions.length === 0 ? [] : [{ topicId, partitions }];
-    const isNews = this.#saysAll || partitions.join() !== this.#said;
-    const unheardSince = (this.#unheardSince ??= client.now);
-    const answer = await this.#send(member.epoch, { topicPartitions: isNews ? owned : null });
-    if (answer === undefined) {
-      this.#saysAll = true;
+    const hasChanged = this.#sendsFullHeartbeat || partitions.join() !== this.#reported;
+    const unansweredSince = (this.#unansweredSince ??= client.now);
+    const reply = await this.#send(member.epoch, { topicPartitions: hasChanged ? owned : null });
+    if (reply === undefined) {
+      this.#sendsFullHeartbeat = true;
       return await this.#pause();
     }
-    const { response } = answer;
+    const { response } = reply;
     if (response.errorCode !== ErrorCode.NONE) return await this.#onError(response.errorCode);
-    this.#unheardSince = undefined;
-    this.#saysAll = false;
-    this.#said = partitions.join();
+    this.#unansweredSince = undefined;
+    this.#sendsFullHeartbeat = false;
+    this.#reported = partitions.join();
     const isBehind = response.memberEpoch > member.epoch;
     member.epoch = response.memberEpoch;
     if (isJoining) {
-      this.history.onJoined(member, answer);
-      this.history.onWritten(member, answer);
+      this.history.onJoined(member, reply);
+      this.history.onWritten(member, reply);
     }
-    if (await this.#onTold(answer, { unheardSince, isBehind })) return;
+    if (await this.#applyAssignment(reply, { unansweredSince, isBehind })) return;
     const longestMs = Math.min(heartbeatMs, response.heartbeatIntervalMs);
     await client.sleep(longestMs * (0.5 + 0.5 * client.random.next()));
   }
 
-  protected override async sayGoodbye(): Promise<boolean> {
+  protected override async sendLeave(): Promise<boolean> {
     if (this.member.epoch === joinEpoch) return false;
     const comesBack = this.member.instanceId !== null && this.client.random.next() < 0.5;
-    const answer = await this.#send(comesBack ? staticLeaveEpoch : leaveEpoch, { topicPartitions: null });
-    return answer?.response.errorCode === ErrorCode.NONE;
+    const reply = await this.#send(comesBack ? staticLeaveEpoch : leaveEpoch, { topicPartitions: null });
+    return reply?.response.errorCode === ErrorCode.NONE;
   }
 
   #send(
     memberEpoch: number,
     { topicPartitions }: { topicPartitions: { topicId: string; partitions: number[] }[] | null },
-  ): Promise<Answer<Told> | undefined> {
+  ): Promise<Reply<HeartbeatResponse> | undefined> {
     const { groupId, memberId, instanceId } = this.member;
-    const all = this.#saysAll ? { rebalanceTimeoutMs, subscribedTopicNames: [sharedTopic] } : {};
+    const all = this.#sendsFullHeartbeat ? { rebalanceTimeoutMs, subscribedTopicNames: [sharedTopic] } : {};
     const request = { groupId, memberId, memberEpoch, instanceId, topicPartitions, ...all };
     const owned = topicPartitions?.flatMap(({ partitions }) => partitions);
     const onLost = (sentAt: Millis): void => {
-      if (owned !== undefined) this.history.onUnheard(this.member, owned, sentAt);
+      if (owned !== undefined) this.history.onUnanswered(this.member, owned, sentAt);
     };
-    return this.link.ask(ConsumerGroupHeartbeat, request, { channel: 'group', onLost });
+    return this.link.call(ConsumerGroupHeartbeat, request, { channel: 'group', onLost });
   }
 
   /**
@@ -85,19 +85,19 @@ export class ModernConsumer extends GroupConsumer {
    * immediately. Partitions revoked in the current member epoch are committed first. Partitions missing in a later
    * epoch may already have another owner and are not.
    */
-  async #onTold(
-    answer: Answer<Told>,
-    { unheardSince, isBehind }: { unheardSince: Millis; isBehind: boolean },
+  async #applyAssignment(
+    reply: Reply<HeartbeatResponse>,
+    { unansweredSince, isBehind }: { unansweredSince: Millis; isBehind: boolean },
   ): Promise<boolean> {
     const { reader } = this;
-    const { assignment } = answer.response;
+    const { assignment } = reply.response;
     const assigned = assignment?.topicPartitions.flatMap(({ partitions }) => partitions) ?? reader.partitions;
     const revoked = reader.partitions.filter((partition) => !assigned.includes(partition));
     const given = assigned.filter((partition) => !reader.partitions.includes(partition));
     if (revoked.length > 0 && !isBehind) await reader.commit();
-    reader.giveUp(revoked);
-    this.onAccepted(answer, revoked.length > 0 ? unheardSince : answer.sentAt);
-    if (given.length > 0) reader.take(given, answer);
+    reader.revoke(revoked);
+    this.onAccepted(reply, revoked.length > 0 ? unansweredSince : reply.sentAt);
+    if (given.length > 0) reader.take(given, reply);
     return revoked.length > 0 || given.length > 0;
   }
 
@@ -107,7 +107,7 @@ export class ModernConsumer extends GroupConsumer {
       error === ErrorCode.UNKNOWN_MEMBER_ID ||
       error === ErrorCode.FENCED_MEMBER_EPOCH ||
       error === ErrorCode.GROUP_ID_NOT_FOUND;
-    this.#saysAll = true;
+    this.#sendsFullHeartbeat = true;
     if (isOut) this.lose(joinEpoch);
     else if (error !== ErrorCode.UNRELEASED_INSTANCE_ID && !this.link.mustRetry(error)) {
       throw new Error(`a consumer protocol member received the unexpected error code ${error}`);

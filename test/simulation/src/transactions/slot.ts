@@ -8,27 +8,27 @@ import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Violation } from '../violation.ts';
 import { Application } from './application.ts';
 
-export interface PlaceOptions {
+export interface SlotOptions {
   readonly cluster: SimCluster;
   readonly random: SeededRandom;
   readonly name: string;
   readonly nextNumber: () => number;
   /** The program that each process runs. The process exits when the program ends. */
-  readonly program: (application: Application, life: number) => Promise<void>;
+  readonly program: (application: Application, incarnation: number) => Promise<void>;
 }
 
-const longestAwayMs: Millis = 20_000;
+const maxFaultMs: Millis = 20_000;
 const longestRestartMs: Millis = 2000;
 
-export class Place {
+export class Slot {
   readonly name: string;
-  readonly #options: PlaceOptions;
+  readonly #options: SlotOptions;
   readonly #zombies: Application[] = [];
   #application: Application | undefined;
-  #lives = 0;
+  #incarnations = 0;
   #isDone = false;
 
-  constructor(options: PlaceOptions) {
+  constructor(options: SlotOptions) {
     this.name = options.name;
     this.#options = options;
   }
@@ -41,30 +41,30 @@ export class Place {
   start(): void {
     if (this.#application !== undefined) return;
     const { cluster, random, name, nextNumber, program } = this.#options;
-    const life = ++this.#lives;
+    const incarnation = ++this.#incarnations;
     const application = new Application({
       cluster,
-      name: `${name}.${life}`,
+      name: `${name}.${incarnation}`,
       random: random.fork(),
       number: nextNumber(),
     });
     this.#application = application;
     cluster.note(`${application.name} starts on ${application.hostName}`);
     application.run(
-      () => program(application, life),
+      () => program(application, incarnation),
       (error) => this.#onEnd(application, error),
     );
   }
 
-  trouble(): void {
+  injectFault(): void {
     const { random } = this.#options;
     const application = this.#application;
-    const dice = random.next();
+    const draw = random.next();
     if (application === undefined) this.start();
     else if (application.isPaused) return;
-    else if (dice < 0.35) this.#crash(application);
-    else if (dice < 0.55) this.#pause(application);
-    else if (dice < 0.75) this.#cutOff(application);
+    else if (draw < 0.35) this.#crash(application);
+    else if (draw < 0.55) this.#pause(application);
+    else if (draw < 0.75) this.#partitionFromBroker(application);
     else this.#replace(application);
   }
 
@@ -73,7 +73,7 @@ export class Place {
     for (const zombie of this.#zombies) zombie.resume();
     this.#application?.resume();
     this.start();
-    this.#options.cluster.scheduler.after(longestAwayMs, undefined, 'application', () => {
+    this.#options.cluster.scheduler.after(maxFaultMs, undefined, 'application', () => {
       for (const zombie of this.#zombies) zombie.kill({ announced: true });
     });
   }
@@ -82,7 +82,7 @@ export class Place {
     const application = this.#application;
     const state = application === undefined ? 'down' : application.isPaused ? 'paused' : 'running';
     const read = application?.member?.lag().map(({ topic, partition, lag }) => ` ${topic}-${partition} (lag ${lag})`);
-    return `${this.name}.${this.#lives} ${this.#isDone ? 'done' : state}${read?.join('') ?? ''}`;
+    return `${this.name}.${this.#incarnations} ${this.#isDone ? 'done' : state}${read?.join('') ?? ''}`;
   }
 
   #crash(application: Application): void {
@@ -113,12 +113,12 @@ export class Place {
     });
   }
 
-  #cutOff({ name, hostName }: Application): void {
+  #partitionFromBroker({ name, hostName }: Application): void {
     const { cluster, random } = this.#options;
     const node = cluster.nodes[random.below(cluster.nodes.length)];
     if (node === undefined) return;
-    const to = cluster.fabric.link(hostName, node.hostName);
-    const from = cluster.fabric.link(node.hostName, hostName);
+    const to = cluster.network.link(hostName, node.hostName);
+    const from = cluster.network.link(node.hostName, hostName);
     const cuts = [[to], [from], [to, from]][random.below(3)] ?? [];
     cluster.note(`${name} is partitioned from node ${node.id}${cuts.length < 2 ? ', in one direction' : ''}`);
     for (const link of cuts) link.cut();
@@ -130,7 +130,7 @@ export class Place {
   /** Runs the callback after a random delay. It must be harmless if the safety phase has ended by then. */
   #later(run: () => void): void {
     const { cluster, random } = this.#options;
-    cluster.scheduler.after(longestAwayMs * random.next(), undefined, 'application', run);
+    cluster.scheduler.after(maxFaultMs * random.next(), undefined, 'application', run);
   }
 
   #onEnd(application: Application, error: unknown): void {
