@@ -45,7 +45,7 @@ async function measure(names: string, rounds: number): Promise<BenchmarkResult[]
       name: `${which}: CPU time`,
       unit: 'ms',
       values: cpu,
-      goals: atMost(names === 'kafka' ? 500 : 1500),
+      goals: atMost(100),
     }),
     resultOf({
       part,
