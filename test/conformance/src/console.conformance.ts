@@ -79,9 +79,9 @@ describe.skipIf(typeof program !== 'string')('web console', () => {
     await page.getByRole('button', { name: 'New topic' }).click();
     await page.getByLabel('Name').fill('orders');
     await page.getByRole('button', { name: 'Create', exact: true }).click();
-    await page.getByRole('button', { name: 'Write a record' }).click();
+    await page.getByRole('button', { name: 'Produce record' }).click();
     await page.getByLabel('Value', { exact: true }).fill('{"item": "<img src=x onerror=alert(1)>"}');
-    await page.getByRole('button', { name: 'Write', exact: true }).click();
+    await page.getByRole('button', { name: 'Produce', exact: true }).click();
     await page.getByText('at offset 0').waitFor();
     await page.getByRole('button', { name: 'Record 0@0' }).click();
     await page.getByText('item: "<img src=x onerror=alert(1)>"').waitFor();
@@ -94,7 +94,7 @@ describe.skipIf(typeof program !== 'string')('web console', () => {
     await using kafka = new Kafka(cluster.bootstrap);
     const producer = kafka.producer();
     await page.getByRole('switch', { name: 'Live' }).check();
-    await page.getByText('Live: what is written').waitFor();
+    await page.getByText('Live: new records').waitFor();
     await producer.send('orders', { value: 'seen at once' });
     await page.getByText('seen at once').waitFor();
     await cluster.stop(1);
@@ -112,19 +112,19 @@ describe.skipIf(typeof program !== 'string')('web console', () => {
     const press = async (...keys: readonly string[]): Promise<void> => {
       for (const key of keys) await page.keyboard.press(key);
     };
-    await page.getByText('The one partition is in sync').waitFor();
+    await page.getByText('1 partition is in sync').waitFor();
     await press('/');
     await page.locator('.window input:focus').waitFor();
     await page.keyboard.type('orde');
     await page.getByRole('option', { name: 'orders' }).waitFor();
     await press('Enter');
-    await page.getByRole('link', { name: 'Settings' }).focus();
+    await page.getByRole('link', { name: 'Configuration' }).focus();
     await press('Enter');
     await page.getByRole('button', { name: /^retention.ms/ }).focus();
     await press('Enter');
     await page.getByRole('textbox', { name: 'retention.ms' }).fill('3600000');
     await press('Enter');
-    await page.getByText('1 set here').waitFor();
+    await page.getByText('1 overridden').waitFor();
     await page.getByRole('button', { name: 'Delete topic' }).focus();
     await press('Enter');
     await page.locator('.window input:focus').waitFor();

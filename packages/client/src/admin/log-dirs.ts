@@ -32,11 +32,11 @@ export interface LogDirDescription {
 
 /** A replica in a log directory. */
 export interface ReplicaInfo extends TopicPartition {
-  /** The size of the replica's log in bytes. */
+  /** The replica's log size in bytes. */
   readonly bytes: number;
   /** The number of offsets by which the log lags behind the high watermark, or a future log behind the current log. */
   readonly offsetLag: number;
-  /** True if this log will replace the replica's current log in another directory of the same broker. */
+  /** True if this log will replace the replica's current log, which is in another directory. */
   readonly isFuture: boolean;
 }
 

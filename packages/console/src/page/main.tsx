@@ -1,4 +1,4 @@
-/** Which view belongs to which address. */
+/** The entry point of the web console. It maps each route to its view. */
 import { QueryClient, QueryClientProvider } from '@tanstack/preact-query';
 import { render, type JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
@@ -14,7 +14,7 @@ import { Overview } from './overview/overview.tsx';
 import { Topic } from './topics/topic.tsx';
 import { Topics } from './topics/topics.tsx';
 
-// The API says what went wrong and what to do; asking again at once would only be late with it.
+// Do not retry failed requests: the API's errors are actionable, and a retry would only delay them.
 const queries = new QueryClient({ defaultOptions: { queries: { retry: false, staleTime: 1000 } } });
 
 function App(): JSX.Element {
@@ -42,8 +42,8 @@ function View({ route }: { route: Route }): JSX.Element {
   if (section === 'events') return <Events route={route} />;
   return (
     <>
-      <h1>There is nothing here</h1>
-      <a href={linkTo([])}>To the overview</a>
+      <h1>Page not found</h1>
+      <a href={linkTo([])}>Go to the overview</a>
     </>
   );
 }

@@ -55,8 +55,11 @@ export interface DeleteAclResponse {
 }
 
 export interface AclAdmin {
+  /** Creates ACLs and returns `true`. */
   createAcls(request: { acl: AclEntry[] }): Promise<boolean>;
+  /** Returns the ACLs that match a filter, grouped by resource. */
   describeAcls(filter: AclFilter): Promise<DescribeAclResponse>;
+  /** Deletes the ACLs that match each filter and returns them. */
   deleteAcls(request: { filters: AclFilter[] }): Promise<DeleteAclResponse>;
 }
 

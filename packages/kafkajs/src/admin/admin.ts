@@ -45,18 +45,24 @@ const adminEvents: AdminEvents = {
   REQUEST_QUEUE_SIZE: 'admin.network.request_queue_size',
 };
 
+/** kafkajs's admin client, as returned by `kafka.admin()`. Every method connects first if necessary. */
 export interface Admin extends TopicAdmin, OffsetAdmin, ConfigAdmin, AclAdmin, ReassignmentAdmin {
   connect(): Promise<void>;
   disconnect(): Promise<void>;
+  /** Returns the brokers and the cluster ID. In KRaft mode, `controller` is a broker that forwards to the controller. */
   describeCluster(): Promise<{
     brokers: { nodeId: number; host: string; port: number }[];
     controller: number | null;
     clusterId: string;
   }>;
+  /** Lists the groups of all brokers. */
   listGroups(): Promise<{ groups: GroupOverview[] }>;
+  /** Describes classic groups. A group that does not exist has the state `Dead`. */
   describeGroups(groupIds: string[]): Promise<GroupDescriptions>;
+  /** Deletes groups without members. Throws `KafkaJSDeleteGroupsError` with the groups that could not be deleted. */
   deleteGroups(groupIds: string[]): Promise<DeleteGroupsResult[]>;
   logger(): Logger;
+  /** Subscribes to an instrumentation event and returns a function that unsubscribes. */
   on: Listen<AdminPayloads>;
   readonly events: AdminEvents;
 }

@@ -51,6 +51,7 @@ export interface AlteredConfigs {
 }
 
 export interface ConfigAdmin {
+  /** Returns the configuration of topics and brokers. */
   describeConfigs(request: {
     resources: ResourceConfigQuery[];
     includeSynonyms?: boolean;

@@ -23,15 +23,20 @@ export interface GroupOffsets {
 }
 
 export interface OffsetAdmin {
+  /** Returns the log start offset (`low`) and the high watermark (`high`) of each partition. */
   fetchTopicOffsets(topic: string): Promise<(SeekEntry & { high: string; low: string })[]>;
+  /** Returns each partition's first offset at or after a timestamp, or its high watermark if there is none. */
   fetchTopicOffsetsByTimestamp(topic: string, timestamp?: number | string): Promise<SeekEntry[]>;
   /**
    * Returns a group's committed offsets, with -1 where there is none. With `resolveOffsets`, it first commits the end
    * offset for those partitions.
    */
   fetchOffsets(request: { groupId: string; topics?: string[]; resolveOffsets?: boolean }): Promise<GroupOffsets[]>;
+  /** Commits offsets for a group that has no members. -2 means the earliest offset and -1 the latest. */
   setOffsets(request: { groupId: string; topic: string; partitions: SeekEntry[] }): Promise<void>;
+  /** Resets the offsets of a group that has no members to the latest offset, or to the earliest with `earliest`. */
   resetOffsets(request: { groupId: string; topic: string; earliest?: boolean }): Promise<void>;
+  /** Deletes the records before the given offsets. -1 deletes all records up to the high watermark. */
   deleteTopicRecords(request: { topic: string; partitions: SeekEntry[] }): Promise<void>;
 }
 

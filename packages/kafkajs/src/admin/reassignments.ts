@@ -29,7 +29,9 @@ export interface ListPartitionReassignmentsResponse {
 }
 
 export interface ReassignmentAdmin {
+  /** Starts reassignments. Throws `KafkaJSAggregateError` with an error for each rejected partition. */
   alterPartitionReassignments(request: { topics: PartitionReassignment[]; timeout?: number }): Promise<void>;
+  /** Returns the reassignments in progress. */
   listPartitionReassignments(request: {
     topics?: TopicPartitions[];
     timeout?: number;

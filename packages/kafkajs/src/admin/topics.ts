@@ -44,11 +44,15 @@ export interface CreatePartitionsRequest {
 }
 
 export interface TopicAdmin {
+  /** Returns the names of all topics, including internal ones. */
   listTopics(): Promise<string[]>;
   /** Creates topics. Returns `false` instead of throwing if the only error is that topics already exist. */
   createTopics(request: CreateTopicsRequest): Promise<boolean>;
+  /** Deletes topics and all their records. */
   deleteTopics(request: { topics: string[]; timeout?: number }): Promise<void>;
+  /** Increases the partition count of topics to the given totals and returns `true`. */
   createPartitions(request: CreatePartitionsRequest): Promise<boolean>;
+  /** Returns the leaders, replicas and ISR of the given topics, or of all topics by default. */
   fetchTopicMetadata(request?: { topics: string[] }): Promise<{ topics: ITopicMetadata[] }>;
 }
 

@@ -11,7 +11,7 @@ export interface BrokerDisk {
     | undefined;
   /** True if all of the broker's log directories are cordoned, so that it gets no new replicas. */
   readonly isCordoned: boolean;
-  /** The size of each log in bytes, by partition name. */
+  /** Log sizes in bytes, by partition name. */
   readonly sizes: ReadonlyMap<string, number>;
 }
 

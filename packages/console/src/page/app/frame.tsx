@@ -1,11 +1,11 @@
-/** What stays around the views: where one can go, the search, and the keys. */
+/** The layout around every view: navigation, search, theme switch and keyboard shortcuts. */
 import { Search } from 'lucide-preact';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { KeysWindow } from './keys-window.tsx';
 import { linkTo, type Route } from './route.ts';
-import { SearchWindow } from './search-window.tsx';
+import { SearchDialog } from './search-dialog.tsx';
 import { partsOf, sections } from './sections.ts';
+import { ShortcutsDialog } from './shortcuts-dialog.tsx';
 import { ThemeButton } from './theme-button.tsx';
 import { useKeys } from './use-keys.ts';
 
@@ -31,13 +31,19 @@ export function Frame({ route, children }: { route: Route; children: ComponentCh
           <Search size={14} /> <span>Search</span> <kbd>/</kbd>
         </button>
         <ThemeButton />
-        <button type="button" class="icon" aria-label="Keys" title="Keys (?)" onClick={() => setShown('keys')}>
+        <button
+          type="button"
+          class="icon"
+          aria-label="Keyboard shortcuts"
+          title="Keyboard shortcuts (?)"
+          onClick={() => setShown('keys')}
+        >
           ?
         </button>
       </header>
       <main>{children}</main>
-      <SearchWindow isOpen={shown === 'search'} onClose={close} />
-      <KeysWindow isOpen={shown === 'keys'} onClose={close} />
+      <SearchDialog isOpen={shown === 'search'} onClose={close} />
+      <ShortcutsDialog isOpen={shown === 'keys'} onClose={close} />
     </>
   );
 }

@@ -1,8 +1,8 @@
-/** Where one is: the whole state of a view is in the address, behind its #, so that it can be sent to somebody. */
+/** Hash-based routing. The URL fragment holds a view's entire state, so that views can be shared as links. */
 import { useEffect, useState } from 'preact/hooks';
 
 export interface Route {
-  /** `topics`, `orders` */
+  /** The path segments, such as `['topics', 'orders']`. */
   readonly parts: readonly string[];
   readonly query: URLSearchParams;
 }
@@ -33,7 +33,7 @@ export function useRoute(): Route {
   return { parts: parts.map(decodeURIComponent), query: new URLSearchParams(query) };
 }
 
-/** Another state of the same view: going back leads to where one was before the view. */
+/** Updates the query of the current view without adding a browser history entry. */
 export function replaceQuery(route: Route, change: QueryChange): void {
   location.replace(linkTo(route.parts, { ...Object.fromEntries(route.query), ...change }));
 }

@@ -1,4 +1,4 @@
-/** The parts of the console, in the order of what people look for, and the keys that lead there. */
+/** The console's sections in navigation order, with their keyboard shortcuts. */
 export const sections = [
   { path: '', title: 'Overview', key: 'o' },
   { path: 'topics', title: 'Topics', key: 't' },

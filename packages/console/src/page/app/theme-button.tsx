@@ -1,4 +1,4 @@
-/** Follows the system until somebody chooses; choosing what the system has goes back to following it. */
+/** Switches between the light and dark theme. Choosing the system's theme removes the stored override. */
 import { Moon, Sun } from 'lucide-preact';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
@@ -25,7 +25,13 @@ export function ThemeButton(): JSX.Element {
     setChosen(other === usual ? null : other);
   };
   return (
-    <button type="button" class="icon" onClick={change} aria-label={`Switch to ${other}`} title={`Switch to ${other}`}>
+    <button
+      type="button"
+      class="icon"
+      onClick={change}
+      aria-label={`Switch to ${other} theme`}
+      title={`Switch to ${other} theme`}
+    >
       {other === 'light' ? <Sun size={16} /> : <Moon size={16} />}
     </button>
   );

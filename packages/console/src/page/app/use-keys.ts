@@ -1,4 +1,4 @@
-/** The keys that work everywhere but where text is typed. */
+/** Global keyboard shortcuts. Except for Ctrl+K, they are disabled while a form field has the focus. */
 import { useEffect } from 'preact/hooks';
 import { goTo } from './route.ts';
 import { partsOf, sections } from './sections.ts';
@@ -8,8 +8,8 @@ interface KeyActions {
   readonly help: () => void;
 }
 
-/** How long a `g` waits for the letter behind it. */
-const patienceMs = 1500;
+/** The time allowed between `g` and the key of a section. */
+const chordTimeoutMs = 1500;
 
 export function useKeys({ search, help }: KeyActions): void {
   useEffect(() => {
@@ -19,7 +19,7 @@ export function useKeys({ search, help }: KeyActions): void {
       const isCommandKey = (event.ctrlKey || event.metaKey) && event.key === 'k';
       if (!isCommandKey && (isTyping || event.ctrlKey || event.metaKey || event.altKey)) return;
       const isGoing = event.timeStamp < goUntil;
-      goUntil = event.key === 'g' && !isGoing ? event.timeStamp + patienceMs : 0;
+      goUntil = event.key === 'g' && !isGoing ? event.timeStamp + chordTimeoutMs : 0;
       const section = isGoing ? sections.find(({ key }) => key === event.key) : undefined;
       if (section !== undefined) goTo(partsOf(section.path));
       else if (event.key === '/' || isCommandKey) search();

@@ -1,14 +1,14 @@
-/** One broker: its disks and its settings. */
+/** The page of one broker: its log directories and its configuration. */
 import type { ClusterView, LogDirectory } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { bytesText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
-import { pathOf } from '../data/ask.ts';
+import { Command } from '../components/command.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { SettingsTable } from '../components/settings-table.tsx';
+import { State } from '../components/state.tsx';
+import { pathOf } from '../data/api-client.ts';
 import { useResource } from '../data/use-resource.ts';
-import { Command } from '../pieces/command.tsx';
-import { Loaded } from '../pieces/loaded.tsx';
-import { SettingsTable } from '../pieces/settings-table.tsx';
-import { State } from '../pieces/state.tsx';
 import { Directories } from './brokers.tsx';
 import { Drains } from './drains.tsx';
 
@@ -24,7 +24,7 @@ export function Broker({ nodeId }: { nodeId: string }): JSX.Element {
         </h1>
         {broker !== undefined && (
           <>
-            <State tone={broker.state === 'up' ? 'good' : 'bad'}>{broker.state === 'up' ? 'up' : 'away'}</State>
+            <State tone={broker.state === 'up' ? 'good' : 'bad'}>{broker.state}</State>
             <span class="quiet mono">
               {broker.host}:{broker.port}
             </span>
@@ -45,11 +45,12 @@ export function Broker({ nodeId }: { nodeId: string }): JSX.Element {
       </Loaded>
       {broker?.isDrained === false && (
         <footer>
-          <span class="quiet">To move everything off it:</span> <Command text={`brokers drain ${nodeId}`} />
+          <span class="quiet">To move all partitions off this broker:</span>{' '}
+          <Command text={`brokers drain ${nodeId}`} />
         </footer>
       )}
       <section class="part">
-        <h2>Settings</h2>
+        <h2>Configuration</h2>
         <SettingsTable path={pathOf('brokers', nodeId, 'configs')} option={`--broker ${nodeId}`} />
       </section>
     </>

@@ -1,13 +1,13 @@
-/** Who decides, who stores? */
+/** The brokers page: drains, the metadata quorum and log directories. */
 import type { ClusterView, LogDirectory, QuorumView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { bytesText, countText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
+import { Command } from '../components/command.tsx';
+import { DiskBar } from '../components/disk-bar.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { State } from '../components/state.tsx';
 import { useResource } from '../data/use-resource.ts';
-import { Command } from '../pieces/command.tsx';
-import { DiskBar } from '../pieces/disk-bar.tsx';
-import { Loaded } from '../pieces/loaded.tsx';
-import { State } from '../pieces/state.tsx';
 import { Drains } from './drains.tsx';
 import { Quorum } from './quorum.tsx';
 
@@ -15,7 +15,7 @@ export function Brokers(): JSX.Element {
   const quorum = useResource<QuorumView>('/quorum', { everyMs: 2000 });
   const directories = useResource<LogDirectory[]>('/log-dirs');
   const { data: cluster } = useResource<ClusterView>('/cluster');
-  const away = cluster?.brokers.filter(({ state }) => state === 'down').map(({ nodeId }) => nodeId);
+  const down = cluster?.brokers.filter(({ state }) => state === 'down').map(({ nodeId }) => nodeId);
   return (
     <>
       <header class="bar">
@@ -23,15 +23,15 @@ export function Brokers(): JSX.Element {
       </header>
       <Drains />
       <section>
-        <h2>Who decides</h2>
+        <h2>Metadata quorum</h2>
         <Loaded resource={quorum}>{(data) => <Quorum quorum={data} />}</Loaded>
         <footer>
           <Command text="quorum describe" />
         </footer>
       </section>
       <section class="part">
-        <h2>Who stores</h2>
-        <Loaded resource={directories}>{(data) => <Directories directories={data} away={away} />}</Loaded>
+        <h2>Log directories</h2>
+        <Loaded resource={directories}>{(data) => <Directories directories={data} down={down} />}</Loaded>
         <footer>
           <Command text="log-dirs" />
         </footer>
@@ -42,11 +42,11 @@ export function Brokers(): JSX.Element {
 
 interface DirectoriesProps {
   readonly directories: readonly LogDirectory[];
-  /** Brokers that cannot be asked. */
-  readonly away?: readonly number[] | undefined;
+  /** The IDs of brokers that are down, whose directories are unknown. */
+  readonly down?: readonly number[] | undefined;
 }
 
-export function Directories({ directories, away = [] }: DirectoriesProps): JSX.Element {
+export function Directories({ directories, down = [] }: DirectoriesProps): JSX.Element {
   return (
     <table>
       <thead>
@@ -55,8 +55,8 @@ export function Directories({ directories, away = [] }: DirectoriesProps): JSX.E
           <th class="medium">Log directory</th>
           <th class="medium">State</th>
           <th class="number medium">Partitions</th>
-          <th class="number">Logs</th>
-          <th class="lag">Disk</th>
+          <th class="number">Log size</th>
+          <th class="lag">Disk usage</th>
         </tr>
       </thead>
       <tbody>
@@ -78,13 +78,13 @@ export function Directories({ directories, away = [] }: DirectoriesProps): JSX.E
             </td>
           </tr>
         ))}
-        {away.map((nodeId) => (
+        {down.map((nodeId) => (
           <tr key={nodeId}>
             <td>
               <a href={linkTo(['brokers', String(nodeId)])}>Broker {nodeId}</a>
             </td>
             <td colSpan={5}>
-              <State tone="bad">away: only it knows what is on its disks</State>
+              <State tone="bad">down: log directories unavailable</State>
             </td>
           </tr>
         ))}

@@ -1,11 +1,11 @@
-/** The quorum as a row of nodes: the leader first, the others by how far they are behind it. */
+/** Shows the metadata quorum as a row of nodes: the leader first, then voters and observers by lag. */
 import type { QuorumMember, QuorumView, RejectedVote } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { agoText, clockText, countOf, countText } from '../../core/format.ts';
-import { State, type Tone } from '../pieces/state.tsx';
+import { State, type Tone } from '../components/state.tsx';
 
-/** Whoever has not asked for so long is not there. */
-const silentMs = 10_000;
+/** A node that has not fetched from the leader for this long is shown as down. */
+const fetchTimeoutMs = 10_000;
 
 export function Quorum({ quorum }: { quorum: QuorumView }): JSX.Element {
   const { leaderId, epoch, highWatermark, members, rejectedVotes } = quorum;
@@ -16,36 +16,36 @@ export function Quorum({ quorum }: { quorum: QuorumView }): JSX.Element {
   return (
     <>
       <p class="verdict">
-        {leaderId < 0 ? 'Nobody leads now. ' : `Node ${leaderId} leads. `}
+        {leaderId < 0 ? 'The quorum has no leader. ' : `Node ${leaderId} is the active controller. `}
         {spare > 0
-          ? `${spareText(spare, present === voters.length)} may fail, and decisions go on.`
+          ? `The quorum tolerates ${spareText(spare, present === voters.length)}.`
           : voters.length === 1
-            ? 'It is the only controller: without it nothing is decided.'
-            : 'If one more controller fails, nothing can be decided.'}
+            ? 'It is the only controller, so metadata changes stop if it fails.'
+            : 'If one more controller fails, the quorum loses its majority.'}
       </p>
       <ol class="nodes">
         {sorted.map((member) => (
           <li key={member.nodeId} class={member.role}>
             <strong>Node {member.nodeId}</strong>
             <State tone={toneOf(member)}>{stateOf(member)}</State>
-            <small title={`Its log ends at ${member.endOffset}`}>{distanceOf(member)}</small>
+            <small title={`Log end offset ${member.endOffset}`}>{lagText(member)}</small>
           </li>
         ))}
       </ol>
       <p class="quiet after">
-        Epoch {epoch}; a majority has the metadata up to offset <span class="mono">{countText(highWatermark)}</span>.
+        Epoch {epoch}, high watermark <span class="mono">{countText(highWatermark)}</span>.
       </p>
       {rejectedVotes.length > 0 && <RejectedVotes rejected={rejectedVotes} />}
     </>
   );
 }
 
-/** Why it was not another one: mostly since the one that asked had no reason to. */
+/** Lists recently rejected vote requests, which explain why other candidates lost an election. */
 function RejectedVotes({ rejected }: { rejected: readonly RejectedVote[] }): JSX.Element {
   const now = Date.now();
   return (
     <details class="after">
-      <summary>{countOf(rejected.length, 'vote')} rejected lately</summary>
+      <summary>{countOf(rejected.length, 'vote')} rejected recently</summary>
       <ol class="events">
         {rejected.map(({ time, candidate, voter, epoch, reason }) => (
           <li key={`${time} ${candidate} ${voter}`}>
@@ -54,7 +54,7 @@ function RejectedVotes({ rejected }: { rejected: readonly RejectedVote[] }): JSX
             </time>
             <div>
               <p>
-                Node {voter} did not vote for node {candidate} in epoch {epoch}
+                Node {voter} rejected the vote request of node {candidate} in epoch {epoch}
               </p>
               <p class="reason quiet">{reason}</p>
             </div>
@@ -65,9 +65,9 @@ function RejectedVotes({ rejected }: { rejected: readonly RejectedVote[] }): JSX
   );
 }
 
-function spareText(spare: number, isAllThere: boolean): string {
-  const more = isAllThere ? '' : ' more';
-  return spare === 1 ? `One${more} controller` : `${spare}${more} controllers`;
+function spareText(spare: number, allPresent: boolean): string {
+  const more = allPresent ? '' : ' more';
+  return spare === 1 ? `one${more} controller failure` : `${spare}${more} controller failures`;
 }
 
 function rankOf({ role }: QuorumMember): number {
@@ -76,19 +76,19 @@ function rankOf({ role }: QuorumMember): number {
 
 function toneOf({ role, lastFetch }: QuorumMember): Tone {
   if (role === 'leader') return 'good';
-  return lastFetch === undefined || Date.now() - lastFetch > silentMs ? 'bad' : 'good';
+  return lastFetch === undefined || Date.now() - lastFetch > fetchTimeoutMs ? 'bad' : 'good';
 }
 
 function stateOf(member: QuorumMember): string {
-  if (member.role === 'leader') return 'leads';
-  if (toneOf(member) === 'bad') return member.lastFetch === undefined ? 'not seen yet' : 'away';
-  return member.role === 'observer' ? 'follows, does not vote' : 'votes';
+  if (member.role === 'leader') return 'leader';
+  if (toneOf(member) === 'bad') return member.lastFetch === undefined ? 'never fetched' : 'down';
+  return member.role === 'observer' ? 'observer' : 'voter';
 }
 
-function distanceOf(member: QuorumMember): string {
+function lagText(member: QuorumMember): string {
   if (member.role === 'leader') return `${countText(member.endOffset)} records`;
   if (toneOf(member) === 'bad' && member.lastFetch !== undefined)
-    return `seen ${agoText(member.lastFetch, Date.now())}`;
+    return `last fetch ${agoText(member.lastFetch, Date.now())}`;
   if (member.lag === undefined) return '';
-  return member.lag === 0 ? 'has everything' : `${countOf(member.lag, 'record')} behind`;
+  return member.lag === 0 ? 'caught up' : `lag: ${countOf(member.lag, 'record')}`;
 }

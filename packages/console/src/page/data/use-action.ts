@@ -1,13 +1,13 @@
-/** Something that changes the cluster. All that is shown is asked for again when it is done. */
+/** Runs a request that changes the cluster, and reloads all displayed data when it succeeds. */
 import { useMutation, useQueryClient } from '@tanstack/preact-query';
 import type { Problem } from '../../api/problem.ts';
-import { problemOf } from './ask.ts';
+import { problemOf } from './api-client.ts';
 
 export interface Action<Input, Outcome> {
   readonly run: (input: Input) => void;
   readonly isRunning: boolean;
   readonly outcome: Outcome | undefined;
-  /** Belongs where the action was asked for. */
+  /** The error of the last run. Display it next to the control that started the action. */
   readonly problem: Problem | undefined;
   readonly reset: () => void;
 }

@@ -1,14 +1,14 @@
-/** Where the cluster is for those who type commands. */
+/** Provides the `--bootstrap-server` option for the CLI commands that the console displays. */
 import type { ClusterView } from '@tidelog/operations/views';
 import { useResource } from './use-resource.ts';
 
-/** Where commands look when they are not told. */
-const usualBootstrap = 'localhost:9092';
+/** The CLI's default bootstrap server. */
+const defaultBootstrap = 'localhost:9092';
 
-/** What a command needs to find this cluster; nothing where it looks there anyway. */
+/** Returns the `--bootstrap-server` option for this cluster, or an empty string if the CLI's default works. */
 export function useBootstrapOption(): string {
   const { data } = useResource<ClusterView>('/cluster', { everyMs: false });
   const first = data?.brokers.find(({ state }) => state === 'up');
-  const bootstrap = first === undefined ? usualBootstrap : `${first.host}:${first.port}`;
-  return bootstrap === usualBootstrap ? '' : ` --bootstrap-server ${bootstrap}`;
+  const bootstrap = first === undefined ? defaultBootstrap : `${first.host}:${first.port}`;
+  return bootstrap === defaultBootstrap ? '' : ` --bootstrap-server ${bootstrap}`;
 }

@@ -1,34 +1,34 @@
 /**
- * The records that are written while somebody looks:
+ * Follows a topic's live stream:
  *
- *   opening → following ⇄ interrupted        goes on by itself, from where it was
- *       ↘         ↓
- *              rejected                        asking again would not help
+ *    opening → following ⇄ interrupted        reconnects and resumes from the last event
+ *        ↘         ↓
+ *               rejected                        a client error (4xx), which is not retried
  *
- * A page that nobody sees does not follow: browsers have few connections for all their tabs.
+ * A hidden tab closes its stream, because browsers limit the connections per host across all tabs.
  */
 import type { EventSourceMessage } from 'eventsource-parser';
 import { useEffect, useState } from 'preact/hooks';
 import type { Problem } from '../../api/problem.ts';
 import type { RecordView } from '../../api/records.ts';
 import { newestOf } from '../../core/newest-records.ts';
-import { problemOf } from './ask.ts';
+import { problemOf } from './api-client.ts';
 import { readEvents } from './live-events.ts';
 
 export interface Live {
   readonly state: 'opening' | 'following' | 'interrupted' | 'rejected';
-  /** The newest first. */
+  /** The received records, newest first. */
   readonly records: readonly RecordView[];
-  /** How many were left out, because more is written than can be shown. */
+  /** The number of records skipped because they were produced faster than they can be displayed. */
   readonly skipped: number;
-  /** Why nothing comes. */
+  /** The error that interrupted or ended the stream. */
   readonly problem: Problem | undefined;
 }
 
 const nothing: Live = { state: 'opening', records: [], skipped: 0, problem: undefined };
 const pauseMs = 2000;
 
-/** `path`: undefined while it is switched off. */
+/** Streams records from `path`. Pass undefined to stop streaming. */
 export function useLiveRecords(path: string | undefined): Live {
   const [live, setLive] = useState(nothing);
   useEffect(() => {

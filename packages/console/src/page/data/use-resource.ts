@@ -1,43 +1,43 @@
-/** Something the API knows, asked for again and again while somebody looks at it; views that show the same share it. */
+/** Polls an admin API resource while a view displays it. Views that use the same path share one query. */
 import { keepPreviousData, useQuery } from '@tanstack/preact-query';
 import type { Problem } from '../../api/problem.ts';
-import { ask, problemOf } from './ask.ts';
+import { fetchJson, problemOf } from './api-client.ts';
 
 export interface Resource<T> {
-  /** The last answer that was one, which may be of a while ago. */
+  /** The last successful response, which may be stale. */
   readonly data: T | undefined;
-  /** Why there is no newer one. */
+  /** The error of the latest request, if it failed. */
   readonly problem: Problem | undefined;
-  /** When `data` came. */
+  /** The time at which `data` was received. */
   readonly since: number;
   readonly refresh: () => void;
 }
 
 export interface ResourceOptions {
-  /** False: once, and when something was changed. */
+  /** The polling interval. With `false`, the resource loads once and again after each action. */
   readonly everyMs?: number | false;
-  /** Until another path has answered, what the last one said stays. */
+  /** Keeps showing the previous path's data until the new path has loaded. */
   readonly keepsOld?: boolean;
 }
 
-/** Of the time at most one part in so many is spent with answers: a broker has to do more than to be looked at. */
-const restFactor = 20;
-/** Where the answer came late because a broker was away, the next one will not. */
-const mostRestMs = 15_000;
+/** The polling interval is at least this multiple of the request's duration, which limits the load on the broker. */
+const pauseFactor = 20;
+/** Caps that interval, because a request may also be slow only because a broker was briefly unavailable. */
+const maxPauseMs = 15_000;
 const tookMs = new Map<string, number>();
 
-async function askTimed<T>(path: string, signal: AbortSignal): Promise<T> {
+async function fetchTimed<T>(path: string, signal: AbortSignal): Promise<T> {
   const startedAt = performance.now();
-  const answer = await ask<T>(path, { signal });
+  const response = await fetchJson<T>(path, { signal });
   tookMs.set(path, performance.now() - startedAt);
-  return answer;
+  return response;
 }
 
 export function useResource<T>(path: string, { everyMs = 5000, keepsOld }: ResourceOptions = {}): Resource<T> {
   const { data, error, dataUpdatedAt, refetch } = useQuery<T>({
     queryKey: [path],
-    queryFn: ({ signal }) => askTimed<T>(path, signal),
-    refetchInterval: () => everyMs && Math.max(everyMs, Math.min(mostRestMs, restFactor * (tookMs.get(path) ?? 0))),
+    queryFn: ({ signal }) => fetchTimed<T>(path, signal),
+    refetchInterval: () => everyMs && Math.max(everyMs, Math.min(maxPauseMs, pauseFactor * (tookMs.get(path) ?? 0))),
     ...(keepsOld === true && { placeholderData: keepPreviousData }),
   });
   const problem = error === null ? undefined : problemOf(error);

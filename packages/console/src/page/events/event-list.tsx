@@ -1,9 +1,9 @@
-/** Events by their time, each with its reason; what it is about opens in place. */
+/** Lists events with their time and reason. The details of an event expand inline. */
 import type { JSX } from 'preact';
 import type { ClusterEvent } from '../../api/events.ts';
 import { clockText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
-import { State } from '../pieces/state.tsx';
+import { State } from '../components/state.tsx';
 
 export function EventList({ events }: { events: readonly ClusterEvent[] }): JSX.Element {
   const now = new Date();
@@ -18,7 +18,7 @@ export function EventList({ events }: { events: readonly ClusterEvent[] }): JSX.
             <time dateTime={time.toISOString()} title={time.toISOString()} class={isSame ? 'mono again' : 'mono'}>
               {clock}
             </time>
-            <Told event={event} />
+            <EventEntry event={event} />
           </li>
         );
       })}
@@ -26,18 +26,18 @@ export function EventList({ events }: { events: readonly ClusterEvent[] }): JSX.
   );
 }
 
-function Told({ event }: { event: ClusterEvent }): JSX.Element {
+function EventEntry({ event }: { event: ClusterEvent }): JSX.Element {
   const { tone, title, reason, details } = event;
-  const place = placeOf(event);
+  const route = routeOf(event);
   return (
     <div>
       <p>
-        <State tone={tone}>{place === undefined ? title : <a href={linkTo(place)}>{title}</a>}</State>
+        <State tone={tone}>{route === undefined ? title : <a href={linkTo(route)}>{title}</a>}</State>
       </p>
       {reason !== undefined && <p class="quiet">{reason}</p>}
       {details.length > 0 && (
         <details>
-          <summary class="quiet">{details.length === 1 ? details[0] : `${details[0]} and others`}</summary>
+          <summary class="quiet">{details.length === 1 ? details[0] : `${details[0]} and more`}</summary>
           {details.length > 1 && <pre>{details.join('\n')}</pre>}
         </details>
       )}
@@ -45,7 +45,7 @@ function Told({ event }: { event: ClusterEvent }): JSX.Element {
   );
 }
 
-function placeOf({ kind, topic, group, nodeId }: ClusterEvent): readonly string[] | undefined {
+function routeOf({ kind, topic, group, nodeId }: ClusterEvent): readonly string[] | undefined {
   if (group !== undefined) return ['groups', group];
   if (topic !== undefined) return ['topics', topic, kind === 'config' ? 'settings' : 'partitions'];
   return nodeId === undefined ? undefined : ['brokers', String(nodeId)];

@@ -1,23 +1,23 @@
-/** What happened at 14:03? The range is in the address, so that it can be sent to somebody. */
+/** The events page. Its filters are stored in the URL, so that a time range can be shared as a link. */
 import type { JSX } from 'preact';
 import type { ClusterEvent, EventPage } from '../../api/events.ts';
 import { countText } from '../../core/format.ts';
 import { replaceQuery, type QueryChange, type Route } from '../app/route.ts';
+import { DebouncedInput } from '../components/debounced-input.tsx';
+import { Empty } from '../components/empty.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { useCopy } from '../components/use-copy.ts';
 import { useResource } from '../data/use-resource.ts';
-import { Empty } from '../pieces/empty.tsx';
-import { LateField } from '../pieces/late-field.tsx';
-import { Loaded } from '../pieces/loaded.tsx';
-import { useCopy } from '../pieces/use-copy.ts';
 import { EventList } from './event-list.tsx';
 
 const kinds: Readonly<Record<ClusterEvent['kind'], string>> = {
-  broker: 'brokers',
-  leader: 'elections of leaders',
-  replica: 'replicas in sync',
-  group: 'rebalances of groups',
-  topic: 'topics',
-  config: 'settings',
-  controller: 'the quorum',
+  broker: 'Brokers',
+  leader: 'Leader elections',
+  replica: 'ISR changes and reassignments',
+  group: 'Group rebalances',
+  topic: 'Topics',
+  config: 'Configuration changes',
+  controller: 'Controller elections',
 };
 
 export function Events({ route }: { route: Route }): JSX.Element {
@@ -35,20 +35,25 @@ export function Events({ route }: { route: Route }): JSX.Element {
         <h1>Events</h1>
       </header>
       <div class="tools">
-        <select aria-label="About" value={kind} onChange={({ currentTarget }) => set({ kind: currentTarget.value })}>
-          <option value="">about everything</option>
+        <select
+          aria-label="Event type"
+          value={kind}
+          onChange={({ currentTarget }) => set({ kind: currentTarget.value })}
+        >
+          <option value="">All events</option>
           {Object.entries(kinds).map(([value, title]) => (
             <option key={value} value={value}>
-              about {title}
+              {title}
             </option>
           ))}
         </select>
-        <LateField type="search" label="Contains" value={text} onChange={(value) => set({ text: value })} />
+        <DebouncedInput type="search" label="Contains" value={text} onChange={(value) => set({ text: value })} />
         <label class="quiet">
-          from <LateField type="datetime-local" label="From" value={from} onChange={(value) => set({ from: value })} />
+          from{' '}
+          <DebouncedInput type="datetime-local" label="From" value={from} onChange={(value) => set({ from: value })} />
         </label>
         <label class="quiet">
-          to <LateField type="datetime-local" label="To" value={to} onChange={(value) => set({ to: value })} />
+          to <DebouncedInput type="datetime-local" label="To" value={to} onChange={(value) => set({ to: value })} />
         </label>
         <CopyLink />
       </div>
@@ -60,15 +65,16 @@ export function Events({ route }: { route: Route }): JSX.Element {
 function Found({ page, isChosen }: { page: EventPage; isChosen: boolean }): JSX.Element {
   const { events, more, since } = page;
   if (events.length === 0) {
-    const title = isChosen ? 'Nothing that fits is remembered.' : 'Nothing has happened yet. Elections, settings and';
-    return <Empty title={isChosen ? title : `${title} rebalances appear here, each with its reason.`} />;
+    const none = 'No events yet. Leader elections, configuration changes and rebalances will appear here.';
+    return <Empty title={isChosen ? 'No events match the filters.' : none} />;
   }
   return (
     <>
       <EventList events={events} />
       <p class="quiet after">
-        {more > 0 && `${countText(more)} older ones: choose a time. `}
-        {since > 0 && `Remembered since ${new Date(since).toLocaleString('sv')}, and rebalances of the last hour.`}
+        {more > 0 && `${countText(more)} older events are not shown: narrow the time range. `}
+        {since > 0 &&
+          `The history starts at ${new Date(since).toLocaleString('sv')}. Rebalances are shown for the last hour.`}
       </p>
     </>
   );

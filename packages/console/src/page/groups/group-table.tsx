@@ -5,7 +5,7 @@ import { linkTo } from '../app/route.ts';
 import { GroupState } from './group-state.tsx';
 import { LagText } from './lag-text.tsx';
 
-/** More rows than anybody reads; the search finds the others. */
+/** The maximum number of rows. Other groups can be found with the search. */
 const shownRows = 500;
 
 export function GroupTable({ groups }: { groups: readonly GroupSummary[] }): JSX.Element {
@@ -14,10 +14,10 @@ export function GroupTable({ groups }: { groups: readonly GroupSummary[] }): JSX
       <table>
         <thead>
           <tr>
-            <th>Group</th>
+            <th>Consumer group</th>
             <th class="medium">State</th>
-            <th class="number">Behind</th>
-            <th class="number">Records</th>
+            <th class="number">Lag (time)</th>
+            <th class="number">Lag (records)</th>
             <th class="wide">Topics</th>
           </tr>
         </thead>
@@ -40,7 +40,7 @@ export function GroupTable({ groups }: { groups: readonly GroupSummary[] }): JSX
         </tbody>
       </table>
       {groups.length > shownRows && (
-        <p class="quiet after">{countText(groups.length - shownRows)} more: press / to search.</p>
+        <p class="quiet after">{countText(groups.length - shownRows)} more groups: press / to search.</p>
       )}
     </>
   );

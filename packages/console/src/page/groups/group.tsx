@@ -1,18 +1,18 @@
-/** One group: how far it is in each partition, who reads, and how to move it. */
+/** The page of one consumer group: its lag per partition, its members, and the offset reset form. */
 import type { GroupHistory, GroupMemberView, GroupOffset, GroupView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { countOf, countText, durationText } from '../../core/format.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { goTo, linkTo } from '../app/route.ts';
-import { ask, pathOf } from '../data/ask.ts';
+import { Command } from '../components/command.tsx';
+import { ConfirmByName } from '../components/confirm-by-name.tsx';
+import { Empty } from '../components/empty.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { TimeChart } from '../components/time-chart.tsx';
+import { fetchJson, pathOf } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
 import { useResource } from '../data/use-resource.ts';
-import { Command } from '../pieces/command.tsx';
-import { ConfirmByName } from '../pieces/confirm-by-name.tsx';
-import { Empty } from '../pieces/empty.tsx';
-import { Loaded } from '../pieces/loaded.tsx';
-import { TimeChart } from '../pieces/time-chart.tsx';
 import { GroupState } from './group-state.tsx';
 import { LagText } from './lag-text.tsx';
 import { ResetOffsets } from './reset-offsets.tsx';
@@ -21,14 +21,14 @@ export function Group({ groupId }: { groupId: string }): JSX.Element {
   const group = useResource<GroupView>(pathOf('groups', groupId), { everyMs: 3000 });
   const [isMoving, setMoving] = useState(false);
   const remove = useAction(
-    () => ask(pathOf('groups', groupId), { method: 'DELETE' }),
+    () => fetchJson(pathOf('groups', groupId), { method: 'DELETE' }),
     () => goTo(['groups']),
   );
   return (
     <>
       <header class="bar">
         <h1>
-          <a href={linkTo(['groups'])}>Groups</a> <span class="mono">{groupId}</span>
+          <a href={linkTo(['groups'])}>Consumer groups</a> <span class="mono">{groupId}</span>
         </h1>
         {group.data !== undefined && <GroupState state={group.data.state} />}
       </header>
@@ -38,7 +38,7 @@ export function Group({ groupId }: { groupId: string }): JSX.Element {
             <div class="tools">
               <p class="verdict">{verdictOn(data)}</p>
               <button type="button" aria-expanded={isMoving} onClick={() => setMoving(!isMoving)}>
-                {isMoving ? 'Close' : 'Move offsets'}
+                {isMoving ? 'Close' : 'Reset offsets'}
               </button>
             </div>
             {isMoving && <ResetOffsets group={data} />}
@@ -48,12 +48,12 @@ export function Group({ groupId }: { groupId: string }): JSX.Element {
             <footer>
               <Command text={`groups describe --group ${shellWord(groupId)}`} />
               <ConfirmByName
-                what="Delete group"
+                label="Delete group"
                 name={groupId}
                 command={`groups delete ${shellWord(groupId)}`}
                 action={remove}
               >
-                How far it has read is forgotten then. Consumers that join it again begin where their settings say.
+                This deletes the group's committed offsets. Consumers that rejoin start according to auto.offset.reset.
               </ConfirmByName>
             </footer>
           </>
@@ -64,27 +64,33 @@ export function Group({ groupId }: { groupId: string }): JSX.Element {
 }
 
 function verdictOn({ lag, lagMs, members, offsets }: GroupView): string {
-  const isRead = members.length > 0 ? '' : ' Nobody reads now.';
-  if (offsets.length === 0) return `It has read nothing yet.${isRead}`;
-  if (lag === 0) return `Everything is read.${isRead}`;
-  const since = lagMs === undefined ? '' : `${durationText(lagMs)} behind: `;
-  return `${since}${countOf(lag, 'record')} to be read.${isRead}`;
+  const isRead = members.length > 0 ? '' : ' The group has no active members.';
+  if (offsets.length === 0) return `No committed offsets.${isRead}`;
+  if (lag === 0) return `No consumer lag.${isRead}`;
+  const since = lagMs === undefined ? '' : ` (${durationText(lagMs)})`;
+  return `Consumer lag: ${countOf(lag, 'record')}${since}.${isRead}`;
 }
 
-/** Whether it catches up or falls further behind. */
+/** Charts the group's lag over time, which shows whether it is catching up. */
 function LagHistory({ groupId }: { groupId: string }): JSX.Element | null {
   const { data } = useResource<GroupHistory>(pathOf('groups', groupId, 'history'));
   if (data === undefined || data.times.length < 2) return null;
   const { times, lag, lagMs } = data;
   return (
     <section class="two plots">
-      <TimeChart title="Behind in time" times={times} lines={{ now: lagMs }} format={lagTimeText} steps={lagSteps} />
-      <TimeChart title="Behind in records" times={times} lines={{ now: lag }} format={countText} />
+      <TimeChart
+        title="Consumer lag (time)"
+        times={times}
+        lines={{ now: lagMs }}
+        format={lagTimeText}
+        steps={lagSteps}
+      />
+      <TimeChart title="Consumer lag (records)" times={times} lines={{ now: lag }} format={countText} />
     </section>
   );
 }
 
-/** In seconds, minutes, hours and days: close enough to one another that an axis always has one that fits. */
+/** Axis increments in seconds, minutes, hours and days, spaced closely enough that one always fits. */
 const roundSeconds = [1, 2, 5, 10, 20, 30];
 const lagSteps = [
   ...roundSeconds,
@@ -100,7 +106,7 @@ interface OffsetsProps {
 }
 
 function Offsets({ offsets, members }: OffsetsProps): JSX.Element {
-  if (offsets.length === 0) return <Empty title="This group has neither offsets nor partitions." />;
+  if (offsets.length === 0) return <Empty title="This group has no committed offsets and no assigned partitions." />;
   const most = Math.max(1, ...offsets.map(({ lag = 0 }) => lag));
   const names = new Map(members.map((member) => [member.memberId, nameOf(member, members)]));
   return (
@@ -108,11 +114,11 @@ function Offsets({ offsets, members }: OffsetsProps): JSX.Element {
       <thead>
         <tr>
           <th>Partition</th>
-          <th class="number">Behind</th>
-          <th class="lag">Records</th>
-          <th class="number wide">Committed</th>
-          <th class="number wide">End</th>
-          <th class="medium">Read by</th>
+          <th class="number">Lag (time)</th>
+          <th class="lag">Lag (records)</th>
+          <th class="number wide">Committed offset</th>
+          <th class="number wide">End offset</th>
+          <th class="medium">Consumer</th>
         </tr>
       </thead>
       <tbody>
@@ -124,7 +130,7 @@ function Offsets({ offsets, members }: OffsetsProps): JSX.Element {
               </a>
             </td>
             <td class="number">
-              {committed === undefined ? <span class="quiet">nothing read</span> : <LagText lag={lag} lagMs={lagMs} />}
+              {committed === undefined ? <span class="quiet">no offset</span> : <LagText lag={lag} lagMs={lagMs} />}
             </td>
             <td class="lag">
               <span>
@@ -134,7 +140,9 @@ function Offsets({ offsets, members }: OffsetsProps): JSX.Element {
             </td>
             <td class="number wide mono">{committed}</td>
             <td class="number wide mono">{end}</td>
-            <td class="medium">{memberId === undefined ? <span class="quiet">nobody</span> : names.get(memberId)}</td>
+            <td class="medium">
+              {memberId === undefined ? <span class="quiet">unassigned</span> : names.get(memberId)}
+            </td>
           </tr>
         ))}
       </tbody>
@@ -142,7 +150,7 @@ function Offsets({ offsets, members }: OffsetsProps): JSX.Element {
   );
 }
 
-/** Client ids are mostly the same for all members: then the end of the member's own id tells them apart. */
+/** Returns the member's client ID, followed by the end of its member ID if other members have the same client ID. */
 function nameOf({ clientId, memberId }: GroupMemberView, all: readonly GroupMemberView[]): string {
   const isOnly = all.filter((one) => one.clientId === clientId).length === 1;
   return isOnly ? clientId : `${clientId} \u2026${memberId.slice(-4)}`;
@@ -155,9 +163,9 @@ function Members({ group: { members, assignor, type } }: { group: GroupView }): 
       <table>
         <thead>
           <tr>
-            <th>Client</th>
-            <th class="medium">Address</th>
-            <th>Reads</th>
+            <th>Client ID</th>
+            <th class="medium">Host</th>
+            <th>Assigned partitions</th>
           </tr>
         </thead>
         <tbody>
@@ -167,7 +175,7 @@ function Members({ group: { members, assignor, type } }: { group: GroupView }): 
               <td class="medium mono">{member.host.replace(/^\//, '')}</td>
               <td class="mono">
                 {member.partitions.map(({ topic, partitions }) => `${topic} ${partitions.join(', ')}`).join('; ') || (
-                  <span class="quiet">nothing: there are more members than partitions</span>
+                  <span class="quiet">none</span>
                 )}
               </td>
             </tr>
@@ -175,7 +183,7 @@ function Members({ group: { members, assignor, type } }: { group: GroupView }): 
         </tbody>
       </table>
       <p class="quiet after">
-        {type === 'consumer' ? 'Consumer' : 'Classic'} protocol{assignor !== '' && `, shared out by ${assignor}`}.
+        {type === 'consumer' ? 'Consumer' : 'Classic'} protocol{assignor !== '' && `, assignor ${assignor}`}.
       </p>
     </section>
   );

@@ -1,11 +1,11 @@
-/** Who is behind? */
+/** The consumer groups page, sorted by lag. */
 import type { GroupSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { countOf, durationText } from '../../core/format.ts';
+import { Command } from '../components/command.tsx';
+import { Empty } from '../components/empty.tsx';
+import { Loaded } from '../components/loaded.tsx';
 import { useResource } from '../data/use-resource.ts';
-import { Command } from '../pieces/command.tsx';
-import { Empty } from '../pieces/empty.tsx';
-import { Loaded } from '../pieces/loaded.tsx';
 import { GroupTable } from './group-table.tsx';
 
 export function Groups(): JSX.Element {
@@ -13,12 +13,12 @@ export function Groups(): JSX.Element {
   return (
     <>
       <header class="bar">
-        <h1>Groups</h1>
+        <h1>Consumer groups</h1>
       </header>
       <Loaded resource={groups}>
         {(data) => {
           if (data.length === 0) {
-            const title = 'No consumer groups yet. One appears as soon as a consumer joins it:';
+            const title = 'No consumer groups yet. A group appears when its first consumer joins, for example:';
             return <Empty title={title} command="consume hello --group first" />;
           }
           return (
@@ -36,10 +36,13 @@ export function Groups(): JSX.Element {
   );
 }
 
-/** They come with the one that is furthest behind first. */
+/** Summarizes the lag of all groups. They must be sorted with the highest lag first. */
 function verdictOn([first, ...others]: readonly GroupSummary[]): string {
-  if (first === undefined || first.lag === 0) return 'All groups have read everything.';
-  const behind = others.filter(({ lag }) => lag > 0).length;
-  const howFar = first.lagMs === undefined ? countOf(first.lag, 'record') : durationText(first.lagMs);
-  return `${first.groupId} is ${howFar} behind${behind === 0 ? '' : `, ${countOf(behind, 'other')} by less`}.`;
+  if (first === undefined || first.lag === 0) return 'No group has consumer lag.';
+  const othersWithLag = others.filter(({ lag }) => lag > 0).length;
+  const lag = first.lagMs === undefined ? countOf(first.lag, 'record') : durationText(first.lagMs);
+  return (
+    `Highest consumer lag: ${first.groupId} ` +
+    `(${lag}).${othersWithLag === 0 ? '' : ` ${countOf(othersWithLag + 1, 'group')} have lag.`}`
+  );
 }

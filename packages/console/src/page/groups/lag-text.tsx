@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
 import { countOf, durationText } from '../../core/format.ts';
 
-/** How long comes first: ten thousand records may be a second or a week. */
+/** Shows lag as a duration if it is known, because ten thousand records can be a second or a week of traffic. */
 export function LagText({ lag, lagMs }: { lag: number | undefined; lagMs: number | undefined }): JSX.Element {
   if (lag === undefined) return <span class="quiet">unknown</span>;
-  if (lag === 0) return <span class="quiet">up to date</span>;
+  if (lag === 0) return <span class="quiet">no lag</span>;
   const records = countOf(lag, 'record');
   return <span title={records}>{lagMs === undefined ? records : durationText(lagMs)}</span>;
 }

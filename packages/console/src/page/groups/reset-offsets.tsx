@@ -1,102 +1,106 @@
-/** Moves a group: first what would be, beside what is, and then the button that does it. */
+/** The offset reset form. It previews the new offsets with a dry run before it offers to commit them. */
 import type { GroupView, OffsetChange, OffsetReset } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { countOf, countText } from '../../core/format.ts';
 import { shellWord } from '../../core/shell-word.ts';
-import { ask, pathOf } from '../data/ask.ts';
+import { Command } from '../components/command.tsx';
+import { ProblemNote } from '../components/problem-note.tsx';
+import { State } from '../components/state.tsx';
+import { fetchJson, pathOf } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
-import { Command } from '../pieces/command.tsx';
-import { ProblemNote } from '../pieces/problem-note.tsx';
-import { State } from '../pieces/state.tsx';
 
-type Way = OffsetReset['to'];
+type Strategy = OffsetReset['to'];
 
-const ways: Readonly<
-  Record<Way, { title: string; field?: 'number' | 'datetime-local'; option: (at: string) => string }>
+const strategies: Readonly<
+  Record<Strategy, { title: string; field?: 'number' | 'datetime-local'; option: (at: string) => string }>
 > = {
-  earliest: { title: 'to the oldest record', option: () => '--to-earliest' },
-  latest: { title: 'to the end', option: () => '--to-latest' },
-  time: { title: 'to a time', field: 'datetime-local', option: (at) => `--to-datetime ${new Date(at).toISOString()}` },
-  offset: { title: 'to an offset', field: 'number', option: (at) => `--to-offset ${at}` },
-  shift: { title: 'by so many records', field: 'number', option: (at) => `--shift-by ${at}` },
+  earliest: { title: 'Earliest', option: () => '--to-earliest' },
+  latest: { title: 'Latest', option: () => '--to-latest' },
+  time: { title: 'Timestamp', field: 'datetime-local', option: (at) => `--to-datetime ${new Date(at).toISOString()}` },
+  offset: { title: 'Specific offset', field: 'number', option: (at) => `--to-offset ${at}` },
+  shift: { title: 'Shift by', field: 'number', option: (at) => `--shift-by ${at}` },
 };
 
 export function ResetOffsets({ group }: { group: GroupView }): JSX.Element {
   const { groupId, members } = group;
-  const [place, setPlace] = useState<Place>({ to: 'earliest', at: '', topic: '' });
+  const [place, setInput] = useState<ResetInput>({ to: 'earliest', at: '', topic: '' });
   const { to, at, topic } = place;
   const move = useAction(async (dryRun: boolean) => {
     const path = pathOf('groups', groupId, 'offsets');
-    return { dryRun, moved: await ask<OffsetChange[]>(path, { method: 'POST', body: resetOf(place, dryRun) }) };
+    return { dryRun, moved: await fetchJson<OffsetChange[]>(path, { method: 'POST', body: resetOf(place, dryRun) }) };
   });
-  const isReady = ways[to].field === undefined || at !== '';
+  const isReady = strategies[to].field === undefined || at !== '';
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     move.run(true);
   };
-  const change = (part: Partial<Place>): void => {
-    setPlace({ ...place, ...part });
+  const change = (part: Partial<ResetInput>): void => {
+    setInput({ ...place, ...part });
     move.reset();
   };
-  const whose = topic === '' ? '--all-topics' : `--topic ${topic}`;
+  const topicOption = topic === '' ? '--all-topics' : `--topic ${topic}`;
   return (
     <form class="panel" onSubmit={submit}>
       <div class="fields">
-        <PlaceFields group={group} place={place} onChange={change} />
+        <ResetFields group={group} input={place} onChange={change} />
         <button class={move.outcome === undefined ? 'primary' : ''} disabled={!isReady || move.isRunning}>
-          Show what would be
+          Preview
         </button>
       </div>
       {members.length > 0 && (
-        <p class="quiet">Only while nobody reads: stop the {countOf(members.length, 'member')} first.</p>
+        <p class="quiet">
+          Offsets can be reset only while the group is empty: stop its {countOf(members.length, 'member')} first.
+        </p>
       )}
       {move.outcome !== undefined && (
-        <Moved {...move.outcome} onMove={() => move.run(false)} isBlocked={members.length > 0} />
+        <ResetResult {...move.outcome} onMove={() => move.run(false)} isBlocked={members.length > 0} />
       )}
       {move.problem !== undefined && <ProblemNote problem={move.problem} />}
-      {isReady && <Command text={`groups reset-offsets ${shellWord(groupId)} ${whose} ${ways[to].option(at)}`} />}
+      {isReady && (
+        <Command text={`groups reset-offsets ${shellWord(groupId)} ${topicOption} ${strategies[to].option(at)}`} />
+      )}
     </form>
   );
 }
 
-interface Place {
-  readonly to: Way;
-  /** As it was typed. */
+interface ResetInput {
+  readonly to: Strategy;
+  /** The offset, time or shift as typed by the user. */
   readonly at: string;
-  /** Empty: all that the group reads. */
+  /** The topic to reset, or an empty string for all of the group's topics. */
   readonly topic: string;
 }
 
-function resetOf({ to, at, topic }: Place, dryRun: boolean): OffsetReset {
+function resetOf({ to, at, topic }: ResetInput, dryRun: boolean): OffsetReset {
   const where = to === 'time' ? { time: new Date(at).getTime() } : { [to]: Number(at) };
-  return { to, dryRun, ...(ways[to].field && where), ...(topic !== '' && { topics: [topic] }) };
+  return { to, dryRun, ...(strategies[to].field && where), ...(topic !== '' && { topics: [topic] }) };
 }
 
-interface PlaceFieldsProps {
+interface ResetFieldsProps {
   readonly group: GroupView;
-  readonly place: Place;
-  readonly onChange: (part: Partial<Place>) => void;
+  readonly input: ResetInput;
+  readonly onChange: (part: Partial<ResetInput>) => void;
 }
 
-function PlaceFields({ group, place: { to, at, topic }, onChange }: PlaceFieldsProps): JSX.Element {
-  const { field } = ways[to];
+function ResetFields({ group, input: { to, at, topic }, onChange }: ResetFieldsProps): JSX.Element {
+  const { field } = strategies[to];
   return (
     <>
       <label class="field">
         Topic
         <select value={topic} onChange={({ currentTarget: { value } }) => onChange({ topic: value })}>
-          <option value="">all that it reads</option>
+          <option value="">All topics of the group</option>
           {group.topics.map(({ name }) => (
             <option key={name}>{name}</option>
           ))}
         </select>
       </label>
       <label class="field">
-        Move
-        <select value={to} onChange={({ currentTarget: { value } }) => onChange({ to: value as Way, at: '' })}>
-          {Object.entries(ways).map(([way, { title }]) => (
-            <option key={way} value={way}>
+        Reset to
+        <select value={to} onChange={({ currentTarget: { value } }) => onChange({ to: value as Strategy, at: '' })}>
+          {Object.entries(strategies).map(([strategy, { title }]) => (
+            <option key={strategy} value={strategy}>
               {title}
             </option>
           ))}
@@ -104,7 +108,7 @@ function PlaceFields({ group, place: { to, at, topic }, onChange }: PlaceFieldsP
       </label>
       {field !== undefined && (
         <label class="field">
-          {to === 'shift' ? 'Records (back: below 0)' : to === 'time' ? 'Time' : 'Offset'}
+          {to === 'shift' ? 'Records (negative to go back)' : to === 'time' ? 'Time' : 'Offset'}
           <input
             type={field}
             {...(to === 'time' && { step: 1 })}
@@ -118,26 +122,26 @@ function PlaceFields({ group, place: { to, at, topic }, onChange }: PlaceFieldsP
   );
 }
 
-interface MovedProps {
+interface ResetResultProps {
   readonly dryRun: boolean;
   readonly moved: readonly OffsetChange[];
   readonly onMove: () => void;
   readonly isBlocked: boolean;
 }
 
-function Moved({ dryRun, moved, onMove, isBlocked }: MovedProps): JSX.Element {
+function ResetResult({ dryRun, moved, onMove, isBlocked }: ResetResultProps): JSX.Element {
   const changed = moved.filter(({ before, after }) => before !== after);
-  if (changed.length === 0) return <p role="status">It is there already: nothing would move.</p>;
+  if (changed.length === 0) return <p role="status">The reset would not change any offsets.</p>;
   return (
     <>
       <table>
         <thead>
           <tr>
             <th>Partition</th>
-            <th class="number">Before</th>
-            <th class="number">After</th>
+            <th class="number">Current offset</th>
+            <th class="number">New offset</th>
             <th class="number">Difference</th>
-            <th class="number">To be read</th>
+            <th class="number">New lag</th>
           </tr>
         </thead>
         <tbody>
@@ -157,12 +161,12 @@ function Moved({ dryRun, moved, onMove, isBlocked }: MovedProps): JSX.Element {
       {dryRun ? (
         <div class="fields">
           <button type="button" class="primary" onClick={onMove} disabled={isBlocked}>
-            Move {countOf(changed.length, 'partition')}
+            Reset offsets of {countOf(changed.length, 'partition')}
           </button>
         </div>
       ) : (
         <p role="status">
-          <State tone="good">moved</State>
+          <State tone="good">Offsets were reset.</State>
         </p>
       )}
     </>

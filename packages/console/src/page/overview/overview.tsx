@@ -1,16 +1,16 @@
-/** Is the cluster well? One sentence first, then who is there and what goes on. */
+/** The overview page: a one-sentence health summary, followed by brokers, throughput, events and consumer lag. */
 import type { ClusterView, GroupSummary, PartitionList, TrafficView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import type { EventPage } from '../../api/events.ts';
 import { bytesText, countOf, countText, rateText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
+import { Command } from '../components/command.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { State } from '../components/state.tsx';
+import { TimeChart } from '../components/time-chart.tsx';
 import { useResource } from '../data/use-resource.ts';
 import { EventList } from '../events/event-list.tsx';
 import { LagText } from '../groups/lag-text.tsx';
-import { Command } from '../pieces/command.tsx';
-import { Loaded } from '../pieces/loaded.tsx';
-import { State } from '../pieces/state.tsx';
-import { TimeChart } from '../pieces/time-chart.tsx';
 import { BrokerCard } from './broker-card.tsx';
 import { verdictOn } from './verdict.ts';
 
@@ -51,11 +51,11 @@ function Health({ cluster }: { cluster: ClusterView }): JSX.Element {
       {advice !== undefined && <p>{advice}</p>}
       {topics === 0 && (
         <p>
-          <a href={linkTo(['topics'])}>Make it</a>
+          <a href={linkTo(['topics'])}>Create a topic</a>
         </p>
       )}
-      <Partitions title="Without a leader:" list={offline} />
-      <Partitions title="Missing copies:" list={underReplicated} />
+      <Partitions title="Offline partitions:" list={offline} />
+      <Partitions title="Under-replicated partitions:" list={underReplicated} />
       {findings.map(({ problem, remedy }) => (
         <div key={problem} class="note">
           <p>{problem}</p>
@@ -80,7 +80,7 @@ function Partitions({ title, list }: { title: string; list: PartitionList }): JS
           <a href={linkTo(['topics', name, 'partitions'])}>{name}</a> {countText(count)}
         </span>
       ))}
-      {others > 0 && <span>others {countText(others)}</span>}
+      {others > 0 && <span>other topics {countText(others)}</span>}
     </p>
   );
 }
@@ -92,15 +92,15 @@ function Throughput(): JSX.Element | null {
   return (
     <section class="part two">
       <TimeChart
-        title="Records a second"
+        title="Throughput (records/s)"
         times={times}
-        lines={{ written: records, 'read by groups': recordsRead }}
+        lines={{ produced: records, consumed: recordsRead }}
         format={rateText}
       />
       <TimeChart
-        title="Data a second"
+        title="Throughput (bytes/s)"
         times={times}
-        lines={{ written: bytes, 'read by groups': bytesRead }}
+        lines={{ produced: bytes, consumed: bytesRead }}
         format={bytesText}
       />
     </section>
@@ -115,7 +115,7 @@ function LatestEvents(): JSX.Element | null {
   return (
     <div>
       <h2>
-        <a href={linkTo(['events'])}>Latest events</a>
+        <a href={linkTo(['events'])}>Recent events</a>
       </h2>
       <EventList events={data.events} />
     </div>
@@ -128,7 +128,7 @@ function SlowestGroups(): JSX.Element | null {
   return (
     <div>
       <h2>
-        <a href={linkTo(['groups'])}>Groups that are furthest behind</a>
+        <a href={linkTo(['groups'])}>Highest consumer lag</a>
       </h2>
       <table>
         <tbody>

@@ -19,7 +19,7 @@ function clusterWith(isNearlyFull: boolean): ClusterView {
   return { clusterId: 'c', controllerId: 2, brokers, topics: 1, partitions: 3, offline: none, underReplicated: none };
 }
 
-test('a disk that takes no more records is told although every partition is in sync', () => {
+test('the summary warns about a nearly full disk even if all partitions are in sync', () => {
   expect(verdictOn(clusterWith(false), 0)).toEqual({ tone: 'good', text: 'All 3 partitions are in sync.' });
   expect(verdictOn(clusterWith(true), 0)).toEqual({
     tone: 'warn',

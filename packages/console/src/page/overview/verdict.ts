@@ -1,7 +1,7 @@
-/** Is it well? One sentence, and what to do when it is not. */
+/** Summarizes the cluster's health in one sentence, with advice if it is unhealthy. */
 import type { BrokerView, ClusterView } from '@tidelog/operations/views';
 import { countOf, countText, durationText } from '../../core/format.ts';
-import type { Tone } from '../pieces/state.tsx';
+import type { Tone } from '../components/state.tsx';
 
 export interface Verdict {
   readonly tone: Tone;
@@ -11,50 +11,55 @@ export interface Verdict {
 
 export function verdictOn(cluster: ClusterView, now: number): Verdict {
   const { controllerId, brokers } = cluster;
-  const away = brokers.filter(({ state }) => state === 'down');
-  const because = away.length === 0 ? '' : `, because ${awayText(away, now)}`;
+  const down = brokers.filter(({ state }) => state === 'down');
+  const because = down.length === 0 ? '' : `, because ${downText(down, now)}`;
   const { tone, text } = partitionsText(cluster);
   if (controllerId < 0) {
-    const advice =
-      'Nothing can be created or moved until a majority of the controllers runs. Start those that are away.';
-    return { tone: 'bad', text: `No controller leads${because}.`, advice };
+    const advice = 'Metadata changes require a majority of the controllers. Start the controllers that are down.';
+    return { tone: 'bad', text: `There is no active controller${because}.`, advice };
   }
   if (tone !== 'good') {
     const advice =
-      away.length === 0
-        ? 'A copy that has just fallen behind catches up by itself. If it stays so, look at the log of its broker.'
-        : `Start ${away.length === 1 ? 'it' : 'them'} again: what was missed is copied by itself.`;
+      down.length === 0
+        ? 'A lagging replica usually catches up on its own. If it does not, check the log of its broker.'
+        : `Restart the ${down.length === 1 ? 'broker' : 'brokers'}. Replicas catch up automatically.`;
     return { tone, text: `${text}${because}.`, advice };
   }
-  // What to do then is among the findings.
+  // No advice is needed here, because the findings include the fix for a full disk.
   const full = brokers.find(({ disk }) => disk?.isNearlyFull === true);
   if (full !== undefined) {
     return { tone: 'warn', text: `${text}, but the disk of broker ${full.nodeId} is nearly full.` };
   }
-  if (away.length === 0) return { tone, text: `${text}.` };
-  const advice = 'Nothing is missing for it: its copies have been moved, or it never had any.';
-  return { tone: 'warn', text: `${text}, but ${awayText(away, now)}.`, advice };
+  if (down.length === 0) return { tone, text: `${text}.` };
+  const advice = 'No partition is affected, because no replicas are assigned there.';
+  return { tone: 'warn', text: `${text}, but ${downText(down, now)}.`, advice };
 }
 
 function partitionsText({ offline, underReplicated, partitions }: ClusterView): { tone: Tone; text: string } {
   if (offline.count > 0) {
-    return { tone: 'bad', text: `${countOf(offline.count, 'partition')} can be neither read nor written` };
+    return {
+      tone: 'bad',
+      text: `${countOf(offline.count, 'partition')} ${offline.count === 1 ? 'is' : 'are'} offline`,
+    };
   }
   if (underReplicated.count > 0) {
     const { count } = underReplicated;
-    return { tone: 'warn', text: `${countOf(count, 'partition')} ${count === 1 ? 'lacks' : 'lack'} a copy` };
+    return { tone: 'warn', text: `${countOf(count, 'partition')} ${count === 1 ? 'is' : 'are'} under-replicated` };
   }
   if (partitions === 0) return { tone: 'good', text: 'Ready for the first topic' };
   return {
     tone: 'good',
-    text: partitions === 1 ? 'The one partition is in sync' : `All ${countText(partitions)} partitions are in sync`,
+    text: partitions === 1 ? '1 partition is in sync' : `All ${countText(partitions)} partitions are in sync`,
   };
 }
 
-function awayText(away: readonly BrokerView[], now: number): string {
-  const ids = away.map(({ nodeId }) => nodeId);
-  const since = Math.min(...away.map(({ since = now }) => since));
-  const forHow = now - since > 1000 ? ` for ${durationText(now - since)}` : '';
-  if (ids.length === 1) return `broker ${ids[0]} has been away${forHow || ' for a moment'}`;
-  return `brokers ${ids.slice(0, -1).join(', ')} and ${ids.at(-1)} have been away${forHow || ' for a moment'}`;
+function downText(down: readonly BrokerView[], now: number): string {
+  const ids = down.map(({ nodeId }) => nodeId);
+  const since = Math.min(...down.map(({ since = now }) => since));
+  const duration = now - since > 1000 ? ` for ${durationText(now - since)}` : '';
+  if (ids.length === 1) return `broker ${ids[0]} ${duration === '' ? 'is down' : `has been down${duration}`}`;
+  return (
+    `brokers ${ids.slice(0, -1).join(', ')} and ${ids.at(-1)} ` +
+    `${duration === '' ? 'are down' : `have been down${duration}`}`
+  );
 }

@@ -1,13 +1,13 @@
 import type { JSX } from 'preact';
 import type { JsonTree } from '../../core/json-tree.ts';
 
-/** A list of a million entries must not take the page with it. */
+/** Limits the rendered entries, so that a huge array cannot freeze the page. */
 const shownEntries = 200;
 
 interface JsonViewProps {
   readonly tree: JsonTree;
   readonly name?: string;
-  /** What is deeper is closed at first. */
+  /** The number of levels that are initially expanded. */
   readonly openLevels: number;
 }
 
@@ -39,7 +39,9 @@ export function JsonView({ tree, name, openLevels }: JsonViewProps): JSX.Element
       {entries.slice(0, shownEntries).map(([key, value]) => (
         <JsonView key={key} tree={value} name={key} openLevels={openLevels - 1} />
       ))}
-      {entries.length > shownEntries && <p class="quiet">and {entries.length - shownEntries} more: see the text</p>}
+      {entries.length > shownEntries && (
+        <p class="quiet">and {entries.length - shownEntries} more: switch to the text view</p>
+      )}
     </details>
   );
 }

@@ -1,4 +1,4 @@
-/** One record with all that it has: key, value and headers, each as a tree, as text or as bytes. */
+/** Shows a record's key, value and headers. The key and value can be viewed as JSON, text or hex. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Payload, RecordView } from '../../api/records.ts';
@@ -7,7 +7,7 @@ import { jsonTree } from '../../core/json-tree.ts';
 import { bestForm, hexText, lineOf, type Form } from '../../core/payload-text.ts';
 import { JsonView } from './json-view.tsx';
 
-/** A record of this size is seen whole. */
+/** A JSON payload below this size is initially fully expanded. */
 const smallBytes = 2000;
 
 const forms: readonly Form[] = ['json', 'text', 'hex'];
@@ -19,7 +19,7 @@ export function RecordDetail({ record }: { record: RecordView }): JSX.Element {
       <p class="quiet">
         Partition {partition}, offset {offset}, {new Date(timestamp).toISOString()}
       </p>
-      {value === null && <p>No value: with it the key is deleted where the topic is compacted.</p>}
+      {value === null && <p>This record is a tombstone. In a compacted topic, it deletes its key.</p>}
       <Part name="Value" payload={value} />
       <Part name="Key" payload={key} />
       {headers.length > 0 && (
@@ -29,7 +29,7 @@ export function RecordDetail({ record }: { record: RecordView }): JSX.Element {
             {headers.map(([name, header], i) => (
               <div key={i}>
                 <dt class="mono">{name}</dt>
-                <dd class="mono">{header === null ? <i>none</i> : lineOf(header)}</dd>
+                <dd class="mono">{header === null ? <i>null</i> : lineOf(header)}</dd>
               </div>
             ))}
           </dl>
@@ -49,7 +49,7 @@ function Part({ name, payload }: { name: string; payload: Payload | null }): JSX
       <header>
         <h2>{name}</h2>
         <span class="quiet">{bytesText(payload.size)}</span>
-        <span class="choice" role="group" aria-label={`${name} as`}>
+        <span class="choice" role="group" aria-label={`${name} format`}>
           {forms
             .filter((one) => isPossible[one])
             .map((one) => (
@@ -66,13 +66,13 @@ function Part({ name, payload }: { name: string; payload: Payload | null }): JSX
         {form === 'text' && 'text' in payload && <pre>{payload.text}</pre>}
         {form === 'hex' && <pre>{hexText(payload)}</pre>}
       </div>
-      {isCut(payload) && <p class="quiet">The beginning of {bytesText(payload.size)}.</p>}
+      {isTruncated(payload) && <p class="quiet">Truncated. The full size is {bytesText(payload.size)}.</p>}
     </section>
   );
 }
 
-/** Base64 says the size to within its padding. */
-function isCut(payload: Payload): boolean {
+/** Returns true if the API truncated the payload. The length of base64 gives the size only to within its padding. */
+function isTruncated(payload: Payload): boolean {
   if ('text' in payload) return new TextEncoder().encode(payload.text).length < payload.size;
   return Math.floor(payload.base64.length * 0.75) < payload.size;
 }

@@ -1,4 +1,4 @@
-/** Records in rows that open in place; the arrow keys walk from one to the next. */
+/** A table of records whose rows expand inline. The arrow keys move between rows. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { RecordView } from '../../api/records.ts';
@@ -14,7 +14,7 @@ export function RecordTable({ records }: { records: readonly RecordView[] }): JS
     <table class="records" onKeyDown={walk}>
       <thead>
         <tr>
-          <th>Time</th>
+          <th>Timestamp</th>
           <th class="number wide">Partition</th>
           <th class="number">Offset</th>
           <th>Key</th>
@@ -53,8 +53,8 @@ function RecordRow({ record, isOpen, toggle }: RecordRowProps): JSX.Element {
             {offset}
           </button>
         </td>
-        <td class="mono key">{key === null ? <i>none</i> : lineOf(key)}</td>
-        <td class="mono value">{value === null ? <i>deleted</i> : lineOf(value)}</td>
+        <td class="mono key">{key === null ? <i>null</i> : lineOf(key)}</td>
+        <td class="mono value">{value === null ? <i>tombstone</i> : lineOf(value)}</td>
       </tr>
       {isOpen && (
         <tr class="detail">
@@ -67,7 +67,7 @@ function RecordRow({ record, isOpen, toggle }: RecordRowProps): JSX.Element {
   );
 }
 
-/** Up and down go to the row before and the one behind. */
+/** Moves the focus to the previous or next row on the up and down arrow keys. */
 function walk(event: KeyboardEvent): void {
   const step = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0;
   if (step === 0 || !(event.target instanceof HTMLButtonElement)) return;

@@ -1,14 +1,14 @@
-/** What chooses the records: where to begin, which partition, what they contain; all of it goes into the address. */
+/** The record filters: start position, partition, key and text. They are stored in the URL. */
 import type { TopicView } from '@tidelog/operations/views';
 import type { ComponentChildren, JSX } from 'preact';
 import { replaceQuery, type QueryChange, type Route } from '../app/route.ts';
-import { LateField } from '../pieces/late-field.tsx';
-import { starts, type Choice } from './record-choice.ts';
+import { DebouncedInput } from '../components/debounced-input.tsx';
+import { starts, type RecordFilter } from './record-filter.ts';
 
 interface RecordToolsProps {
   readonly topic: TopicView;
   readonly route: Route;
-  readonly choice: Choice;
+  readonly choice: RecordFilter;
   readonly children: ComponentChildren;
 }
 
@@ -18,7 +18,7 @@ export function RecordTools({ topic, route, choice, children }: RecordToolsProps
   return (
     <div class="tools">
       <select
-        aria-label="Where to begin"
+        aria-label="Start position"
         value={from}
         disabled={isLive}
         onChange={({ currentTarget }) => set({ from: currentTarget.value, at: undefined })}
@@ -30,25 +30,25 @@ export function RecordTools({ topic, route, choice, children }: RecordToolsProps
         ))}
       </select>
       {from === 'offset' && (
-        <LateField type="number" label="Offset" value={at} onChange={(value) => set({ at: value })} />
+        <DebouncedInput type="number" label="Offset" value={at} onChange={(value) => set({ at: value })} />
       )}
       {from === 'time' && (
-        <LateField type="datetime-local" label="Time" value={at} onChange={(value) => set({ at: value })} />
+        <DebouncedInput type="datetime-local" label="Time" value={at} onChange={(value) => set({ at: value })} />
       )}
       <select
         aria-label="Partition"
         value={partition}
         onChange={({ currentTarget }) => set({ partition: currentTarget.value })}
       >
-        <option value="">all partitions</option>
+        <option value="">All partitions</option>
         {topic.partitionList.map(({ partition: one }) => (
           <option key={one} value={one}>
-            partition {one}
+            Partition {one}
           </option>
         ))}
       </select>
-      <LateField type="search" label="Key" value={key} onChange={(value) => set({ key: value })} />
-      <LateField type="search" label="Contains" value={text} onChange={(value) => set({ text: value })} />
+      <DebouncedInput type="search" label="Key" value={key} onChange={(value) => set({ key: value })} />
+      <DebouncedInput type="search" label="Contains" value={text} onChange={(value) => set({ text: value })} />
       <label class="switch">
         <input
           type="checkbox"

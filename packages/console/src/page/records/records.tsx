@@ -1,4 +1,4 @@
-/** What is in a topic: the newest records at once, those that were chosen, or live what is written now. */
+/** The records tab of a topic. It shows the newest records, the results of a filter, or the live stream. */
 import type { TopicView } from '@tidelog/operations/views';
 import { RotateCw } from 'lucide-preact';
 import type { JSX } from 'preact';
@@ -6,20 +6,20 @@ import { useState } from 'preact/hooks';
 import type { RecordPage, RecordView } from '../../api/records.ts';
 import { countText } from '../../core/format.ts';
 import type { Route } from '../app/route.ts';
-import { pathOf } from '../data/ask.ts';
+import { Command } from '../components/command.tsx';
+import { Empty } from '../components/empty.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { pathOf } from '../data/api-client.ts';
 import { useLiveRecords } from '../data/use-live-records.ts';
 import { useResource } from '../data/use-resource.ts';
-import { Command } from '../pieces/command.tsx';
-import { Empty } from '../pieces/empty.tsx';
-import { Loaded } from '../pieces/loaded.tsx';
 import { LiveState } from './live-state.tsx';
-import { apiQueryOf, choiceOf, commandOf, liveQueryOf, type Choice } from './record-choice.ts';
+import { apiQueryOf, commandOf, filterOf, liveQueryOf, type RecordFilter } from './record-filter.ts';
 import { keyOf, RecordTable } from './record-table.tsx';
 import { RecordTools } from './record-tools.tsx';
 import { WriteRecord } from './write-record.tsx';
 
 export function Records({ topic, route }: { topic: TopicView; route: Route }): JSX.Element {
-  const choice = choiceOf(route.query);
+  const choice = filterOf(route.query);
   const [isWriting, setWriting] = useState(false);
   const path = `${pathOf('topics', topic.name, 'records')}?${apiQueryOf(choice)}`;
   const page = useResource<RecordPage>(path, { everyMs: false, keepsOld: true });
@@ -39,14 +39,14 @@ export function Records({ topic, route }: { topic: TopicView; route: Route }): J
           <RotateCw size={14} />
         </button>
         <button type="button" aria-expanded={isWriting} onClick={() => setWriting(!isWriting)}>
-          {isWriting ? 'Close' : 'Write a record'}
+          {isWriting ? 'Close' : 'Produce record'}
         </button>
       </RecordTools>
       {isWriting && <WriteRecord topic={topic} />}
       {choice.isLive && <LiveState live={live} />}
       <Loaded resource={page}>
         {(data) => {
-          const records = choice.isLive ? withNews(data.records, live.records) : data.records;
+          const records = choice.isLive ? withLiveRecords(data.records, live.records) : data.records;
           if (records.length === 0) return <NoRecords topic={topic.name} choice={choice} searched={data.searched} />;
           return (
             <>
@@ -63,26 +63,35 @@ export function Records({ topic, route }: { topic: TopicView; route: Route }): J
   );
 }
 
-/** Some may be in both, since they are asked for at the same time. */
-function withNews(old: readonly RecordView[], news: readonly RecordView[]): readonly RecordView[] {
-  const known = new Set(news.map(keyOf));
-  return [...news, ...old.filter((one) => !known.has(keyOf(one)))];
+/** Prepends live records to a page. Both are requested at the same time, so duplicates are removed. */
+function withLiveRecords(old: readonly RecordView[], live: readonly RecordView[]): readonly RecordView[] {
+  const known = new Set(live.map(keyOf));
+  return [...live, ...old.filter((one) => !known.has(keyOf(one)))];
 }
 
-function extentOf({ records, isComplete, searched }: RecordPage, { text, key, from }: Choice): string {
+function extentOf({ records, isComplete, searched }: RecordPage, { text, key, from }: RecordFilter): string {
   const isSearch = text !== '' || key !== '';
-  if (isComplete) return isSearch ? `All that fit, of ${countText(searched)} records.` : 'These are all.';
-  if (isSearch) return `${records.length} that fit, of ${countText(searched)} records that were looked at.`;
-  return from === 'newest' ? `The newest ${records.length}.` : `The first ${records.length} from there on.`;
+  if (isComplete) return isSearch ? `All matches in ${countText(searched)} records.` : 'All records are shown.';
+  if (isSearch) return `Showing ${records.length} matches in the ${countText(searched)} records scanned.`;
+  return from === 'newest'
+    ? `Showing the newest ${records.length} records.`
+    : `Showing the first ${records.length} records from this position.`;
 }
 
-function NoRecords({ topic, choice, searched }: { topic: string; choice: Choice; searched: number }): JSX.Element {
+function NoRecords({
+  topic,
+  choice,
+  searched,
+}: {
+  topic: string;
+  choice: RecordFilter;
+  searched: number;
+}): JSX.Element {
   const { text, key, from, partition, isLive } = choice;
-  if (text !== '' || key !== '')
-    return <Empty title={`None of the ${countText(searched)} records that were looked at fits.`} />;
-  if (isLive) return <Empty title="Nothing yet. What is written from now on appears here by itself." />;
+  if (text !== '' || key !== '') return <Empty title={`No matches in the ${countText(searched)} records scanned.`} />;
+  if (isLive) return <Empty title="No records yet. New records will appear here automatically." />;
   if (from === 'offset' || from === 'time' || partition !== '')
-    return <Empty title="There is nothing from there on." />;
-  const title = 'No records here yet. Write the first one above, with any Kafka client, or with';
+    return <Empty title="No records at or after this position." />;
+  const title = 'No records yet. Produce one with the button above, with any Kafka client, or with this command:';
   return <Empty title={title} command={`produce ${topic} "hello, world"`} />;
 }

@@ -1,20 +1,20 @@
-/** Writes records, one after the other: the form stays open and says where the last one went. */
+/** The form for producing records. It stays open and shows the partition and offset of the last record. */
 import type { TopicView } from '@tidelog/operations/views';
 import type { JSX, TargetedKeyboardEvent } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { NewRecord, WrittenRecord } from '../../api/records.ts';
-import { ask, pathOf } from '../data/ask.ts';
+import { ProblemNote } from '../components/problem-note.tsx';
+import { State } from '../components/state.tsx';
+import { fetchJson, pathOf } from '../data/api-client.ts';
 import { textOfField } from '../data/text-of-field.ts';
 import { useAction } from '../data/use-action.ts';
-import { ProblemNote } from '../pieces/problem-note.tsx';
-import { State } from '../pieces/state.tsx';
 
 export function WriteRecord({ topic }: { topic: TopicView }): JSX.Element {
   const value = useRef<HTMLTextAreaElement>(null);
   const [isTombstone, setTombstone] = useState(false);
   const write = useAction(
     (record: NewRecord) =>
-      ask<WrittenRecord>(pathOf('topics', topic.name, 'records'), { method: 'POST', body: record }),
+      fetchJson<WrittenRecord>(pathOf('topics', topic.name, 'records'), { method: 'POST', body: record }),
     () => value.current?.select(),
   );
   const submit = (event: SubmitEvent): void => {
@@ -35,7 +35,7 @@ export function WriteRecord({ topic }: { topic: TopicView }): JSX.Element {
       <div class="fields">
         <label class="field grow">
           Key
-          <input name="key" class="mono" placeholder="none" autocomplete="off" spellcheck={false} />
+          <input name="key" class="mono" placeholder="null" autocomplete="off" spellcheck={false} />
         </label>
         <label class="field grow">
           Headers
@@ -44,7 +44,7 @@ export function WriteRecord({ topic }: { topic: TopicView }): JSX.Element {
         <label class="field">
           Partition
           <select name="partition">
-            <option value="">by the key</option>
+            <option value="">Automatic</option>
             {topic.partitionList.map(({ partition }) => (
               <option key={partition}>{partition}</option>
             ))}
@@ -57,17 +57,17 @@ export function WriteRecord({ topic }: { topic: TopicView }): JSX.Element {
       </label>
       <div class="fields">
         <button class="primary" disabled={write.isRunning}>
-          Write
+          Produce
         </button>
         <span class="quiet wide">or Ctrl+Enter</span>
         <label class="switch">
           <input type="checkbox" checked={isTombstone} onChange={() => setTombstone(!isTombstone)} />
-          No value: deletes the key
+          Tombstone (null value)
         </label>
         <span role="status">
           {outcome !== undefined && (
             <State tone="good">
-              written to partition {outcome.partition} at offset {outcome.offset}
+              Produced to partition {outcome.partition} at offset {outcome.offset}
             </State>
           )}
         </span>
@@ -77,7 +77,7 @@ export function WriteRecord({ topic }: { topic: TopicView }): JSX.Element {
   );
 }
 
-/** Enter alone is a new line of the value. */
+/** Submits the form on Ctrl+Enter or Cmd+Enter. Enter alone inserts a line break in the value. */
 function submitByKey({ key, ctrlKey, metaKey, currentTarget }: TargetedKeyboardEvent<HTMLFormElement>): void {
   if (key === 'Enter' && (ctrlKey || metaKey)) currentTarget.requestSubmit();
 }

@@ -2,17 +2,17 @@ import type { NewTopic, TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { goTo } from '../app/route.ts';
-import { ask } from '../data/ask.ts';
+import { Command } from '../components/command.tsx';
+import { ProblemNote } from '../components/problem-note.tsx';
+import { fetchJson } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
-import { Command } from '../pieces/command.tsx';
-import { ProblemNote } from '../pieces/problem-note.tsx';
 
 const nameRule = 'Letters, digits, dots, hyphens and underscores, 249 characters at most';
 
 const cleanups = {
-  '': 'go by age and size',
-  compact: 'stay: the last one of each key',
-  never: 'stay for ever',
+  '': 'Delete by age and size',
+  compact: 'Compact (keep the latest value per key)',
+  never: 'Retain forever',
 } as const;
 
 export function NewTopicForm(): JSX.Element {
@@ -21,7 +21,7 @@ export function NewTopicForm(): JSX.Element {
   const [replicas, setReplicas] = useState('');
   const [cleanup, setCleanup] = useState<keyof typeof cleanups>('');
   const create = useAction(
-    (topic: NewTopic) => ask<TopicView>('/topics', { method: 'POST', body: topic }),
+    (topic: NewTopic) => fetchJson<TopicView>('/topics', { method: 'POST', body: topic }),
     (topic) => goTo(['topics', topic.name]),
   );
   const configs: Readonly<Record<string, string>> =
@@ -29,8 +29,8 @@ export function NewTopicForm(): JSX.Element {
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     const numberOf = (text: string): number | undefined => (text === '' ? undefined : Number(text));
-    const wish = { partitions: numberOf(partitions), replicationFactor: numberOf(replicas) };
-    create.run({ name: name.trim(), ...wish, configs });
+    const counts = { partitions: numberOf(partitions), replicationFactor: numberOf(replicas) };
+    create.run({ name: name.trim(), ...counts, configs });
   };
   const options = [
     partitions && ` --partitions ${partitions}`,
@@ -56,9 +56,9 @@ export function NewTopicForm(): JSX.Element {
           />
         </label>
         <CountField title="Partitions" value={partitions} onChange={setPartitions} />
-        <CountField title="Replicas" value={replicas} onChange={setReplicas} />
+        <CountField title="Replication factor" value={replicas} onChange={setReplicas} />
         <label class="field">
-          Old records
+          Cleanup policy
           <select
             value={cleanup}
             onChange={({ currentTarget }) => setCleanup(currentTarget.value as keyof typeof cleanups)}

@@ -1,14 +1,14 @@
-/** Where the partitions of a topic are, and more of them. */
+/** The partitions tab of a topic: replicas, offsets and the form for adding partitions. */
 import type { PartitionView, TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { bytesText, countText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
-import { ask, pathOf } from '../data/ask.ts';
+import { Command } from '../components/command.tsx';
+import { ProblemNote } from '../components/problem-note.tsx';
+import { State } from '../components/state.tsx';
+import { fetchJson, pathOf } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
-import { Command } from '../pieces/command.tsx';
-import { ProblemNote } from '../pieces/problem-note.tsx';
-import { State } from '../pieces/state.tsx';
 
 export function Partitions({ topic }: { topic: TopicView }): JSX.Element {
   const [isAdding, setAdding] = useState(false);
@@ -28,11 +28,11 @@ export function Partitions({ topic }: { topic: TopicView }): JSX.Element {
           <tr>
             <th>Partition</th>
             <th>State</th>
-            <th>Copies on brokers</th>
+            <th>Replicas</th>
             <th class="number medium">Size</th>
             <th class="number">Records</th>
-            <th class="number wide">First offset</th>
-            <th class="number wide">End</th>
+            <th class="number wide">Start offset</th>
+            <th class="number wide">End offset</th>
           </tr>
         </thead>
         <tbody>
@@ -59,9 +59,9 @@ function PartitionRow({ topic, partition: one }: { topic: string; partition: Par
       </td>
       <td>
         {leaderId < 0 ? (
-          <State tone="bad">no leader</State>
+          <State tone="bad">offline</State>
         ) : missing.length > 0 ? (
-          <State tone="warn">broker {missing.join(', ')} behind</State>
+          <State tone="warn">broker {missing.join(', ')} out of sync</State>
         ) : (
           <State tone="good">in sync</State>
         )}
@@ -70,7 +70,7 @@ function PartitionRow({ topic, partition: one }: { topic: string; partition: Par
         {replicas.map((nodeId) => (
           <span key={nodeId} class={missing.includes(nodeId) ? 'behind' : ''}>
             {nodeId}
-            {nodeId === leaderId && <small> leads</small>}
+            {nodeId === leaderId && <small> leader</small>}
           </span>
         ))}
       </td>
@@ -86,7 +86,7 @@ function AddPartitions({ topic, onDone }: { topic: TopicView; onDone: () => void
   const { name, partitions } = topic;
   const [text, setText] = useState(String(partitions + 1));
   const add = useAction(
-    (count: number) => ask(pathOf('topics', name, 'partitions'), { method: 'POST', body: { count } }),
+    (count: number) => fetchJson(pathOf('topics', name, 'partitions'), { method: 'POST', body: { count } }),
     onDone,
   );
   const submit = (event: SubmitEvent): void => {
@@ -96,12 +96,12 @@ function AddPartitions({ topic, onDone }: { topic: TopicView; onDone: () => void
   return (
     <form class="panel" onSubmit={submit}>
       <p>
-        New records with a key may go to another partition than the older ones of that key, so their order is lost
-        across the change. There is no way back to fewer partitions.
+        Adding partitions changes which partition a key maps to, so the order of a key's records is not preserved across
+        the change. The partition count cannot be reduced.
       </p>
       <div class="fields">
         <label class="field">
-          Partitions in all
+          Total partitions
           <input
             type="number"
             min={partitions + 1}

@@ -1,10 +1,10 @@
-/** Who reads the topic? */
+/** The consumer groups tab of a topic. */
 import type { GroupSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
+import { Empty } from '../components/empty.tsx';
+import { Loaded } from '../components/loaded.tsx';
 import { useResource } from '../data/use-resource.ts';
 import { GroupTable } from '../groups/group-table.tsx';
-import { Empty } from '../pieces/empty.tsx';
-import { Loaded } from '../pieces/loaded.tsx';
 
 export function TopicGroups({ topic }: { topic: string }): JSX.Element {
   const groups = useResource<GroupSummary[]>('/groups');
@@ -16,7 +16,7 @@ export function TopicGroups({ topic }: { topic: string }): JSX.Element {
           return of === undefined ? [] : [{ ...group, lag: of.lag, lagMs: of.lagMs }];
         });
         if (readers.length > 0) return <GroupTable groups={readers} />;
-        const title = 'No group has read this topic yet. One appears as soon as it has committed an offset:';
+        const title = 'No consumer groups for this topic yet. A group appears when it commits an offset, for example:';
         return <Empty title={title} command={`consume ${topic} --group first`} />;
       }}
     </Loaded>

@@ -1,4 +1,7 @@
-/** Ten thousand topics are no more work than those that fit on the screen: the others are two empty rows. */
+/**
+ * The topics table. It renders only the visible rows, with two spacer rows for the rest, so that it scales to ten
+ * thousand topics.
+ */
 import { useWindowVirtualizer } from '@tanstack/react-virtual';
 import type { TopicSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
@@ -6,14 +9,14 @@ import { memo } from 'preact/compat';
 import { useRef } from 'preact/hooks';
 import { bytesText, countText, durationText, rateText } from '../../core/format.ts';
 import { linkTo, replaceQuery, type Route } from '../app/route.ts';
-import { SparkLine } from '../pieces/spark-line.tsx';
+import { SparkLine } from '../components/spark-line.tsx';
 import { TopicState } from './topic-state.tsx';
 
 export interface TopicRow {
   readonly topic: TopicSummary;
-  /** Records a second, the newest last. */
+  /** Records produced per second in each sample, oldest first. */
   readonly recent: readonly number[];
-  /** Of the group that is behind for the longest time; undefined when nobody reads it. */
+  /** The highest time lag of any group, or undefined if no group consumes the topic. */
   readonly lagMs: number | undefined;
 }
 
@@ -24,7 +27,7 @@ const columns = {
   partitions: { title: 'Partitions', class: 'number wide', by: ({ topic }: TopicRow) => topic.partitions },
   size: { title: 'Size', class: 'number', by: ({ topic }: TopicRow) => topic.bytes },
   rate: { title: 'Records/s', class: 'number medium', by: ({ recent }: TopicRow) => recent.at(-1) ?? 0 },
-  lag: { title: 'Behind', class: 'number medium', by: ({ lagMs = -1 }: TopicRow) => lagMs },
+  lag: { title: 'Consumer lag', class: 'number medium', by: ({ lagMs = -1 }: TopicRow) => lagMs },
 } as const;
 
 export function TopicTable({ rows, route }: { rows: readonly TopicRow[]; route: Route }): JSX.Element {
@@ -69,7 +72,7 @@ export function TopicTable({ rows, route }: { rows: readonly TopicRow[]; route: 
   );
 }
 
-/** Most of them stay as they are while one scrolls. */
+/** Memoized, because most rows do not change during scrolling. */
 const Row = memo(({ row: { topic, recent, lagMs }, index }: { row: TopicRow; index: number }): JSX.Element => {
   const { name, partitions, bytes, offline, underReplicated } = topic;
   return (
@@ -81,7 +84,7 @@ const Row = memo(({ row: { topic, recent, lagMs }, index }: { row: TopicRow; ind
         {offline + underReplicated > 0 && <TopicState topic={topic} />}
       </td>
       <td class="number wide">{countText(partitions)}</td>
-      <td class="number" title={`${countText(bytes)} bytes in each copy`}>
+      <td class="number" title={`${countText(bytes)} bytes, excluding replication`}>
         {bytesText(bytes)}
       </td>
       <td class="number medium">
@@ -89,7 +92,7 @@ const Row = memo(({ row: { topic, recent, lagMs }, index }: { row: TopicRow; ind
         <span>{rateText(recent.at(-1) ?? 0)}</span>
       </td>
       <td class="number medium">
-        {lagMs === undefined ? <span class="quiet">not read</span> : lagMs === 0 ? 'up to date' : durationText(lagMs)}
+        {lagMs === undefined ? <span class="quiet">no groups</span> : lagMs === 0 ? 'no lag' : durationText(lagMs)}
       </td>
     </tr>
   );

@@ -1,20 +1,20 @@
-/** One topic: what is in it, where it is, who reads it, and how it is set. */
+/** The page of one topic, with tabs for its records, partitions, consumer groups and configuration. */
 import type { TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { bytesText, countOf } from '../../core/format.ts';
 import { goTo, linkTo, type Route } from '../app/route.ts';
-import { ask, pathOf } from '../data/ask.ts';
+import { ConfirmByName } from '../components/confirm-by-name.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { SettingsTable } from '../components/settings-table.tsx';
+import { fetchJson, pathOf } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
 import { useResource } from '../data/use-resource.ts';
-import { ConfirmByName } from '../pieces/confirm-by-name.tsx';
-import { Loaded } from '../pieces/loaded.tsx';
-import { SettingsTable } from '../pieces/settings-table.tsx';
 import { Records } from '../records/records.tsx';
 import { Partitions } from './partitions.tsx';
 import { TopicGroups } from './topic-groups.tsx';
 import { TopicState } from './topic-state.tsx';
 
-const tabs = { records: 'Records', partitions: 'Partitions', groups: 'Groups', settings: 'Settings' } as const;
+const tabs = { records: 'Records', partitions: 'Partitions', groups: 'Groups', settings: 'Configuration' } as const;
 
 export function Topic({ route, name }: { route: Route; name: string }): JSX.Element {
   const tab = route.parts[2] ?? 'records';
@@ -27,7 +27,7 @@ export function Topic({ route, name }: { route: Route; name: string }): JSX.Elem
         </h1>
         {topic.data !== undefined && <Facts topic={topic.data} />}
       </header>
-      <nav class="tabs" aria-label="Parts of the topic">
+      <nav class="tabs" aria-label="Topic sections">
         {Object.entries(tabs).map(([key, title]) => (
           <a
             key={key}
@@ -52,12 +52,11 @@ export function Topic({ route, name }: { route: Route; name: string }): JSX.Elem
 
 function Facts({ topic }: { topic: TopicView }): JSX.Element {
   const { partitions, replicationFactor, bytes } = topic;
-  const copies = replicationFactor === 1 ? 'one copy' : `${replicationFactor} copies`;
   return (
     <>
       <TopicState topic={topic} />
       <span class="quiet">
-        {countOf(partitions, 'partition')}, {copies}, {bytesText(bytes)}
+        {countOf(partitions, 'partition')}, replication factor {replicationFactor}, {bytesText(bytes)}
       </span>
     </>
   );
@@ -65,7 +64,7 @@ function Facts({ topic }: { topic: TopicView }): JSX.Element {
 
 function Settings({ topic: { name, topicId, isInternal } }: { topic: TopicView }): JSX.Element {
   const remove = useAction(
-    () => ask(pathOf('topics', name), { method: 'DELETE' }),
+    () => fetchJson(pathOf('topics', name), { method: 'DELETE' }),
     () => goTo(['topics']),
   );
   return (
@@ -73,11 +72,11 @@ function Settings({ topic: { name, topicId, isInternal } }: { topic: TopicView }
       <SettingsTable path={pathOf('topics', name, 'configs')} option={`--topic ${name}`} />
       <section class="end">
         <p class="quiet">
-          Id <span class="mono">{topicId}</span>
+          Topic ID <span class="mono">{topicId}</span>
         </p>
         {!isInternal && (
-          <ConfirmByName what="Delete topic" name={name} command={`topics delete ${name}`} action={remove}>
-            All its records are gone then, on all brokers, and nothing brings them back.
+          <ConfirmByName label="Delete topic" name={name} command={`topics delete ${name}`} action={remove}>
+            This permanently deletes the topic and all its records on all brokers.
           </ConfirmByName>
         )}
       </section>

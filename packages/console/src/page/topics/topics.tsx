@@ -1,12 +1,12 @@
-/** Where is my topic, how big is it, and how busy? */
+/** The topics page: a searchable list with the size, throughput and consumer lag of each topic. */
 import type { GroupSummary, TopicSummary, TrafficView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { replaceQuery, type Route } from '../app/route.ts';
+import { Command } from '../components/command.tsx';
+import { Empty } from '../components/empty.tsx';
+import { Loaded } from '../components/loaded.tsx';
 import { useResource } from '../data/use-resource.ts';
-import { Command } from '../pieces/command.tsx';
-import { Empty } from '../pieces/empty.tsx';
-import { Loaded } from '../pieces/loaded.tsx';
 import { NewTopicForm } from './new-topic-form.tsx';
 import { TopicTable, type TopicRow } from './topic-table.tsx';
 
@@ -36,12 +36,12 @@ export function Topics({ route }: { route: Route }): JSX.Element {
       <Loaded resource={topics}>
         {(data) => {
           if (data.length === 0) {
-            const title = 'No topics yet. Make the first one here, or with';
+            const title = 'No topics yet. Create one with the button above, or with this command:';
             return <Empty title={title} command="topics create hello" />;
           }
           const rows = rowsOf(data, traffic, groups);
           const found = rows.filter(({ topic }) => topic.name.toLowerCase().includes(search.toLowerCase()));
-          if (found.length === 0) return <Empty title={`No topic has "${search}" in its name.`} />;
+          if (found.length === 0) return <Empty title={`No topics match "${search}".`} />;
           return (
             <>
               <TopicTable rows={found} route={route} />

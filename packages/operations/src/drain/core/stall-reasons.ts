@@ -9,7 +9,7 @@ export interface StallContext {
   /** The free disk space of each broker that responded, by broker ID. */
   readonly disks: ReadonlyMap<number, Disk | undefined>;
   readonly serving: ReadonlySet<number>;
-  /** Returns the size of a partition's log in bytes. */
+  /** Returns a partition's log size in bytes. */
   readonly sizeOf: (partition: PartitionState) => number;
   /** The time since the last progress, in seconds. */
   readonly stalledSeconds: number;

@@ -37,7 +37,7 @@ test('a healthy cluster has no findings', () => {
 
 test.each<[string, ProbeResult, string]>([
   ['a container host name', { kind: 'unknownHost' }, 'kafka-1:9092, which cannot be resolved'],
-  ['an address that refuses connections', { kind: 'connectionRefused' }, 'refuses connections'],
+  ['a closed port', { kind: 'connectionRefused' }, 'connection refused'],
   [
     'the port of another cluster',
     { kind: 'ok', clusterId: 'theirs' },

@@ -87,7 +87,7 @@ function behavior(probe: ProbeResult): string {
     case 'unknownHost':
       return 'cannot be resolved from this machine';
     case 'connectionRefused':
-      return 'refuses connections';
+      return 'is not listening (connection refused)';
     case 'timeout':
       return 'does not respond: a firewall may be dropping packets, or the process is stalled';
     case 'controller':

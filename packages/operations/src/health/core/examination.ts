@@ -10,7 +10,7 @@ export type ProbeResult =
   | { readonly kind: 'ok'; readonly clusterId: string }
   /** The host name cannot be resolved on this machine. */
   | { readonly kind: 'unknownHost' }
-  /** The connection was refused, so no process listens on the port. */
+  /** Connection refused: no process listens on the port. */
   | { readonly kind: 'connectionRefused' }
   /** The connection attempt or the request timed out. */
   | { readonly kind: 'timeout' }

@@ -1,17 +1,17 @@
-/** What floats above the page until it is answered or left: Escape closes it, and the focus goes back where it was. */
+/** A modal dialog. Escape closes it and returns the focus to the previous element. */
 import { Dialog } from '@base-ui/react/dialog';
 import type { ComponentChildren, JSX } from 'preact';
 
-interface WindowProps {
+interface ModalProps {
   readonly title: string;
   readonly isOpen: boolean;
   readonly onClose: () => void;
   readonly children: ComponentChildren;
-  /** The title is there for those who hear it only. */
+  /** Hides the title visually but keeps it for screen readers. */
   readonly isBare?: boolean;
 }
 
-export function Window({ title, isOpen, onClose, children, isBare = false }: WindowProps): JSX.Element {
+export function Modal({ title, isOpen, onClose, children, isBare = false }: ModalProps): JSX.Element {
   return (
     <Dialog.Root open={isOpen} onOpenChange={(open) => open || onClose()}>
       <Dialog.Portal>

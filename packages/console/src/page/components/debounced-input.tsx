@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 
-interface LateFieldProps {
+interface DebouncedInputProps {
   readonly type: 'search' | 'number' | 'datetime-local';
   readonly label: string;
   readonly value: string;
@@ -10,8 +10,8 @@ interface LateFieldProps {
 
 const pauseMs = 300;
 
-/** A field that says what was typed when somebody pauses. */
-export function LateField({ type, label, value, onChange }: LateFieldProps): JSX.Element {
+/** An input field that calls `onChange` only after the user has stopped typing. */
+export function DebouncedInput({ type, label, value, onChange }: DebouncedInputProps): JSX.Element {
   const [typed, setTyped] = useState(value);
   useEffect(() => setTyped(value), [value]);
   useEffect(() => {
@@ -19,7 +19,7 @@ export function LateField({ type, label, value, onChange }: LateFieldProps): JSX
     const timer = window.setTimeout(() => onChange(typed), pauseMs);
     return () => window.clearTimeout(timer);
   }, [typed]);
-  // Preact's types know each kind of field, but not one of several kinds.
+  // Preact's types accept each input type on its own, but not a union of them.
   const kind: object = { type, ...(type === 'number' && { min: 0 }), ...(type === 'datetime-local' && { step: 1 }) };
   return (
     <input

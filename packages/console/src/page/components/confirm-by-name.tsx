@@ -1,22 +1,22 @@
-/** For what cannot be taken back: nothing happens before its name was typed. */
+/** A confirmation dialog for irreversible actions. The user must type the resource's name. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Action } from '../data/use-action.ts';
 import { Command } from './command.tsx';
+import { Modal } from './modal.tsx';
 import { ProblemNote } from './problem-note.tsx';
-import { Window } from './window.tsx';
 
 interface ConfirmProps {
-  /** `Delete topic` */
-  readonly what: string;
+  /** The label of the action, such as `Delete topic`. */
+  readonly label: string;
   readonly name: string;
   readonly command: string;
   readonly action: Action<void, unknown>;
-  /** What will be gone. */
+  /** An explanation of what the action deletes. */
   readonly children: ComponentChildren;
 }
 
-export function ConfirmByName({ what, name, command, action, children }: ConfirmProps): JSX.Element {
+export function ConfirmByName({ label, name, command, action, children }: ConfirmProps): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const [typed, setTyped] = useState('');
   const close = (): void => {
@@ -31,13 +31,13 @@ export function ConfirmByName({ what, name, command, action, children }: Confirm
   return (
     <>
       <button type="button" class="danger" onClick={() => setOpen(true)}>
-        {what}
+        {label}
       </button>
-      <Window title={`${what} ${name}?`} isOpen={isOpen} onClose={close}>
+      <Modal title={`${label} ${name}?`} isOpen={isOpen} onClose={close}>
         <form class="stack" onSubmit={submit}>
           <p>{children}</p>
           <label class="field">
-            Type its name to confirm
+            Type the name to confirm
             <input
               class="mono"
               value={typed}
@@ -50,7 +50,7 @@ export function ConfirmByName({ what, name, command, action, children }: Confirm
           {action.problem !== undefined && <ProblemNote problem={action.problem} />}
           <div class="fields">
             <button class="danger solid" disabled={typed !== name || action.isRunning}>
-              {what}
+              {label}
             </button>
             <button type="button" onClick={close}>
               Cancel
@@ -58,7 +58,7 @@ export function ConfirmByName({ what, name, command, action, children }: Confirm
           </div>
           <Command text={command} />
         </form>
-      </Window>
+      </Modal>
     </>
   );
 }

@@ -1,13 +1,10 @@
-/**
- * Settings with what they mean, those that were set here first. One is changed where it stands, beside what it would be
- * otherwise.
- */
+/** Lists configuration keys with their documentation, overrides first. Each key can be edited inline. */
 import type { ConfigChanges, ConfigView } from '@tidelog/operations/views';
 import { Fragment, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { settingText } from '../../core/setting-text.ts';
 import { shellWord } from '../../core/shell-word.ts';
-import { ask } from '../data/ask.ts';
+import { fetchJson } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
 import { useResource } from '../data/use-resource.ts';
 import { Command } from './command.tsx';
@@ -15,14 +12,14 @@ import { Loaded } from './loaded.tsx';
 import { ProblemNote } from './problem-note.tsx';
 
 interface SettingsProps {
-  /** Where the API has them. */
+  /** The admin API path of the configuration. */
   readonly path: string;
-  /** `--topic orders` */
+  /** The CLI option that selects the resource, such as `--topic orders`. */
   readonly option: string;
 }
 
-/** A broker has hundreds: those that somebody has set come first. */
-const mostAtOnce = 100;
+/** With more keys than this, as on a broker, keys with default values are hidden until the user expands the list. */
+const collapseThreshold = 100;
 
 export function SettingsTable({ path, option }: SettingsProps): JSX.Element {
   const settings = useResource<ConfigView[]>(path, { everyMs: 15_000 });
@@ -34,7 +31,7 @@ export function SettingsTable({ path, option }: SettingsProps): JSX.Element {
       {(data) => {
         const own = data.filter(({ source }) => source === 'here');
         const found = search === '' ? data : data.filter((one) => contains(one, search));
-        const isShort = !isAll && search === '' && data.length > mostAtOnce;
+        const isShort = !isAll && search === '' && data.length > collapseThreshold;
         const shown = isShort ? found.filter(({ source }) => source !== 'default') : found;
         const sorted = [...shown].sort((a, b) => Number(b.source === 'here') - Number(a.source === 'here'));
         return (
@@ -42,14 +39,12 @@ export function SettingsTable({ path, option }: SettingsProps): JSX.Element {
             <div class="tools">
               <input
                 type="search"
-                placeholder="Search settings and what they mean"
-                aria-label="Search settings"
+                placeholder="Search keys, values and descriptions"
+                aria-label="Search configuration"
                 value={search}
                 onInput={({ currentTarget }) => setSearch(currentTarget.value)}
               />
-              <span class="quiet">
-                {own.length === 0 ? 'Nothing is set here: all is as the cluster has it' : `${own.length} set here`}
-              </span>
+              <span class="quiet">{own.length === 0 ? 'No overrides' : `${own.length} overridden`}</span>
             </div>
             <ul class="settings">
               {sorted.map((setting) => (
@@ -66,7 +61,7 @@ export function SettingsTable({ path, option }: SettingsProps): JSX.Element {
             {isShort && (
               <p class="after">
                 <button type="button" onClick={() => setAll(true)}>
-                  Show the {data.length - shown.length} that are as they come
+                  Show {data.length - shown.length} keys with default values
                 </button>
               </p>
             )}
@@ -91,10 +86,10 @@ interface SettingProps extends SettingsProps {
 }
 
 const origins = {
-  here: 'set here',
-  broker: 'by the broker',
-  cluster: 'by the cluster',
-  file: "by the broker's file",
+  here: 'override',
+  broker: 'broker config',
+  cluster: 'cluster default',
+  file: 'server.properties',
   default: '',
 };
 
@@ -105,7 +100,7 @@ function Setting({ setting, path, option, isOpen, toggle }: SettingProps): JSX.E
     <li class={source === 'here' ? 'own' : ''}>
       <button type="button" class="row" aria-expanded={isOpen} onClick={toggle}>
         <span class="mono name">
-          {/* Where it is too long for its place it is broken after a dot. */}
+          {/* Allow a long key to wrap after each dot. */}
           {name.split(/(?<=\.)/).map((part) => (
             <Fragment key={part}>
               {part}
@@ -129,7 +124,7 @@ function ChangeSetting({ setting, path, option, onDone }: SettingsProps & { sett
   const { name, value, inherited, source, type, isReadOnly, isSensitive } = setting;
   const [text, setText] = useState(value ?? '');
   const change = useAction(
-    (changes: ConfigChanges) => ask<ConfigView[]>(path, { method: 'PATCH', body: changes }),
+    (changes: ConfigChanges) => fetchJson<ConfigView[]>(path, { method: 'PATCH', body: changes }),
     onDone,
   );
   const submit = (event: SubmitEvent): void => {
@@ -137,10 +132,10 @@ function ChangeSetting({ setting, path, option, onDone }: SettingsProps & { sett
     change.run({ [name]: text });
   };
   if (isReadOnly) {
-    return <p class="change quiet">This one takes a restart: set it in the broker's server.properties.</p>;
+    return <p class="change quiet">This key is read-only. Set it in server.properties and restart the broker.</p>;
   }
   const field = { 'aria-label': name, value: text, class: 'mono', autofocus: true } as const;
-  // Preact's types know each kind of field, but not one of two kinds.
+  // Preact's types accept each input type on its own, but not a union of them.
   const kind: object = { type: isSensitive ? 'password' : 'text' };
   return (
     <form class="change" onSubmit={submit}>
@@ -164,10 +159,10 @@ function ChangeSetting({ setting, path, option, onDone }: SettingsProps & { sett
         </button>
         {source === 'here' && (
           <button type="button" onClick={() => change.run({ [name]: null })} disabled={change.isRunning}>
-            Back to {inherited === null || inherited === '' ? 'what it was' : inherited}
+            Reset to {inherited === null || inherited === '' ? 'default' : inherited}
           </button>
         )}
-        {source !== 'here' && <span class="quiet">otherwise {inherited ?? 'not set'}</span>}
+        {source !== 'here' && <span class="quiet">Inherited value: {inherited ?? 'not set'}</span>}
       </div>
       {change.problem !== undefined && <ProblemNote problem={change.problem} />}
       <Command

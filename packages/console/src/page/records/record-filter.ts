@@ -1,17 +1,17 @@
-/** Which records are meant, as the address has it, and what that is for the API and for `tidelog consume`. */
+/** Reads the record filters from the URL, and converts them to API queries and to a `tidelog consume` command. */
 import { shellWord } from '../../core/shell-word.ts';
 
 export const starts = {
-  newest: 'newest first',
-  oldest: 'from the oldest',
-  offset: 'from offset',
-  time: 'from time',
+  newest: 'Newest first',
+  oldest: 'Oldest first',
+  offset: 'From offset',
+  time: 'From time',
 } as const;
 export type Start = keyof typeof starts;
 
-export interface Choice {
+export interface RecordFilter {
   readonly from: Start;
-  /** An offset, or a time as a field for it has it: local, without a zone. */
+  /** The start offset, or the start time in the format of a `datetime-local` input. */
   readonly at: string;
   readonly partition: string;
   readonly text: string;
@@ -19,7 +19,7 @@ export interface Choice {
   readonly isLive: boolean;
 }
 
-export function choiceOf(query: URLSearchParams): Choice {
+export function filterOf(query: URLSearchParams): RecordFilter {
   const from = query.get('from') ?? '';
   return {
     from: from in starts ? (from as Start) : 'newest',
@@ -31,17 +31,17 @@ export function choiceOf(query: URLSearchParams): Choice {
   };
 }
 
-export function apiQueryOf({ from, at, partition, text, key }: Choice): string {
-  const place = {
+export function apiQueryOf({ from, at, partition, text, key }: RecordFilter): string {
+  const start = {
     newest: {},
     oldest: { from },
     offset: { offset: at || '0' },
     time: at === '' ? { from: 'oldest' } : { time: String(new Date(at).getTime()) },
   }[from];
-  return queryOf({ ...place, partition, text, key });
+  return queryOf({ ...start, partition, text, key });
 }
 
-export function liveQueryOf({ partition, text, key }: Choice): string {
+export function liveQueryOf({ partition, text, key }: RecordFilter): string {
   return queryOf({ partition, text, key });
 }
 
@@ -49,7 +49,7 @@ function queryOf(fields: Readonly<Record<string, string>>): string {
   return new URLSearchParams(Object.entries(fields).filter(([, value]) => value !== '')).toString();
 }
 
-export function commandOf(topic: string, { from, at, partition, text, isLive }: Choice): string {
+export function commandOf(topic: string, { from, at, partition, text, isLive }: RecordFilter): string {
   const of = partition === '' ? topic : `${topic} --partition ${partition}`;
   const since = from === 'time' && at !== '' ? ` --from ${new Date(at).toISOString()}` : '';
   const grep = text === '' ? '' : ` | grep -iF ${shellWord(text)}`;

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 
-/** Copies a text, and says so for a moment. */
+/** Copies text to the clipboard, and sets `isCopied` briefly so that the caller can show a confirmation. */
 export function useCopy(): { readonly isCopied: boolean; readonly copy: (text: string) => void } {
   const [isCopied, setCopied] = useState(false);
   const copy = async (text: string): Promise<void> => {

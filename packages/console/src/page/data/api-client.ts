@@ -1,4 +1,4 @@
-/** Questions to the admin API. What goes wrong is a ProblemError with what to do about it. */
+/** The HTTP client for the admin API. Failed requests throw `ProblemError`. */
 import type { Problem } from '../../api/problem.ts';
 
 export class ProblemError extends Error {
@@ -12,7 +12,7 @@ export class ProblemError extends Error {
 
 const tokenKey = 'tidelog-token';
 
-/** For as long as the tab is open, and never in an address. */
+/** Stores the token until the tab is closed. It is never put in a URL. */
 export function rememberToken(token: string): void {
   sessionStorage.setItem(tokenKey, token);
 }
@@ -21,19 +21,19 @@ export function hasToken(): boolean {
   return sessionStorage.getItem(tokenKey) !== null;
 }
 
-export interface Question {
+export interface ApiRequest {
   readonly method?: 'GET' | 'POST' | 'PATCH' | 'DELETE';
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
 }
 
-export async function ask<T>(path: string, question: Question = {}): Promise<T> {
-  return (await (await request(path, question)).json()) as T;
+export async function fetchJson<T>(path: string, init: ApiRequest = {}): Promise<T> {
+  return (await (await request(path, init)).json()) as T;
 }
 
-/** The answer itself, for one that goes on. */
-export async function request(path: string, question: Question = {}): Promise<Response> {
+/** Returns the raw response, which streaming endpoints need. */
+export async function request(path: string, question: ApiRequest = {}): Promise<Response> {
   const { method = 'GET', body, signal } = question;
   const token = sessionStorage.getItem(tokenKey);
   const headers = {
@@ -49,11 +49,15 @@ export async function request(path: string, question: Question = {}): Promise<Re
   };
   const response = await fetch(`api${path}`, options).catch((error: unknown) => {
     signal?.throwIfAborted();
-    const detail = 'The broker that serves this page does not answer. Is it running?';
+    const detail = 'Cannot reach the broker that serves this console. Check that it is running.';
     throw new ProblemError({ title: error instanceof Error ? error.message : 'UNREACHABLE', status: 0, detail });
   });
   if (response.ok) return response;
-  const unknown = { title: response.statusText, status: response.status, detail: 'The answer was not understood.' };
+  const unknown = {
+    title: response.statusText,
+    status: response.status,
+    detail: 'The broker returned an invalid response.',
+  };
   throw new ProblemError(
     await response.json().then(
       (problem: Problem) => problem,
@@ -64,10 +68,10 @@ export async function request(path: string, question: Question = {}): Promise<Re
 
 export function problemOf(error: unknown): Problem {
   if (error instanceof ProblemError) return error.problem;
-  return { title: 'DEFECT', status: 0, detail: error instanceof Error ? error.message : String(error) };
+  return { title: 'INTERNAL', status: 0, detail: error instanceof Error ? error.message : String(error) };
 }
 
-/** `pathOf('topics', name)`: names may have any character. */
+/** Builds a URL path and encodes each segment, because names can contain any character. */
 export function pathOf(...parts: readonly (string | number)[]): string {
   return parts.map((part) => `/${encodeURIComponent(part)}`).join('');
 }

@@ -1,10 +1,10 @@
-/** `/`: leads to every section, topic, group and broker by a part of its name. */
+/** The search dialog, opened with `/`. It finds sections, topics, groups and brokers by part of their name. */
 import { Autocomplete } from '@base-ui/react/autocomplete';
 import type { ClusterView, GroupSummary, TopicSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { Modal } from '../components/modal.tsx';
 import { useResource } from '../data/use-resource.ts';
-import { Window } from '../pieces/window.tsx';
 import { goTo } from './route.ts';
 import { partsOf, sections } from './sections.ts';
 
@@ -16,11 +16,11 @@ interface Target {
 
 const shownTargets = 12;
 
-export function SearchWindow({ isOpen, onClose }: { isOpen: boolean; onClose: () => void }): JSX.Element {
+export function SearchDialog({ isOpen, onClose }: { isOpen: boolean; onClose: () => void }): JSX.Element {
   return (
-    <Window title="Search" isOpen={isOpen} onClose={onClose} isBare>
+    <Modal title="Search" isOpen={isOpen} onClose={onClose} isBare>
       {isOpen && <Search onClose={onClose} />}
-    </Window>
+    </Modal>
   );
 }
 
@@ -61,19 +61,17 @@ function Search({ onClose }: { onClose: () => void }): JSX.Element {
           </Autocomplete.Item>
         )}
       </Autocomplete.List>
-      <Autocomplete.Empty className="quiet nothing">
-        {found.length === 0 && 'Nothing has that in its name.'}
-      </Autocomplete.Empty>
+      <Autocomplete.Empty className="quiet nothing">{found.length === 0 && 'No matches.'}</Autocomplete.Empty>
     </Autocomplete.Root>
   );
 }
 
-/** Those that begin with the text come first. */
+/** Returns the targets that contain the text, with prefix matches first. */
 function bestOf(all: readonly Target[], text: string): readonly Target[] {
-  const fits = all
+  const matches = all
     .map((target) => ({ target, at: target.name.toLowerCase().indexOf(text) }))
     .filter(({ at }) => at >= 0);
-  return fits
+  return matches
     .sort((a, b) => Number(a.at > 0) - Number(b.at > 0))
     .slice(0, shownTargets)
     .map(({ target }) => target);

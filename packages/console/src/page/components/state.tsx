@@ -2,7 +2,7 @@ import type { ComponentChildren, JSX } from 'preact';
 
 export type Tone = 'good' | 'warn' | 'bad' | 'quiet';
 
-/** A state is a word with a shape; its color only helps. */
+/** A status indicator. Its text and shape convey the state, so that it does not depend on color. */
 export function State({ tone, children }: { tone: Tone; children: ComponentChildren }): JSX.Element {
   return <span class={`state ${tone}`}>{children}</span>;
 }

@@ -3,12 +3,12 @@ import { Command } from './command.tsx';
 
 interface EmptyProps {
   readonly title: string;
-  /** What makes the first entry. */
+  /** A CLI command that creates the first entry. */
   readonly command?: string;
   readonly children?: ComponentChildren;
 }
 
-/** Where a list would be: what would be here, and what makes its first entry. */
+/** The empty state of a list, with a hint on how to create the first entry. */
 export function Empty({ title, command, children }: EmptyProps): JSX.Element {
   return (
     <div class="empty">

@@ -1,4 +1,4 @@
-/** How something went lately, as small as a word. */
+/** A small inline chart of recent values. */
 import type { JSX } from 'preact';
 
 const width = 72;

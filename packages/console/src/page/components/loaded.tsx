@@ -1,11 +1,10 @@
 /**
- * What is known, with a word about its age when there is nothing newer; the outline of what comes; or why there is
- * nothing.
+ * Renders a resource. It shows a skeleton while loading, the error if there is no data, and a warning above stale data.
  */
 import { useQueryClient } from '@tanstack/preact-query';
 import type { JSX } from 'preact';
 import { agoText } from '../../core/format.ts';
-import { hasToken, rememberToken } from '../data/ask.ts';
+import { hasToken, rememberToken } from '../data/api-client.ts';
 import { textOfField } from '../data/text-of-field.ts';
 import type { Resource } from '../data/use-resource.ts';
 import { ProblemNote } from './problem-note.tsx';
@@ -18,13 +17,13 @@ interface LoadedProps<T> {
 export function Loaded<T>({ resource, children }: LoadedProps<T>): JSX.Element {
   const { data, problem, since } = resource;
   if (problem?.status === 401) return <TokenForm detail={problem.detail} />;
-  if (data === undefined) return problem === undefined ? <Outline /> : <ProblemNote problem={problem} />;
+  if (data === undefined) return problem === undefined ? <Skeleton /> : <ProblemNote problem={problem} />;
   return (
     <>
       {problem !== undefined && (
         <div class="note warn" role="status">
           <p>
-            This is what was known {agoText(since, Date.now())}. {problem.detail}
+            Last updated {agoText(since, Date.now())}. {problem.detail}
           </p>
         </div>
       )}
@@ -33,8 +32,8 @@ export function Loaded<T>({ resource, children }: LoadedProps<T>): JSX.Element {
   );
 }
 
-/** Not there for the first moment: most answers are faster. */
-function Outline(): JSX.Element {
+/** The loading skeleton. It appears after a short delay, because most responses arrive sooner. */
+function Skeleton(): JSX.Element {
   return (
     <div class="outline" role="status" aria-label="Loading">
       {[70, 90, 60, 80, 50].map((width) => (
@@ -53,13 +52,13 @@ function TokenForm({ detail }: { detail: string }): JSX.Element {
   };
   return (
     <form class="panel narrow" onSubmit={submit}>
-      <h1>This console is protected</h1>
-      <p>{hasToken() ? detail : 'It asks for the token that the brokers have as admin.token.'}</p>
+      <h1>Authentication required</h1>
+      <p>{hasToken() ? detail : "Enter the value of the broker's admin.token setting."}</p>
       <label class="field">
         Token
         <input name="token" type="password" autocomplete="current-password" required autofocus />
       </label>
-      <button class="primary">Open</button>
+      <button class="primary">Sign in</button>
     </form>
   );
 }

@@ -1,45 +1,45 @@
-/** Figures over time, drawn by uPlot in the colors of the page, under a title that says what they are now. */
+/** A time series chart, drawn by uPlot in the page's theme. The title shows the latest values. */
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 
 interface TimeChartProps {
   readonly title: string;
-  /** Milliseconds since 1970, ascending. */
+  /** The sample times in milliseconds since the epoch, in ascending order. */
   readonly times: readonly number[];
-  /** By their names: `written`. */
+  /** The values of each series, by series name. */
   readonly lines: Readonly<Record<string, readonly number[]>>;
   readonly format: (value: number) => string;
-  /** What may lie between two values on the axis, where it is not a power of ten. */
+  /** The allowed increments of the y-axis, if they are not decimal. */
   readonly steps?: readonly number[] | undefined;
 }
 
-/** Of the first line, the second one, ... */
+/** The color of each series, in order. */
 const colors = ['--accent', '--quiet'];
 
 const height = 120;
-/** What may lie between two times on the axis, in seconds. */
+/** The allowed increments of the time axis, in seconds. */
 const minutes = [60, 120, 300, 600];
 
 export function TimeChart({ title, times, lines, format, steps }: TimeChartProps): JSX.Element {
-  const place = useRef<HTMLDivElement>(null);
+  const container = useRef<HTMLDivElement>(null);
   const chart = useRef<uPlot>(undefined);
   const data: uPlot.AlignedData = [times.map((time) => time / 1000), ...Object.values(lines).map((line) => [...line])];
   useEffect(() => {
-    const element = place.current;
+    const element = container.current;
     if (element === null) return undefined;
-    const made = new uPlot(optionsFor(element, { count: data.length - 1, format, steps }), data, element);
-    chart.current = made;
-    const observer = new ResizeObserver(() => made.setSize({ width: element.clientWidth, height }));
+    const plot = new uPlot(optionsFor(element, { count: data.length - 1, format, steps }), data, element);
+    chart.current = plot;
+    const observer = new ResizeObserver(() => plot.setSize({ width: element.clientWidth, height }));
     observer.observe(element);
     return () => {
       observer.disconnect();
-      made.destroy();
+      plot.destroy();
     };
   }, []);
   useEffect(() => chart.current?.setData(data), [times.at(-1), times.length]);
   const now = Object.entries(lines).map(([name, values]) => ({ name, text: format(values.at(-1) ?? 0) }));
-  const words = now.map(({ name, text }) => `${text} ${name}`).join(', ');
+  const summary = now.map(({ name, text }) => `${text} ${name}`).join(', ');
   return (
     <div>
       <h2>
@@ -51,7 +51,7 @@ export function TimeChart({ title, times, lines, format, steps }: TimeChartProps
           </span>
         ))}
       </h2>
-      <div ref={place} class="chart" role="img" aria-label={`${title}: ${words}`} />
+      <div ref={container} class="chart" role="img" aria-label={`${title}: ${summary}`} />
     </div>
   );
 }
@@ -60,13 +60,13 @@ function optionsFor(
   element: HTMLElement,
   { count, format, steps }: Pick<TimeChartProps, 'format' | 'steps'> & { readonly count: number },
 ): uPlot.Options {
-  // Asked for at each drawing, so that another theme counts.
+  // Resolve colors on every redraw, so that theme changes take effect.
   const color = (name: string) => () => resolved(element, name);
   const axis = { stroke: color('--quiet'), font: '12px system-ui, sans-serif', ticks: { show: false } };
   return {
     width: element.clientWidth,
     height,
-    // On the right there is room for half a time.
+    // The right padding leaves space for half of the last time label.
     padding: [8, 16, 0, 0],
     legend: { show: false },
     cursor: { y: false, points: { size: 6 } },
@@ -79,7 +79,7 @@ function optionsFor(
         size: 64,
         space: 32,
         ...(steps && { incrs: [...steps] }),
-        // Between 0 and 1 B there is nothing to tell.
+        // Hide repeated labels, such as those of the fractional ticks between 0 B and 1 B.
         values: (_, ticks) => ticks.map(format).map((text, i, all) => (text === all[i - 1] ? '' : text)),
       },
     ],
@@ -94,7 +94,7 @@ function clockText(seconds: number): string {
   return new Date(seconds * 1000).toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' });
 }
 
-/** Canvas knows nothing of light-dark(): the browser works it out for a property that has a color. */
+/** Resolves a CSS color variable. Canvas does not support light-dark(), so let the browser compute it on an element. */
 function resolved(element: HTMLElement, name: string): string {
   element.style.outlineColor = `var(${name})`;
   return getComputedStyle(element).outlineColor;

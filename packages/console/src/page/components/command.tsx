@@ -1,4 +1,4 @@
-/** The `tidelog` command that does the same as what is shown, to be taken along. */
+/** Shows the equivalent `tidelog` command for a view or action. Clicking it copies the command. */
 import { Check, Copy } from 'lucide-preact';
 import type { JSX } from 'preact';
 import { useBootstrapOption } from '../data/use-bootstrap.ts';
