@@ -29,9 +29,10 @@ import * as users from './users.ts';
  * are still processed and the method throws `ItemsFailedError`, which has the error of each failed item and the
  * remaining results. `settle` returns both without throwing.
  *
- * Every method retries network errors and transient errors until `timeoutMs` has elapsed, and then throws a `KafkaError`
- * with `TIMED_OUT` or the last error code. If an ACL denies the operation, the code is `TOPIC_AUTHORIZATION_FAILED`,
- * `GROUP_AUTHORIZATION_FAILED`, `TRANSACTIONAL_ID_AUTHORIZATION_FAILED` or `CLUSTER_AUTHORIZATION_FAILED`.
+ * Every method retries network errors and transient errors until `timeoutMs` has elapsed, and then throws a
+ * `KafkaError` with `TIMED_OUT` or the last error code. If an ACL denies the operation, the code is
+ * `TOPIC_AUTHORIZATION_FAILED`, `GROUP_AUTHORIZATION_FAILED`, `TRANSACTIONAL_ID_AUTHORIZATION_FAILED` or
+ * `CLUSTER_AUTHORIZATION_FAILED`.
  *
  * @example
  * ```ts
@@ -135,8 +136,8 @@ export class Admin {
    * Deletes the records before the given offsets and returns the new log start offsets. `Infinity` deletes all records
    * up to the high watermark.
    *
-   * @throws {ItemsFailedError} `OFFSET_OUT_OF_RANGE` if an offset is above the high watermark, `POLICY_VIOLATION` if the
-   * topic's `cleanup.policy` does not include `delete`, or `UNKNOWN_TOPIC_OR_PARTITION`, by partition.
+   * @throws {ItemsFailedError} `OFFSET_OUT_OF_RANGE` if an offset is above the high watermark, `POLICY_VIOLATION` if
+   * the topic's `cleanup.policy` does not include `delete`, or `UNKNOWN_TOPIC_OR_PARTITION`, by partition.
    * @throws {KafkaError} `INVALID_ARGUMENT` if an offset is negative. Nothing is deleted in that case.
    * @example
    * ```ts
@@ -173,7 +174,8 @@ export class Admin {
   }
 
   /**
-   * Runs leader elections and returns the partitions whose leader changed. A partition that needs no election is skipped.
+   * Runs leader elections and returns the partitions whose leader changed. A partition that needs no election is
+   * skipped.
    *
    * @throws {ItemsFailedError} `PREFERRED_LEADER_NOT_AVAILABLE`, `ELIGIBLE_LEADERS_NOT_AVAILABLE` or
    * `UNKNOWN_TOPIC_OR_PARTITION`, by partition.
@@ -513,7 +515,9 @@ export class Admin {
    * @throws {ItemsFailedError} `SECURITY_DISABLED` if the cluster has no authorizer, or `INVALID_REQUEST`, by ACL.
    * @example
    * ```ts
-   * await admin.createAcls([{ principal: 'User:bob', operation: 'READ', resourceType: 'TOPIC', resourceName: 'orders' }]);
+   * await admin.createAcls([
+   *   { principal: 'User:bob', operation: 'READ', resourceType: 'TOPIC', resourceName: 'orders' },
+   * ]);
    * ```
    */
   createAcls(newAcls: readonly acls.NewAcl[], options: AdminOptions = {}): Promise<void> {
@@ -580,7 +584,8 @@ export class Admin {
    * Sets the SCRAM password of users, or with `null` deletes all SCRAM credentials of a user. The client salts each
    * password and never sends it in plain text. Connections that are already authenticated stay open.
    *
-   * @throws {ItemsFailedError} `UNACCEPTABLE_CREDENTIAL`, or `RESOURCE_NOT_FOUND` when deleting an unknown user, by user.
+   * @throws {ItemsFailedError} `UNACCEPTABLE_CREDENTIAL`, or `RESOURCE_NOT_FOUND` when deleting an unknown user, by
+   * user.
    * @example
    * ```ts
    * await admin.alterUserScramCredentials({ alice: { password }, bob: null });
@@ -625,7 +630,8 @@ export class Admin {
   }
 
   /**
-   * Expires a delegation token, immediately by default. Returns the new expiry time, or `null` if the token was removed.
+   * Expires a delegation token, immediately by default. Returns the new expiry time, or `null` if the token was
+   * removed.
    *
    * @throws {KafkaError} `DELEGATION_TOKEN_NOT_FOUND` or `DELEGATION_TOKEN_OWNER_MISMATCH`.
    */

@@ -13,8 +13,8 @@ import { asVoid, runBatch, unwrap, type AdminOptions } from './items.ts';
 import type { ConfigValue } from './topics.ts';
 
 /**
- * A resource that has configuration. `{ broker: null }` is the cluster-wide default for all brokers, `brokerLogger` is a
- * broker's log levels, and `clientMetrics` is a client metrics subscription (KIP-714).
+ * A resource that has configuration. `{ broker: null }` is the cluster-wide default for all brokers, `brokerLogger` is
+ * a broker's log levels, and `clientMetrics` is a client metrics subscription (KIP-714).
  */
 export type ConfigResource =
   | { readonly topic: string }

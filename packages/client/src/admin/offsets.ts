@@ -95,7 +95,8 @@ export async function deleteRecords(
   options: AdminOptions,
 ): Promise<ByPartition<number>> {
   const items = flattenPartitions(before);
-  // The protocol reads -1 as the high watermark, but a caller may have got -1 from a group that has no committed offset.
+  // The protocol reads -1 as the high watermark, but a caller may have got -1 from a group that has no committed
+  // offset.
   const invalid = items.find(({ value }) => !(value >= 0));
   if (invalid !== undefined) {
     const text = `Cannot delete records of ${partitionName(invalid)} before ${invalid.value}`;

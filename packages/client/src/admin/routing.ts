@@ -8,7 +8,9 @@ type LookupOptions = Pick<RequestOptions, 'timeoutMs' | 'signal' | 'retry'>;
 /** The broker to send to, or the reason why there is none. */
 type Route = RequestTarget | { readonly errorCode: number; readonly errorMessage?: string | null };
 
-/** Returns a function that maps each leader and coordinator in `targets` to a broker, and other targets to themselves. */
+/**
+ * Returns a function that maps each leader and coordinator in `targets` to a broker, and other targets to themselves.
+ */
 export async function resolveTargets(
   cluster: Cluster,
   targets: readonly RequestTarget[],

@@ -230,8 +230,11 @@ export async function describeTopicPartitions(
     const page: Page = await cluster.request(routeTo.anyBroker, DescribeTopicPartitions, request, attempt);
     for (const { errorCode, topicId, isInternal, ...topic } of page.topics) {
       const name = topic.name ?? '';
-      const added = topic.partitions.map(({ errorCode: _, partitionIndex, replicaNodes, isrNodes, ...rest }) => {
-        return { partition: partitionIndex, replicas: replicaNodes, inSyncReplicas: isrNodes, ...rest };
+      const added = topic.partitions.map((one) => {
+        const { partitionIndex: partition, replicaNodes: replicas, isrNodes: inSyncReplicas } = one;
+        const { leaderId, leaderEpoch, offlineReplicas, eligibleLeaderReplicas, lastKnownElr } = one;
+        const elr = { eligibleLeaderReplicas, lastKnownElr };
+        return { partition, leaderId, leaderEpoch, replicas, inSyncReplicas, offlineReplicas, ...elr };
       });
       // A topic with many partitions spans several pages.
       const partitions = [...(found.get(name)?.result.partitions ?? []), ...added];

@@ -45,12 +45,9 @@ export async function openAdmin(options: AdminOptions, bootstrap: string): Promi
   if (listener === undefined) return undefined;
   const { host, port } = listener;
   if (token === undefined && !isLoopback(host)) {
-    const todo = 'Set admin.token, or set admin.listeners to http://127.0.0.1:8090';
-    logger.error(
-      { host },
-      `console disabled: any client that can reach ${host || 'this machine'} could read and write all topics. ` +
-        `${todo}`,
-    );
+    const risk = `any client that can reach ${host || 'this machine'} could read and write all topics`;
+    const fix = 'Set admin.token, or set admin.listeners to http://127.0.0.1:8090';
+    logger.error({ host }, `console disabled: ${risk}. ${fix}`);
     return undefined;
   }
   try {

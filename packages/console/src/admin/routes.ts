@@ -65,6 +65,7 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
     else sendProblem(reply, rejection);
   });
   addClusterRoutes(app, context);
+  addBrokerConfigRoutes(app, context);
   addTopicRoutes(app, context);
   addRecordRoutes(app, context);
   addGroupRoutes(app, context);
@@ -116,6 +117,9 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
     }),
     () => context.drains.read(context.drained()),
   );
+}
+
+function addBrokerConfigRoutes(app: FastifyInstance, { kafka: { admin } }: AdminContext): void {
   const configs = Type.Array(ConfigView);
   app.get<{ Params: { broker: string } }>(
     '/brokers/:broker/configs',

@@ -49,7 +49,9 @@ const adminEvents: AdminEvents = {
 export interface Admin extends TopicAdmin, OffsetAdmin, ConfigAdmin, AclAdmin, ReassignmentAdmin {
   connect(): Promise<void>;
   disconnect(): Promise<void>;
-  /** Returns the brokers and the cluster ID. In KRaft mode, `controller` is a broker that forwards to the controller. */
+  /**
+   * Returns the brokers and the cluster ID. In KRaft mode, `controller` is a broker that forwards to the controller.
+   */
   describeCluster(): Promise<{
     brokers: { nodeId: number; host: string; port: number }[];
     controller: number | null;

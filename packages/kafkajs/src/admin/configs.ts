@@ -1,7 +1,7 @@
 /** kafkajs's methods for topic and broker configuration. */
 import { configSources, ErrorCode, type ConfigEntry, type ConfigResource } from '@tidelog/client';
 import { requireList, requireNumberOf, requireThat } from '../check.ts';
-import { ConfigResourceTypes, ConfigSource } from '../enums.ts';
+import { ConfigResourceTypes, type ConfigSource } from '../enums.ts';
 import { protocolError } from '../translate-error.ts';
 import { withProtocolErrors, type OpenClient } from './open-client.ts';
 import type { IResourceConfigEntry } from './topics.ts';

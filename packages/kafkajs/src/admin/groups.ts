@@ -1,5 +1,5 @@
 /** kafkajs's group methods. Member metadata and assignments are returned as bytes, which `AssignerProtocol` decodes. */
-import { DeleteGroups, settle, type Kafka } from '@tidelog/client';
+import { settle, type Kafka } from '@tidelog/client';
 import { KafkaJSDeleteGroupsError, KafkaJSNonRetriableError, KafkaJSProtocolError } from '../errors.ts';
 import { toKafkaJSError, failureOf } from '../translate-error.ts';
 import { withProtocolErrors } from './open-client.ts';

@@ -21,7 +21,8 @@ export interface ResetRequest {
 
 /**
  * Returns the new offsets by group ID without committing them.
- * @throws {KafkaError} `INVALID_REQUEST` for a shift without a committed offset, or the error of a failed offset lookup.
+ * @throws {KafkaError} `INVALID_REQUEST` for a shift without a committed offset, or the error of a failed offset
+ * lookup.
  */
 export async function planOffsetReset(admin: Admin, request: ResetRequest): Promise<Map<string, OffsetChange[]>> {
   const { groupIds, target } = request;

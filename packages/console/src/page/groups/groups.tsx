@@ -41,8 +41,6 @@ function verdictOn([first, ...others]: readonly GroupSummary[]): string {
   if (first === undefined || first.lag === 0) return 'No group has consumer lag.';
   const othersWithLag = others.filter(({ lag }) => lag > 0).length;
   const lag = first.lagMs === undefined ? countOf(first.lag, 'record') : durationText(first.lagMs);
-  return (
-    `Highest consumer lag: ${first.groupId} ` +
-    `(${lag}).${othersWithLag === 0 ? '' : ` ${countOf(othersWithLag + 1, 'group')} have lag.`}`
-  );
+  const total = othersWithLag === 0 ? '' : ` ${countOf(othersWithLag + 1, 'group')} have lag.`;
+  return `Highest consumer lag: ${first.groupId} (${lag}).${total}`;
 }

@@ -58,8 +58,6 @@ function downText(down: readonly BrokerView[], now: number): string {
   const since = Math.min(...down.map(({ since = now }) => since));
   const duration = now - since > 1000 ? ` for ${durationText(now - since)}` : '';
   if (ids.length === 1) return `broker ${ids[0]} ${duration === '' ? 'is down' : `has been down${duration}`}`;
-  return (
-    `brokers ${ids.slice(0, -1).join(', ')} and ${ids.at(-1)} ` +
-    `${duration === '' ? 'are down' : `have been down${duration}`}`
-  );
+  const names = `brokers ${ids.slice(0, -1).join(', ')} and ${ids.at(-1)}`;
+  return duration === '' ? `${names} are down` : `${names} have been down${duration}`;
 }

@@ -1,6 +1,8 @@
 /** Computes a partition's new committed offset for each strategy of an offset reset. */
 
-/** The strategies of Kafka's `kafka-consumer-groups --reset-offsets`. `timestamp` is in milliseconds since the epoch. */
+/**
+ * The strategies of Kafka's `kafka-consumer-groups --reset-offsets`. `timestamp` is in milliseconds since the epoch.
+ */
 export type ResetTarget =
   | { readonly kind: 'earliest' | 'latest' | 'current' }
   | { readonly kind: 'offset'; readonly offset: number }

@@ -27,10 +27,8 @@ function reasonOf(partition: PartitionState, { disks, serving, sizeOf, stalledSe
   const { topic, leaderId, inSyncReplicas, adding } = partition;
   const name = `${topic}-${partition.partition}`;
   if (leaderId < 0) {
-    return (
-      `${name} has no leader to replicate from: start ` +
-      `${inSyncReplicas.length > 0 ? `broker ${inSyncReplicas.join(' or ')}` : 'its last leader'}`
-    );
+    const candidates = inSyncReplicas.length > 0 ? `broker ${inSyncReplicas.join(' or ')}` : 'its last leader';
+    return `${name} has no leader to replicate from: start ${candidates}`;
   }
   const missing = adding.find((id) => !serving.has(id));
   if (missing !== undefined) {
