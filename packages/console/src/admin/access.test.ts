@@ -184,19 +184,19 @@ const cases = table.flatMap((one) => ['User:admin', 'User:ANONYMOUS'].map((who) 
 
 test.each(cases)('%s: %s', async (_, principal, { url, body, needs, isList, status = 200, ...other }) => {
   const method = other.method ?? (body === undefined ? 'GET' : 'POST');
-  const ask = async (...acls: Parameters<typeof start>[1]): Promise<readonly [number, string]> => {
+  const send = async (...acls: Parameters<typeof start>[1]): Promise<readonly [number, string]> => {
     const { app } = await start(principal, acls);
     const response = await app.inject({ url, method, ...(body && { payload: body }) });
     await app.close();
     return [response.statusCode, response.body];
   };
   const rejected = isList === true ? [200, '[]'] : [403, expect.stringContaining(`${needs[1]}_AUTHORIZATION_FAILED`)];
-  expect(await ask()).toEqual(rejected);
-  expect(await ask(['ALLOW', 'LITERAL', needs], ['DENY', 'PREFIXED', needs])).toEqual(rejected);
+  expect(await send()).toEqual(rejected);
+  expect(await send(['ALLOW', 'LITERAL', needs], ['DENY', 'PREFIXED', needs])).toEqual(rejected);
   const seen = isList === true ? expect.stringContaining('"orders"') : expect.any(String);
-  expect(await ask(['ALLOW', 'PREFIXED', needs])).toEqual([status, seen]);
+  expect(await send(['ALLOW', 'PREFIXED', needs])).toEqual([status, seen]);
   // The 404 cases use another resource name, which only the prefixed ACL matches.
-  if (status !== 404) expect(await ask(['ALLOW', 'LITERAL', needs])).toEqual([status, seen]);
+  if (status !== 404) expect(await send(['ALLOW', 'LITERAL', needs])).toEqual([status, seen]);
 });
 
 test('a principal sees only the events about resources that it may describe', async () => {

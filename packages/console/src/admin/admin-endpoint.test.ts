@@ -294,9 +294,9 @@ test('responses match their schemas in the OpenAPI document', async () => {
   await post('/topics', { name: 'described', partitions: 1 });
   await post('/topics/described/records', { value: 'x' });
   const { paths } = await get<{ paths: Record<string, { get: OpenApiOperation }> }>('/openapi.json');
-  const asked = ['/cluster', '/topics', '/quorum', '/log-dirs', '/traffic', '/groups', '/brokers/{broker}/configs'];
+  const ofCluster = ['/cluster', '/topics', '/quorum', '/log-dirs', '/traffic', '/groups', '/brokers/{broker}/configs'];
   const ofTopic = ['/topics/{topic}', '/topics/{topic}/configs', '/topics/{topic}/records'];
-  for (const path of [...asked, ...ofTopic]) {
+  for (const path of [...ofCluster, ...ofTopic]) {
     const schema = paths[`/api${path}`]?.get.responses['200']?.content['application/json'].schema ?? {};
     const response = await get(path.replace('{topic}', 'described').replace('{broker}', '1'));
     expect([path, Value.Errors(schema, response)]).toEqual([path, []]);

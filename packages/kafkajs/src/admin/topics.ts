@@ -126,15 +126,15 @@ async function waitUntilLeadersElected(
   names: string[],
   timeoutMs: number | undefined,
 ): Promise<void> {
-  const patience = cluster.retryDeadline({ timeoutMs });
+  const deadline = cluster.retryDeadline({ timeoutMs });
   const isLed = (name: string): boolean => {
     return cluster.metadata.topic(name)?.partitions.every(({ leaderId }) => leaderId >= 0) === true;
   };
   for (;;) {
     await cluster.metadata.refresh(names);
     if (names.every(isLed)) return;
-    patience.recordFailure(undefined);
-    if (!(await patience.backOff())) throw new KafkaJSTimeout('Timed out waiting for the new topics to get leaders');
+    deadline.recordFailure(undefined);
+    if (!(await deadline.backOff())) throw new KafkaJSTimeout('Timed out waiting for the new topics to get leaders');
   }
 }
 
