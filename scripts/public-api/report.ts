@@ -1,0 +1,59 @@
+/** Builds the public API report of a published package from its source, starting at `src/index.ts`. */
+import { join, sep } from 'node:path';
+import { exportedNames, loadModule, packagesDirectory, resolveExport, resolveName, type Declared } from './modules.ts';
+import { docCommentOf, signatureOf } from './signatures.ts';
+
+export interface ApiReport {
+  /** The signatures of all exports, then those of the package's unexported types that they mention. */
+  readonly text: string;
+  /** The exports and their public members, including inherited ones, that have no doc comment. */
+  readonly undocumented: readonly string[];
+}
+
+export function reportOf(packageName: string, directory = join(packagesDirectory, packageName)): ApiReport {
+  const index = loadModule(join(directory, 'src/index.ts'));
+  const exports = exportedNames(index)
+    .toSorted()
+    .map((name) => ({ name, declarations: resolveExport(index, name) }));
+  const exported = exports.flatMap(({ declarations }) => declarations);
+  const sections = [
+    `# Public API of @tidelog/${packageName}. Generated; see public-api.test.ts.`,
+    ...exports.flatMap(({ name, declarations }) => {
+      if (declarations.length === 0) return [`export { ${name} }`];
+      return declarations.map((one) => `export ${one.name === name ? '' : `(as ${name}) `}${print(one)}`);
+    }),
+    '# Types that are not exported but appear in the signatures above',
+    ...referencedBy(exported, directory).map(print).toSorted(),
+  ];
+  const undocumented = exports.flatMap(({ name, declarations }) => {
+    const isDocumented = declarations.some(({ module, statement }) => docCommentOf(module, statement) !== undefined);
+    return [...(isDocumented ? [] : [name]), ...declarations.flatMap(undocumentedMembersOf)];
+  });
+  return { text: `${sections.join('\n\n')}\n`, undocumented: [...new Set(undocumented)] };
+}
+
+function print(declared: Declared): string {
+  return signatureOf(declared).lines.join('\n');
+}
+
+/** Returns the other declarations under `directory` that the signatures of `roots` mention, directly or indirectly. */
+function referencedBy(roots: readonly Declared[], directory: string): Declared[] {
+  const seen = new Map(roots.map((declared) => [declared.node, declared]));
+  // A Map iterator also visits the entries that are added during the loop.
+  for (const declared of seen.values()) {
+    for (const name of signatureOf(declared).references) {
+      for (const found of resolveName(declared.module, name)) {
+        if (found.module.path.startsWith(directory + sep) && !seen.has(found.node)) seen.set(found.node, found);
+      }
+    }
+  }
+  return [...seen.values()].filter((declared) => !roots.includes(declared));
+}
+
+function undocumentedMembersOf(declared: Declared): string[] {
+  const { undocumentedMembers, bases } = signatureOf(declared);
+  return [
+    ...undocumentedMembers.map((member) => `${declared.name}.${member}`),
+    ...bases.flatMap((base) => resolveName(declared.module, base)).flatMap(undocumentedMembersOf),
+  ];
+}
