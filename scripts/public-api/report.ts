@@ -33,7 +33,12 @@ export function reportOf(packageName: string, directory = join(packagesDirectory
 }
 
 function print(declared: Declared): string {
-  return signatureOf(declared).lines.join('\n');
+  return signatureOf(declared).lines.map(wrap).join('\n');
+}
+
+/** Breaks a long signature at spaces, so that a change to it is visible in a diff. */
+function wrap(line: string): string {
+  return line.replaceAll(/(.{1,110})(?: (?=.)|$)/g, '$1\n      ').trimEnd();
 }
 
 /** Returns the other declarations under `directory` that the signatures of `roots` mention, directly or indirectly. */

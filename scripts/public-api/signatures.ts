@@ -23,7 +23,7 @@ export function signatureOf({ module, node }: Declared): Signature {
   const members = all.filter(
     (member, index) => isPublic(module, member) && !implementsOverloads(member, all[index - 1]),
   );
-  const extended = node.type === 'ClassDeclaration' ? [node.superClass] : node.extends.map((base) => base.expression);
+  const extended = 'extends' in node ? node.extends.map((base) => base.expression) : [node.superClass];
   const bases = extended.flatMap((base) => (base?.type === 'Identifier' ? [base.name] : []));
   for (const base of bases) references.add(base);
   return {

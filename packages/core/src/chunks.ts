@@ -1,3 +1,5 @@
+import { assert } from './assert.ts';
+
 /**
  * A byte sequence stored as a list of buffers ("pieces"), as they were read from a socket or a disk. The hot path never
  * concatenates them: slices share memory, and vectored writes and CRC-32C operate on the list.
@@ -5,12 +7,13 @@
  *   pieces  [ 64 KiB ][ 64 KiB ][ 12 KiB ]      byteLength = 140 KiB
  *   slice        └──────────────┘
  */
-import { assert } from './assert.ts';
-
 export class Chunks {
+  /** The empty byte sequence. */
   static readonly empty: Chunks = new Chunks([], 0);
 
+  /** The buffers that make up the sequence, in order. */
   readonly pieces: readonly Buffer[];
+  /** The total length of all pieces in bytes. */
   readonly byteLength: number;
 
   private constructor(pieces: readonly Buffer[], byteLength: number) {
@@ -18,10 +21,12 @@ export class Chunks {
     this.byteLength = byteLength;
   }
 
+  /** Wraps the given buffers without copying them. */
   static of(...pieces: Buffer[]): Chunks {
     return Chunks.from(pieces);
   }
 
+  /** Wraps an array of buffers without copying it. The caller must not modify the array afterwards. */
   static from(pieces: readonly Buffer[]): Chunks {
     if (pieces.length === 1) return new Chunks(pieces, (pieces[0] as Buffer).length);
     let byteLength = 0;
@@ -29,6 +34,7 @@ export class Chunks {
     return new Chunks(pieces, byteLength);
   }
 
+  /** Concatenates sequences without copying their bytes. */
   static join(parts: readonly Chunks[]): Chunks {
     if (parts.length === 1) return parts[0] as Chunks;
     return Chunks.from(parts.flatMap((part) => part.pieces));

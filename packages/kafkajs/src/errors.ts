@@ -393,7 +393,7 @@ export class KafkaJSLockTimeout extends KafkaJSTimeout {
   override name = 'KafkaJSLockTimeout';
 }
 
-/** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
+/** A partition has no leader. `admin.deleteTopicRecords()` reports it as the error of that partition. */
 export class KafkaJSBrokerNotFound extends KafkaJSError {
   override name = 'KafkaJSBrokerNotFound';
 }

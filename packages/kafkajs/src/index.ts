@@ -12,7 +12,15 @@ export type {
   RemoveInstrumentationEventListener,
 } from './events.ts';
 export type { BrokersFunction, ISocketFactory, ISocketFactoryArgs, KafkaConfig, RetryOptions } from './settings.ts';
-export type * from './sasl.ts';
+export type {
+  AuthenticationProviderArgs,
+  Authenticator,
+  Mechanism,
+  OauthbearerProviderResponse,
+  SASLMechanism,
+  SASLOptions,
+  SaslAuthenticateArgs,
+} from './sasl.ts';
 export { Partitioners } from './producer/partitioners.ts';
 export type {
   DefaultPartitioner,
@@ -58,9 +66,45 @@ export type { TopicPartition, TopicPartitionOffset, TopicPartitionOffsetAndMetad
 export type { TopicPartitions } from './consumer/paused-partitions.ts';
 export type { ConsumerSubscribeTopic, ConsumerSubscribeTopics } from './consumer/subscriptions.ts';
 export type { Admin, AdminConfig, AdminEvents } from './admin/admin.ts';
-export type * from './admin/acls.ts';
-export type * from './admin/configs.ts';
-export type * from './admin/groups.ts';
-export type * from './admin/offsets.ts';
-export type * from './admin/reassignments.ts';
-export type * from './admin/topics.ts';
+export type {
+  Acl,
+  AclEntry,
+  AclFilter,
+  AclResource,
+  DeleteAclFilterResponses,
+  DeleteAclResponse,
+  DescribeAclResource,
+  DescribeAclResponse,
+  MatchingAcl,
+} from './admin/acls.ts';
+export type {
+  AlteredConfigs,
+  ConfigEntries,
+  ConfigSynonyms,
+  DescribeConfigResponse,
+  IResourceConfig,
+  ResourceConfigQuery,
+} from './admin/configs.ts';
+export type {
+  ConsumerGroupState,
+  DeleteGroupsResult,
+  GroupDescription,
+  GroupDescriptions,
+  GroupOverview,
+  MemberDescription,
+} from './admin/groups.ts';
+export type { FetchOffsetsPartition, GroupOffsets, SeekEntry } from './admin/offsets.ts';
+export type {
+  ListPartitionReassignmentsResponse,
+  OngoingPartitionReassignment,
+  OngoingTopicReassignment,
+  PartitionReassignment,
+} from './admin/reassignments.ts';
+export type {
+  CreatePartitionsRequest,
+  CreateTopicsRequest,
+  IResourceConfigEntry,
+  ITopicConfig,
+  ITopicPartitionConfig,
+  ReplicaAssignment,
+} from './admin/topics.ts';

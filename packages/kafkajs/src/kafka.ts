@@ -1,3 +1,10 @@
+import { createAdmin, type Admin, type AdminConfig } from './admin/admin.ts';
+import type { ConsumerConfig } from './consumer/consumer-config.ts';
+import { Consumer } from './consumer/consumer.ts';
+import { createLogger, type Logger } from './logger.ts';
+import { Producer, type ProducerConfig } from './producer/producer.ts';
+import type { KafkaConfig } from './settings.ts';
+
 /**
  * A drop-in replacement for kafkajs's `Kafka` class. Each producer, consumer and admin client has its own connections.
  * The methods are on the prototype, as in kafkajs, so that instrumentation can patch them.
@@ -9,13 +16,6 @@
  * await producer.connect();
  * ```
  */
-import { createAdmin, type Admin, type AdminConfig } from './admin/admin.ts';
-import type { ConsumerConfig } from './consumer/consumer-config.ts';
-import { Consumer } from './consumer/consumer.ts';
-import { createLogger, type Logger } from './logger.ts';
-import { Producer, type ProducerConfig } from './producer/producer.ts';
-import type { KafkaConfig } from './settings.ts';
-
 export class Kafka {
   readonly #config: KafkaConfig;
   readonly #logger: Logger;

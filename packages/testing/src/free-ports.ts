@@ -10,6 +10,10 @@ const lowest = 10_000;
 /** The ephemeral port range starts at 32,768 on Linux and at 49,152 on other systems. */
 const highest = 32_000;
 
+/**
+ * Returns `count` distinct ports that are currently free on 127.0.0.1, for a node that needs its port before it starts.
+ * The ports are below the ephemeral range but are not reserved.
+ */
 export async function freePorts(count: number): Promise<number[]> {
   const ports = new Set<number>();
   while (ports.size < count) {

@@ -22,7 +22,9 @@ import { asList, asVoid, outcomeOf, runBatch, unwrap, type AdminOptions } from '
 export interface NewAcl {
   /** The principal, such as `User:alice`. `User:*` matches all users. */
   readonly principal: string;
+  /** The operation to allow or deny. */
   readonly operation: AclOperation | 'ALL';
+  /** The type of the resource that the ACL applies to. */
   readonly resourceType: 'TOPIC' | 'GROUP' | 'CLUSTER' | 'TRANSACTIONAL_ID' | 'DELEGATION_TOKEN' | 'USER';
   /** The resource name. `*` matches all resources of the type. The only `CLUSTER` resource is `kafka-cluster`. */
   readonly resourceName: string;

@@ -43,6 +43,7 @@ export type ConfigSource = (typeof configSources)[number];
 export interface ConfigEntry {
   /** The value, or `null` if it is sensitive or not set. */
   readonly value: string | null;
+  /** Where the value comes from, such as `DYNAMIC_TOPIC_CONFIG` or `DEFAULT_CONFIG`. */
   readonly source: ConfigSource;
   /** True if the value is the built-in default. */
   readonly isDefault: boolean;
@@ -60,6 +61,7 @@ export interface ConfigEntry {
 
 /** The configuration of one resource. */
 export interface ResourceConfig {
+  /** The resource that was described. */
   readonly resource: ConfigResource;
   /** The entries by configuration key. */
   readonly entries: Readonly<Record<string, ConfigEntry>>;
@@ -93,6 +95,7 @@ export type AlterConfigOp =
 
 /** Changes to the configuration of one resource. */
 export interface ConfigUpdate<Change = AlterConfigOp> {
+  /** The resource to change. */
   readonly resource: ConfigResource;
   /** The changes by configuration key. */
   readonly configs: Readonly<Record<string, Change>>;

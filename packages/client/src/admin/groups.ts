@@ -29,6 +29,7 @@ import { liveBrokerIds } from './routing.ts';
 
 /** A group as returned by `Admin.listGroups`. */
 export interface GroupListing {
+  /** The group ID. */
   readonly groupId: string;
   /** The group protocol, such as `classic` or `consumer` (KIP-848). Empty if the broker is too old to report it. */
   readonly type: string;
@@ -48,10 +49,13 @@ export interface ListGroupsOptions extends AdminOptions {
 
 /** A member of a consumer group. */
 export interface MemberDescription {
+  /** The member ID. */
   readonly memberId: string;
   /** The `group.instance.id` of a static member, or `null` for a dynamic member. */
   readonly instanceId: string | null;
+  /** The member's `client.id`. */
   readonly clientId: string;
+  /** The address that the member connected from. */
   readonly host: string;
   /** The member epoch, or `undefined` in a classic group. */
   readonly epoch: number | undefined;
@@ -61,6 +65,7 @@ export interface MemberDescription {
 
 /** The state and members of a consumer group of either protocol. */
 export interface ConsumerGroupDescription {
+  /** The group ID. */
   readonly groupId: string;
   /** The group protocol. `consumer` is the protocol of KIP-848. */
   readonly type: 'classic' | 'consumer';
@@ -70,11 +75,13 @@ export interface ConsumerGroupDescription {
   readonly assignor: string;
   /** The group epoch, which increases when members or subscriptions change, or `undefined` in a classic group. */
   readonly epoch: number | undefined;
+  /** The current members of the group. */
   readonly members: readonly MemberDescription[];
 }
 
 /** A classic group of any protocol type, with the members' metadata and assignments left undecoded. */
 export interface ClassicGroupDescription {
+  /** The group ID. */
   readonly groupId: string;
   /** The group state, such as `Empty` or `Stable`. */
   readonly state: string;
@@ -82,6 +89,7 @@ export interface ClassicGroupDescription {
   readonly protocolType: string;
   /** The selected protocol. For consumers, this is the name of the partition assignor. */
   readonly protocol: string;
+  /** The members, each with its encoded metadata and assignment. */
   readonly members: readonly (Pick<MemberDescription, 'memberId' | 'instanceId' | 'clientId' | 'host'> & {
     readonly metadata: Buffer;
     readonly assignment: Buffer;

@@ -18,6 +18,7 @@ export interface DescribeLogDirsOptions extends AdminOptions {
 
 /** One log directory of a broker. */
 export interface LogDirDescription {
+  /** The directory's path on the broker. */
   readonly path: string;
   /** The reason why the directory is offline, or `null` if it is online. */
   readonly error: KafkaError | null;
@@ -27,6 +28,7 @@ export interface LogDirDescription {
   readonly usableBytes: number | null;
   /** True if no new replicas are placed in this directory (KIP-1066). */
   readonly isCordoned: boolean;
+  /** The replicas stored in the directory. */
   readonly replicas: readonly ReplicaInfo[];
 }
 

@@ -11,6 +11,7 @@ export type ByPartition<T> = Readonly<Record<string, Readonly<Record<number, T>>
 
 /** A partition together with a value. */
 export interface PartitionValue<T> extends TopicPartition {
+  /** The value for this partition. */
   readonly value: T;
 }
 

@@ -15,9 +15,11 @@ import { brokerTimeout, type AdminOptions } from './items.ts';
 
 /** The replication state of a voter or observer, as the quorum leader sees it. */
 export interface QuorumMember {
+  /** The node's `node.id`. */
   readonly nodeId: number;
   /** The ID of the node's metadata directory. All zeros if the quorum does not use KIP-853. */
   readonly directoryId: Uuid;
+  /** The end offset of the node's metadata log. */
   readonly logEndOffset: number;
   /** The time of the node's last fetch from the leader, or `null` if it is unknown. */
   readonly lastFetchAt: Date | null;
@@ -27,10 +29,15 @@ export interface QuorumMember {
 
 /** The state of the KRaft metadata quorum. */
 export interface QuorumInfo {
+  /** The node ID of the quorum leader, which is the active controller. */
   readonly leaderId: number;
+  /** The leader's epoch. */
   readonly leaderEpoch: number;
+  /** The high watermark of the metadata log. */
   readonly highWatermark: number;
+  /** The controllers that vote in elections. */
   readonly voters: readonly QuorumMember[];
+  /** The nodes that replicate the metadata log without voting, such as brokers. */
   readonly observers: readonly QuorumMember[];
   /** Diagnostic text from the leader, if any. Tidelog uses it to report recently rejected votes. */
   readonly diagnostics?: string | undefined;
@@ -38,7 +45,9 @@ export interface QuorumInfo {
 
 /** A controller, identified by its `node.id` and the `directory.id` of its metadata directory. */
 export interface RaftVoter {
+  /** The controller's `node.id`. */
   readonly nodeId: number;
+  /** The `directory.id` of the controller's metadata directory. */
   readonly directoryId: Uuid;
 }
 

@@ -10,8 +10,11 @@ import type { AdminOptions } from './items.ts';
  * '10.0.0.7' }`. `null` means the default entity, which applies to clients that have no quota of their own.
  */
 export interface QuotaEntity {
+  /** The user name, or `null` for the default user. */
   readonly user?: string | null | undefined;
+  /** The client ID, or `null` for the default client ID. */
   readonly clientId?: string | null | undefined;
+  /** The IP address, or `null` for the default IP address. */
   readonly ip?: string | null | undefined;
 }
 
@@ -31,7 +34,9 @@ export type QuotaKey =
 
 /** The quotas that are set for one entity. */
 export interface EntityQuotas {
+  /** The user, client ID or IP address that the quotas apply to. */
   readonly entity: QuotaEntity;
+  /** The values by quota key. */
   readonly quotas: Readonly<Partial<Record<QuotaKey, number>>>;
 }
 
@@ -67,6 +72,7 @@ function componentOf(entityType: string, match: string | null | true | undefined
 
 /** Changes to the quotas of one entity. */
 export interface QuotaChange {
+  /** The user, client ID or IP address that the quotas apply to. */
   readonly entity: QuotaEntity;
   /** The new values by quota key. `null` removes a quota. */
   readonly quotas: Readonly<Partial<Record<QuotaKey, number | null>>>;

@@ -38,7 +38,9 @@ export interface ListPartitionReassignmentsOptions extends AdminOptions {
 export interface PartitionReassignment {
   /** The current replicas, including those being added and removed. */
   readonly replicas: readonly number[];
+  /** The node IDs of the replicas being added. */
   readonly addingReplicas: readonly number[];
+  /** The node IDs of the replicas being removed. */
   readonly removingReplicas: readonly number[];
 }
 

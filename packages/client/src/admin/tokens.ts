@@ -15,6 +15,7 @@ import type { AdminOptions } from './items.ts';
 
 /** A delegation token. To authenticate with it, use `tokenId` as the SCRAM username and `hmac` as the password. */
 export interface DelegationToken {
+  /** The token's ID. Clients use it as the SCRAM username. */
   readonly tokenId: string;
   /** The token's secret in base64. Clients use it as the SCRAM password. */
   readonly hmac: string;
@@ -24,8 +25,11 @@ export interface DelegationToken {
   readonly requester: string;
   /** The principals other than the owner that may renew or expire the token. */
   readonly renewers: readonly string[];
+  /** When the token was created. */
   readonly issuedAt: Date;
+  /** When the token expires unless it is renewed. */
   readonly expiresAt: Date;
+  /** The end of the token's maximum lifetime. Renewals cannot extend it beyond this time. */
   readonly renewableUntil: Date;
 }
 
@@ -37,6 +41,7 @@ export interface NewDelegationToken {
    * @defaultValue the authenticated principal
    */
   readonly owner?: string | undefined;
+  /** The principals other than the owner that may renew or expire the token. */
   readonly renewers?: readonly string[] | undefined;
   /**
    * How long the token can be renewed, in milliseconds from its creation.

@@ -48,9 +48,11 @@ export interface NewTopic {
 
 /** A topic as the controller created it, with the cluster's defaults applied. */
 export interface CreatedTopic {
+  /** The ID that the controller assigned to the topic. */
   readonly topicId: Uuid;
   /** The number of partitions. */
   readonly partitions: number;
+  /** The number of replicas per partition. */
   readonly replicationFactor: number;
 }
 
@@ -79,6 +81,7 @@ export interface CreateTopicsOptions extends AdminOptions {
 
 /** A topic whose partitions include their eligible leader replicas (ELR, KIP-966). */
 export interface TopicDescription extends Topic {
+  /** All partitions, indexed by partition number. */
   readonly partitions: readonly (Partition & {
     /** Replicas outside the ISR that have all committed records, or `null` if the broker does not report them. */
     readonly eligibleLeaderReplicas: readonly number[] | null;

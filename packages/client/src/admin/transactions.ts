@@ -51,7 +51,9 @@ export interface DescribeProducersOptions extends AdminOptions {
 
 /** A transaction as returned by `Admin.listTransactions`. */
 export interface TransactionListing {
+  /** The transactional ID. */
   readonly transactionalId: string;
+  /** The producer ID. */
   readonly producerId: number;
   /** The transaction state, such as `Ongoing` or `CompleteCommit`. */
   readonly state: string;
@@ -63,7 +65,9 @@ export interface TransactionListing {
 export interface TransactionDescription {
   /** The transaction state, such as `Ongoing` or `CompleteCommit`. */
   readonly state: string;
+  /** The producer ID. */
   readonly producerId: number;
+  /** The producer epoch. */
   readonly producerEpoch: number;
   /** The producer's `transaction.timeout.ms`. */
   readonly timeoutMs: number;
@@ -75,7 +79,9 @@ export interface TransactionDescription {
 
 /** A partition's state for one idempotent or transactional producer. */
 export interface ProducerState {
+  /** The producer ID. */
   readonly producerId: number;
+  /** The producer epoch. */
   readonly producerEpoch: number;
   /** The coordinator epoch of the producer's last transaction marker in the partition, or -1 if there is none. */
   readonly coordinatorEpoch: number;

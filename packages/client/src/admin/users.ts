@@ -18,12 +18,15 @@ import { asVoid, outcomeOf, unwrap, type AdminOptions } from './items.ts';
 
 /** A user and the SCRAM mechanisms that it has credentials for. */
 export interface ScramUser {
+  /** The user name. */
   readonly user: string;
+  /** The mechanism and iteration count of each credential. */
   readonly credentials: readonly { readonly mechanism: ScramMechanism; readonly iterations: number }[];
 }
 
 /** A SCRAM password to set. */
 export interface NewScramCredential {
+  /** The plaintext password. Only a salted hash of it is sent to the broker. */
   readonly password: string;
   /**
    * The mechanism that the password is for. The user's credentials for other mechanisms are unchanged.

@@ -6,6 +6,7 @@
 import { array, bytes, int32, string } from '../schema/field.ts';
 import { data } from '../schema/message.ts';
 
+/** The subscription that a member of a classic consumer group sends in JoinGroup. */
 export const ConsumerProtocolSubscription = data('ConsumerProtocolSubscription', {
   versions: [0, 3],
   fields: {
@@ -23,6 +24,7 @@ export const ConsumerProtocolSubscription = data('ConsumerProtocolSubscription',
   },
 });
 
+/** The assignment that the leader of a classic consumer group sends to a member through SyncGroup. */
 export const ConsumerProtocolAssignment = data('ConsumerProtocolAssignment', {
   versions: [0, 3],
   fields: {

@@ -1,10 +1,10 @@
+import { inOrder, AssignmentBuilder, topicsOf, type Assignor } from './assignor.ts';
+
 /**
  * The `range` assignor (eager). For each topic, each member gets a contiguous range of partitions, and the first
  * members get one extra. Topics with the same subscribers and partition count are co-partitioned, so records with the
  * same key reach the same member.
  */
-import { inOrder, AssignmentBuilder, topicsOf, type Assignor } from './assignor.ts';
-
 export const range: Assignor = {
   name: 'range',
   protocol: 'eager',

@@ -1,6 +1,6 @@
-/** The `roundrobin` assignor (eager). Assigns the partitions of all topics to their subscribers in rotation. */
 import { inOrder, AssignmentBuilder, topicsOf, type Assignor } from './assignor.ts';
 
+/** The `roundrobin` assignor (eager). Assigns the partitions of all topics to their subscribers in rotation. */
 export const roundRobin: Assignor = {
   name: 'roundrobin',
   protocol: 'eager',
