@@ -44,3 +44,39 @@ test('copies records for a slow partition so that they do not retain whole fetch
   const taken = buffer.take(10)?.records ?? [];
   expect(taken.map(({ memory }, i) => memory.buffer === responses[i]?.buffer)).toEqual([true, true, false]);
 });
+
+test('rejects a negative position and records fetched without a position', () => {
+  const buffer = new PartitionBuffer(topic('orders'), 0, 0);
+  const options = { isReadCommitted: false, fetchedBytes: 0, maxBufferedBytes: 1000 };
+  expect(() => buffer.seek(-1)).toThrow('must not be negative');
+  expect(() => buffer.accept({ records: null, abortedTransactions: null }, options)).toThrow('without a position');
+});
+
+test('the next commit does not undo an explicit commit until the position moves', () => {
+  const buffer = new PartitionBuffer(topic('orders'), 0, 0);
+  buffer.seek(3);
+  buffer.commits.onRequested(10);
+  expect(buffer.nextCommit).toBe(3);
+  buffer.commits.onCommitted(10, undefined);
+  expect(buffer.nextCommit).toBe(10);
+  buffer.seek(5);
+  expect(buffer.nextCommit).toBe(5);
+});
+
+test('a recreated topic discards the position, epochs and offsets of the old topic', () => {
+  const buffer = new PartitionBuffer(topic('orders'), 0, 0);
+  buffer.updateLeader({ leaderEpoch: 4 }, 'old');
+  buffer.seek(7, 4);
+  buffer.commits.onCommitted(7, undefined);
+  buffer.fetch.onValidated(4);
+  buffer.fetch.onEndOffset(9);
+  buffer.fetch.onStopOffset(9);
+  buffer.onTopicRecreated('new');
+  expect(buffer).toMatchObject({
+    topicId: 'new',
+    position: undefined,
+    positionEpoch: -1,
+    commits: { offset: -1 },
+    fetch: { validatedEpoch: -1, endOffset: undefined, stopOffset: undefined },
+  });
+});

@@ -5,52 +5,86 @@ import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatter
 import { protocolError } from '../translate-error.ts';
 import { withProtocolErrors, type OpenClient } from './open-client.ts';
 
+/** A rule that allows or denies an operation to a principal. */
 export interface Acl {
+  /** The principal, such as `User:alice`. */
   principal: string;
+  /** The client's IP address, or `*` for all hosts. */
   host: string;
+  /** The operation that the ACL applies to. */
   operation: AclOperationTypes;
+  /** Whether the ACL allows or denies the operation. */
   permissionType: AclPermissionTypes;
 }
 
+/** The resources that an ACL applies to. */
 export interface AclResource {
+  /** The type of the resource. */
   resourceType: AclResourceTypes;
+  /** The resource name or prefix. */
   resourceName: string;
+  /** Whether `resourceName` is a literal name or a prefix. */
   resourcePatternType: ResourcePatternTypes;
 }
 
+/** An ACL together with its resource. */
 export type AclEntry = Acl & AclResource;
+/** A resource with its matching ACLs. */
 export type DescribeAclResource = AclResource & { acls: Acl[] };
 
+/** The result of `admin.describeAcls()`. */
 export interface DescribeAclResponse {
+  /** Always 0. Present for compatibility with kafkajs. */
   throttleTime: number;
+  /** Always 0, because a failure rejects the call. */
   errorCode: number;
+  /** Never has a value, because a failure rejects the call. */
   errorMessage?: string;
+  /** The matching ACLs, grouped by resource. */
   resources: DescribeAclResource[];
 }
 
+/** Selects ACLs to describe or delete. */
 export interface AclFilter {
+  /** The resource type to match, or `ANY`. */
   resourceType: AclResourceTypes;
+  /** The resource name to match. Omit it to match all names. */
   resourceName?: string;
+  /** The pattern type to match, `ANY`, or `MATCH` for all patterns that cover `resourceName`. */
   resourcePatternType: ResourcePatternTypes;
+  /** The principal to match. Omit it to match all principals. */
   principal?: string;
+  /** The host to match. Omit it to match all hosts. */
   host?: string;
+  /** The operation to match, or `ANY`. */
   operation: AclOperationTypes;
+  /** The permission type to match, or `ANY`. */
   permissionType: AclPermissionTypes;
 }
 
+/** An ACL that was deleted. */
 export interface MatchingAcl extends AclEntry {
+  /** Always 0, because a failure rejects the call. */
   errorCode: number;
+  /** Never has a value, because a failure rejects the call. */
   errorMessage?: string;
 }
 
+/** The result of one filter of `admin.deleteAcls()`. */
 export interface DeleteAclFilterResponses {
+  /** Always 0, because a failure rejects the call. */
   errorCode: number;
+  /** Never has a value, because a failure rejects the call. */
   errorMessage?: string;
+  /** The ACLs that the filter deleted. */
   matchingAcls: MatchingAcl[];
 }
 
+/** The result of `admin.deleteAcls()`. */
 export interface DeleteAclResponse {
+  /** Always 0. Present for compatibility with kafkajs. */
   throttleTime: number;
+  /** One result per filter, in request order. */
   filterResponses: DeleteAclFilterResponses[];
 }
 

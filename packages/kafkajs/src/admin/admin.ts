@@ -23,12 +23,17 @@ import type { OpenClient } from './open-client.ts';
 import { reassignmentAdmin, type ReassignmentAdmin } from './reassignments.ts';
 import { topicAdmin, type TopicAdmin } from './topics.ts';
 
+/** Options for `kafka.admin()`. */
 export interface AdminConfig {
+  /** Overrides the client's retry options. */
   retry?: RetryOptions;
 }
 
+/** The event names for `admin.on()`. */
 export interface AdminEvents extends NetworkEvents<'admin'> {
+  /** `connect()` completed. */
   CONNECT: 'admin.connect';
+  /** `disconnect()` completed. */
   DISCONNECT: 'admin.disconnect';
 }
 

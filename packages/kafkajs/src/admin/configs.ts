@@ -6,29 +6,47 @@ import { protocolError } from '../translate-error.ts';
 import { withProtocolErrors, type OpenClient } from './open-client.ts';
 import type { IResourceConfigEntry } from './topics.ts';
 
+/** A resource whose configuration `admin.describeConfigs()` should return. */
 export interface ResourceConfigQuery {
+  /** The type of the resource. */
   type: ConfigResourceTypes;
+  /** The topic name, or the broker's node ID as a string. */
   name: string;
+  /** The keys to return. By default all keys are returned. */
   configNames?: string[];
 }
 
+/** A value that could apply to a configuration key, such as a broker default for a topic setting. */
 export interface ConfigSynonyms {
+  /** The configuration key. */
   configName: string;
+  /** The value. At runtime it is `null` if it is sensitive or not set. */
   configValue: string;
+  /** Where the value comes from. */
   configSource: ConfigSource;
 }
 
+/** The effective value of one configuration key. */
 export interface ConfigEntries {
+  /** The configuration key. */
   configName: string;
+  /** The value. At runtime it is `null` if it is sensitive or not set. */
   configValue: string;
+  /** True if the value is the built-in default. */
   isDefault: boolean;
+  /** Where the value comes from. */
   configSource: ConfigSource;
+  /** True for secrets, whose value the broker never returns. */
   isSensitive: boolean;
+  /** True if the key cannot be altered while the broker is running. */
   readOnly: boolean;
+  /** The values that could apply, highest precedence first. Empty unless `includeSynonyms` was set. */
   configSynonyms: ConfigSynonyms[];
 }
 
+/** The result of `admin.describeConfigs()`. */
 export interface DescribeConfigResponse {
+  /** One result per resource, in request order. */
   resources: {
     configEntries: ConfigEntries[];
     errorCode: number;
@@ -36,17 +54,25 @@ export interface DescribeConfigResponse {
     resourceName: string;
     resourceType: ConfigResourceTypes;
   }[];
+  /** Always 0. Present for compatibility with kafkajs. */
   throttleTime: number;
 }
 
+/** The new configuration of one resource for `admin.alterConfigs()`. */
 export interface IResourceConfig {
+  /** The type of the resource. */
   type: ConfigResourceTypes;
+  /** The topic name, or the broker's node ID as a string. */
   name: string;
+  /** The complete dynamic configuration. Keys that are not listed revert to their defaults. */
   configEntries: IResourceConfigEntry[];
 }
 
+/** The result of `admin.alterConfigs()`. */
 export interface AlteredConfigs {
+  /** One result per resource, in request order. */
   resources: { errorCode: number; errorMessage: string | null; resourceName: string; resourceType: number }[];
+  /** Always 0. Present for compatibility with kafkajs. */
   throttleTime: number;
 }
 

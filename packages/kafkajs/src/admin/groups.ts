@@ -4,37 +4,60 @@ import { KafkaJSDeleteGroupsError, KafkaJSNonRetriableError, KafkaJSProtocolErro
 import { toKafkaJSError, failureOf } from '../translate-error.ts';
 import { withProtocolErrors } from './open-client.ts';
 
+/** A member of a group. */
 export interface MemberDescription {
+  /** The address that the member connected from. */
   clientHost: string;
+  /** The member's client ID. */
   clientId: string;
+  /** The member ID. */
   memberId: string;
+  /** The member's assignment. Decode it with `AssignerProtocol.MemberAssignment`. */
   memberAssignment: Buffer;
+  /** The member's subscription. Decode it with `AssignerProtocol.MemberMetadata`. */
   memberMetadata: Buffer;
 }
 
+/** The state of a classic consumer group. */
 export type ConsumerGroupState = 'Unknown' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead' | 'Empty';
 
+/** The state and members of a group. */
 export interface GroupDescription {
+  /** Always 0, because a failure rejects the call. */
   errorCode?: number;
+  /** The group ID. */
   groupId: string;
+  /** The current members of the group. */
   members: MemberDescription[];
+  /** The selected protocol. For consumers, this is the name of the assigner. */
   protocol: string;
+  /** The kind of client that uses the group, such as `consumer` or `connect`. */
   protocolType: string;
+  /** The group's state. A group that does not exist is `Dead`. */
   state: ConsumerGroupState;
 }
 
+/** The result of `admin.describeGroups()`. */
 export interface GroupDescriptions {
+  /** One description per group, in request order. */
   groups: GroupDescription[];
 }
 
+/** A group as returned by `admin.listGroups()`. */
 export interface GroupOverview {
+  /** The group ID. */
   groupId: string;
+  /** The kind of client that uses the group, such as `consumer` or `connect`. */
   protocolType: string;
 }
 
+/** A group that `admin.deleteGroups()` deleted. */
 export interface DeleteGroupsResult {
+  /** The group ID. */
   groupId: string;
+  /** Always 0, because a failure rejects the call. */
   errorCode?: number;
+  /** Never has a value, because a failure rejects the call. */
   error?: KafkaJSProtocolError;
 }
 

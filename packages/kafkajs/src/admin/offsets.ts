@@ -11,14 +11,20 @@ import type { PartitionOffset } from '../producer/transaction.ts';
 import { toKafkaJSError, withKafkaJSErrors } from '../translate-error.ts';
 import { withProtocolErrors, type OpenClient } from './open-client.ts';
 
+/** An offset in a partition, as used by the admin client's offset methods. */
 export interface SeekEntry extends PartitionOffset {}
 
+/** A group's committed offset in one partition. The offset is `'-1'` if there is none. */
 export interface FetchOffsetsPartition extends PartitionOffset {
+  /** The string stored with the offset, or `null`. */
   metadata: string | null;
 }
 
+/** A group's committed offsets in one topic. */
 export interface GroupOffsets {
+  /** The topic name. */
   topic: string;
+  /** The committed offset of each partition. */
   partitions: FetchOffsetsPartition[];
 }
 

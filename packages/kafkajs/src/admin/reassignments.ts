@@ -7,24 +7,37 @@ import { failureOf } from '../translate-error.ts';
 import { withProtocolErrors, type OpenClient } from './open-client.ts';
 import type { ReplicaAssignment } from './topics.ts';
 
+/** The reassignments to start in one topic. */
 export interface PartitionReassignment {
+  /** The topic name. */
   topic: string;
+  /** The target replicas of each partition. */
   partitionAssignment: ReplicaAssignment[];
 }
 
+/** A partition reassignment in progress. */
 export interface OngoingPartitionReassignment {
+  /** The partition number. */
   partitionIndex: number;
+  /** The node IDs of the current replicas, including those being added and removed. */
   replicas: number[];
+  /** The node IDs of the replicas being added. */
   addingReplicas?: number[];
+  /** The node IDs of the replicas being removed. */
   removingReplicas?: number[];
 }
 
+/** The reassignments in progress in one topic. */
 export interface OngoingTopicReassignment {
+  /** The topic name. */
   topic: string;
+  /** The partitions that are being reassigned. */
   partitions: OngoingPartitionReassignment[];
 }
 
+/** The result of `admin.listPartitionReassignments()`. */
 export interface ListPartitionReassignmentsResponse {
+  /** The topics that have reassignments in progress. */
   topics: OngoingTopicReassignment[];
 }
 

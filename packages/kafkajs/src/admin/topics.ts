@@ -6,40 +6,80 @@ import { partitionMetadata, type ITopicMetadata } from '../metadata.ts';
 import { withKafkaJSErrors, failureOf } from '../translate-error.ts';
 import { withProtocolErrors, type OpenClient } from './open-client.ts';
 
+/** The replicas of one partition. */
 export interface ReplicaAssignment {
+  /** The partition number. */
   partition: number;
+  /** The node IDs of the replicas. The first is the preferred leader. */
   replicas: number[];
 }
 
+/** A configuration key and its value. */
 export interface IResourceConfigEntry {
+  /** The configuration key. */
   name: string;
+  /** The value as a string. */
   value: string;
 }
 
+/** A topic to create. */
 export interface ITopicConfig {
+  /** The topic name. */
   topic: string;
+  /**
+   * The number of partitions.
+   * @defaultValue The cluster's num.partitions.
+   */
   numPartitions?: number;
+  /**
+   * The number of replicas per partition.
+   * @defaultValue The cluster's default.replication.factor.
+   */
   replicationFactor?: number;
+  /** The replicas of each partition, as an alternative to `numPartitions` and `replicationFactor`. */
   replicaAssignment?: ReplicaAssignment[];
+  /** The topic's configuration overrides. */
   configEntries?: IResourceConfigEntry[];
 }
 
+/** A topic to add partitions to. */
 export interface ITopicPartitionConfig {
+  /** The topic name. */
   topic: string;
+  /** The new total number of partitions. */
   count: number;
+  /** The replica node IDs of each new partition. By default the controller chooses them. */
   assignments?: number[][];
 }
 
+/** The argument of `admin.createTopics()`. */
 export interface CreateTopicsRequest {
+  /**
+   * Validates the request without applying it.
+   * @defaultValue false
+   */
   validateOnly?: boolean;
+  /**
+   * Waits until every new partition has a leader.
+   * @defaultValue true
+   */
   waitForLeaders?: boolean;
+  /** The time limit in milliseconds, including retries. */
   timeout?: number;
+  /** The topics to create. */
   topics: ITopicConfig[];
 }
 
+/** The argument of `admin.createPartitions()`. */
 export interface CreatePartitionsRequest {
+  /**
+   * Validates the request without applying it.
+   * @defaultValue false
+   */
   validateOnly?: boolean;
+  /** The time limit in milliseconds, including retries. */
   timeout?: number;
+  /** The topics and their new partition counts. */
   topicPartitions: ITopicPartitionConfig[];
 }
 
