@@ -62,7 +62,7 @@ function implementsOverloads(member: Node, previous: Node | undefined): boolean 
 
 /** An override inherits its documentation, and the type's own comment covers constructors and index signatures. */
 function needsDocComment(member: Node): boolean {
-  if (member.type === 'TSIndexSignature' || ('override' in member && member.override === true)) return false;
+  if (member.type === 'TSIndexSignature' || ('override' in member && member.override)) return false;
   return member.type !== 'MethodDefinition' || member.kind !== 'constructor';
 }
 

@@ -46,9 +46,9 @@ test('retries a request on the new partition leader after the old leader is kill
 
 test('finds the group coordinator and returns its error codes to the caller', async () => {
   await using kafka = new Kafka(servers.bootstrap);
-  const request = { groupId: 'unknown-group', generationId: 1, memberId: 'm' };
+  const request = { groupId: 'missing', generationId: 1, memberId: 'm' };
   const rejection = async (): Promise<number> => {
-    return (await kafka.cluster.request(routeTo.groupCoordinator('unknown-group'), Heartbeat, request, { purpose: 'group' }))
+    return (await kafka.cluster.request(routeTo.groupCoordinator('missing'), Heartbeat, request, { purpose: 'group' }))
       .errorCode;
   };
   // A coordinator that is still loading the group accepts every heartbeat.

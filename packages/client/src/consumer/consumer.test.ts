@@ -219,11 +219,11 @@ test('an idle member whose metadata was evicted reads the partitions it is later
   const metadataMaxAgeMs = 50;
   await using kafka = new Kafka({ brokers: servers.bootstrap, metadataMaxAgeMs });
   await using other = new Kafka(servers.bootstrap);
-  await createTopic(other, 'patience');
-  await produce(other, 'patience', ['a']);
-  const first = other.consumer({ group: 'patient', topics: ['patience'], protocol: 'consumer', commit: 'manual' });
+  await createTopic(other, 'standby');
+  await produce(other, 'standby', ['a']);
+  const first = other.consumer({ group: 'standby', topics: ['standby'], protocol: 'consumer', commit: 'manual' });
   expect((await read(first, 1)).map(valueOf)).toEqual(['a']);
-  const reading = read(kafka.consumer({ group: 'patient', topics: ['patience'], protocol: 'consumer' }), 1);
+  const reading = read(kafka.consumer({ group: 'standby', topics: ['standby'], protocol: 'consumer' }), 1);
   // Wait for the periodic refresh to evict the unused topic.
   while (kafka.cluster.metadata.image.topics.size === 0) await new Promise((resolve) => setTimeout(resolve, 10));
   while (kafka.cluster.metadata.image.topics.size > 0) await new Promise((resolve) => setTimeout(resolve, 10));

@@ -35,10 +35,10 @@ test('writes failed messages unchanged to the dead-letter topic and continues', 
     const facts = headers.map((header) => [header.key.toString(), header.value?.toString()]);
     failed.push({ key: key?.toString(), value: value?.toString(), ...Object.fromEntries(facts) });
   }
-  const place = { key: 'k', from: 'shop', 'dead-letter-topic': 'orders', 'dead-letter-partition': '0' };
+  const common = { key: 'k', from: 'shop', 'dead-letter-topic': 'orders', 'dead-letter-partition': '0' };
   expect(failed).toMatchObject([
-    { ...place, value: 'invalid JSON', 'dead-letter-offset': '1', 'dead-letter-attempts': '1' },
-    { ...place, value: '3', 'dead-letter-attempts': '2', 'dead-letter-error': 'order not found' },
+    { ...common, value: 'invalid JSON', 'dead-letter-offset': '1', 'dead-letter-attempts': '1' },
+    { ...common, value: '3', 'dead-letter-attempts': '2', 'dead-letter-error': 'order not found' },
   ]);
 });
 

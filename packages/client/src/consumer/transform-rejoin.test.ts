@@ -59,8 +59,8 @@ async function start(options: Partial<ConsumerOptions>) {
   const bootstrap = parseBrokers(servers.bootstrap);
   const cluster = new SlowCommit({ world: createNodeWorld(), logger: silentLogger, clientId: 'slow', bootstrap });
   const producer = new Producer(cluster, { transactionalId: 'copier' });
-  const place = { group: 'copiers', topics: ['from'], protocol: 'consumer' } as const;
-  const consumer = new Consumer(cluster, { ...place, ...options }, () => undefined);
+  const common = { group: 'copiers', topics: ['from'], protocol: 'consumer' } as const;
+  const consumer = new Consumer(cluster, { ...common, ...options }, () => undefined);
   const handled: string[] = [];
   const handle = (batch: Iterable<{ value: unknown }>): void => {
     for (const { value } of batch) handled.push(String(value));

@@ -384,8 +384,8 @@ test('calls on an ended transaction are rejected and do not affect the next one'
   await producer.transaction(async (transaction) => {
     await transaction.send('over', { value: 'a' });
     await expect(over.send('over', { value: 'late' })).rejects.toThrow('has ended');
-    const place = { topic: 'over', partition: 0, offset: 1 };
-    await expect(over.commitOffsets('over', [place])).rejects.toThrow('has ended');
+    const position = { topic: 'over', partition: 0, offset: 1 };
+    await expect(over.commitOffsets('over', [position])).rejects.toThrow('has ended');
   });
   await expectIn(kafka, 'over', ['a']);
   expect(await kafka.admin.committedOffsets('over')).toEqual({});

@@ -41,18 +41,20 @@ test('the trace context propagates from a producer to a handler and to the recor
   start.bindStore(trace, ({ messages: [message] }) => message && traceOf(message));
   onTestFinished(() => void start.unbindStore(trace));
   const producer = kafka.producer();
-  await trace.run('00-a-b-01', () => producer.send('asked', { value: 'one', headers: { own: 'yes' }, partition: 0 }));
+  await trace.run('00-a-b-01', () =>
+    producer.send('requests', { value: 'one', headers: { own: 'yes' }, partition: 0 }),
+  );
   expect(produced.map(({ step }) => step)).toEqual(['start', 'end', 'asyncStart', 'asyncEnd']);
-  expect(produced[0]?.event).toMatchObject({ topic: 'asked', partition: 0, offset: 0 });
+  expect(produced[0]?.event).toMatchObject({ topic: 'requests', partition: 0, offset: 0 });
 
   const processed = listen<ProcessEvent>('tidelog:process');
-  await kafka.consumer({ group: 'answers', topics: ['asked'], stopAtEnd: true }).run(async ({ headers }) => {
+  await kafka.consumer({ group: 'responders', topics: ['requests'], stopAtEnd: true }).run(async ({ headers }) => {
     expect(headers.map(({ key }) => key.toString())).toEqual(['traceparent', 'own']);
-    await producer.send('answered', { value: 'two' });
+    await producer.send('replies', { value: 'two' });
   });
   expect(processed.map(({ step }) => step)).toEqual(['start', 'end', 'asyncStart', 'asyncEnd']);
-  expect(processed[0]?.event).toMatchObject({ topic: 'asked', partition: 0, group: 'answers' });
-  for await (const response of kafka.consumer({ topics: ['answered'], stopAtEnd: true })) {
+  expect(processed[0]?.event).toMatchObject({ topic: 'requests', partition: 0, group: 'responders' });
+  for await (const response of kafka.consumer({ topics: ['replies'], stopAtEnd: true })) {
     expect(traceOf(response)).toBe('00-a-b-01');
   }
 });

@@ -52,7 +52,9 @@ const adminEvents: AdminEvents = {
 
 /** kafkajs's admin client, as returned by `kafka.admin()`. Every method connects first if necessary. */
 export interface Admin extends TopicAdmin, OffsetAdmin, ConfigAdmin, AclAdmin, ReassignmentAdmin {
+  /** Connects to the cluster. Optional, because the other methods connect on demand. */
   connect(): Promise<void>;
+  /** Closes the connections. */
   disconnect(): Promise<void>;
   /**
    * Returns the brokers and the cluster ID. In KRaft mode, `controller` is a broker that forwards to the controller.
@@ -68,9 +70,11 @@ export interface Admin extends TopicAdmin, OffsetAdmin, ConfigAdmin, AclAdmin, R
   describeGroups(groupIds: string[]): Promise<GroupDescriptions>;
   /** Deletes groups without members. Throws `KafkaJSDeleteGroupsError` with the groups that could not be deleted. */
   deleteGroups(groupIds: string[]): Promise<DeleteGroupsResult[]>;
+  /** Returns the logger with the `Admin` namespace. */
   logger(): Logger;
   /** Subscribes to an instrumentation event and returns a function that unsubscribes. */
   on: Listen<AdminPayloads>;
+  /** The event names for {@link on}. */
   readonly events: AdminEvents;
 }
 

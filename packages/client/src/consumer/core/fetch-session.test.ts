@@ -18,9 +18,9 @@ class SessionHarness {
 
   send(wanted: readonly Reader[]): string {
     const { sessionId, sessionEpoch, updated, forgotten } = this.session.next(wanted);
-    const places = updated.map(({ partition, position }) => `${partition}@${position}`);
+    const positions = updated.map(({ partition, position }) => `${partition}@${position}`);
     const gone = forgotten.map(({ partition }) => `-${partition}`);
-    return [`${sessionId}/${sessionEpoch}`, ...places, ...gone].join(' ');
+    return [`${sessionId}/${sessionEpoch}`, ...positions, ...gone].join(' ');
   }
 
   response(sessionId: number, errorCode: number = ErrorCode.NONE): boolean {
