@@ -39,6 +39,7 @@ const steps: readonly Step[] = [
   { name: 'console types', command: ['tsc', '-p', 'packages/console'], fast: true },
   { name: 'lint', command: ['oxlint', '--quiet'], fast: true },
   { name: 'format', command: ['oxfmt', '--check', 'packages', 'test', 'bench', 'scripts'], fast: true },
+  { name: 'terminology', command: ['node', 'scripts/terminology/main.ts'], fast: true },
   { name: 'unit', command: ['vitest', 'run', '--exclude', 'test/simulation/**'], counts: true, fast: true },
   {
     name: 'simulation',
