@@ -29,6 +29,8 @@ export interface BrokerFetcherDeps {
   readonly onCaughtUp: (replica: Replica) => void;
   /** Called when a follower cannot append fetched records because its disk is nearly full. */
   readonly onDiskFull: (replica: Replica) => void;
+  /** Called when a follower discards its log because the leader has compacted records after `logEndOffset`. */
+  readonly onRefetch: (replica: Replica, logEndOffset: number) => void;
 }
 
 type Input = FetcherInput<Replica, FetchedPartitionData>;
@@ -188,7 +190,8 @@ export class BrokerFetcher {
       this.#deps.onDiskFull(replica);
       return applied({ kind: 'failed', detail: replica.errorMessageFor(ErrorCode.KAFKA_STORAGE_ERROR, 0) });
     }
-    if (result.kind !== 'repairing') return applied(result);
+    if (result.kind === 'refetching') this.#deps.onRefetch(replica, followed.sentOffset);
+    else if (result.kind !== 'repairing') return applied(result);
     applied({ kind: 'repairing' });
     result.done.then(
       () => this.submit({ type: 'repaired', followed }),

@@ -16,6 +16,7 @@ import {
 } from '@tidelog/protocol';
 import { planOutOfRange, planTruncation } from './core/truncation.ts';
 import type { FollowedPartition } from './core/followed-partition.ts';
+import { hasOffsetGap, isCopyComplete } from './core/full-copy.ts';
 import type { Replica } from './replica.ts';
 
 type Followed = FollowedPartition<Replica>;
@@ -27,7 +28,9 @@ export type FetchedResult =
   | { readonly kind: 'failed'; readonly detail: string }
   /** The disk is too full to accept client records. */
   | { readonly kind: 'diskFull' }
-  | { readonly kind: 'repairing'; readonly done: Promise<void> };
+  | { readonly kind: 'repairing'; readonly done: Promise<void> }
+  /** The leader has compacted records that this follower never received. The local log is being discarded. */
+  | { readonly kind: 'refetching'; readonly done: Promise<void> };
 
 /** Sends a ListOffsets request to the leader over the fetcher's connection. */
 export type SendToLeader = (call: {
@@ -55,7 +58,7 @@ export function applyFetched(
     const done = isUnproven ? log.truncateFullyAndStartAt(offset, options) : log.truncateTo(offset, options);
     return { kind: 'repairing', done };
   }
-  const records = wholeBatches(data.records);
+  const { records, hasGap } = wholeBatches(data.records, log.nextOffset);
   if (data.logStartOffset === log.nextOffset && mayHaveDiverged(log, followed.leaderEpoch, records)) {
     const done = log.truncateFullyAndStartAt(data.logStartOffset, { unless: () => followed.removed });
     return { kind: 'repairing', done };
@@ -65,8 +68,16 @@ export function applyFetched(
     return { kind: 'idle' };
   }
   if (!replica.hasDiskSpace) return { kind: 'diskFull' };
+  // A transaction stays open after retention has deleted its records, so even an empty log can miss a marker.
+  followed.isFullCopy ||= followed.sentOffset <= followed.sentLogStartOffset && log.oldestOpenTransaction === undefined;
+  if (hasGap && !followed.isFullCopy) {
+    const done = log.truncateFullyAndStartAt(data.logStartOffset, { unless: () => followed.removed });
+    return { kind: 'refetching', done };
+  }
   const outcome = log.append(records, { origin: 'replication', leaderEpoch: followed.leaderEpoch, wallNow });
   if (outcome.kind === 'rejected') return { kind: 'failed', detail: `${errorName(outcome.error)}: ${outcome.detail}` };
+  const progress = { hasCurrentEpoch: log.latestEpoch === followed.leaderEpoch, highWatermark: data.highWatermark };
+  if (isCopyComplete(log.nextOffset, progress)) followed.isFullCopy = false;
   replica.followLeader(data);
   return { kind: 'appended', lastOffset: outcome.lastOffset, sizeInBytes: records.byteLength };
 }
@@ -83,12 +94,27 @@ function mayHaveDiverged(log: PartitionLog, leaderEpoch: number, records: Chunks
   return first !== undefined && first.baseOffset < log.nextOffset && log.sizeInBytes > 0;
 }
 
-/** Strips the partial batch that the fetch size limit may leave at the end. Returns undefined if nothing remains. */
-function wholeBatches(records: Chunks | null): Chunks | undefined {
-  if (records === null || records.byteLength === 0) return undefined;
+interface WholeBatches {
+  /** Undefined if the response has no complete batch. */
+  readonly records: Chunks | undefined;
+  /** True if compaction has removed records between the fetch offset and the end of the last batch. */
+  readonly hasGap: boolean;
+}
+
+const noBatches: WholeBatches = { records: undefined, hasGap: false };
+
+/** Strips the partial batch that the fetch size limit may leave at the end. */
+function wholeBatches(records: Chunks | null, fetchOffset: number): WholeBatches {
+  if (records === null || records.byteLength === 0) return noBatches;
   let end = 0;
-  for (const { header, position } of batchesOf(records)) end = position + header.sizeInBytes;
-  return end === 0 ? undefined : records.slice(0, end);
+  let expectedOffset = fetchOffset;
+  let hasGap = false;
+  for (const { header, position } of batchesOf(records)) {
+    end = position + header.sizeInBytes;
+    hasGap ||= hasOffsetGap(header, expectedOffset);
+    expectedOffset = header.nextOffset;
+  }
+  return end === 0 ? noBatches : { records: records.slice(0, end), hasGap };
 }
 
 /** Handles OFFSET_OUT_OF_RANGE: reads the leader's log start and end offsets and truncates the local log to match. */

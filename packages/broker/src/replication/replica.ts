@@ -10,6 +10,7 @@ import type { Chunks, Clock } from '@tidelog/core';
 import type { AppendOutcome, PartitionLog, ReadOutcome, VerificationGuard } from '@tidelog/log';
 import { ErrorCode, errorName, type BatchHeader, type Decompressed } from '@tidelog/protocol';
 import { isInternalTopic } from '../internal-topics.ts';
+import { fullCopyOffset } from './core/full-copy.ts';
 import type { LeaderOptions } from './core/leader-state.ts';
 import { PartitionCore, type PartitionRole } from './core/partition-core.ts';
 import type {
@@ -118,6 +119,7 @@ export class Replica implements ReplicaIdentity {
         onWritten: () => this.#notify('logEnd'),
         onFailed: (error, detail) => this.#onFailed(error, detail),
         onCorruption: () => host.onCorruption(this),
+        retainTombstonesFrom: () => fullCopyOffset(this.core.leader?.followers.values() ?? []),
       };
     }
   }

@@ -68,6 +68,10 @@ export class Replicas {
     this.topicMetrics = new TopicMetrics(metrics, () => this.#image);
     this.#directories = new DirectoryAssignments({ world, logger, controller, nodeId: config.nodeId, brokerEpoch });
     this.degraded = new DegradedReplicas(world.clock, this.#directories);
+    const refetches = metrics.counter({
+      name: 'tidelog_replica_refetches_total',
+      help: 'Follower logs that were discarded because the leader had compacted records that they lacked.',
+    });
     this.#fetchers = new ReplicaFetchers(peers, {
       world,
       logger,
@@ -78,6 +82,13 @@ export class Replicas {
       quotas: this.quotas,
       onCaughtUp: (replica) => this.degraded.onCaughtUp(replica),
       onDiskFull: (replica) => this.degraded.onDegraded(replica),
+      onRefetch: ({ topic, partition, leaderId }, logEndOffset) => {
+        refetches.add(1);
+        logger.info(
+          { topic, partition, leader: leaderId, logEndOffset },
+          'the leader has compacted records that this replica lacks; replicating the partition again from its start',
+        );
+      },
     });
     this.#isrSender = new IsrSender({ world, logger, metrics, controller, nodeId: config.nodeId, brokerEpoch });
     this.#brokers = brokerViewOf(() => this.#image);

@@ -15,6 +15,8 @@ export class TestCluster {
   readonly #options: ClusterOptions;
   /** The number of inter-broker requests sent so far, which are mostly follower fetches. */
   fetches = 0;
+  /** Called before each inter-broker request, so that a test can disconnect a link at an exact point. */
+  beforeRequest: ((from: number, api: Api) => void) | undefined;
 
   private constructor(options: ClusterOptions) {
     this.#options = options;
@@ -95,6 +97,7 @@ export class TestCluster {
       version: number | undefined,
     ): Promise<ResponseOf<A>> => {
       await new Promise<void>((resolve) => this.broker(from).world.timers.endOfTurn(resolve));
+      this.beforeRequest?.(from, api);
       if (this.#disconnected.has(`${from}>${to}`)) throw new Error('the link is disconnected');
       this.fetches++;
       const response = await this.broker(to).request(api, request, version === undefined ? {} : { version });

@@ -16,6 +16,8 @@ export class CleaningRun {
   readonly state: LogState;
   readonly throttler: Throttler;
   readonly config: CleanerConfig;
+  /** This cleaning removes expired tombstones and transaction markers only below this offset. */
+  readonly expiryEndOffset: number;
   bytesRead = 0;
   bytesWritten = 0;
   readonly #truncations: number;
@@ -28,6 +30,7 @@ export class CleaningRun {
     this.state = state;
     this.throttler = throttler;
     this.config = config;
+    this.expiryEndOffset = Math.min(state.retainTombstonesFrom(), state.segments.active.baseOffset);
     this.#truncations = state.truncations;
     this.#leaderEpoch = state.epochs.latest;
   }
@@ -78,6 +81,7 @@ export class CleaningRun {
     if (state.closed || state.offline !== undefined) return 'the log is closed or offline';
     if (state.truncations !== this.#truncations) return 'the log was truncated';
     if (state.epochs.latest !== this.#leaderEpoch) return 'the leader has changed';
+    if (state.retainTombstonesFrom() < this.expiryEndOffset) return 'a follower has started to copy the log';
     return state.segments.containsRun(segments) ? undefined : 'segments were deleted';
   }
 }

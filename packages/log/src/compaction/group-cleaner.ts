@@ -71,7 +71,7 @@ export class GroupCleaner {
 
   #onBatch(batch: SourceBatch): Done {
     const { header } = batch;
-    const { map, lastRecords, endOffset, wallNow } = this.#source;
+    const { map, lastRecords, endOffset } = this.#source;
     const isRemovable = this.#isRemovable(batch);
     if (header.baseOffset > map.latestOffset) return this.#copy(batch);
     const retention = decideBatchRetention(
@@ -81,7 +81,7 @@ export class GroupCleaner {
         isLastOfGroup: header.nextOffset >= endOffset,
         lastOfProducer: header.hasProducerId ? lastRecords.get(header.producerId) : undefined,
       },
-      wallNow,
+      this.#expiryTimeOf(header),
     );
     if (header.recordCount === 0) return retention.keepEmpty ? this.#copy(batch) : undefined;
     if (retention.records === 'drop') return retention.keepEmpty ? this.#empty(batch) : undefined;
@@ -149,8 +149,13 @@ export class GroupCleaner {
   }
 
   #filterOf(header: BatchHeader, payload: Buffer): RecordFilter {
-    const { map, wallNow } = this.#source;
-    return new RecordFilter(payload, header, { map, dropTombstones: hasPassedHorizon(header, wallNow) });
+    const dropTombstones = hasPassedHorizon(header, this.#expiryTimeOf(header));
+    return new RecordFilter(payload, header, { map: this.#source.map, dropTombstones });
+  }
+
+  /** Returns the time to compare the batch's delete horizon with. A batch that a follower still needs never expires. */
+  #expiryTimeOf(header: BatchHeader): number {
+    return header.lastOffset < this.#run.expiryEndOffset ? this.#source.wallNow : -Infinity;
   }
 
   #finish(batch: SourceBatch, { keepEmpty }: BatchRetention, filter: RecordFilter): Done {

@@ -59,6 +59,18 @@ test('truncating below the cleaner checkpoint lowers the checkpoint immediately'
   expect(checkpointOf(fixture)).toBe('0\n1\nt 0 6\n');
 });
 
+test('a cleaning is aborted if a follower starts to copy the log meanwhile', async () => {
+  const { fixture, log } = await filled();
+  let copyOffset = Infinity;
+  log.observer = { ...fixture.observer(), retainTombstonesFrom: () => copyOffset };
+  const cleaning = fixture.store.cleaner.cleanFilthiest();
+  await fixture.world.flushMicrotasks();
+  copyOffset = 0;
+  expect(await fixture.world.run(cleaning)).toBe(false);
+  expect((await readBack(fixture, log)).entries).toHaveLength(20);
+  expect(await clean(fixture)).toBe(true);
+});
+
 test('deleting a log removes its cleaner checkpoint entry', async () => {
   const { fixture } = await filled();
   await clean(fixture);

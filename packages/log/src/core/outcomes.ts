@@ -108,6 +108,11 @@ export interface LogObserver {
   onFailed(error: ErrorCode, detail: string): void;
   /** Corrupt data was found. The log continues to serve its intact records. */
   onCorruption?(detail: string): void;
+  /**
+   * Returns the offset from which compaction must keep tombstones and transaction markers even after their delete
+   * horizon, or Infinity. If the offset decreases during a cleaning, the cleaning is aborted.
+   */
+  retainTombstonesFrom?(): number;
 }
 
 export interface AbortedTransaction {

@@ -72,6 +72,8 @@ export class LogState {
   onCorruption: ((error: LogOfflineError) => void) | undefined;
   /** The last corruption found. The rest of the log remains readable. */
   corruption: LogOfflineError | undefined;
+  /** Returns the offset from which compaction must keep expired tombstones and transaction markers. */
+  retainTombstonesFrom: () => number = () => Infinity;
   #epochFile: EpochFile | undefined;
 
   constructor(identity: LogIdentity, config: LogConfig, context: LogContext, directory: DirectoryHealth) {

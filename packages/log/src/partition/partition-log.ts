@@ -74,6 +74,7 @@ export class PartitionLog {
     this.#truncation = new LogTruncation(state, { writer: this.#writer, syncer: this.#syncer });
     state.onFailure = (error) => this.#onFailed(error.message);
     state.onCorruption = (error) => this.observer?.onCorruption?.(error.message);
+    state.retainTombstonesFrom = () => this.observer?.retainTombstonesFrom?.() ?? Infinity;
   }
 
   get topicId(): Uuid {

@@ -24,6 +24,8 @@ export class FollowedPartition<R extends FollowedReplica> {
   writingUpTo = -1;
   /** The high watermark in the leader's latest response, or -1 before the first response. */
   leaderHighWatermark = -1;
+  /** True while the follower copies the log from its start (see full-copy.ts). */
+  isFullCopy = false;
   /** The number of consecutive failures. */
   failures = 0;
   backoff: DeadlineEntry<FollowedPartition<R>> | undefined;

@@ -15,6 +15,8 @@ export class FollowerProgress {
   logStartOffset = -1;
   /** The broker epoch in the follower's latest fetch, or -1 if it sent none. */
   brokerEpoch = -1;
+  /** True while the follower copies the log from its start (see full-copy.ts). */
+  isFullCopy = false;
   #lastCaughtUpMs: Millis;
   #lastFetchMs: Millis = -Infinity;
   #leaderEndAtLastFetch: number;

@@ -15,6 +15,7 @@
 import type { Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { FollowerProgress } from './follower-progress.ts';
+import { isCopyComplete } from './full-copy.ts';
 import { InSyncSet } from './in-sync-set.ts';
 import { ParkedAppends } from './parked-appends.ts';
 import type {
@@ -154,6 +155,9 @@ export class LeaderState {
     const previousEnd = follower.logEndOffset;
     const previousStart = follower.logStartOffset;
     follower.onFetched(fetch, this.logEndOffset, now);
+    const progress = { hasCurrentEpoch: fetch.offset > this.epochStartOffset, highWatermark: this.highWatermark };
+    if (fetch.offset <= fetch.logStartOffset) follower.isFullCopy = true;
+    else if (isCopyComplete(fetch.offset, progress)) follower.isFullCopy = false;
     if (!this.inSync.maximal.includes(fetch.replicaId)) this.#proposeExpansion(now, out);
     if (follower.logEndOffset !== previousEnd) this.#advance(now, out);
     if (follower.logStartOffset !== previousStart) this.#releaseDeletes(out);

@@ -1,0 +1,230 @@
+/** Tests that no replica keeps records whose tombstone or abort marker compaction has removed from the leader. */
+import { Chunks, must, silentLogger } from '@tidelog/core';
+import { batchesOf, buildBatch, buildEndTxnMarker, ErrorCode, Fetch, recordsOf } from '@tidelog/protocol';
+import { afterEach, expect, test } from 'vitest';
+import { until } from '../testing/client.ts';
+import { TestCluster } from '../testing/test-cluster.ts';
+import type { Replica } from './replica.ts';
+
+const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
+const producer = { producerId: 7, producerEpoch: 0 };
+let cluster: TestCluster;
+let refetches: number;
+
+afterEach(() => cluster.stop());
+
+/** Starts a cluster in which every batch has its own segment and every fetch returns one batch. */
+async function start(replicas: number[], name = 'table'): Promise<void> {
+  refetches = 0;
+  cluster = await TestCluster.start({
+    brokers: 3,
+    log: { cleanupPolicy: ['compact'], segmentBytes: 139, deleteRetentionMs: 0, minCleanableDirtyRatio: 0 },
+    replication: { replicaFetchMaxBytes: 1, replicaFetchBackoffMs: 20, replicaFetchWaitMaxMs: 20 },
+    logger: { ...silentLogger, info: (_, message) => void (message.includes('has compacted') && refetches++) },
+  });
+  cluster.controller.createTopic({ name, topicId, replicas: [replicas] });
+  await until(() => replicas.every((id) => cluster.broker(id).replicas.isSettled), 'the logs to open');
+}
+
+const replicaOn = (id: number): Replica => must(cluster.broker(id).replicas.getById(topicId, 0));
+const partition = (): { leader: number; isr: readonly number[] } =>
+  must(cluster.controller.image.topics.partition(topicId, 0));
+
+async function append(batch: Buffer): Promise<void> {
+  const { leader, isr } = partition();
+  const { topic, log } = replicaOn(leader);
+  const verificationGuard = log?.startVerification({ ...producer, baseSequence: 0, supportsEpochBump: false });
+  const target = { topic, partition: 0, records: Chunks.of(batch), verificationGuard, timeoutMs: 20_000 };
+  expect(await cluster.broker(leader).replicas.appendAndCommit(target).committed).toBe(ErrorCode.NONE);
+  const end = replicaOn(leader).logEndOffset;
+  await until(() => isr.every((id) => replicaOn(id).highWatermark === end), 'the high watermark to propagate');
+}
+
+/** Appends one batch. An entry is `key=value`, or only `key` for a tombstone. */
+function put(entries: string[], transaction?: { readonly baseSequence: number }): Promise<void> {
+  const records = entries.map((entry) => {
+    const [key = '', value] = entry.split('=');
+    return { key: Buffer.from(key), value: value === undefined ? null : Buffer.from(value), timestamp: Date.now() };
+  });
+  return append(buildBatch({ records, ...(transaction && { ...producer, ...transaction, isTransactional: true }) }));
+}
+
+function endTransaction({ committed }: { readonly committed: boolean }): Promise<void> {
+  return append(buildEndTxnMarker({ ...producer, coordinatorEpoch: 0, committed, timestamp: Date.now() }));
+}
+
+/** Cleans four times, to empty an aborted batch, remove it, set its marker's delete horizon and remove the marker. */
+async function compact(...brokers: number[]): Promise<void> {
+  for (let round = 0; round < 4; round++) {
+    await put(['filler=x']);
+    await put(['filler=x']);
+    for (const id of brokers) expect(await cluster.broker(id).store.cleaner.cleanFilthiest()).toBe(true);
+  }
+}
+
+/** Returns a replica's records in the format of `put`, and its markers as `marker`. Fillers are omitted. */
+async function contentOf(id: number): Promise<string[]> {
+  const replica = replicaOn(id);
+  const content: string[] = [];
+  for (let offset = replica.logStartOffset; offset < replica.logEndOffset;) {
+    const outcome = await replica.read({ offset, maxBytes: 1e6, minOneBatch: true, upTo: 'logEnd' });
+    if (outcome.kind !== 'data') throw new Error(`the read at offset ${offset} failed`);
+    for (const { header, bytes } of batchesOf(outcome.records)) {
+      offset = header.nextOffset;
+      for (const { key, value } of recordsOf(bytes)) {
+        content.push(header.isControl ? 'marker' : [key, value].filter((part) => part !== null).join('='));
+      }
+    }
+  }
+  return content.filter((entry) => entry !== 'filler=x');
+}
+
+/** Stops broker 3, runs `meanwhile`, restarts the broker and waits until it is in the ISR. */
+async function whileBroker3IsDown(meanwhile: () => Promise<void>): Promise<void> {
+  const stopped = await cluster.stopBroker(3);
+  cluster.controller.fence(3, true);
+  cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, isr: [1, 2] });
+  await meanwhile();
+  await cluster.startBroker(3, stopped);
+  cluster.controller.fence(3, false);
+  await broker3InSync();
+}
+
+const broker3InSync = (): Promise<void> => until(() => partition().isr.includes(3), 'broker 3 to join the ISR');
+
+test.each(['table', '__consumer_offsets', '__transaction_state'])(
+  'a replica of %s that missed a removed tombstone does not keep the deleted key',
+  async (topic) => {
+    await start([1, 2, 3], topic);
+    await put(['kept=1', 'deleted=1']);
+    await whileBroker3IsDown(async () => {
+      await put(['deleted']);
+      await compact(1);
+      expect(await contentOf(1)).toEqual(['kept=1']);
+    });
+    expect([await contentOf(3), refetches]).toEqual([['kept=1'], 1]);
+  },
+);
+
+test('a tombstone that was removed from the middle of a batch is detected', async () => {
+  await start([1, 2, 3]);
+  await put(['deleted=1']);
+  await whileBroker3IsDown(async () => {
+    await put(['a=1', 'deleted', 'b=1']);
+    // Distinct keys, so that the tombstone leaves the only gap.
+    for (const key of ['c', 'd']) {
+      await put([`${key}=1`]);
+      await cluster.broker(1).store.cleaner.cleanFilthiest();
+    }
+  });
+  expect(await contentOf(3)).toEqual(['a=1', 'b=1', 'c=1', 'd=1']);
+});
+
+test('a replica that missed a removed abort marker does not keep the aborted records', async () => {
+  await start([1, 2, 3]);
+  await put(['aborted=1'], { baseSequence: 0 });
+  await whileBroker3IsDown(async () => {
+    await endTransaction({ committed: false });
+    await put(['committed=1'], { baseSequence: 1 });
+    await endTransaction({ committed: true });
+    await compact(1);
+  });
+  expect(await contentOf(3)).toEqual(['committed=1', 'marker']);
+});
+
+test('a replica whose open transaction has no records left does not miss its marker', async () => {
+  await start([1, 2, 3]);
+  await put(['aborted=1'], { baseSequence: 0 });
+  for (const id of [1, 2, 3]) replicaOn(id).log?.incrementLogStartOffset(1, 'test');
+  await whileBroker3IsDown(async () => {
+    await endTransaction({ committed: false });
+    // The cleaner keeps the last marker of a producer until the producer expires, which takes two checks.
+    for (let check = 0; check < 2; check++) replicaOn(1).log?.expireProducers(Infinity);
+    await compact(1);
+    expect(await contentOf(1)).toEqual([]);
+  });
+  expect(replicaOn(3).log?.oldestOpenTransaction).toBeUndefined();
+});
+
+test('a tombstone that the new leader removed while it was a follower is detected', async () => {
+  await start([1, 2, 3]);
+  await put(['deleted=1']);
+  await whileBroker3IsDown(async () => {
+    await put(['deleted']);
+    await compact(2);
+    cluster.controller.elect(topicId, 0, { leader: 2 });
+  });
+  expect(await contentOf(3)).toEqual([]);
+});
+
+test('a running follower that was partitioned from the leader does not keep a deleted key', async () => {
+  await start([1, 2, 3]);
+  await put(['deleted=1']);
+  cluster.disconnect(3, 1);
+  cluster.controller.fence(3, true);
+  cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, isr: [1, 2] });
+  await put(['deleted']);
+  await compact(1);
+  cluster.controller.fence(3, false);
+  cluster.reconnect(3, 1);
+  await broker3InSync();
+  expect([await contentOf(3), refetches]).toEqual([[], 1]);
+});
+
+test('a replica keeps its log if the leader compacted only records that the replica already has', async () => {
+  await start([1, 2, 3]);
+  await put(['a=1']);
+  await compact(1);
+  await whileBroker3IsDown(() => put(['b=1']));
+  expect([await contentOf(3), refetches]).toEqual([['a=1', 'b=1'], 0]);
+});
+
+/** Adds broker 3 as a replica, and partitions it from broker 1 as soon as it has fetched the first batch. */
+async function copyFirstBatchToBroker3(): Promise<void> {
+  cluster.beforeRequest = (from, api) => {
+    if (from === 3 && api === Fetch && replicaOn(3).logEndOffset > 0) cluster.disconnect(3, 1);
+  };
+  cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, replicas: [1, 2, 3] });
+  await until(() => (cluster.broker(3).replicas.getById(topicId, 0)?.logEndOffset ?? 0) > 0, 'the first batch');
+}
+
+test('the leader keeps tombstones and markers until a new replica has copied them', async () => {
+  await start([1, 2]);
+  await put(['deleted=1']);
+  await put(['deleted']);
+  await endTransaction({ committed: false });
+  await copyFirstBatchToBroker3();
+  await compact(1);
+  expect(await contentOf(1)).toEqual(['deleted', 'marker']);
+  cluster.beforeRequest = undefined;
+  cluster.reconnect(3, 1);
+  await broker3InSync();
+  expect([await contentOf(3), refetches]).toEqual([['deleted=1', 'deleted', 'marker'], 0]);
+  await compact(1);
+  expect(await contentOf(1)).toEqual([]);
+});
+
+test('a new replica starts again if it continues its copy from a leader that has compacted more', async () => {
+  await start([1, 2]);
+  await put(['deleted=1']);
+  await put(['deleted']);
+  await compact(2);
+  await copyFirstBatchToBroker3();
+  cluster.controller.elect(topicId, 0, { leader: 2 });
+  await broker3InSync();
+  expect([await contentOf(3), refetches]).toEqual([[], 1]);
+});
+
+test('a full copy completes while the high watermark of the leader is outdated', async () => {
+  await start([1, 2]);
+  await put(['a=1']);
+  await compact(1);
+  const stopped = await cluster.stopBroker(1);
+  stopped.world.disk.remove(`${stopped.directory}/replication-offset-checkpoint`);
+  // Broker 2 stays in the ISR but cannot fetch, so the high watermark stays at the log start offset.
+  cluster.disconnect(2, 1);
+  cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, replicas: [1, 2, 3], leader: 1 });
+  await cluster.startBroker(1, stopped);
+  await broker3InSync();
+  expect([replicaOn(1).highWatermark, refetches]).toEqual([0, 0]);
+});

@@ -1,0 +1,40 @@
+/**
+ * Keeps a follower from missing a tombstone or a transaction marker that compaction has removed from the leader's log.
+ * Such a follower would keep the deleted or aborted records, and serve them when it becomes the leader.
+ *
+ * A follower cannot know what an offset gap in the fetched records contained. It therefore accepts a gap only during a
+ * *full copy*, which starts from an empty log and stays within one leader epoch. At any other gap, it discards its log
+ * and starts a full copy. In return, the leader keeps the tombstones and markers that a full copy has not reached.
+ *
+ * The leader and the follower track the copy separately, with the same rule and without an additional message. The
+ * follower's view of the high watermark is never newer than the leader's, so the follower ends the copy first.
+ */
+import type { BatchHeader } from '@tidelog/protocol';
+import type { FollowerProgress } from './follower-progress.ts';
+
+export interface CopyProgress {
+  /** True if the follower has a batch of the current leader epoch. */
+  readonly hasCurrentEpoch: boolean;
+  /** The leader's high watermark. */
+  readonly highWatermark: number;
+}
+
+/**
+ * Returns true if a full copy is complete. It must have reached the high watermark, above which nothing is compacted,
+ * and the current leader epoch, because the high watermark of a new leader can be outdated.
+ */
+export function isCopyComplete(logEndOffset: number, { hasCurrentEpoch, highWatermark }: CopyProgress): boolean {
+  return hasCurrentEpoch && logEndOffset >= highWatermark;
+}
+
+/** Returns the lowest offset that a full copy in progress still has to fetch, or Infinity if there is no such copy. */
+export function fullCopyOffset(followers: Iterable<FollowerProgress>): number {
+  let lowest = Infinity;
+  for (const { isFullCopy, logEndOffset } of followers) if (isFullCopy) lowest = Math.min(lowest, logEndOffset);
+  return lowest;
+}
+
+/** Returns true if compaction has removed records from the batch, or between `expectedOffset` and the batch. */
+export function hasOffsetGap(header: BatchHeader, expectedOffset: number): boolean {
+  return header.baseOffset > expectedOffset || header.recordCount <= header.lastOffsetDelta;
+}
