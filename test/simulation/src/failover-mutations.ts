@@ -1,7 +1,7 @@
 /** Mutations that reintroduce past bugs in failover, truncation and log recovery, each with a staged fault. */
 import type { Replica } from '@tidelog/broker';
 import { must } from '@tidelog/core';
-import { Checkpoints, LogOfflineError, LogRecovery, LogState, LogSyncer, Producers } from '@tidelog/log';
+import { Checkpoints, LogOfflineError, LogRecovery, type LogState, LogSyncer, Producers } from '@tidelog/log';
 import { ErrorCode } from '@tidelog/protocol';
 import type { ClusterSettings } from './cluster/settings.ts';
 import type { SimCluster } from './cluster/sim-cluster.ts';
@@ -155,24 +155,12 @@ function wrapStep(cluster: SimCluster, wrapped: (original: Step) => Step): () =>
 
 type Recover = (instead?: LogRecovery) => Promise<number>;
 
-/**
- * Wraps log recovery. `LogRecovery` keeps its log private, so this uses the log that most recently opened a segment.
- */
 function wrapRecovery(around: (state: LogState, recover: Recover) => Promise<number>): () => void {
-  const last: { state?: LogState } = {};
-  return together(
-    wrap(LogState.prototype, 'newSegment', (original) => {
-      return function newSegment(this: LogState, ...facts) {
-        last.state = this;
-        return original.apply(this, facts);
-      };
-    }),
-    wrap(LogRecovery.prototype, 'run', (original) => {
-      return function run(this: LogRecovery, facts): Promise<number> {
-        return around(must(last.state), (instead) => original.call(instead ?? this, facts));
-      };
-    }),
-  );
+  return wrap(LogRecovery.prototype, 'run', (original) => {
+    return function run(this: LogRecovery): Promise<number> {
+      return around(this.state, (instead) => original.call(instead ?? this));
+    };
+  });
 }
 
 export const failoverMutations: readonly Mutation[] = [

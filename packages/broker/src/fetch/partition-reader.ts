@@ -2,8 +2,8 @@
  * Validates and reads one partition of a fetch. The result has all fields of a partition response. DelayedFetch decides
  * whether to respond with it or to keep waiting.
  */
-import { Chunks, DiskError } from '@tidelog/core';
-import { LogOfflineError, type ReadOutcome } from '@tidelog/log';
+import { Chunks } from '@tidelog/core';
+import type { ReadOutcome } from '@tidelog/log';
 import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import type { ReadBound } from '../replication/replica.ts';
@@ -212,16 +212,8 @@ export class PartitionReader {
     const { log } = replica;
     // The log went offline during the read, so the aborted transactions can no longer be determined.
     if (log === undefined) return failed(result.partition, ErrorCode.KAFKA_STORAGE_ERROR);
-    try {
-      const range = { from: result.partition.position.fetchOffset, to: replica.lastStableOffset };
-      const aborted = log.abortedTransactions(range);
-      if (aborted.length === 0) return { ...result, abortedTransactions: aborted };
-      const end = endOffsetOf(result.records);
-      return { ...result, abortedTransactions: aborted.filter(({ firstOffset }) => firstOffset < end) };
-    } catch (error) {
-      if (!(error instanceof DiskError || error instanceof LogOfflineError)) throw error;
-      return failed(result.partition, ErrorCode.KAFKA_STORAGE_ERROR);
-    }
+    const range = { from: result.partition.position.fetchOffset, to: endOffsetOf(result.records) };
+    return { ...result, abortedTransactions: log.abortedTransactions(range) };
   }
 }
 

@@ -3,8 +3,11 @@
  * Batches are buffered and written asynchronously. The indexes stay in memory until the end (5 MB for a 1 GiB segment),
  * because index writes are synchronous and could block on the disk.
  */
+import { Chunks, must } from '@tidelog/core';
+import { readBatchHeader } from '@tidelog/protocol';
 import type { AbortedEntry } from '../core/transaction-index.ts';
 import { suffixes } from '../core/segment-names.ts';
+import { onCorruptIndex } from '../partition/index-rebuild.ts';
 import type { LogState } from '../partition/log-state.ts';
 import { removeIfExists } from '../partition/segment-files.ts';
 import { Segment } from '../segment/segment.ts';
@@ -37,6 +40,7 @@ export class CleanedSegment {
         jitterMs: first.jitterMs,
         hasTxnIndex: false,
         suffix: suffixes.cleaned,
+        onCorruptIndex: (segment, problem) => onCorruptIndex(state, segment, problem),
       },
       state.context,
     );
@@ -60,8 +64,7 @@ export class CleanedSegment {
     await this.#flush();
     const { segment } = this;
     const { handles, world } = this.#state.context;
-    segment.seal();
-    segment.spillIndexes({ sync: false });
+    segment.saveIndexes();
     segment.modifiedAt = modifiedAt;
     for (const path of segment.paths()) {
       if (world.disk.stat(path) === undefined) continue;
@@ -93,8 +96,9 @@ export class CleanedSegment {
   }
 
   #note({ bytes, lastOffset, maxTimestamp }: CleanedBatch): void {
-    const { segment } = this;
-    segment.onWritten({ sizeInBytes: bytes.length, lastOffset, maxTimestamp }, this.#state.config.indexIntervalBytes);
+    const { baseOffset: firstOffset, partitionLeaderEpoch: leaderEpoch } = must(readBatchHeader(Chunks.of(bytes)));
+    const batch = { sizeInBytes: bytes.length, firstOffset, lastOffset, leaderEpoch, maxTimestamp };
+    this.segment.onWritten(batch, this.#state.config.indexIntervalBytes);
   }
 
   async #flush(): Promise<void> {

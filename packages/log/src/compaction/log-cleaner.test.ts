@@ -2,6 +2,7 @@
 import { Chunks, must } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
+import { decodeOffsets } from '../core/checkpoint-text.ts';
 import type { PartitionLog } from '../partition/partition-log.ts';
 import { readBack } from '../testing/compaction-model.ts';
 import { LogFixture } from '../testing/log-fixture.ts';
@@ -30,13 +31,14 @@ function put(fixture: LogFixture, log: PartitionLog, count: number): void {
 }
 
 const clean = ({ store, world }: LogFixture): Promise<boolean> => world.run(store.cleaner.cleanFilthiest());
-const checkpointOf = ({ world }: LogFixture): string => world.disk.readFile(checkpoint).toString();
+const checkpointOf = ({ world }: LogFixture): Record<string, number> =>
+  Object.fromEntries(must(decodeOffsets(world.disk.readFile(checkpoint).toString())));
 
 test('a cleaned log is cleaned again only after enough new records are appended', async () => {
   const { fixture, log } = await filled();
   expect(await clean(fixture)).toBe(true);
   const active = log.segments().at(-1)?.baseOffset;
-  expect(checkpointOf(fixture)).toBe(`0\n1\nt 0 ${active}\n`);
+  expect(checkpointOf(fixture)).toEqual({ 't-0': active });
   expect(await clean(fixture)).toBe(false);
   put(fixture, log, 20);
   expect(await clean(fixture)).toBe(true);
@@ -56,7 +58,7 @@ test('truncating below the cleaner checkpoint lowers the checkpoint immediately'
   const { fixture, log } = await filled();
   await clean(fixture);
   await fixture.world.run(log.truncateTo(6));
-  expect(checkpointOf(fixture)).toBe('0\n1\nt 0 6\n');
+  expect(checkpointOf(fixture)).toEqual({ 't-0': 6 });
 });
 
 test('a cleaning is aborted if a follower starts to copy the log meanwhile', async () => {
@@ -75,7 +77,7 @@ test('deleting a log removes its cleaner checkpoint entry', async () => {
   const { fixture } = await filled();
   await clean(fixture);
   await fixture.world.run(fixture.store.delete('t', 0));
-  expect(checkpointOf(fixture)).toBe('0\n0\n');
+  expect(checkpointOf(fixture)).toEqual({});
 });
 
 test('the cleaner skips a log until its topic config is set after a restart', async () => {

@@ -6,8 +6,6 @@ import { lastRecordsOfProducers } from '../core/compaction/batch-retention.ts';
 import type { CleaningPlan } from '../core/compaction/candidates.ts';
 import { CleanedTransactions } from '../core/compaction/cleaned-transactions.ts';
 import { groupSegments } from '../core/compaction/segment-groups.ts';
-import { collectAborted, type AbortedEntry } from '../core/transaction-index.ts';
-import { abortedOf } from '../partition/log-corruption.ts';
 import type { LogState } from '../partition/log-state.ts';
 import type { Segment } from '../segment/segment.ts';
 import { CleanedSegment } from './cleaned-segment.ts';
@@ -37,7 +35,7 @@ interface Part {
 export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<CleaningResult> {
   const { state, config } = run;
   const all = state.segments.all.filter(({ baseOffset }) => baseOffset < plan.firstUncleanableOffset);
-  const aborted = abortedIn(state, plan.firstUncleanableOffset);
+  const aborted = state.abortedIn({ from: 0, to: plan.firstUncleanableOffset });
   run.throttler.startSlice();
   const map = await new MapBuilder(run, { plan, segments: all, aborted }).build();
   // Checkpoint first. Recovery from older checkpoints could need data that this cleaning removes: the marker of a
@@ -87,22 +85,13 @@ async function cleanPart(run: CleaningRun, source: PartSource, buffer: Buffer): 
   return cleaned.segment.writtenBytes;
 }
 
-/** Returns every aborted transaction that has records below the offset. */
-function abortedIn(state: LogState, to: number): AbortedEntry[] {
-  const found: AbortedEntry[] = [];
-  for (const segment of state.segments.all) {
-    if (collectAborted(abortedOf(state, segment), { from: 0, to }, found)) break;
-  }
-  return found;
-}
-
 function partsOf(state: LogState, segments: readonly Segment[], endOffset: number): Part[] {
   const measured = segments.map((segment) => ({
     segment,
     baseOffset: segment.baseOffset,
     sizeInBytes: segment.writtenBytes,
-    indexEntries: segment.offsetIndex.count,
-    timeIndexEntries: segment.timeIndex.count,
+    indexEntries: segment.indexes.offsets.count,
+    timeIndexEntries: segment.indexes.times.count,
   }));
   const groups = groupSegments(measured, endOffset, state.config);
   return groups.map((group, index) => ({

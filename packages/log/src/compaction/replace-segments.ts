@@ -7,7 +7,7 @@
  *   3  .swap -> final name, .log file first   so that startup after a crash still finds the indexes
  *   4  sync the directory; remove the old files after file.delete.delay.ms, so that reads in flight finish
  */
-import { DiskError } from '@tidelog/core';
+import { DiskError, must } from '@tidelog/core';
 import { suffixes } from '../core/segment-names.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
 import type { LogState } from '../partition/log-state.ts';
@@ -16,11 +16,12 @@ import type { Segment } from '../segment/segment.ts';
 
 /** Throws DiskError. An error in step 2 or 3 also takes the log offline. */
 export async function replaceSegments(state: LogState, old: readonly Segment[], fresh: Segment): Promise<void> {
+  // Replay from these snapshots would miss the markers that this cleaning removes, and leave their transactions open.
+  const { nextOffset } = must(old.at(-1)).indexes;
+  removeSnapshots(state, (offset) => offset < nextOffset);
   prepareSwap(state, fresh);
   const toRemove = swap(state, old, fresh);
   state.segments.replaceCompacted(old, fresh);
-  const merged = new Set(old.slice(1).map(({ baseOffset }) => baseOffset));
-  if (merged.size > 0) removeSnapshots(state, (offset) => merged.has(offset));
   removeLater(state, toRemove, state.config.fileDeleteDelayMs);
   await state.context.world.disk.syncDirectory(state.path);
 }

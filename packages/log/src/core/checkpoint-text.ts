@@ -2,7 +2,7 @@
  * Encodes and decodes the small text files: checkpoints, leader epochs, partition.metadata and the clean shutdown
  * marker. A checkpoint has a version line, a count line and one line per entry. An invalid file decodes as undefined.
  */
-import type { Millis, TopicPartition } from '@tidelog/core';
+import { crc32c, type Millis, type TopicPartition } from '@tidelog/core';
 import type { EpochStart } from './leader-epochs.ts';
 import { partitionDirectoryName } from './segment-names.ts';
 
@@ -10,14 +10,27 @@ export interface CheckpointEntry extends TopicPartition {
   readonly offset: number;
 }
 
-export function encodeOffsets(entries: readonly CheckpointEntry[]): string {
-  return encodeLines(entries.map(({ topic, partition, offset }) => `${topic} ${partition} ${offset}`));
+/**
+ * Starts the last entry of an offset checkpoint, which holds the CRC-32C of the other entries. No topic can have this
+ * name, so Kafka reads it as an entry for an unknown partition and ignores it.
+ */
+const checksumPrefix = '#crc32c 0 ';
+
+function checksumLine(lines: readonly string[]): string {
+  return `${checksumPrefix}${crc32c(Buffer.from(lines.join('\n')))}`;
 }
 
-/** Returns the offsets keyed by `<topic>-<partition>`. */
+export function encodeOffsets(entries: readonly CheckpointEntry[]): string {
+  const lines = entries.map(({ topic, partition, offset }) => `${topic} ${partition} ${offset}`);
+  return encodeLines([...lines, checksumLine(lines)]);
+}
+
+/** Returns the offsets keyed by `<topic>-<partition>`. The checksum is optional, because Kafka does not write one. */
 export function decodeOffsets(text: string): Map<string, number> | undefined {
   const lines = decodeLines(text);
   if (lines === undefined) return undefined;
+  const checksum = lines.at(-1)?.startsWith(checksumPrefix) === true ? lines.pop() : undefined;
+  if (checksum !== undefined && checksum !== checksumLine(lines)) return undefined;
   const offsets = new Map<string, number>();
   for (const line of lines) {
     const [topic, partition, offset, ...rest] = line.split(' ');
@@ -60,14 +73,23 @@ export function decodePartitionMetadata(text: string): string | undefined {
   return /^version: 0\ntopic_id: ([A-Za-z0-9_-]{22})\s*$/.exec(text)?.[1];
 }
 
-export function encodeCleanShutdown(brokerEpoch: number): string {
-  return JSON.stringify({ version: 0, brokerEpoch });
+export interface CleanShutdown {
+  /** -1 if the marker has none. */
+  readonly brokerEpoch: number;
+  /** The CRC-32C of each offset checkpoint by file name, which reveals an older copy. It is specific to Tidelog. */
+  readonly checksums: Readonly<Record<string, number>>;
 }
 
-/** Returns the broker epoch in a clean shutdown marker, or -1 if it has none. */
-export function decodeCleanShutdown(text: string): number {
+export function encodeCleanShutdown(marker: CleanShutdown): string {
+  return JSON.stringify({ version: 0, ...marker });
+}
+
+export function decodeCleanShutdown(text: string): CleanShutdown {
   const epoch = Number(/"brokerEpoch"\s*:\s*(-?\d+)/.exec(text)?.[1] ?? -1);
-  return Number.isSafeInteger(epoch) ? epoch : -1;
+  const checksums = [...text.matchAll(/"([a-z-]+-checkpoint)":(\d+)/g)].map(
+    ([, name = '', crc]) => [name, Number(crc)] as const,
+  );
+  return { brokerEpoch: Number.isSafeInteger(epoch) ? epoch : -1, checksums: Object.fromEntries(checksums) };
 }
 
 function encodeLines(lines: readonly string[]): string {

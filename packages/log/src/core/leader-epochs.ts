@@ -3,6 +3,7 @@
  * new entry removes any that conflict with it. EpochFile persists it in `leader-epoch-checkpoint`.
  */
 import type { EpochEndOffset } from './outcomes.ts';
+import type { EpochRange } from './segment-summary.ts';
 
 export interface EpochStart {
   readonly epoch: number;
@@ -72,6 +73,17 @@ export class LeaderEpochs {
   /** Returns the leader epoch of an offset, or -1 if it is unknown. */
   epochAt(offset: number): number {
     return this.#entries.findLast((entry) => entry.startOffset <= offset)?.epoch ?? -1;
+  }
+
+  /** Returns true if every batch at or above the log start offset is assigned to its own epoch. */
+  agreesWith(batches: readonly EpochRange[], logStartOffset: number): boolean {
+    let epoch = -1;
+    return batches.every(({ firstOffset, lastOffset, ...range }) => {
+      // An append ignores an epoch that is lower than an earlier one, and so does this check.
+      epoch = Math.max(epoch, range.epoch);
+      if (epoch < 0 || lastOffset < logStartOffset) return true;
+      return this.epochAt(Math.max(firstOffset, logStartOffset)) === epoch && this.epochAt(lastOffset) === epoch;
+    });
   }
 }
 

@@ -10,6 +10,7 @@
  * file decodes as undefined, and the state is rebuilt from the log.
  */
 import { crc32c } from '@tidelog/core';
+import { writeInt64 } from './index-entries.ts';
 import type { CachedBatch, ProducerEntry } from './producer-entry.ts';
 
 const headerBytes = 10;
@@ -67,12 +68,6 @@ export class SnapshotEncoder {
 }
 
 const noBatch: CachedBatch = { lastSequence: -1, lastOffset: -1, offsetDelta: 0, timestamp: -1 };
-
-/** Writes an int64 without a BigInt, which is about ten times faster. */
-function writeInt64(bytes: Buffer, value: number, at: number): void {
-  bytes.writeInt32BE(Math.floor(value / 0x1_0000_0000), at);
-  bytes.writeUInt32BE(value >>> 0, at + 4);
-}
 
 export function decodeSnapshot(bytes: Buffer): ProducerEntry[] | undefined {
   if (bytes.length < headerBytes || bytes.readInt16BE(0) !== 1) return undefined;

@@ -139,8 +139,8 @@ export class Producers {
       aborted: marker.type === 'abort',
       lastStableOffset: this.#open[0]?.firstOffset ?? offset + 1,
     };
-    const at = this.#ended.findIndex((other) => other.firstOffset > firstOffset);
-    this.#ended.splice(at < 0 ? this.#ended.length : at, 0, ended);
+    // Search from the end, because recovery accumulates all transactions that it replays.
+    this.#ended.splice(this.#ended.findLastIndex((other) => other.firstOffset < firstOffset) + 1, 0, ended);
     return ended;
   }
 

@@ -6,6 +6,7 @@ export const suffixes = {
   index: '.index',
   timeIndex: '.timeindex',
   txnIndex: '.txnindex',
+  summary: '.summary',
   snapshot: '.snapshot',
   deleted: '.deleted',
   cleaned: '.cleaned',

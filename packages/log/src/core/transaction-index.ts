@@ -6,7 +6,7 @@
  * A read_committed fetch collects the entries that overlap its range. It continues into later segments until an entry's
  * last stable offset is at or after the end of the range.
  */
-import type { EndedTransaction } from './producers.ts';
+import { countWhile, readInt64, writeInt64 } from './index-entries.ts';
 
 export const txnEntryBytes = 34;
 
@@ -17,13 +17,27 @@ export interface AbortedEntry {
   readonly lastStableOffset: number;
 }
 
-export function encodeAborted(ended: EndedTransaction | AbortedEntry): Buffer {
-  const out = Buffer.alloc(txnEntryBytes);
-  out.writeBigInt64BE(BigInt(ended.producerId), 2);
-  out.writeBigInt64BE(BigInt(ended.firstOffset), 10);
-  out.writeBigInt64BE(BigInt(ended.lastOffset), 18);
-  out.writeBigInt64BE(BigInt(ended.lastStableOffset), 26);
-  return out;
+/** The offsets from `from` (inclusive) to `to` (exclusive). */
+export interface OffsetRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+export function writeAborted(entry: AbortedEntry, bytes: Buffer, at: number): void {
+  bytes.writeInt16BE(0, at);
+  writeInt64(bytes, entry.producerId, at + 2);
+  writeInt64(bytes, entry.firstOffset, at + 10);
+  writeInt64(bytes, entry.lastOffset, at + 18);
+  writeInt64(bytes, entry.lastStableOffset, at + 26);
+}
+
+function readAborted(bytes: Buffer, at: number): AbortedEntry {
+  return {
+    producerId: readInt64(bytes, at + 2),
+    firstOffset: readInt64(bytes, at + 10),
+    lastOffset: readInt64(bytes, at + 18),
+    lastStableOffset: readInt64(bytes, at + 26),
+  };
 }
 
 /** Decodes an index file. Returns undefined if it has a partial entry or an entry with an unknown version. */
@@ -32,25 +46,21 @@ export function decodeAborted(bytes: Buffer): AbortedEntry[] | undefined {
   const entries: AbortedEntry[] = [];
   for (let at = 0; at < bytes.length; at += txnEntryBytes) {
     if (bytes.readInt16BE(at) !== 0) return undefined;
-    entries.push({
-      producerId: Number(bytes.readBigInt64BE(at + 2)),
-      firstOffset: Number(bytes.readBigInt64BE(at + 10)),
-      lastOffset: Number(bytes.readBigInt64BE(at + 18)),
-      lastStableOffset: Number(bytes.readBigInt64BE(at + 26)),
-    });
+    entries.push(readAborted(bytes, at));
   }
   return entries;
 }
 
-/** Adds the entries that overlap [from, to) to `out`. Returns true if later segments need not be searched. */
-export function collectAborted(
-  entries: readonly AbortedEntry[],
-  range: { readonly from: number; readonly to: number },
-  out: AbortedEntry[],
-): boolean {
-  for (const entry of entries) {
-    if (entry.lastOffset >= range.from && entry.firstOffset < range.to) out.push(entry);
-    if (entry.lastStableOffset >= range.to) return true;
+/** Returns the number of entries whose marker is below the offset. Entries are sorted by marker offset. */
+export function countAbortedBelow(index: Buffer, offset: number): number {
+  return countWhile(index.length / txnEntryBytes, (entry) => readInt64(index, entry * txnEntryBytes + 18) < offset);
+}
+
+/** Adds the entries that overlap the range to `out`. Returns true if later segments need not be searched. */
+export function collectAborted(index: Buffer, { from, to }: OffsetRange, out: AbortedEntry[]): boolean {
+  for (let at = countAbortedBelow(index, from) * txnEntryBytes; at < index.length; at += txnEntryBytes) {
+    if (readInt64(index, at + 10) < to) out.push(readAborted(index, at));
+    if (readInt64(index, at + 26) >= to) return true;
   }
   return false;
 }

@@ -181,8 +181,8 @@ export class LogAppender {
       createdAt: active.createdAt,
       firstTimestamp: active.firstTimestamp,
       jitterMs: active.jitterMs,
-      indexEntries: active.offsetIndex.count,
-      timeIndexEntries: active.timeIndex.count,
+      indexEntries: active.indexes.offsets.count,
+      timeIndexEntries: active.indexes.times.count,
     };
     if (!shouldRoll(facts, incoming, state.config, incoming.wallNow)) return;
     const follows = incoming.lastOffset - state.offsets.next <= 0x7fff_ffff;

@@ -2,12 +2,9 @@
  * Handles corruption in data that was valid when it was written. Reading corrupt data fails and notifies the observer,
  * but the files are unchanged and the rest of the log stays available. `scrubNext` checks data that is never read.
  */
-import { suffixes } from '../core/segment-names.ts';
-import type { AbortedEntry } from '../core/transaction-index.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import type { LogState } from './log-state.ts';
 import { scanSegment } from '../segment/segment-scan.ts';
-import type { Segment } from '../segment/segment.ts';
 
 export class CorruptLogError extends LogOfflineError {}
 
@@ -23,26 +20,17 @@ export function reportCorruption(state: LogState, error: CorruptLogError): void 
   state.onCorruption?.(error);
 }
 
-/** Returns the entries of a segment's transaction index. Throws DiskError or CorruptLogError. */
-export function abortedOf(state: LogState, segment: Segment): readonly AbortedEntry[] {
-  const entries = segment.transactions.entries();
-  if (entries !== 'corrupt') return entries;
-  const path = segment.pathOf(suffixes.txnIndex);
-  const error = new CorruptLogError(`${path} is corrupt: cannot determine the aborted transactions`, { path });
-  reportCorruption(state, error);
-  throw error;
-}
-
 /** The number of bytes that one scrub step verifies. */
 const stepBytes = 1024 * 1024;
 
-/** Verifies the CRCs of the next chunk of data that predates this process. Returns false if nothing is left. */
+/** Verifies the next chunk of data that predates this process, and its indexes. Returns false if nothing is left. */
 export async function scrubNext(state: LogState): Promise<boolean> {
   if (state.closed || state.offline !== undefined || state.corruption !== undefined) return false;
   const { truncations, segments } = state;
   const segment = segments.all.find(({ checked }) => checked.next !== undefined);
   const from = segment?.checked.next;
   if (segment === undefined || from === undefined) return false;
+  if (from === 0) segment.indexes.verify();
   const until = ({ position }: { readonly position: number }): boolean => position >= from + stepBytes;
   const { end, problem } = await scanSegment(segment, { from, checkCrc: true, until });
   if (state.closed || state.truncations !== truncations || !segments.contains(segment)) return true;

@@ -320,27 +320,6 @@ test.each(['immediately', 'after a restart'])(
   },
 );
 
-test('a corrupt transaction index causes errors until recovery rebuilds it', async () => {
-  const fixture = await LogFixture.open({ store: { transactionVerification: false } });
-  const path = '/data/t-0/00000000000000000000.txnindex';
-  const writeAborted = (producerId: number): void => {
-    fixture.put(fixture.log(), ['t'], { producerId, producerEpoch: 0, isTransactional: true, baseSequence: 0 });
-    abort(fixture, fixture.log(), producerId);
-  };
-  const aborted = (log: PartitionLog) => log.abortedTransactions({ from: 0, to: 4 });
-  writeAborted(4);
-  await fixture.restart();
-  fixture.world.disk.flipBit(path, { position: 1, bit: 0 });
-  expect(() => aborted(fixture.log())).toThrow(`${path} is corrupt`);
-  expect(fixture.log().corruption).toMatchObject({ path });
-  // Adding an entry must not hide the corruption.
-  writeAborted(5);
-  await fixture.restart();
-  expect(() => aborted(fixture.log())).toThrow(`${path} is corrupt`);
-  fixture.put(fixture.log(), ['more']);
-  expect(aborted(await fixture.kill())).toMatchObject([{ producerId: 4 }, { producerId: 5 }]);
-});
-
 test('a read reports an aborted transaction that starts and ends in other segments', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 }, store: { transactionVerification: false } });
   const log = fixture.log();

@@ -1,16 +1,15 @@
 /**
- * Opens a log from its directory. After a clean shutdown nothing is scanned: segment sizes come from the file system,
- * and the log end offset is the recovery point if a producer snapshot exists at that offset. Without one, only the end
- * of the active segment is read. All other cases require recovery; see log-recovery.ts.
+ * Opens a log from its directory. After a clean shutdown no batch is read, unless a derived file must be rebuilt; see
+ * derived-files.ts. An unclean shutdown requires recovery; see log-recovery.ts.
  */
 import { must } from '@tidelog/core';
-import { decodeEpochs } from '../core/checkpoint-text.ts';
-import { epochFileName, offsetName, parseFileName, suffixes } from '../core/segment-names.ts';
+import { offsetName, parseFileName, suffixes } from '../core/segment-names.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
+import { restoreEpochs, restoreIndexes } from './derived-files.ts';
 import { LogRecovery } from './log-recovery.ts';
 import type { LogState } from './log-state.ts';
-import { readProducers } from './producer-files.ts';
+import { readProducers, snapshotPath } from './producer-files.ts';
 import { removeIfExists, removeSegments } from './segment-files.ts';
 import type { Segment } from '../segment/segment.ts';
 
@@ -22,7 +21,7 @@ export interface LogCheckpoints {
   readonly highWatermark: number | undefined;
 }
 
-/** Opens the log. It does not yield to the event loop if the shutdown was clean and the producer snapshot exists. */
+/** Opens the log. It does not yield to the event loop if the shutdown was clean and all derived files are intact. */
 export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<void> {
   try {
     await load(state, facts);
@@ -35,15 +34,12 @@ export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<v
 
 async function load(state: LogState, facts: LogCheckpoints): Promise<void> {
   const { recoveryPoint = 0, highWatermark = 0 } = facts;
-  const { epochsKnown, newestSnapshot } = loadSegments(state, facts);
+  const snapshots = loadSegments(state, facts);
   const { start } = state.offsets;
-  // Shutdown does not sync a log without appends, so a power failure can tear its epoch file despite a clean marker.
-  const lacksEpochs = !epochsKnown && state.segments.all.some(({ sizeInBytes }) => sizeInBytes > 0);
-  const cleanEnd =
-    facts.clean && !lacksEpochs ? cleanEndOf(state.segments.active, facts.recoveryPoint, newestSnapshot) : undefined;
+  const cleanEnd = facts.clean ? await loadClean(state, recoveryPoint) : undefined;
   // A recovery point at or below the log start offset guarantees nothing. The first batch may start before it.
   const durableEnd = recoveryPoint > start ? recoveryPoint : state.segments.first.baseOffset;
-  const found = cleanEnd ?? (await new LogRecovery(state, durableEnd).run({ epochsKnown }));
+  const found = cleanEnd ?? (await recover(state, durableEnd));
   if (start > found) restartAt(state, start);
   const end = Math.max(start, found);
   state.offsets.loaded({
@@ -53,31 +49,58 @@ async function load(state: LogState, facts: LogCheckpoints): Promise<void> {
     recoveryPoint: cleanEnd ?? Math.min(recoveryPoint, found),
   });
   finishEpochs(state);
-  if (cleanEnd !== undefined && end > 0) state.producers = await readProducers(state, end);
+  if (cleanEnd !== undefined && end > 0) await loadProducers(state, snapshots);
   state.producers.onHighWatermark(state.offsets.highWatermark);
 }
 
-interface FoundFiles {
-  /** True if the leader epoch checkpoint was loaded. */
-  readonly epochsKnown: boolean;
-  /** The offset of the latest producer snapshot, or -1 if there is none. */
-  readonly newestSnapshot: number;
+/** Returns the log end offset, or undefined if the files are inconsistent with a clean shutdown. */
+async function loadClean(state: LogState, recoveryPoint: number): Promise<number | undefined> {
+  const { all, active } = state.segments;
+  try {
+    await restoreIndexes(state, all);
+  } catch (error) {
+    // Recovery decides whether an invalid batch in the active segment is a torn write.
+    if (error instanceof LogOfflineError && error.path === active.path) return undefined;
+    throw error;
+  }
+  if (active.indexes.nextOffset < recoveryPoint) return undefined;
+  restoreEpochs(state, all);
+  return active.indexes.nextOffset;
 }
 
-function loadSegments(state: LogState, facts: LogCheckpoints): FoundFiles {
+/** Recovers the segments that extend past the recovery point, and returns the log end offset. */
+async function recover(state: LogState, recoveryPoint: number): Promise<number> {
+  const durable = state.segments.all.slice(0, state.segments.floorIndex(recoveryPoint));
+  await restoreIndexes(state, durable);
+  restoreEpochs(state, durable);
+  return new LogRecovery(state, recoveryPoint).run();
+}
+
+/** Loads the producer state after a clean shutdown, which leaves a snapshot at the log end offset. */
+async function loadProducers(state: LogState, snapshots: ReadonlySet<number>): Promise<void> {
+  const { end } = state.offsets;
+  if (!snapshots.has(end) && state.sizeInBytes > 0) {
+    const path = snapshotPath(state, end);
+    state.context.logger.warn({ log: state.name, path }, `${path} is missing; rebuilding the producer state`);
+  }
+  state.producers = await readProducers(state, end);
+  // A corrupt snapshot has been deleted by now. The next shutdown writes a new one.
+  if (state.context.world.disk.stat(snapshotPath(state, end)) === undefined) state.hasUnsavedState = true;
+}
+
+/** Loads the segment list. Returns the offsets of the producer snapshots. */
+function loadSegments(state: LogState, facts: LogCheckpoints): Set<number> {
   const { logStartOffset = 0, recoveryPoint = 0 } = facts;
   const { disk } = state.context.world;
   const names = finishInterruptedOperations(state, disk.list(state.path));
   const bases: number[] = [];
   const others = new Set<string>();
-  let hasEpochs = false;
-  let newestSnapshot = -1;
+  const snapshots = new Set<number>();
   for (const name of names) {
     const parsed = parseFileName(name);
     if (parsed?.suffix === suffixes.log) bases.push(parsed.offset);
-    else if (name === epochFileName) hasEpochs = true;
     else if (parsed !== undefined) others.add(name);
-    if (parsed?.suffix === suffixes.snapshot) newestSnapshot = Math.max(newestSnapshot, parsed.offset);
+    if (parsed?.suffix === suffixes.snapshot) snapshots.add(parsed.offset);
   }
   const segments: Segment[] = [];
   for (const baseOffset of bases.sort((a, b) => a - b)) {
@@ -99,7 +122,7 @@ function loadSegments(state: LogState, facts: LogCheckpoints): FoundFiles {
   const start = Math.max(logStartOffset, state.segments.first.baseOffset);
   const highWatermark = Math.max(start, facts.highWatermark ?? 0);
   state.offsets.loaded({ start, highWatermark, end: Math.max(highWatermark, recoveryPoint), recoveryPoint });
-  return { epochsKnown: hasEpochs && loadEpochs(state), newestSnapshot };
+  return snapshots;
 }
 
 /** Completes or rolls back interrupted deletions and compactions. Returns the remaining file names. */
@@ -161,7 +184,12 @@ function lastOffsetIn(bytes: Buffer, base: number): number {
 /** Removes index files that have no .log file. */
 function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: readonly number[]): void {
   const known = new Set(bases);
-  const indexes: ReadonlySet<string> = new Set([suffixes.index, suffixes.timeIndex, suffixes.txnIndex]);
+  const indexes: ReadonlySet<string> = new Set([
+    suffixes.index,
+    suffixes.timeIndex,
+    suffixes.txnIndex,
+    suffixes.summary,
+  ]);
   for (const name of names) {
     const parsed = parseFileName(name);
     if (parsed === undefined || !indexes.has(parsed.suffix) || known.has(parsed.offset)) continue;
@@ -169,57 +197,11 @@ function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: reado
   }
 }
 
-function loadEpochs(state: LogState): boolean {
-  const path = `${state.path}/${epochFileName}`;
-  const entries = decodeEpochs(state.context.world.disk.readFile(path).toString());
-  if (entries === undefined) state.context.logger.warn({ path }, 'ignoring a corrupt leader epoch checkpoint');
-  if (entries === undefined || hasRecordsBelow(state, entries[0]?.startOffset ?? state.offsets.end)) return false;
-  for (const { epoch, startOffset } of entries) state.epochs.assign(epoch, startOffset);
-  return true;
-}
-
-/**
- * Returns true if the log has records below the offset. A crash can undo a log start offset change that the epoch file
- * already reflects. Without the epochs of the restored records, a leader could not detect a diverged follower.
- */
-function hasRecordsBelow({ offsets, segments }: LogState, offset: number): boolean {
-  const first = offset > offsets.start ? segments.all.find(({ sizeInBytes }) => sizeInBytes > 0) : undefined;
-  if (first === undefined) return false;
-  const scan = new BatchScan(first.file('read').read(0, 4096));
-  return scan.readHeader() && scan.baseOffset < offset;
-}
-
 /** Removes the leader epochs that are outside the log's offset range. */
 function finishEpochs(state: LogState): void {
   const end = state.epochs.truncateFromEnd(state.offsets.end);
   const start = state.epochs.truncateFromStart(state.offsets.start);
   if (end || start) state.epochFile.write();
-}
-
-/** Returns the log end offset, or undefined if the files are inconsistent with a clean shutdown. */
-function cleanEndOf(active: Segment, recoveryPoint: number | undefined, newestSnapshot: number): number | undefined {
-  if (active.sizeInBytes === 0) return (recoveryPoint ?? 0) > active.baseOffset ? undefined : active.baseOffset;
-  // A clean shutdown writes a snapshot at the log end offset, so any other recovery point is stale.
-  const isEnd = recoveryPoint === newestSnapshot && recoveryPoint > active.baseOffset;
-  if (isEnd) return recoveryPoint;
-  const end = endOf(active);
-  return end !== undefined && end >= (recoveryPoint ?? 0) ? end : undefined;
-}
-
-/** Returns a segment's end offset by scanning from its last index entry, or undefined if it has a partial batch. */
-function endOf(segment: Segment): number | undefined {
-  let end = segment.baseOffset;
-  let position = segment.positionBefore(Number.MAX_SAFE_INTEGER).position;
-  while (position < segment.writtenBytes) {
-    const scan = new BatchScan(segment.file('read').read(position, 64 * 1024));
-    while (scan.readHeader()) {
-      end = scan.lastOffset + 1;
-      scan.skip();
-    }
-    if (scan.at === 0) return undefined;
-    position += scan.at;
-  }
-  return position === segment.writtenBytes ? end : undefined;
 }
 
 function restartAt(state: LogState, offset: number): void {

@@ -41,7 +41,7 @@ async function findInSegment(
   segment: Segment,
   timestamp: number,
 ): Promise<TimestampedOffset | undefined> {
-  const before = segment.timeIndex.floor(timestamp - 1);
+  const before = segment.indexes.times.floor(timestamp - 1);
   const from = before === undefined ? 0 : await verifiedPositionBefore(segment, segment.baseOffset + before.value);
   let found: TimestampedOffset | undefined;
   const visit = ({ header, bytes }: ScannedBatch): boolean => {
@@ -65,7 +65,7 @@ export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffs
   // The first segment in this order has the result, unless its latest record was deleted.
   for (const segment of segments.sort((a, b) => b.maxTimestamp - a.maxTimestamp)) {
     if (!isLater({ timestamp: segment.maxTimestamp, offset: segment.baseOffset }, best)) break;
-    const { timestamp, offset } = segment.newest;
+    const { timestamp, offset } = segment.indexes.newest;
     const visit = ({ header, bytes }: ScannedBatch): boolean => {
       if (header.maxTimestamp < (best?.timestamp ?? 0)) return false;
       for (const record of recordsOf(bytes, header)) {

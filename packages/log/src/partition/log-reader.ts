@@ -123,14 +123,9 @@ class SegmentRead {
     const found = await this.#from(start);
     if (found !== 'lost') return found;
     const { path } = this.#segment;
-    const { logger } = this.#state.context;
     // Do not blame the index if the log was truncated during the read.
     if (start > 0 && this.#state.truncations === truncations) {
-      logger.warn(
-        { path, position: start },
-        'the offset index points to a position where no batch starts; discarding the index',
-      );
-      this.#segment.discardIndexes();
+      this.#segment.discardIndex(start);
       this.#mustPrecede = false;
       const again = await this.#from(0);
       if (again !== 'lost') return again;

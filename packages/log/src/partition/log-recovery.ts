@@ -8,15 +8,15 @@ import { must } from '@tidelog/core';
 import type { BatchHeader } from '@tidelog/protocol';
 import type { EpochStart } from '../core/leader-epochs.ts';
 import { scanSegment, type ScannedBatch, type ScanResult } from '../segment/segment-scan.ts';
-import type { Segment, WrittenBatch } from '../segment/segment.ts';
-import { verifiedPositionBefore } from '../segment/verified-position.ts';
+import type { Segment } from '../segment/segment.ts';
 import { corruptLogError } from '../shared/log-offline-error.ts';
+import { asWritten } from './index-rebuild.ts';
 import type { LogState } from './log-state.ts';
 import { readProducers, replayProducer, saveSnapshot } from './producer-files.ts';
 import { removeSegments, removeSnapshots } from './segment-files.ts';
 
 export class LogRecovery {
-  readonly #state: LogState;
+  readonly state: LogState;
   readonly #recoveryPoint: number;
   /** The entries from leader-epoch-checkpoint, which may be older or newer than the batches. */
   #checkpointedEpochs: readonly EpochStart[] = [];
@@ -24,32 +24,32 @@ export class LogRecovery {
   #end = 0;
 
   constructor(state: LogState, recoveryPoint: number) {
-    this.#state = state;
+    this.state = state;
     this.#recoveryPoint = recoveryPoint;
   }
 
-  /** Returns the log end offset. Throws LogOfflineError if the log is corrupt below the recovery point. */
-  async run({ epochsKnown }: { readonly epochsKnown: boolean }): Promise<number> {
-    const state = this.#state;
+  /**
+   * Returns the log end offset. The indexes and epochs of the segments that end at or below the recovery point must be
+   * loaded. Throws LogOfflineError if the log is corrupt below the recovery point.
+   */
+  async run(): Promise<number> {
+    const { state } = this;
     const first = state.segments.floorIndex(this.#recoveryPoint);
     const start = must(state.segments.all[first]).baseOffset;
-    if (first > 0 && start === this.#recoveryPoint) await sealAgain(must(state.segments.all[first - 1]));
-    if (!epochsKnown) await this.#findEpochs(first);
     this.#checkpointedEpochs = state.epochs.entries;
     state.epochs.truncateFromEnd(start);
     state.producers = await readProducers(state, start);
     removeSnapshots(state, (offset) => offset > start);
     this.#end = start;
     await this.#readFrom(first);
-    await this.#syncAborted(state.segments.active);
     state.recovered = true;
-    state.hasUnsavedState = this.#end > state.offsets.start;
+    state.hasUnsavedState = this.#end > state.offsets.start || state.segments.active.sizeInBytes > 0;
     state.epochFile.write();
     return this.#end;
   }
 
   async #readFrom(first: number): Promise<void> {
-    const state = this.#state;
+    const { state } = this;
     for (let index = first; index < state.segments.all.length; index++) {
       const segment = must(state.segments.all[index]);
       const { baseOffset } = segment;
@@ -69,28 +69,12 @@ export class LogRecovery {
       }
       if (result.problem !== undefined) return this.#truncateTornWrite(index, result);
       if (segment.writtenBytes < segment.sizeInBytes) truncateFile(segment, segment.writtenBytes);
-      if (!isLast) segment.seal();
-      segment.spillIndexes({ sync: false });
-      await this.#syncAborted(segment);
-    }
-  }
-
-  /** Syncs the transaction index. If the next segment starts at the recovery point, later recoveries skip this one. */
-  async #syncAborted({ transactions }: Segment): Promise<void> {
-    const { context, path } = this.#state;
-    const sync = (file: string): Promise<void> => context.handles.useOnce(file, (handle) => handle.sync());
-    if (await transactions.sync(sync)) await context.world.disk.syncDirectory(path);
-  }
-
-  /** Rebuilds the leader epochs from the segments before index `first`, after a crash lost the checkpoint. */
-  async #findEpochs(first: number): Promise<void> {
-    for (const segment of this.#state.segments.all.slice(0, first)) {
-      await scanSegment(segment, { onBatch: ({ header }) => this.#noteEpoch(header) });
+      segment.spillIndexes();
     }
   }
 
   #noteEpoch({ partitionLeaderEpoch: epoch, baseOffset }: BatchHeader): void {
-    const { epochs } = this.#state;
+    const { epochs } = this.state;
     if (epoch <= epochs.latest) return;
     // Prefer the checkpointed start offset, because compaction may have removed the epoch's first batches.
     const noted = this.#checkpointedEpochs.find((entry) => entry.epoch === epoch)?.startOffset ?? -1;
@@ -99,7 +83,7 @@ export class LogRecovery {
 
   /** Scans a whole segment and rebuilds its indexes, the leader epochs and the producer state. */
   #rebuild(segment: Segment, endOffset?: number): Promise<ScanResult> {
-    const state = this.#state;
+    const { state } = this;
     const onBatch = ({ header, bytes }: ScannedBatch): void => {
       this.#noteEpoch(header);
       segment.onWritten(asWritten(header), state.config.indexIntervalBytes);
@@ -118,34 +102,18 @@ export class LogRecovery {
   }
 
   #truncateTornWrite(index: number, { end: position, problem }: ScanResult): void {
-    const state = this.#state;
+    const { state } = this;
     const segment = must(state.segments.all[index]);
     const lost = state.segments.removeAfter(segment);
     const fields = { log: state.name, path: segment.path, position, offset: this.#end, reason: problem };
     state.context.logger.warn({ ...fields, segments: lost.length }, 'truncating the log at an incomplete write');
     removeSegments(state, lost, 0);
     truncateFile(segment, position);
-    segment.spillIndexes({ sync: false });
+    segment.spillIndexes();
   }
-}
-
-/** Seals a segment that ends at the recovery point. If it was synced while active, its time index is incomplete. */
-async function sealAgain(segment: Segment): Promise<void> {
-  let { newest } = segment;
-  const onBatch = ({ header }: ScannedBatch): void => {
-    const { maxTimestamp: timestamp, lastOffset: offset } = asWritten(header);
-    if (timestamp > newest.timestamp) newest = { timestamp, offset };
-  };
-  await scanSegment(segment, { from: await verifiedPositionBefore(segment, newest.offset), onBatch });
-  segment.seal(newest);
 }
 
 function truncateFile(segment: Segment, position: number): void {
   segment.file('write').truncate(position);
   segment.sizeInBytes = segment.writtenBytes;
-}
-
-/** Ignores the timestamp of a batch that compaction has emptied, because it belongs to a removed record. */
-function asWritten({ sizeInBytes, lastOffset, recordCount, maxTimestamp }: BatchHeader): WrittenBatch {
-  return { sizeInBytes, lastOffset, maxTimestamp: recordCount === 0 ? -1 : maxTimestamp };
 }

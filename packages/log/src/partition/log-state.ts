@@ -1,15 +1,17 @@
 /**
  * The state of one open log, shared by the code that appends, writes, syncs, reads, truncates and applies retention.
  */
-import { type Uuid } from '@tidelog/core';
+import { must, type Uuid } from '@tidelog/core';
 import { LeaderEpochs } from '../core/leader-epochs.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import { LogOffsets } from '../core/log-offsets.ts';
 import { LogSegments } from '../core/log-segments.ts';
 import { Producers } from '../core/producers.ts';
 import { partitionDirectoryName } from '../core/segment-names.ts';
+import type { AbortedEntry, OffsetRange } from '../core/transaction-index.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import { EpochFile } from './epoch-file.ts';
+import { onCorruptIndex } from './index-rebuild.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import type { LogOfflineError } from '../shared/log-offline-error.ts';
 import { Segment } from '../segment/segment.ts';
@@ -129,6 +131,16 @@ export class LogState {
     return this.#epochFile;
   }
 
+  /** Returns the aborted transactions that overlap the range, in the order of their markers. */
+  abortedIn(range: OffsetRange): AbortedEntry[] {
+    const { all } = this.segments;
+    const found: AbortedEntry[] = [];
+    for (let index = this.segments.floorIndex(range.from); index < all.length; index++) {
+      if (must(all[index]).transactions.collect(range, found)) break;
+    }
+    return found;
+  }
+
   newSegment(baseOffset: number, sizeInBytes = 0, hasTxnIndex = false): Segment {
     const { world } = this.context;
     const jitterMax = Math.min(this.config.segmentJitterMs, this.config.segmentMs);
@@ -140,6 +152,7 @@ export class LogState {
         createdAt: world.clock.wall(),
         jitterMs: jitterMax > 0 ? world.random.below(jitterMax) : 0,
         hasTxnIndex,
+        onCorruptIndex: (segment, problem) => onCorruptIndex(this, segment, problem),
       },
       this.context,
     );

@@ -159,7 +159,6 @@ export class LogSyncer {
     await segment.use('write', (file) => this.#sync(file));
     // The segment's paths may now belong to another segment or another log.
     if (!isPartOf(this.#state, segment)) return;
-    if (await segment.transactions.sync((path) => this.#syncFile(path))) this.#newFiles = true;
     if (segment !== active) await this.#syncIndexes(segment);
   }
 
@@ -250,7 +249,6 @@ export class LogSyncer {
     await this.#saving;
     try {
       if (!state.producers.isLost) await saveSnapshot(state, offsets.end, state.producers.entries());
-      active.seal();
       await this.#syncIndexes(active);
       await state.epochFile.sync();
       await state.context.world.disk.syncDirectory(state.path);
@@ -262,10 +260,10 @@ export class LogSyncer {
     }
   }
 
-  /** Writes and syncs the indexes of a sealed segment. */
+  /** Writes and syncs the indexes and the summary of a sealed segment, so that no crash makes startup rebuild them. */
   async #syncIndexes(segment: Segment): Promise<void> {
     const { world } = this.#state.context;
-    segment.spillIndexes({ sync: false });
+    segment.saveIndexes();
     for (const path of segment.paths().slice(1)) {
       if (world.disk.stat(path) === undefined) continue;
       await this.#syncFile(path);

@@ -194,7 +194,6 @@ function truncateEnd(state: LogState, truncation: PlannedTruncation): void {
   removeSegments(state, removed, 0);
   if (position > 0) {
     segment.truncateTo(position, end);
-    segment.seal();
   }
   const fresh = state.newSegment(end);
   fresh.create();

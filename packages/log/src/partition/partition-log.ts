@@ -24,12 +24,12 @@ import type {
   VerificationGuard,
 } from '../core/outcomes.ts';
 import type { VerificationStart } from '../core/producers.ts';
-import { collectAborted, type AbortedEntry } from '../core/transaction-index.ts';
+import type { OffsetRange } from '../core/transaction-index.ts';
 import type { Segment } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
 import type { LogOfflineError } from '../shared/log-offline-error.ts';
 import { LogAppender } from './log-appender.ts';
-import { abortedOf, scrubNext } from './log-corruption.ts';
+import { scrubNext } from './log-corruption.ts';
 import { findByTimestamp, findMaxTimestamp, lookUp } from './log-lookup.ts';
 import { readFromFiles, readFromMemory } from './log-reader.ts';
 import { advanceStart, applyRetention, type RetentionRun } from './log-retention.ts';
@@ -217,20 +217,9 @@ export class PartitionLog {
     return offsets.highWatermark;
   }
 
-  /**
-   * Returns the aborted transactions that overlap [from, to), which a read_committed consumer must skip.
-   *
-   * @throws {DiskError} if a transaction index cannot be read.
-   * @throws {LogOfflineError} if a transaction index is corrupt.
-   */
-  abortedTransactions({ from, to }: { readonly from: number; readonly to: number }): AbortedTransaction[] {
-    const segments = this.#state.segments.all;
-    const found: AbortedEntry[] = [];
-    for (let index = this.#state.segments.floorIndex(from); index < segments.length; index++) {
-      const segment = segments[index];
-      if (segment !== undefined && collectAborted(abortedOf(this.#state, segment), { from, to }, found)) break;
-    }
-    return found.map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
+  /** Returns the aborted transactions that overlap [from, to), which a read_committed consumer must skip. */
+  abortedTransactions(range: OffsetRange): AbortedTransaction[] {
+    return this.#state.abortedIn(range).map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
   }
 
   /**
@@ -350,7 +339,7 @@ export class PartitionLog {
     this.#syncer.onWritten(segments);
     this.#state.hasUnsavedState = true;
     state.producers.onWritten(end);
-    for (const segment of segments) if (segment.wantsSpill) this.#attempt(() => segment.spillIndexes({ sync: false }));
+    for (const segment of segments) if (segment.wantsSpill) this.#attempt(() => segment.spillIndexes());
     if (config.flushBeforeAck) {
       this.observer?.onWritten?.(end);
       this.sync();
@@ -374,8 +363,6 @@ export class PartitionLog {
   }
 
   #onSealed(segment: Segment, { baseOffset, producers }: SegmentStart): void {
-    segment.seal();
-    segment.spillIndexes({ sync: false });
     this.#syncer.saveProducers(baseOffset, producers);
     this.#syncer.onWritten([segment]);
     this.#syncer.onNewFiles();

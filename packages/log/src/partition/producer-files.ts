@@ -13,7 +13,7 @@ import { yieldToEventLoop } from '../shared/yield-to-event-loop.ts';
 import type { LogState } from './log-state.ts';
 import { removeIfExists, snapshotOffsets } from './segment-files.ts';
 
-function snapshotPath(state: LogState, offset: number): string {
+export function snapshotPath(state: LogState, offset: number): string {
   return `${state.path}/${offsetName(offset)}${suffixes.snapshot}`;
 }
 
@@ -38,24 +38,31 @@ export async function saveSnapshot(state: LogState, offset: number, producers: I
   });
 }
 
+/** The producer state at an offset. */
+export interface ProducersAt {
+  readonly producers: Producers;
+  readonly offset: number;
+}
+
 /**
- * Loads the latest valid snapshot at or below the offset, and returns the offset to replay from. Batches below the log
+ * Loads the latest valid snapshot at or below the offset, or returns `fallback` if that is later. Batches below the log
  * start offset are replayed too if they are still on disk, because their producers may still retry them.
  */
-function loadSnapshot(state: LogState, offset: number, into: Producers): number {
-  const { baseOffset: first } = state.segments.first;
+function loadSnapshot(state: LogState, offset: number, fallback: ProducersAt): ProducersAt {
   for (const snapshot of snapshotOffsets(state)) {
-    if (snapshot.offset > offset || snapshot.offset < first) continue;
+    if (snapshot.offset > offset || snapshot.offset < fallback.offset) continue;
     const entries = decodeSnapshot(state.context.world.disk.readFile(snapshot.path));
     if (entries === undefined) {
-      state.context.logger.warn({ path: snapshot.path }, 'deleting a corrupt producer state snapshot');
+      const fields = { log: state.name, path: snapshot.path };
+      state.context.logger.warn(fields, `${snapshot.path} is corrupt; deleting it and rebuilding the producer state`);
       removeIfExists(state, snapshot.path);
       continue;
     }
-    into.load(entries, snapshot.offset);
-    return snapshot.offset;
+    const producers = new Producers();
+    producers.load(entries, snapshot.offset);
+    return { producers, offset: snapshot.offset };
   }
-  return first;
+  return fallback;
 }
 
 /** Updates the producer state for a batch that is already in the log. */
@@ -68,10 +75,13 @@ export function replayProducer(producers: Producers, header: BatchHeader, batch:
   return undefined;
 }
 
-/** Rebuilds the producer state at offset `end` from a snapshot and the log. Throws DiskError or LogOfflineError. */
-export async function readProducers(state: LogState, end: number): Promise<Producers> {
-  const producers = new Producers();
-  const from = loadSnapshot(state, end, producers);
+/**
+ * Rebuilds the producer state at offset `end` from the log, starting at a snapshot or at `known`, whichever is later.
+ * Throws DiskError or LogOfflineError.
+ */
+export async function readProducers(state: LogState, end: number, known?: ProducersAt): Promise<Producers> {
+  const empty = { producers: new Producers(), offset: state.segments.first.baseOffset };
+  const { producers, offset: from } = loadSnapshot(state, end, known ?? empty);
   if (from === end) return producers;
   for (const segment of state.segments.all) {
     if (segment.writtenBytes === 0 || segment.baseOffset >= end) continue;

@@ -11,7 +11,7 @@ export function removeSegments(state: LogState, segments: readonly Segment[], de
   const toRemove: string[] = [];
   for (const segment of segments) {
     segment.close();
-    // Rename the .log file first. Startup removes orphaned indexes, but would serve a log that lost its .txnindex.
+    // Rename the .log file first. Startup removes orphaned indexes, but would have to rebuild missing ones.
     for (const path of segment.paths()) {
       if (renameIfExists(state, path, `${path}${suffixes.deleted}`)) toRemove.push(`${path}${suffixes.deleted}`);
     }

@@ -1,18 +1,25 @@
 /**
  * An offset index or time index: sorted entries of fixed size. New entries are buffered in memory and written in
- * batches, and the file is loaded on demand. It needs no checksum, because it is rebuilt after an unclean shutdown.
+ * batches. The file is read on demand and verified against its checksum each time.
  *
  *   .index      relativeOffset i32 | position i32              (key: relativeOffset)
  *   .timeindex  timestamp i64 | relativeOffset i32             (key: timestamp)
  *
  *   entries     [ 0 ........ inFile ) on disk, cached when read    [ inFile .. count ) in memory only
+ *
+ * Both indexes are sparse, so any subset of their entries is valid. A corrupt index therefore becomes empty, which
+ * makes lookups slower until it is rebuilt but does not change their results.
  */
-import { DiskError } from '@tidelog/core';
+import { crc32c, DiskError } from '@tidelog/core';
+import { countWhile, readInt64, writeInt64 } from '../core/index-entries.ts';
+import type { FileChecksum } from '../core/segment-summary.ts';
 import type { FileHandles } from './file-handles.ts';
 import type { IndexCache } from './index-cache.ts';
 
 /** The number of entries to buffer before appending them to the file. */
-const spillEntries = 512;
+export const spillEntries = 512;
+
+const noBytes = Buffer.alloc(0);
 
 export interface IndexEntry {
   readonly key: number;
@@ -21,59 +28,45 @@ export interface IndexEntry {
 
 export type IndexKind = 'offset' | 'time';
 
+export interface IndexHost {
+  readonly handles: FileHandles;
+  readonly cache: IndexCache;
+  /** Returns the file's current path, which changes when the segment is renamed. */
+  readonly path: () => string;
+  /** Called after the file failed verification and the index was emptied. */
+  readonly onCorrupt: (problem: string) => void;
+}
+
 export class IndexFile {
   readonly kind: IndexKind;
   readonly entryBytes: number;
-  #path: string;
-  readonly #handles: FileHandles;
-  readonly #cache: IndexCache;
-  /** The number of entries in the file, or -1 if it has not been loaded yet. */
-  #inFile = -1;
-  /** True if the file may contain stale entries, which the next spill truncates. */
-  #hasStaleEntries = false;
-  #tail: Buffer | undefined;
+  readonly #host: IndexHost;
+  /** The number of entries in the file. */
+  #inFile: number;
+  /** The CRC of the entries in the file. */
+  #crc: number;
+  /** True if the file may be missing or contain stale entries. The next spill creates or truncates it. */
+  #isFileStale: boolean;
+  #tail: Buffer = noBytes;
   #tailCount = 0;
-  #last: IndexEntry | undefined;
 
-  constructor(kind: IndexKind, path: string, { handles, cache }: { handles: FileHandles; cache: IndexCache }) {
+  /** Without a checksum, the index starts empty and replaces any existing file. */
+  constructor(kind: IndexKind, host: IndexHost, checksum?: FileChecksum) {
     this.kind = kind;
     this.entryBytes = kind === 'offset' ? 8 : 12;
-    this.#path = path;
-    this.#handles = handles;
-    this.#cache = cache;
+    this.#host = host;
+    this.#inFile = (checksum?.size ?? 0) / this.entryBytes;
+    this.#crc = checksum?.crc ?? 0;
+    this.#isFileStale = checksum === undefined;
   }
 
   get count(): number {
-    this.#load();
     return this.#inFile + this.#tailCount;
   }
 
-  get last(): IndexEntry | undefined {
-    this.#load();
-    return this.#last;
-  }
-
-  /** Treats the index as empty, for a new segment or before a rebuild. */
-  startEmpty(): void {
-    this.#cache.forget(this);
-    this.#inFile = 0;
-    this.#hasStaleEntries = true;
-    this.#tail = undefined;
-    this.#tailCount = 0;
-    this.#last = undefined;
-  }
-
-  append(key: number, value: number): void {
-    this.#load();
-    this.#tail ??= Buffer.allocUnsafe(8 * this.entryBytes);
-    if ((this.#tailCount + 1) * this.entryBytes > this.#tail.length) {
-      const bigger = Buffer.allocUnsafe(this.#tail.length * 4);
-      this.#tail.copy(bigger);
-      this.#tail = bigger;
-    }
-    this.#encode(this.#tail, this.#tailCount * this.entryBytes, key, value);
-    this.#tailCount++;
-    this.#last = { key, value };
+  /** The checksum of the entries that have been spilled. */
+  get checksum(): FileChecksum {
+    return { size: this.#inFile * this.entryBytes, crc: this.#crc };
   }
 
   /** True if enough entries are buffered that they should be written. */
@@ -81,109 +74,96 @@ export class IndexFile {
     return this.#tailCount >= spillEntries;
   }
 
-  /** Appends the buffered entries to the file. With `sync`, they are durable when this method returns. */
-  spill(options: { readonly sync: boolean }): void {
-    if (this.#inFile < 0 || (this.#tailCount === 0 && !options.sync && !this.#hasStaleEntries)) return;
-    this.#handles.once(this.#path, 'write', (file) => {
-      const size = this.#inFile * this.entryBytes;
-      if (this.#tail !== undefined && this.#tailCount > 0) {
-        file.write([this.#tail.subarray(0, this.#tailCount * this.entryBytes)], size);
-      }
-      const end = size + this.#tailCount * this.entryBytes;
-      if (file.size() > end) file.truncate(end);
-      if (options.sync) file.syncNow();
-    });
-    this.#hasStaleEntries = false;
-    this.#inFile += this.#tailCount;
-    this.#tail = undefined;
+  clear(): void {
+    this.#keepInFile(noBytes);
+    this.#tail = noBytes;
     this.#tailCount = 0;
-    this.#cache.forget(this);
   }
 
-  /** Returns the last entry whose key is less than or equal to `key`. */
+  append(key: number, value: number): void {
+    if ((this.#tailCount + 1) * this.entryBytes > this.#tail.length) {
+      const bigger = Buffer.allocUnsafe(Math.max(8 * this.entryBytes, this.#tail.length * 4));
+      this.#tail.copy(bigger);
+      this.#tail = bigger;
+    }
+    this.#encode(this.#tail, this.#tailCount * this.entryBytes, key, value);
+    this.#tailCount++;
+  }
+
+  /** Appends the buffered entries to the file. Throws DiskError. */
+  spill(): void {
+    if (this.#tailCount === 0 && !this.#isFileStale) return;
+    const added = this.#tail.subarray(0, this.#tailCount * this.entryBytes);
+    const size = this.#inFile * this.entryBytes;
+    this.#host.handles.once(this.#host.path(), 'write', (file) => {
+      if (added.length > 0) file.write([added], size);
+      if (file.size() > size + added.length) file.truncate(size + added.length);
+    });
+    this.#isFileStale = false;
+    this.#crc = crc32c(added, this.#crc);
+    this.#inFile += this.#tailCount;
+    this.#tail = noBytes;
+    this.#tailCount = 0;
+    this.release();
+  }
+
+  /** Returns the last entry whose key is less than or equal to `key`. Throws DiskError. */
   floor(key: number): IndexEntry | undefined {
-    this.#load();
-    if (this.#tail !== undefined && this.#tailCount > 0 && this.#keyAt(this.#tail, 0) <= key) {
-      return this.#floorIn(this.#tail, this.#tailCount, key);
-    }
-    return this.#inFile > 0 ? this.#floorIn(this.#content(), this.#inFile, key) : undefined;
+    const isInTail = this.#tailCount > 0 && this.#keyAt(this.#tail, 0) <= key;
+    const bytes = isInTail ? this.#tail : this.read();
+    const count = countWhile(isInTail ? this.#tailCount : this.#inFile, (at) => this.#keyAt(bytes, at) <= key);
+    return count === 0 ? undefined : this.#entryAt(bytes, count - 1);
   }
 
-  /** Removes the entries that match the predicate. They must form a suffix of the index. */
+  /** Removes the entries that match the predicate. They must form a suffix of the index. Throws DiskError. */
   truncateWhere(isBeyond: (entry: IndexEntry) => boolean): void {
-    let kept = 0;
-    for (let end = this.count; kept < end;) {
-      const middle = (kept + end) >> 1;
-      if (isBeyond(this.#entry(middle))) end = middle;
-      else kept = middle + 1;
-    }
-    if (kept === this.count) return;
-    this.#last = kept === 0 ? undefined : this.#entry(kept - 1);
-    this.#tailCount = Math.max(0, kept - this.#inFile);
-    if (kept >= this.#inFile) return;
-    this.#inFile = kept;
-    this.#hasStaleEntries = true;
+    const content = this.read();
+    this.#tailCount = countWhile(this.#tailCount, (at) => !isBeyond(this.#entryAt(this.#tail, at)));
+    const kept = countWhile(this.#inFile, (at) => !isBeyond(this.#entryAt(content, at)));
+    if (kept < this.#inFile) this.#keepInFile(content.subarray(0, kept * this.entryBytes));
   }
 
-  renameTo(path: string): void {
-    this.#path = path;
+  /** Returns the verified entries of the file. Throws DiskError. */
+  read(): Buffer {
+    if (this.#inFile === 0) return noBytes;
+    const { cache, path, onCorrupt } = this.#host;
+    const cached = cache.get(this);
+    if (cached !== undefined) return cached;
+    const { size, crc } = this.checksum;
+    const content = this.#readFile(size);
+    if (content?.length === size && crc32c(content) === crc) {
+      cache.put(this, content);
+      return content;
+    }
+    this.clear();
+    onCorrupt(`${path()} ${content === undefined ? 'is missing' : 'does not match its checksum'}`);
+    return noBytes;
   }
 
   /** Evicts the file's content from the cache. */
   release(): void {
-    this.#cache.forget(this);
+    this.#host.cache.forget(this);
   }
 
-  #load(): void {
-    if (this.#inFile >= 0) return;
-    const content = this.#content();
-    const whole = Math.floor(content.length / this.entryBytes);
-    // Kafka preallocates the index of an active segment with zeros. Do not count them as entries.
-    let count = whole;
-    while (count > 0 && this.#isPadding(content, count - 1)) count--;
-    this.#inFile = count;
-    this.#last = count > 0 ? this.#entryAt(content, count - 1) : undefined;
-  }
-
-  #entry(index: number): IndexEntry {
-    if (index < this.#inFile || this.#tail === undefined) return this.#entryAt(this.#content(), index);
-    return this.#entryAt(this.#tail, index - this.#inFile);
-  }
-
-  #isPadding(content: Buffer, index: number): boolean {
-    const entry = this.#entryAt(content, index);
-    return entry.key === 0 && entry.value === 0;
-  }
-
-  #content(): Buffer {
-    const cached = this.#cache.get(this);
-    if (cached !== undefined) return cached;
-    let content: Buffer;
+  #readFile(size: number): Buffer | undefined {
     try {
-      content = this.#handles.once(this.#path, 'read', (file) => file.read(0, file.size()));
+      return this.#host.handles.once(this.#host.path(), 'read', (file) => file.read(0, size));
     } catch (error) {
-      if (!(error instanceof DiskError) || error.code !== 'ENOENT') throw error;
-      content = Buffer.alloc(0);
+      if (error instanceof DiskError && error.code === 'ENOENT') return undefined;
+      throw error;
     }
-    this.#cache.put(this, content);
-    return content;
   }
 
-  #floorIn(bytes: Buffer, count: number, key: number): IndexEntry | undefined {
-    let low = 0;
-    let high = Math.min(count, Math.floor(bytes.length / this.entryBytes)) - 1;
-    if (high < 0 || this.#keyAt(bytes, 0) > key) return undefined;
-    while (low < high) {
-      const middle = (low + high + 1) >> 1;
-      if (this.#keyAt(bytes, middle) <= key) low = middle;
-      else high = middle - 1;
-    }
-    return this.#entryAt(bytes, low);
+  #keepInFile(prefix: Buffer): void {
+    this.release();
+    this.#inFile = prefix.length / this.entryBytes;
+    this.#crc = crc32c(prefix);
+    this.#isFileStale = true;
   }
 
   #keyAt(bytes: Buffer, index: number): number {
     const at = index * this.entryBytes;
-    return this.kind === 'offset' ? bytes.readInt32BE(at) : int64(bytes, at);
+    return this.kind === 'offset' ? bytes.readInt32BE(at) : readInt64(bytes, at);
   }
 
   #entryAt(bytes: Buffer, index: number): IndexEntry {
@@ -192,16 +172,8 @@ export class IndexFile {
   }
 
   #encode(bytes: Buffer, at: number, key: number, value: number): void {
-    if (this.kind === 'offset') {
-      bytes.writeInt32BE(key, at);
-    } else {
-      bytes.writeInt32BE(Math.floor(key / 0x1_0000_0000), at);
-      bytes.writeUInt32BE(key >>> 0, at + 4);
-    }
+    if (this.kind === 'offset') bytes.writeInt32BE(key, at);
+    else writeInt64(bytes, key, at);
     bytes.writeInt32BE(value, at + this.entryBytes - 4);
   }
-}
-
-function int64(bytes: Buffer, at: number): number {
-  return bytes.readInt32BE(at) * 0x1_0000_0000 + bytes.readUInt32BE(at + 4);
 }

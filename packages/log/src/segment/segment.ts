@@ -1,19 +1,17 @@
 /**
  * One log segment: the batches in `<base>.log` and their indexes. It tracks the accepted size and the written size
- * separately. Index entries are added when a batch is written, per batch as in Kafka 4.3. Once more than
- * index.interval.bytes follow the last entry, the offset index gets the batch's last offset and position, and the time
- * index gets the largest timestamp so far and its offset.
+ * separately. A batch is indexed when it is written.
  */
 import { DiskError, type DiskFile, type OpenMode } from '@tidelog/core';
 import { readBatchHeader } from '@tidelog/protocol';
 import { Chunks } from '@tidelog/core';
 import { BatchScan } from './batch-scan.ts';
-import type { AdmittedBatch } from '../core/admission.ts';
 import { CheckedBytes } from '../core/checked-bytes.ts';
 import { offsetName, suffixes } from '../core/segment-names.ts';
+import { encodeSummary, type IndexSummary } from '../core/segment-summary.ts';
 import type { FileHandles } from './file-handles.ts';
 import type { IndexCache } from './index-cache.ts';
-import { IndexFile } from './index-file.ts';
+import { SegmentIndexes, type WrittenBatch } from './segment-indexes.ts';
 import { TransactionIndexFile } from './transaction-index-file.ts';
 
 /** The read size for scanning batch headers. */
@@ -34,9 +32,9 @@ export interface SegmentStart {
   readonly hasTxnIndex: boolean;
   /** A temporary suffix, such as `.cleaned`, for the file names until the segment joins the log. */
   readonly suffix?: string;
+  /** Called after a corrupt offset index or time index was emptied. */
+  readonly onCorruptIndex: (segment: Segment, problem: string) => void;
 }
-
-export type WrittenBatch = Pick<AdmittedBatch, 'sizeInBytes' | 'lastOffset' | 'maxTimestamp'>;
 
 export interface ReadPosition {
   readonly position: number;
@@ -44,20 +42,10 @@ export interface ReadPosition {
   readonly isIndexed: boolean;
 }
 
-interface TimestampOffset {
-  readonly timestamp: number;
-  /** The last offset of the first batch with this timestamp. */
-  readonly offset: number;
-}
-
-const noTimestamp: TimestampOffset = { timestamp: -1, offset: -1 };
-
 export class Segment {
   readonly baseOffset: number;
   readonly createdAt: number;
   readonly jitterMs: number;
-  readonly offsetIndex: IndexFile;
-  readonly timeIndex: IndexFile;
   readonly transactions: TransactionIndexFile;
   checked: CheckedBytes;
   /** The size of all accepted batches, including those that are not written yet. */
@@ -67,16 +55,20 @@ export class Segment {
   modifiedAt: number;
   /** True if a failed write may have left bytes after `writtenBytes`. They are truncated before the next write. */
   needsTrim = false;
+  /** True while the indexes are incomplete and a background rebuild is running. */
+  isRebuilding = false;
   readonly #directory: string;
   #suffix: string;
   #path: string;
   readonly #handles: FileHandles;
+  readonly #cache: IndexCache;
+  readonly #onCorruptIndex: SegmentStart['onCorruptIndex'];
+  #indexes: SegmentIndexes;
   #firstTimestamp: number | undefined;
-  #newest: TimestampOffset | undefined;
-  #bytesSinceEntry = 0;
   /** The end of the last file read. A sequential read starts there without an index lookup. */
   #cursor: { readonly offset: number; readonly position: number } | undefined;
 
+  /** The indexes start empty. For an existing file, the caller must load or rebuild them. */
   constructor(start: SegmentStart, host: SegmentHost) {
     this.baseOffset = start.baseOffset;
     this.createdAt = start.createdAt;
@@ -91,9 +83,14 @@ export class Segment {
     this.#handles = host.handles;
     const transactionsPath = (): string => this.pathOf(suffixes.txnIndex);
     this.transactions = new TransactionIndexFile(transactionsPath, host.handles, start.hasTxnIndex);
-    this.offsetIndex = new IndexFile('offset', this.pathOf(suffixes.index), host);
-    this.timeIndex = new IndexFile('time', this.pathOf(suffixes.timeIndex), host);
-    if (start.sizeInBytes === 0) this.#startEmpty();
+    this.#cache = host.cache;
+    this.#onCorruptIndex = start.onCorruptIndex;
+    this.#indexes = this.newIndexes();
+    if (start.sizeInBytes === 0) this.#firstTimestamp = -1;
+  }
+
+  get indexes(): SegmentIndexes {
+    return this.#indexes;
   }
 
   get path(): string {
@@ -122,18 +119,9 @@ export class Segment {
     return this.#firstTimestamp;
   }
 
-  /** The largest timestamp in the segment and its offset. */
-  get newest(): TimestampOffset {
-    if (this.#newest === undefined) {
-      const { last } = this.timeIndex;
-      this.#newest = last === undefined ? noTimestamp : { timestamp: last.key, offset: last.value + this.baseOffset };
-    }
-    return this.#newest;
-  }
-
   /** The largest timestamp in the segment, or -1 if no batch has one. */
   get maxTimestamp(): number {
-    return this.newest.timestamp;
+    return this.#indexes.newest.timestamp;
   }
 
   /** Updates the segment for an append that was accepted but is not written yet. */
@@ -144,40 +132,40 @@ export class Segment {
 
   /** Updates the size and the indexes for a batch that was written at the end of the file. */
   onWritten(batch: WrittenBatch, indexIntervalBytes: number): void {
-    if (batch.maxTimestamp > this.maxTimestamp) {
-      this.#newest = { timestamp: batch.maxTimestamp, offset: batch.lastOffset };
-    }
-    if (this.#bytesSinceEntry > indexIntervalBytes) {
-      this.offsetIndex.append(batch.lastOffset - this.baseOffset, this.writtenBytes);
-      this.#indexTime();
-      this.#bytesSinceEntry = 0;
-    }
+    this.#indexes.add(batch, this.writtenBytes, indexIntervalBytes);
     this.writtenBytes += batch.sizeInBytes;
     if (this.sizeInBytes < this.writtenBytes) this.sizeInBytes = this.writtenBytes;
-    this.#bytesSinceEntry += batch.sizeInBytes;
   }
 
   /** Discards the appends that were accepted but not written. */
   revertToWritten(): void {
     this.sizeInBytes = this.writtenBytes;
-    if (this.writtenBytes === 0) this.#startEmpty();
+    if (this.writtenBytes === 0) this.#firstTimestamp = -1;
   }
 
-  /** Adds the largest timestamp to the time index when the segment becomes inactive. Recovery may supply the value. */
-  seal(found?: TimestampOffset): void {
-    this.#newest = found ?? this.#newest;
-    if (this.sizeInBytes > 0 && this.#newest !== undefined) this.#indexTime();
+  /** True if enough index entries are buffered that they should be written. */
+  get wantsSpill(): boolean {
+    return this.#indexes.offsets.wantsSpill || this.#indexes.times.wantsSpill || this.transactions.wantsSpill;
   }
 
-  /** Writes the buffered index entries to the index files. */
-  spillIndexes(options: { readonly sync: boolean }): void {
-    this.offsetIndex.spill(options);
-    this.timeIndex.spill(options);
+  /** Writes the buffered index entries. Throws DiskError. */
+  spillIndexes(): void {
+    this.#indexes.spill();
     this.transactions.spill();
   }
 
-  get wantsSpill(): boolean {
-    return this.offsetIndex.wantsSpill || this.timeIndex.wantsSpill || this.transactions.wantsSpill;
+  /** Writes all index entries and the summary that lets the next startup verify them. Throws DiskError. */
+  saveIndexes(): void {
+    const { baseOffset, writtenBytes: sizeInBytes } = this;
+    this.#indexes.indexNewest();
+    const summary = { baseOffset, sizeInBytes, ...this.#indexes.spill(), txnIndex: this.transactions.spill() };
+    // Startup needs no summary for an empty segment, and must not accept indexes that are incomplete.
+    if (sizeInBytes === 0 || this.isRebuilding) return;
+    const content = encodeSummary(summary);
+    this.#handles.once(this.pathOf(suffixes.summary), 'write', (file) => {
+      file.write([content], 0);
+      if (file.size() > content.length) file.truncate(content.length);
+    });
   }
 
   /**
@@ -187,7 +175,7 @@ export class Segment {
   positionBefore(offset: number): ReadPosition {
     const cursor = this.#cursor;
     if (cursor !== undefined && cursor.offset === offset) return { position: cursor.position, isIndexed: false };
-    const entry = this.offsetIndex.floor(offset - this.baseOffset);
+    const entry = this.#indexes.offsets.floor(offset - this.baseOffset);
     if (entry === undefined || entry.value >= this.writtenBytes) return { position: 0, isIndexed: false };
     return { position: entry.value, isIndexed: entry.value > 0 };
   }
@@ -201,51 +189,59 @@ export class Segment {
     this.#handles.once(this.#path, 'write', () => undefined);
   }
 
-  /** Truncates the file and the indexes. `position` must be the start of a batch. */
+  /** Truncates the file and the indexes. `position` must be the start of a batch other than the first. */
   truncateTo(position: number, offset: number): void {
     this.file('write').truncate(position);
     this.sizeInBytes = position;
     this.writtenBytes = position;
     this.checked.truncate(position);
     this.#cursor = undefined;
-    this.offsetIndex.truncateWhere((entry) => entry.value >= position);
-    this.timeIndex.truncateWhere((entry) => entry.value + this.baseOffset >= offset);
+    this.#indexes.truncate(position, offset);
     this.transactions.truncate(offset);
-    this.#newest = undefined;
-    this.#bytesSinceEntry = 0;
-    if (position === 0) this.#startEmpty();
-    else this.#findNewest();
+    this.#findNewest();
   }
 
   /** Clears the indexes and all other state derived from the .log file, before recovery rebuilds them. */
   resetDerivedState(): void {
     this.checked = new CheckedBytes(0);
-    this.#startEmpty();
     this.writtenBytes = 0;
-    this.transactions.startEmpty();
+    this.replaceIndexes(this.newIndexes());
+    this.transactions.truncate(0);
   }
 
-  /** Clears the indexes after a wrong entry was found. Lookups scan from the start of the segment until a restart. */
-  discardIndexes(): void {
-    // Cache the largest timestamp before the time index is cleared.
-    this.#newest = this.newest;
+  /** Creates indexes for this segment's files. They are not used until they are passed to `replaceIndexes`. */
+  newIndexes(summary?: IndexSummary): SegmentIndexes {
+    const host = {
+      baseOffset: this.baseOffset,
+      handles: this.#handles,
+      cache: this.#cache,
+      pathOf: (suffix: string) => this.pathOf(suffix),
+      onCorrupt: (problem: string) => this.#onCorruptIndex(this, problem),
+    };
+    return new SegmentIndexes(host, summary);
+  }
+
+  replaceIndexes(indexes: SegmentIndexes): void {
+    this.#indexes.release();
+    this.#indexes = indexes;
+  }
+
+  /** Clears the offset index after it led to a position where no batch starts, and requests a rebuild. */
+  discardIndex(position: number): void {
     this.#cursor = undefined;
-    this.offsetIndex.startEmpty();
-    this.timeIndex.startEmpty();
-    // Add it back, because the index may be written in this state and startup reads the largest timestamp from it.
-    this.#indexTime();
+    this.#indexes.offsets.clear();
+    this.#onCorruptIndex(this, `${this.pathOf(suffixes.index)} points to byte ${position}, where no batch starts`);
   }
 
   /** Returns the paths of all files that this segment may have, with the .log file first. */
   paths(): string[] {
-    const { index, timeIndex, txnIndex } = suffixes;
-    return [this.#path, this.pathOf(index), this.pathOf(timeIndex), this.pathOf(txnIndex)];
+    const { log, index, timeIndex, txnIndex, summary } = suffixes;
+    return [log, index, timeIndex, txnIndex, summary].map((suffix) => this.pathOf(suffix));
   }
 
   close(): void {
     this.#handles.forget(this.#path);
-    this.offsetIndex.release();
-    this.timeIndex.release();
+    this.#indexes.release();
   }
 
   /** Updates the paths after the files were renamed to `.swap`, `.deleted` or no suffix. Readers use the new paths. */
@@ -253,39 +249,18 @@ export class Segment {
     this.close();
     this.#suffix = suffix;
     this.#path = this.pathOf(suffixes.log);
-    this.offsetIndex.renameTo(this.pathOf(suffixes.index));
-    this.timeIndex.renameTo(this.pathOf(suffixes.timeIndex));
-  }
-
-  #startEmpty(): void {
-    this.offsetIndex.startEmpty();
-    this.timeIndex.startEmpty();
-    this.#firstTimestamp = undefined;
-    this.#newest = noTimestamp;
-    this.#bytesSinceEntry = 0;
-    if (this.writtenBytes === 0 && this.sizeInBytes === 0) this.#firstTimestamp = -1;
   }
 
   /** Scans the batches after the last time index entry for a larger timestamp. */
   #findNewest(): void {
-    const { offset } = this.newest;
+    const { offset } = this.#indexes.newest;
     let position = offset < 0 ? 0 : this.positionBefore(offset).position;
     while (position < this.writtenBytes) {
       const scan = new BatchScan(this.file('read').read(position, scanBytes));
-      for (; scan.readHeader(); scan.skip()) {
-        if (scan.maxTimestamp <= this.maxTimestamp) continue;
-        this.#newest = { timestamp: scan.maxTimestamp, offset: scan.lastOffset };
-      }
+      for (; scan.readHeader(); scan.skip()) this.#indexes.onTimestamp(scan.maxTimestamp, scan.lastOffset);
       if (scan.at === 0) return;
       position += scan.at;
     }
-  }
-
-  #indexTime(): void {
-    const { timestamp, offset } = this.newest;
-    const last = this.timeIndex.last;
-    if (timestamp < 0 || (last !== undefined && timestamp <= last.key)) return;
-    this.timeIndex.append(timestamp, offset - this.baseOffset);
   }
 }
 

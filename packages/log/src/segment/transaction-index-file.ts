@@ -1,106 +1,94 @@
 /**
- * The `.txnindex` file of one segment. It is created at the first abort, loaded on demand and kept in memory in full.
- * Entries are sorted by marker offset. A new entry is visible immediately and is written by the next spill, so a full
- * disk only causes a retry.
- *
- * A corrupt file is not modified until recovery rebuilds it, because overwriting it would make it appear valid.
+ * The `.txnindex` file of one segment. It is created at the first abort. All entries stay in memory in their encoded
+ * form, so a fetch never reads the file. A new entry is visible immediately and is written by the next spill.
  */
-import { decodeAborted, encodeAborted, txnEntryBytes, type AbortedEntry } from '../core/transaction-index.ts';
+import { crc32c } from '@tidelog/core';
+import type { FileChecksum } from '../core/segment-summary.ts';
+import {
+  collectAborted,
+  countAbortedBelow,
+  txnEntryBytes,
+  writeAborted,
+  type AbortedEntry,
+  type OffsetRange,
+} from '../core/transaction-index.ts';
 import type { FileHandles } from './file-handles.ts';
+import { spillEntries } from './index-file.ts';
+
+const noBytes = Buffer.alloc(0);
 
 export class TransactionIndexFile {
   readonly #path: () => string;
   readonly #handles: FileHandles;
-  #exists: boolean;
-  /** The entries in the file, or undefined if it has not been loaded yet. */
-  #written: AbortedEntry[] | 'corrupt' | undefined;
-  #added: AbortedEntry[] = [];
-  #unsynced = false;
+  #bytes: Buffer = noBytes;
+  /** The size of all entries, in bytes. */
+  #size = 0;
+  /** The size of the entries that are in the file, in bytes. */
+  #inFile = 0;
+  /** The CRC of the entries that are in the file. */
+  #crc = 0;
+  /** True if the file may contain stale entries, which the next spill truncates. */
+  #isFileStale: boolean;
 
+  /** The index starts empty. If the file exists, it is replaced unless `load` is called. */
   constructor(path: () => string, handles: FileHandles, exists: boolean) {
     this.#path = path;
     this.#handles = handles;
-    this.#exists = exists;
+    this.#isFileStale = exists;
   }
 
   get wantsSpill(): boolean {
-    return this.#added.length > 0;
+    return this.#size - this.#inFile >= spillEntries * txnEntryBytes;
   }
 
-  entries(): readonly AbortedEntry[] | 'corrupt' {
-    const written = this.#inFile();
-    if (written === 'corrupt') return written;
-    return this.#added.length === 0 ? written : [...written, ...this.#added];
+  /** Loads the file if it matches the checksum, and returns true if it does. Throws DiskError. */
+  load({ size, crc }: FileChecksum): boolean {
+    const content = size === 0 ? noBytes : this.#handles.once(this.#path(), 'read', (file) => file.read(0, size));
+    if (content.length !== size || crc32c(content) !== crc) return false;
+    this.#bytes = content;
+    this.#size = size;
+    this.#inFile = size;
+    this.#crc = crc;
+    this.#isFileStale = false;
+    return true;
+  }
+
+  /** Adds the transactions that overlap the range to `out`. Returns true if later segments need not be searched. */
+  collect(range: OffsetRange, out: AbortedEntry[]): boolean {
+    return this.#size > 0 && collectAborted(this.#bytes.subarray(0, this.#size), range, out);
   }
 
   add(entry: AbortedEntry): void {
-    this.#added.push(entry);
+    if (this.#size === this.#bytes.length) {
+      this.#bytes = Buffer.concat([this.#bytes], Math.max(8 * txnEntryBytes, this.#size * 2));
+    }
+    writeAborted(entry, this.#bytes, this.#size);
+    this.#size += txnEntryBytes;
   }
 
-  /** Writes the buffered entries to the file. Throws DiskError. */
-  spill(): void {
-    if (this.#added.length === 0) return;
-    const written = this.#inFile();
-    if (written === 'corrupt') {
-      this.#added = [];
-      return;
+  /** Writes the buffered entries and returns the checksum of the file. Throws DiskError. */
+  spill(): FileChecksum {
+    if (this.#size > this.#inFile || this.#isFileStale) {
+      const added = this.#bytes.subarray(this.#inFile, this.#size);
+      // A failed write may leave entries that must be removed after a truncation.
+      this.#isFileStale = true;
+      this.#handles.once(this.#path(), 'write', (file) => {
+        if (added.length > 0) file.write([added], this.#inFile);
+        if (file.size() > this.#size) file.truncate(this.#size);
+      });
+      this.#isFileStale = false;
+      this.#crc = crc32c(added, this.#crc);
+      this.#inFile = this.#size;
     }
-    const content = this.#added.map((entry) => encodeAborted(entry));
-    this.#handles.once(this.#path(), 'write', (file) => {
-      // Set this first: a failed write may leave entries that a later truncation must remove.
-      this.#exists = true;
-      file.write(content, written.length * txnEntryBytes);
-    });
-    this.#unsynced = true;
-    this.#written = [...written, ...this.#added];
-    this.#added = [];
-  }
-
-  /**
-   * Writes and syncs all entries using `syncFile`. Returns false if they were already synced. The recovery point must
-   * not pass an unsynced entry: recovery skips data below it, so consumers would receive aborted records.
-   */
-  async sync(syncFile: (path: string) => Promise<void>): Promise<boolean> {
-    this.spill();
-    if (!this.#unsynced) return false;
-    // Clear the flag first, because the file may be written again during the sync.
-    this.#unsynced = false;
-    try {
-      await syncFile(this.#path());
-    } catch (error) {
-      this.#unsynced = true;
-      throw error;
-    }
-    return true;
+    return { size: this.#inFile, crc: this.#crc };
   }
 
   /** Removes the aborted transactions whose marker is at or above the offset. */
   truncate(offset: number): void {
-    this.#added = this.#added.filter((entry) => entry.lastOffset < offset);
-    const written = this.#inFile();
-    if (this.#exists && written !== 'corrupt') this.#keep(written.filter((entry) => entry.lastOffset < offset));
-  }
-
-  /** Clears the index before recovery rebuilds it. */
-  startEmpty(): void {
-    this.#added = [];
-    if (this.#exists) this.#keep([]);
-  }
-
-  #inFile(): AbortedEntry[] | 'corrupt' {
-    if (this.#written === undefined) {
-      const content = this.#exists
-        ? this.#handles.once(this.#path(), 'read', (file) => file.read(0, file.size()))
-        : Buffer.alloc(0);
-      const whole = content.subarray(0, content.length - (content.length % txnEntryBytes));
-      this.#written = decodeAborted(whole) ?? 'corrupt';
-    }
-    return this.#written;
-  }
-
-  #keep(entries: AbortedEntry[]): void {
-    this.#handles.once(this.#path(), 'write', (file) => file.truncate(entries.length * txnEntryBytes));
-    this.#unsynced = true;
-    this.#written = entries;
+    this.#size = countAbortedBelow(this.#bytes.subarray(0, this.#size), offset) * txnEntryBytes;
+    if (this.#size >= this.#inFile) return;
+    this.#inFile = this.#size;
+    this.#crc = crc32c(this.#bytes.subarray(0, this.#size));
+    this.#isFileStale = true;
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Returns a position from which to search a segment for an offset. A position from the index is verified against the
- * batch there, so that a corrupt index cannot skip records. If it is wrong, the indexes are discarded.
+ * batch there, so that a corrupt index cannot skip records. If it is wrong, the index is rebuilt.
  */
 import { batchHeaderLength } from '@tidelog/protocol';
 import { BatchScan } from './batch-scan.ts';
@@ -29,6 +29,6 @@ interface IndexProbe {
 function checked(segment: Segment, { offset, position, head }: IndexProbe): number {
   if (new BatchScan(head).mayPrecede(offset, segment.baseOffset)) return position;
   // Do not blame the index if the segment was truncated during the read.
-  if (position < segment.writtenBytes) segment.discardIndexes();
+  if (position < segment.writtenBytes) segment.discardIndex(position);
   return 0;
 }

@@ -17,6 +17,8 @@ export interface LogStoreStats {
   writes: number;
   bytesWritten: number;
   syncs: number;
+  /** The number of segments whose indexes were rebuilt because they failed verification. */
+  indexRebuilds: number;
 }
 
 export interface LogContext {

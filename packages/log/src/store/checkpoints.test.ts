@@ -34,8 +34,9 @@ test('a log that returns to a directory after a restart does not inherit its ear
 
 test('a log that is created and deleted during a checkpoint leaves no offsets for its successor', async () => {
   const fixture = await LogFixture.open();
+  // After a restart, the first checkpoint rewrites every file.
+  await fixture.restart();
   const { world, store } = fixture;
-  fixture.log();
   await world.run(store.delete('t', 0));
   const saved = store.checkpoint();
   await Promise.resolve();

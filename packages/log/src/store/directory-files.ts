@@ -2,13 +2,23 @@
  * Handles the directory-level files of a log directory: the lock, the clean shutdown marker and the checkpoints of the
  * previous process. The marker is removed before any log is opened, so that any later crash is detected.
  */
-import { DiskError, type Disk, type Millis } from '@tidelog/core';
+import { crc32c, DiskError, type Disk, type Logger, type Millis } from '@tidelog/core';
 import { decodeCleanShutdown, decodeOffsets, decodeTime, encodeCleanShutdown } from '../core/checkpoint-text.ts';
-import { directoryFiles } from '../core/segment-names.ts';
+import { directoryFiles, parsePartitionDirectory } from '../core/segment-names.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { isMissing } from '../segment/segment.ts';
 
 type Offsets = ReadonlyMap<string, number>;
+
+/** The offset checkpoints, and the effect of starting without each of them. */
+const offsetCheckpoints = {
+  [directoryFiles.recoveryPoints]: 'After an unclean shutdown, all segments are recovered',
+  [directoryFiles.highWatermarks]: 'The high watermarks are restored by replication',
+  [directoryFiles.logStarts]:
+    'Followers restore their log start offsets from the leader. On partitions that this broker leads first, records ' +
+    'deleted with DeleteRecords may be readable again: repeat those requests',
+  [directoryFiles.cleaner]: 'Compacted logs are cleaned from their start',
+} as const;
 
 /** The state that the previous process left in a directory. Offsets are keyed by `<topic>-<partition>`. */
 export interface DirectoryState {
@@ -20,23 +30,39 @@ export interface DirectoryState {
   readonly cleanPoints: Offsets;
   /** The checkpointed time of the aging clock. */
   readonly agingTime: Millis | undefined;
+  /** True if an offset checkpoint is missing or was rejected, as in a new directory. */
+  readonly lacksCheckpoints: boolean;
 }
 
 /** Locks the directory and reads the state of the previous process. Throws LogOfflineError or DiskError. */
-export async function openDirectory(disk: Disk, path: string): Promise<DirectoryState> {
+export async function openDirectory(disk: Disk, logger: Logger, path: string): Promise<DirectoryState> {
   disk.makeDirectory(path);
   const lockPath = `${path}/${directoryFiles.lock}`;
   if (!disk.lock(lockPath)) {
     throw new LogOfflineError(`log directory ${path} is in use by another process`, { path: lockPath });
   }
   const markerPath = `${path}/${directoryFiles.cleanShutdown}`;
-  const marker = readIfExists(disk, markerPath);
+  const markerText = readIfExists(disk, markerPath);
+  const marker = markerText === undefined ? undefined : decodeCleanShutdown(markerText);
+  let lacksCheckpoints = false;
+  const read = (name: keyof typeof offsetCheckpoints): Offsets => {
+    const file = `${path}/${name}`;
+    const found = readOffsets(disk, file, marker?.checksums[name]);
+    if (typeof found !== 'string') return found;
+    // The cleaner checkpoint does not exist until the first compaction.
+    if (found === 'is missing' && name === directoryFiles.cleaner && !marker?.checksums[name]) return new Map();
+    lacksCheckpoints = true;
+    const hasLogs = disk.list(path).some((entry) => parsePartitionDirectory(entry) !== undefined);
+    if (hasLogs) logger.warn({ path: file }, `${file} ${found}; starting without it. ${offsetCheckpoints[name]}`);
+    return new Map();
+  };
   const facts: DirectoryState = {
-    cleanBrokerEpoch: marker === undefined ? undefined : decodeCleanShutdown(marker),
-    recoveryPoints: readOffsets(disk, path, directoryFiles.recoveryPoints),
-    highWatermarks: readOffsets(disk, path, directoryFiles.highWatermarks),
-    logStarts: readOffsets(disk, path, directoryFiles.logStarts),
-    cleanPoints: readOffsets(disk, path, directoryFiles.cleaner),
+    cleanBrokerEpoch: marker?.brokerEpoch,
+    recoveryPoints: read(directoryFiles.recoveryPoints),
+    highWatermarks: read(directoryFiles.highWatermarks),
+    logStarts: read(directoryFiles.logStarts),
+    cleanPoints: read(directoryFiles.cleaner),
+    lacksCheckpoints,
     agingTime: decodeTime(readIfExists(disk, `${path}/${directoryFiles.agingTime}`) ?? ''),
   };
   if (marker !== undefined) {
@@ -54,7 +80,13 @@ export function closeDirectory(disk: Disk, path: string): void {
 
 /** Writes the clean shutdown marker. All logs must be closed and all checkpoints written first. */
 export function writeCleanMarker(disk: Disk, path: string, brokerEpoch: number): void {
-  disk.replaceFile(`${path}/${directoryFiles.cleanShutdown}`, Buffer.from(encodeCleanShutdown(brokerEpoch)));
+  const checksums: Record<string, number> = {};
+  for (const name of Object.keys(offsetCheckpoints)) {
+    const text = readIfExists(disk, `${path}/${name}`);
+    if (text !== undefined) checksums[name] = crc32c(Buffer.from(text));
+  }
+  const marker = encodeCleanShutdown({ brokerEpoch, checksums });
+  disk.replaceFile(`${path}/${directoryFiles.cleanShutdown}`, Buffer.from(marker));
 }
 
 export function readIfExists(disk: Disk, path: string): string | undefined {
@@ -66,9 +98,12 @@ export function readIfExists(disk: Disk, path: string): string | undefined {
   }
 }
 
-/** Reads a checkpoint file. A missing or corrupt file counts as empty, which only makes recovery take longer. */
-function readOffsets(disk: Disk, path: string, name: string): Offsets {
-  return decodeOffsets(readIfExists(disk, `${path}/${name}`) ?? '') ?? new Map();
+/** Returns the offsets in a checkpoint file, or the reason why it cannot be used. */
+function readOffsets(disk: Disk, path: string, checksum: number | undefined): Offsets | string {
+  const text = readIfExists(disk, path);
+  if (text === undefined) return 'is missing';
+  if (checksum !== undefined && crc32c(Buffer.from(text)) !== checksum) return 'has changed since the clean shutdown';
+  return decodeOffsets(text) ?? 'is corrupt';
 }
 
 /** Returns the names of all logs that have a checkpoint entry. */

@@ -27,7 +27,14 @@ import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { Semaphore } from '../shared/semaphore.ts';
 import { yieldToEventLoop } from '../shared/yield-to-event-loop.ts';
 import { Checkpoints } from './checkpoints.ts';
-import { asOffline, closeDirectory, namesIn, openDirectory, writeCleanMarker } from './directory-files.ts';
+import {
+  asOffline,
+  closeDirectory,
+  namesIn,
+  openDirectory,
+  writeCleanMarker,
+  type DirectoryState,
+} from './directory-files.ts';
 import { LogDirectories, type DirectoryStatus } from './log-directories.ts';
 import { LogRemover } from './log-remover.ts';
 import { loadLogs } from './store-loader.ts';
@@ -99,11 +106,15 @@ export class LogStore {
   /** Opens every directory and log. A directory that fails is marked offline, and the others remain usable. */
   static async open(options: LogStoreOptions): Promise<LogStore> {
     const store = new LogStore(options);
-    const epochs = await Promise.all(store.logDirs.all.map((health) => store.#openDirectory(health)));
+    const found = await Promise.all(store.logDirs.all.map((health) => store.#openDirectory(health)));
     // Read the clock once to set the baseline for detecting jumps.
     store.aging.now();
-    const known = epochs.filter((epoch) => epoch !== undefined);
-    if (known.length === epochs.length && known.length > 0) store.#previousBrokerEpoch = Math.min(...known);
+    for (const [index, health] of store.logDirs.all.entries()) {
+      // Create the files now, so that their absence at a later startup always means that they were lost.
+      if (found[index]?.lacksCheckpoints === true) store.#checkpoints.writeNow(health);
+    }
+    const known = found.flatMap((facts) => facts?.cleanBrokerEpoch ?? []);
+    if (known.length === found.length && known.length > 0) store.#previousBrokerEpoch = Math.min(...known);
     return store;
   }
 
@@ -224,10 +235,10 @@ export class LogStore {
     for (const { path } of this.logDirs.all) closeDirectory(this.#world.disk, path);
   }
 
-  async #openDirectory(health: DirectoryHealth): Promise<number | undefined> {
+  async #openDirectory(health: DirectoryHealth): Promise<DirectoryState | undefined> {
     const { logDefaults: config, recoveryConcurrency: concurrency = 2 } = this.#config;
     try {
-      const facts = await openDirectory(this.#world.disk, health.path);
+      const facts = await openDirectory(this.#world.disk, this.#logger, health.path);
       if (facts.agingTime !== undefined) {
         this.aging.resume(facts.agingTime);
         this.#isAgingTimeSaved = true;
@@ -253,7 +264,7 @@ export class LogStore {
       for (const { name } of loaded) health.staleCheckpointEntries.delete(name);
       const tookMs = Math.round(this.#world.clock.monotonic() - start);
       this.#logger.info({ directory: health.path, logs: loaded.length, clean, tookMs }, 'log directory opened');
-      return facts.cleanBrokerEpoch;
+      return facts;
     } catch (error) {
       health.takeOffline(asOffline(error, health.path));
       return undefined;
@@ -381,6 +392,7 @@ function createContext({ world, logger, config }: LogStoreOptions, aging: AgingC
       writes: 0,
       bytesWritten: 0,
       syncs: 0,
+      indexRebuilds: 0,
     },
     deferred: new DeferredTaskQueue(world),
     aging,

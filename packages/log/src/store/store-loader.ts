@@ -69,6 +69,11 @@ async function loadOne(load: LoadDirectory, log: TopicPartition): Promise<LogSta
     logStartOffset: facts.logStarts.get(name),
     highWatermark: facts.highWatermarks.get(name),
   });
+  if (topicId === zeroUuid && state.sizeInBytes > 0) {
+    const path = `${state.path}/${partitionMetadataFileName}`;
+    const problem = `${path} is ${metadata === undefined ? 'missing' : 'corrupt'}, so the log's topic ID is unknown`;
+    context.logger.warn({ log: name, path }, `${problem}. The broker keeps the files as a stray log`);
+  }
   // The previous process may not have synced partition.metadata, and a log without a topic ID is treated as stray.
   state.metadataUnsynced = metadata !== undefined;
   const cleanPoint = facts.cleanPoints.get(name);

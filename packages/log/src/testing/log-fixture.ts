@@ -1,5 +1,5 @@
 /** Test helpers that open a LogStore on a TestWorld and build batches. */
-import { Chunks, randomUuid, SeededRandom, silentLogger } from '@tidelog/core';
+import { Chunks, randomUuid, SeededRandom, silentLogger, type Logger } from '@tidelog/core';
 import { buildBatch, type BatchInput, type RecordInput } from '@tidelog/protocol';
 import { defaultLogConfig, type LogConfig } from '../core/log-config.ts';
 import type { AppendOptions, AppendOutcome, LogObserver, ReadOutcome } from '../core/outcomes.ts';
@@ -24,7 +24,12 @@ export class LogFixture {
   readonly config: LogConfig;
   readonly #options: FixtureOptions;
   store!: LogStore;
+  /** The leader epoch of appended batches. */
+  leaderEpoch = 0;
   readonly events: string[] = [];
+  /** The messages that the store has logged as warnings. */
+  readonly warnings: string[] = [];
+  readonly #logger: Logger = { ...silentLogger, warn: (_fields, message) => void this.warnings.push(message) };
 
   constructor(options: FixtureOptions = {}) {
     this.#options = options;
@@ -45,7 +50,7 @@ export class LogFixture {
       return { path, directoryId: randomUuid(ids), explicitOnly: explicitOnly.includes(path) };
     });
     const config = { logDefaults: this.config, ...this.#options.store };
-    this.store = await this.world.run(LogStore.open({ world: this.world, logger: silentLogger, logDirs, config }));
+    this.store = await this.world.run(LogStore.open({ world: this.world, logger: this.#logger, logDirs, config }));
     return this.store;
   }
 
@@ -88,7 +93,12 @@ export class LogFixture {
   }
 
   append(log: PartitionLog, records: Chunks, options: Partial<AppendOptions> = {}): AppendOutcome {
-    return log.append(records, { origin: 'client', leaderEpoch: 0, wallNow: this.world.clock.wall(), ...options });
+    return log.append(records, {
+      origin: 'client',
+      leaderEpoch: this.leaderEpoch,
+      wallNow: this.world.clock.wall(),
+      ...options,
+    });
   }
 
   /** Appends one batch with these values and ends the event loop iteration, which writes it. */

@@ -16,6 +16,10 @@ export function exposeLogStore(metrics: Metrics, store: LogStore): void {
     tidelog_log_writes_total: ['Number of vectored writes to segment files.', () => stats.writes],
     tidelog_log_written_bytes_total: ['Bytes written to segment files.', () => stats.bytesWritten],
     tidelog_log_syncs_total: ['Number of fsync calls on segment files.', () => stats.syncs],
+    tidelog_log_index_rebuilds_total: [
+      'Number of segments whose indexes were missing, stale or corrupt and have been rebuilt.',
+      () => stats.indexRebuilds,
+    ],
   } as const;
   for (const [name, [help, read]] of Object.entries(counts)) metrics.counterOf({ name, help }, read);
 }

@@ -1,0 +1,59 @@
+/**
+ * The `<base>.summary` file, which is specific to Tidelog. Kafka's index formats have no checksum, and a segment
+ * without aborts has no `.txnindex`, so a lost or outdated index looks like a valid one. The summary records what the
+ * indexes must contain for a segment of a given size, and the facts that startup would otherwise read from the batches.
+ *
+ *   line 1: CRC-32C of line 2, in decimal      line 2: SegmentSummary and a version, as JSON
+ */
+import { crc32c } from '@tidelog/core';
+
+const version = 0;
+
+/** The size in bytes and the CRC-32C of a file. */
+export interface FileChecksum {
+  readonly size: number;
+  readonly crc: number;
+}
+
+export interface TimestampOffset {
+  readonly timestamp: number;
+  /** The last offset of the first batch with this timestamp. */
+  readonly offset: number;
+}
+
+/** The offsets of consecutive batches that have the same leader epoch. */
+export interface EpochRange {
+  readonly epoch: number;
+  readonly firstOffset: number;
+  lastOffset: number;
+}
+
+/** The part of a summary that describes the offset index, the time index and the batch headers. */
+export interface IndexSummary {
+  /** The offset after the last batch. */
+  readonly nextOffset: number;
+  readonly newest: TimestampOffset;
+  readonly epochs: readonly EpochRange[];
+  readonly offsetIndex: FileChecksum;
+  readonly timeIndex: FileChecksum;
+}
+
+export interface SegmentSummary extends IndexSummary {
+  readonly baseOffset: number;
+  /** The size of the .log file when the summary was written. */
+  readonly sizeInBytes: number;
+  readonly txnIndex: FileChecksum;
+}
+
+export function encodeSummary(summary: SegmentSummary): Buffer {
+  const json = JSON.stringify({ version, ...summary });
+  return Buffer.from(`${crc32c(Buffer.from(json))}\n${json}\n`);
+}
+
+/** Returns undefined if the file is corrupt or has an unknown version. */
+export function decodeSummary(bytes: Buffer): SegmentSummary | undefined {
+  const [crc, json = ''] = bytes.toString().split('\n');
+  if (json === '' || crc !== String(crc32c(Buffer.from(json)))) return undefined;
+  const summary = JSON.parse(json) as SegmentSummary & { readonly version: number };
+  return summary.version === version ? summary : undefined;
+}

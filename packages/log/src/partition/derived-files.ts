@@ -1,0 +1,119 @@
+/**
+ * Verifies a log's derived files at startup and rebuilds those that are missing, truncated, stale or corrupt.
+ *
+ *   .summary                  its own CRC, and the size of the .log file
+ *   .txnindex                 the size and CRC in the summary
+ *   .index, .timeindex        the size in the summary; IndexFile verifies the CRC when it reads the file
+ *   leader-epoch-checkpoint   the epochs in the summaries
+ */
+import { DiskError } from '@tidelog/core';
+import { verifyCrc } from '@tidelog/protocol';
+import { decodeEpochs } from '../core/checkpoint-text.ts';
+import { LeaderEpochs } from '../core/leader-epochs.ts';
+import type { Producers } from '../core/producers.ts';
+import { suffixes } from '../core/segment-names.ts';
+import { decodeSummary } from '../core/segment-summary.ts';
+import { scanSegment, type ScannedBatch } from '../segment/segment-scan.ts';
+import type { Segment } from '../segment/segment.ts';
+import { corruptLogError } from '../shared/log-offline-error.ts';
+import { asWritten } from './index-rebuild.ts';
+import type { LogState } from './log-state.ts';
+import { readProducers, replayProducer, type ProducersAt } from './producer-files.ts';
+
+/**
+ * Loads or rebuilds the indexes of the segments, which must be in order and complete on disk. Throws DiskError, or
+ * LogOfflineError if a segment that needs a rebuild is corrupt.
+ */
+export async function restoreIndexes(state: LogState, segments: readonly Segment[]): Promise<void> {
+  let known: ProducersAt | undefined;
+  for (const segment of segments) {
+    const problem = loadIndexes(state, segment);
+    if (problem === undefined) continue;
+    const fields = { log: state.name, path: segment.path, bytes: segment.sizeInBytes };
+    state.context.logger.warn(fields, `${problem}; rebuilding the indexes of the segment`);
+    const producers = await readProducers(state, segment.baseOffset, known);
+    await rebuildIndexes(state, segment, producers);
+    known = { producers, offset: segment.indexes.nextOffset };
+  }
+}
+
+/** Returns the reason why the segment's index files cannot be used, or undefined after loading them. */
+function loadIndexes({ context }: LogState, segment: Segment): string | undefined {
+  if (segment.sizeInBytes === 0) return undefined;
+  const { disk } = context.world;
+  const path = segment.pathOf(suffixes.summary);
+  if (disk.stat(path) === undefined) return `${path} is missing, as in logs written by Kafka or an earlier version`;
+  const summary = decodeSummary(context.handles.once(path, 'read', (file) => file.read(0, file.size())));
+  if (summary?.baseOffset !== segment.baseOffset) return `${path} is corrupt`;
+  if (summary.sizeInBytes !== segment.sizeInBytes) {
+    return `${path} describes a segment of ${summary.sizeInBytes} bytes, but the segment has ${segment.sizeInBytes}`;
+  }
+  for (const [suffix, { size }] of [
+    [suffixes.index, summary.offsetIndex],
+    [suffixes.timeIndex, summary.timeIndex],
+    [suffixes.txnIndex, summary.txnIndex],
+  ] as const) {
+    const found = disk.stat(segment.pathOf(suffix))?.size;
+    if (found === size || (found === undefined && size === 0 && suffix === suffixes.txnIndex)) continue;
+    return `${segment.pathOf(suffix)} ${found === undefined ? 'is missing' : `has ${found} bytes instead of ${size}`}`;
+  }
+  if (!segment.transactions.load(summary.txnIndex)) {
+    return `${segment.pathOf(suffixes.txnIndex)} does not match its checksum`;
+  }
+  segment.replaceIndexes(segment.newIndexes(summary));
+  return undefined;
+}
+
+/** Rebuilds all three indexes. `producers` is the state at the segment's base offset, and is advanced to its end. */
+async function rebuildIndexes(state: LogState, segment: Segment, producers: Producers): Promise<void> {
+  const indexes = segment.newIndexes();
+  segment.transactions.truncate(0);
+  const onBatch = ({ header, bytes, position }: ScannedBatch): void => {
+    indexes.add(asWritten(header), position, state.config.indexIntervalBytes);
+    if (!header.isTransactional) return;
+    // Other batches are verified when they are read, so their corruption need not take the whole log offline.
+    if (!verifyCrc(bytes, 0, header)) {
+      throw corruptLogError(segment.path, position, `the batch at offset ${header.baseOffset} has an invalid CRC`);
+    }
+    const ended = replayProducer(producers, header, bytes);
+    if (ended?.aborted === true) segment.transactions.add(ended);
+    producers.onHighWatermark(header.nextOffset);
+  };
+  const { end, problem } = await scanSegment(segment, { onBatch });
+  if (problem !== undefined) throw corruptLogError(segment.path, end, problem);
+  segment.replaceIndexes(indexes);
+  state.context.stats.indexRebuilds++;
+  // The files are neither synced nor required: if they are lost, the next startup rebuilds them again.
+  unlessExhausted(() => segment.saveIndexes());
+}
+
+/**
+ * Loads the leader epochs from their checkpoint if it agrees with the batches of the segments, and otherwise from those
+ * batches. The checkpoint is preferred because compaction may have removed the first batches of an epoch.
+ */
+export function restoreEpochs(state: LogState, segments: readonly Segment[]): void {
+  const { epochs, epochFile, context } = state;
+  const { disk } = context.world;
+  const ranges = segments.flatMap(({ indexes }) => indexes.epochs);
+  const exists = disk.stat(epochFile.path) !== undefined;
+  const entries = exists ? decodeEpochs(disk.readFile(epochFile.path).toString()) : [];
+  const checkpointed = new LeaderEpochs();
+  for (const { epoch, startOffset } of entries ?? []) checkpointed.assign(epoch, startOffset);
+  if (entries !== undefined && checkpointed.agreesWith(ranges, state.offsets.start)) {
+    for (const { epoch, startOffset } of checkpointed.entries) epochs.assign(epoch, startOffset);
+    return;
+  }
+  const problem = exists ? (entries === undefined ? 'is corrupt' : 'does not match the batches') : 'is missing';
+  context.logger.warn({ log: state.name, path: epochFile.path }, `${epochFile.path} ${problem}; rebuilding it`);
+  for (const { epoch, firstOffset } of ranges) if (epoch > epochs.latest) epochs.assign(epoch, firstOffset);
+  epochFile.onChange();
+  unlessExhausted(() => epochFile.write());
+}
+
+function unlessExhausted(write: () => void): void {
+  try {
+    write();
+  } catch (error) {
+    if (!(error instanceof DiskError) || !error.isResourceExhausted) throw error;
+  }
+}

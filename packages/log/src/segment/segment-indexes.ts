@@ -1,0 +1,128 @@
+/**
+ * The state that a segment's batch headers determine: the offset index, the time index, the largest timestamp and the
+ * leader epochs. Index entries are added per batch, as in Kafka 4.3. Once more than index.interval.bytes follow the
+ * last entry, the offset index gets the batch's last offset and position, and the time index gets the largest timestamp
+ * so far and its offset.
+ */
+import type { AdmittedBatch } from '../core/admission.ts';
+import { suffixes } from '../core/segment-names.ts';
+import type { EpochRange, IndexSummary, TimestampOffset } from '../core/segment-summary.ts';
+import { IndexFile, type IndexHost } from './index-file.ts';
+
+export type WrittenBatch = Pick<
+  AdmittedBatch,
+  'sizeInBytes' | 'firstOffset' | 'lastOffset' | 'maxTimestamp' | 'leaderEpoch'
+>;
+
+export interface SegmentIndexesHost extends Omit<IndexHost, 'path'> {
+  readonly baseOffset: number;
+  readonly pathOf: (suffix: string) => string;
+}
+
+const noTimestamp: TimestampOffset = { timestamp: -1, offset: -1 };
+
+export class SegmentIndexes {
+  readonly offsets: IndexFile;
+  readonly times: IndexFile;
+  readonly #baseOffset: number;
+  #nextOffset: number;
+  #newest: TimestampOffset;
+  #epochs: EpochRange[];
+  /** A timestamp at or above that of the last time index entry. Only a larger timestamp gets a new entry. */
+  #indexedTimestamp: number;
+  #bytesSinceEntry = 0;
+
+  /** Without a summary, the indexes start empty. */
+  constructor({ baseOffset, pathOf, ...host }: SegmentIndexesHost, summary?: IndexSummary) {
+    this.offsets = new IndexFile('offset', { ...host, path: () => pathOf(suffixes.index) }, summary?.offsetIndex);
+    this.times = new IndexFile('time', { ...host, path: () => pathOf(suffixes.timeIndex) }, summary?.timeIndex);
+    this.#baseOffset = baseOffset;
+    this.#nextOffset = summary?.nextOffset ?? baseOffset;
+    this.#newest = summary?.newest ?? noTimestamp;
+    this.#epochs = [...(summary?.epochs ?? [])];
+    this.#indexedTimestamp = this.#newest.timestamp;
+  }
+
+  /** The offset after the last written batch. */
+  get nextOffset(): number {
+    return this.#nextOffset;
+  }
+
+  /** The largest timestamp in the segment and its offset, or -1 for both if no batch has a timestamp. */
+  get newest(): TimestampOffset {
+    return this.#newest;
+  }
+
+  get epochs(): readonly Readonly<EpochRange>[] {
+    return this.#epochs;
+  }
+
+  /** Adds a batch that was written at `position`. It does no I/O. */
+  add(batch: WrittenBatch, position: number, indexIntervalBytes: number): void {
+    const { firstOffset, lastOffset, leaderEpoch } = batch;
+    this.#nextOffset = lastOffset + 1;
+    this.onTimestamp(batch.maxTimestamp, lastOffset);
+    const range = this.#epochs.at(-1);
+    if (range !== undefined && leaderEpoch <= range.epoch) range.lastOffset = lastOffset;
+    else this.#epochs.push({ epoch: leaderEpoch, firstOffset, lastOffset });
+    if (this.#bytesSinceEntry > indexIntervalBytes) {
+      this.offsets.append(lastOffset - this.#baseOffset, position);
+      this.indexNewest();
+      this.#bytesSinceEntry = 0;
+    }
+    this.#bytesSinceEntry += batch.sizeInBytes;
+  }
+
+  onTimestamp(timestamp: number, offset: number): void {
+    if (timestamp > this.#newest.timestamp) this.#newest = { timestamp, offset };
+  }
+
+  /** Adds the largest timestamp to the time index. Kafka expects it in the last entry of an inactive segment. */
+  indexNewest(): void {
+    const { timestamp, offset } = this.#newest;
+    if (timestamp <= this.#indexedTimestamp) return;
+    this.times.append(timestamp, offset - this.#baseOffset);
+    this.#indexedTimestamp = timestamp;
+  }
+
+  /**
+   * Removes the batches from `position` and `offset` on. The largest timestamp falls back to the last time index entry,
+   * so the caller must pass the batches after that entry to `onTimestamp`. Throws DiskError.
+   */
+  truncate(position: number, offset: number): void {
+    this.offsets.truncateWhere((entry) => entry.value >= position);
+    this.times.truncateWhere((entry) => entry.value + this.#baseOffset >= offset);
+    const last = this.times.floor(Infinity);
+    this.#newest = last === undefined ? noTimestamp : { timestamp: last.key, offset: last.value + this.#baseOffset };
+    this.#indexedTimestamp = this.#newest.timestamp;
+    this.#nextOffset = offset;
+    this.#epochs = this.#epochs.filter((range) => range.firstOffset < offset);
+    for (const range of this.#epochs) range.lastOffset = Math.min(range.lastOffset, offset - 1);
+    this.#bytesSinceEntry = 0;
+  }
+
+  /** Writes the buffered entries and returns the summary of the files. Throws DiskError. */
+  spill(): IndexSummary {
+    this.offsets.spill();
+    this.times.spill();
+    return {
+      nextOffset: this.#nextOffset,
+      newest: this.#newest,
+      epochs: this.#epochs,
+      offsetIndex: this.offsets.checksum,
+      timeIndex: this.times.checksum,
+    };
+  }
+
+  /** Reads both files, which reports them to the host if they are corrupt. Throws DiskError. */
+  verify(): void {
+    this.offsets.read();
+    this.times.read();
+  }
+
+  /** Evicts the files' content from the cache. */
+  release(): void {
+    this.offsets.release();
+    this.times.release();
+  }
+}
