@@ -308,7 +308,7 @@ export class ProduceSender {
   #expired({ failure }: Batch): KafkaError {
     const { deliveryTimeoutMs } = this.#options;
     const last = failure === undefined ? 'no leader was found for the partition' : failure.message;
-    const text = `Delivery timed out after ${deliveryTimeoutMs} ms (deliveryTimeoutMs); the records may have been written`;
+    const text = `Delivery timed out after ${deliveryTimeoutMs} ms (deliveryTimeoutMs); the batch may be in the log`;
     return new KafkaError('TIMED_OUT', `${text}: ${last}`, { cause: failure });
   }
 }
