@@ -106,7 +106,8 @@ function metadataHandlers(parts: BrokerParts): BoundHandler[] {
       topicCreation,
       pick,
       autoCreated: (name) => {
-        // Internal topics are always created with their required configs, even if a Metadata request triggers it.
+        // Internal topics are always created with their required configs, even if a Metadata request triggers their
+        // creation.
         const internal = [offsetsTopic, transactionTopic].find((topic) => topic.name === name);
         return internal ?? (config.autoCreateTopics ? plainTopic(name) : undefined);
       },

@@ -229,7 +229,10 @@ export class Broker {
     this.#lifecycle?.controllerChanged();
   }
 
-  /** Notifies the broker that the controller connection was lost. It must send a heartbeat soon or it is fenced. */
+  /**
+   * Notifies the broker that the controller connection was lost. The broker must send a heartbeat soon, or the
+   * controller fences it.
+   */
   controllerLost(): void {
     this.#lifecycle?.controllerLost();
   }
@@ -264,7 +267,8 @@ export class Broker {
       this.#verifier.onBrokerChanged(brokerId);
     }
     this.#topicCreation.onMetadata(image);
-    // Report the metadata offset only once it is fully applied, because the controller relies on that.
+    // Report the metadata offset only after the replicas have applied it, because the controller assumes that a
+    // reported offset is fully applied.
     this.replicas.whenSettled(() => this.#lifecycle?.onMetadata(image));
     const changed = [...delta.changes.configs.keys()];
     const isBrokers = changed.some((key) => resourceOfKey(key).resourceType === ConfigResourceType.BROKER);
@@ -296,7 +300,7 @@ export class Broker {
   async #checkRetention(): Promise<void> {
     const { store, controllerTime, config, peers } = this.#options;
     if (controllerTime !== undefined) {
-      // Until the broker is running, its image may not list all other brokers.
+      // Pass no metadata image until the broker is running, because the image may not list all other brokers yet.
       const image = this.state === 'running' ? this.replicas.image : undefined;
       const others = { nodeId: config.nodeId, image, peers, controller: controllerTime() };
       if (!(await checkClockSkew(store.aging, others)) || this.#closed) return;

@@ -1,9 +1,8 @@
 /**
  * Kafka's BrokerTopicMetrics: one series per existing topic, plus an unlabeled total.
  *
- * The number of series is bounded. Topics beyond the first `maxTopics` count only in the total until a tracked topic is
- * deleted. A client that creates topics can therefore neither grow the metrics without limit nor occupy all slots
- * permanently.
+ * At most `maxTopics` topics get their own series, so a client that creates topics cannot grow the metrics without
+ * limit. Further topics count only in the total. Deleting a tracked topic frees its series for another topic.
  */
 import type { Labels, Metrics } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -64,7 +63,8 @@ export class TopicMetrics {
   }
 
   /**
-   * Returns the total and the per-topic series of a counter. As in Kafka, a topic has no series until it is nonzero.
+   * Returns the total and the per-topic series of a counter. As in Kafka, a topic has no series until its count is
+   * nonzero.
    */
   #read(name: CounterName): (readonly [Labels, number])[] {
     this.#forgetDeleted();

@@ -18,7 +18,10 @@ export type UpdateMode = 'read-only' | 'per-broker' | 'cluster-wide';
 /** A broker key that supplies the default of a topic or group key. */
 export interface ConfigSynonym {
   readonly name: string;
-  /** Multiplier that converts the broker value to this key's unit (hours to ms). Negative values become -1. */
+  /**
+   * The multiplier that converts the broker value to this key's unit, for example from hours to milliseconds. Negative
+   * values become -1.
+   */
   readonly factor: number;
 }
 

@@ -48,7 +48,8 @@ export function validateDynamicBrokerConfig(
   for (const [name, text] of texts) {
     const definition = brokerDefinition(name);
     if (definition === undefined) throw unknownKey(configDefinitions.broker, name, 'broker');
-    // A node validates the principal builder class only at startup, where it rejects classes that it cannot emulate.
+    // Treat principal.builder.class as read-only. A node validates it only at startup, where it rejects classes that it
+    // cannot emulate.
     const isReadAtStart = definition.update === 'read-only' || name === 'principal.builder.class';
     if (isReadAtStart || (isListenerKey(name) && !dynamicListenerKeys.test(name))) {
       throw new ConfigError(
@@ -117,7 +118,9 @@ function parseAll(table: ConfigTable, texts: ReadonlyMap<string, string>, kind: 
   return out;
 }
 
-/** Parses a value. A protective setting that Tidelog does not enforce accepts only its default. */
+/**
+ * Parses a value. A protective setting (a policy or a limit) that Tidelog does not enforce accepts only its default.
+ */
 function enforcedValue(definition: ConfigDefinition, text: string): ConfigValue {
   const { name } = definition;
   const ignored = ignoredKey(name);

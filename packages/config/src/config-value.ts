@@ -89,7 +89,10 @@ function parseType(definition: ConfigDefinition, text: string): ConfigValue {
   }
 }
 
-/** Clamps values between 2^53 and Long.MAX_VALUE, which all mean "no limit". */
+/**
+ * Converts a Java long to a number, clamped to the safe integer range. Values from 2^53 up to Long.MAX_VALUE all mean
+ * "no limit".
+ */
 function parseLong(definition: ConfigDefinition, text: string, value: bigint): number {
   if (value !== BigInt.asIntN(64, value)) throw invalid(definition, text, 'Not a number of type LONG');
   if (value > BigInt(Number.MAX_SAFE_INTEGER)) return Number.MAX_SAFE_INTEGER;

@@ -142,7 +142,7 @@ function effective(definition: ConfigDefinition, synonyms: readonly ConfigSynony
   return { definition, value: converted(definition, winner), source: winner.source, synonyms };
 }
 
-/** Converts the value of the winning synonym to the unit of `definition`. */
+/** Converts the value of the synonym with the highest precedence to the unit of `definition`. */
 function converted(definition: ConfigDefinition, winner: ConfigSynonymValue): string | null {
   if (winner.value === null || winner.name === definition.name) return winner.value;
   // The broker setting treats any negative value as unlimited, but the topic setting accepts only -1.

@@ -1,6 +1,7 @@
 /**
- * The Kafka settings that Tidelog ignores, with the reason for each. Setting one causes a warning; if it is a
- * protective setting, the node does not start. A test verifies that the code uses every other key.
+ * The Kafka settings that Tidelog ignores, with the reason for each. Setting one causes a warning. If it is a
+ * protective setting (a policy or a limit), the node does not start. A test verifies that the code uses every key that
+ * is not listed here.
  *
  * Remove keys from this list when you implement their feature.
  */

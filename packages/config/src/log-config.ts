@@ -31,7 +31,7 @@ export function parsedOrDefault(definition: ConfigDefinition, text: string): Con
 
 /**
  * Builds a log configuration from the result of `effectiveTopicConfig`. This takes tens of microseconds, so topics
- * without overrides should share one result.
+ * without overrides should share one log configuration.
  */
 export function logConfigOf(effective: EffectiveConfigs) {
   const values = topicConfigValues(effective);

@@ -166,8 +166,9 @@ export class Controller {
   }
 
   /**
-   * Returns a promise if this node is the Raft leader but not yet active; it resolves when that state ends. Waiting for
-   * it saves a retry for brokers that start with the controller or reach a new leader immediately.
+   * If this node is the Raft leader but not yet active, returns a promise that resolves when it becomes active or loses
+   * leadership. Waiting for it avoids a NOT_CONTROLLER error and a retry for brokers that start together with the
+   * controller or reach a new leader immediately.
    */
   activation(): Promise<void> | undefined {
     const isPending = !this.isActive && this.#unsubscribe !== undefined && this.#quorum()?.role === 'leader';
@@ -196,7 +197,8 @@ export class Controller {
           )
         : reject(ErrorCode.NOT_CONTROLLER, this.#notController());
     }
-    // Not done in `#append`, where it would make periodic work continue without yielding to the event loop.
+    // Make the periodic tasks recheck their deadlines. This is not part of `#append`, because the periodic tasks call
+    // that too and would then keep running without yielding to the event loop.
     if (records.length > 0) this.#periodic.submit({ kind: 'sessionsChanged' });
     if (!this.#state.hasUncommitted) return response;
     return this.#commits.wait(this.#lastAppended, response, () =>
@@ -231,7 +233,10 @@ export class Controller {
     };
   }
 
-  /** Appends the records. Returns false if leadership was lost or if the batch is too large (`isActive` stays true). */
+  /**
+   * Appends the records. Returns false if leadership was lost or the batch is too large. In the second case, `isActive`
+   * stays true.
+   */
   #append(records: readonly MetadataRecord[], divisible: boolean): boolean {
     const size = divisible ? recordsPerBatch : records.length;
     for (let at = 0; at < records.length; at += size) {
@@ -272,7 +277,8 @@ export class Controller {
       });
       return undefined;
     }
-    // A later leader committed this batch, so this node's uncommitted records are not in the log.
+    // A later leader committed this batch, so this node's uncommitted records are not in the log. Discard them by
+    // becoming a standby.
     if (this.isActive) this.#becomeStandby();
     return firstStepOf(this.#replay(batch));
   }

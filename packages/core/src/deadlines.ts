@@ -1,7 +1,7 @@
 /**
- * Multiplexes many deadlines onto one timer, so a deadline that is canceled in time costs two heap operations and
- * usually no timer. The timer is re-armed only for an earlier deadline. If its own deadline was canceled, it fires
- * without effect.
+ * Multiplexes many deadlines onto one timer. A deadline that is canceled before it expires costs two heap operations
+ * and usually no timer call. The timer is re-armed only for an earlier deadline. If the deadline that it was armed for
+ * has been canceled, the timer fires without effect.
  */
 import { DeadlineQueue, type DeadlineEntry } from './deadline-queue.ts';
 import type { Millis, Timer, World } from './world.ts';

@@ -10,7 +10,10 @@ import { dirname } from 'node:path';
 import { DiskError, type Disk, type DiskErrorCode, type DiskFile, type FileStat, type OpenMode } from './world.ts';
 
 const knownCodes: ReadonlySet<string> = new Set(['ENOENT', 'EEXIST', 'ENOSPC', 'EIO', 'EMFILE', 'EACCES', 'ENOTDIR']);
-/** Small buffers are coalesced here before a write, because an iovec per buffer costs more than the copy. */
+/**
+ * Small buffers are copied into this one before a write, because passing each as a separate iovec costs more than the
+ * copy.
+ */
 const scratch = Buffer.allocUnsafeSlow(64 * 1024);
 const gatherPiecesMin = 5;
 

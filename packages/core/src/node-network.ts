@@ -33,8 +33,8 @@ const smallPieceBytes = 2048;
 const gatheredBytes = 65_536;
 /**
  * The maximum number of bytes to read from a TLS client per event loop iteration, once a complete request has arrived.
- * A client at its in-flight limit is waiting for responses. Sending them early lets it encrypt its next requests while
- * the broker handles the remaining ones.
+ * A client at its in-flight limit cannot continue until it gets responses. Limiting the reads lets the broker respond
+ * earlier, so the client can encrypt its next requests while the broker handles the remaining ones.
  */
 const maxTlsBytesPerIteration = 262_144;
 
@@ -121,8 +121,8 @@ export class NodeNetwork implements Network {
 
 /**
  * Returns the arguments for `server.listen()`, binding an IPv4 address directly if this Node.js version supports it.
- * Given a host, Node.js resolves it and compiles a regular expression for IPv6 addresses, which takes a tenth of the
- * startup time of the first broker in a process.
+ * Given a host, Node.js would resolve it and compile a regular expression for IPv6 addresses. Those two steps take a
+ * tenth of the startup time of the first broker in a process.
  */
 function listenArguments({ host, port }: ListenOptions): NetListenOptions {
   const { BoundSocket } = net as { readonly BoundSocket?: typeof net.BoundSocket };
@@ -131,7 +131,7 @@ function listenArguments({ host, port }: ListenOptions): NetListenOptions {
 
 /**
  * The default read buffer. All connections share it, so data is copied out immediately. It is large enough to receive a
- * busy leader's fetch response in one read; two reads cost a sixth more.
+ * busy leader's fetch response in one read, because receiving it in two reads costs about a sixth more.
  */
 const sharedReadBuffer = Buffer.allocUnsafeSlow(262_144);
 

@@ -14,13 +14,13 @@ export function nodeTls(): typeof Tls {
   return process.getBuiltinModule('node:tls');
 }
 
-/** From this size on, a separate write is cheaper than copying the buffer. */
+/** A buffer of this size or more is written separately, because that is cheaper than copying it. */
 const largePieceBytes = 131_072;
 
 /**
  * Patches a TLS stream to write large buffers individually. By default, Node.js copies all pending writes into one
- * buffer before encrypting them. Skipping that copy saves memory and a fifth of the cost of sending. Small buffers are
- * still coalesced.
+ * buffer before encrypting them. Skipping that copy saves memory and reduces the cost of sending by a fifth. Small
+ * buffers are still coalesced.
  */
 export function writeLargeBuffersSeparately(stream: TLSSocket): void {
   const write = stream._write.bind(stream);

@@ -17,7 +17,10 @@ export class RateLimitedLog {
     this.#logger = logger;
   }
 
-  /** Logs the line unless its `kind` was logged in the last second. `kind` must be a constant, never client input. */
+  /**
+   * Logs the line unless a line of the same `kind` was logged in the last second. `kind` must be a constant, never
+   * client input.
+   */
   write(level: 'info' | 'warn' | 'error', kind: string, fields: LogFields, message: string): void {
     const now = this.#world.clock.monotonic();
     const seen = this.#kinds.get(kind);

@@ -169,8 +169,8 @@ export interface SocketHandlers {
    */
   receiveBuffer?(): Buffer | undefined;
   /**
-   * Returns true if a received request is waiting for its response. Otherwise the network gains nothing by deferring
-   * further reads to the next event loop iteration.
+   * Returns true if a received request is waiting for its response. Only then does the network defer further reads to
+   * the next event loop iteration, so that the response is sent sooner.
    */
   hasPendingResponse?(): boolean;
   /** Called when the peer has closed its sending side. The peer may still receive data. */

@@ -12,7 +12,8 @@ const bits = 5;
 const mask = (1 << bits) - 1;
 export class DenseMap<V> implements ReadonlyMap<number, V> {
   /**
-   * The exclusive upper bound for keys. It exceeds any practical partition count, so a larger key means a bad record.
+   * The exclusive upper bound for keys. It exceeds any practical partition count, so a larger key can only come from an
+   * invalid metadata record.
    */
   static readonly maxKey = 1 << 22;
   static readonly #empty = new DenseMap<never>([], 0);

@@ -110,7 +110,7 @@ export class MetadataLoader {
     return this.#loaded.timestamp;
   }
 
-  /** The append time of the last batch before the latest epoch, or -1 if no such batch was read. */
+  /** The append time of the last batch from before the latest leader epoch, or -1 if no such batch was read. */
   get earlierTimestamp(): number {
     return this.#earlierTimestamp;
   }
@@ -131,7 +131,10 @@ export class MetadataLoader {
     if (this.#publishing) this.#publishTo(publisher, this.#image, deltaFromEmpty(this.#image));
   }
 
-  /** Replays a batch. For a large batch it returns the remaining steps, which the caller must finish first. */
+  /**
+   * Replays a batch. For a large batch, it returns the remaining steps, which the caller must run before it delivers
+   * the next batch.
+   */
   onCommitted(batch: CommittedMetadata): Steps | undefined {
     return this.#halted === undefined ? firstStepOf(this.#replay(batch)) : undefined;
   }
@@ -174,7 +177,10 @@ export class MetadataLoader {
     if (this.#halted === undefined && !this.#publishing && this.#loaded.offset >= 0) this.#startPublishing();
   }
 
-  /** Requests a snapshot even of the empty image, because Raft sends no further request until it gets a response. */
+  /**
+   * Writes a snapshot when Raft requests one. It does so even if the image is empty, because Raft sends no further
+   * request until this one is answered.
+   */
   onSnapshotDue(): void {
     if (this.#halted === undefined) this.#options.writeSnapshot?.(this.#image);
   }

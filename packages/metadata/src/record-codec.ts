@@ -36,7 +36,7 @@ let idleWriter: Writer | undefined;
 
 export function encodeRecord(record: AnyMetadataRecord): Buffer {
   const envelope = toEnvelope(record);
-  // If encoding throws, the partly filled writer is dropped.
+  // Take the writer while it is in use. If encoding throws, the partly filled writer is then dropped instead of reused.
   const writer = idleWriter ?? minimal.Writer.create();
   idleWriter = undefined;
   const bytes = encodeEnvelope(envelope, writer).finish();

@@ -16,7 +16,8 @@ it('a Call keeps V8 fast properties even if the first instances were garbage col
   const open = (): Call => {
     return new Call(route, { apiVersion: 1, correlationId: 1, clientId: '', bodyAt: 0 }, Chunks.empty, owner, 0.5);
   };
-  // V8 fixes the instance size of a class after the seventh instance.
+  // V8 determines the final instance size of a class after its seventh instance, so create six before the garbage
+  // collections and the rest after them.
   for (let i = 0; i < 6; i++) open();
   for (let i = 0; i < 6; i++) {
     collect();

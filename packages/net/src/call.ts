@@ -67,7 +67,7 @@ export interface CallHeader {
   readonly bodyAt: number;
 }
 
-/** Minimum number of bytes by which a response that is being encoded grows its memory reservation. */
+/** While a response is being encoded, its memory reservation grows by at least this many bytes at a time. */
 const reservationStepBytes = 64 * 1024;
 /** Upper bound on the throttle time. Most clients drop a connection after 30 seconds without a response. */
 const maxThrottleMs: Millis = 20_000;

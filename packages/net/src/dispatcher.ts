@@ -25,7 +25,10 @@ export interface DispatcherOptions {
   readonly listenerKind: 'broker' | 'controller';
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** This broker's identity. A client that expects another node must rebootstrap (KIP-1242). Unchecked if absent. */
+  /**
+   * This broker's identity. A client that expects another node must rebootstrap (KIP-1242). If absent, the client's
+   * expectation is not checked.
+   */
   readonly identity?: NodeIdentity;
   /** Returns the features to report in ApiVersions. Defaults to none. */
   readonly features?: () => AdvertisedFeatures;

@@ -298,7 +298,7 @@ test('stop() closes connections when the grace period expires', async () => {
   const client = connect();
   client.heartbeat('wait', 1);
   await until(() => bench.started.length === 1);
-  // The request is never finished.
+  // The test never finishes the request, so stopping has to wait for the grace period.
   await listener.stop({ graceMs: 50 });
   await until(() => client.closed);
 });

@@ -17,18 +17,27 @@ export interface NetworkLimits extends ConnectionLimits {
   readonly connectionMaxInFlightRequests: number;
   /** Maximum total size of the in-flight requests of one connection. The last request accepted may exceed it. */
   readonly connectionMaxInFlightBytes: number;
-  /** In-flight request bytes across all connections above which each is limited to one request, as in Kafka. */
+  /**
+   * While the in-flight requests of all connections exceed this many bytes, each connection is limited to one request
+   * at a time, as in Kafka.
+   */
   readonly pipelinedRequestsMaxBytes: number;
-  /** Unread response bytes on one connection above which the listener stops reading its requests. */
+  /** While a connection has more unread response bytes than this, the listener stops reading its requests. */
   readonly connectionMaxUnreadBytes: number;
-  /** Unread response bytes across all connections above which handlers reduce the size of large responses. */
+  /**
+   * While all connections together have more unread response bytes than this, handlers reduce the size of large
+   * responses.
+   */
   readonly unreadResponsesMaxBytes: number;
   /** Maximum total size of incomplete frames. Above it, the connection with the oldest one is closed. */
   readonly partialFramesMaxBytes: number;
   /** Time allowed to receive a frame, extended by one second per `partialFrameMinBytesPerSecond` bytes received. */
   readonly partialFrameTimeoutMs: Millis;
   readonly partialFrameMinBytesPerSecond: number;
-  /** A separate partialFramesMaxBytes for unauthenticated connections, so that they cannot evict authenticated ones. */
+  /**
+   * Like partialFramesMaxBytes, for unauthenticated connections. They have their own limit so that they cannot cause
+   * authenticated connections to be closed.
+   */
   readonly unauthenticatedFramesMaxBytes: number;
   /** Maximum number of connections that are still authenticating (TLS or SASL). Above it, the oldest is closed. */
   readonly maxPendingAuthentications: number;

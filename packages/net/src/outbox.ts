@@ -17,7 +17,10 @@ export interface OutboxOptions {
   readonly onFlushed: () => void;
 }
 
-/** The callbacks of one write. They run once the socket has sent `end` bytes of all that it has ever buffered. */
+/**
+ * The callbacks of one write. `end` is the position at which the write ends, counted over all bytes that the socket has
+ * ever buffered. The callbacks run once the socket has sent that many buffered bytes.
+ */
 interface PendingWrite {
   readonly end: number;
   readonly callbacks: readonly (() => void)[];
@@ -27,7 +30,7 @@ export class Outbox implements Flushable {
   readonly #options: OutboxOptions;
   #pieces: Buffer[] = [];
   #bytes = 0;
-  /** Sent callbacks of the queued pieces. `flush` moves them to `#pendingWrites`. */
+  /** The callbacks to run once the queued pieces have been sent. `flush` moves them to `#pendingWrites`. */
   #onSent: (() => void)[] = [];
   #pendingWrites: PendingWrite[] = [];
   /** Cumulative number of bytes that the socket had to buffer because it could not send them immediately. */

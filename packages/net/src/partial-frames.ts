@@ -28,8 +28,8 @@ export interface PartialFrameLimits {
 }
 
 /**
- * The incomplete frame of one connection. The entry and its timer are reused for the next frame: almost every read from
- * a busy producer ends inside a frame, and would otherwise set and clear a timer.
+ * The incomplete frame of one connection. The entry and its timer are reused for the next frame. Almost every read from
+ * a busy producer ends inside a frame, so each read would otherwise set and clear a timer.
  */
 interface Partial {
   bytes: number;

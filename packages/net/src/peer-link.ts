@@ -49,7 +49,10 @@ export interface PeerLinkOptions {
   readonly clientId: string;
   readonly security?: ConnectionSecurity;
   readonly connectTimeoutMs: Millis;
-  /** Also the timeout for authentication, because re-authentication can queue behind in-flight requests. */
+  /**
+   * The request timeout. It also applies to authentication, because re-authentication can queue behind in-flight
+   * requests.
+   */
   readonly requestTimeoutMs: Millis;
   readonly maxResponseBytes: number;
   readonly contiguousResponses?: boolean | undefined;

@@ -3,8 +3,8 @@
  * A listener that is new or behind the log start offset first receives the latest snapshot. Batches that this node
  * appended as the leader are delivered from memory.
  *
- * Delivery yields to the event loop after each time slice, because 10,000 records take about 100 ms with two listeners.
- * If a listener processes a batch in steps, the batch counts as delivered after the last step.
+ * Delivery yields to the event loop after each time slice, because delivering 10,000 records to two listeners takes
+ * about 100 ms. If a listener processes a batch in steps, the batch counts as delivered after the last step.
  *
  * A listener learns that this node is the leader only after it has received all records up to that epoch's LeaderChange
  * record. Any other leader change is reported immediately.
@@ -39,7 +39,7 @@ interface Subscription {
   isEnded: boolean;
   /** Batches that were read from the log but not yet delivered. */
   batches: ReadBatches | undefined;
-  /** The listener's remaining steps for the batch before `nextOffset`. */
+  /** The steps that the listener still has to run for the last delivered batch, which ends before `nextOffset`. */
   steps: Steps | undefined;
   /** A leader change that has not been reported yet, because earlier batches must be delivered first. */
   pending: (LeaderChange & { readonly epochStartOffset: number }) | undefined;

@@ -24,7 +24,7 @@ interface Member {
 }
 
 const shortTimeouts = { electionTimeoutMs: 200, fetchTimeoutMs: 400, requestTimeoutMs: 400 };
-/** Timeouts longer than the test timeout, which prove that a failover does not depend on them. */
+/** These timeouts exceed the test timeout, so a passing test proves that a failover does not wait for them. */
 const longTimeouts = { ...shortTimeouts, fetchTimeoutMs: 60_000, requestTimeoutMs: 60_000 };
 const dirId = (id: number): string => `${'A'.repeat(19)}B${id}A`;
 

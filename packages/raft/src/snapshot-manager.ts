@@ -69,8 +69,9 @@ export class SnapshotManager {
   }
 
   /**
-   * Writes a snapshot. Returns false if one is already being written or this one is not newer than the latest. The
-   * second case occurs while a listener is still replaying the log after a restart; it is then notified again later.
+   * Writes a snapshot. Returns false if one is already being written, or if this one is not newer than the latest. The
+   * second case occurs while a listener is still replaying the log after a restart. That listener is asked for a
+   * snapshot again later.
    */
   async create(id: OffsetAndEpoch, records: Iterable<Buffer>): Promise<boolean> {
     const { core, snapshots, step, logger, world } = this.#options;
@@ -134,7 +135,8 @@ export class SnapshotManager {
       if (!tooLarge && !tooOld) return;
       const reason = tooLarge ? 'metadata.max.retention.bytes' : 'metadata.max.retention.ms';
       step({ kind: 'logCleaned', startOffset: next.offset });
-      // A stopped node ignores the step above, so this loop would never end.
+      // Return if the core did not remove the snapshot. A stopped node ignores the input above, so the loop would
+      // otherwise never end.
       if (core.log.snapshots[0] === oldest) return;
       log.incrementLogStartOffset(next.offset, reason);
       snapshots.remove(oldest);

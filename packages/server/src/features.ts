@@ -19,7 +19,8 @@ export function advertisedFeatures(image: MetadataImage, kraftVersion: number): 
       return { name, minVersion: minSupportedVersion, maxVersion: maxSupportedVersion };
     }),
     finalized: Array.from(levels, ([name, level]) => ({ name, minVersion: level, maxVersion: level })),
-    // The metadata log starts with Raft control records, before any feature level is finalized.
+    // Report the epoch as unknown until a feature level is finalized. The image can have an offset before then, because
+    // the metadata log starts with Raft control records.
     finalizedEpoch: image.features.size === 0 ? -1 : image.offset,
   };
 }

@@ -13,7 +13,8 @@ export function hasKafkaMetadata(disk: Disk, directory: string): boolean {
   const identity = `${directory}/meta.properties`;
   const metadata = `${directory}/__cluster_metadata-0`;
   if (disk.stat(identity) === undefined || disk.stat(metadata) === undefined) return false;
-  // Java writes properties files with a leading comment. If there is none, the log does not need to be read.
+  // Java starts every properties file with a comment. If there is none, Kafka did not write this directory, so the log
+  // does not need to be read.
   if (disk.readFile(identity)[0] !== '#'.charCodeAt(0)) return false;
   const files = disk.list(metadata).filter((name) => /\.(checkpoint|log)$/.test(name));
   const [first] = files.sort().flatMap((name) => firstValue(disk, `${metadata}/${name}`) ?? []);

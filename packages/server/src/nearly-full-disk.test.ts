@@ -7,7 +7,7 @@ const inTime = { timeout: 30_000 };
 
 test('a nearly full broker loses leadership; if all are full, writes fail but reads and commits work', async () => {
   const [port = 0] = await freePorts(1);
-  // All brokers use this port; the first one that is ready binds it.
+  // All brokers are configured with this HTTP port. The first broker that is ready binds it.
   const http = `http://127.0.0.1:${port}`;
   const settings = { 'broker.heartbeat.interval.ms': 100, 'http.listeners': http };
   await using cluster = await createCluster({ brokers: 3, settings });

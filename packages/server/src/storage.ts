@@ -79,7 +79,7 @@ export function openStorage(options: StorageOptions): OpenedStorage {
   });
 }
 
-/** Returns true if no directory is formatted. An unreadable directory might be, so it counts as formatted. */
+/** Returns true if no directory is formatted. An unreadable directory counts as formatted, because it may hold data. */
 export function isUnformatted({ disk, logDirs }: Pick<StorageOptions, 'disk' | 'logDirs'>): boolean {
   return readAll({ disk, logDirs }).every(({ identity, error }) => identity === undefined && error === undefined);
 }

@@ -191,7 +191,8 @@ async function assemble(
     ...(config.adminListener !== undefined && { onChange: (change) => history.onMetadata(change) }),
     highWatermark: () => (raft.highWatermark < 0 ? undefined : raft.highWatermark),
     onUpgradeRequired: options.onFatal,
-    // On a controller node, the controller writes the snapshots.
+    // The metadata loader writes snapshots only on a broker-only node. On a controller node, the controller writes
+    // them.
     ...(config.isController ? {} : { writeSnapshot: (image: MetadataImage) => writeSnapshot(raft, image, logger) }),
   });
   security.subscribe(loader, config.nodeId);
@@ -216,7 +217,10 @@ async function assemble(
   return { ...shared, raft, loader, authorizer, quotas, budgets, onControllerChange, incarnationId };
 }
 
-/** Creates the authorizer as the first metadata publisher, so that ACLs apply before later topics become visible. */
+/**
+ * Creates the authorizer and adds it as the first metadata publisher. New ACLs then take effect before the topics that
+ * were created after them become visible.
+ */
 function authorizerOf({ world, logger }: NodeOptions, { authorizer }: NodeConfig, loader: MetadataLoader): Authorizer {
   if (authorizer === undefined) return allowAll;
   const standard = new StandardAuthorizer({ world, logger, ...authorizer });

@@ -100,7 +100,10 @@ function rejections(response: string): string[] {
   return [...new Set(codes.filter((name) => name.endsWith('AUTHORIZATION_FAILED')))];
 }
 
-/** Asserts that the response denies access to the resource type, or omits the resource if it is hidden. */
+/**
+ * Asserts that the response denies access to the resource type. For an API that hides unauthorized resources from the
+ * client, asserts that the response omits the resource.
+ */
 function expectRejected({ isHidden }: Access, type: ResourceType, response: string): void {
   if (isHidden) expect(response).not.toContain(`"${orders.name}"`);
   else expect(rejections(response)).toEqual([`${type}_AUTHORIZATION_FAILED`]);
@@ -127,7 +130,8 @@ test.each(cases)('%s v%i requires %s (as %s)', async (_, _version, _needs, princ
     // A denial must not reveal whether the resource exists.
     const other = (await send(access, principal, nothing)).replaceAll(nothing.name, orders.name);
     if (isById && first[1] === 'TOPIC') {
-      // As in Kafka, an unknown topic ID is reported as such, but the name of a known ID is not revealed.
+      // As in Kafka, even an unauthorized client gets UNKNOWN_TOPIC_ID for an unknown ID. For a known ID, the response
+      // does not reveal the topic name.
       expect(other).toContain(`"errorCode":${ErrorCode.UNKNOWN_TOPIC_ID}`);
       expect(response).not.toContain(orders.name);
     } else expect(other.replaceAll(nothing.topicId, orders.topicId)).toBe(response);

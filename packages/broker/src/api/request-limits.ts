@@ -7,7 +7,10 @@ import { RejectedRequestError } from '@tidelog/net';
 /** The limit is far above the number of partitions that a broker can host. */
 export const maxRequestItems = 500_000;
 
-/** Throws if `count` exceeds the limit. This closes the connection, as an error response would list every item. */
+/**
+ * Throws if `count` exceeds the limit, which closes the connection. No error response is sent, because it would have to
+ * list every item.
+ */
 export function checkRequestItemLimit(count: number, what: string): void {
   if (count <= maxRequestItems) return;
   throw new RejectedRequestError(

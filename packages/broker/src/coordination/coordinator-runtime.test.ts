@@ -191,7 +191,7 @@ async function subscribe(coordinator: GroupCoordinator, groupId: string, topics:
   return errorName(response.errorCode);
 }
 
-/** Polls until the result equals `wanted`. The timeout is generous to allow for a heavily loaded machine. */
+/** Polls until the result equals `expected`. The timeout is generous to allow for a heavily loaded machine. */
 async function eventually<T>(read: () => Promise<T>, expected: T): Promise<void> {
   let last = await read();
   for (const end = Date.now() + 20_000; Date.now() < end && last !== expected;) {
@@ -259,7 +259,7 @@ test('a commit that the log rejects is rolled back', async () => {
   await eventually(isrSize, 1);
   expect(await late).toBe('COORDINATOR_NOT_AVAILABLE');
   expect(await commit(coordinator, 3)).toBe('COORDINATOR_NOT_AVAILABLE');
-  // Offset 2 is in the log and may still be committed. OffsetFetch fails until that is decided.
+  // The commit of offset 2 is in the log and may still be replicated. OffsetFetch fails until the outcome is known.
   expect(await fetch(coordinator)).toBe('COORDINATOR_NOT_AVAILABLE');
   cluster.reconnect(2, 1);
   await eventually(() => fetch(coordinator), 2);

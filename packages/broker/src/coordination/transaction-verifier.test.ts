@@ -63,7 +63,8 @@ test.each([
   const { leader, admit } = await start();
   expect(await admit()).toBe('NONE');
   leader.commit(deleted, ...createdAgain);
-  // Otherwise the coordinator would later apply the old deletion to this partition and never write its marker.
+  // The request must fail with a retriable error. If the coordinator added the partition now, it would remove it again
+  // when it applies the old topic's deletion, and would never write the partition's marker.
   expect(await admit(verifyOnly)).toBe('COORDINATOR_NOT_AVAILABLE');
   coordinator.commit(deleted);
   expect(await admit(verifyOnly)).toBe('COORDINATOR_NOT_AVAILABLE');

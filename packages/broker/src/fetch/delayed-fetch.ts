@@ -25,7 +25,10 @@ export interface DelayedFetchOptions {
   /** Reserves response memory for a read and returns the bytes granted (see RequestContext.reserveResponse). */
   readonly reserve: (bytes: number) => number;
   readonly maxWaitMs: Millis;
-  /** True if a new high watermark alone completes a follower's fetch, which follower reads need (KIP-392). */
+  /**
+   * True if a follower's fetch completes when the high watermark advances, even without new records. A follower needs
+   * the current high watermark to serve consumers (KIP-392).
+   */
   readonly completesOnHighWatermark: boolean;
   /** Called once, synchronously after the final read, so that no state changes before the response is built. */
   readonly onDone: (result: RoundResult) => void;

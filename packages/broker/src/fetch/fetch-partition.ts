@@ -10,7 +10,9 @@ import type { Replica, ReplicaChange, ReplicaWatcher } from '../replication/repl
 /** The session or request that contains a partition. It is notified when the partition becomes dirty or readable. */
 export interface FetchOwner {
   readonly isFollower: boolean;
-  /** True if a new high watermark alone wakes a follower's waiting fetch (KIP-392). */
+  /**
+   * True if a follower's waiting fetch is woken when the high watermark advances, even without new records (KIP-392).
+   */
   readonly wakesForHighWatermark: boolean;
   onDirty(partition: FetchPartition): void;
   wake(): void;
@@ -30,7 +32,10 @@ export class FetchPartition implements ReplicaWatcher {
   topic: string;
   readonly partition: number;
   position: FetchPosition;
-  /** True until the position from the latest request has been reported to the leader as follower progress. */
+  /**
+   * True until the fetch position from the latest request has been passed to the leader replica as the follower's
+   * progress.
+   */
   isUnreported = true;
   dirty = true;
   /** Incremented on every change, so that the result of a read can be recognized as outdated. */
@@ -63,8 +68,8 @@ export class FetchPartition implements ReplicaWatcher {
   move(position: FetchPosition): void {
     const { fetchOffset, currentLeaderEpoch } = this.position;
     const hasAdvanced = position.fetchOffset > fetchOffset && position.currentLeaderEpoch === currentLeaderEpoch;
-    // A follower that did not advance within the same epoch has reset its state for the partition. It needs the high
-    // watermark again to know that it has caught up.
+    // Resend the high watermark if a follower lists the partition with a new epoch or without a higher offset. Such a
+    // follower has reset its state for the partition, and needs the high watermark to know that it has caught up.
     if (this.isFollowerFetch && !hasAdvanced) this.sentHighWatermark = -1;
     this.position = position;
     this.isUnreported = true;

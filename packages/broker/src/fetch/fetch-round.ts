@@ -9,7 +9,10 @@ import type { PartitionReader, PartitionResult } from './partition-reader.ts';
 export interface RoundResult {
   readonly results: readonly PartitionResult[];
   readonly bytes: number;
-  /** True if the fetch must complete now, due to an error, a diverging epoch, a preferred replica or a disk read. */
+  /**
+   * True if the fetch must complete now instead of waiting for more data: a partition has an error, a diverging epoch
+   * or a preferred read replica, or was read from disk.
+   */
   readonly isUrgent: boolean;
 }
 

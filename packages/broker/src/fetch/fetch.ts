@@ -1,7 +1,7 @@
 /**
  * Handles Fetch v4-18 for consumers and followers, with or without a fetch session (KIP-227). A request that finds less
  * than min bytes waits without polling. Requests are pipelined, so the next request of a session can arrive during that
- * wait. It completes the waiting request before it changes the session.
+ * wait. The handler then completes the waiting request before the new one changes the session.
  */
 import type { World } from '@tidelog/core';
 import { handler, type RequestContext } from '@tidelog/net';
@@ -87,12 +87,14 @@ function serve(
     deadlines: deps.replicas.deadlines,
     reader: new PartitionReader(deps, reader),
     candidates: () => (opened.kind === 'full' ? opened.partitions : opened.session.candidates()),
-    // Reads end on a batch boundary, so a response may fill only half of maxBytes. Never wait for more than that.
+    // Never wait for more than half of maxBytes. Reads end on a batch boundary, so a response may never get fuller than
+    // that.
     minBytes: Math.min(request.minBytes, maxBytes / 2),
     maxBytes,
     reserve: (bytes) => context.reserveResponse(bytes),
     maxWaitMs: isEmpty(opened) ? 0 : request.maxWaitMs,
-    // Without a session, the high watermark last sent is unknown, so every fetch would complete immediately.
+    // Complete on a new high watermark only within a session. Without one, the broker does not know which high
+    // watermark it last sent, so every fetch would complete immediately.
     completesOnHighWatermark: params.wakesForHighWatermark && opened.session !== undefined,
     onDone: (result) => {
       response = finish(deps, opened, result, context);

@@ -11,7 +11,10 @@ import { RejectedRequestError } from '@tidelog/net';
 export class FollowerConnections {
   readonly #newest = new Map<number, number>();
 
-  /** Throws, closing the connection, if the follower has used a newer one. A follower that still uses it reconnects. */
+  /**
+   * Throws, which closes the connection, if the follower has already fetched on a newer connection. If the follower is
+   * in fact still using this one, it reconnects.
+   */
   admit({ replicaId, connectionId }: { readonly replicaId: number; readonly connectionId: number }): void {
     const newest = this.#newest.get(replicaId) ?? -1;
     if (connectionId > newest) this.#newest.set(replicaId, connectionId);

@@ -32,7 +32,10 @@ export type OpenedFetch =
 
 const topicNameMaxLength = 249;
 
-/** Detects oversized topic names. A request contains a name once, but the key of every partition would repeat it. */
+/**
+ * Returns true if the topic name exceeds the maximum length. The request contains the name only once, but the session
+ * key of every partition would repeat it.
+ */
 function isOverlong({ topic }: FetchPartitionId): boolean {
   return topic.length > topicNameMaxLength;
 }

@@ -99,7 +99,10 @@ export class PartitionReader {
     });
   }
 
-  /** Returns the bytes that a result counts toward min bytes: the partition limit if more data did not fit. */
+  /**
+   * Returns the number of bytes that a result counts toward the fetch's min bytes. If the partition has more data than
+   * the result holds, the result counts as at least the partition's max bytes.
+   */
   bytesTowardMin({ partition, records }: PartitionResult): number {
     const { replica, position } = partition;
     const hasMore = records.byteLength > 0 && endOffsetOf(records) < (replica?.endOf(this.#bound) ?? 0);
@@ -191,7 +194,10 @@ export class PartitionReader {
     return this.#reader.isReadCommitted ? 'lastStableOffset' : 'highWatermark';
   }
 
-  /** Combines the records with the offsets captured before the read. A newer high watermark goes in the next read. */
+  /**
+   * Combines the records with the log offsets that were captured before the read. If the high watermark has advanced
+   * since, the next read reports it.
+   */
   #finish(before: PartitionResult, replica: Replica, outcome: ReadOutcome): PartitionResult {
     const { partition } = before;
     if (outcome.kind === 'outOfRange') return outOfRange(partition, replica);

@@ -78,7 +78,8 @@ export class SessionCache {
     const newcomer = { isFollower, size };
     let victim: FetchSession | undefined;
     for (const session of this.#sessions.values()) {
-      // A waiting fetch protects a session, except a consumer's from a follower: idle consumers almost always have one.
+      // Do not evict a session that has a waiting fetch, except to replace a consumer's session with a follower's. The
+      // exception is needed because idle consumers almost always have a waiting fetch.
       if (session.waiting !== undefined && (session.isFollower || !isFollower)) continue;
       const isStale = now - session.lastUsedMs > sessionEvictionMs;
       const isOutranked = now - session.createdMs > sessionEvictionMs && hasLowerPriority(session, newcomer);
@@ -86,7 +87,8 @@ export class SessionCache {
       if (victim === undefined || hasLowerPriority(session, victim)) victim = session;
     }
     victim?.waiting?.forceComplete();
-    // A session with a disk read in progress is not evicted. The follower retries with its next fetch.
+    // If the fetch is still waiting, it is reading from disk, so do not evict its session. The follower that needs a
+    // session tries again with its next fetch.
     if (victim === undefined || victim.waiting !== undefined) return false;
     this.remove(victim);
     this.#evictions++;

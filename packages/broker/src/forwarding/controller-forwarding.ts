@@ -51,7 +51,8 @@ export class ControllerForwarding {
     const deadline = world.clock.monotonic() + timeoutMs;
     const envelope = toEnvelope(api, request, context);
     const bytes = envelope.requestData.length + envelope.requestPrincipal.length + wrappingBytes;
-    // The controller would close the connection on every attempt, and all forwarded requests share that connection.
+    // Reject an oversized request here. The controller would close the connection on every attempt, and all forwarded
+    // requests share that connection.
     if (bytes > maxBytes) {
       const detail = `the forwarded ${api.name} request of ${bytes} bytes exceeds socket.request.max.bytes`;
       throw new RejectedRequestError('size', `${detail}: split it into smaller requests`);

@@ -23,7 +23,10 @@ interface SampledPartition {
   round: number;
 }
 
-/** Kept short because a metrics scrape waits for these requests, even if a broker is unresponsive. */
+/**
+ * The timeout of ListOffsets requests. It is short because a metrics scrape waits for them, even if a broker is
+ * unresponsive.
+ */
 const requestTimeoutMs: Millis = 1000;
 const partitionsPerStep = 256;
 const partitionsPerRequest = 1000;
@@ -32,7 +35,10 @@ const latest = -1;
 export class LogEnds {
   readonly #deps: LogEndsDeps;
   readonly #connections = new Map<number, PeerConnection>();
-  /** By topic ID and partition. Reused across rounds, because rebuilding it would be most of a scrape's garbage. */
+  /**
+   * The sample histories, by topic ID and partition. The map is reused across rounds, because rebuilding it would
+   * account for most of the memory that a scrape allocates.
+   */
   readonly #histories = new Map<string, Map<number, SampledPartition>>();
   #round = 0;
 
@@ -47,8 +53,8 @@ export class LogEnds {
   }
 
   /**
-   * Samples the given partitions and all local in-sync replicas. The latter provide history in case this broker becomes
-   * the coordinator of their groups.
+   * Samples the given partitions and all local in-sync replicas. Sampling the local replicas builds up a history in
+   * case this broker later becomes the coordinator of the groups that consume them.
    */
   *sample(read: Iterable<TopicPartition>): Generator<unknown, void, undefined> {
     const { replicas, world, nodeId } = this.#deps;

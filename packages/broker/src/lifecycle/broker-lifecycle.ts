@@ -72,7 +72,10 @@ export class BrokerLifecycle {
     return this.#core.brokerEpoch;
   }
 
-  /** False after a process stall, until the controller confirms the broker. Other leaders may have been elected. */
+  /**
+   * False after a process stall, because the controller may have elected other leaders meanwhile. It is true again once
+   * a heartbeat response reports this broker as unfenced and caught up.
+   */
   get mayLead(): boolean {
     return !this.#stallDetector.check(this.#now);
   }
@@ -211,7 +214,10 @@ function heartbeatTimeoutMs({ heartbeatIntervalMs, sessionTimeoutMs }: Lifecycle
   return Math.max(heartbeatIntervalMs, sessionTimeoutMs / 2);
 }
 
-/** Additional registration errors that are retried, with advice for the log message. */
+/**
+ * Registration errors that are retried in addition to the usual retriable ones, each with advice to append to the log
+ * message.
+ */
 const hints: ReadonlyMap<number, string> = new Map([
   // The duplicate may be this broker's previous incarnation, whose session has not expired yet.
   [ErrorCode.DUPLICATE_BROKER_REGISTRATION, ''],

@@ -18,7 +18,8 @@ export interface PartitionResponse {
 }
 
 /**
- * Maximum record errors per response. A record takes as little as 2 to 8 request bytes, but its error is a sentence.
+ * The maximum number of record errors in one response. Without a limit the response could be far larger than the
+ * request: a record can take as little as 2 to 8 bytes, but its error message is a whole sentence.
  */
 const recordErrorsMax = 10_000;
 

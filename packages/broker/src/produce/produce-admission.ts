@@ -14,7 +14,10 @@ type Records = ProducedBatch['records'];
 export interface ProduceAdmission {
   /** Resolves when the coordinator has responded. Undefined if no request to the coordinator was necessary. */
   readonly done: Promise<void> | undefined;
-  /** Returns the verification guard to append the records with, an error to reject them with, or undefined if none. */
+  /**
+   * Returns the verification guard with which to append the records, or the error with which to reject them. Returns
+   * undefined if neither applies.
+   */
   of(records: Records): VerificationGuard | ErrorCode | undefined;
 }
 
@@ -39,7 +42,10 @@ export function admitTransaction(request: AdmissionRequest): ProduceAdmission | 
   if (transactionalId === null) return undefined;
   const verifyOnly = apiVersion < addsSince;
   const guards = new Map<Records, VerificationGuard>();
-  /** Batches that were not verified because this broker was not the leader. It may be by the time of the append. */
+  /**
+   * Batches that were not verified because this broker was not the partition leader. It may have become the leader by
+   * the time of the append.
+   */
   const ledElsewhere = new Map<Records, () => Replica | undefined>();
   const topics: { name: string; partitions: number[] }[] = [];
   let producer = { producerId: -1, producerEpoch: -1 };

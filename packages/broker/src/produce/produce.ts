@@ -48,8 +48,9 @@ const topicIdsSince = 13;
 const leaderHintsSince = 10;
 
 /**
- * A request may decompress to a fixed allowance plus a multiple of its own size; the first batch is exempt from this
- * total. Typical records compress about 10:1, and a decompression bomb about 30,000:1.
+ * The batches of one request may decompress to a total of `decompressedBytesMin` plus `decompressedGrowthMax` times the
+ * request size. The first batch is exempt from this limit. Typical records compress about 10:1, whereas a decompression
+ * bomb reaches about 30,000:1.
  */
 const decompressedBytesMin = 32 * 1024 * 1024;
 const decompressedGrowthMax = 32;
@@ -70,7 +71,7 @@ function handleProduce(
     const acknowledged = pending.wait(request.acks === -1 ? request.timeoutMs : Infinity);
     return acknowledged.then(() => respond(deps, topics, context));
   };
-  // Run in steps, because validating compressed batches can take long.
+  // Append in steps that yield to the event loop, because validating compressed batches can take a long time.
   const topics = context.inSteps(appendAll(deps, { pending, request, context, produced: producedTopics(request) }));
   return topics instanceof Promise ? topics.then(finish) : finish(topics);
 }
@@ -119,7 +120,8 @@ function admissionOf(deps: ProduceDeps, { request, produced, context }: ProduceS
     transactionalId: request.transactionalId,
     produced,
     apiVersion,
-    // Add only topics that the client may write to, because the coordinator writes a marker to each of them.
+    // Add only topics that the client may write to. The coordinator writes a marker to every partition in the
+    // transaction.
     nameOf: (topic) => {
       const name = nameOf(deps, topic, apiVersion);
       return name !== undefined && checkTopic(deps, name, context) === ErrorCode.NONE ? name : undefined;

@@ -111,7 +111,7 @@ test('a tombstone that was removed from the middle of a batch is detected', asyn
   await put(['deleted=1']);
   await whileBroker3IsDown(async () => {
     await put(['a=1', 'deleted', 'b=1']);
-    // Distinct keys, so that the tombstone leaves the only gap.
+    // Use distinct keys, so that removing the tombstone creates the only offset gap.
     for (const key of ['c', 'd']) {
       await put([`${key}=1`]);
       await cluster.broker(1).store.cleaner.cleanFilthiest();
@@ -138,7 +138,8 @@ test('a replica whose open transaction has no records left does not miss its mar
   for (const id of [1, 2, 3]) replicaOn(id).log?.incrementLogStartOffset(1, 'test');
   await whileBroker3IsDown(async () => {
     await endTransaction({ committed: false });
-    // The cleaner keeps the last marker of a producer until the producer expires, which takes two checks.
+    // Expire the producer, because the cleaner keeps its last marker until then. A producer expires only on the second
+    // check.
     for (let check = 0; check < 2; check++) replicaOn(1).log?.expireProducers(Infinity);
     await compact(1);
     expect(await contentOf(1)).toEqual([]);

@@ -14,7 +14,10 @@ import { isUnhealthyDirectoryId, type DirectoryAssignments } from './directory-a
 import type { Replica } from './replica.ts';
 import type { ReplicaIdentity } from './replica.ts';
 
-/** Minimum interval between reports. A replica that keeps failing is reported again, as the ISR may have grown. */
+/**
+ * The minimum interval between two reports of the same replica. A replica that keeps failing is reported again, because
+ * the ISR may since have gained a member that can take over.
+ */
 const reportIntervalMs: Millis = 1000;
 
 export class DegradedReplicas {
@@ -35,8 +38,9 @@ export class DegradedReplicas {
   }
 
   /**
-   * Handles a follower fetch that failed on the leader's corrupt log. That follower can never join the ISR. If it is in
-   * the ELR, it has all committed records and should take over; otherwise the partition could never commit again.
+   * Handles a follower fetch that failed because the leader's log is corrupt. That follower can never catch up and join
+   * the ISR. If the follower is in the ELR, it has all committed records and should become the leader. Without that
+   * change, the partition could never commit records again.
    */
   onFollowerStuck(replica: Replica, followerId: number, { topics }: MetadataImage): void {
     const isEligible = topics.partition(replica.topicId, replica.partition)?.elr.includes(followerId) === true;
@@ -55,8 +59,8 @@ export class DegradedReplicas {
 
   /**
    * Returns true if a corrupt replica can be replaced with an empty one. This is safe only after the controller has
-   * marked it as degraded and the ISR consists of other replicas. Until then, the replica is reported again on each
-   * partition change.
+   * marked the replica as degraded and the ISR consists of other replicas. Until then, each call reports the replica to
+   * the controller again.
    */
   shouldReplace(replica: Replica, { isr, replicas, directories }: PartitionImage): boolean {
     if (replica.log?.corruption === undefined) return false;
@@ -93,9 +97,9 @@ export class DegradedReplicas {
   }
 
   /**
-   * Returns whether a replica may report its directory as soon as its log is open. A replacement must wait until it has
-   * caught up. The leader still has the corrupt replica's offsets, so it would add the empty replica to the ISR, from
-   * where it could be elected.
+   * Returns whether a replica may report its directory as soon as its log is open, which allows it to join the ISR. An
+   * empty replacement for a corrupt log must wait until it has caught up. The leader still has the corrupt replica's
+   * offsets, so it would add the empty replica to the ISR, from where it could be elected.
    */
   mayJoin(replica: ReplicaIdentity): boolean {
     return !this.#replaced.has(keyOf(replica));

@@ -23,7 +23,10 @@ export interface DirectoryAssignmentsDeps {
 }
 
 const retryBackoffMs = 500;
-/** Maximum assignments per request. The controller writes them as one batch, and its other requests wait meanwhile. */
+/**
+ * The maximum number of assignments per request. The controller writes them as one batch and cannot handle other
+ * requests meanwhile.
+ */
 const assignmentsMax = 500;
 
 export class DirectoryAssignments {

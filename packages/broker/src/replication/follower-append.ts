@@ -53,7 +53,8 @@ export function applyFetched(
     const offset = planTruncation(data.divergingEpoch, log);
     const options = { unless: () => followed.removed };
     // If the truncation offset is the leader's log start offset, the logs may have diverged below it, so discard the
-    // whole log. A higher local high watermark proves nothing: it dates from before an unclean election.
+    // whole log. This applies even if the local high watermark is higher, because that high watermark dates from before
+    // an unclean election.
     const isUnproven = offset === data.logStartOffset && offset !== log.highWatermark;
     const done = isUnproven ? log.truncateFullyAndStartAt(offset, options) : log.truncateTo(offset, options);
     return { kind: 'repairing', done };
@@ -68,7 +69,8 @@ export function applyFetched(
     return { kind: 'idle' };
   }
   if (!replica.hasDiskSpace) return { kind: 'diskFull' };
-  // A transaction stays open after retention has deleted its records, so even an empty log can miss a marker.
+  // A fetch from the start of an empty log begins a full copy, unless a transaction is open. A transaction stays open
+  // after retention has deleted its records, so even an empty log could miss a marker.
   followed.isFullCopy ||= followed.sentOffset <= followed.sentLogStartOffset && log.oldestOpenTransaction === undefined;
   if (hasGap && !followed.isFullCopy) {
     const done = log.truncateFullyAndStartAt(data.logStartOffset, { unless: () => followed.removed });
@@ -89,7 +91,7 @@ export function applyFetched(
  */
 function mayHaveDiverged(log: PartitionLog, leaderEpoch: number, records: Chunks | undefined): boolean {
   if (log.highWatermark < log.nextOffset && log.latestEpoch < leaderEpoch) return true;
-  // Only an empty log can accept a batch whose base offset is below the log end offset.
+  // A batch that starts below the log end offset also indicates divergence. Only an empty log can accept such a batch.
   const first = records && readBatchHeader(records, 0);
   return first !== undefined && first.baseOffset < log.nextOffset && log.sizeInBytes > 0;
 }

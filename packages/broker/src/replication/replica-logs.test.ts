@@ -181,7 +181,7 @@ test('a replica keeps its records when a stray with the same name was loaded fro
   await store?.close({ brokerEpoch: 1 });
   cpSync(`${root}/a`, `${root}/b`, { recursive: true });
   const logs = await open();
-  // Either directory may load first, and its log becomes the stray.
+  // Either directory may load first. The log from that directory is the one that ends up as the stray.
   const other = store?.get('events', 0)?.directoryId === first ? second : first;
   logs.setStraysAside(emptyMetadataImage);
   expect(openLog(logs, { directories: [other, DirectoryId.UNASSIGNED] })?.logEndOffset).toBe(2);

@@ -58,9 +58,9 @@ export class ReplicaLogs {
   }
 
   /**
-   * Opens the existing log, or creates one in the assigned directory. If the log's directory differs from the assigned
-   * one, it is reported to the controller, which allows the replica to join the ISR. `mayJoin: false` skips that
-   * report.
+   * Opens the existing log, or creates one in the assigned directory. If the log is in a different directory than the
+   * assigned one, this method reports the actual directory to the controller, which allows the replica to join the ISR.
+   * `mayJoin: false` skips that report.
    */
   open(assignedPartition: AssignedPartition, { mayJoin }: { readonly mayJoin: boolean }): OpenedLog {
     const { topic, topicId, partition, image, settings } = assignedPartition;
@@ -88,8 +88,8 @@ export class ReplicaLogs {
   }
 
   /**
-   * Reports the replica as lost if its log is offline but its directory is not, so that another replica is elected.
-   * Returns true if it did.
+   * If the replica's log is offline but its directory is online, reports the replica to the controller as lost, so that
+   * another replica is elected. Returns true if it made the report.
    */
   reportIfLost({ topic, topicId, partition }: Pick<AssignedPartition, 'topic' | 'topicId' | 'partition'>): boolean {
     const log = this.#deps.store.get(topic, partition);
@@ -177,7 +177,9 @@ export class ReplicaLogs {
   }
 }
 
-/** Returns true for a transient failure, such as no disk space or file descriptors, that a later retry may not hit. */
+/**
+ * Returns true if the error is a transient lack of disk space or file descriptors, so that a later retry may succeed.
+ */
 function isResourceExhausted(error: unknown): boolean {
   if (error instanceof LogOfflineError && error.isTransient) return true;
   const cause = error instanceof LogOfflineError ? error.cause : error;

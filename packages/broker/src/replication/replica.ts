@@ -89,13 +89,19 @@ export interface ReplicaOptions extends ReplicaIdentity {
 export class Replica implements ReplicaIdentity {
   readonly #log: PartitionLog | undefined;
   readonly #host: ReplicaHost;
-  /** Copy-on-write, because a watcher may unregister during a notification. Fetches are too short-lived for a Set. */
+  /**
+   * The array is copied on every change, because a watcher may unregister during a notification. A Set would not pay
+   * off, because the watching fetches are short-lived.
+   */
   #watchers: readonly ReplicaWatcher[] = [];
   readonly #gaps = new SequenceGaps();
   #effects: PartitionEffect[] = [];
   #performing = false;
   #ledEpoch = -1;
-  /** On a follower, the leader's high watermark. The local one follows it only as far as records are written. */
+  /**
+   * On a follower, the leader's high watermark. The follower's own high watermark follows it, but only up to the
+   * records that the follower has written.
+   */
   #leaderHighWatermark = -1;
   #closed = false;
   readonly topic: string;
@@ -184,7 +190,7 @@ export class Replica implements ReplicaIdentity {
     return freeSpace === 'normal' || (freeSpace === 'low' && this.role !== 'leader') || isInternalTopic(this.topic);
   }
 
-  /** Returns the offset that a read bound currently stands for. */
+  /** Returns the current value of a read bound: the high watermark, the last stable offset or the log end offset. */
   endOf(bound: ReadBound): number {
     if (bound === 'logEnd') return this.logEndOffset;
     return bound === 'highWatermark' ? this.highWatermark : this.lastStableOffset;

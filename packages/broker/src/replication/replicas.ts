@@ -192,7 +192,8 @@ export class Replicas {
 
   /**
    * Starts managing replicas if the image contains this broker's current registration. It is called after both metadata
-   * updates and lifecycle changes, because the record and the registration response can arrive in either order.
+   * updates and lifecycle changes, because the registration record and the registration response can arrive in either
+   * order.
    */
   join(): void {
     if (this.#joined || this.#closed) return;
@@ -356,7 +357,9 @@ export class Replicas {
     }
   }
 
-  /** Schedules the periodic ISR check of all leaders, on one timer, every half of replica.lag.time.max.ms. */
+  /**
+   * Schedules the periodic ISR check. One timer covers all leader replicas and fires twice per replica.lag.time.max.ms.
+   */
   #scheduleIsrCheck(): void {
     this.#isrCheckTimer = this.#deps.world.timers.after(this.#deps.config.replicaLagTimeMaxMs / 2, () => {
       this.#submitToLeaders({ type: 'tick' });

@@ -75,7 +75,8 @@ test('a follower with a full disk leaves the ISR immediately and rejoins when sp
   await start(3, { minInsyncReplicas: 2 });
   await produce(cluster.broker(1), { topicId });
   cluster.broker(3).world.disk.writeFault = 'ENOSPC';
-  // The produce times out after 10 s, so it cannot succeed by waiting for replica.lag.time.max.ms (30 s).
+  // The produce request times out after 10 s, so it cannot succeed merely because the ISR shrinks after
+  // replica.lag.time.max.ms (30 s).
   expect((await produce(cluster.broker(1), { topicId, timeoutMs: 10_000 })).errorCode).toBe(ErrorCode.NONE);
   expect(isr()).toEqual([1, 2]);
   cluster.broker(3).world.disk.writeFault = undefined;

@@ -15,7 +15,10 @@ export const wallClockKey = 'wall.clock.ms';
 
 const timeoutMs: Millis = 2000;
 
-/** A controller's wall clock in milliseconds since the Unix epoch. 0 or less if no controller preceded this node. */
+/**
+ * A controller's wall-clock time in milliseconds since the Unix epoch. With the source `previousController`, this node
+ * is the active controller and `time` comes from its predecessor. It is 0 or less if there was no predecessor.
+ */
 export type ControllerTime =
   | { readonly source: 'otherNode'; readonly nodeId: number; readonly time: Millis }
   | { readonly source: 'previousController'; readonly time: Millis };
@@ -42,8 +45,8 @@ export async function checkClockSkew(aging: LogStore['aging'], others: OtherNode
   if (controller.source === 'otherNode')
     clocks.set(controller.nodeId, clocks.get(controller.nodeId) ?? controller.time);
   aging.compareAll([...clocks.values()]);
-  // Proceed even if no broker reported its time. They may be too old or deny the request, and blocking retention for
-  // that reason would fill the disk.
+  // Proceed even if no broker reported its time. The brokers may run an older version or deny the request, and blocking
+  // retention for that reason would fill the disk.
   return true;
 }
 
@@ -56,7 +59,7 @@ async function clockOf(peers: PeerConnections, brokerId: number): Promise<Millis
     const value = results[0]?.configs[0]?.value;
     return typeof value === 'string' ? Number(value) : undefined;
   } catch {
-    // The broker is queried again before the next retention run.
+    // Ignore the failure. The broker is queried again before the next retention run.
     return undefined;
   } finally {
     connection.close();

@@ -33,7 +33,10 @@ export interface GroupRetentionDeps {
 /** The data of a topic that is retained only because groups have not consumed it. */
 interface RetainedData {
   readonly bytes: number;
-  /** The group that retains the most in a single partition. `share` is that amount as a fraction of the limit. */
+  /**
+   * The group for which the most data is retained in a single partition. `share` is that amount as a fraction of
+   * retention.waits.max.bytes.
+   */
   readonly groupId: string;
   readonly share: number;
 }
@@ -96,8 +99,8 @@ export class GroupRetention {
 
   #settingsOf(topic: string): WaitSettings | undefined {
     const { image } = this.#deps.replicas;
-    // Reread the settings when the image changes. A shorter retention takes effect even during a run, so the groups
-    // that were configured with it must too.
+    // Reread the settings when the metadata image changes. A shorter retention time takes effect even during a
+    // retention run, so a `retention.waits.for.groups` value that was set with it must take effect at the same time.
     if (image !== this.#image) this.#settings.clear();
     this.#image = image;
     if (!this.#settings.has(topic)) this.#settings.set(topic, this.#deps.settingsOf(image, topic));
@@ -197,7 +200,10 @@ function addTo(waiting: Map<string, RetainedData>, { topic, reader, maxBytes, by
   waiting.set(topic, { bytes: (before?.bytes ?? 0) + bytes, groupId: most.groupId, share: most.share });
 }
 
-/** Returns a unique key. It is unambiguous although topic IDs can contain hyphens, because the suffix is a number. */
+/**
+ * Returns a unique key for a partition. Topic IDs can contain hyphens, but the key is unambiguous because the part
+ * after the last hyphen is always the partition number.
+ */
 function keyOf(topicId: string, partition: number): string {
   return `${topicId}-${partition}`;
 }

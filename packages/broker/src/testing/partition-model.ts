@@ -44,7 +44,10 @@ export class ModelLog {
 /** A snapshot of the controller's state for the partition. */
 interface ControllerState extends PartitionAssignment {
   readonly minInsyncReplicas: number;
-  /** The ELR: replicas that left an ISR below min.insync.replicas. They can be elected if the ISR becomes empty. */
+  /**
+   * The eligible leader replicas (ELR): replicas that left the ISR while it was below min.insync.replicas. They can be
+   * elected if the ISR becomes empty.
+   */
   readonly eligible: readonly number[];
 }
 

@@ -89,8 +89,8 @@ export class TestController {
   }
 
   /**
-   * Removes a degraded replica, or one on a full disk, from the ISR and from leadership, unless it is the only
-   * candidate.
+   * Removes a replica that is degraded or on a full disk from the ISR and from leadership, unless no other replica can
+   * lead.
    */
   assignReplicasToDirs(request: RequestOf<typeof AssignReplicasToDirs>): unknown {
     for (const { id, topics } of request.directories) {

@@ -88,8 +88,9 @@ export class TopicCreation {
       };
       const timer = world.timers.after(waitMs, () => {
         waiters.delete(waiter);
-        // A topic that is created and deleted within one metadata update never appears. Drop the entry so that the next
-        // caller sends a new request.
+        // Drop the pending entry once it has no waiters, so that the next caller sends a new request. The topic might
+        // otherwise stay pending forever: if it is created and deleted within one metadata update, it never appears in
+        // the image.
         if (waiters.size === 0 && this.#pending.get(name)?.waiters === waiters) this.#pending.delete(name);
         resolve(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
       });

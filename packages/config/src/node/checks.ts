@@ -31,7 +31,10 @@ export class SettingsError extends Error {
 export class Checks {
   readonly #errors = new Set<ConfigError>();
 
-  /** Runs a check and returns a getter for its result. If the check failed, the getter aborts the calling check. */
+  /**
+   * Runs a check and returns a getter for its result. If the check failed, calling the getter from another check skips
+   * that other check.
+   */
   run<T>(check: () => T): () => T {
     try {
       const value = check();

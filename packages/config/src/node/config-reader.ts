@@ -98,7 +98,10 @@ function parsed(key: string, text: string | undefined): ConfigValue | ConfigErro
 /** Supported keys that are not in Kafka's table of broker settings. */
 const otherKeys: readonly string[] = [...authorizerKeys, ...imageSecretKeys];
 
-/** Returns warnings for unknown and ignored keys, one per reason, because some environments set dozens of them. */
+/**
+ * Returns warnings for unknown and ignored keys. Keys that are ignored for the same reason share one warning, because
+ * some environments set dozens of them.
+ */
 function warningsOf(texts: Properties): string[] {
   const known = [...configDefinitions.broker.keys()];
   const unknown: string[] = [];

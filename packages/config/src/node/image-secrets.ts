@@ -20,8 +20,8 @@ const passwords = new Map([
 export const imageSecretKeys: readonly string[] = [...locations.keys(), ...passwords.keys()];
 
 /**
- * Adds the settings that the secret files supply. An unreadable password file is skipped; loading the store fails
- * later.
+ * Adds the settings that the secret files supply. An unreadable password file is skipped here, and causes an error
+ * later when the key store or trust store is loaded.
  */
 export function withImageSecrets(texts: Properties, readFile: (path: string) => Buffer): Properties {
   const all = new Map(texts);

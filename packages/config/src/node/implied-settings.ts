@@ -34,7 +34,10 @@ function isSingleNode(texts: Properties): boolean {
   return clusterSettings.every((key) => !key.startsWith('controller.') && key !== 'process.roles');
 }
 
-/** Adds the controller role, on the listener named CONTROLLER or else on a port that no other listener uses. */
+/**
+ * Adds the controller role. The controller uses the listener named CONTROLLER or, if there is none, a port that no
+ * other listener uses.
+ */
 function withController(texts: Properties): Properties {
   const listeners = texts.get('listeners') ?? 'PLAINTEXT://:9092';
   const protocols = texts.get('listener.security.protocol.map');

@@ -29,7 +29,10 @@ export function combinedNodeSettings(node: NodeAddress, voters: readonly NodeAdd
   };
 }
 
-/** Returns replication factors of up to 3 for all topics, with a minimum ISR that tolerates one failure if possible. */
+/**
+ * Returns settings that give all topics a replication factor of up to 3. The minimum ISR is one less than that, but at
+ * least 1.
+ */
 export function replicationSettings(brokers: number): NodeSettings {
   const replicas = Math.min(3, brokers);
   const minInSync = Math.max(1, replicas - 1);

@@ -50,7 +50,7 @@ interface Setting {
 export function collectProperties(sources: PropertySources): Map<string, string> {
   const texts = new Map(Array.from(settingsOf(sources), ({ key, value }) => [key, value]));
   const provided = withProvidedValues(texts, sources.environment ?? {});
-  // Trailing spaces are easy to miss, and a secret file usually ends with a newline.
+  // Trim the values: trailing spaces are easy to miss, and a secret file usually ends with a newline.
   return new Map(Array.from(provided, ([key, value]) => [key, value.trim()]));
 }
 

@@ -212,7 +212,7 @@ function start() {
       principal,
       apiVersion: version,
     });
-    // Some responses need an event loop iteration first, and then a commit of their records.
+    // Some handlers need one event loop iteration to append their records, and respond only after those are committed.
     await new Promise<void>((resolve) => void setImmediate(resolve));
     harness.quorum.commit();
     const response = await pending;

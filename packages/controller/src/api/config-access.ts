@@ -13,7 +13,9 @@ interface AlterRequest<R> {
   readonly validateOnly: boolean;
 }
 
-/** Applies `decide` to the resources that the client may alter, and adds an authorization error for each other one. */
+/**
+ * Applies `decide` to the resources that the client may alter, and adds an authorization error for each of the others.
+ */
 export function alterAllowed<R extends ConfigResource>(
   { deps, context, request }: { deps: ControllerDeps; context: RequestContext; request: AlterRequest<R> },
   decide: (state: DecisionContext, request: AlterRequest<R>) => Decision<AlterConfigsResponse>,

@@ -18,7 +18,10 @@ export interface DecisionMaker {
   readonly isActive: boolean;
   readonly activeEpoch: number | undefined;
   readonly image: MetadataImage;
-  /** Returns a promise if this node is the Raft leader but not yet active. It resolves when that state ends. */
+  /**
+   * If this node is the Raft leader but not yet the active controller, returns a promise that resolves when it becomes
+   * active or loses leadership.
+   */
   activation(): Promise<void> | undefined;
   write<Response>(
     decide: (context: DecisionContext) => Decision<Response>,
@@ -49,7 +52,10 @@ export interface KraftVersion {
   raise(version: number): void;
 }
 
-/** Starts each request on arrival, so that a broker's heartbeats do not wait for the requests it has forwarded. */
+/**
+ * Handler options that start each request on arrival, so that a broker's heartbeats do not wait for the requests that
+ * it has forwarded.
+ */
 export const pipelined = { pipelined: true } as const;
 
 export interface ClusterRequest {

@@ -46,9 +46,9 @@ const forwardable: ReadonlySet<string> = new Set([
   'RemoveRaftVoter',
 ]);
 /**
- * APIs whose response is returned even if this node has lost leadership, as it does when it removes itself as a voter.
- * The Raft layer responds only after the change commits. A retry on the next controller could remove a voter that has
- * been added again in the meantime.
+ * APIs whose response is returned even if this node has lost leadership, which happens when it removes itself as a
+ * voter. The response is final, because the Raft layer responds only after the change commits. A retry on the next
+ * controller could remove a voter that has been added again in the meantime.
  */
 const neverRetried: ReadonlySet<string> = new Set(['AddRaftVoter', 'RemoveRaftVoter']);
 const requestMinBytes = 8;

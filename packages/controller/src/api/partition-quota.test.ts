@@ -30,7 +30,7 @@ test('a client that exceeds controller_mutation_rate is rejected until its throt
     harness.quorum.commit();
     return (await response).topics.map(({ errorCode }) => errorCode);
   };
-  // The allowed burst is the quota for all 11 one-second windows.
+  // The allowed burst is the per-second quota multiplied by the 11 one-second windows.
   expect(await create(['dry'], 7, true)).toEqual([ErrorCode.NONE]);
   expect(await create(['a', 'b'], 7)).toEqual([ErrorCode.NONE, ErrorCode.THROTTLING_QUOTA_EXCEEDED]);
   expect(waits).toEqual([2000]);

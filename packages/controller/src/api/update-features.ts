@@ -1,6 +1,7 @@
 /**
- * Handles UpdateFeatures v0-2. An update of kraft.version is validated together with the other features, all or
- * nothing. The Raft layer then writes it, before the records of the other features.
+ * Handles UpdateFeatures v0-2. An update of kraft.version is validated together with the other features, and one
+ * invalid update rejects them all. The Raft layer then writes the kraft.version record, before the records of the other
+ * features.
  */
 import { handler } from '@tidelog/net';
 import { ErrorCode, UpdateFeatures } from '@tidelog/protocol';

@@ -1,6 +1,6 @@
 /**
- * Detects that a broker's connection has closed. When a process is killed, this happens long before its session
- * expires.
+ * Detects that a broker's connection has closed. When a broker process is killed, its connection closes long before its
+ * session expires.
  */
 import type { RequestContext } from '@tidelog/net';
 import type { DecisionMaker } from './controller-deps.ts';

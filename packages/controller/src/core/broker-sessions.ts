@@ -1,8 +1,10 @@
 /**
  * Tracks broker liveness on the active controller, like Kafka's `BrokerHeartbeatManager`: each broker's session
- * deadline, metadata offset and connection. This state is not replicated or rolled back. A new active controller starts
- * empty and expects a prompt heartbeat from every unfenced broker, because brokers send one when they discover a new
- * controller. It considers a broker caught up only at the metadata offset at which it became active.
+ * deadline, metadata offset and connection. This state is not replicated or rolled back.
+ *
+ * A new active controller starts without sessions and expects a prompt heartbeat from every unfenced broker, because
+ * brokers send one when they discover a new controller. It considers a broker caught up only once the broker has
+ * reached the metadata offset at which this controller became active.
  *
  *    heartbeat ─▶ live ──(no heartbeat for the session timeout)──▶ expired: fence
  *                   └──(connection closed)─▶ grace ──(no heartbeat)──▶ expired: fence
@@ -43,7 +45,8 @@ export class BrokerSessions {
   readonly #timeouts: Timeouts;
   readonly #sessions = new Map<number, Session>();
   /**
-   * For each broker, the metadata offset at which it lost leaderships. Below it, the broker may still act as leader.
+   * For each broker, the metadata offset at which it last lost partition leaderships. Until the broker has replayed
+   * that offset, it may still act as leader.
    */
   readonly #catchUpOffsets = new Map<number, number>();
   #beganAt = -1;
@@ -82,7 +85,10 @@ export class BrokerSessions {
     session.expiresAt = Math.min(session.expiresAt, now + this.#timeouts.brokerReconnectGraceMs);
   }
 
-  /** Extends all sessions to at least half a timeout after this process stalled, so that queued heartbeats get read. */
+  /**
+   * Extends every session so that at least half a session timeout remains. Called after this process has stalled, so
+   * that heartbeats that are still unread in the sockets arrive in time.
+   */
   postpone(now: Millis): void {
     const atLeast = now + this.#timeouts.brokerSessionTimeoutMs / 2;
     for (const session of this.#sessions.values()) session.expiresAt = Math.max(session.expiresAt, atLeast);

@@ -10,9 +10,9 @@ export interface ControllerConfig {
   /** broker.session.timeout.ms: a broker that sends no heartbeat for this long is fenced. */
   readonly brokerSessionTimeoutMs: Millis;
   /**
-   * How long a broker has to reconnect after its heartbeat connection closes before it is fenced, unless its session
-   * expires first. This detects a killed process long before its session times out, while a live broker reconnects
-   * immediately. Infinity disables it. Kafka has no such setting.
+   * How long the controller waits for a broker to reconnect after its heartbeat connection closes. The broker is fenced
+   * after this time, or earlier if its session expires. A killed process is thus detected long before its session times
+   * out, whereas a live broker reconnects immediately. Infinity disables this check. Kafka has no such setting.
    */
   readonly brokerReconnectGraceMs: Millis;
   /**

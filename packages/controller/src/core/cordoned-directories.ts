@@ -1,7 +1,7 @@
 /**
  * Checks for cordoned log directories (KIP-1066). A directory is cordoned by an operator or because its disk is nearly
- * full. It gets new replicas only if there are too few alternatives, and its replicas lead only if no uncordoned ISR
- * member can.
+ * full. It gets new replicas only if there are too few alternatives. A replica in it becomes leader only if no ISR
+ * member in an uncordoned directory can.
  */
 import type { BrokerImage, PartitionImage } from '@tidelog/metadata';
 

@@ -4,7 +4,10 @@ import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
 import { rejection, type MaybeRejection } from './rejection.ts';
 
-/** Returns INVALID_REPLICA_ASSIGNMENT unless the brokers are registered, distinct and match `replicationFactor`. */
+/**
+ * Returns INVALID_REPLICA_ASSIGNMENT unless the brokers are registered and distinct, and their number equals
+ * `replicationFactor`.
+ */
 export function checkAssignment(
   { image }: Pick<DecisionContext, 'image'>,
   brokerIds: readonly number[],

@@ -1,4 +1,7 @@
-/** Tests that decisions with very many records do not overflow the stack by spreading them as call arguments. */
+/**
+ * Tests that decisions with very many records do not overflow the stack. That would happen if the records were spread
+ * as call arguments.
+ */
 import { ConfigResourceType } from '@tidelog/config';
 import { must, randomUuid } from '@tidelog/core';
 import { beforeAll, expect, test } from 'vitest';

@@ -24,8 +24,9 @@ export function newPartitionRecord(context: DecisionContext, partition: NewParti
 }
 
 /**
- * Creates a replica placer for the registered brokers. A broker in controlled shutdown is treated as fenced, and so is
- * a fully cordoned one unless all are. Such brokers get replicas only if there are too few others.
+ * Creates a replica placer for the registered brokers. A broker in controlled shutdown is treated as fenced. So is a
+ * broker whose log directories are all cordoned, unless that is true of every broker. Fenced brokers get replicas only
+ * if there are too few others.
  */
 export function placementOf({ image: { cluster }, random }: DecisionContext): Placement {
   const brokers = [...cluster.brokers.values()];

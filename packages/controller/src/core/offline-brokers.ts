@@ -1,7 +1,7 @@
 /**
  * Tracks how long each broker with replicas has been offline, and which of its replicas are being replaced. This state
- * is not persisted. A new active controller restarts the clock and treats its predecessor's replacements as ordinary
- * reassignments.
+ * is not persisted. A new active controller measures the offline time from zero again, and treats its predecessor's
+ * replacements as ordinary reassignments.
  */
 import type { Millis } from '@tidelog/core';
 

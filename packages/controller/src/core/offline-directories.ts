@@ -21,7 +21,8 @@ export function planDirectoriesOffline(
   for (const topic of topicsOf(context, context.index.topicsOn(brokerId))) {
     for (const [partitionId, partition] of topic.partitions) {
       const directory = partition.directories[partition.replicas.indexOf(brokerId)];
-      // A FULL replica may have been in the failed directory and could be recreated empty, so drop it from the ELR.
+      // Drop a replica that is marked as FULL from the ELR. It may have been in the failed directory, in which case it
+      // could be recreated empty.
       const unclean = directory === DirectoryId.FULL && partition.elr.includes(brokerId);
       const isCounted = partition.isr.includes(brokerId) || partition.leader === brokerId;
       if (!unclean && !(isCounted && directory !== undefined && offline.has(directory))) continue;
@@ -30,6 +31,7 @@ export function planDirectoriesOffline(
       if (change !== undefined) records.push(change);
     }
   }
-  // Remove the directory last. If only some records commit, the next controller still sees it and finishes the work.
+  // Remove the directory from the registration last. If only some records commit, the next controller still sees the
+  // directory and handles its remaining replicas.
   return [...records, { type: 'brokerRegistrationChange', brokerId, brokerEpoch, logDirs }];
 }

@@ -81,8 +81,9 @@ export function planPartitionChange(options: PartitionChangeOptions): PartitionC
   completeReassignment(next, options);
   updateElr(next, options);
   elect(next, options);
-  // Without ELR, the last ISR member stays in the ISR while offline, because only it may lead again. The exception is a
-  // lost disk, in which case the target lists the candidates for an unclean election.
+  // If ELR is disabled, the last ISR member stays in the ISR while it is offline, because it is the only replica that
+  // may lead again. The exception is a replica that has lost its disk: `target.lastKnownElr` then lists the candidates
+  // for an unclean election.
   if (next.isr.length === 0 && !options.elrEnabled && target.lastKnownElr === undefined) next.isr = partition.isr;
   return recordOf(next, options);
 }
@@ -99,7 +100,8 @@ function completeReassignment(next: NextState, options: PartitionChangeOptions):
   if (!next.adding.every((id) => isr.includes(id))) return;
   const before = next.replicas.length - next.adding.length;
   if (replicas.length < before && !replicas.every((id) => isr.includes(id))) return;
-  // Include the previous ISR, because a replica that leaves it in this change is about to join the ELR.
+  // Collect the replicas that have all committed records. Include the previous ISR, because a replica that leaves it in
+  // this change is about to join the ELR.
   const complete = [...next.isr, ...next.elr, ...(options.elrEnabled ? options.partition.isr : [])];
   const dropsCompleteReplica = next.removing.some(
     (id) => complete.includes(id) && options.uncleanShutdown?.has(id) !== true,
@@ -135,7 +137,8 @@ function elect(next: NextState, options: PartitionChangeOptions): void {
     next.elr = [];
     next.recovery = LeaderRecoveryState.RECOVERING;
   } else if (elected.leader !== noLeader && !next.isr.includes(elected.leader)) {
-    // The leader comes from the ELR. If it can commit records alone, the other ELR members become stale.
+    // The new leader comes from the ELR. If it meets min.insync.replicas on its own, clear the ELR, because the leader
+    // can commit records that the other ELR members lack.
     next.isr = [elected.leader];
     next.elr = meetsMinIsr(next, options) ? [] : without(next.elr, next.isr);
   }
@@ -183,7 +186,8 @@ function recordOf(next: NextState, options: PartitionChangeOptions): PartitionCh
   const change: Change = { type: 'partitionChange', topicId, partitionId };
   if (!sameMembers(next.isr, partition.isr)) change.isr = next.isr;
   if (next.leader !== partition.leader) change.leader = next.leader;
-  // Setting the leader bumps the leader epoch, which fences the fetches of a removed replica.
+  // A replica was removed. Set the unchanged leader anyway, because that bumps the leader epoch and so fences the
+  // removed replica's fetches.
   else if (!partition.replicas.every((id) => next.replicas.includes(id))) change.leader = next.leader;
   if (!sameMembers(next.elr, partition.elr)) change.eligibleLeaderReplicas = next.elr;
   noteLastKnownLeader(change, next, options);

@@ -91,7 +91,10 @@ export function defaultDirectory({ image }: Pick<DecisionContext, 'image'>, brok
 export interface BrokerLeaving {
   readonly brokerId: number;
   readonly unclean?: boolean;
-  /** True if the broker restarted without one of its directories, which may have held its FULL replicas. */
+  /**
+   * True if the broker restarted without one of its log directories. Its replicas that are marked as FULL may have been
+   * in that directory.
+   */
   readonly lacksDirectory?: boolean;
   /** The maximum number of changes to plan. The caller handles the rest in a later call. */
   readonly maxChanges?: number;

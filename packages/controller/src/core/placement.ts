@@ -106,7 +106,9 @@ export class Placement {
   }
 }
 
-/** Adds a broker from the rack that is not a replica yet, preferring an unfenced one. */
+/**
+ * Picks a broker from the rack that is not in `replicas` yet, preferring an unfenced one, and adds it to `replicas`.
+ */
 function takeFollower(rack: Rack, step: number, replicas: number[]): void {
   if (take(rack.unfenced, rack.nextUnfenced + step - 1, replicas)) return;
   if (take(rack.fenced, rack.nextFenced, replicas)) rack.nextFenced++;

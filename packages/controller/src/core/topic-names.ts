@@ -1,6 +1,6 @@
 /**
- * Validates topic names and detects collisions. Metric names replace '.' with '_', so two topics that differ only in
- * those characters would share their metrics.
+ * Validates topic names and detects collisions. Metric names replace '.' with '_', so two topics whose names differ
+ * only in those characters would share their metrics.
  */
 import { topicNameProblem } from '@tidelog/core';
 import type { MetadataChanges, MetadataImage } from '@tidelog/metadata';

@@ -37,7 +37,10 @@ export interface GroupCoordinatorDeps {
   readonly nodeId: number;
   readonly staticConfig: ReadonlyMap<string, string>;
   readonly config: GroupCoordinatorConfig;
-  /** Returns how far the wall clock has jumped forward, in milliseconds. Expiration subtracts this amount. */
+  /**
+   * Returns how far the wall clock has jumped forward, in milliseconds. Offset expiration subtracts this from the
+   * current time, so that a clock jump does not expire offsets early.
+   */
   readonly clockLeadMs: () => number;
 }
 
@@ -138,7 +141,10 @@ export class GroupCoordinator {
     this.#runtime.submitLogged(partition, { type: 'transactionEnded', ...ended });
   }
 
-  /** Applies a metadata change. Call it after the replicas have applied it, so that newly elected shards see it. */
+  /**
+   * Applies a metadata change. Call it after the replicas have applied the change, so that the shards of newly led
+   * partitions see it too.
+   */
   onMetadata(image: MetadataImage, delta: MetadataDelta): void {
     this.#image = image;
     const { topics, configs } = delta.changes;

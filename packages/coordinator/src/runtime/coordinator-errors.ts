@@ -1,4 +1,7 @@
-/** Maps a coordinator's append error to the error for its client: retry, find the new coordinator, or fail. */
+/**
+ * Maps the error from a coordinator's log append to the error for the client. The resulting error makes the client
+ * retry, find the new coordinator, or fail.
+ */
 import { ErrorCode } from '@tidelog/protocol';
 
 const notAvailable: ReadonlySet<ErrorCode> = new Set<ErrorCode>([

@@ -1,7 +1,7 @@
 /**
  * Replays a partition of a coordinator's topic into a shard's state machine. It yields every few milliseconds so that a
  * large log does not block the event loop. Transaction markers that are appended during the load are replayed too. The
- * loaded end can be above the high watermark, so `ShardWriter` delays responses until it is committed.
+ * last loaded records can be above the high watermark, so `ShardWriter` delays responses until they are committed.
  */
 import type { World } from '@tidelog/core';
 import type { ReadOutcome } from '@tidelog/log';

@@ -113,7 +113,8 @@ export class ShardWriter {
       return;
     }
     this.#pending.push(decision);
-    // The log may reject this producer. Flush now, so that a rollback does not affect later writes by other clients.
+    // Flush a transactional write immediately. The log may reject its producer, and the rollback must not affect later
+    // writes by other clients.
     if (decision.producer !== undefined) this.flush();
     else if (decision.mayWait) this.#flushLater();
     else this.#flushAtEndOfTurn();
@@ -232,7 +233,10 @@ export class ShardWriter {
     return outcome.kind === 'rejected' ? outcome.error : ErrorCode.NONE;
   }
 
-  /** Queues waiters without records after the in-flight batches, with their own timeout. */
+  /**
+   * Queues waiters that have no records of their own. They are notified after the in-flight batches commit, and have
+   * their own timeout.
+   */
   #attach(waiters: readonly DecisionWaiter[], to: number): void {
     this.#batch(to, [...waiters]).done = true;
     this.#release();
@@ -240,7 +244,8 @@ export class ShardWriter {
 
   #onAcknowledged(batch: InFlight, error: ErrorCode): void {
     if (this.#closed) return;
-    // After NOT_ENOUGH_REPLICAS_AFTER_APPEND the records commit once the ISR recovers, so fail only the requests.
+    // After NOT_ENOUGH_REPLICAS_AFTER_APPEND, the records are in the log and commit once the ISR recovers. Fail the
+    // waiting requests, but do not reload the shard.
     const isInLog = error === ErrorCode.NONE || error === ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
     if (!isInLog) return this.#deps.onLost(error);
     if (error !== ErrorCode.NONE) this.#failRequests(batch, error);

@@ -118,8 +118,8 @@ export class Shard<Input, Rec> {
   }
 
   /**
-   * Applies an input for a record that is already in the log. Pending writes are flushed first, so that their rollback
-   * cannot undo it. Later responses wait until the record is committed.
+   * Applies an input for a record that is already in the log. Pending writes are flushed first, so that rolling one of
+   * them back cannot undo this input. Later responses wait until the record is committed.
    */
   submitLogged(input: Input): void {
     this.#writer.flush();
@@ -216,7 +216,8 @@ export class Shard<Input, Rec> {
     this.#timer = timers.after(Math.max(0, at - clock.monotonic()), () => {
       this.#timerAt = Infinity;
       this.#run((ctx) => this.core.tick(ctx));
-      // A change without records has no commit of its own. Discard its undo entries, which retain deleted state.
+      // A state change that writes no records is never followed by a commit. Discard its undo entries here, or they
+      // would keep deleted state in memory.
       if (this.#writer.isIdle) this.core.timeline.commitTo(this.core.timeline.position);
     });
   }

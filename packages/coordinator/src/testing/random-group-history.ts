@@ -1,7 +1,9 @@
 /**
  * Base class for randomized tests of one group under either protocol. It picks weighted random actions, replays the log
- * into a second `GroupCore`, and tracks the committed offsets. A consumer starts at the committed offset and only
- * commits higher ones, so an accepted commit that does not advance the offset proves that two consumers could commit.
+ * into a second `GroupCore`, and tracks the committed offsets.
+ *
+ * A consumer starts at the committed offset and commits only higher ones. If the coordinator accepts a commit that does
+ * not advance the offset, it must therefore have allowed two consumers to commit to the same partition.
  */
 import { assert, SeededRandom } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';

@@ -72,9 +72,11 @@ export class MarkerWriter {
 
   /**
    * Reroutes markers when a broker is fenced or restarts. A crashed host does not reset its connections, so its markers
-   * would otherwise wait for `request.timeout.ms`. However, an abandoned marker can still arrive and, before
-   * transaction version 2 (KIP-890), would end the producer's next transaction. Such markers stay in flight, and an
-   * ApiVersions probe makes a restarted host reset the connection.
+   * would otherwise wait for `request.timeout.ms`.
+   *
+   * In-flight markers from before transaction version 2 (KIP-890) are not rerouted, because the abandoned copy could
+   * still arrive and end the producer's next transaction. Instead, the writer sends an ApiVersions request as a probe,
+   * which makes a restarted host reset the connection.
    */
   onBrokerChanged(brokerId: number): void {
     const outbox = this.#outboxes.get(brokerId);
@@ -92,7 +94,10 @@ export class MarkerWriter {
     for (const { connection } of this.#outboxes.values()) connection.close();
   }
 
-  /** Routes the queued markers after two end-of-iteration passes, so that the EndTxn responses are sent first. */
+  /**
+   * Sends the markers of the queued transactions. It first waits for two passes of end-of-iteration callbacks, so that
+   * the EndTxn responses are sent before the markers.
+   */
   async #writeAfterResponses(): Promise<void> {
     const { timers } = this.#deps.world;
     await endOfTurn(timers);

@@ -38,12 +38,14 @@ export class PartitionMarkers {
   async #append(marker: TransactionMarker, { topic, partition }: TopicPartition, batch: Buffer): Promise<ErrorCode> {
     const { replicas, groups, timeoutMs } = this.#deps;
     const isOffsets = topic === offsetsTopic;
-    // A shard that is still loading has not replayed all the offsets that this marker applies to.
+    // Reject the marker while the group coordinator's shard is loading, because the shard has not replayed all the
+    // offsets that the marker applies to.
     if (isOffsets && !groups.serves(partition)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     const { producerId, transactionResult: isCommit, transactionVersion } = marker;
     const append = { topic, partition, records: Chunks.of(batch), timeoutMs, transactionVersion };
     const { outcome, committed } = replicas.appendAndCommit(append);
-    // Apply the marker now, in log order. By the time a duplicate commits, the next transaction may have offsets.
+    // Apply the marker to the group coordinator now, in log order, rather than when it commits. By the time a duplicate
+    // marker commits, the producer's next transaction may already have pending offsets.
     if (outcome.kind !== 'rejected' && isOffsets) groups.transactionEnded(partition, { producerId, isCommit });
     return await committed;
   }

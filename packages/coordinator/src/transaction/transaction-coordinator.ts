@@ -44,7 +44,10 @@ export interface TransactionCoordinatorDeps extends Pick<MarkerWriterDeps, 'here
   readonly peers: PeerConnections;
   readonly producerIds: ProducerIds;
   readonly config: TransactionCoordinatorConfig;
-  /** Returns how far the wall clock has jumped forward, in milliseconds. Expiration subtracts this amount. */
+  /**
+   * Returns how far the wall clock has jumped forward, in milliseconds. Transactional ID expiration subtracts this from
+   * the current time, so that a clock jump does not expire IDs early.
+   */
   readonly clockLeadMs: () => Millis;
 }
 
@@ -101,9 +104,9 @@ export class TransactionCoordinator {
   }
 
   /**
-   * Adds or verifies partitions for a partition leader before its first transactional append (KIP-890). Returns a
-   * retriable error if this broker's metadata lacks a partition, because it would be treated as deleted and get no
-   * marker.
+   * Adds partitions to a transaction, or verifies that they are in it. A partition leader calls this before the
+   * transaction's first append (KIP-890). Returns a retriable error if this broker's metadata lacks one of the
+   * partitions, because the coordinator would treat that partition as deleted and write no marker to it.
    */
   admit(admission: Admission): Promise<ErrorCode> {
     const { topics } = this.#deps.replicas.image;

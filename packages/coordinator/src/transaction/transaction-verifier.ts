@@ -61,7 +61,10 @@ export class TransactionVerifier {
     }
   }
 
-  /** Closes the connection to a fenced broker so that its requests are retried. A crashed host never resets it. */
+  /**
+   * Closes the connection to a fenced broker, so that the requests in flight to it fail and are retried. A crashed host
+   * would never reset the connection itself.
+   */
   onBrokerChanged(brokerId: number): void {
     const isFenced = this.#deps.image().cluster.broker(brokerId)?.fenced ?? true;
     if (isFenced) this.#peers.get(brokerId)?.connection.close();
@@ -116,7 +119,7 @@ export class TransactionVerifier {
     const { image, timeoutMs } = this.#deps;
     const request = { topics: topicIds.map((topicId) => ({ topicId, name: null })), allowAutoTopicCreation: false };
     const { topics } = await connection.send(Metadata, request, { timeoutMs });
-    // An authorization error also proves that the coordinator knows the topic.
+    // Only UNKNOWN_TOPIC_ID counts as a failure. An authorization error proves that the coordinator knows the topic.
     if (topics.some(({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_ID)) return false;
     // Clear the cache so that the IDs of deleted topics do not accumulate.
     if (knownTopicIds.size > image().topics.size) knownTopicIds.clear();

@@ -61,7 +61,10 @@ async function revive(fixture: LogFixture, death: Death): Promise<PartitionLog> 
 const deaths = (['process', 'power', 'power, torn'] as const).flatMap((death) =>
   [0, 60_000].map((delay) => ({ death, delay })),
 );
-/** STEP=1 tests every operation in every scenario. By default each operation is tested in one of the six. */
+/**
+ * With STEP=1, every scenario injects a failure at every file operation. By default, each operation fails in only one
+ * of the six scenarios.
+ */
 const step = Number(process.env['STEP'] ?? deaths.length);
 
 for (const [index, { death, delay }] of deaths.entries()) {

@@ -114,7 +114,10 @@ export class GroupCleaner {
     return this.#target.add({ bytes: empty, lastOffset, maxTimestamp: -1 });
   }
 
-  /** Retains a control batch. A removable transaction marker gets a delete horizon; all others are copied. */
+  /**
+   * Retains a control batch. A transaction marker that can be removed later gets a delete horizon. Any other control
+   * batch is copied unchanged.
+   */
   #keep(batch: SourceBatch, { needsHorizon }: BatchRetention): Done {
     const { header } = batch;
     if (!needsHorizon || header.hasDeleteHorizon) return this.#copy(batch);
@@ -153,7 +156,10 @@ export class GroupCleaner {
     return new RecordFilter(payload, header, { map: this.#source.map, dropTombstones });
   }
 
-  /** Returns the time to compare the batch's delete horizon with. A batch that a follower still needs never expires. */
+  /**
+   * Returns the time with which to compare the batch's delete horizon. For a batch that a follower still needs, it
+   * returns -Infinity, so that the batch does not expire.
+   */
   #expiryTimeOf(header: BatchHeader): number {
     return header.lastOffset < this.#run.expiryEndOffset ? this.#source.wallNow : -Infinity;
   }

@@ -125,7 +125,7 @@ export class LogCleaner {
   /** Cleans one log and returns true on success. */
   async #clean({ state }: Candidate): Promise<boolean> {
     const { world, logger } = this.#options;
-    // Plan again, because the log may have changed while the candidate was chosen.
+    // Plan the cleaning again, because the log may have changed while the cleaner was choosing among the logs.
     const plan = planOf(state);
     if (plan === undefined || plan.cleanableBytes === 0) return false;
     const run = new CleaningRun(state, { throttler: this.#throttler, config: this.#config });

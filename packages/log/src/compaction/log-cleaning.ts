@@ -23,7 +23,10 @@ export interface CleaningResult {
   readonly bytesAfter: number;
 }
 
-/** Caps the delete horizon at about 70,000 years. Timestamps are stored relative to it and are exact within 2^52. */
+/**
+ * Caps the delete horizon at about 70,000 years. Record timestamps are stored as deltas from the horizon, and a delta
+ * is exact only up to 2^52.
+ */
 const horizonMax = 2 ** 51;
 
 interface Part {
@@ -31,15 +34,21 @@ interface Part {
   readonly endOffset: number;
 }
 
-/** Throws CleaningInterrupted, DiskError, ProtocolError or LogOfflineError (corruption). The log stays consistent. */
+/**
+ * Cleans one log. Throws CleaningInterrupted, DiskError, ProtocolError or LogOfflineError (corruption), and leaves the
+ * log consistent in each case.
+ */
 export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<CleaningResult> {
   const { state, config } = run;
   const all = state.segments.all.filter(({ baseOffset }) => baseOffset < plan.firstUncleanableOffset);
   const aborted = state.abortedIn({ from: 0, to: plan.firstUncleanableOffset });
   run.throttler.startSlice();
   const map = await new MapBuilder(run, { plan, segments: all, aborted }).build();
-  // Checkpoint first. Recovery from older checkpoints could need data that this cleaning removes: the marker of a
-  // transaction that is open in a snapshot, or a tombstone below the log start offset, whose key is not in the map.
+  // Write the checkpoints before removing any data. After a crash, recovery from older checkpoints could need data that
+  // this cleaning removes:
+  //
+  // - The marker of a transaction that an older producer snapshot lists as open.
+  // - A tombstone below the log start offset, whose key is not in the key map.
   await state.directory.saveCheckpoints?.();
   const cleanPoint = map.latestOffset + 1;
   const segments = all.filter(({ baseOffset }) => baseOffset < cleanPoint);
@@ -79,7 +88,7 @@ async function cleanPart(run: CleaningRun, source: PartSource, buffer: Buffer): 
     else cleaned.discard();
     throw error;
   }
-  // The tail cache still contains the removed records.
+  // Evict the cleaned range from the tail cache, which still contains the removed records.
   state.tail.dropBelow(endOffset);
   await replaceSegments(state, segments, cleaned.segment);
   return cleaned.segment.writtenBytes;

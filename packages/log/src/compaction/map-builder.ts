@@ -15,7 +15,7 @@ import { payloadOf } from './batch-payload.ts';
 import type { CleaningRun } from './cleaning-run.ts';
 import { readBatches, type SourceBatch } from './source-reader.ts';
 
-/** The number of records to process between checks of the time slice. */
+/** The number of records to process before the cleaner checks whether it must yield to the event loop. */
 export const recordsPerStep = 512;
 
 export class MapBuilder {

@@ -26,7 +26,10 @@ export async function replaceSegments(state: LogState, old: readonly Segment[], 
   await state.context.world.disk.syncDirectory(state.path);
 }
 
-/** Performs step 1. It is undone on failure, because startup treats leftover .swap files as a complete segment. */
+/**
+ * Performs step 1 of the swap. On failure, the renames are undone, because startup treats leftover .swap files as a
+ * complete segment.
+ */
 function prepareSwap(state: LogState, fresh: Segment): void {
   try {
     renameSegment(state, fresh, { suffix: suffixes.swap, logFirst: false });

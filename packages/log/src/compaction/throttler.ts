@@ -14,7 +14,7 @@ export class Throttler {
   /** The I/O rate limit, or Infinity for no limit. */
   #bytesPerSecond: number;
   #sliceEnd = 0;
-  /** The time at which the bytes processed so far are within the rate limit. */
+  /** The time from which the bytes processed so far no longer exceed the rate limit. */
   #throttledUntil = 0;
   #currentSleep: { readonly timer: Timer; readonly resolve: () => void } | undefined;
   /** True while sleeping because of the rate limit. */

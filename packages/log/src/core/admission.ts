@@ -33,7 +33,10 @@ export interface AdmittedBatch {
   readonly sizeInBytes: number;
   readonly maxTimestamp: number;
   readonly leaderEpoch: number;
-  /** The header as received. If the log assigned them, its base offset and epoch differ from the fields above. */
+  /**
+   * The batch header as received. If the log assigned a base offset and leader epoch, they are in the fields above and
+   * not in this header.
+   */
   readonly header: BatchHeader;
   readonly marker: TransactionMarker | undefined;
 }

@@ -1,8 +1,11 @@
 /**
- * The time that retention uses to compute ages. It follows the wall clock, except that it ignores a forward jump of
- * more than an hour: the new value may be wrong, and deletion is irreversible. It then advances from its old value
- * until the wall clock returns or is confirmed. A long downtime is indistinguishable from a jump. A process without a
- * checkpoint uses its wall clock until another node reports an earlier time.
+ * The time that retention uses to compute the age of data. It follows the wall clock, except that it ignores a forward
+ * jump of more than an hour: the new value may be wrong, and deletion is irreversible. After such a jump, this time
+ * keeps advancing from its old value until the wall clock is set back, or until other nodes or an operator confirm the
+ * jump.
+ *
+ * The time is checkpointed, so a long downtime also looks like a jump. A process without a checkpoint uses its wall
+ * clock until another node reports an earlier time.
  *
  *   following ──wall clock over an hour ahead──▶ ignoring the jump ──back within an hour, or confirmed──▶ following
  */
@@ -21,7 +24,10 @@ export class AgingTime {
   #known: { readonly time: Millis; readonly at: Millis } | undefined;
   #isTrusted = false;
 
-  /** True if a checkpoint, another node or an operator confirmed the time, or if no confirmation is possible. */
+  /**
+   * True if the time comes from a checkpoint, if another node or an operator has confirmed it, or if no other source of
+   * time is available.
+   */
   get isTrusted(): boolean {
     return this.#isTrusted;
   }
@@ -37,7 +43,8 @@ export class AgingTime {
     const { time, at } = this.#known ?? { time: wall, at: monotonic };
     const lead = wall - (time + monotonic - at);
     if (lead > jumpMs) return lead;
-    // Keep the baseline if the clock was set back. That expires nothing, and the clock may be corrected again.
+    // If the wall clock was set back, keep the last known time. Setting the clock back expires no data, and a later
+    // correction must not look like a forward jump.
     if (lead >= 0) this.#known = { time: wall, at: monotonic };
     return 0;
   }
@@ -53,7 +60,7 @@ export class AgingTime {
     this.#isTrusted = true;
   }
 
-  /** Adopts an earlier time from another node or from stored data, unless the current time is trusted. */
+  /** Adopts an earlier time from another node or from stored data. Does nothing if `isTrusted` is already true. */
   adoptIfUntrusted(otherWall: Millis, { monotonic }: Clocks): void {
     if (!this.#isTrusted) this.#known = { time: otherWall, at: monotonic };
   }

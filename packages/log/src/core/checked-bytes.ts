@@ -1,7 +1,8 @@
 /**
  * Tracks which bytes of a segment have verified CRCs. Data that this process wrote was verified on append. Data that
  * was already in the file may have been corrupted on disk, even after a clean shutdown, so it is verified on first
- * read. Reads are sequential, so two ranges suffice: one from the start of the file, and the latest other one.
+ * read. Reads are sequential, so it is enough to track two verified ranges (=): the one at the start of the file, and
+ * the most recently read range after it.
  *
  *   0 ======= front ------- from ======= to ------- found | written by this process
  */

@@ -23,13 +23,19 @@ export interface AppendOptions {
   readonly wallNow: Millis;
   /** The wall clock time at which the request arrived, used for LogAppendTime. Defaults to `wallNow`. */
   readonly requestTime?: Millis;
-  /** Proof that the transaction was verified with its coordinator (KIP-890). Required for its first batch. */
+  /**
+   * Proof that the transaction was verified with its coordinator (KIP-890). Required for the transaction's first batch
+   * in this partition.
+   */
   readonly verificationGuard?: VerificationGuard | undefined;
   /** The header of a client batch, if the caller has already parsed it. */
   readonly header?: BatchHeader | undefined;
   /** Shared by all appends of one request, to limit their total decompressed size. */
   readonly decompressed?: Decompressed;
-  /** A marker's transaction.version (KIP-1228). From 2 on, the marker must bump the producer epoch. Default 0. */
+  /**
+   * The transaction.version of a marker (KIP-1228). From version 2 on, the marker must bump the producer epoch.
+   * Defaults to 0.
+   */
   readonly transactionVersion?: number;
 }
 

@@ -32,8 +32,8 @@ export interface BatchContext {
 }
 
 /**
- * Rejects a stale producer epoch. It runs first, so that a producer whose transaction the coordinator ended gets an
- * error that it can recover from.
+ * Rejects a stale producer epoch. This check runs before transaction verification, so that a producer whose transaction
+ * was ended by the coordinator gets the recoverable INVALID_PRODUCER_EPOCH instead of INVALID_TXN_STATE.
  */
 export function checkEpoch(header: BatchHeader, entry: ProducerEntry | undefined): Rejection | undefined {
   if (entry === undefined || header.producerEpoch >= entry.producerEpoch) return undefined;
@@ -57,7 +57,8 @@ export function checkDataBatch(header: BatchHeader, context: BatchContext): Reje
 function checkSequence(header: BatchHeader, { entry, verification }: BatchContext): Rejection | undefined {
   const first = header.baseSequence;
   if (entry === undefined) {
-    // Only checked for unknown producers. For a known one, the lowest sequence may come from a delayed retry.
+    // Reject a batch that overtakes an earlier one whose transaction is still being verified. This applies only to
+    // unknown producers, because for a known producer the lower sequence number may come from a delayed retry.
     if (verification !== undefined && first > verification.lowestSequence) {
       return outOfOrder(
         header,

@@ -36,7 +36,7 @@ test.each([
     bumps: true,
     error: ErrorCode.NONE,
   },
-  // A producer whose transaction timed out could not recover from INVALID_TXN_STATE.
+  // The error must not be INVALID_TXN_STATE, because a producer whose transaction timed out cannot recover from that.
   {
     name: 'a batch of the ended transaction is rejected (KAFKA-19690)',
     epoch: 0,

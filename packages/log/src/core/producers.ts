@@ -23,7 +23,10 @@ import {
   type TransactionMarker,
 } from './producer-entry.ts';
 
-/** Limits pending verifications. A rejected one is never cleared by a batch, and clients can send any producer ID. */
+/**
+ * The maximum number of pending verifications. They could otherwise grow without limit: clients can send any producer
+ * ID, and if the coordinator rejects a verification, no batch follows that would clear it.
+ */
 const verificationsMax = 10_000;
 
 export interface OpenTransaction {
@@ -54,7 +57,10 @@ export class Producers {
   readonly #entries = new Map<number, ProducerEntry>();
   /** Pending verifications by producer ID, least recently used first. */
   readonly #verifications = new Map<number, Verification>();
-  /** The entries whose timestamps had expired at the last `expire` call. The next call removes them if unchanged. */
+  /**
+   * The entries whose timestamps had expired at the last `expire` call. The next call removes those whose producer has
+   * not written since.
+   */
   #expiryCandidates = new Set<ProducerEntry>();
   /** The open transactions, sorted by first offset. */
   #open: OpenTransaction[] = [];
@@ -210,13 +216,16 @@ export class Producers {
     }
   }
 
-  /** Returns a guard for the first batch of a transaction (KIP-890), or undefined if it is already open. */
+  /**
+   * Returns a verification guard for the first batch of a transaction (KIP-890), or undefined if the transaction is
+   * already open in this partition.
+   */
   startVerification(batch: VerificationStart): VerificationGuard | undefined {
     const { producerId, producerEpoch, baseSequence, supportsEpochBump, wallNow } = batch;
     const entry = this.#entries.get(producerId);
     if (entry?.producerEpoch === producerEpoch && entry.currentTxnFirstOffset >= 0) return undefined;
     const known = this.#verifications.get(producerId);
-    // A fenced producer must not replace the verification of a newer epoch. It gets a guard that matches nothing.
+    // A fenced producer must not replace the verification of a newer epoch. Return a guard that no append can use.
     if (known !== undefined && known.producerEpoch > producerEpoch) return { producerId };
     const same = known?.producerEpoch === producerEpoch ? known : undefined;
     const verification: Verification = {
@@ -245,8 +254,9 @@ export class Producers {
   }
 
   /**
-   * Clears the verification of the transaction that a marker ends. With epoch bumps (KIP-890), the marker carries the
-   * epoch of the next transaction, whose verification must be kept. A retried marker may find an even later one.
+   * Clears the verification state of the transaction that a marker ends. If every transaction bumps the producer epoch
+   * (KIP-890), the marker carries the epoch of the next transaction, whose verification state must be kept. When a
+   * retried marker arrives, the state may even belong to a later transaction than that.
    */
   #endVerification({ producerId, producerEpoch }: BatchHeader): void {
     const verification = this.#verifications.get(producerId);

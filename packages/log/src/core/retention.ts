@@ -44,7 +44,10 @@ export type RetentionReason = 'log start' | 'retention.ms' | 'retention.bytes';
 export interface RetentionPlan extends RetentionHoldStats {
   /** The number of segments to delete, starting with the oldest. */
   readonly count: number;
-  /** The reason for deleting the last of these segments. Earlier ones may already be below the log start offset. */
+  /**
+   * The reason for deleting the newest of these segments. The older ones may have a different reason, such as being
+   * below the log start offset.
+   */
   readonly reason: RetentionReason | undefined;
 }
 

@@ -43,7 +43,7 @@ export interface AheadOf {
   readonly truncations: number;
 }
 
-/** A read that arrived before its chunk was prefetched. */
+/** A read that arrived before the chunk that it needs was prefetched. */
 type Early = Pick<AheadOf, 'segment' | 'offset'>;
 
 export class ReadAhead {

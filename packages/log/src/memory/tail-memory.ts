@@ -1,10 +1,11 @@
 /**
- * The pooled memory of the tail cache. Appends are copied into it so that socket buffers die young. Cached for seconds,
- * they would be promoted to V8's old generation, and every 64 MiB would trigger a full garbage collection. Large
- * appends are not copied, because copying them costs more than that.
+ * The pooled memory of the tail cache. Appends are copied into it so that their socket buffers can be garbage collected
+ * while they are still in V8's young generation. If the socket buffers themselves were cached for seconds, they would
+ * be promoted to the old generation, and every 64 MiB would trigger a full garbage collection. Large appends are not
+ * copied, because the copy would cost more than those collections.
  *
- * The small appends of a log share blocks, which grow with its traffic. A separate buffer per append would cost a
- * kilobyte of objects, which V8 copies twice before promoting them.
+ * The small appends of a log share blocks, whose size grows with the log's traffic. A separate buffer per append would
+ * cost a kilobyte of objects, which V8 copies twice before promoting them.
  *
  * A block is reused only if all its readers have released it. Otherwise the garbage collector frees it.
  */
@@ -50,8 +51,8 @@ export class TailMemory {
   }
 
   /**
-   * Stores the records and returns the block that ends with them. Small records go into the log's newest block if they
-   * fit. `sharedMaxBytes` limits the size of a new shared block.
+   * Stores the records at the end of a block and returns that block. Small appends go into the log's newest block if
+   * they fit. `sharedMaxBytes` limits the size of a new shared block.
    */
   keep(records: Chunks, newest?: Block, sharedMaxBytes = sharedBytesMax): Block {
     const size = records.byteLength;

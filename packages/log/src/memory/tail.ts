@@ -10,7 +10,7 @@ import { largeBytes, TailMemory, type Block } from './tail-memory.ts';
 
 /** The fraction of the budget that may be kept as free blocks for reuse. */
 const shareFree = 1 / 8;
-/** The minimum number of blocks in a full cache of one log, because eviction frees whole blocks. */
+/** A log's cache limit is divided into at least this many blocks, because eviction can free only whole blocks. */
 const blocksPerLogMin = 8;
 
 /**
@@ -19,7 +19,10 @@ const blocksPerLogMin = 8;
  */
 const largeAppendsMaxBytes = 4 * 1024 * 1024;
 
-/** The limit for cached appends since the last read. Even a tiny append is an object for the garbage collector. */
+/**
+ * The maximum number of appends to cache for a log since it was last read. The byte limit alone is not enough, because
+ * even a tiny append adds an object for the garbage collector.
+ */
 const unreadAppendsMax = 4096;
 
 /** The batches of one written append. */

@@ -52,7 +52,7 @@ export class EpochFile {
 
   /** Writes and syncs the file if needed. Returns true if the caller must also sync the directory. */
   async sync(): Promise<boolean> {
-    // The path may now belong to another log.
+    // Do nothing once the log is closed, because the path may now belong to another log.
     if (this.#state.closed) return false;
     this.writeIfChanged();
     if (!this.#unsynced) return false;

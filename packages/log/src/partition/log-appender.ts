@@ -156,11 +156,12 @@ export class LogAppender {
     const state = this.#state;
     const fresh = state.newSegment(firstOffset);
     removeSegments(state, state.segments.all, 0);
-    // The recovery point may be inside the batch. Write it atomically, or recovery would report corruption.
+    // If the recovery point is inside the batch, write the batch atomically. A crash could otherwise leave the log
+    // ending below its recovery point, which recovery reports as corruption.
     if (state.offsets.recoveryPoint > firstOffset) {
       state.context.world.disk.replaceFile(fresh.path, records.slice(0, sizeInBytes).toBuffer());
     }
-    // Do this last, so that the next append repeats all steps after a failure.
+    // Replace the segment list last, so that the next append repeats all steps if one of them fails.
     state.segments.resetTo(fresh);
   }
 

@@ -37,7 +37,8 @@ async function load(state: LogState, facts: LogCheckpoints): Promise<void> {
   const snapshots = loadSegments(state, facts);
   const { start } = state.offsets;
   const cleanEnd = facts.clean ? await loadClean(state, recoveryPoint) : undefined;
-  // A recovery point at or below the log start offset guarantees nothing. The first batch may start before it.
+  // A recovery point at or below the log start offset does not prove that any batch is durable. In that case, recover
+  // from the first segment's base offset, because the first batch may start before the log start offset.
   const durableEnd = recoveryPoint > start ? recoveryPoint : state.segments.first.baseOffset;
   const found = cleanEnd ?? (await recover(state, durableEnd));
   if (start > found) restartAt(state, start);
@@ -112,7 +113,7 @@ function loadSegments(state: LogState, facts: LogCheckpoints): Set<number> {
   }
   removeOrphans(state, others, bases);
   if (segments.length === 0) {
-    // Even if all segments are lost, never assign the same offset twice.
+    // All segments are lost. Start at the highest checkpointed offset, so that no offset is assigned twice.
     const first = state.newSegment(Math.max(logStartOffset, recoveryPoint));
     first.create();
     segments.push(first);
@@ -211,6 +212,7 @@ function restartAt(state: LogState, offset: number): void {
   removeSegments(state, segments, 0);
   fresh.create();
   state.epochs.clear();
-  // The marker of an open transaction may have been lost, and the coordinator will not resend it.
+  // Clear the producer state, or a transaction could stay open forever. Its marker may have been lost, and the
+  // coordinator will not resend it.
   state.producers.clear();
 }

@@ -62,7 +62,8 @@ export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffs
   const { start } = state.offsets;
   const segments = state.segments.all.slice(state.segments.floorIndex(start));
   let best: TimestampedOffset | undefined;
-  // The first segment in this order has the result, unless its latest record was deleted.
+  // Search the segments in descending order of their largest timestamp. The first one has the record, unless that
+  // record has been deleted.
   for (const segment of segments.sort((a, b) => b.maxTimestamp - a.maxTimestamp)) {
     if (!isLater({ timestamp: segment.maxTimestamp, offset: segment.baseOffset }, best)) break;
     const { timestamp, offset } = segment.indexes.newest;

@@ -205,11 +205,13 @@ class Run {
 }
 
 const seedsThatFailed = [
-  // A roll that failed on a full disk left pending producer state, which a truncation made stale.
+  // Regression seed: a segment roll failed on a full disk and left pending producer state, which became stale after a
+  // truncation.
   849960157,
-  // The checkpoint omitted a log start offset equal to the first base offset, so deleted segments reappeared.
+  // Regression seed: the checkpoint omitted a log start offset that equaled the first segment's base offset, so deleted
+  // segments reappeared.
   1704257736,
-  // A batch that was rolled back on a full disk reappeared after a power failure.
+  // Regression seed: a batch that was rolled back on a full disk reappeared after a power failure.
   1704250049,
 ];
 

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 
 test.each([
-  // Seed 12011500: the second file read found no file, and the read skipped to the first remaining records.
+  // Regression test for seed 12011500: the segment was deleted between two file reads, and the read wrongly skipped
+  // ahead to the first remaining records.
   { what: 'a small read', maxBytes: 100 },
   { what: 'a large read', maxBytes: 100_000 },
 ])('$what is out of range if retention deletes its segment meanwhile', async ({ maxBytes }) => {

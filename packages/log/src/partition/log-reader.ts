@@ -16,8 +16,8 @@ import type { LogState } from './log-state.ts';
 /** Extra bytes to read, because the index points somewhat before the requested offset. */
 const slackBytes = 8 * 1024;
 /**
- * Reads of this size or more start with a small probe. The index usually points at the previous batch, which may be as
- * large as the whole read.
+ * A read of this size or more first reads a small chunk to locate the requested batch. The index usually points at the
+ * previous batch, which may be as large as the whole read.
  */
 const probeThresholdBytes = 256 * 1024;
 
@@ -63,8 +63,8 @@ export async function readFromFiles(state: LogState, options: ReadOptions): Prom
 }
 
 /**
- * Retries a read after the log changed during it. After a truncation, the data could mix old and new records. After a
- * segment is deleted, its aborted transactions are no longer known.
+ * Repeats a read because the log changed while the read was in progress. After a truncation, the data could mix old and
+ * new records. After a segment is deleted, its aborted transactions are no longer known.
  */
 function readAgain(state: LogState, options: ReadOptions): ReadOutcome | Promise<ReadOutcome> {
   return readFromMemory(state, options) ?? readFromFiles(state, options);
@@ -123,7 +123,7 @@ class SegmentRead {
     const found = await this.#from(start);
     if (found !== 'lost') return found;
     const { path } = this.#segment;
-    // Do not blame the index if the log was truncated during the read.
+    // Treat the index as corrupt only if the log was not truncated during the read.
     if (start > 0 && this.#state.truncations === truncations) {
       this.#segment.discardIndex(start);
       this.#mustPrecede = false;

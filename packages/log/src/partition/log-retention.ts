@@ -27,9 +27,11 @@ export async function applyRetention(state: LogState, { wallNow, hold }: Retenti
   if (plan.count === segments.length) {
     const before = state.segments.all;
     const isSaved = state.producers.size === 0 || (await saveProducers(state));
-    // If the log changed during the snapshot, leave it to the next run.
+    // If the log changed while the producer snapshot was being saved, delete nothing and leave the work to the next
+    // run.
     if (state.closed || state.segments.all !== before || state.offsets.next !== logEndOffset) return 0;
-    // Delete only the older segments to free space. A later run deletes the active segment.
+    // The disk is too full to save the producer snapshot or roll a new segment. Delete only the older segments to free
+    // space, and leave the active segment to a later run.
     if (!isSaved || !rollAtEnd(state)) {
       plan = planRetention({ ...facts, highWatermark: state.segments.active.baseOffset }, rules);
     }
@@ -41,7 +43,7 @@ export async function applyRetention(state: LogState, { wallNow, hold }: Retenti
   const expired = state.segments.removeOldest(plan.count);
   const first = state.segments.first.baseOffset;
   state.offsets.startMoved(Math.max(first, state.offsets.start));
-  // Defer the write, because a full disk has no space until the segments are deleted.
+  // Defer writing the leader epoch file, because a full disk has no space until the segments are deleted.
   if (state.epochs.truncateFromStart(state.offsets.start)) state.epochFile.onChange();
   deleteSegmentFiles(state, expired);
   removeSnapshots(state, (offset) => offset < first);
@@ -82,8 +84,8 @@ function onDiskFull(state: LogState, error: unknown): false {
 }
 
 /**
- * Deletes the segments' files. After a failure, the remaining segments rejoin the log for the next run. Otherwise they
- * would reappear after a restart with a gap after them.
+ * Deletes the segments' files. If a deletion fails, the remaining segments are added back to the log, so that the next
+ * run retries them. Otherwise they would reappear after a restart, followed by an offset gap.
  */
 function deleteSegmentFiles(state: LogState, expired: readonly Segment[]): void {
   try {

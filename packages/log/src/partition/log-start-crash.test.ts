@@ -18,7 +18,8 @@ async function makeDurable({ world, store }: LogFixture, log: PartitionLog): Pro
 }
 
 /**
- * Fails every file operation after the first `operations`. The returned function stops that and reports if any failed.
+ * Lets the first `operations` file operations succeed and fails all later ones. The returned function removes the fault
+ * and returns true if any operation failed.
  */
 function dieAfter({ world }: LogFixture, operations: number): () => boolean {
   let count = 0;

@@ -66,9 +66,9 @@ export class LogState {
   path: string;
   /** True once the log is closed or deleted. Operations in flight must not touch its files afterward. */
   closed = false;
-  /** Called when this log fails, as opposed to its whole directory. */
+  /** Called when only this log fails. It is not called when the whole directory fails. */
   onFailure: ((error: LogOfflineError) => void) | undefined;
-  /** The error that took this log offline, as opposed to its whole directory. */
+  /** The error that took only this log offline. It is not set when the whole directory fails. */
   failure: LogOfflineError | undefined;
   /** Called each time an operation encounters corrupt data. */
   onCorruption: ((error: LogOfflineError) => void) | undefined;

@@ -157,7 +157,7 @@ export class LogSyncer {
     const { active } = this.#state.segments;
     context.stats.syncs++;
     await segment.use('write', (file) => this.#sync(file));
-    // The segment's paths may now belong to another segment or another log.
+    // Stop if the segment has left the log, because its paths may now belong to another segment or another log.
     if (!isPartOf(this.#state, segment)) return;
     if (segment !== active) await this.#syncIndexes(segment);
   }
@@ -218,8 +218,9 @@ export class LogSyncer {
   }
 
   /**
-   * Retries a failed snapshot. Retention does not wait for it, because retention is what frees disk space. The snapshot
-   * may then be the only record of the deleted segments' producers.
+   * Retries a producer snapshot that could not be written. Retention does not wait for the snapshot, because the disk
+   * may be full until retention frees space. Once the segments are deleted, the snapshot may be the only record of
+   * their producers.
    */
   #saveLater(offset: number, producers: readonly ProducerEntry[]): void {
     const state = this.#state;

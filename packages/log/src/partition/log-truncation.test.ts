@@ -77,7 +77,10 @@ const ends = {
   'failing syncs and a power failure with torn writes': { syncsOnly: true, keep: 0.5 },
 } as const;
 
-/** STEP=1 tests every operation in every scenario. By default each operation is tested in only some of them. */
+/**
+ * With STEP=1, every scenario injects a failure at every file operation. By default, each operation fails in only some
+ * of the scenarios.
+ */
 const step = Number(process.env['STEP'] ?? 4);
 
 for (const [index, [name, { syncsOnly, keep }]] of Object.entries(ends).entries()) {

@@ -75,8 +75,9 @@ export class LogTruncation {
   }
 
   /**
-   * Returns the base offset of the segment that will be truncated, which becomes the recovery point. Its truncated data
-   * may reappear after a power failure, and recovery detects that only in the segments that it scans.
+   * Returns the base offset of the segment that will be truncated. That offset becomes the recovery point, so that
+   * recovery scans the segment. The truncated data may reappear after a power failure, and recovery detects it only in
+   * segments that it scans.
    */
   #newLastSegmentBase(offset: number): number {
     const { segments, offsets } = this.#state;
@@ -125,8 +126,8 @@ export class LogTruncation {
   }
 
   /**
-   * Rebuilds the producer state after truncating data that was committed or predates this process. Appends are rejected
-   * until it finishes.
+   * Rebuilds the producer state from the log. This is necessary if the truncated data was committed or was written
+   * before this process started. Appends are rejected until the rebuild finishes.
    */
   async #readProducers(): Promise<void> {
     const state = this.#state;
@@ -160,7 +161,7 @@ export class LogTruncation {
     state.hasUnsavedState = true;
     try {
       operation();
-      // The truncated segment and the new active segment.
+      // Schedule a sync of the last two segments: the truncated one and the new active one.
       this.#syncer.onWritten(state.segments.all.slice(-2));
       this.#syncer.onNewFiles();
     } catch (error) {
@@ -177,8 +178,8 @@ export class LogTruncation {
 }
 
 /**
- * Truncates at an offset inside the log and rolls a new segment. If new records overwrote the truncated ones, a power
- * failure could leave a mix of both.
+ * Truncates at an offset inside the log and rolls a new segment. New records must not overwrite the truncated ones in
+ * the same file, because a power failure could then leave a mix of both.
  */
 function truncateEnd(state: LogState, truncation: PlannedTruncation): void {
   const segment = state.segments.floor(truncation.offset);
@@ -205,7 +206,10 @@ function truncateEnd(state: LogState, truncation: PlannedTruncation): void {
   state.producers.revertTo(end);
 }
 
-/** Removes leader epochs without records. A leader that does not know them would report divergence forever. */
+/**
+ * Removes the leader epochs that have no records. A leader that does not know such an epoch would respond to every
+ * fetch with a diverging epoch.
+ */
 function dropEmptyEpochs({ epochs, epochFile, offsets }: LogState): void {
   if (epochs.truncateFromEnd(offsets.end)) epochFile.onChange();
 }
@@ -217,7 +221,7 @@ function restartLog(state: LogState, truncation: PlannedTruncation): void {
   const segments = state.segments.all;
   const fresh = state.newSegment(offset);
   const isBeyond = offset > state.offsets.end;
-  // A snapshot at this offset would be mistaken for the new log's producer state.
+  // Remove the snapshots at or above this offset, which would be mistaken for the new log's producer state.
   removeSnapshots(state, (snapshot) => snapshot >= offset);
   if (isBeyond) fresh.create();
   removeSegments(state, segments, 0);

@@ -93,7 +93,8 @@ export class LogWriter implements DeferredTask {
       const position = segment.sizeInBytes - bytes;
       const producers = this.#nextProducers;
       this.#nextProducers = undefined;
-      // Most runs have one append. Array literals avoid the 17 slots that V8 allocates when an empty array grows.
+      // Create the arrays with their first elements. Most runs have only one append, and V8 would allocate 17 slots on
+      // the first push to an empty array.
       this.#runs.push({ segment, position, pieces: [...pieces], appends: [append], bytes, producers });
     }
     this.#pendingBytes += bytes;
@@ -224,13 +225,15 @@ export class LogWriter implements DeferredTask {
     this.#release(this.#pendingBytes);
     this.#nextProducers = undefined;
     if (!error.isResourceExhausted) state.directory.takeOffline(toOfflineError(error, 'writing to'));
-    // The log's paths may now belong to another log.
+    // Do not touch the files of a closed log, because its paths may now belong to another log.
     if (state.closed) return Promise.resolve();
     const truncatedBytes = revertToWritten(state);
-    // Less than one batch needs no sync. It is harmless, and every attempt on a full disk leaves that much.
+    // Sync the rollback only if it removed at least one whole batch. A partial batch is harmless if it reappears, and
+    // every write attempt on a full disk leaves one.
     const heldABatch = truncatedBytes >= must(run.appends[0]?.batches[0]).sizeInBytes;
     const synced = heldABatch && state.offline === undefined ? this.#syncTrim(run) : Promise.resolve();
-    // A newly rolled segment is kept, so its first batch must still seal the previous segment.
+    // The rollback keeps a newly rolled segment. Restore the pending producer state, so that the segment's first
+    // successful write still seals the previous segment.
     if (state.segments.active === run.segment) this.#nextProducers = run.producers;
     if (written.length > 0) this.#events.written(written);
     this.#events.failed(error);
@@ -283,8 +286,9 @@ function revertToWritten(state: LogState): number {
 }
 
 /**
- * Resets an empty log whose first batch spans the log start offset and failed to write. Recovery would consider an
- * empty segment below the recovery point corrupt, whereas a log without segments starts at the checkpointed offset.
+ * Resets an empty log after its first batch, which started below the log start offset, failed to write. The empty
+ * segment must be removed, because recovery would consider an empty segment below the recovery point corrupt. A log
+ * without segments simply starts at the checkpointed offset.
  */
 function beginAtEnd(state: LogState): void {
   const { offsets, context } = state;

@@ -188,14 +188,18 @@ export class PartitionLog {
     const waited = state.config.flushBeforeAck && !config.flushBeforeAck;
     state.config = config;
     state.configured = true;
-    // Acknowledge the appends that were waiting for a sync, because no sync event will do so now.
+    // `flushBeforeAck` was just disabled. Acknowledge the appends that were waiting for a sync, because a completed
+    // sync no longer acknowledges them.
     if (waited) this.observer?.onAppended(state.offsets.end);
   }
 
   /**
    * Validates the records and assigns offsets synchronously. Accepted records are written at the end of this event loop
    * iteration. The log takes ownership of the buffer and writes the offset and epoch into it, so the caller must not
-   * modify it. The original of a duplicate batch may be unwritten until `logEndOffset` passes its last offset.
+   * modify it.
+   *
+   * If the outcome is a duplicate, the original batch may not be written yet. It is written once `logEndOffset` passes
+   * its last offset.
    */
   append(records: Chunks, options: AppendOptions): AppendOutcome {
     return this.#appender.append(records, options);
@@ -288,7 +292,10 @@ export class PartitionLog {
     }
   }
 
-  /** Starts verification (KIP-890) before the first batch of a transaction. Returns undefined if it is already open. */
+  /**
+   * Starts verification (KIP-890) before the first batch of a transaction. Returns undefined if the transaction is
+   * already open in this log.
+   */
   startVerification(batch: Omit<VerificationStart, 'wallNow'>): VerificationGuard | undefined {
     return this.#state.producers.startVerification({ ...batch, wallNow: this.#state.context.world.clock.wall() });
   }

@@ -17,7 +17,7 @@ export function snapshotPath(state: LogState, offset: number): string {
   return `${state.path}/${offsetName(offset)}${suffixes.snapshot}`;
 }
 
-/** The number of producers to encode before yielding to the event loop, which takes a few milliseconds. */
+/** The number of producers to encode before yielding to the event loop. Encoding this many takes a few milliseconds. */
 const producersPerSlice = 4000;
 
 /**

@@ -11,7 +11,8 @@ export function removeSegments(state: LogState, segments: readonly Segment[], de
   const toRemove: string[] = [];
   for (const segment of segments) {
     segment.close();
-    // Rename the .log file first. Startup removes orphaned indexes, but would have to rebuild missing ones.
+    // Rename the .log file first. After a crash in this loop, startup simply removes indexes that have no .log file,
+    // whereas it would have to rebuild the missing indexes of a .log file.
     for (const path of segment.paths()) {
       if (renameIfExists(state, path, `${path}${suffixes.deleted}`)) toRemove.push(`${path}${suffixes.deleted}`);
     }

@@ -24,7 +24,10 @@ export interface ScanOptions {
   readonly firstOffset?: number;
   /** The lowest leader epoch that the first batch may have. If set, epochs must also never decrease. */
   readonly lowestEpoch?: number;
-  /** The base offset of the next segment. The scan stops at a batch that reaches it, which is no longer in the log. */
+  /**
+   * The base offset of the next segment. The scan stops at the first batch that reaches this offset, because such a
+   * batch is no longer part of the log.
+   */
   readonly endOffset?: number | undefined;
   readonly onStart?: () => void;
   readonly onBatch?: (batch: ScannedBatch) => void;
@@ -98,7 +101,8 @@ function problemOf(
   if (header.lastOffsetDelta < 0) return `invalid last offset delta ${header.lastOffsetDelta}`;
   if (!(header.baseOffset >= expected)) return `base offset ${header.baseOffset} is below the expected ${expected}`;
   const { partitionLeaderEpoch: epoch } = header;
-  // Truncated data can reappear after the new leader's records following a power failure.
+  // Reject a decreasing leader epoch. After a power failure, truncated batches of an older epoch can reappear after the
+  // new leader's records.
   if (epoch >= 0 && epoch < lowestEpoch) return `the leader epoch decreases from ${lowestEpoch} to ${epoch}`;
   return undefined;
 }

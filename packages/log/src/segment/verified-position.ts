@@ -28,7 +28,7 @@ interface IndexProbe {
 
 function checked(segment: Segment, { offset, position, head }: IndexProbe): number {
   if (new BatchScan(head).mayPrecede(offset, segment.baseOffset)) return position;
-  // Do not blame the index if the segment was truncated during the read.
+  // Discard the indexes as corrupt, unless the segment was truncated during the read.
   if (position < segment.writtenBytes) segment.discardIndex(position);
   return 0;
 }

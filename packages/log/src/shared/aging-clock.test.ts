@@ -17,7 +17,7 @@ async function filled() {
     const log = fixture.log();
     log.updateHighWatermark(100);
     await world.run(fixture.store.runRetention());
-    // An idle producer is removed by the second call.
+    // Call twice, because an idle producer is removed only by the second call.
     for (let i = 0; i < 2; i++) await world.run(fixture.store.expireProducers());
     await world.run(fixture.store.checkpoint());
     return { records: 100 - log.logStartOffset, producers: log.activeProducers().length };

@@ -16,7 +16,10 @@ export class AgingClock {
   readonly #directories: readonly string[];
   readonly #time = new AgingTime();
   #isJumpPending = false;
-  /** The directories whose checkpoint existed while a jump was unconfirmed. */
+  /**
+   * The directories whose checkpoint file was seen during the current clock jump. An operator confirms the jump by
+   * deleting one of these files.
+   */
   readonly #seen = new Set<string>();
 
   constructor({ world, logger }: { world: World; logger: Logger }, directories: readonly string[]) {
@@ -30,7 +33,10 @@ export class AgingClock {
     return clocks.wall - this.#leadOf(clocks);
   }
 
-  /** How far the wall clock is ahead of the aging time. It is 0 unless a jump is unconfirmed. */
+  /**
+   * How far the wall clock is ahead of this clock, in milliseconds. It is 0 except after a forward jump that neither
+   * other nodes nor an operator have confirmed.
+   */
   get leadMs(): Millis {
     return this.#leadOf(this.#clocks());
   }
@@ -41,8 +47,8 @@ export class AgingClock {
   }
 
   /**
-   * The time to checkpoint, or undefined while it is not trusted. After a clock jump it is always checkpointed, because
-   * the next process could not detect the jump otherwise.
+   * The time to write to the checkpoint, or undefined while this machine's wall clock is its only source. After a clock
+   * jump the time is always checkpointed, because the next process could not detect the jump otherwise.
    */
   get checkpointTime(): Millis | undefined {
     if (!this.#time.isTrusted && this.leadMs === 0) return undefined;
@@ -58,14 +64,20 @@ export class AgingClock {
     this.#time.resume(time, this.#clocks());
   }
 
-  /** Compares with another node's wall clock. One node can establish the initial time, but cannot confirm a jump. */
+  /**
+   * Compares the wall clock with that of one other node. A single node can establish the initial time, but is not
+   * enough to confirm a clock jump.
+   */
   compare(otherWall: Millis): void {
     const clocks = this.#clocks();
     if (!AgingTime.agree(otherWall, clocks.wall)) this.startFrom(otherWall);
     else if (this.#leadOf(clocks) === 0) this.#time.confirm(clocks);
   }
 
-  /** Compares with the wall clocks of all other nodes (undefined if unreachable). A majority confirms a jump. */
+  /**
+   * Compares the wall clock with those of all other nodes. An entry is undefined if that node is unreachable. A clock
+   * jump is accepted if a majority of the other nodes agrees with this wall clock.
+   */
   compareAll(otherWalls: readonly (Millis | undefined)[]): void {
     const clocks = this.#clocks();
     const reported = otherWalls.filter((wall) => wall !== undefined);
@@ -80,7 +92,7 @@ export class AgingClock {
     if (time < clocks.wall) this.#time.adoptIfUntrusted(time, clocks);
   }
 
-  /** Confirms the wall clock if an operator has deleted the checkpoint file. */
+  /** Accepts a clock jump if an operator has confirmed it by deleting the checkpoint file. */
   checkOperatorConfirmation(): void {
     if (this.leadMs === 0) return;
     const { disk } = this.#world;

@@ -10,7 +10,7 @@ export interface DeferredTask {
 }
 
 const sliceMs: Millis = 10;
-/** The number of tasks to run between checks of the time slice. */
+/** The number of tasks to run before checking whether the time slice has ended. */
 const tasksPerClockCheck = 32;
 
 export class DeferredTaskQueue {

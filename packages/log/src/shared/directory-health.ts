@@ -14,7 +14,9 @@ export interface LogDirectory {
 const slowWriteMs: Millis = 20;
 /** The number of consecutive fast asynchronous writes after which the directory returns to synchronous writes. */
 const quickWritesToRecover = 16;
-/** Extends the time limit for large writes: 200 MB/s does not count as a stall. */
+/**
+ * A large write gets extra time in proportion to its size, so that a disk that writes 200 MB/s does not count as slow.
+ */
 const slowBytesPerMs = 200_000;
 
 /**

@@ -14,7 +14,7 @@ export interface DirectoryCheckpoints {
   readonly recoveryPoints: readonly CheckpointEntry[];
   readonly highWatermarks: readonly CheckpointEntry[];
   readonly logStarts: readonly CheckpointEntry[];
-  /** Undefined leaves the existing file unchanged. */
+  /** The time of the retention clock (AgingClock). Undefined leaves the existing file unchanged. */
   readonly agingTime: Millis | undefined;
 }
 

@@ -92,7 +92,8 @@ export class Checkpoints {
       const { recoveryPoint, highWatermark, start } = state.checkpointOffsets;
       recoveryPoints.push({ topic, partition, offset: recoveryPoint });
       highWatermarks.push({ topic, partition, offset: highWatermark });
-      // Write it even if it equals the first base offset: deleted segments may reappear after a power failure.
+      // Write the log start offset even if it equals the first segment's base offset, because deleted segments may
+      // reappear after a power failure.
       if (start > 0) logStarts.push({ topic, partition, offset: start });
     }
     return { recoveryPoints, highWatermarks, logStarts, agingTime: this.#options.aging.checkpointTime };

@@ -28,7 +28,7 @@ export interface DirectoryState {
   readonly highWatermarks: Offsets;
   readonly logStarts: Offsets;
   readonly cleanPoints: Offsets;
-  /** The checkpointed time of the aging clock. */
+  /** The checkpointed time of the retention clock (AgingClock). */
   readonly agingTime: Millis | undefined;
   /** True if an offset checkpoint is missing or was rejected, as in a new directory. */
   readonly lacksCheckpoints: boolean;
@@ -67,7 +67,8 @@ export async function openDirectory(disk: Disk, logger: Logger, path: string): P
   };
   if (marker !== undefined) {
     disk.remove(markerPath);
-    // If the marker reappeared after a power failure, the next startup would trust unsynced data.
+    // Make the removal of the clean shutdown marker durable. If the marker reappeared after a power failure, the next
+    // startup would trust unsynced data.
     await disk.syncDirectory(path);
   }
   return facts;

@@ -74,7 +74,7 @@ export class LogStore {
   /** The additional copies of logs that were found in more than one directory. */
   #duplicates: readonly OpenLog[] = [];
   #previousBrokerEpoch = -1;
-  /** True once the aging time is checkpointed, so that the next process can detect a clock jump. */
+  /** True once the time of the retention clock is checkpointed, so that the next process can detect a clock jump. */
   #isAgingTimeSaved = false;
   #closed = false;
 

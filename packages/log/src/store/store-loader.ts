@@ -74,7 +74,8 @@ async function loadOne(load: LoadDirectory, log: TopicPartition): Promise<LogSta
     const problem = `${path} is ${metadata === undefined ? 'missing' : 'corrupt'}, so the log's topic ID is unknown`;
     context.logger.warn({ log: name, path }, `${problem}. The broker keeps the files as a stray log`);
   }
-  // The previous process may not have synced partition.metadata, and a log without a topic ID is treated as stray.
+  // Sync partition.metadata again. The previous process may not have synced it, and a log that loses its topic ID is
+  // treated as stray.
   state.metadataUnsynced = metadata !== undefined;
   const cleanPoint = facts.cleanPoints.get(name);
   if (cleanPoint !== undefined) state.cleanPoint = Math.min(cleanPoint, state.offsets.end);

@@ -16,8 +16,8 @@ export const DirectoryId = {
   /** The replica was created before directory assignments were recorded. */
   MIGRATING: 'AAAAAAAAAAAAAAAAAAAAAg',
   /**
-   * The replica's log is corrupt or could not be created, so it is only a last resort. This is a Tidelog extension: in
-   * Kafka, a disk error takes the whole directory offline.
+   * The replica's log is corrupt or could not be created, so the replica leads only if no other can. This is a Tidelog
+   * extension: in Kafka, a disk error takes the whole directory offline.
    */
   DEGRADED: 'AAAAAAAAAAAAAAAAAAAAYw',
   /** The replica's disk is full. It has lost no data, so it remains an eligible leader. A Tidelog extension. */

@@ -54,7 +54,8 @@ export async function authenticateClient({
 }
 
 /**
- * Advances the mechanism by one step. If it rejects the server's token, the server is untrusted and the exchange fails.
+ * Advances the SASL mechanism by one step. If the mechanism rejects the server's token, the server cannot be trusted
+ * and the exchange fails.
  */
 async function next(
   server: ServerAddress,

@@ -61,7 +61,10 @@ export class ScriptedHandlers {
     return [bind(heartbeat, this), bind(produce, this), bind(metadata, this)];
   }
 
-  /** Acts on the prefix of the call's name: `wait` blocks until finish(), `reject` rejects and `slow` throttles. */
+  /**
+   * Behaves according to the prefix of the call's name: `wait` blocks until finish() is called, `reject` throws an
+   * error, and `slow` throttles the client.
+   */
   async serve(name: string, context: RequestContext): Promise<void> {
     if (name.startsWith('wait')) await new Promise<void>((resolve) => this.#settle.set(name, resolve));
     if (name.startsWith('reject')) throw new Error('injected handler rejection');

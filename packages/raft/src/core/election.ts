@@ -36,7 +36,8 @@ function decideVote(member: Member, request: VoteRequest): VoteResponse {
   const rejected = (reason: string): void =>
     member.recordRejectedVote({ candidate: request.candidate.id, voter: member.local.id, reason });
   if (request.epoch < member.epoch) return rejection(ErrorCode.FENCED_LEADER_EPOCH);
-  // A candidate has bumped its epoch, so it exceeds the last epoch in its log. For a pre-vote the two may be equal.
+  // A candidate has bumped its epoch, so that epoch must exceed the last epoch in its log. For a pre-vote the two may
+  // be equal.
   const epochsFit = request.preVote ? request.lastEpoch <= request.epoch : request.lastEpoch < request.epoch;
   if (!epochsFit || request.candidate.id < 0 || request.lastOffset < 0) return rejection(ErrorCode.INVALID_REQUEST);
   if (request.epoch > member.epoch) becomeUnattached(member, { epoch: request.epoch });
@@ -128,7 +129,8 @@ function decide(member: Member, role: Prospective | Candidate): boolean {
     else becomeLeader(member);
     return true;
   }
-  // A candidate that has lost still waits for its deadline. Immediate retries could split the vote indefinitely.
+  // Only a lost pre-vote ends early. A candidate that has lost still waits for its deadline, because immediate retries
+  // could split the vote indefinitely.
   const lost = role.role === 'prospective' && count(role.votes.rejected) > voters.size - voters.majority;
   if (!lost && member.now < role.electionDeadline) return false;
   member.lostElections++;
@@ -185,7 +187,8 @@ export function learnLeader(member: Member, info: LeaderInfo, endpoints?: readon
     return true;
   }
   if (!known || address === undefined) return false;
-  // An epoch has at most one leader. A stale response must not undo this node's resignation from the epoch.
+  // Ignore the reported leader if this node already knows the epoch's leader, since an epoch has at most one. In
+  // particular, a stale response must not undo this node's resignation.
   if (role.role === 'leader' || role.role === 'resigned' || role.role === 'follower') return false;
   if (role.role === 'prospective' && role.leader !== undefined) return false;
   follow(member, { epoch: info.leaderEpoch, leader: address, endpoints });

@@ -1,9 +1,9 @@
 /**
  * Returns whether the member may run for election: it is a voter, or its removal may not be committed yet.
  *
- * Voters that have not replicated the removal may need this member's vote, and its log may be the only one that can
- * win. If elected, it leads until the removal is committed, without counting itself in majorities (Raft dissertation
- * 4.2.2).
+ * Voters that have not replicated the removal may need this member's vote, and this member may be the only one whose
+ * log is recent enough to win. If elected, it leads until the removal is committed, without counting itself in
+ * majorities (Raft dissertation 4.2.2).
  */
 import type { Member } from './member.ts';
 

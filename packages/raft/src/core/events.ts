@@ -57,7 +57,10 @@ export type RaftEffect =
   | { readonly kind: 'send'; readonly correlation: number; readonly to: PeerAddress; readonly request: SentRequest }
   | { readonly kind: 'respond'; readonly token: number; readonly response: OutboundResponse }
   | { readonly kind: 'commit'; readonly highWatermark: number }
-  /** Notifies listeners of a leader change. A new leader may act only after `epochStartOffset` is delivered. */
+  /**
+   * Notifies listeners of a leader change. A new leader may act only after its listeners have received the records up
+   * to `epochStartOffset`.
+   */
   | {
       readonly kind: 'announceLeader';
       readonly leaderId: number;

@@ -109,7 +109,8 @@ export function handleFetchSnapshot(member: Member, token: number, request: Fetc
   let error = checkLeaderRequest(member, request.currentLeaderEpoch);
   if (error === ErrorCode.NONE && (id.offset === 0 || !log.hasSnapshot(id))) error = ErrorCode.SNAPSHOT_NOT_FOUND;
   if (error === ErrorCode.NONE && position < 0) error = ErrorCode.POSITION_OUT_OF_RANGE;
-  // A voter does not fetch records during a snapshot transfer, so FetchSnapshot also counts for check-quorum.
+  // FetchSnapshot also counts as contact for the leader's check-quorum timer, because a voter sends no Fetch during a
+  // snapshot transfer.
   if (error === ErrorCode.NONE && role.role === 'leader') recordContact(member, role, request.replica);
   const maxBytes = Math.min(request.maxBytes, member.config.fetchSnapshotMaxBytes);
   member.respond(token, { ...member.leaderInfo(error), kind: 'fetchSnapshot', id, position, maxBytes });

@@ -60,7 +60,7 @@ function fetchRequest({ local, log, role, config }: Member): FetchRequest {
     fetchOffset: log.endOffset,
     lastFetchedEpoch: log.lastEpoch,
     maxBytes: config.fetchMaxBytes,
-    // A Fetch that only serves to discover the leader must not be delayed.
+    // A Fetch that only serves to discover the leader must not wait for data.
     maxWaitMs: role.role === 'follower' ? config.fetchMaxWaitMs : 0,
     highWatermark: log.highWatermark,
   };
@@ -144,7 +144,8 @@ export function onLeaderUnreachable(member: Member, call: InFlightRequest): void
 function markLeaderLost(member: Member, role: Follower): void {
   role.isLeaderLost = true;
   const { now, config } = member;
-  // An observer starts leader discovery instead. Until a new leader exists, it retries once per retry backoff.
+  // A voter starts an election after a backoff. An observer starts leader discovery instead, and repeats it once per
+  // retry backoff until a new leader exists.
   const soon = member.isVoter ? member.electionBackoff(member.lostElections) : now + config.retryBackoffMs;
   role.fetchDeadline = Math.min(role.fetchDeadline, soon);
 }

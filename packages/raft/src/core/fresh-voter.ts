@@ -30,8 +30,9 @@ export function freshVoterRejectionReason(
 }
 
 /**
- * Returns the number of pre-votes, including its own, that this member needs to become a candidate. A fresh voter past
- * epoch 0 can never win, but its pre-vote requests show the other voters that its log is empty.
+ * Returns the number of pre-votes, including its own, that this member needs to become a candidate. For a fresh voter
+ * past epoch 0 this is Infinity, so it never becomes one. It still sends pre-vote requests, because they show the other
+ * voters that its log is empty.
  */
 export function preVotesNeeded({ isFreshVoter, log, epoch }: Member): number {
   return isFreshVoter && epoch > 0 ? Infinity : log.voters.majority;

@@ -60,7 +60,10 @@ export function advanceHighWatermark(member: Member, leader: Leader): void {
   if (majorityEnd > leader.epochStartOffset) member.commitTo(majorityEnd);
 }
 
-/** Returns true once the leader has committed a record in its own epoch. It must not change the voter set before. */
+/**
+ * Returns true once the leader has committed a record in its own epoch. Until then, the leader must not change the
+ * voter set.
+ */
 export function isHighWatermarkKnown({ log }: Member, leader: Leader): boolean {
   return log.highWatermark > leader.epochStartOffset;
 }

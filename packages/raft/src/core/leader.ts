@@ -85,7 +85,7 @@ export function onBeginQuorumEpochResponse(
   if (role.role !== 'leader') return;
   const voter = member.log.voters.get(call.to.nodeId);
   if (response.error === ErrorCode.NONE && voter !== undefined) {
-    // This response does not count for check-quorum, which requires the voter to fetch.
+    // Record the acknowledgment, but do not count it for the check-quorum timer, which requires the voter to fetch.
     role.acknowledged.add(voter.id);
     return;
   }

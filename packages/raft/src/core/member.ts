@@ -193,7 +193,7 @@ export class Member {
     this.emit({ kind: 'log', level, message, fields: { epoch: this.epoch, ...fields } });
   }
 
-  /** Records and logs a vote that this member rejected, or that was denied to it. */
+  /** Records and logs a rejected vote, whether this member rejected a candidate or was itself rejected by a voter. */
   recordRejectedVote(rejected: Pick<RejectedVote, 'candidate' | 'voter' | 'reason'>): void {
     if (!this.rejectedVotes.add({ ...rejected, epoch: this.epoch }, this.now)) return;
     this.logMessage('info', 'vote request rejected', rejected);

@@ -182,7 +182,7 @@ export type SentResponse =
  * A response that the core instructs the shell to send. It refers to data by position, and the shell reads the data
  * when it sends the response:
  *
- * - For Fetch, the records in the `read` range, which were readable when the core chose it.
+ * - For Fetch, the records in the `read` range. They were readable when the core built the response.
  * - For FetchSnapshot, up to `maxBytes` of the snapshot, starting at `position`.
  */
 export type OutboundResponse =

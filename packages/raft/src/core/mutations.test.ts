@@ -21,7 +21,10 @@ function firstViolation(mutation: SimMutation, firstSeed: number): string | unde
   return undefined;
 }
 
-/** Each case starts at a seed that currently detects the mutation. If it stops doing so, later seeds are tried. */
+/**
+ * Each case starts at a seed that currently detects the mutation. If that seed stops detecting it, the test tries later
+ * seeds.
+ */
 test.each([
   ['votesNotPersisted', 8, /election safety|leader completeness|state machine safety|log matching/],
   ['syncsNotAwaited', 2, /leader completeness|state machine safety|committed records would be lost|log matching/],

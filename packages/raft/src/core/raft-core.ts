@@ -120,7 +120,8 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
     const member = this.#member;
     if (member.isShutDown) return Infinity;
     const deadlines = [...roleDeadlines(member), member.shutdownDeadline ?? Infinity, member.inFlight.nextDeadline()];
-    // Ignore past deadlines. The last step handled them, and any that remain are waiting for an input.
+    // Ignore deadlines in the past. The last step has already acted on them, so any that remain need another input
+    // rather than a tick.
     return Math.min(...deadlines.map((deadline) => (deadline > member.now ? deadline : Infinity)));
   }
 

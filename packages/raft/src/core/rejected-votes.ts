@@ -1,6 +1,7 @@
 /**
- * Keeps the most recent vote rejections, both by and of this member. The Vote response has no field for the reason, so
- * Tidelog reports it in the log and in DescribeQuorum to help operators diagnose elections.
+ * Keeps the most recent vote rejections, both those that this member sent and those that it received. The Vote response
+ * has no field for the reason, so Tidelog reports it in the server log and in DescribeQuorum to help operators diagnose
+ * elections.
  */
 import type { Millis } from '@tidelog/core';
 
@@ -17,7 +18,10 @@ export class RejectedVotes {
   /** Ordered from oldest to newest. */
   #kept: readonly (RejectedVote & { readonly at: Millis })[] = [];
 
-  /** Records a rejection. Returns false for a repeat, which a partitioned node causes every few seconds. */
+  /**
+   * Records a rejection. Returns false if it repeats one that is already recorded. A node that is cut off from the
+   * leader causes such a repeat every few seconds.
+   */
   add(rejected: RejectedVote, now: Millis): boolean {
     const isSame = ({ candidate, voter, epoch, reason }: RejectedVote): boolean =>
       candidate === rejected.candidate &&

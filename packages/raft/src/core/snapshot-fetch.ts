@@ -85,7 +85,8 @@ export function onSnapshotInstalled(
 ): void {
   const { log, role } = member;
   const alreadyHeld = log.endOffset >= id.offset && log.epochs.epochAt(id.offset - 1) === id.epoch;
-  // The snapshot is committed state regardless of the current leader. A log that lacks it is behind or has diverged.
+  // Install the snapshot even if the leader has changed, because it holds committed state. If the local log does not
+  // contain that state, the log is behind or has diverged, so restart it at the snapshot.
   if (alreadyHeld || role.role === 'leader') log.addSnapshot(id);
   else restartLog(member, { id, voters, kraftVersion });
   if (role.role !== 'follower') return;

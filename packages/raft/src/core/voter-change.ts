@@ -61,7 +61,10 @@ export function handleRemoveVoter(member: Member, token: number, { voter }: Remo
   role.voterChange = { kind: 'removeVoter', ...change };
 }
 
-/** Handles UpdateRaftVoter. The leader responds before the commit; the voter retries if it never fetches the update. */
+/**
+ * Handles UpdateRaftVoter. The leader responds before the update is committed. The voter sends the request again if the
+ * update never appears in the log that it fetches.
+ */
 export function handleUpdateVoter(member: Member, token: number, request: UpdateVoterRequest): void {
   const { voter, endpoints, kraftVersions } = request;
   const { log } = member;

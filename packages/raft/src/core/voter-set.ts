@@ -103,7 +103,8 @@ export interface At<T> {
 }
 
 /**
- * The history of a value that log records set. The initial value, from the configuration or a snapshot, is permanent.
+ * The history of a value that is set by log records, such as the voter set. The initial value comes from the
+ * configuration or a snapshot and is never removed by truncation.
  */
 export class History<T> {
   #initial: At<T>;

@@ -44,7 +44,10 @@ export interface ReportedRejection extends RejectedVote {
   readonly time: number;
 }
 
-/** Encodes rejected votes as JSON for `errorMessage`. There is no field for them, and Kafka ignores it on success. */
+/**
+ * Encodes rejected votes as JSON for the `errorMessage` field. DescribeQuorum has no field for them, and Kafka ignores
+ * `errorMessage` in a successful response.
+ */
 function rejectionsText(rejected: ReturnType<RejectedVotes['asOf']>, wallNow: number): string | null {
   if (rejected.length === 0) return null;
   return JSON.stringify(

@@ -33,7 +33,8 @@ export async function loadLog({ log, snapshots, configuredVoters }: LoadOptions)
   }
   const oldest = ids.find((id) => id.offset >= log.logStartOffset);
   if (log.logStartOffset > 0 && oldest !== undefined && oldest.offset > log.logStartOffset) {
-    // Retention deleted a snapshot, but a crash reverted the log start offset. Records in a snapshot are committed.
+    // Retention deleted a snapshot, but a crash reverted the log start offset, so advance it again. That requires
+    // raising the high watermark first, which is safe because the records in a snapshot are committed.
     log.updateHighWatermark(oldest.offset);
     log.incrementLogStartOffset(oldest.offset, 'the previous snapshot was deleted');
   }
@@ -75,7 +76,10 @@ function isBehind(log: PartitionLog, snapshot: OffsetAndEpoch): boolean {
   return log.logEndOffset < snapshot.offset || (log.latestEpoch >= 0 && log.latestEpoch < snapshot.epoch);
 }
 
-/** Derives each epoch's start offset from the previous epoch's end offset. Failed elections can leave large gaps. */
+/**
+ * Returns the log's epochs, deriving each start offset from the previous epoch's end offset. It skips from one existing
+ * epoch to the next, because failed elections can leave large gaps between epoch numbers.
+ */
 function epochsOf(log: PartitionLog): EpochEntry[] {
   const entries: EpochEntry[] = [];
   if (log.earliestEpoch < 0 || log.logEndOffset === log.logStartOffset) return entries;

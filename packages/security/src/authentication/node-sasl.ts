@@ -39,8 +39,8 @@ export class NodeSasl {
   /** The latest metadata image, which supplies the dynamically created SCRAM users and the delegation tokens. */
   #image: MetadataImage = emptyMetadataImage;
   /**
-   * Random secret from which the fake salts of unknown users are derived. A secret derived from a password would allow
-   * offline guessing of that password.
+   * A random secret from which the fake salts of unknown users are derived. It is not derived from a password, because
+   * that would allow offline guessing of the password.
    */
   #secret: Buffer = Buffer.alloc(0);
 

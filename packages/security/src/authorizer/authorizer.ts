@@ -54,6 +54,7 @@ export function authorizedOperations(
 ): number {
   const may = (operation: Operation): boolean =>
     authorizer.allowsAll || authorizer.authorize(context, operation, resource, 'filter');
-  // Without DESCRIBE on the cluster, report no operations. For topics and groups the caller has already checked it.
+  // Report no cluster operations to a client without DESCRIBE on the cluster. For topics and groups, the caller has
+  // already checked DESCRIBE.
   return resource.type === 'CLUSTER' && !may('DESCRIBE') ? 0 : authorizedBits(resource.type, may);
 }

@@ -54,7 +54,8 @@ export class ClientQuotas implements MetadataPublisher {
     const { windowMs } = windows;
     const timeMs = windows.windows * windowMs;
     const mutationsMs = controllerWindows.windows * controllerWindows.windowMs;
-    // A small burst keeps a saturating client close to its quota over any ten seconds, even after an idle period.
+    // Allow only a small burst, so that a client that sends as fast as it can stays close to its quota over any ten
+    // seconds, even after an idle period.
     const bytes = { windows, burstMs: windowMs / 2, initialCreditMs: 0 };
     this.#meters = {
       producer_byte_rate: new QuotaMeters(bytes),

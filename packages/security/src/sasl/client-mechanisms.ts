@@ -57,7 +57,9 @@ export interface Token {
   readonly extensions?: Readonly<Record<string, string>> | undefined;
 }
 
-/** Creates the OAUTHBEARER client mechanism. `token` is called for every authentication, so it should cache. */
+/**
+ * Creates the OAUTHBEARER client mechanism. `token` is called for every authentication, so it should cache its result.
+ */
 export function bearerClient(token: (server: ServerAddress) => Promise<Token>): ClientMechanism {
   return {
     name: 'OAUTHBEARER',

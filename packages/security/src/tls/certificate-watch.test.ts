@@ -13,7 +13,10 @@ const texts = new Map([
   ['ssl.keystore.certificate.chain', testNode.cert],
 ]);
 
-/** Starts the watcher a year before expiry. The result runs the next check at a given time and returns its warnings. */
+/**
+ * Starts the watcher a year before the certificate expires. Returns a function that runs the next check at a given time
+ * and returns the warnings that it logged.
+ */
 async function watched(): Promise<(wall: Millis) => Promise<string[]>> {
   let now = expiresAt - 365 * dayMs;
   let nextCheck = Promise.withResolvers<() => void>();

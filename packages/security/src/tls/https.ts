@@ -15,7 +15,10 @@ export interface HttpListener {
   readonly tls?: ListenerTls | undefined;
 }
 
-/** Keeps file descriptors free for logs and Kafka clients. A scraper, probe or console needs only a few connections. */
+/**
+ * The maximum number of HTTP connections. The limit keeps file descriptors free for logs and Kafka clients. A scraper,
+ * probe or console needs only a few connections.
+ */
 const maxConnections = 500;
 /** The time limit for receiving a complete request. It does not limit how long a response can stream. */
 const requestTimeoutMs = 30_000;
@@ -50,8 +53,8 @@ function renewCertificates(server: Server, { options }: ListenerTls): void {
  * liveness probe.
  */
 function limitConnections(server: FastifyInstance['server']): void {
-  // Ordered longest idle first. Keyed by address because, with TLS, a request and its connection have different socket
-  // objects.
+  // The open connections, longest idle first. They are keyed by address because, with TLS, a request and its connection
+  // have different socket objects.
   const open = new Map<string, { readonly socket: Socket; requests: number }>();
   const keyOf = (socket: Socket): string => `${socket.localAddress} ${socket.remoteAddress} ${socket.remotePort}`;
   server.on('connection', (socket: Socket) => {

@@ -81,7 +81,8 @@ export class ListenerCertificates {
     if (digest === this.#digest) return false;
     this.#digest = digest;
     const next = await this.#successor(ssl);
-    // A later call saw newer settings and may already have applied them.
+    // Discard the loaded certificates if a later call has seen newer settings, because that call may already have
+    // applied them.
     if (digest !== this.#digest) return false;
     this.#current = next;
     return true;
@@ -131,8 +132,8 @@ async function readCurrent({ isListening, disk }: CertificatesOptions, ssl: SslS
 }
 
 /**
- * Rejects a new certificate with a different subject or missing alternative names. Installing the wrong certificate
- * would lock out every peer that verifies those names.
+ * Rejects a new certificate that has a different subject or lacks one of the previous alternative names. Installing the
+ * wrong certificate would lock out every peer that verifies those names.
  */
 function checkSameName(ssl: SslSettings, before: X509Certificate, after: X509Certificate): void {
   const reject = (key: string, what: string): never => {

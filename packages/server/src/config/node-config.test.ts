@@ -172,7 +172,7 @@ test.each([
 });
 
 test('a setting for a listener that does not exist causes a warning', () => {
-  // The first key is the translation of KAFKA_LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH.
+  // KAFKA_LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH is converted to the first of these keys.
   const lost = ['listener.name.sasl.ssl.ssl.client.auth', 'listener.name.SSL.ssl.client.auth'];
   const keys = [...lost, 'listener.name.ssl.ssl.client.auth', 'listener.name.http.ssl.client.auth'];
   const settings = { ...combined, ...Object.fromEntries(keys.map((key) => [key, 'required'])) };

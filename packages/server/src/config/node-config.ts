@@ -171,8 +171,9 @@ function splitListeners(
 const wildcardHosts = ['0.0.0.0', '::'];
 
 /**
- * Returns `advertised.listeners`, plus every listener that it omits. An empty host stands for this machine's host name.
- * A controller listener bound to all interfaces advertises that name; a broker listener needs an explicit address.
+ * Returns the advertised address of every listener: its entry in `advertised.listeners`, or else its bind address. An
+ * empty host stands for this machine's host name. A controller listener that is bound to all interfaces advertises that
+ * host name, whereas such a broker listener must be listed in `advertised.listeners`.
  */
 function advertisedOf(
   reader: ConfigReader,
@@ -202,9 +203,9 @@ function advertisedOf(
 }
 
 /**
- * Selects the inter-broker listener: `inter.broker.listener.name` if set, or else the listener named after the
- * inter-broker protocol. Failing that, it is the first listener for PLAINTEXT, and the first one that uses the protocol
- * otherwise.
+ * Selects the inter-broker listener. It is `inter.broker.listener.name` if that is set, or else the listener whose name
+ * equals `security.inter.broker.protocol`. If there is no such listener and the protocol is PLAINTEXT, the first broker
+ * listener is used. For any other protocol, the first listener with that protocol is used.
  */
 function interBrokerListener(
   reader: ConfigReader,

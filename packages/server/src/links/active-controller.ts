@@ -29,8 +29,9 @@ interface InFlightRequest {
 
 const pollIntervalMs = 20;
 /**
- * Grace period for a former controller that is still alive. It responds to all pending requests when it resigns, and
- * such a response may be final, for example after it removed itself from the voter set.
+ * How long to keep waiting for responses from a former controller, in case it is still alive. It responds to all
+ * pending requests when it resigns, and such a response may be final, for example after it removed itself from the
+ * voter set.
  */
 const formerControllerGraceMs = 1000;
 

@@ -21,7 +21,8 @@ export interface PeersOptions {
 }
 
 /**
- * Nodes accept responses up to the maximum frame size, because a rejected response would be requested again forever.
+ * The response size limit between nodes is the largest possible frame. With a lower limit, a node would reject a larger
+ * response and then request it again forever.
  */
 export const maxResponseBytes = 0x7fffffff;
 

@@ -12,7 +12,10 @@ import type { Histogram, Millis } from '@tidelog/core';
 const bucketsPerOctave = 4;
 /** The upper bound of the first bucket. */
 const smallest = 2 ** -10;
-/** Covers values up to 2^28, which is 3 days in milliseconds or 256 MiB. */
+/**
+ * The buckets cover values up to 2^28. That is about 3 days for a value in milliseconds, or 256 MiB for a value in
+ * bytes.
+ */
 const bucketCount = 38 * bucketsPerOctave + 1;
 const windowMs: Millis = 60_000;
 

@@ -18,11 +18,14 @@ export interface MetricFamily {
   readonly name: string;
   readonly help: string;
   readonly type: 'counter' | 'gauge' | 'summary';
-  /** May be lazy. Iterate it once, before requesting the next family. */
+  /** The samples may be computed lazily. Iterate over them only once, and before requesting the next family. */
   readonly samples: Iterable<Sample>;
 }
 
-/** Yields metric families, a promise that the caller must await, or undefined where the caller may pause. */
+/**
+ * A generator that yields a metric family, a promise that the caller must await, or undefined at a point where the
+ * caller may yield to the event loop.
+ */
 export type Collection<Result = void> = Generator<MetricFamily | Promise<unknown> | undefined, Result, undefined>;
 
 interface Scalar extends MetricOptions {

@@ -17,7 +17,8 @@ export interface ControllerTimeDeps {
 
 export function controllerTime({ nodeId, raft, loader }: ControllerTimeDeps): ControllerTime | undefined {
   const { leaderId, leaderEpoch } = raft.state();
-  // After this node resigns, its epoch has no leader.
+  // Return no time if there is no leader, as after this node resigns, or if no record of the current epoch has been
+  // loaded yet.
   if (leaderId < 0 || leaderEpoch !== loader.lastLoadedEpoch) return undefined;
   if (leaderId === nodeId) return { source: 'previousController', time: loader.earlierTimestamp };
   return { source: 'otherNode', nodeId: leaderId, time: loader.lastLoadedTimestamp };

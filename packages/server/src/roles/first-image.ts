@@ -1,7 +1,7 @@
 /**
  * Delays requests until the broker's metadata image contains its own registration, and therefore everything committed
- * before it. Otherwise the broker would report existing topics as unknown, and clients would trust that. Kafka also
- * serves requests only after it has caught up with the metadata log.
+ * before it. Otherwise the broker would report existing topics as unknown, and clients would conclude that they do not
+ * exist. Kafka also serves requests only after it has caught up with the metadata log.
  */
 import type { Uuid } from '@tidelog/core';
 import type { MetadataLoader } from '@tidelog/metadata';

@@ -46,7 +46,10 @@ export function createQuorumMember(
   });
 }
 
-/** Opens or creates the metadata log. It is flushed before acknowledging, and snapshots replace retention. */
+/**
+ * Opens or creates the metadata log. Its records are synced to disk before they are acknowledged. The log's own
+ * retention is disabled, because Raft deletes old records after taking snapshots.
+ */
 function metadataLog(store: LogStore, directory: string): ReturnType<LogStore['create']> {
   const config = { ...defaultLogConfig, flushBeforeAck: true, retentionMs: -1, retentionBytes: -1 };
   const existing = store.get(metadataTopic, 0);

@@ -63,7 +63,7 @@ test.each([
   await cluster.broker(2).request(DeleteRecords, { topics, timeoutMs: 5000 });
   cluster.reconnect(1, 2);
   const log = cluster.broker(1).replicas.get('events', 0)?.log;
-  // Once it reaches this offset, it can join the ISR and be elected.
+  // Wait until the former leader reaches offset 2, from where it can join the ISR and be elected.
   await until(() => log?.logEndOffset === 2, 'the former leader to catch up');
   expect([log?.logStartOffset, log?.activeProducers()]).toEqual([2, []]);
 });

@@ -67,7 +67,8 @@ function deleteUpTo(
   const target = offset === -1 ? replica.highWatermark : offset;
   if (target < 0 || target > replica.highWatermark) return failed(partition, ErrorCode.OFFSET_OUT_OF_RANGE);
   log.incrementLogStartOffset(target, 'DeleteRecords');
-  // Notify the core even if the offset did not move: it may not know of an earlier advance by retention.
+  // Notify PartitionCore even if the log start offset did not move. Retention may have advanced it earlier without the
+  // core knowing.
   replica.onLogStartMoved();
   return new Promise((resolve) => {
     const waiter = new DeleteWaiter(partition, resolve, { deadlines, timeoutMs });

@@ -1,6 +1,6 @@
 /**
  * Handles DescribeConfigs v1-4 for topics, brokers, groups and client metrics subscriptions. It returns each effective
- * value with its source and synonyms. Sensitive values are never returned.
+ * value with its source and synonyms. Sensitive values, such as passwords, are never returned.
  */
 import {
   ConfigResourceType,

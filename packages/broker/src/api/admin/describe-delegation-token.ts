@@ -22,8 +22,8 @@ export const describeDelegationToken = handler(
   ({ image, authorizer, tokenSecret }: DescribeTokenDeps, { owners }, context) => {
     if (!mayHandleTokens(context)) return { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, tokens: [] };
     if (tokenSecret === undefined) return { errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED, tokens: [] };
-    // An empty owner list selects the caller's tokens. That is what Kafka's CLI intends by it, although Kafka itself
-    // returns no tokens.
+    // An empty owner list selects the caller's own tokens. Kafka's CLI sends an empty list with that intent, although a
+    // Kafka broker returns no tokens for it.
     const requestedOwners = owners && new Set(owners.length === 0 ? [context.principal] : owners.map(principalOf));
     const isRequested = (token: DelegationTokenImage): boolean =>
       requestedOwners === null || holders(token).some((one) => requestedOwners.has(one));

@@ -33,7 +33,8 @@ export const consumerGroupHeartbeat = handler(
     const canDescribe = (topic: string): boolean =>
       authorizeTopic(authorizer, context, { operation: 'DESCRIBE', topic, purpose: 'filter' });
     const input = { type: 'consumerHeartbeat', request, apiVersion: context.apiVersion, canDescribe } as const;
-    // Generate a member ID only when needed: a UUID costs as much as the rest of a steady-state heartbeat.
+    // Generate a member ID only if the request has none. Generating a UUID takes as long as handling the rest of a
+    // steady-state heartbeat.
     const uuid = request.memberId === '' ? coordinator.newUuid() : '';
     return coordinator.call<ConsumerHeartbeatResponse>(groupId, {
       input: (to) => ({ ...input, client: clientOf(context), uuid, to }),

@@ -1,4 +1,7 @@
-/** Handles SyncGroup v0-5. The leader submits the assignment, and each member gets its part once that is committed. */
+/**
+ * Handles SyncGroup v0-5. The group leader submits the assignment, and each member receives its own partitions once the
+ * assignment is committed to the log.
+ */
 import { syncError, type SyncResponse } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ErrorCode, SyncGroup, type RequestOf } from '@tidelog/protocol';

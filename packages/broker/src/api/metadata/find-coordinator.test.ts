@@ -12,7 +12,7 @@ const world = createNodeWorld();
 interface FindOptions {
   readonly version?: number;
   readonly keyType?: number;
-  /** The number of the poll from which the coordinator reports that it has loaded. */
+  /** The fake coordinator reports that it has loaded from this poll number onward. */
   readonly servesFrom?: number;
 }
 

@@ -36,7 +36,10 @@ export interface CoordinatorKind {
 interface CoordinatorQuery {
   readonly key: string;
   readonly keyType: number;
-  /** Waits briefly for the local coordinator to load a partition. Keys in the same partition share one wait. */
+  /**
+   * Waits briefly for the local coordinator to load a partition, and resolves with true if it has. Keys in the same
+   * partition share one wait.
+   */
   readonly isServed: (partition: number) => Promise<boolean>;
 }
 

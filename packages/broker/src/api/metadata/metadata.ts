@@ -115,7 +115,8 @@ async function createMissing(
     const spec = deps.autoCreated(name);
     if (spec === undefined || !mayDescribe(deps, context, name)) continue;
     if (mayCreateTopic(deps, context, name)) missing.push(spec);
-    // With UNKNOWN_TOPIC_OR_PARTITION, the client would retry until it times out and never learn the cause.
+    // Report the authorization error. With UNKNOWN_TOPIC_OR_PARTITION, the client would retry until it times out and
+    // never learn the cause.
     else errors.set(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   }
   checkRequestItemLimit(missing.length, 'topics to create');

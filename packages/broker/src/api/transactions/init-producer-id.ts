@@ -22,7 +22,10 @@ export interface InitProducerIdDeps {
 export const initProducerId = handler(InitProducerId, [0, 5], handleInitProducerId);
 
 const fencedSince = 4;
-/** How long to wait for a producer ID block. It covers a controller failover but stays below request.timeout.ms. */
+/**
+ * How long to wait for the controller to allocate a block of producer IDs. The wait outlasts a controller failover but
+ * stays below request.timeout.ms.
+ */
 const maxWaitMs: Millis = 5000;
 
 async function handleInitProducerId(

@@ -18,7 +18,7 @@ export interface TransactionDeps {
   readonly markers: PartitionMarkers;
   readonly replicas: Replicas;
   readonly topicCreation: TopicCreation;
-  /** The spec for creating `__consumer_offsets` if no group has caused its creation yet. */
+  /** The spec with which to create `__consumer_offsets` if that topic does not exist yet. */
   readonly offsetsTopic: TopicSpec;
   readonly authorizer: Authorizer;
 }

@@ -98,7 +98,8 @@ async function admit(
   const error = await verifier.admit({ transactionalId, producerId, producerEpoch, topics, verifyOnly });
   if (error === ErrorCode.NONE) return { error, verificationGuard };
   const known = admissionError(error, { knowsAbortable: apiVersion >= abortableSince });
-  // Produce reports an unavailable transaction coordinator as NOT_ENOUGH_REPLICAS. This API has its own code for it.
+  // Verification reports an unavailable transaction coordinator as NOT_ENOUGH_REPLICAS, which suits Produce. Convert it
+  // to the retriable error that TxnOffsetCommit clients expect.
   return { error: known === ErrorCode.NOT_ENOUGH_REPLICAS ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : known };
 }
 

@@ -26,7 +26,10 @@ export type LifecycleInput =
   | { readonly kind: 'started' }
   | { readonly kind: 'registered'; readonly brokerEpoch: number }
   | { readonly kind: 'registrationFailed'; readonly retriable: boolean; readonly detail: string }
-  /** The metadata is applied up to `offset`. `brokerEpoch` is this broker's epoch in it, or -1 if unregistered. */
+  /**
+   * The broker has applied the metadata log up to `offset`. `brokerEpoch` is the epoch of this broker's registration in
+   * that metadata, or -1 if there is none.
+   */
   | { readonly kind: 'metadataApplied'; readonly offset: number; readonly brokerEpoch: number }
   | ({ readonly kind: 'heartbeatCompleted' } & HeartbeatResponse)
   | { readonly kind: 'heartbeatFailed'; readonly mustRegister: boolean }

@@ -11,7 +11,10 @@ import type { Millis } from '@tidelog/core';
 export class StallDetector {
   readonly #sessionTimeoutMs: Millis;
   #lastCheckAt: Millis;
-  /** When the latest stall was detected. Undefined if there was none or the controller has confirmed the broker. */
+  /**
+   * The time at which the latest stall was detected. Undefined if there was none, or if a later heartbeat response has
+   * reported the broker as unfenced and caught up.
+   */
   #noticedAt: Millis | undefined;
 
   constructor(sessionTimeoutMs: Millis, now: Millis) {

@@ -258,7 +258,8 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     this.#failures = 0;
     for (const { topicId, partition, data } of response.partitions) {
       const followed = this.#partitions.get(keyOf({ topicId, partition }));
-      // Ignore stale data: a later request has listed the partition again, or its position has changed.
+      // Ignore stale data: a later request has listed the partition again, or the partition's fetch position has
+      // changed.
       if (followed?.inSession !== true || followed.sentRequest > sequence || followed.state !== 'ready') continue;
       if (followed.replica.logEndOffset !== followed.sentOffset) {
         this.#changed.add(followed);

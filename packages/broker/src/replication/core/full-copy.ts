@@ -4,10 +4,11 @@
  *
  * A follower cannot know what an offset gap in the fetched records contained. It therefore accepts a gap only during a
  * *full copy*, which starts from an empty log and stays within one leader epoch. At any other gap, it discards its log
- * and starts a full copy. In return, the leader keeps the tombstones and markers that a full copy has not reached.
+ * and starts a full copy. The leader, for its part, keeps the tombstones and markers that a full copy has not reached.
  *
- * The leader and the follower track the copy separately, with the same rule and without an additional message. The
- * follower's view of the high watermark is never newer than the leader's, so the follower ends the copy first.
+ * The leader and the follower each apply the same rule to decide whether a full copy is in progress, so no additional
+ * message is needed. The follower's view of the high watermark is never newer than the leader's, so the follower is the
+ * first to consider the copy complete.
  */
 import type { BatchHeader } from '@tidelog/protocol';
 import type { FollowerProgress } from './follower-progress.ts';
@@ -20,8 +21,9 @@ export interface CopyProgress {
 }
 
 /**
- * Returns true if a full copy is complete. It must have reached the high watermark, above which nothing is compacted,
- * and the current leader epoch, because the high watermark of a new leader can be outdated.
+ * Returns true if a full copy is complete. The follower must have reached the high watermark, because nothing above it
+ * is compacted. It must also have a batch of the current leader epoch, because the high watermark of a new leader can
+ * be outdated.
  */
 export function isCopyComplete(logEndOffset: number, { hasCurrentEpoch, highWatermark }: CopyProgress): boolean {
   return hasCurrentEpoch && logEndOffset >= highWatermark;

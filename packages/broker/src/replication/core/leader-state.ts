@@ -49,7 +49,10 @@ export interface LeaderContext {
 
 export class LeaderState {
   readonly leaderEpoch: number;
-  /** The first offset of this leader epoch. It decreases only if a write from before the election fails. */
+  /**
+   * The first offset of this leader epoch. It decreases only if an append that was accepted before the election fails
+   * to be written.
+   */
   epochStartOffset: number;
   readonly inSync: InSyncSet;
   readonly followers = new Map<number, FollowerProgress>();
@@ -192,7 +195,8 @@ export class LeaderState {
       case ErrorCode.UNKNOWN_TOPIC_ID:
       case ErrorCode.INVALID_REQUEST:
       case ErrorCode.NEW_LEADER_ELECTED:
-        // The leader's state may be stale. Keep the maximal ISR until the metadata log delivers the current state.
+        // The leader's state may be stale, so the outcome of the proposal is unknown. Keep the maximal ISR until the
+        // metadata log delivers the current state.
         return;
       default:
         out.push({ type: 'alterIsr', proposal: response.proposal });
@@ -272,7 +276,10 @@ export class LeaderState {
     if (joining.length > 0) this.#propose([...this.inSync.committed, ...joining], out);
   }
 
-  /** Reports recovery after an unclean election (KIP-704). No repair is needed: the leader's log is authoritative. */
+  /**
+   * Reports the partition to the controller as recovered after an unclean election (KIP-704). The leader has nothing to
+   * repair, because its log is authoritative.
+   */
   #proposeRecovered(out: PartitionEffect[]): void {
     if (this.#recovering && this.inSync.pending === undefined) this.#propose(this.inSync.committed, out);
   }

@@ -24,7 +24,8 @@ export class ParkedAppends {
       this.#queue.push({ requiredOffset, waiter });
       return;
     }
-    // A retried (duplicate) batch waits for its original offset, which is lower than the last one in the queue.
+    // Search for the insertion point. A retried (duplicate) batch waits for its original offset, which can be lower
+    // than the last offset in the queue.
     let at = this.#queue.length;
     while (at > this.#head && (this.#queue[at - 1] as Parked).requiredOffset > requiredOffset) at--;
     this.#queue.splice(at, 0, { requiredOffset, waiter });

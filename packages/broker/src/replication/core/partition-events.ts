@@ -50,7 +50,10 @@ export interface LogPosition {
   readonly nextOffset?: number;
 }
 
-/** An assignment with the min.insync.replicas in effect when it was committed. The two must be applied together. */
+/**
+ * A partition assignment, with the min.insync.replicas that was in effect when the assignment was committed. The two
+ * must be applied together.
+ */
 export interface Assigned {
   readonly assignment: PartitionAssignment;
   readonly minInsyncReplicas: number;

@@ -1,7 +1,7 @@
 /**
  * Finds the group with the lowest committed offset among those that retention waits for. A missing or unknown offset
- * counts as 0, so a deleted group, or one with expired offsets, retains the whole log like a group that has not
- * started.
+ * counts as 0. A group that was deleted or whose offsets have expired therefore keeps the whole log from being deleted,
+ * like a group that has not started yet.
  */
 export interface GroupPosition {
   readonly groupId: string;

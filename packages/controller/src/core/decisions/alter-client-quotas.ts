@@ -1,4 +1,7 @@
-/** Applies AlterClientQuotas (KIP-546): quotas per user, client ID, both, or IP address. Each entry is atomic. */
+/**
+ * Applies AlterClientQuotas (KIP-546): quotas per user, client ID, both, or IP address. The changes to each entity are
+ * atomic.
+ */
 import { quotaEntityKey, sortedEntity, type MetadataRecord, type QuotaEntity } from '@tidelog/metadata';
 import { ErrorCode, type AlterClientQuotas, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';

@@ -82,7 +82,10 @@ function reassign(context: DecisionContext, reassignment: Reassignment): readonl
   return change === undefined ? [] : [change];
 }
 
-/** Returns the target that cancels a reassignment: the original replicas, with the adding ones removed from the ISR. */
+/**
+ * Returns the partition state that cancels a reassignment: the original replicas, and the ISR without the replicas that
+ * were being added.
+ */
 function cancelTarget(
   context: DecisionContext,
   { topic, partitionId, partition }: ReassignedPartition,
@@ -93,7 +96,8 @@ function cancelTarget(
   }
   const replicas = without(partition.replicas, addingReplicas);
   const isr = without(partition.isr, addingReplicas);
-  // Keeping only out-of-sync replicas requires that unclean election is enabled and that one of them is active.
+  // If only out-of-sync replicas would remain, the cancellation requires that unclean leader election is enabled and
+  // that one of those replicas is active.
   const mayLoseData =
     uncleanElectionEnabled(context, topic.name) && replicas.some((id) => context.image.cluster.isActive(id));
   // The replicas with the most data are the ISR, then the ELR, then the last known leader (KIP-966).

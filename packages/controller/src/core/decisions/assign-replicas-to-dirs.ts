@@ -72,7 +72,8 @@ function assign(context: DecisionContext, assignment: Assignment, records: Metad
   const registered = context.image.cluster.broker(brokerId)?.logDirs ?? [];
   const isOnline = isOnlineDirectory(directory, registered);
   const emptied = wasInGoneDirectory(context, partition, brokerId) ? brokerId : undefined;
-  // Data in an offline directory or on a full disk may be intact. Any other reserved ID means data loss.
+  // Determine whether the replica has lost its data. Data in an offline directory may be intact, and so may data on a
+  // full disk unless the replica was recreated empty. Any other reserved directory ID means data loss.
   const isLost = directory === DirectoryId.FULL ? emptied !== undefined : isReservedDirectory(directory);
   const planned = planChange(context, {
     topic,
@@ -83,7 +84,8 @@ function assign(context: DecisionContext, assignment: Assignment, records: Metad
   });
   const hasSuccessor = others.length > 0 || partition.elr.includes(planned?.leader ?? noLeader);
   const mayStay = directory === DirectoryId.DEGRADED || directory === DirectoryId.FULL;
-  // Always record a change from FULL to DEGRADED, or the partition would keep waiting for a corrupt replica.
+  // Always record a change from FULL to DEGRADED. A FULL replica stays in the ELR, so the partition would otherwise
+  // keep waiting for a replica that is now corrupt.
   const isKnownFull = partition.directories[partition.replicas.indexOf(brokerId)] === DirectoryId.FULL;
   if (mayStay && !hasSuccessor && !isKnownFull) return ErrorCode.NONE;
   if (planned !== undefined) records.push(planned);
@@ -98,7 +100,8 @@ function wasInGoneDirectory({ image }: DecisionContext, partition: PartitionImag
 
 /**
  * Handles a last known leader whose disk was replaced with an empty one. If another replica still has its disk, that
- * replica has more data. The partition then stays offline until an unclean election, which prefers the other replica.
+ * replica has more data. The partition then stays offline until an unclean leader election, in which the other replica
+ * is preferred.
  */
 function lossOf(context: DecisionContext, partition: PartitionImage, brokerId: number): PartitionTarget {
   const hasItsDisk = (id: number): boolean => {

@@ -61,7 +61,8 @@ export function decideBrokerHeartbeat(
   }
   if (next === 'SHUTDOWN_NOW') context.sessions.remove(brokerId);
   else if (next === 'UNFENCED') records.push(...uncordonedLeaders(context, broker, request));
-  // Handle failed directories only if there is no other change. The broker reports them again in each heartbeat.
+  // Handle failed directories only if this heartbeat produced no other records. Deferring them is safe, because the
+  // broker reports them again in each heartbeat.
   const decided = records.length > 0 ? records : planDirectoriesOffline(context, broker, request.offlineLogDirs);
   const response = responseOf(ErrorCode.NONE, {
     isCaughtUp: isCaughtUp(context, request, broker),
@@ -111,11 +112,14 @@ function nextState(
 
 function isCaughtUp(context: DecisionContext, request: BrokerHeartbeatRequest, broker: BrokerImage): boolean {
   const offset = request.currentMetadataOffset;
-  // The broker epoch is the offset of its registration's record.
+  // The broker must have replayed its own registration record, whose offset is the broker epoch.
   return offset >= broker.epoch && context.sessions.isCaughtUp(broker.id, offset);
 }
 
-/** Returns true if every active broker has replayed the controlled shutdown and so no longer directs clients here. */
+/**
+ * Returns true if every active broker has replayed this broker's controlled shutdown, and so no longer directs clients
+ * to it.
+ */
 function othersHaveRead({ image, sessions }: DecisionContext, brokerId: number): boolean {
   const offset = sessions.controlledShutdownOffset(brokerId);
   for (const { id } of image.cluster.brokers.values()) {

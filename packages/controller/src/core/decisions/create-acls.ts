@@ -75,7 +75,8 @@ function check(creation: Omit<Creation, 'resourcePatternType'>, patternType: num
   if (!/^[^:]+:./.test(principal)) return invalid(`Could not parse principal "${principal}": expected User:<name>`);
   if (!host.includes('/'))
     return host === '' ? invalid('The host must not be empty. Use * to match all hosts.') : undefined;
-  // Brokers at an older metadata.version would treat a CIDR range as a host name, so the ACL would never match.
+  // Reject a CIDR range at an older metadata.version. Brokers would treat it as a host name, so the ACL would never
+  // match.
   return /^[\da-f.:]+\/\d{1,3}$/i.test(host)
     ? rejection(
         ErrorCode.UNSUPPORTED_VERSION,

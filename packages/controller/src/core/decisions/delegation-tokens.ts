@@ -47,7 +47,8 @@ export interface TokenChange {
   readonly token: DelegationTokenImage | undefined;
   readonly principal: string;
   /**
-   * The new lifetime from now. A negative value means the default for a renewal, and immediate removal for an expiry.
+   * The token's new lifetime in milliseconds from now. If negative, a renewal uses the default lifetime, and an
+   * expiration removes the token immediately.
    */
   readonly periodMs: number;
 }

@@ -9,7 +9,10 @@ export type DeleteAclsRequest = RequestOf<typeof DeleteAcls>;
 
 export type DeleteAclsResponse = ResponseInputOf<typeof DeleteAcls>;
 
-/** Limits filters times ACLs, because matching blocks the event loop that also handles broker heartbeats. */
+/**
+ * The maximum product of the number of filters and the number of ACLs. Matching blocks the event loop, which also
+ * handles broker heartbeats.
+ */
 const comparisonsMax = 10_000_000;
 
 export function decideDeleteAcls(

@@ -19,9 +19,10 @@ export interface StaleBroker {
 const recordsAtOnce = 500;
 
 /**
- * Returns the next batch of records for the first unfenced broker whose session has expired. Each batch starts from the
- * current partition state, so changes between batches are respected, and only the last batch fences the broker. Brokers
- * are fenced one at a time, because each one's elections depend on the previous results.
+ * Returns the next batch of records for the first unfenced broker whose session has expired. Each batch is computed
+ * from the current partition state, so it takes changes since the previous batch into account. Only the last batch
+ * fences the broker. Brokers are fenced one at a time, because the elections for one broker depend on the results for
+ * the previous one.
  */
 export function decideFenceStaleBroker(context: DecisionContext): StaleBroker | undefined {
   for (const brokerId of context.sessions.expired(context.now)) {

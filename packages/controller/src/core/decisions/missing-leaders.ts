@@ -1,6 +1,7 @@
 /**
- * Retries elections for partitions without a leader. Unclean election may have been enabled since the leader was lost,
- * or a previous controller may have failed before it wrote all batches for an unfenced broker.
+ * Retries elections for partitions without a leader. A retry can succeed if unclean election has been enabled since the
+ * leader was lost, or if a previous controller unfenced a broker but failed before it had written all resulting
+ * elections.
  */
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from '../decision.ts';

@@ -114,7 +114,10 @@ function* replicasOn(context: DecisionContext, lost: readonly number[]): Generat
   }
 }
 
-/** Selects the replacement for a lost replica: the broker with the fewest replicas that preserves rack diversity. */
+/**
+ * Selects the broker that replaces a lost replica. Among the brokers that preserve the partition's rack diversity, it
+ * picks the one with the fewest replicas.
+ */
 class Substitutes {
   readonly #context: DecisionContext;
   /** The number of replicas per candidate broker, including those assigned in this round. */

@@ -40,7 +40,7 @@ export interface GroupCoreOptions {
   readonly clockLeadMs?: GroupHost['clockLeadMs'];
 }
 
-/** The pause between two slices of an offset expiration pass, each of which takes a few milliseconds. */
+/** The pause between two slices of an offset expiration pass. Each slice runs for a few milliseconds. */
 const nextSliceMs = 1;
 /** The delay of the first offset expiration pass after loading, so that reconnecting clients are served first. */
 const firstExpiryMs = 5000;
@@ -243,7 +243,8 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   #commit(input: Extract<GroupInput, { type: 'commitOffsets' }>, ctx: GroupContext): void {
     const { groupId, generationIdOrMemberEpoch } = input;
     let group = this.groups.get(groupId);
-    // Create a simple group for a commit without membership, so that ListGroups shows it.
+    // A client without group membership is committing to an unknown group. Create a simple group for it, so that
+    // ListGroups shows the group.
     if (group === undefined && generationIdOrMemberEpoch < 0) group = this.#classic.create(groupId);
     this.#offsetRequests.commit(group, input, ctx);
   }

@@ -14,7 +14,10 @@ import type { OffsetStore } from './offsets/offset-store.ts';
 
 export type Group = ClassicGroup | ConsumerGroup;
 
-/** The names of all topics. The object's identity changes whenever any topic changes. */
+/**
+ * The names of all topics. A new object is created whenever any topic changes, so comparing references detects a
+ * change.
+ */
 export interface TopicNames {
   keys(): Iterable<string>;
 }
@@ -36,7 +39,10 @@ export interface GroupHost {
   readonly groups: Map<string, Group>;
   readonly offsets: OffsetStore;
   image(): MetadataImage;
-  /** Returns how far the wall clock has jumped forward. Offset expiration subtracts this amount. */
+  /**
+   * Returns how far the wall clock has jumped forward, in milliseconds. Offset expiration subtracts this from the
+   * current time, so that a clock jump does not expire offsets early.
+   */
   clockLeadMs(): number;
   /** Applies a record to the in-memory state and appends it to the log. */
   write(record: GroupRecord, ctx: GroupContext): void;

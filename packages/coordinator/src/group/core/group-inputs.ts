@@ -52,7 +52,10 @@ export interface ConsumerHeartbeatInput {
   readonly request: ConsumerHeartbeatRequest;
   readonly apiVersion: number;
   readonly client: ClientIdentity;
-  /** Returns true if the member may describe the topic. Its subscription regex matches only such topics. */
+  /**
+   * Returns true if the member is authorized to describe the topic. The member's subscription regex matches only such
+   * topics.
+   */
   readonly canDescribe: TopicFilter;
   /** A random UUID, used as the member ID if the request has none. */
   readonly uuid: string;

@@ -83,7 +83,10 @@ class History extends RandomGroupHistory<TestConsumer> {
     }
   }
 
-  /** Sends a heartbeat whose response is lost if it waits for an append, whether or not that append succeeds. */
+  /**
+   * Sends a heartbeat while appends are blocked. If the response has to wait for an append, it is lost, whether or not
+   * that append succeeds.
+   */
   protected override sendNextWhileBlocked({ name }: TestConsumer): void {
     if (this.group.heartbeat(name) === 'pending') this.#lostResponses.add(name);
     // The heartbeat needed no append, so its response arrived and may contain an assignment.

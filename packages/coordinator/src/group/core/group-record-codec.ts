@@ -142,7 +142,7 @@ function decodeValue<Value, Input>(message: Message<Value, Input>, value: Buffer
 function encodeOffset({ groupId: group, topic, partition, value }: OffsetRecord): EncodedRecord {
   const key = keyOf(OffsetCommitKey, { group, topic, partition });
   if (value === null) return { key, value: null };
-  // Only version 1 has an expireTimestamp field.
+  // Use value version 1 if the offset has an expiration time, because only that version has an expireTimestamp field.
   return { key, value: valueOf(OffsetCommitValue, value, value.expireTimestamp >= 0 ? 1 : 4) };
 }
 

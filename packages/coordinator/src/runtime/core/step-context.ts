@@ -51,7 +51,10 @@ export class StepContext<Rec> {
     this.effects.push({ type: 'append', record, producer, mayWait: false });
   }
 
-  /** Appends a record lazily. Use it only for a record that the next coordinator would recreate if it were lost. */
+  /**
+   * Appends a record, but lets it wait a few milliseconds to share a write with the next append. Use it only for a
+   * record that the next coordinator would recreate if it were lost.
+   */
   appendLater(record: Rec): void {
     this.effects.push({ type: 'append', record, producer: undefined, mayWait: true });
   }

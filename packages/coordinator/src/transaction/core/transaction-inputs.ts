@@ -19,7 +19,10 @@ export interface InitInput {
   /** The producer's current ID, or -1 for a new producer. `producerEpoch` is then also -1. */
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** An unused producer ID. If one is needed but missing, the result has `needsProducerId` and the caller resubmits. */
+  /**
+   * An unused producer ID. If the state machine needs one and this is undefined, it responds with `needsProducerId`,
+   * and the caller resubmits the input with an ID.
+   */
   readonly freshProducerId: number | undefined;
 }
 

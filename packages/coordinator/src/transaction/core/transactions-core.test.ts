@@ -24,7 +24,7 @@ class TransactionHarness {
   now = 0;
   /** The simulated forward jump of the wall clock, in milliseconds. */
   wallOffset = 0;
-  /** The part of the clock jump that expiration subtracts. */
+  /** The part of the simulated clock jump that transactional ID expiration ignores. */
   clockLeadMs = 0;
   /** If true, another broker has become the coordinator without this one knowing, so all appends fail. */
   isReplaced = false;

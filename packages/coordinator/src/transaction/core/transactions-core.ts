@@ -52,7 +52,10 @@ export interface TransactionsCoreOptions {
   readonly config: TransactionsConfig;
   /** Writes the markers of a transaction whose prepare record is committed. Must submit `markersWritten` when done. */
   readonly writeMarkers: (ending: PreparedTransaction) => void;
-  /** Returns how far the wall clock has jumped forward. Transactional ID expiration subtracts this amount. */
+  /**
+   * Returns how far the wall clock has jumped forward, in milliseconds. Transactional ID expiration subtracts this from
+   * the current time, so that a clock jump does not expire IDs early.
+   */
   readonly clockLeadMs: () => Millis;
 }
 
@@ -77,7 +80,10 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   readonly #options: TransactionsCoreOptions;
   /** The deferred requests by transactional ID, in deadline order. */
   readonly #deferred = new Map<string, DeferredRequests>();
-  /** Transactions whose markers are in flight. Duplicate markers could end an older client's next transaction. */
+  /**
+   * Transactions whose markers are in flight. They are tracked so that no marker is sent twice: for a client before
+   * transaction version 2, a duplicate marker could end its next transaction.
+   */
   readonly #markersInFlight = new WeakSet<Transaction>();
   #abortAt: Millis = Infinity;
   #expireAt: Millis = Infinity;
@@ -192,7 +198,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
       this.#prepare(transactionalId, { ...fenced(known), previousProducerId, status: 'PrepareAbort' }, ctx);
       return ctx.replyNow(to, rejected(ErrorCode.CONCURRENT_TRANSACTIONS));
     }
-    // A retry gets the epoch that the original request already bumped to.
+    // Bump the epoch unless this is a retry. A retry gets the epoch that the original request already assigned.
     const producerEpoch = (known?.producerEpoch ?? -1) + (retries ? 0 : 1);
     const needsId = known === undefined || producerEpoch > lastClientEpoch;
     if (needsId && freshProducerId === undefined) return ctx.replyNow(to, needsProducerId);
@@ -218,7 +224,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     const known = this.transactions.get(transactionalId);
     const reject = (errorCode: ErrorCode): void => this.#confirm(input, errorCode, ctx);
     if (known === undefined) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-    // Check this before the ID and epoch: a producer that already has the next ones must wait, not be fenced.
+    // Defer the request before validating the producer ID and epoch. A producer that already has the ID and epoch for
+    // its next transaction must wait for the markers instead of being fenced.
     if (isPrepared(known)) return this.#defer(input, ctx);
     if (known.producerId !== input.producerId) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
     if (!holdsEpoch(known, input)) return reject(ErrorCode.PRODUCER_FENCED);
@@ -246,7 +253,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     else this.#deferred.set(input.transactionalId, { until: now + maxDeferMs, inputs: [input] });
   }
 
-  /** Fails the deferred requests that have timed out with the retriable CONCURRENT_TRANSACTIONS. */
+  /** Responds to the deferred requests that have timed out. They get CONCURRENT_TRANSACTIONS, which is retriable. */
   #expireDeferred(ctx: TransactionContext): void {
     for (const [transactionalId, { until, inputs }] of this.#deferred) {
       if (ctx.now < until) return;
@@ -310,7 +317,10 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     ctx.reply(to, response);
   }
 
-  /** Assigns a new producer ID to a producer whose transaction timed out and bumped it to the reserved epoch 32767. */
+  /**
+   * Assigns a new producer ID to a producer whose epochs are exhausted. This happens when a transaction timeout has
+   * bumped its epoch to the reserved value 32767.
+   */
   #rotate({ to, transactionalId, freshProducerId }: EndInput, known: Transaction, ctx: TransactionContext): void {
     if (freshProducerId === undefined) return ctx.replyNow(to, needsProducerId);
     const { producerId: previousProducerId } = known;
@@ -333,7 +343,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   }
 
   #complete(transactionalId: string, ending: Transaction, ctx: TransactionContext): void {
-    // Ignore markers from a previous coordinator or from before a reload. This shard writes its own.
+    // Ignore the completion of markers that were requested by a previous coordinator or before this shard was reloaded.
+    // This shard writes the markers again itself.
     if (this.transactions.get(transactionalId) !== ending) return;
     const isRotated = ending.nextProducerId >= 0;
     const next: Transaction = {

@@ -51,7 +51,10 @@ export function lastRecordsOfProducers(entries: Iterable<ProducerEntry>): Map<nu
   return lasts;
 }
 
-/** Returns true if the batch holds the producer's last sequence or, if it has no data, a marker with its epoch. */
+/**
+ * Returns true if the batch holds the producer's last sequence number. For a producer with no data left, returns true
+ * for a marker with the producer's current epoch.
+ */
 function isLastOfProducer(header: BatchHeader, last: LastRecord | undefined): boolean {
   if (last === undefined || !header.hasProducerId) return false;
   if (last.lastDataOffset >= 0) return header.lastOffset === last.lastDataOffset;

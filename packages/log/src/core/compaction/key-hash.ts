@@ -24,7 +24,8 @@ export class KeyHash {
     let c = (key[2] as number) ^ 0x6c79_6765;
     let d = (key[3] as number) ^ 0x7465_6462;
     const whole = (end - start) >> 2;
-    // One round per input word, one for the remaining bytes and the length, then three finalization rounds.
+    // The loop runs one round per input word, one round for the remaining bytes and the length, and three finalization
+    // rounds.
     for (let step = 0, at = start; step < whole + 4; step++) {
       let word = 0;
       if (step < whole) {

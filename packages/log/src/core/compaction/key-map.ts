@@ -10,7 +10,7 @@ import { KeyHash } from './key-hash.ts';
 const wordsPerSlot = 5;
 export const bytesPerSlot: number = wordsPerSlot * 4;
 const relativeMax = 0xffff_fffe;
-/** Keeps array indexes within V8's small integer range. */
+/** The maximum number of hash table slots. It keeps array indexes within V8's small integer range. */
 const slotsMax = 200_000_000;
 
 export interface KeyMapOptions {

@@ -76,7 +76,8 @@ export function rebuildBatch({ head, header, records, recordCount, maxTimestamp,
  */
 function rebased({ payload, ranges }: KeptRecords, shift: number): Buffer {
   const end = (ranges.at(-1) ?? 0) - (ranges[0] ?? 0);
-  // A record has at least 7 bytes. Its delta may grow to 10 bytes and its length by 1, so 3x is enough.
+  // Three times the original size is always enough. A record has at least 7 bytes, its timestamp delta can grow to 10
+  // bytes, and its length field can grow by 1 byte.
   const out = Buffer.allocUnsafe(end * 3);
   const cursor = { at: 0 };
   let to = 0;

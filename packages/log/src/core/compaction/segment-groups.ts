@@ -15,7 +15,10 @@ export interface GroupLimits {
 }
 
 const int32Max = 0x7fff_ffff;
-/** Limits the group size, because a swap renames all files of a group synchronously. */
+/**
+ * The maximum number of segments in a group. It is limited because replacing the group renames all of its files
+ * synchronously.
+ */
 const segmentsPerGroup = 64;
 
 /** Returns groups of consecutive segments. `endOffset` is the base offset of the segment after the last one. */

@@ -26,8 +26,8 @@ const saslApis: ReadonlySet<number> = new Set([SaslHandshake.key, SaslAuthentica
 /** Maximum number of requests before authentication. A client needs two ApiVersions, a handshake and a few tokens. */
 const maxUnauthenticatedRequests = 20;
 /**
- * Minimum time before re-authentication, capped at half the session lifetime. A client that re-authenticates sooner has
- * misread the lifetime.
+ * The minimum time between an authentication and the next re-authentication, capped at half the session lifetime. A
+ * client that re-authenticates sooner has misread the lifetime.
  */
 const minReauthIntervalMs: Millis = 1000;
 

@@ -4,9 +4,15 @@
  */
 import type { AclImage } from '@tidelog/metadata';
 
-/** Limits the cache to a few megabytes, even if a client keeps sending new resource names. */
+/**
+ * The maximum number of cached decisions. It limits the cache to a few megabytes, even if a client keeps sending new
+ * resource names.
+ */
 const maxDecisions = 10_000;
-/** The maximum length of a topic name. Group and transactional IDs can reach 32 KiB; longer names are not cached. */
+/**
+ * Decisions for longer resource names are not cached. This is the maximum length of a topic name, whereas group and
+ * transactional IDs can reach 32 KiB.
+ */
 const nameMaxLength = 249;
 
 export class DecisionCache<Decision> {

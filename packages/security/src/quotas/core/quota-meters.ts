@@ -12,7 +12,10 @@ export interface ClientUsage {
   readonly clientId: string | undefined;
   readonly bucket: TokenBucket;
   readonly rate: WindowedRate;
-  /** The number and total duration of throttles. Undefined until the first one. */
+  /**
+   * How often and for how long in total these clients were throttled. Undefined until they are throttled for the first
+   * time.
+   */
   throttles: { readonly count: WindowedRate; readonly ms: WindowedRate } | undefined;
 }
 

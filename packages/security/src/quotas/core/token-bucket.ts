@@ -1,17 +1,22 @@
 /**
- * A token bucket rate limiter. Its state is a single timestamp, `paidUntil`: the time at which the usage recorded so
- * far will be within the rate. The client is throttled until then.
+ * A token bucket rate limiter. Its state is a single timestamp, `paidUntil`: the time from which the usage recorded so
+ * far no longer exceeds the rate. The client is throttled until then.
  *
  *   now - burstMs ◀── unused credit ──▶ now ◀── throttled ──▶ now + maxThrottleMs
  */
 import type { Millis } from '@tidelog/core';
 
 export interface TokenBucketOptions {
-  /** The bucket size: the maximum idle time whose unused quota can be spent later in one burst. */
+  /**
+   * The bucket size, expressed as time. An idle client saves up its unused quota for at most this long, and can then
+   * spend it in one burst.
+   */
   readonly burstMs: Millis;
   /** The credit that a new bucket starts with, expressed as idle time. */
   readonly initialCreditMs: Millis;
-  /** The maximum throttle time. Usage beyond it is not charged. Unlimited by default. */
+  /**
+   * The maximum throttle time. Usage that would throttle the client for longer is not charged. Unlimited by default.
+   */
   readonly maxThrottleMs?: Millis;
 }
 

@@ -39,7 +39,8 @@ export interface ScramCredential {
 }
 
 /**
- * The iteration counts that a client accepts. Fewer make guessing too cheap, and more could exhaust the client's CPU.
+ * The range of iteration counts that a client accepts from a server. Fewer iterations make password guessing too cheap,
+ * and more could exhaust the client's CPU.
  */
 export const scramIterations = { min: 4096, max: 1_000_000 };
 /** The iteration counts that Kafka allows for a stored credential. */

@@ -31,10 +31,16 @@ interface Started {
   readonly transcript: string;
 }
 
-/** Matches client-first. Flag `n`: the client lacks channel binding. Flag `y`: it assumes that the server does. */
+/**
+ * Matches the client-first message. The flag `n` means that the client does not support channel binding. The flag `y`
+ * means that the client supports it but assumes that the server does not.
+ */
 const clientFirst = /^([ny],(?:a=([^,]*))?,)(n=([^,]+),r=([\x21-\x2b\x2d-\x7e]+)(?:,.*)?)$/;
 const byToken = /,tokenauth=true(,|$)/i;
-/** Limits the memory that an unauthenticated client can occupy, since its first message is kept until its last one. */
+/**
+ * The maximum size of a client message. It limits the memory that an unauthenticated client can occupy, because the
+ * server keeps the client-first message until the client-final message arrives.
+ */
 const messageMaxBytes = 4096;
 
 /**

@@ -37,7 +37,8 @@ export function principalMapping(rules: string): PrincipalMapping {
 }
 
 function mappingOf(pattern: string, replacement: string, letters: string): PrincipalMapping {
-  // These escapes are special in Java, but JavaScript would silently match them as plain letters.
+  // Reject escapes that have a special meaning in Java regexes, because JavaScript would silently match them as plain
+  // letters.
   const foreign = pattern.match(/\\./g)?.find((escape) => /[AEGHNPQRVXZaehpz]/.test(escape));
   if (foreign !== undefined)
     throw new ConfigError(key, `${key}: pattern "${pattern}" uses the Java-only escape ${foreign}`);

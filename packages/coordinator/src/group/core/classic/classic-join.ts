@@ -242,7 +242,8 @@ export class ClassicJoin {
       generationId: group.generationId,
       protocolType: group.protocolType,
       protocolName: group.protocolName,
-      // Without SkipAssignment, name the old member ID as leader so that the client does not compute an assignment.
+      // If the request version has no SkipAssignment field, name the old member ID as the leader. The client then
+      // believes that it is a follower and does not compute an assignment.
       leader: (isLeader && !skipAssignment ? formerLeader : group.leaderId) ?? '',
       skipAssignment,
       memberId: member.memberId,

@@ -143,7 +143,8 @@ export class ClassicRebalance {
   }
 
   /**
-   * Handles a session timeout. An existing member with a pending JoinGroup or SyncGroup cannot heartbeat, so it stays.
+   * Handles a session timeout. A member that is waiting for its JoinGroup or SyncGroup response cannot send heartbeats,
+   * so it is not removed unless it is new to the group.
    */
   expire(group: ClassicGroup, memberId: string, ctx: GroupContext): void {
     const member = group.members.get(memberId);

@@ -181,7 +181,10 @@ function validateMember(
   return generationId === member.memberEpoch ? member : ErrorCode.ILLEGAL_GENERATION;
 }
 
-/** Returns true if the joining member shares a protocol with all other classic members, as a downgrade requires. */
+/**
+ * Returns true if the joining member shares a protocol with all other classic members. The group needs a common
+ * protocol to be downgraded to a classic group later.
+ */
 function supports(group: ConsumerGroup, { memberId, protocols }: JoinInput['request']): boolean {
   const others = Array.from(group.members.values()).filter(
     (other) => other.classic !== null && other.memberId !== memberId,

@@ -67,8 +67,9 @@ export class ConsumerEpochs {
   }
 
   /**
-   * Bumps the group epoch if `forceBump` is set or the subscribed topics' metadata changed. Regexes are refreshed only
-   * if `canDescribe` is given, which requires a heartbeat from a member whose permissions can be checked.
+   * Bumps the group epoch if `forceBump` is set or the subscribed topics' metadata changed. Regex subscriptions are
+   * refreshed only if `canDescribe` is given. The caller can supply it only while handling a heartbeat, because it
+   * checks that member's permissions.
    */
   advanceGroup(group: ConsumerGroup, forceBump: boolean, ctx: GroupContext, canDescribe?: TopicFilter): void {
     if (!forceBump && !group.metadataIsStale) return;

@@ -29,7 +29,8 @@ export class ConsumerMembers {
     this.#erase(group, memberId, ctx);
     this.#epochs.dropRegexes(group, ctx);
     this.#epochs.advanceGroup(group, true, ctx);
-    // Update the assignment timestamp, from which offset retention is counted for an empty group.
+    // If the group is now empty, compute a new target assignment to update the assignment timestamp. Offset retention
+    // for an empty group starts at that timestamp.
     if (group.isEmpty) this.#epochs.advanceTarget(group, ctx);
   }
 
@@ -75,7 +76,10 @@ export class ConsumerMembers {
     }
   }
 
-  /** Starts the rebalance timeout for a classic member that must send JoinGroup or SyncGroup, unless it is running. */
+  /**
+   * Starts the rebalance timeout for a classic member that must send JoinGroup or SyncGroup. Does nothing if the
+   * timeout is already running.
+   */
   armRejoinTimeout(group: ConsumerGroup, { memberId, rebalanceTimeoutMs }: ConsumerMember, ctx: GroupContext): void {
     const own = group.timers.get(memberId);
     if (own === undefined || own.rejoin.due !== Infinity) return;

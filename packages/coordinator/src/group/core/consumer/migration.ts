@@ -71,9 +71,9 @@ export class Migration {
   }
 
   /**
-   * Returns the metadata hash for an upgraded group. Returns 0 if the classic group was rebalancing or its assignment
-   * is out of date, which makes the next heartbeat bump the group epoch. Nothing else would: replacing a static member
-   * does not bump it, and there is no longer a group leader that watches the topics.
+   * Returns the metadata hash for an upgraded group. If the classic group was rebalancing or its assignment is out of
+   * date, returns 0, which makes the next heartbeat bump the group epoch. Nothing else would trigger a new assignment:
+   * replacing a static member does not bump the epoch, and there is no longer a group leader that watches the topics.
    */
   #hashOfAssigned(group: ClassicGroup, members: readonly Upgraded[]): number {
     if (group.state !== 'Stable') return 0;

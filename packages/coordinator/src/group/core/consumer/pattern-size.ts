@@ -3,7 +3,7 @@
  * pattern can take seconds to compile. The estimate takes one pass over the pattern and runs before compilation.
  */
 
-/** The same as RE2's limit for a single repetition count. */
+/** The maximum number of atoms in the expanded pattern. It equals RE2's limit for a single repetition count. */
 const maxExpandedSize = 1000;
 const countedRepeat = /\{(\d+)(?:,(\d*))?\}/y;
 

@@ -1,4 +1,7 @@
-/** Derives the assignor input from the metadata of a group's subscribed topics, and a hash that detects changes. */
+/**
+ * Builds the assignor input from the metadata of a group's subscribed topics. It also computes a hash of that metadata,
+ * which the coordinator uses to detect that the topics have changed.
+ */
 import type { Uuid } from '@tidelog/core';
 import type { MetadataImage, TopicImage } from '@tidelog/metadata';
 import type { AssignorInput, AssignorMember, AssignorTopic } from './assignor-types.ts';

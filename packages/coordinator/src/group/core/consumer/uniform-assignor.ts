@@ -47,7 +47,10 @@ function sharesOf(total: number, members: number): { share: number; extra: numbe
   return { share: Math.floor(total / Math.max(1, members)), extra: total % Math.max(1, members) };
 }
 
-/** Lets each member keep up to `share` of its previous partitions. Up to `extra` members may keep one more. */
+/**
+ * Lets each member keep up to `share` of its previous partitions. Up to `extra` members may keep one partition more
+ * than that.
+ */
 function keep(
   loads: readonly Load[],
   topics: AssignorInput['topics'],
@@ -120,7 +123,10 @@ function fillByTopic(loads: readonly Load[], free: readonly Free[]): void {
   }
 }
 
-/** Moves partitions from the most to the least loaded subscriber of each topic until they differ by at most one. */
+/**
+ * For each topic, moves partitions from its most loaded to its least loaded subscriber until their partition counts
+ * differ by at most one.
+ */
 function level(loads: readonly Load[], topics: readonly AssignorTopic[]): void {
   for (let moved = true; moved;) {
     moved = false;

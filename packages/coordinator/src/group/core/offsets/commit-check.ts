@@ -33,7 +33,8 @@ function classicError(group: ClassicGroup, input: CommitInput): ErrorCode {
   } else if (producer === undefined) {
     return ErrorCode.UNKNOWN_MEMBER_ID;
   }
-  // A transactional producer may commit during a rebalance, because its offsets were consumed before it.
+  // A transactional producer may commit during a rebalance, because it consumed the records before the rebalance
+  // started.
   const isRebalancing = group.state === 'CompletingRebalance' && producer === undefined;
   return isRebalancing ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
 }

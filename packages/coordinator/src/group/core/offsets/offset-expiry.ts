@@ -12,7 +12,7 @@ import type { GroupContext } from '../group-timers.ts';
 
 type ExpiresFrom = (topic: string, offset: CommittedOffset) => number | undefined;
 
-/** The number of offsets to check in one slice, which takes a few milliseconds. */
+/** The number of offsets to check in one slice. Checking this many takes a few milliseconds. */
 const offsetsPerSlice = 2000;
 
 /** Returns a function that gives the start of an offset's retention period, or undefined if it has not started. */

@@ -111,7 +111,10 @@ export class OffsetStore {
     this.#recent = undefined;
   }
 
-  /** Stores or deletes an offset and drops older pending ones, so that log order wins over transaction commit order. */
+  /**
+   * Stores or deletes a committed offset. It also drops the partition's pending transactional offsets that precede it
+   * in the log, so that they cannot overwrite it when their transactions commit later.
+   */
   #put({ groupId, topic, partition, value }: Omit<OffsetRecord, 'type'>, order: number): void {
     for (const groups of this.#pending.values()) {
       const pending = groups.get(groupId)?.get(topic);
