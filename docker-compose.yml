@@ -4,7 +4,12 @@
 #   kcat -b localhost:9092 -L
 #
 # Clients on the host connect to localhost:9092, 9094 or 9096. Other containers connect to broker-1:19092 and so on.
-# Console: http://localhost:8090. The token is "tidelog" unless you set ADMIN_TOKEN (docs/console.md).
+# The listeners have no authentication, so all ports are published only on the loopback address.
+# Console: http://localhost:8090. Unless you set ADMIN_TOKEN, broker-1 generates a token at its first start:
+#
+#   docker compose logs broker-1 | grep token=                           the sign-in link
+#   docker compose exec broker-1 cat /var/lib/kafka/data/admin.token     the token
+#
 # Dashboards: http://localhost:3000. Alerts: http://localhost:9090/alerts (docs/monitoring.md).
 
 x-broker: &broker
@@ -28,9 +33,6 @@ x-settings: &settings
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 3
   KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 2
-  # In a container, the console must listen on all interfaces to be reachable, and that requires a token.
-  KAFKA_ADMIN_LISTENERS: http://0.0.0.0:8090
-  KAFKA_ADMIN_TOKEN: ${ADMIN_TOKEN:-tidelog}
   # Also export the metric names that the dashboards of common Kafka exporters use.
   KAFKA_PROMETHEUS_NAMES: kafka,kafka-exporter,kminion,kafka-lag-exporter
 
@@ -39,17 +41,21 @@ services:
     <<: *broker
     hostname: broker-1
     # Only this broker publishes the console port, because any broker's console shows the whole cluster.
-    ports: ['9092:9092', '8080:8080', '127.0.0.1:8090:8090']
+    ports: ['127.0.0.1:9092:9092', '127.0.0.1:8080:8080', '127.0.0.1:8090:8090']
     volumes: ['broker-1:/var/lib/kafka/data']
     environment:
       <<: *settings
       KAFKA_NODE_ID: 1
+      # In a container, the console must listen on all interfaces to be reachable, and that requires a token.
+      KAFKA_ADMIN_LISTENERS: http://0.0.0.0:8090
+      KAFKA_ADMIN_TOKEN: ${ADMIN_TOKEN:-}
+      KAFKA_ADMIN_TOKEN_FILE: /var/lib/kafka/data/admin.token
       KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker-1:19092,EXTERNAL://localhost:9092
 
   broker-2:
     <<: *broker
     hostname: broker-2
-    ports: ['9094:9092', '8081:8080']
+    ports: ['127.0.0.1:9094:9092', '127.0.0.1:8081:8080']
     volumes: ['broker-2:/var/lib/kafka/data']
     environment:
       <<: *settings
@@ -59,7 +65,7 @@ services:
   broker-3:
     <<: *broker
     hostname: broker-3
-    ports: ['9096:9092', '8082:8080']
+    ports: ['127.0.0.1:9096:9092', '127.0.0.1:8082:8080']
     volumes: ['broker-3:/var/lib/kafka/data']
     environment:
       <<: *settings

@@ -19,6 +19,8 @@ for argument in "$@"; do
 done
 image=${TIDELOG_IMAGE:-tidelog:local}
 export TIDELOG_IMAGE=$image
+# The check covers the generated token.
+unset ADMIN_TOKEN
 work=$(mktemp -d)
 
 skip() {
@@ -92,8 +94,16 @@ for _ in $(seq 300); do
 done
 [[ $scraped == *'"3"'* ]] || fail "Prometheus does not scrape all brokers within a minute: $scraped"
 echo "compose healthy_s=$healthy_s scraped_s=$(since "$started")"
-code=$(curl -s -o /dev/null -w '%{http_code}' -H 'authorization: Bearer tidelog' localhost:8090/api/cluster)
+token=$(docker exec "$(container broker-1)" cat /var/lib/kafka/data/admin.token) || fail 'no admin token was generated'
+[[ $(docker logs "$(container broker-1)" 2>&1) == *"http://localhost:8090/#token=$token"* ]] || fail 'no sign-in link was logged'
+code=$(curl -s -o /dev/null -w '%{http_code}' -H "authorization: Bearer $token" localhost:8090/api/cluster)
 [ "$code" = 200 ] || fail "the console returned status $code"
+code=$(curl -s -o /dev/null -w '%{http_code}' localhost:8090/api/cluster)
+[ "$code" = 401 ] || fail "the console returned status $code without a token"
+for service in broker-1 broker-2 broker-3 prometheus; do
+  public=$(docker port "$(container $service)" | grep -vF -- '-> 127.0.0.1:' || true)
+  [ -z "$public" ] || fail "$service publishes a port beyond the loopback address: $public"
+done
 sleep 10
 rss=$(for one in 1 2 3; do grep VmRSS "/proc/$(docker inspect -f '{{.State.Pid}}' "$(container broker-$one)")/status"; done)
 echo "compose idle_mib=$(awk '{ sum += $2 } END { printf "%d", sum / 1024 }' <<<"$rss")"

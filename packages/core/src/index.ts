@@ -34,6 +34,7 @@ export {
   type Millis,
   type Network,
   type OpenMode,
+  type ReplaceOptions,
   type Socket,
   type SocketHandlers,
   type Timer,

@@ -7,7 +7,15 @@
  */
 import * as fs from 'node:fs';
 import { dirname } from 'node:path';
-import { DiskError, type Disk, type DiskErrorCode, type DiskFile, type FileStat, type OpenMode } from './world.ts';
+import {
+  DiskError,
+  type Disk,
+  type DiskErrorCode,
+  type DiskFile,
+  type FileStat,
+  type OpenMode,
+  type ReplaceOptions,
+} from './world.ts';
 
 const knownCodes: ReadonlySet<string> = new Set(['ENOENT', 'EEXIST', 'ENOSPC', 'EIO', 'EMFILE', 'EACCES', 'ENOTDIR']);
 /**
@@ -65,10 +73,10 @@ export class NodeDisk implements Disk {
     return attempt(path, () => fs.readFileSync(path));
   }
 
-  replaceFile(path: string, content: Uint8Array): void {
+  replaceFile(path: string, content: Uint8Array, { isPrivate = false }: ReplaceOptions = {}): void {
     const temporary = `${path}.tmp`;
     attempt(path, () => {
-      const fd = fs.openSync(temporary, 'w');
+      const fd = fs.openSync(temporary, 'w', isPrivate ? 0o600 : 0o666);
       try {
         writeAll(fd, [content], 0);
         fs.fsyncSync(fd);

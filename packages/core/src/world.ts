@@ -47,6 +47,11 @@ export interface FileStat {
   readonly isDirectory: boolean;
 }
 
+export interface ReplaceOptions {
+  /** If true, only the owner can access the file. Use it for credentials. */
+  readonly isPrivate?: boolean;
+}
+
 /**
  * File system access. Synchronous calls throw a `DiskError`, and asynchronous calls reject with one. Written data is
  * durable only after `sync()`. Creating, renaming or removing a file is durable only after `syncDirectory()` on its
@@ -66,7 +71,7 @@ export interface Disk {
   removeDirectoryAsync(path: string): Promise<void>;
   readFile(path: string): Buffer;
   /** Replaces a file atomically and durably: writes and syncs a temporary file, renames it, and syncs the directory. */
-  replaceFile(path: string, content: Uint8Array): void;
+  replaceFile(path: string, content: Uint8Array, options?: ReplaceOptions): void;
   syncDirectory(path: string): Promise<void>;
   /** Returns the total and usable bytes of the volume that contains `path`. */
   freeBytes(path: string): { readonly total: number; readonly usable: number };

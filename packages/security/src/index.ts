@@ -9,6 +9,7 @@ export {
 } from './authentication/bootstrap-users.ts';
 export { NodeSasl } from './authentication/node-sasl.ts';
 export { saslSettingsOf, tokenSecretOf } from './authentication/sasl-settings.ts';
+export { UserAuthenticator, type AuthenticatedUser, type UserVerdict } from './authentication/user-authenticator.ts';
 export { describeAclsResponse, rejectAclRequest, unknownFilter } from './authorizer/acl-requests.ts';
 export { authorizerSettingsOf, authorizerWarnings, type AuthorizerSettings } from './authorizer/authorizer-settings.ts';
 export {
@@ -26,11 +27,14 @@ export { aclMatcher } from './authorizer/core/acl-filter.ts';
 export { mayHandleTokens, partsOf, principalOf, userType } from './authorizer/principal.ts';
 export { StandardAuthorizer } from './authorizer/standard-authorizer.ts';
 export { NodeSecurity } from './node-security.ts';
+export { PerClientLog } from './per-client-log.ts';
 export { ClientQuotas, type ClientQuotasOptions } from './quotas/client-quotas.ts';
+export { isSameSecret } from './secret-comparison.ts';
 export type { HttpEndpoint, SecurityConfig } from './security-config.ts';
 export { securityProtocolsOf, type SecurityProtocols } from './security-protocols.ts';
 export { withCertificateChecks } from './tls/certificate-changes.ts';
 export { tlsOfProperties } from './tls/client-tls.ts';
 export { httpsOptions, listen, type HttpListener } from './tls/https.ts';
 export { ListenerCertificates } from './tls/listener-certificates.ts';
+export { UnreadResponses } from './tls/unread-responses.ts';
 export { createCertificateAuthority, issueCertificate } from './tls/certificate-authority.ts';

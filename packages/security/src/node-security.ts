@@ -7,6 +7,7 @@ import type { MetadataImage, MetadataLoader } from '@tidelog/metadata';
 import type { ConnectionSecurity, KafkaListenerOptions } from '@tidelog/net';
 import type { FirstImage } from './authentication/first-image.ts';
 import { NodeSasl } from './authentication/node-sasl.ts';
+import type { UserAuthenticator } from './authentication/user-authenticator.ts';
 import type { HttpEndpoint } from './security-config.ts';
 import { protocolNumber, type SecurityProtocols } from './security-protocols.ts';
 import type { HttpListener } from './tls/https.ts';
@@ -62,6 +63,17 @@ export class NodeSecurity {
   /** Validates proposed dynamic broker settings. Rejects with a ConfigError if their TLS settings are unusable. */
   checkSettings(texts: ConfigTexts): Promise<void> {
     return this.#tls.check(texts);
+  }
+
+  /**
+   * Returns the SASL users of these listeners, or undefined if none of the listeners authenticates its clients with
+   * SASL or client certificates.
+   */
+  usersOf(listenerNames: readonly string[]): UserAuthenticator | undefined {
+    const authenticates = (name: string): boolean =>
+      this.#protocols.get(name)?.startsWith('SASL_') === true ||
+      this.#tls.inbound(name)?.options().requestCert === true;
+    return listenerNames.some(authenticates) ? this.#sasl.usersOf(listenerNames) : undefined;
   }
 
   http({ host, port }: HttpEndpoint, name: 'http' | 'admin'): HttpListener {

@@ -7,15 +7,26 @@
 import { Readable } from 'node:stream';
 import type { Logger, World } from '@tidelog/core';
 import type { Finding } from '@tidelog/operations';
-import { httpsOptions, listen, type HttpListener } from '@tidelog/security';
-import type { FastifyInstance } from 'fastify';
+import {
+  httpsOptions,
+  isSameSecret,
+  listen,
+  PerClientLog,
+  type HttpListener,
+  type UnreadResponses,
+} from '@tidelog/security';
+import type { FastifyInstance, onRequestHookHandler } from 'fastify';
 import type { MetricsRegistry } from './metrics/metrics-registry.ts';
 import { MetricsExporter } from './metrics/metrics-exporter.ts';
 
 export interface HttpOptions {
   readonly world: World;
+  readonly logger: Logger;
   readonly listener: HttpListener;
   readonly metrics: MetricsRegistry;
+  /** http.metrics.token */
+  readonly metricsToken: string | undefined;
+  readonly unreadResponses: UnreadResponses;
   /** Returns the reason why the node is not ready, or undefined if it is ready. */
   readonly notReady: () => string | undefined;
   readonly findings: () => readonly Finding[];
@@ -26,14 +37,9 @@ export interface HttpEndpoint {
   close(): Promise<void>;
 }
 
-export interface DeferredHttpOptions {
-  readonly world: World;
-  readonly logger: Logger;
-  readonly metrics: MetricsRegistry;
+export interface DeferredHttpOptions extends Omit<HttpOptions, 'listener'> {
   /** Undefined if HTTP is disabled. */
   readonly listener: HttpListener | undefined;
-  readonly notReady: () => string | undefined;
-  readonly findings: () => readonly Finding[];
 }
 
 /** If startup takes longer than this, the HTTP server opens without waiting for it. */
@@ -41,13 +47,13 @@ const maxDeferralMs = 1000;
 
 /** Starts HTTP when `open` is called or after a delay. A failure, such as a port in use, is logged but not fatal. */
 export function createDeferredHttp(options: DeferredHttpOptions): { open(): void; close(): Promise<void> } {
-  const { world, logger, metrics, listener, notReady, findings } = options;
+  const { world, logger, listener } = options;
   if (listener === undefined) return { open: () => undefined, close: () => Promise.resolve() };
   const { host, port } = listener;
   let opened: Promise<HttpEndpoint | undefined> | undefined;
   const open = (): void => {
     timer.cancel();
-    opened ??= startHttp({ world, listener, metrics, notReady, findings }).catch((error: unknown) => {
+    opened ??= startHttp({ ...options, listener }).catch((error: unknown) => {
       logger.error(
         { err: error },
         `cannot serve HTTP on ${host}:${port}: if the port is in use, set http.listeners to a different port`,
@@ -67,14 +73,19 @@ export async function startHttp(options: HttpOptions): Promise<HttpEndpoint> {
   const { fastify } = (await import('fastify')).default;
   const { listener, metrics, world } = options;
   const app = fastify({ forceCloseConnections: true, ...httpsOptions(listener) });
+  options.unreadResponses.limit(app, 'http');
   addRoutes(app, options, await MetricsExporter.open(metrics, world));
   return { port: await listen(app, listener), close: () => app.close() };
 }
 
-function addRoutes(app: FastifyInstance, { notReady, findings }: HttpOptions, exporter: MetricsExporter): void {
-  app.get('/metrics', async (_request, reply) => {
+function addRoutes(app: FastifyInstance, options: HttpOptions, exporter: MetricsExporter): void {
+  const { notReady, findings } = options;
+  app.get('/metrics', { onRequest: requireMetricsToken(options) }, async (_request, reply) => {
     const chunks = await exporter.scrape();
-    return reply.header('content-type', exporter.contentType).send(Readable.from(chunks));
+    const length = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
+    return reply
+      .headers({ 'content-type': exporter.contentType, 'content-length': length })
+      .send(Readable.from(chunks));
   });
   app.get('/healthz', () => ({ status: 'ok' }));
   app.get('/readyz', (_request, reply) => {
@@ -84,4 +95,17 @@ function addRoutes(app: FastifyInstance, { notReady, findings }: HttpOptions, ex
     if (reason === undefined) return reply.send({ status: 'ready', ...warnings });
     return reply.code(503).send({ status: 'not ready', reason, ...warnings });
   });
+}
+
+function requireMetricsToken({ world, logger, metricsToken }: HttpOptions): onRequestHookHandler {
+  const log = new PerClientLog(world, logger);
+  return ({ headers, ip: host }, reply, done) => {
+    const token = /^Bearer +(\S.*)$/i.exec(headers.authorization ?? '')?.[1];
+    if (metricsToken === undefined || isSameSecret(token ?? '', metricsToken)) return done();
+    const reason = token === undefined ? 'no token' : 'invalid token';
+    const message = 'metrics request rejected: the client must send http.metrics.token';
+    log.write({ level: 'warn', client: host, key: reason, fields: { host, reason }, message });
+    reply.code(401).header('www-authenticate', 'Bearer realm="tidelog"');
+    reply.send('Authentication required: send the value of http.metrics.token in the header "Authorization: Bearer"');
+  };
 }

@@ -7,14 +7,22 @@
  *
  * This file only wires the other packages together and contains no policy. Components stop in reverse start order.
  */
-import { EventHistory, openAdmin } from '@tidelog/console';
+import { EventHistory } from '@tidelog/console';
 import { randomUuid, type Logger, type Uuid } from '@tidelog/core';
 import { LogStore } from '@tidelog/log';
 import { MetadataLoader, snapshotValues, type MetadataImage } from '@tidelog/metadata';
 import { Connections, NetworkBudgets } from '@tidelog/net';
-import { drainedBrokers, clusterFindings, nearlyFull, type Finding } from '@tidelog/operations';
+import { clusterFindings, nearlyFull, type Finding } from '@tidelog/operations';
 import type { RaftNode } from '@tidelog/raft';
-import { allowAll, ClientQuotas, NodeSecurity, StandardAuthorizer, type Authorizer } from '@tidelog/security';
+import {
+  allowAll,
+  ClientQuotas,
+  NodeSecurity,
+  StandardAuthorizer,
+  UnreadResponses,
+  type Authorizer,
+} from '@tidelog/security';
+import { loadAdminToken } from './admin-token.ts';
 import { nodeConfigOf, type NodeConfig } from './config/node-config.ts';
 import { logStoreConfig, networkLimits, quotaWindows } from './config/settings.ts';
 import { createDeferredHttp } from './http-endpoint.ts';
@@ -29,6 +37,7 @@ import { TableCollector } from './metrics/metric-tables.ts';
 import { exposeProcess } from './metrics/process-metrics.ts';
 import type { LinkOptions, NodeOptions, NodeParts } from './node-parts.ts';
 import { startBroker, type RunningBroker } from './roles/broker-role.ts';
+import { startConsole } from './roles/console.ts';
 import { startController } from './roles/controller-role.ts';
 import { createQuorumMember } from './roles/quorum-member.ts';
 import { ShutdownHooks } from './shutdown-hooks.ts';
@@ -66,14 +75,19 @@ export class TidelogNode {
       let notReady = (): string | undefined => 'the node is loading its logs';
       const listener = config.httpListener && security.http(config.httpListener, 'http');
       let findings = (): readonly Finding[] => [];
+      const maxBytes = config.reader.number('http.max.unread.response.bytes');
+      const unreadResponses = new UnreadResponses({ ...options, maxBytes });
       const http = createDeferredHttp({
         ...options,
+        unreadResponses,
+        metricsToken: config.reader.optionalString('http.metrics.token'),
         listener,
         notReady: () => notReady(),
         findings: () => findings(),
       });
       hooks.add(() => http.close());
       const parts = await assemble(options, { config, security }, (stop) => hooks.add(stop));
+      const adminToken = loadAdminToken(options.world, logger, config);
       findings = () => [
         ...clusterFindings(parts.loader.image.cluster, config.interBrokerListenerName),
         ...(parts.store.directories().some(({ freeSpace }) => freeSpace !== 'normal')
@@ -90,7 +104,7 @@ export class TidelogNode {
       signal?.throwIfAborted();
       logger.info({ nodeId: config.nodeId, clusterId: parts.realClusterId }, 'ready');
       http.open();
-      if (broker !== undefined) startConsole(parts, broker, hooks);
+      if (broker !== undefined) startConsole(parts, broker, { adminToken, unreadResponses });
       return new TidelogNode(parts, broker, hooks);
     } catch (error) {
       await hooks
@@ -121,28 +135,6 @@ function exposeCluster(parts: NodeParts, running: RunningBroker | undefined): vo
   if (running !== undefined) cluster.addBroker(metrics, running.broker);
   exposeMetadata(metrics, loader);
   exposeProcess(metrics);
-}
-
-/** Starts the web console and admin API. They connect to this broker as a client, on the inter-broker listener. */
-function startConsole(parts: NodeParts, { listeners }: RunningBroker, hooks: ShutdownHooks): void {
-  const { world, logger, config, authorizer, history } = parts;
-  const { reader, interBrokerListenerName: name } = config;
-  const security = parts.security.outbound(name);
-  const { host: bound = '', port } = listeners.get(name) ?? {};
-  // With TLS, use the advertised host, because it must match the certificate.
-  const named = security.tls && config.advertised.find(({ listenerName }) => listenerName === name)?.host;
-  const host = named ?? bound;
-  const isWildcard = ['', '0.0.0.0', '::'].includes(host);
-  const token = reader.optionalString('admin.token');
-  // Without a token, requests are unauthenticated.
-  const principal = token === undefined ? 'User:ANONYMOUS' : reader.string('admin.principal');
-  const identity = { authorizer, principal };
-  const listener = config.adminListener && parts.security.http(config.adminListener, 'admin');
-  const findings = (): readonly Finding[] => clusterFindings(parts.loader.image.cluster, name);
-  const drained = (): ReadonlySet<number> => drainedBrokers(parts.loader.image);
-  const options = { world, logger, listener, token, identity, history, findings, drained, security };
-  const opened = openAdmin(options, `${isWildcard ? '127.0.0.1' : host}:${port}`);
-  hooks.add(async () => await (await opened)?.close());
 }
 
 async function assemble(

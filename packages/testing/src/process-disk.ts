@@ -7,7 +7,15 @@
  * For the same reason fsync is skipped. Killing an in-process node cannot lose written data, and on a slow disk fsync
  * would dominate the duration of a test.
  */
-import { DiskError, NodeDisk, type Disk, type DiskFile, type FileStat, type OpenMode } from '@tidelog/core';
+import {
+  DiskError,
+  NodeDisk,
+  type Disk,
+  type DiskFile,
+  type FileStat,
+  type OpenMode,
+  type ReplaceOptions,
+} from '@tidelog/core';
 import type { VirtualProcess } from './virtual-process.ts';
 
 /**
@@ -68,8 +76,9 @@ export class ProcessDisk implements Disk {
     return this.#alive(path).readFile(path);
   }
 
-  replaceFile(path: string, content: Uint8Array): void {
+  replaceFile(path: string, content: Uint8Array, options?: ReplaceOptions): void {
     const disk = this.#alive(path);
+    if (options?.isPrivate === true) return disk.replaceFile(path, content, options);
     const temporary = `${path}.tmp`;
     const file = disk.open(temporary, 'write');
     file.truncate(0);

@@ -30,6 +30,15 @@ const offlineFlags = [
 const builtPage = resolve(import.meta.dirname, '../../../packages/console/dist/page');
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
+const saslSettings = {
+  'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+  'sasl.enabled.mechanisms': 'PLAIN',
+  'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+  'listener.name.plaintext.plain.sasl.jaas.config':
+    'PlainLoginModule required username="node" password="node-pw" user_node="node-pw" user_alice="pässword";',
+  'admin.token': 'operator-token',
+};
+
 describe.skipIf(typeof program !== 'string')('web console', () => {
   let cluster: TestCluster;
   let browser: Browser;
@@ -154,6 +163,34 @@ describe.skipIf(typeof program !== 'string')('web console', () => {
         expect([path, colorScheme, found]).toEqual([path, colorScheme, []]);
       }
     }
+    expect(pageErrors).toEqual([]);
+  });
+
+  test('users sign in with a password or a token link, and see only their own session', async () => {
+    const [port = 0] = await freePorts(1);
+    const secured = `http://localhost:${port}`;
+    await using _ = await createCluster({ settings: { ...saslSettings, 'admin.listeners': secured } });
+    const status = (): Promise<number> =>
+      fetch(secured).then(
+        (response) => response.status,
+        () => 0,
+      );
+    await expect.poll(status, { timeout: 60_000 }).toBe(200);
+    await page.goto(`${secured}/#/topics`);
+    await page.getByLabel('User name').fill('alice');
+    await page.getByLabel('Password').fill('wrong');
+    await page.keyboard.press('Enter');
+    await page.getByText('The credentials are invalid').waitFor();
+    await page.evaluate(axe);
+    expect(await page.evaluate('axe.run().then(({ violations }) => violations)')).toEqual([]);
+    await page.getByLabel('Password').fill('pässword');
+    await page.keyboard.press('Enter');
+    await page.getByText('No topics yet').waitFor();
+    await page.getByRole('button', { name: 'Sign out User:alice' }).click();
+    await page.getByRole('button', { name: 'Use a token' }).waitFor();
+    await page.goto(`${secured}/#token=operator-token`);
+    await page.getByRole('button', { name: 'Sign out User:admin' }).waitFor();
+    expect(page.url()).toBe(`${secured}/#/`);
     expect(pageErrors).toEqual([]);
   });
 });

@@ -8,6 +8,13 @@ export const tidelogConfigs = {
   'http.listeners': list(['http://0.0.0.0:8080'], {
     doc: 'Address (http:// or https://) for metrics and health checks. If empty, they are disabled.',
   }),
+  'http.metrics.token': password(null, {
+    doc: 'Bearer token required for /metrics. If unset, /metrics requires no authentication.',
+  }),
+  'http.max.unread.response.bytes': long(67_108_864, {
+    min: 1,
+    doc: 'Bytes of unread responses per HTTP listener above which the oldest connections are closed.',
+  }),
   'prometheus.names': list(['kafka'], {
     oneOf: ['kafka', 'kafka-exporter', 'kminion', 'kafka-lag-exporter'],
     doc: 'Naming conventions for partition, topic and group metrics, to match existing dashboards.',
@@ -16,10 +23,16 @@ export const tidelogConfigs = {
     doc: 'Address (http:// or https://) for the web console and admin API. If empty, they are disabled.',
   }),
   'admin.token': password(null, {
-    doc: 'Token required for the console and admin API. If unset, they accept only local connections.',
+    doc: 'Bearer token for the console and admin API. If set, they always require authentication.',
+  }),
+  'admin.token.file': string(null, {
+    doc: 'File with the token to use if admin.token is unset. If it does not exist, a token is generated.',
+  }),
+  'admin.allowed.hosts': list([], {
+    doc: 'Additional host names of the console and admin API, such as that of a proxy; * allows all.',
   }),
   'admin.principal': string('User:admin', {
-    doc: 'Principal of requests authenticated with admin.token. Without a token it is User:ANONYMOUS.',
+    doc: 'Principal of requests authenticated with admin.token.',
   }),
   'log.flush.before.ack': boolean(false, {
     importance: 'high',

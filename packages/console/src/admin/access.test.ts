@@ -169,7 +169,8 @@ async function start(
   await app.register((api, _, done) => {
     addRoutes(api, {
       kafka,
-      identity: { authorizer, principal },
+      authorizer,
+      callerOf: () => ({ principal, isValid: () => true }),
       history,
       findings: () => [],
       drained: () => new Set(),

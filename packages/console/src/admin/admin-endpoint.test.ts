@@ -29,8 +29,12 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-async function open(token?: string): Promise<AdminEndpoint> {
-  const opened = await openAdmin({ ...options, token }, cluster.bootstrap);
+async function open(value?: string): Promise<AdminEndpoint> {
+  const token = value === undefined ? undefined : { value, principal: 'User:admin' };
+  const opened = await openAdmin(
+    { ...options, authentication: { ...options.authentication, token } },
+    cluster.bootstrap,
+  );
   if (opened === undefined) throw new Error('the admin API did not open');
   return opened;
 }

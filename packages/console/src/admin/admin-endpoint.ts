@@ -3,26 +3,25 @@
  * every broker's console shows the same data. The endpoint opens once the broker is serving. If it cannot open, the
  * broker logs the reason and keeps running.
  */
-import { createHash, timingSafeEqual } from 'node:crypto';
 import type { Kafka } from '@tidelog/client';
 import { isLoopback, silentLogger, type Logger, type World } from '@tidelog/core';
 import type { ConnectionSecurity } from '@tidelog/net';
 import type { Finding } from '@tidelog/operations';
-import { httpsOptions, listen, type HttpListener } from '@tidelog/security';
+import { httpsOptions, listen, type Authorizer, type HttpListener, type UnreadResponses } from '@tidelog/security';
 import type { FastifyInstance } from 'fastify';
 import type { EventHistory } from '../events/event-history.ts';
-import { rejectionOf } from './core/guard.ts';
+import { Authenticator, type AuthenticationOptions } from './authenticator.ts';
 import { problemOf, sendProblem } from './problems.ts';
-import type { AdminIdentity } from './viewer.ts';
 
 export interface AdminOptions {
   readonly world: World;
   readonly logger: Logger;
   readonly listener: HttpListener | undefined;
-  /** admin.token */
-  readonly token: string | undefined;
-  /** The principal that admin API requests are authorized as, and the authorizer to use. */
-  readonly identity: AdminIdentity;
+  readonly authentication: AuthenticationOptions;
+  readonly authorizer: Authorizer;
+  /** The host names that requests may use besides `localhost` and IP addresses. */
+  readonly allowedHosts: readonly string[];
+  readonly unreadResponses: UnreadResponses;
   /** Recent cluster events. */
   readonly history: EventHistory;
   readonly findings: () => readonly Finding[];
@@ -41,17 +40,21 @@ export interface AdminEndpoint {
  * Opens the endpoint, or returns undefined if it is disabled or cannot open. `bootstrap` is this broker's own address.
  */
 export async function openAdmin(options: AdminOptions, bootstrap: string): Promise<AdminEndpoint | undefined> {
-  const { listener, logger, token } = options;
+  const { listener, logger } = options;
   if (listener === undefined) return undefined;
   const { host, port } = listener;
-  if (token === undefined && !isLoopback(host)) {
+  const authenticator = new Authenticator(options.world, options.authentication);
+  if (!authenticator.isRequired && !isLoopback(host)) {
     const risk = `any client that can reach ${host || 'this machine'} could read and write all topics`;
     const fix = 'Set admin.token, or set admin.listeners to http://127.0.0.1:8090';
     logger.error({ host }, `console disabled: ${risk}. ${fix}`);
     return undefined;
   }
+  if (authenticator.methods.includes('password') && listener.tls === undefined && !isLoopback(host)) {
+    logger.warn({ host }, 'the console receives passwords unencrypted: use an https:// address in admin.listeners');
+  }
   try {
-    return await open(options, listener, bootstrap);
+    return await open(options, { listener, authenticator, bootstrap });
   } catch (error) {
     logger.warn(
       { err: error },
@@ -62,16 +65,16 @@ export async function openAdmin(options: AdminOptions, bootstrap: string): Promi
 }
 
 async function open(
-  { world, logger, token, identity, history, findings, drained, security }: AdminOptions,
-  listener: HttpListener,
-  bootstrap: string,
+  { world, logger, authorizer, allowedHosts, unreadResponses, history, findings, drained, security }: AdminOptions,
+  { listener, authenticator, bootstrap }: { listener: HttpListener; authenticator: Authenticator; bootstrap: string },
 ): Promise<AdminEndpoint> {
-  const [{ default: library }, { Kafka }, { addRoutes }, { addOpenApi }, { addPage }] = await Promise.all([
+  const [{ default: library }, { Kafka }, { addRoutes }, { addOpenApi }, { addPage }, access] = await Promise.all([
     import('fastify'),
     import('@tidelog/client'),
     import('./routes.ts'),
     import('./openapi.ts'),
     import('./page.ts'),
+    import('./access-control.ts'),
   ]);
   const app = library.fastify({
     forceCloseConnections: true,
@@ -85,6 +88,7 @@ async function open(
   const client = { clientId: 'tidelog-console', timeoutMs: 10_000 };
   const kafka: Kafka = new Kafka({ ...client, brokers: bootstrap, world, security, logger: silentLogger });
   app.removeContentTypeParser('text/plain');
+  unreadResponses.limit(app, 'admin');
   addHeaders(app);
   app.setErrorHandler((error: Parameters<typeof problemOf>[0], _request, reply) => {
     return sendProblem(reply, problemOf(error, logger));
@@ -95,9 +99,10 @@ async function open(
   addPage(app);
   await app.register(
     async (api) => {
-      protect(api, token);
+      const callerOf = access.protect(api, { world, logger, authenticator, allowedHosts });
       await addOpenApi(api);
-      addRoutes(api, { kafka, identity, history, findings, drained });
+      addRoutes(api, { kafka, authorizer, callerOf, history, findings, drained });
+      access.addSessionRoutes(api, authenticator, callerOf);
     },
     { prefix: '/api' },
   );
@@ -122,22 +127,5 @@ function addHeaders(app: FastifyInstance): void {
       'cross-origin-resource-policy': 'same-origin',
     });
     done();
-  });
-}
-
-/**
- * Adds the origin and token checks to all routes of `api`. Matching URLs instead would be unsafe, because one route has
- * many encodings.
- */
-function protect(api: FastifyInstance, token: string | undefined): void {
-  const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
-  const expected = token === undefined ? undefined : digest(token);
-  const isToken = expected && ((text: string): boolean => timingSafeEqual(digest(text), expected));
-  api.addHook('onRequest', (request, reply, done) => {
-    const { host, origin, authorization, 'sec-fetch-site': site } = request.headers;
-    const facts = { host, origin, site: site?.toString(), token: /^Bearer (.+)$/.exec(authorization ?? '')?.[1] };
-    const rejection = rejectionOf(facts, isToken);
-    if (rejection === undefined) return done();
-    sendProblem(reply, rejection);
   });
 }

@@ -21,8 +21,8 @@ test('the OpenAPI document has a summary and responses for every route', async (
   await app.register(async (api) => {
     await addOpenApi(api);
     document = () => api.swagger();
-    const identity = { authorizer: allowAll, principal: 'User:ANONYMOUS' };
-    addRoutes(api, { kafka, identity, history: new EventHistory(), findings: () => [], drained: () => new Set() });
+    const access = { authorizer: allowAll, callerOf: () => ({ principal: 'User:ANONYMOUS', isValid: () => true }) };
+    addRoutes(api, { kafka, ...access, history: new EventHistory(), findings: () => [], drained: () => new Set() });
   });
   await app.ready();
   const { openapi, paths = {} } = document() as Described;

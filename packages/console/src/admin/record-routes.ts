@@ -10,7 +10,9 @@ interface OfTopic {
   Params: { topic: string };
 }
 
-export function addRecordRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminContext): void {
+const expired = { title: 'AUTHENTICATION_FAILED', status: 401, detail: 'The credentials are no longer valid' };
+
+export function addRecordRoutes(app: FastifyInstance, { kafka, callerOf, viewerOf }: AdminContext): void {
   app.get<OfTopic & { Querystring: RecordQuery }>(
     '/topics/:topic/records',
     describe({
@@ -31,8 +33,12 @@ export function addRecordRoutes(app: FastifyInstance, { kafka, viewerOf }: Admin
       response: RecordView,
       contentType: 'text/event-stream',
     }),
-    ({ params, query, headers, ip }, reply) => {
-      const rejection = () => viewerOf({ ip }).reject({ operation: 'READ', on: 'TOPIC' }, params.topic);
+    (request, reply) => {
+      const { params, query, headers } = request;
+      const caller = callerOf(request);
+      const viewer = viewerOf(request);
+      const rejection = () =>
+        caller.isValid() ? viewer.reject({ operation: 'READ', on: 'TOPIC' }, params.topic) : expired;
       return live.send({ ...query, ...params, rejection, lastId: String(headers['last-event-id'] ?? '') }, reply);
     },
   );

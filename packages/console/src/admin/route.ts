@@ -3,7 +3,8 @@
  * Registering a route without it fails at startup.
  */
 import type { Drains, Finding, GroupReader } from '@tidelog/operations';
-import type { RouteShorthandOptions } from 'fastify';
+import type { AuthenticatedUser } from '@tidelog/security';
+import type { FastifyRequest, RouteShorthandOptions } from 'fastify';
 import { Type, type TObject, type TSchema } from 'typebox';
 import { Problem } from '../api/problem.ts';
 import type { EventHistory } from '../events/event-history.ts';
@@ -27,7 +28,8 @@ export interface AdminContext extends GroupReader {
   readonly drained: () => ReadonlySet<number>;
   readonly drains: Drains;
   readonly groupEvents: GroupEvents;
-  readonly viewerOf: (request: { readonly ip: string }) => Viewer;
+  readonly callerOf: (request: FastifyRequest) => AuthenticatedUser;
+  readonly viewerOf: (request: FastifyRequest) => Viewer;
 }
 
 export interface RouteSpec {

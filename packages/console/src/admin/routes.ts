@@ -11,6 +11,7 @@ import {
   TrafficView,
   type NewTopic,
 } from '@tidelog/operations/views';
+import type { Authorizer } from '@tidelog/security';
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 import { EventQuery, EventPage } from '../api/events.ts';
@@ -26,11 +27,12 @@ import { addRecordRoutes } from './record-routes.ts';
 import { describe, type AdminContext } from './route.ts';
 import { addTopicRoutes } from './topic-routes.ts';
 import { Traffic } from './traffic.ts';
-import { Viewer, type AdminIdentity } from './viewer.ts';
+import { Viewer } from './viewer.ts';
 
 export interface RoutesOptions {
   readonly kafka: Kafka;
-  readonly identity: AdminIdentity;
+  readonly authorizer: Authorizer;
+  readonly callerOf: AdminContext['callerOf'];
   readonly history: EventHistory;
   readonly findings: () => readonly Finding[];
   readonly drained: () => ReadonlySet<number>;
@@ -39,13 +41,14 @@ export interface RoutesOptions {
 }
 
 export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
-  const { kafka, identity, history, findings, drained } = options;
+  const { kafka, authorizer, callerOf, history, findings, drained } = options;
   const times = new RecordTimestampCache(kafka.cluster);
   const traffic = new Traffic({ kafka, times }, options.trafficIntervalMs);
   const groupEvents = new GroupEvents(kafka);
-  const viewerOf: AdminContext['viewerOf'] = ({ ip }) => new Viewer(identity, ip);
+  const viewerOf: AdminContext['viewerOf'] = (request) =>
+    new Viewer({ authorizer, principal: callerOf(request).principal }, request.ip);
   const drains = new Drains(kafka);
-  const context = { kafka, traffic, times, history, findings, drained, drains, groupEvents, viewerOf };
+  const context = { kafka, traffic, times, history, findings, drained, drains, groupEvents, callerOf, viewerOf };
   app.addHook('onClose', async () => {
     traffic.close();
     await groupEvents.close();

@@ -65,7 +65,7 @@ export class Viewer implements Visibility {
     const option = on === 'CLUSTER' ? '--cluster' : `--${on.toLowerCase()} ${name}`;
     const { principal } = this.#context;
     const command = `tidelog acls create --allow-principal ${principal} --operation ${operation} ${option}`;
-    const detail = `The console's principal ${principal} is not authorized. To allow this, run: ${command}`;
+    const detail = `${principal} is not authorized. To allow this, run: ${command}`;
     return { title: `${on}_AUTHORIZATION_FAILED`, status: 403, detail };
   }
 }

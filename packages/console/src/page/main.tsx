@@ -1,12 +1,17 @@
 /** The entry point of the web console. It maps each route to its view. */
-import { QueryClient, QueryClientProvider } from '@tanstack/preact-query';
+import { QueryCache, QueryClient, QueryClientProvider } from '@tanstack/preact-query';
 import { render, type JSX } from 'preact';
-import { useEffect } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
+import type { SessionView } from '../api/session.ts';
 import { Frame } from './app/frame.tsx';
 import { linkTo, useRoute, type Route } from './app/route.ts';
 import { sections } from './app/sections.ts';
+import { SignIn } from './app/sign-in.tsx';
 import { Broker } from './brokers/broker.tsx';
 import { Brokers } from './brokers/brokers.tsx';
+import { hasToken, problemOf } from './data/api-client.ts';
+import { takeTokenFromLink } from './data/session.ts';
+import { useResource } from './data/use-resource.ts';
 import { Events } from './events/events.tsx';
 import { Group } from './groups/group.tsx';
 import { Groups } from './groups/groups.tsx';
@@ -14,8 +19,20 @@ import { Overview } from './overview/overview.tsx';
 import { Topic } from './topics/topic.tsx';
 import { Topics } from './topics/topics.tsx';
 
-// Do not retry failed requests: the API's errors are actionable, and a retry would only delay them.
-const queries = new QueryClient({ defaultOptions: { queries: { retry: false, staleTime: 1000 } } });
+const sessionPath = '/session';
+
+const queries: QueryClient = new QueryClient({
+  // Do not retry failed requests: the API's errors are actionable, and a retry would only delay them.
+  defaultOptions: { queries: { retry: false, staleTime: 1000 } },
+  queryCache: new QueryCache({
+    onError: (error, { queryKey: [path] }) => {
+      if (problemOf(error).status !== 401) return;
+      // Discard the data of an ended session, so that the next user does not see it.
+      if (path === sessionPath) queries.removeQueries({ predicate: ({ queryKey }) => queryKey[0] !== sessionPath });
+      else void queries.invalidateQueries({ queryKey: [sessionPath] });
+    },
+  }),
+});
 
 function App(): JSX.Element {
   const route = useRoute();
@@ -24,12 +41,16 @@ function App(): JSX.Element {
     const title = sections.find(({ path }) => path === section)?.title;
     document.title = [name, title, 'Tidelog'].filter((part) => part !== undefined).join(' \u00b7 ');
   }, [section, name]);
+  const { data, problem } = useResource<SessionView>(sessionPath, { everyMs: false });
+  // A refetch clears the error. Keep the sign-in page and its input until the refetch has a result.
+  const last = useRef(problem);
+  if (problem !== undefined || data !== undefined) last.current = problem;
+  if (last.current?.status === 401) return <SignIn problem={last.current} />;
+  if (data === undefined && last.current === undefined) return <main />;
   return (
-    <QueryClientProvider client={queries}>
-      <Frame route={route}>
-        <View key={`${section}/${name}`} route={route} />
-      </Frame>
-    </QueryClientProvider>
+    <Frame route={route} principal={hasToken() ? data?.principal : undefined}>
+      <View key={`${section}/${name}`} route={route} />
+    </Frame>
   );
 }
 
@@ -48,4 +69,11 @@ function View({ route }: { route: Route }): JSX.Element {
   );
 }
 
-render(<App />, document.body);
+takeTokenFromLink();
+window.addEventListener('hashchange', () => takeTokenFromLink() && location.reload());
+render(
+  <QueryClientProvider client={queries}>
+    <App />
+  </QueryClientProvider>,
+  document.body,
+);

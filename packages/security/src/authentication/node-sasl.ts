@@ -24,6 +24,7 @@ import { createTokenValidator } from './bearer-tokens.ts';
 import { ConfiguredUsers } from './configured-users.ts';
 import type { FirstImage } from './first-image.ts';
 import { tokenSecretOf, type SaslMechanism, type SaslSettings } from './sasl-settings.ts';
+import { UserAuthenticator, type UserSource } from './user-authenticator.ts';
 
 export interface NodeSaslOptions {
   readonly world: World;
@@ -91,19 +92,34 @@ export class NodeSasl {
     return scramClient(mechanism, credentials, this.#options.world.random);
   }
 
-  #mechanism(listener: string, mechanism: SaslMechanism, firstImage?: FirstImage): ServerMechanism {
-    if (mechanism === 'PLAIN') {
-      const passwords = this.#users.passwords(listener, mechanism);
-      return plainMechanism((user) => passwords.get(user));
-    }
+  /** Returns an authenticator for the users of all mechanisms that are enabled on these listeners. */
+  usersOf(listeners: readonly string[]): UserAuthenticator {
+    const { settings, world } = this.#options;
+    const sources = listeners.flatMap((listener) => {
+      return (settings.inbound.get(listener) ?? []).map((mechanism) => this.#source(listener, mechanism));
+    });
+    return new UserAuthenticator(sources, world.clock);
+  }
+
+  #source(listener: string, mechanism: SaslMechanism): UserSource {
+    if (mechanism === 'PLAIN') return { kind: 'plain', passwords: this.#users.passwords(listener, mechanism) };
     const { world, reader } = this.#options;
-    if (mechanism === 'OAUTHBEARER') return bearerMechanism(createTokenValidator(reader, listener, world));
+    if (mechanism === 'OAUTHBEARER') return { kind: 'bearer', check: createTokenValidator(reader, listener, world) };
     const salted = this.#salted.get(`${listener} ${mechanism}`);
     const number = scramNumbers[mechanism];
     const credentialOf = (user: string): ScramCredential | undefined =>
       this.#image.scram.get(number, user) ?? salted?.get(user);
+    return { kind: 'scram', mechanism, credentialOf };
+  }
+
+  #mechanism(listener: string, name: SaslMechanism, firstImage?: FirstImage): ServerMechanism {
+    const source = this.#source(listener, name);
+    if (source.kind === 'plain') return plainMechanism((user) => source.passwords.get(user));
+    if (source.kind === 'bearer') return bearerMechanism(source.check);
+    const { mechanism, credentialOf } = source;
     const users = { credentialOf, secret: this.#secret };
-    const scram = scramMechanism(mechanism, { users, tokens: this.#tokens(mechanism), random: world.random });
+    const { random } = this.#options.world;
+    const scram = scramMechanism(mechanism, { users, tokens: this.#tokens(mechanism), random });
     return firstImage === undefined ? scram : afterFirstImage(scram, firstImage);
   }
 

@@ -1,10 +1,10 @@
 /**
  * The authorizer's audit log. Denied operations are logged at info level and allowed ones at debug level.
  *
- * Output is rate limited: identical events are logged once per second, and the number of lines per second is capped.
- * The next line that is written reports how many events were suppressed.
+ * Output is rate limited for each principal and address, so one client cannot keep another's denials out of the log.
  */
-import type { Logger, Millis, World } from '@tidelog/core';
+import type { Logger, World } from '@tidelog/core';
+import { PerClientLog } from '../per-client-log.ts';
 
 export interface AuditEvent {
   readonly principal: string;
@@ -18,19 +18,13 @@ export interface AuditEvent {
   readonly rule: string;
 }
 
-const windowMs: Millis = 1000;
-const linesPerWindow = 50;
-
 export class AuditLog {
-  readonly #clock: World['clock'];
   readonly #logger: Logger;
-  readonly #written = new Set<string>();
-  #windowStart: Millis = -Infinity;
-  #suppressed = 0;
+  readonly #log: PerClientLog;
 
-  constructor({ clock }: Pick<World, 'clock'>, logger: Logger) {
-    this.#clock = clock;
+  constructor(world: Pick<World, 'clock'>, logger: Logger) {
     this.#logger = logger;
+    this.#log = new PerClientLog(world, logger);
   }
 
   /** True if allowed operations are logged too, which requires the debug level. */
@@ -39,21 +33,14 @@ export class AuditLog {
   }
 
   write(event: AuditEvent): void {
-    const now = this.#clock.monotonic();
-    if (now - this.#windowStart >= windowMs) {
-      this.#windowStart = now;
-      this.#written.clear();
-    }
     const { principal, host, operation, resource, isAllowed } = event;
-    const key = `${principal} ${host} ${operation} ${resource}`;
-    if (this.#written.has(key) || this.#written.size >= linesPerWindow) {
-      this.#suppressed++;
-      return;
-    }
-    this.#written.add(key);
-    const fields = this.#suppressed === 0 ? event : { ...event, suppressed: this.#suppressed };
-    this.#suppressed = 0;
-    if (isAllowed) this.#logger.debug({ ...fields }, 'access allowed');
-    else this.#logger.info({ ...fields }, 'access denied');
+    this.#log.write({
+      level: isAllowed ? 'debug' : 'info',
+      // Allowed operations have their own budget, so that they cannot displace denials at the debug level.
+      client: `${principal} ${host}${isAllowed ? ' (allowed)' : ''}`,
+      key: `${operation} ${resource}`,
+      fields: { ...event },
+      message: isAllowed ? 'access allowed' : 'access denied',
+    });
   }
 }

@@ -75,11 +75,23 @@ test('a denial is logged once per second with its principal, resource, rule and 
   ]);
 });
 
-test('the audit log writes at most 50 lines per second', () => {
+test('the audit log writes at most 50 lines per second for one client', () => {
   const { may, load, lines } = start();
   load();
   for (let i = 0; i < 10_000; i++) may('bob', `topic-${i}`);
   expect(lines).toHaveLength(50);
+});
+
+test("a flood of denials does not hide another principal's denial, and is counted afterwards", () => {
+  const { may, load, lines, after } = start();
+  load();
+  for (let user = 0; user < 30; user++) for (let i = 0; i < 60; i++) may(`flood-${user}`, `noise-${i}`);
+  may('bob', 'salaries');
+  expect(lines.at(-1)?.fields).toMatchObject({ principal: 'User:bob', resource: 'TOPIC:salaries' });
+  expect(lines).toHaveLength(500 + 20 + 1);
+  after(1000);
+  may('bob', 'salaries');
+  expect(lines).toContainEqual({ level: 'info', fields: { client: 'User:flood-0 10.0.0.1', suppressed: 10 } });
 });
 
 test('allowed operations are logged at debug level', () => {

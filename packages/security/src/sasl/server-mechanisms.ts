@@ -1,5 +1,4 @@
 /** Server-side SASL mechanisms: PLAIN, SCRAM and OAUTHBEARER. Each authentication attempt has its own exchange. */
-import { createHash, timingSafeEqual } from 'node:crypto';
 import type { Random } from '@tidelog/core';
 import {
   authenticated,
@@ -9,6 +8,7 @@ import {
   type ServerMechanism,
   type ServerStep,
 } from '@tidelog/net';
+import { isSameSecret } from '../secret-comparison.ts';
 import { bearerErrorResponse, bearerErrorAck, readBearerMessage } from './core/oauthbearer.ts';
 import { checkPlain } from './core/plain.ts';
 import type { ScramCredential, ScramHash, ScramMechanism } from './core/scram-messages.ts';
@@ -16,9 +16,8 @@ import { ScramServer, tokenIdOf, type ScramUsers } from './core/scram-server.ts'
 import { scramHashes } from './scram-hashes.ts';
 
 export function plainMechanism(passwordOf: (user: string) => string | undefined): ServerMechanism {
-  const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
-  const isSame = (one: string, other: string): boolean => timingSafeEqual(digest(one), digest(other));
-  return { name: 'PLAIN', begin: () => ({ respond: (message) => checkPlain({ passwordOf, isSame }, message) }) };
+  const users = { passwordOf, isSame: isSameSecret };
+  return { name: 'PLAIN', begin: () => ({ respond: (message) => checkPlain(users, message) }) };
 }
 
 export interface ScramOptions {

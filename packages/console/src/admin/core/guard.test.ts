@@ -1,37 +1,36 @@
 import { expect, test } from 'vitest';
 import { rejectionOf, type AdminRequest } from './guard.ts';
 
-const isToken = (text: string): boolean => text === 'secret';
-
-function judged(request: Partial<AdminRequest>, isToken?: (text: string) => boolean): string {
-  const whole = { host: 'localhost:8090', origin: undefined, site: undefined, token: undefined, ...request };
-  return rejectionOf(whole, isToken)?.title ?? 'allowed';
+function judged(request: Partial<AdminRequest>, allowedHosts: readonly string[] = []): string {
+  const whole = { host: 'localhost:8090', origin: undefined, site: undefined, ...request };
+  return rejectionOf(whole, allowedHosts)?.title ?? 'allowed';
 }
 
-test.each(['localhost:8090', '127.0.0.1:8090', '[::1]:8090', 'localhost'])(
-  'requests for the loopback host %s are allowed',
+test.each(['localhost:8090', '127.0.0.1:8090', '[::1]:8090', 'localhost', '10.0.0.7:8090'])(
+  'requests for the host %s are allowed',
   (host) => {
     expect(judged({ host })).toBe('allowed');
     expect(judged({ host, origin: `http://${host}`, site: 'same-origin' })).toBe('allowed');
   },
 );
 
-test('requests for other host names are rejected without a token, which prevents DNS rebinding', () => {
+test('requests for other host names are rejected, which prevents DNS rebinding', () => {
   expect(judged({ host: 'evil.example:8090' })).toBe('UNKNOWN_HOST');
   expect(judged({ host: '127.0.0.1.evil.example' })).toBe('UNKNOWN_HOST');
   expect(judged({ host: undefined })).toBe('UNKNOWN_HOST');
 });
 
-test('requests from another site or port are rejected even with a valid token', () => {
+test('requests from another site or port are rejected', () => {
   expect(judged({ origin: 'http://evil.example' })).toBe('OTHER_ORIGIN');
   expect(judged({ origin: 'null' })).toBe('OTHER_ORIGIN');
   expect(judged({ origin: 'http://localhost:3000' })).toBe('OTHER_ORIGIN');
   expect(judged({ site: 'cross-site' })).toBe('OTHER_ORIGIN');
-  expect(judged({ origin: 'http://evil.example', token: 'secret' }, isToken)).toBe('OTHER_ORIGIN');
 });
 
-test('when a token is configured, any host name is allowed and the token is required', () => {
-  expect(judged({ host: 'kafka.example', token: 'secret' }, isToken)).toBe('allowed');
-  expect(judged({ token: 'wrong' }, isToken)).toBe('TOKEN_REQUIRED');
-  expect(judged({}, isToken)).toBe('TOKEN_REQUIRED');
+test('a listed host name is allowed on any port and in any case', () => {
+  expect(judged({ host: 'Kafka.example:443' }, ['kafka.Example'])).toBe('allowed');
+  expect(judged({ host: 'kafka.example' }, ['kafka.example:8090'])).toBe('allowed');
+  expect(judged({ host: 'kafka.example.evil.example' }, ['kafka.example'])).toBe('UNKNOWN_HOST');
+  expect(judged({ host: undefined }, [''])).toBe('UNKNOWN_HOST');
+  expect(judged({ host: 'any.example' }, ['*'])).toBe('allowed');
 });

@@ -1,44 +1,39 @@
 /**
  * Protects the admin API from other websites. Any page in the user's browser can send requests to localhost (CSRF), or
- * resolve its own name to 127.0.0.1 (DNS rebinding). Therefore a request must carry the token or have a loopback Host
- * header, and it must not come from another origin. Writes must also be JSON, which another site cannot send without a
- * CORS preflight.
+ * resolve its own name to the broker's address (DNS rebinding). Therefore a request must have a known Host header, and
+ * it must not come from another origin. Writes must also be JSON, which another site cannot send without a CORS
+ * preflight.
  */
-
-import { isLoopback } from '@tidelog/core';
 
 export interface AdminRequest {
   readonly host: string | undefined;
   readonly origin: string | undefined;
   /** The Sec-Fetch-Site header, in which the browser states where the request comes from. */
   readonly site: string | undefined;
-  /** The token from the `Authorization: Bearer` header. */
-  readonly token: string | undefined;
 }
 
 export interface Rejection {
-  readonly status: 401 | 403;
+  readonly status: 403;
   readonly title: string;
   readonly detail: string;
 }
 
+/** Matches an IPv4 address or a bracketed IPv6 address. DNS rebinding needs a name, so addresses are always allowed. */
+const ipAddress = /^(\d{1,3}(\.\d{1,3}){3}|\[[\da-f:.]+\])$/;
+
 /**
- * Returns the reason for rejecting a request, or undefined if it is allowed. `isToken` is undefined if `admin.token` is
- * not set.
+ * Returns the reason for rejecting a request, or undefined if it is allowed. `allowedHosts` lists the host names that
+ * are allowed besides `localhost`. `*` allows all.
  */
 export function rejectionOf(
-  { host = '', origin, site, token }: AdminRequest,
-  isToken: ((text: string) => boolean) | undefined,
+  { host = '', origin, site }: AdminRequest,
+  allowedHosts: readonly string[],
 ): Rejection | undefined {
+  const name = nameOf(host);
+  const isListed = allowedHosts.some((allowed) => allowed === '*' || (name !== '' && nameOf(allowed) === name));
+  if (!isListed && name !== 'localhost' && !ipAddress.test(name)) return unknownName(name);
   if (origin !== undefined && hostOf(origin) !== host) return crossOrigin(`origin ${origin}`);
-  if (site === 'cross-site' || site === 'same-site') return crossOrigin('another site');
-  if (isToken === undefined) return isLoopback(nameOf(host)) ? undefined : unknownName(host);
-  if (token !== undefined && isToken(token)) return undefined;
-  const detail =
-    token === undefined
-      ? 'Authentication required: send the value of admin.token in the header "Authorization: Bearer <token>"'
-      : 'The token does not match admin.token';
-  return { status: 401, title: 'TOKEN_REQUIRED', detail };
+  return site === 'cross-site' || site === 'same-site' ? crossOrigin('another site') : undefined;
 }
 
 function crossOrigin(source: string): Rejection {
@@ -48,8 +43,8 @@ function crossOrigin(source: string): Rejection {
   return { status: 403, title: 'OTHER_ORIGIN', detail };
 }
 
-function unknownName(host: string): Rejection {
-  const detail = `Host "${host}" is not allowed: set admin.token to use the console on a host other than localhost`;
+function unknownName(name: string): Rejection {
+  const detail = `Host "${name}" is not allowed. If it is a name of this console, add it to admin.allowed.hosts`;
   return { status: 403, title: 'UNKNOWN_HOST', detail };
 }
 
@@ -57,7 +52,7 @@ function hostOf(origin: string): string {
   return origin.replace(/^https?:\/\//, '');
 }
 
-/** Strips the port, and the brackets of an IPv6 address, from a Host header. */
+/** Returns a Host header in lowercase and without its port. */
 function nameOf(host: string): string {
-  return host.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
+  return host.replace(/:\d+$/, '').toLowerCase();
 }

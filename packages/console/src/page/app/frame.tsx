@@ -1,7 +1,8 @@
 /** The layout around every view: navigation, search, theme switch and keyboard shortcuts. */
-import { Search } from 'lucide-preact';
+import { LogOut, Search } from 'lucide-preact';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { signOut } from '../data/session.ts';
 import { linkTo, type Route } from './route.ts';
 import { SearchDialog } from './search-dialog.tsx';
 import { partsOf, sections } from './sections.ts';
@@ -9,7 +10,14 @@ import { ShortcutsDialog } from './shortcuts-dialog.tsx';
 import { ThemeButton } from './theme-button.tsx';
 import { useKeys } from './use-keys.ts';
 
-export function Frame({ route, children }: { route: Route; children: ComponentChildren }): JSX.Element {
+interface FrameProps {
+  readonly route: Route;
+  /** The signed-in principal, or undefined if the console requires no authentication. */
+  readonly principal: string | undefined;
+  readonly children: ComponentChildren;
+}
+
+export function Frame({ route, principal, children }: FrameProps): JSX.Element {
   const [shown, setShown] = useState<'search' | 'keys' | undefined>();
   const close = (): void => setShown(undefined);
   useKeys({ search: () => setShown('search'), help: () => setShown('keys') });
@@ -40,6 +48,17 @@ export function Frame({ route, children }: { route: Route; children: ComponentCh
         >
           ?
         </button>
+        {principal !== undefined && (
+          <button
+            type="button"
+            class="sign-out"
+            aria-label={`Sign out ${principal}`}
+            title="Sign out"
+            onClick={() => void signOut()}
+          >
+            <span>{principal}</span> <LogOut size={14} />
+          </button>
+        )}
       </header>
       <main>{children}</main>
       <SearchDialog isOpen={shown === 'search'} onClose={close} />

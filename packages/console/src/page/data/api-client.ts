@@ -12,9 +12,10 @@ export class ProblemError extends Error {
 
 const tokenKey = 'tidelog-token';
 
-/** Stores the token until the tab is closed. It is never put in a URL. */
-export function rememberToken(token: string): void {
-  sessionStorage.setItem(tokenKey, token);
+/** Stores the token until the tab is closed, or removes it. */
+export function storeToken(token: string | undefined): void {
+  if (token === undefined) sessionStorage.removeItem(tokenKey);
+  else sessionStorage.setItem(tokenKey, token);
 }
 
 export function hasToken(): boolean {
@@ -37,9 +38,9 @@ export async function request(path: string, question: ApiRequest = {}): Promise<
   const { method = 'GET', body, signal } = question;
   const token = sessionStorage.getItem(tokenKey);
   const headers = {
-    ...question.headers,
     ...(body !== undefined && { 'content-type': 'application/json' }),
     ...(token !== null && { authorization: `Bearer ${token}` }),
+    ...question.headers,
   };
   const options = {
     method,

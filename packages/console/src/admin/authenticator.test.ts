@@ -1,0 +1,61 @@
+import { createNodeWorld } from '@tidelog/core';
+import { UserAuthenticator } from '@tidelog/security';
+import { expect, test } from 'vitest';
+import { Authenticator } from './authenticator.ts';
+
+function start() {
+  const time = { now: 0 };
+  const clock = { monotonic: () => time.now, wall: () => time.now };
+  const check = (token: string) =>
+    Promise.resolve(token === 'signed' ? { user: 'service', expiresAt: 1000 } : { rejected: 'invalid signature' });
+  const passwords = new Map([['alice', 'pw']]);
+  const users = new UserAuthenticator(
+    [
+      { kind: 'plain', passwords },
+      { kind: 'bearer', check },
+    ],
+    clock,
+  );
+  const authenticator = new Authenticator(
+    { ...createNodeWorld(), clock },
+    { token: undefined, users, failedDelayMs: 0 },
+  );
+  const signIn = (principal: string): string =>
+    `Bearer ${authenticator.startSession({ principal, isValid: () => true })}`;
+  const isAccepted = async (header: string): Promise<boolean> =>
+    'principal' in (await authenticator.authenticate(header));
+  return { time, authenticator, signIn, isAccepted };
+}
+
+test('a session ends when the user signs out or after eight hours', async () => {
+  const { time, authenticator, signIn, isAccepted } = start();
+  const [first, second] = [signIn('User:alice'), signIn('User:alice')];
+  authenticator.endSession(first);
+  expect([await isAccepted(first), await isAccepted(second)]).toEqual([false, true]);
+  time.now = 8 * 3_600_000;
+  expect(await isAccepted(second)).toBe(false);
+});
+
+test("a principal's 21st session ends its own oldest session and no other", async () => {
+  const { signIn, isAccepted } = start();
+  const sessions = [signIn('User:bob'), ...Array.from({ length: 21 }, () => signIn('User:alice'))];
+  expect(await Promise.all(sessions.slice(0, 3).map(isAccepted))).toEqual([true, false, true]);
+});
+
+test('an OAuth token authenticates its user until it expires', async () => {
+  const { time, authenticator } = start();
+  expect(await authenticator.authenticate('Bearer forged')).toEqual({ kind: 'invalid', reason: 'invalid signature' });
+  const caller = await authenticator.authenticate('Bearer signed');
+  expect(caller).toMatchObject({ principal: 'User:service' });
+  time.now = 1000;
+  expect('isValid' in caller && caller.isValid()).toBe(false);
+});
+
+test('the queue of password checks is bounded, and sessions do not wait for it', async () => {
+  const { authenticator, signIn, isAccepted } = start();
+  const password = `Basic ${Buffer.from('alice:pw').toString('base64')}`;
+  const checks = Array.from({ length: 101 }, () => authenticator.authenticate(password));
+  expect(await isAccepted(signIn('User:bob'))).toBe(true);
+  expect((await Promise.all(checks)).slice(-2)).toMatchObject([{ principal: 'User:alice' }, { kind: 'overloaded' }]);
+  expect(await isAccepted(password)).toBe(true);
+});

@@ -1,0 +1,132 @@
+/**
+ * Authenticates admin API requests from their Authorization header:
+ *
+ *    Basic     the name and password of a PLAIN or SCRAM user
+ *    Bearer    admin.token, a session token, or an OAuth token
+ *
+ * The web console exchanges the password for a session token, so that the browser does not store the password.
+ */
+import type { Millis, World } from '@tidelog/core';
+import { isSameSecret, type AuthenticatedUser, type UserAuthenticator, type UserVerdict } from '@tidelog/security';
+import type { SignInMethod } from '../api/problem.ts';
+
+export interface AuthenticationOptions {
+  /** The admin token and its principal (`admin.principal`), or undefined if no token is configured. */
+  readonly token: { readonly value: string; readonly principal: string } | undefined;
+  /** The SASL users of the broker's listeners, or undefined if no listener requires authentication. */
+  readonly users: UserAuthenticator | undefined;
+  /** connection.failed.authentication.delay.ms */
+  readonly failedDelayMs: Millis;
+}
+
+export interface Caller extends AuthenticatedUser {
+  readonly credential: 'none' | 'password' | 'session' | 'token';
+}
+
+export interface Failure {
+  readonly kind: 'missing' | 'invalid' | 'overloaded';
+  /** The reason for the log. The client does not receive it. */
+  readonly reason: string;
+  readonly user?: string;
+}
+
+interface Session {
+  readonly principal: string;
+  readonly isValid: () => boolean;
+}
+
+const anonymous: Caller = { principal: 'User:ANONYMOUS', credential: 'none', isValid: () => true };
+const sessionLifetimeMs: Millis = 8 * 3_600_000;
+/** A further sign-in ends the principal's oldest session. */
+const maxSessionsPerPrincipal = 20;
+const maxQueuedPasswordChecks = 100;
+
+export class Authenticator {
+  readonly #world: Pick<World, 'clock' | 'random' | 'timers'>;
+  readonly #options: AuthenticationOptions;
+  /** By token, oldest first. */
+  readonly #sessions = new Map<string, Session>();
+  #lastPasswordCheck: Promise<unknown> = Promise.resolve();
+  #queuedPasswordChecks = 0;
+
+  constructor(world: Pick<World, 'clock' | 'random' | 'timers'>, options: AuthenticationOptions) {
+    this.#world = world;
+    this.#options = options;
+  }
+
+  get isRequired(): boolean {
+    return this.#options.token !== undefined || this.#options.users !== undefined;
+  }
+
+  /** The kinds of credentials that can succeed. Empty if the cluster uses only client certificates and no token. */
+  get methods(): SignInMethod[] {
+    const { token, users } = this.#options;
+    return [
+      ...(users?.acceptsPasswords === true ? (['password'] as const) : []),
+      ...(token !== undefined || users?.acceptsTokens === true ? (['token'] as const) : []),
+    ];
+  }
+
+  async authenticate(authorization: string | undefined): Promise<Caller | Failure> {
+    if (!this.isRequired) return anonymous;
+    if (authorization === undefined) return { kind: 'missing', reason: 'no credentials' };
+    const [, scheme = '', value = ''] = /^(\w+) +(\S.*)$/.exec(authorization) ?? [];
+    if (scheme.toLowerCase() === 'bearer') return await this.#byToken(value);
+    if (scheme.toLowerCase() === 'basic') return await this.#byPassword(Buffer.from(value, 'base64').toString());
+    return { kind: 'invalid', reason: 'unsupported authentication scheme' };
+  }
+
+  /** Starts a session and returns its token. The session ends early if the user's password changes. */
+  startSession(user: AuthenticatedUser): string {
+    const { clock, random } = this.#world;
+    const { principal } = user;
+    for (const [token, session] of this.#sessions) if (!session.isValid()) this.#sessions.delete(token);
+    const own = [...this.#sessions].filter(([, session]) => session.principal === principal);
+    for (const [token] of own.slice(0, 1 - maxSessionsPerPrincipal)) this.#sessions.delete(token);
+    const token = random.bytes(32).toString('base64url');
+    const endsAt = clock.monotonic() + sessionLifetimeMs;
+    const isValid = (): boolean => this.#sessions.has(token) && clock.monotonic() < endsAt && user.isValid();
+    this.#sessions.set(token, { principal, isValid });
+    return token;
+  }
+
+  /** Ends the session whose token is in the Authorization header, if there is one. */
+  endSession(authorization: string | undefined): void {
+    this.#sessions.delete(authorization?.split(' ').at(-1) ?? '');
+  }
+
+  async #byToken(value: string): Promise<Caller | Failure> {
+    const { token, users } = this.#options;
+    if (token !== undefined && isSameSecret(value, token.value)) {
+      return { principal: token.principal, credential: 'token', isValid: () => true };
+    }
+    const session = this.#sessions.get(value);
+    if (session?.isValid() === true) return { ...session, credential: 'session' };
+    const verdict = (await users?.checkToken(value)) ?? { rejected: 'invalid token' };
+    return 'rejected' in verdict ? { kind: 'invalid', reason: verdict.rejected } : { ...verdict, credential: 'token' };
+  }
+
+  async #byPassword(pair: string): Promise<Caller | Failure> {
+    const { users, failedDelayMs } = this.#options;
+    const colon = pair.indexOf(':');
+    if (colon < 1) return { kind: 'invalid', reason: 'malformed Basic credentials' };
+    const user = pair.slice(0, colon);
+    if (users === undefined) return { kind: 'invalid', reason: 'no listener uses SASL', user };
+    if (this.#queuedPasswordChecks >= maxQueuedPasswordChecks) {
+      return { kind: 'overloaded', reason: `${maxQueuedPasswordChecks} password checks are already queued`, user };
+    }
+    const verdict = await this.#enqueue(() => users.checkPassword(user, pair.slice(colon + 1)));
+    if (!('rejected' in verdict)) return { ...verdict, credential: 'password' };
+    await new Promise<void>((resolve) => void this.#world.timers.after(failedDelayMs, resolve));
+    return { kind: 'invalid', reason: verdict.rejected, user };
+  }
+
+  /** Runs one password check at a time, because password salting shares the thread pool with disk I/O. */
+  #enqueue(check: () => Promise<UserVerdict>): Promise<UserVerdict> {
+    this.#queuedPasswordChecks++;
+    const verdict = this.#lastPasswordCheck.then(check).finally(() => this.#queuedPasswordChecks--);
+    // The caller handles a rejection. The next check only waits for this one.
+    this.#lastPasswordCheck = Promise.allSettled([verdict]).then(() => undefined);
+    return verdict;
+  }
+}

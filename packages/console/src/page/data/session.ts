@@ -1,0 +1,34 @@
+/** Signs the user in and out. The browser stores only a token, and only until the tab is closed. */
+import type { NewSession } from '../../api/session.ts';
+import { fetchJson, storeToken } from './api-client.ts';
+
+export async function signInWithPassword(username: string, password: string): Promise<void> {
+  const utf8 = String.fromCodePoint(...new TextEncoder().encode(`${username}:${password}`));
+  const headers = { authorization: `Basic ${btoa(utf8)}` };
+  const { token } = await fetchJson<NewSession>('/session', { method: 'POST', headers });
+  storeToken(token);
+}
+
+export async function signInWithToken(token: string): Promise<void> {
+  await fetchJson('/session', { headers: { authorization: `Bearer ${token}` } });
+  storeToken(token);
+}
+
+/** Ends the session and reloads the page, which discards all data that the user has loaded. */
+export async function signOut(): Promise<void> {
+  try {
+    await fetchJson('/session', { method: 'DELETE' });
+  } finally {
+    storeToken(undefined);
+    location.reload();
+  }
+}
+
+/** Takes the token from a sign-in link (`#token=...`) and removes it from the address bar. */
+export function takeTokenFromLink(): boolean {
+  const token = /^#token=([\w-]+)$/.exec(location.hash)?.[1];
+  if (token === undefined) return false;
+  storeToken(token);
+  history.replaceState(null, '', '#/');
+  return true;
+}

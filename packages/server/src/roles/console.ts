@@ -1,0 +1,56 @@
+import { openAdmin } from '@tidelog/console';
+import { clusterFindings, drainedBrokers, type Finding } from '@tidelog/operations';
+import type { UnreadResponses } from '@tidelog/security';
+import { localHostName } from '../local-host-name.ts';
+import type { NodeParts } from '../node-parts.ts';
+import type { RunningBroker } from './broker-role.ts';
+
+export interface ConsoleOptions {
+  readonly adminToken: string | undefined;
+  readonly unreadResponses: UnreadResponses;
+}
+
+/** Starts the web console and admin API. They connect to this broker as a client, on the inter-broker listener. */
+export function startConsole(
+  parts: NodeParts,
+  { listeners }: RunningBroker,
+  { adminToken, unreadResponses }: ConsoleOptions,
+): void {
+  const { world, logger, config, authorizer, history } = parts;
+  const { reader, interBrokerListenerName: name } = config;
+  const security = parts.security.outbound(name);
+  const { host: bound = '', port } = listeners.get(name) ?? {};
+  // With TLS, use the advertised host, because it must match the certificate.
+  const named = security.tls && config.advertised.find(({ listenerName }) => listenerName === name)?.host;
+  const host = named ?? bound;
+  const isWildcard = ['', '0.0.0.0', '::'].includes(host);
+  const authentication = {
+    token: adminToken === undefined ? undefined : { value: adminToken, principal: reader.string('admin.principal') },
+    // One authenticating listener is enough: the others may be reachable only from a trusted network.
+    users: parts.security.usersOf(config.brokerListeners.map(({ listenerName }) => listenerName)),
+    failedDelayMs: reader.number('connection.failed.authentication.delay.ms'),
+  };
+  const allowedHosts = [
+    ...reader.list('admin.allowed.hosts'),
+    ...config.advertised.map((endpoint) => endpoint.host || localHostName()),
+    config.adminListener?.host ?? '',
+  ];
+  const listener = config.adminListener && parts.security.http(config.adminListener, 'admin');
+  const findings = (): readonly Finding[] => clusterFindings(parts.loader.image.cluster, name);
+  const drained = (): ReadonlySet<number> => drainedBrokers(parts.loader.image);
+  const options = {
+    world,
+    logger,
+    listener,
+    authentication,
+    authorizer,
+    allowedHosts,
+    unreadResponses,
+    history,
+    findings,
+    drained,
+    security,
+  };
+  const opened = openAdmin(options, `${isWildcard ? '127.0.0.1' : host}:${port}`);
+  parts.onStop(async () => await (await opened)?.close());
+}
