@@ -71,7 +71,7 @@ test('with SASL and no ACLs or token, every admin API route requires credentials
   });
   expect(routes).toContain('DELETE /api/topics/topic');
   for (const route of routes) expect([route, await node.status(route)]).toEqual([route, 401]);
-  for (const headers of [basic('alice:wrong'), basic('nobody:'), basic('alice'), bearer('undefined')]) {
+  for (const headers of [basic('alice:wrong'), basic('unknown:'), basic('alice'), bearer('undefined')]) {
     expect(await node.status('GET /api/topics', headers)).toBe(401);
   }
   expect((await send(node.metricsPort, 'GET /metrics')).status).toBe(200);

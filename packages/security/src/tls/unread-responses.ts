@@ -55,7 +55,10 @@ export class UnreadResponses {
         close(socket, 'pipelining', `the client pipelined more than ${maxPipelinedRequests} requests`);
       }
       // The parser still delivers the requests that it has buffered. Drop them without running their handlers.
-      if (socket.destroyed) return void reply.hijack();
+      if (socket.destroyed) {
+        reply.hijack();
+        return;
+      }
       inFlight.set(socket, responses.set(reply.raw, 0));
       // A pipelined response that has not started emits no event when its connection closes.
       if (!tracked.has(socket)) tracked.add(socket.once('close', () => release(socket)));
