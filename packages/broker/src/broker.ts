@@ -105,7 +105,7 @@ export class Broker {
       replicationRates: (image) => this.#replicationRatesOf(image),
     });
     const { nodeId, groups, transactions, staticConfig } = config;
-    const clockLeadMs = (): number => store.aging.leadMs;
+    const clockLeadMs = (since: number): number => store.aging.leadSince(since);
     this.groups = new GroupCoordinator({
       world,
       logger,

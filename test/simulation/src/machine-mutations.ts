@@ -11,7 +11,7 @@ const clockJumpTrusted: Mutation = {
   breaks: ['leader completeness', 'acknowledged record lost', 'committed record lost', 'served before commit'],
   faults: faultsNamed('wrong date'),
   settings,
-  apply: () => wrap(AgingTime.prototype, 'leadOf', () => () => 0),
+  apply: () => wrap(AgingTime.prototype, 'jumpsAt', () => () => []),
 };
 
 const cleanStopTrusted: Mutation = {

@@ -38,10 +38,10 @@ export interface GroupCoordinatorDeps {
   readonly staticConfig: ReadonlyMap<string, string>;
   readonly config: GroupCoordinatorConfig;
   /**
-   * Returns how far the wall clock has jumped forward, in milliseconds. Offset expiration subtracts this from the
-   * current time, so that a clock jump does not expire offsets early.
+   * Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Offset expiration
+   * subtracts this from the current time, so that a clock jump does not make older state expire early.
    */
-  readonly clockLeadMs: () => number;
+  readonly clockLeadMs: (since: number) => number;
 }
 
 export class GroupCoordinator {

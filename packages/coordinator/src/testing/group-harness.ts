@@ -48,6 +48,8 @@ export class GroupHarness {
   core: GroupCore;
   /** The simulated forward jump of the wall clock, in milliseconds. */
   clockLeadMs = 0;
+  /** The time of that jump. It does not apply to later timestamps. */
+  clockJumpAt = Infinity;
   now = 1000;
   image: MetadataImage = emptyMetadataImage;
   readonly log: EncodedRecord[] = [];
@@ -156,7 +158,7 @@ export class GroupHarness {
       timingsOf: () => ({ ...defaultConsumerGroupTimings, ...timings }),
       patterns: new Re2TopicPatterns(),
       image: () => this.image,
-      clockLeadMs: () => this.clockLeadMs,
+      clockLeadMs: (since) => (since < this.clockJumpAt ? this.clockLeadMs : 0),
     });
   }
 

@@ -45,10 +45,10 @@ export interface TransactionCoordinatorDeps extends Pick<MarkerWriterDeps, 'here
   readonly producerIds: ProducerIds;
   readonly config: TransactionCoordinatorConfig;
   /**
-   * Returns how far the wall clock has jumped forward, in milliseconds. Transactional ID expiration subtracts this from
-   * the current time, so that a clock jump does not expire IDs early.
+   * Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Transactional ID expiration
+   * subtracts this from the current time, so that a clock jump does not make older state expire early.
    */
-  readonly clockLeadMs: () => Millis;
+  readonly clockLeadMs: (since: Millis) => Millis;
 }
 
 type RequestFields<Input> = Omit<Input, 'type' | 'to' | 'freshProducerId'>;

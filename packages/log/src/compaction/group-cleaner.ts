@@ -6,6 +6,7 @@
 import { Chunks } from '@tidelog/core';
 import type { BatchHeader } from '@tidelog/protocol';
 import { readMarker } from '../core/admission.ts';
+import { leadSince, type ClockJumps } from '../core/clock-jumps.ts';
 import {
   decideBatchRetention,
   hasPassedHorizon,
@@ -32,6 +33,7 @@ export interface GroupSource {
   readonly lastRecords: ReadonlyMap<number, LastRecord>;
   /** The time that delete horizons are compared with. It is fixed for the whole cleaning. */
   readonly wallNow: number;
+  readonly jumps: ClockJumps;
   /** The delete horizon for tombstones that are cleaned for the first time. */
   readonly deleteHorizon: number;
 }
@@ -161,7 +163,10 @@ export class GroupCleaner {
    * returns -Infinity, so that the batch does not expire.
    */
   #expiryTimeOf(header: BatchHeader): number {
-    return header.lastOffset < this.#run.expiryEndOffset ? this.#source.wallNow : -Infinity;
+    if (header.lastOffset >= this.#run.expiryEndOffset) return -Infinity;
+    const { wallNow, jumps } = this.#source;
+    // The base timestamp holds the horizon, which was set delete.retention.ms before that time.
+    return wallNow - leadSince(jumps, header.baseTimestamp - this.#run.state.config.deleteRetentionMs);
   }
 
   #finish(batch: SourceBatch, { keepEmpty }: BatchRetention, filter: RecordFilter): Done {

@@ -7,6 +7,7 @@
  */
 import { DiskError, noMetrics, type Logger, type Metrics, type World } from '@tidelog/core';
 import { ProtocolError } from '@tidelog/protocol';
+import { agingTimestamp } from '../core/clock-jumps.ts';
 import { isDue, isFilthier, planCleaning, type CleaningPlan } from '../core/compaction/candidates.ts';
 import { CorruptLogError, reportCorruption } from '../partition/log-corruption.ts';
 import type { LogState } from '../partition/log-state.ts';
@@ -175,17 +176,16 @@ function isCleanable(state: LogState): boolean {
 /** Plans a cleaning. Returns undefined if a file cannot be read; normal reads will report that error. */
 function planOf(state: LogState): CleaningPlan | undefined {
   const { offsets, cleanPoint, config, lastStableOffset } = state;
+  const { wallNow, jumps } = state.context.aging.read();
   const segments = state.segments.all.map((segment) => ({
     baseOffset: segment.baseOffset,
     sizeInBytes: segment.writtenBytes,
-    largestTimestamp: () => (segment.maxTimestamp < 0 ? segment.modifiedAt : segment.maxTimestamp),
-    firstTimestamp: () => segment.firstTimestamp,
+    largestTimestamp: () =>
+      agingTimestamp(jumps, segment.maxTimestamp < 0 ? segment.modifiedAt : segment.maxTimestamp, segment.modifiedAt),
+    firstTimestamp: () => agingTimestamp(jumps, segment.firstTimestamp, segment.modifiedAt),
   }));
   try {
-    return planCleaning(
-      { segments, logStartOffset: offsets.start, lastStableOffset, cleanPoint, config },
-      state.context.aging.now(),
-    );
+    return planCleaning({ segments, logStartOffset: offsets.start, lastStableOffset, cleanPoint, config }, wallNow);
   } catch (error) {
     if (error instanceof DiskError) return undefined;
     throw error;

@@ -1,18 +1,25 @@
 /**
- * The time that retention uses to compute the age of data. It follows the wall clock, except that it ignores a forward
- * jump of more than an hour: the new value may be wrong, and deletion is irreversible. After such a jump, this time
- * keeps advancing from its old value until the wall clock is set back, or until other nodes or an operator confirm the
- * jump.
+ * Detects forward jumps of the wall clock of more than an hour. The new value may be wrong, and deletion is
+ * irreversible, so older data does not age by the jump; see clock-jumps.ts. The aging time is the wall clock minus all
+ * pending jumps. A long downtime is indistinguishable from a jump. A process without a checkpoint uses its wall clock
+ * until another node reports an earlier time.
  *
- * The time is checkpointed, so a long downtime also looks like a jump. A process without a checkpoint uses its wall
- * clock until another node reports an earlier time.
- *
- *   following ──wall clock over an hour ahead──▶ ignoring the jump ──back within an hour, or confirmed──▶ following
+ *   wall clock over an hour ahead ─▶ pending ─▶ clock set back, clock confirmed or protection expired ─▶ removed
  */
 import type { Millis } from '@tidelog/core';
+import { leadSince, type ClockJump, type ClockJumps } from './clock-jumps.ts';
 
 /** The jump threshold. It tolerates daylight saving and manual adjustments, and is below typical retention times. */
 const jumpMs = 3_600_000;
+/** A jump is pending for as long as its own size, but at most this long. Downtime does not count. */
+const protectionMaxMs = 7 * 86_400_000;
+/** Limits the pending jumps of a node that only ever runs briefly. The oldest jump is accepted first. */
+const pendingJumpsMax = 32;
+
+export interface AgingCheckpoint {
+  readonly time: Millis;
+  readonly jumps: ClockJumps;
+}
 
 export interface Clocks {
   readonly wall: Millis;
@@ -22,6 +29,8 @@ export interface Clocks {
 export class AgingTime {
   /** The last known time and the monotonic time at which it was valid. Undefined until the first reading. */
   #known: { readonly time: Millis; readonly at: Millis } | undefined;
+  /** The pending jumps, oldest first. The array is replaced on every change. */
+  #jumps: ClockJumps = [];
   #isTrusted = false;
 
   /**
@@ -33,26 +42,28 @@ export class AgingTime {
   }
 
   /** Resumes from a checkpointed time. If there are several checkpoints, the latest time wins. */
-  resume(time: Millis, { monotonic }: Clocks): void {
+  resume({ time, jumps }: AgingCheckpoint, { monotonic }: Clocks): void {
     this.#isTrusted = true;
-    if (this.#known === undefined || time > this.#known.time) this.#known = { time, at: monotonic };
+    if (this.#known === undefined || time > this.#known.time) this.#restart(time, monotonic, jumps);
   }
 
-  /** Returns how far the wall clock has jumped ahead of this time, or 0 if the wall clock is accepted. */
-  leadOf({ wall, monotonic }: Clocks): Millis {
+  /** Compares the clocks with the previous reading and returns the pending jumps. */
+  jumpsAt({ wall, monotonic }: Clocks): ClockJumps {
     const { time, at } = this.#known ?? { time: wall, at: monotonic };
     const lead = wall - (time + monotonic - at);
-    if (lead > jumpMs) return lead;
+    const found = withLead(this.#jumps, lead, wall);
+    const jumps = found.slice(-pendingJumpsMax).filter((jump) => remainingMs(jump, found, wall) > 0);
     // If the wall clock was set back, keep the last known time. Setting the clock back expires no data, and a later
     // correction must not look like a forward jump.
-    if (lead >= 0) this.#known = { time: wall, at: monotonic };
-    return 0;
+    if (lead >= 0) this.#restart(wall - leadSince(jumps, -Infinity), monotonic, jumps);
+    else this.#jumps = jumps;
+    return jumps;
   }
 
   /** Accepts the wall clock as correct, even if it is earlier than the last known time. */
   confirm({ wall, monotonic }: Clocks): void {
     this.#isTrusted = true;
-    this.#known = { time: wall, at: monotonic };
+    this.#restart(wall, monotonic, []);
   }
 
   /** Marks the current time as trusted because no other source is available. */
@@ -62,11 +73,34 @@ export class AgingTime {
 
   /** Adopts an earlier time from another node or from stored data. Does nothing if `isTrusted` is already true. */
   adoptIfUntrusted(otherWall: Millis, { monotonic }: Clocks): void {
-    if (!this.#isTrusted) this.#known = { time: otherWall, at: monotonic };
+    if (!this.#isTrusted) this.#restart(otherWall, monotonic, this.#jumps);
   }
 
   /** Returns true if two clocks differ by no more than the jump threshold. */
   static agree(one: Millis, other: Millis): boolean {
     return Math.abs(one - other) <= jumpMs;
   }
+
+  #restart(time: Millis, monotonic: Millis, jumps: ClockJumps): void {
+    this.#known = { time, at: monotonic };
+    this.#jumps = jumps;
+  }
+}
+
+/** Returns the running time until one of the jumps is accepted without a confirmation. */
+export function remainingMs({ at, leadMs }: ClockJump, jumps: ClockJumps, wall: Millis): Millis {
+  return Math.min(leadMs, protectionMaxMs) - (wall - at - leadSince(jumps, at));
+}
+
+/** Returns jumps that add up to `lead`. A large increase is a new jump, and other changes apply to the latest one. */
+function withLead(jumps: ClockJumps, lead: Millis, wall: Millis): ClockJumps {
+  const change = lead - leadSince(jumps, -Infinity);
+  if (change > jumpMs) return [...jumps, { at: wall, leadMs: change }];
+  const last = jumps.at(-1);
+  if (last === undefined) return jumps;
+  const earlier = jumps.slice(0, -1);
+  const leadMs = last.leadMs + change;
+  if (leadMs <= jumpMs) return withLead(earlier, lead, wall);
+  // After a partial correction, the wall clock would otherwise be earlier than the jump.
+  return [...earlier, { at: change < -jumpMs ? last.at + change : last.at, leadMs }];
 }

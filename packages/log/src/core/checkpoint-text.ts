@@ -2,7 +2,8 @@
  * Encodes and decodes the small text files: checkpoints, leader epochs, partition.metadata and the clean shutdown
  * marker. A checkpoint has a version line, a count line and one line per entry. An invalid file decodes as undefined.
  */
-import { crc32c, type Millis, type TopicPartition } from '@tidelog/core';
+import { crc32c, type TopicPartition } from '@tidelog/core';
+import type { AgingCheckpoint } from './aging-time.ts';
 import type { EpochStart } from './leader-epochs.ts';
 import { partitionDirectoryName } from './segment-names.ts';
 
@@ -56,13 +57,16 @@ export function decodeEpochs(text: string): EpochStart[] | undefined {
   return entries;
 }
 
-export function encodeTime(time: Millis): string {
-  return encodeLines([String(time)]);
+/** The first entry is the aging time. Each further entry is the time and the size of a pending clock jump. */
+export function encodeAging({ time, jumps }: AgingCheckpoint): string {
+  return encodeLines([String(time), ...jumps.map(({ at, leadMs }) => `${at} ${leadMs}`)]);
 }
 
-export function decodeTime(text: string): Millis | undefined {
-  const [line] = decodeLines(text) ?? [];
-  return isCount(line) ? Number(line) : undefined;
+export function decodeAging(text: string): AgingCheckpoint | undefined {
+  const [time, ...lines] = decodeLines(text) ?? [];
+  const fields = lines.map((line) => line.split(' '));
+  if (!isCount(time) || !fields.every(([at, leadMs]) => isCount(at) && isCount(leadMs))) return undefined;
+  return { time: Number(time), jumps: fields.map(([at, leadMs]) => ({ at: Number(at), leadMs: Number(leadMs) })) };
 }
 
 export function encodePartitionMetadata(topicId: string): string {

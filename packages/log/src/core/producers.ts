@@ -10,6 +10,7 @@
  */
 import { must } from '@tidelog/core';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
+import { leadSince, type ClockJumps } from './clock-jumps.ts';
 import type { AppendOrigin, ProducerState, VerificationGuard } from './outcomes.ts';
 import { checkDataBatch, checkEpoch, checkMarker, type Rejection, type Verification } from './producer-checks.ts';
 import { ProducerHistory } from './producer-history.ts';
@@ -203,16 +204,18 @@ export class Producers {
    * Removes producers that have been idle for `expirationMs` and have no open transaction. A producer that has written
    * since the previous call is kept, even if its record timestamps are older than that.
    */
-  expire(wallNow: number, expirationMs: number): void {
+  expire(wallNow: number, expirationMs: number, jumps: ClockJumps = []): void {
+    const hasExpired = (timestamp: number): boolean =>
+      wallNow - timestamp - leadSince(jumps, timestamp) >= expirationMs;
     const before = this.#expiryCandidates;
     this.#expiryCandidates = new Set();
     for (const entry of this.#entries.values()) {
-      if (entry.currentTxnFirstOffset >= 0 || wallNow - entry.lastTimestamp < expirationMs) continue;
+      if (entry.currentTxnFirstOffset >= 0 || !hasExpired(entry.lastTimestamp)) continue;
       if (before.has(entry)) this.#entries.delete(entry.producerId);
       else this.#expiryCandidates.add(entry);
     }
     for (const [producerId, verification] of this.#verifications) {
-      if (wallNow - verification.startedAt >= expirationMs) this.#verifications.delete(producerId);
+      if (hasExpired(verification.startedAt)) this.#verifications.delete(producerId);
     }
   }
 

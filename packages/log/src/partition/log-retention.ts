@@ -1,5 +1,6 @@
 /** Deletes the segments that the retention plan selects, and advances the log start offset past them. */
 import { DiskError } from '@tidelog/core';
+import { agingTimestamp, type ClockJumps } from '../core/clock-jumps.ts';
 import { planRetention, type RetentionHold } from '../core/retention.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { LogState } from './log-state.ts';
@@ -8,17 +9,20 @@ import { removeSegments, removeSnapshots } from './segment-files.ts';
 
 export interface RetentionRun {
   readonly wallNow: number;
+  /** The clock jumps that do not count toward the age of older segments. */
+  readonly jumps?: ClockJumps;
   readonly hold?: RetentionHold | undefined;
 }
 
 /** Returns the number of deleted segments. The log must have no pending writes. Throws DiskError. */
-export async function applyRetention(state: LogState, { wallNow, hold }: RetentionRun): Promise<number> {
+export async function applyRetention(state: LogState, run: RetentionRun): Promise<number> {
+  const { wallNow, jumps = [], hold } = run;
   const { config, context } = state;
   const segments = state.segments.all.map((segment) => ({
     baseOffset: segment.baseOffset,
     sizeInBytes: segment.writtenBytes,
-    largestTimestamp: needsTime(state) ? segment.maxTimestamp : -1,
-    modifiedAt: segment.modifiedAt,
+    largestTimestamp: needsTime(state) ? agingTimestamp(jumps, segment.maxTimestamp, segment.modifiedAt) : -1,
+    modifiedAt: agingTimestamp(jumps, segment.modifiedAt, segment.modifiedAt),
   }));
   const { start: logStartOffset, end: logEndOffset, highWatermark } = state.offsets;
   const facts = { logStartOffset, logEndOffset, highWatermark, segments };

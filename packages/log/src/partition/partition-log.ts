@@ -8,6 +8,7 @@
  */
 import { DiskError, type Chunks, type Uuid } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
+import type { ClockJumps } from '../core/clock-jumps.ts';
 import type { FreeSpaceLevel } from '../core/free-space.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import type {
@@ -301,8 +302,8 @@ export class PartitionLog {
   }
 
   /** Removes producers that have been idle for producer.id.expiration.ms. */
-  expireProducers(wallNow: number): void {
-    this.#state.producers.expire(wallNow, this.#state.context.producerRules.producerIdExpirationMs);
+  expireProducers(wallNow: number, jumps?: ClockJumps): void {
+    this.#state.producers.expire(wallNow, this.#state.context.producerRules.producerIdExpirationMs, jumps);
   }
 
   /** Deletes expired segments and returns their number. It deletes nothing until the topic's config has been set. */

@@ -1,7 +1,11 @@
 /** Tests that a forward jump of the wall clock does not make retention delete recent data. */
+import { Chunks } from '@tidelog/core';
+import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { LogFixture } from '../testing/log-fixture.ts';
+import { readBack } from '../testing/compaction-model.ts';
+import { batch, LogFixture } from '../testing/log-fixture.ts';
 
+const hourMs = 3_600_000;
 const dayMs = 86_400_000;
 const checkpoint = '/data/aging-time-checkpoint';
 
@@ -128,4 +132,128 @@ test('an operator confirms a clock jump by deleting the checkpoint', async () =>
   world.disk.remove(checkpoint);
   await expire();
   expect(await expire()).toEqual(nothing);
+});
+
+/** A log with one-record segments that has been down for a day. It holds one record from before the downtime. */
+async function afterDowntime(retentionMs: number) {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 100, retentionMs } });
+  const { world } = fixture;
+  const recordsAfter = async (ms: number): Promise<number> => {
+    await world.advance(ms);
+    const log = fixture.log();
+    log.updateHighWatermark(log.logEndOffset);
+    await world.run(fixture.store.runRetention());
+    return log.logEndOffset - log.logStartOffset;
+  };
+  const stopFor = async (ms: number): Promise<void> => {
+    await world.run(fixture.store.close({ brokerEpoch: 7 }));
+    world.wallStart += ms;
+    await fixture.openStore();
+  };
+  fixture.put(fixture.log(), ['before']);
+  await recordsAfter(0);
+  await stopFor(dayMs);
+  return { fixture, world, recordsAfter, stopFor };
+}
+
+test('records written after a downtime expire on time, also after further restarts', async () => {
+  const { fixture, recordsAfter } = await afterDowntime(2 * hourMs);
+  expect(await recordsAfter(0)).toBe(1);
+  for (const restart of [() => fixture.kill(), () => fixture.restart()]) {
+    fixture.put(fixture.log(), ['after']);
+    await recordsAfter(0.5 * hourMs);
+    await restart();
+    expect(await recordsAfter(1.5 * hourMs - 1)).toBeGreaterThan(0);
+    expect(await recordsAfter(2)).toBe(0);
+  }
+  expect(fixture.store.aging.leadMs).toBeGreaterThanOrEqual(dayMs);
+});
+
+test('a record with a timestamp from before the jump is kept for retention.ms after it was written', async () => {
+  const { fixture, world, recordsAfter } = await afterDowntime(2 * hourMs);
+  expect(await recordsAfter(3 * hourMs)).toBe(0);
+  // The first producer's clock did not jump. The second producer sends a record from during the downtime.
+  for (const behindMs of [dayMs, 10 * hourMs]) {
+    fixture.append(fixture.log(), batch(['late'], { timestamp: world.clock.wall() - behindMs }));
+    await world.settle();
+    expect(await recordsAfter(1.5 * hourMs)).toBe(1);
+    expect(await recordsAfter(0.5 * hourMs + 1)).toBe(0);
+  }
+});
+
+test('the protection ends after the broker has run for as long as the jump, across restarts', async () => {
+  const { fixture, recordsAfter } = await afterDowntime(36 * hourMs);
+  for (let hours = 4; hours < 24; hours += 4) {
+    expect(await recordsAfter(4 * hourMs)).toBe(1);
+    await fixture.restart();
+  }
+  expect(fixture.store.aging.remainingMs / hourMs).toBeCloseTo(4, 0);
+  expect(await recordsAfter(4.5 * hourMs)).toBe(0);
+  await fixture.restart();
+  expect([fixture.store.aging.leadMs, fixture.store.aging.remainingMs]).toEqual([0, 0]);
+});
+
+test('the protection against a jump of years ends after seven days', async () => {
+  const { world, expire } = await filled();
+  world.wallStart += 1000 * dayMs;
+  expect(await expire()).toEqual(everything);
+  await world.advance(7 * dayMs - 1);
+  expect((await expire()).records).toBe(100);
+  await world.advance(1);
+  expect(await expire()).toEqual(nothing);
+});
+
+test('nightly downtime does not accumulate', async () => {
+  const { fixture, recordsAfter, stopFor } = await afterDowntime(dayMs);
+  for (let day = 0; day < 30; day++) {
+    fixture.put(fixture.log(), ['daily']);
+    expect(await recordsAfter(8 * hourMs)).toBeLessThanOrEqual(4);
+    await stopFor(16 * hourMs);
+  }
+  expect(fixture.store.aging.leadMs).toBeLessThan(3 * 17 * hourMs);
+});
+
+test('a wrong jump after a downtime is undone without ending the protection of older records', async () => {
+  const { fixture, world, recordsAfter } = await afterDowntime(2 * hourMs);
+  fixture.put(fixture.log(), ['after']);
+  world.wallStart += 30 * dayMs;
+  expect(await recordsAfter(0)).toBe(2);
+  world.wallStart -= 30 * dayMs;
+  expect(await recordsAfter(0)).toBe(2);
+  expect(fixture.store.aging.leadMs / hourMs).toBeCloseTo(24, 0);
+});
+
+test('a producer that starts after a downtime expires on time', async () => {
+  const { fixture, world } = await afterDowntime(-1);
+  world.wallStart += 10 * dayMs;
+  await world.run(fixture.store.checkpoint());
+  fixture.put(fixture.log(), ['v'], { producerId: 1, producerEpoch: 0, baseSequence: 0 });
+  await world.advance(dayMs);
+  for (let i = 0; i < 2; i++) await world.run(fixture.store.expireProducers());
+  expect(fixture.log().producerCount).toBe(0);
+});
+
+test('a tombstone does not age by a later jump, and is not delayed by an earlier one', async () => {
+  const config = { cleanupPolicy: ['compact'], segmentBytes: 100, deleteRetentionMs: 2 * hourMs } as const;
+  const fixture = await LogFixture.open({ config: { ...config, minCleanableDirtyRatio: 0 } });
+  const { world } = fixture;
+  const log = fixture.log();
+  const put = (key: string, value: Buffer | null): void => {
+    const records = [{ key: Buffer.from(key), value, timestamp: world.clock.wall() }];
+    fixture.append(log, Chunks.of(buildBatch({ records })));
+    world.turn();
+    log.updateHighWatermark(log.logEndOffset);
+  };
+  const tombstonesAfter = async (ms: number): Promise<string[]> => {
+    await world.advance(ms);
+    put('other', Buffer.from('v'));
+    await world.run(fixture.store.cleaner.cleanFilthiest());
+    return (await readBack(fixture, log)).entries.filter(({ value }) => value === null).map(({ key }) => key);
+  };
+  put('before', null);
+  expect(await tombstonesAfter(0)).toEqual(['before']);
+  world.wallStart += dayMs;
+  put('after', null);
+  expect(await tombstonesAfter(0)).toEqual(['before', 'after']);
+  expect(await tombstonesAfter(2 * hourMs)).toEqual([]);
 });

@@ -3,19 +3,28 @@
  * `aging-time-checkpoint` file of each log directory, and logs a warning for the operator when it detects a clock jump.
  */
 import type { Logger, Millis, World } from '@tidelog/core';
-import { AgingTime, type Clocks } from '../core/aging-time.ts';
+import { AgingTime, remainingMs, type AgingCheckpoint, type Clocks } from '../core/aging-time.ts';
+import { leadSince, type ClockJumps } from '../core/clock-jumps.ts';
 import { directoryFiles } from '../core/segment-names.ts';
 
 /** The granularity of the checkpointed time. An idle broker rewrites the file at most this often. */
 const checkpointStepMs = 600_000;
+const minuteMs = 60_000;
 const hourMs = 3_600_000;
+
+export interface AgingReading {
+  readonly wallNow: Millis;
+  /** The jumps that do not count toward the age of older data. */
+  readonly jumps: ClockJumps;
+}
 
 export class AgingClock {
   readonly #world: World;
   readonly #logger: Logger;
   readonly #directories: readonly string[];
   readonly #time = new AgingTime();
-  #isJumpPending = false;
+  /** The number of pending jumps at the previous reading. */
+  #pendingJumps = 0;
   /**
    * The directories whose checkpoint file was seen during the current clock jump. An operator confirms the jump by
    * deleting one of these files.
@@ -28,17 +37,25 @@ export class AgingClock {
     this.#directories = directories;
   }
 
-  now(): Millis {
+  read(): AgingReading {
     const clocks = this.#clocks();
-    return clocks.wall - this.#leadOf(clocks);
+    return { wallNow: clocks.wall, jumps: this.#jumpsAt(clocks) };
   }
 
-  /**
-   * How far the wall clock is ahead of this clock, in milliseconds. It is 0 except after a forward jump that neither
-   * other nodes nor an operator have confirmed.
-   */
+  /** The total size of the pending jumps, or 0 if there is none. */
   get leadMs(): Millis {
-    return this.#leadOf(this.#clocks());
+    return this.leadSince(-Infinity);
+  }
+
+  /** The running time until all pending jumps are accepted without a confirmation. */
+  get remainingMs(): Millis {
+    const { wallNow, jumps } = this.read();
+    return Math.max(0, ...jumps.map((jump) => remainingMs(jump, jumps, wallNow)));
+  }
+
+  /** Returns the total size of the pending jumps after the timestamp. */
+  leadSince(timestamp: Millis): Millis {
+    return leadSince(this.read().jumps, timestamp);
   }
 
   /** False while this machine's wall clock is the only source of the time. */
@@ -47,12 +64,17 @@ export class AgingClock {
   }
 
   /**
-   * The time to write to the checkpoint, or undefined while this machine's wall clock is its only source. After a clock
+   * The state to write to the checkpoint, or undefined while this machine's wall clock is its only source. After a clock
    * jump the time is always checkpointed, because the next process could not detect the jump otherwise.
    */
-  get checkpointTime(): Millis | undefined {
-    if (!this.#time.isTrusted && this.leadMs === 0) return undefined;
-    return Math.floor(this.now() / checkpointStepMs) * checkpointStepMs;
+  get checkpoint(): AgingCheckpoint | undefined {
+    const { wallNow, jumps } = this.read();
+    if (!this.#time.isTrusted && jumps.length === 0) return undefined;
+    return {
+      time: Math.floor((wallNow - leadSince(jumps, -Infinity)) / checkpointStepMs) * checkpointStepMs,
+      // Round up to minutes, so that clock drift does not change the file.
+      jumps: jumps.map(({ at, leadMs }) => ({ at: Math.round(at), leadMs: Math.ceil(leadMs / minuteMs) * minuteMs })),
+    };
   }
 
   /** Marks the current time as trusted, because retention is about to use it. */
@@ -60,8 +82,8 @@ export class AgingClock {
     this.#time.trust();
   }
 
-  resume(time: Millis): void {
-    this.#time.resume(time, this.#clocks());
+  resume(checkpoint: AgingCheckpoint): void {
+    this.#time.resume(checkpoint, this.#clocks());
   }
 
   /**
@@ -71,7 +93,7 @@ export class AgingClock {
   compare(otherWall: Millis): void {
     const clocks = this.#clocks();
     if (!AgingTime.agree(otherWall, clocks.wall)) this.startFrom(otherWall);
-    else if (this.#leadOf(clocks) === 0) this.#time.confirm(clocks);
+    else if (this.#jumpsAt(clocks).length === 0) this.#time.confirm(clocks);
   }
 
   /**
@@ -106,8 +128,8 @@ export class AgingClock {
 
   #confirm(reason: string): void {
     this.#time.confirm(this.#clocks());
-    if (!this.#isJumpPending) return;
-    this.#isJumpPending = false;
+    if (this.#pendingJumps === 0) return;
+    this.#pendingJumps = 0;
     this.#seen.clear();
     this.#logger.info({ reason }, 'the wall clock was confirmed; time-based retention follows it again');
   }
@@ -117,20 +139,26 @@ export class AgingClock {
     return { wall: clock.wall(), monotonic: clock.monotonic() };
   }
 
-  #leadOf(clocks: Clocks): Millis {
-    const leadMs = this.#time.leadOf(clocks);
-    if (leadMs > 0 && !this.#isJumpPending) {
-      const hours = Math.round(leadMs / hourMs);
-      const what =
-        `the wall clock is ${hours} hours ahead of its last known value or of another node's clock, or this ` +
-        'broker was down that long';
-      const detail = `${what}. Time-based retention ignores the jump until a majority of the other nodes confirms it`;
-      this.#logger.warn(
-        { leadMs },
-        `${detail}. If the clock is correct, delete ${this.#directories[0] ?? ''}/${directoryFiles.agingTime}`,
-      );
+  #jumpsAt(clocks: Clocks): ClockJumps {
+    const jumps = this.#time.jumpsAt(clocks);
+    if (jumps.length > this.#pendingJumps) this.#warn(jumps, clocks.wall);
+    else if (jumps.length === 0 && this.#pendingJumps > 0) {
+      this.#seen.clear();
+      this.#logger.info({}, 'the protection against the clock jump has ended; all data ages by the wall clock again');
     }
-    this.#isJumpPending = leadMs > 0;
-    return leadMs;
+    this.#pendingJumps = jumps.length;
+    return jumps;
+  }
+
+  #warn(jumps: ClockJumps, wall: Millis): void {
+    const leadMs = leadSince(jumps, -Infinity);
+    const remaining = Math.max(...jumps.map((jump) => remainingMs(jump, jumps, wall)));
+    this.#logger.warn(
+      { leadMs },
+      `the wall clock is ${Math.round(leadMs / hourMs)} hours ahead of its last known value or of another node's ` +
+        'clock, or this broker was down that long. Older data does not age by this jump for the next ' +
+        `${Math.ceil(remaining / hourMs)} hours, or until a majority of the other nodes confirms the time. To ` +
+        `confirm it now, delete ${this.#directories[0] ?? ''}/${directoryFiles.agingTime}`,
+    );
   }
 }

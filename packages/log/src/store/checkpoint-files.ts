@@ -6,8 +6,9 @@
  *
  *   asynchronous write   fill <name>.next ─▶ sync ─▶ rename, unless superseded ─▶ sync the directory
  */
-import type { Disk, Millis } from '@tidelog/core';
-import { encodeOffsets, encodeTime, type CheckpointEntry } from '../core/checkpoint-text.ts';
+import type { Disk } from '@tidelog/core';
+import type { AgingCheckpoint } from '../core/aging-time.ts';
+import { encodeAging, encodeOffsets, type CheckpointEntry } from '../core/checkpoint-text.ts';
 import { directoryFiles } from '../core/segment-names.ts';
 
 export interface DirectoryCheckpoints {
@@ -15,7 +16,7 @@ export interface DirectoryCheckpoints {
   readonly highWatermarks: readonly CheckpointEntry[];
   readonly logStarts: readonly CheckpointEntry[];
   /** The time of the retention clock (AgingClock). Undefined leaves the existing file unchanged. */
-  readonly agingTime: Millis | undefined;
+  readonly agingTime: AgingCheckpoint | undefined;
 }
 
 interface CheckpointFile {
@@ -66,7 +67,7 @@ export class CheckpointFiles {
       { name: directoryFiles.recoveryPoints, text: encodeOffsets(recoveryPoints) },
       { name: directoryFiles.logStarts, text: encodeOffsets(logStarts) },
       { name: directoryFiles.highWatermarks, text: encodeOffsets(highWatermarks) },
-      ...(agingTime === undefined ? [] : [{ name: directoryFiles.agingTime, text: encodeTime(agingTime) }]),
+      ...(agingTime === undefined ? [] : [{ name: directoryFiles.agingTime, text: encodeAging(agingTime) }]),
     ];
     const files = all.map(({ name, text }) => ({ path: `${this.#directory}/${name}`, text }));
     return files.filter(({ path, text }) => this.#durable.get(path) !== text);

@@ -96,7 +96,7 @@ export class Checkpoints {
       // reappear after a power failure.
       if (start > 0) logStarts.push({ topic, partition, offset: start });
     }
-    return { recoveryPoints, highWatermarks, logStarts, agingTime: this.#options.aging.checkpointTime };
+    return { recoveryPoints, highWatermarks, logStarts, agingTime: this.#options.aging.checkpoint };
   }
 
   #onFailed({ path }: DirectoryHealth, error: unknown): void {

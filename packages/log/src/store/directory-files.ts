@@ -2,8 +2,9 @@
  * Handles the directory-level files of a log directory: the lock, the clean shutdown marker and the checkpoints of the
  * previous process. The marker is removed before any log is opened, so that any later crash is detected.
  */
-import { crc32c, DiskError, type Disk, type Logger, type Millis } from '@tidelog/core';
-import { decodeCleanShutdown, decodeOffsets, decodeTime, encodeCleanShutdown } from '../core/checkpoint-text.ts';
+import { crc32c, DiskError, type Disk, type Logger } from '@tidelog/core';
+import type { AgingCheckpoint } from '../core/aging-time.ts';
+import { decodeCleanShutdown, decodeOffsets, decodeAging, encodeCleanShutdown } from '../core/checkpoint-text.ts';
 import { directoryFiles, parsePartitionDirectory } from '../core/segment-names.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { isMissing } from '../segment/segment.ts';
@@ -29,7 +30,7 @@ export interface DirectoryState {
   readonly logStarts: Offsets;
   readonly cleanPoints: Offsets;
   /** The checkpointed time of the retention clock (AgingClock). */
-  readonly agingTime: Millis | undefined;
+  readonly agingTime: AgingCheckpoint | undefined;
   /** True if an offset checkpoint is missing or was rejected, as in a new directory. */
   readonly lacksCheckpoints: boolean;
 }
@@ -63,7 +64,7 @@ export async function openDirectory(disk: Disk, logger: Logger, path: string): P
     logStarts: read(directoryFiles.logStarts),
     cleanPoints: read(directoryFiles.cleaner),
     lacksCheckpoints,
-    agingTime: decodeTime(readIfExists(disk, `${path}/${directoryFiles.agingTime}`) ?? ''),
+    agingTime: decodeAging(readIfExists(disk, `${path}/${directoryFiles.agingTime}`) ?? ''),
   };
   if (marker !== undefined) {
     disk.remove(markerPath);

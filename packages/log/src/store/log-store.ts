@@ -108,10 +108,12 @@ export class LogStore {
     const store = new LogStore(options);
     const found = await Promise.all(store.logDirs.all.map((health) => store.#openDirectory(health)));
     // Read the clock once to set the baseline for detecting jumps.
-    store.aging.now();
+    const hasJumped = store.aging.leadMs > 0;
     for (const [index, health] of store.logDirs.all.entries()) {
-      // Create the files now, so that their absence at a later startup always means that they were lost.
-      if (found[index]?.lacksCheckpoints === true) store.#checkpoints.writeNow(health);
+      // Create the files now, so that their absence at a later startup always means that they were lost. Save a jump
+      // now, so that records written from here on still count as newer than the jump after a crash.
+      const facts = found[index];
+      if (facts !== undefined && (facts.lacksCheckpoints || hasJumped)) store.#checkpoints.writeNow(health);
     }
     const known = found.flatMap((facts) => facts?.cleanBrokerEpoch ?? []);
     if (known.length === found.length && known.length > 0) store.#previousBrokerEpoch = Math.min(...known);
@@ -207,12 +209,15 @@ export class LogStore {
     this.aging.trust();
     if (!this.#isAgingTimeSaved) await this.#checkpoints.write();
     this.#isAgingTimeSaved = true;
-    await this.#forEachLog(({ log }) => log.runRetention({ wallNow: this.aging.now(), hold: holdOf(log) }));
+    await this.#forEachLog(({ log }) => log.runRetention({ ...this.aging.read(), hold: holdOf(log) }));
   }
 
   /** Expires idle producers in all logs. Call it every producer.id.expiration.check.interval.ms. */
   async expireProducers(): Promise<void> {
-    await this.#forEachLog(({ log }) => log.expireProducers(this.aging.now()));
+    await this.#forEachLog(({ log }) => {
+      const { wallNow, jumps } = this.aging.read();
+      log.expireProducers(wallNow, jumps);
+    });
   }
 
   /** Writes the checkpoint files of all directories. Call it every log.flush.offset.checkpoint.interval.ms. */

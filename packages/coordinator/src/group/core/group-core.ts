@@ -36,7 +36,7 @@ export interface GroupCoreOptions {
   readonly patterns: TopicPatterns;
   /** Returns the latest metadata image. Called when the shard is created and again when it has loaded. */
   readonly image: () => MetadataImage;
-  /** Returns how far the wall clock has jumped forward, in milliseconds. Defaults to 0. */
+  /** Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Defaults to 0. */
   readonly clockLeadMs?: GroupHost['clockLeadMs'];
 }
 

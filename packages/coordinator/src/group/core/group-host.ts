@@ -40,10 +40,10 @@ export interface GroupHost {
   readonly offsets: OffsetStore;
   image(): MetadataImage;
   /**
-   * Returns how far the wall clock has jumped forward, in milliseconds. Offset expiration subtracts this from the
-   * current time, so that a clock jump does not expire offsets early.
+   * Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Offset expiration
+   * subtracts this from the current time, so that a clock jump does not make older state expire early.
    */
-  clockLeadMs(): number;
+  clockLeadMs(since: number): number;
   /** Applies a record to the in-memory state and appends it to the log. */
   write(record: GroupRecord, ctx: GroupContext): void;
 }

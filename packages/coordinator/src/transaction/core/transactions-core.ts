@@ -53,10 +53,10 @@ export interface TransactionsCoreOptions {
   /** Writes the markers of a transaction whose prepare record is committed. Must submit `markersWritten` when done. */
   readonly writeMarkers: (ending: PreparedTransaction) => void;
   /**
-   * Returns how far the wall clock has jumped forward, in milliseconds. Transactional ID expiration subtracts this from
-   * the current time, so that a clock jump does not expire IDs early.
+   * Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Transactional ID expiration
+   * subtracts this from the current time, so that a clock jump does not make older state expire early.
    */
-  readonly clockLeadMs: () => Millis;
+  readonly clockLeadMs: (since: Millis) => Millis;
 }
 
 type TransactionContext = StepContext<TransactionRecord>;
@@ -375,9 +375,10 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
 
   #expireIdleIds(ctx: TransactionContext): void {
     const { config, clockLeadMs } = this.#options;
-    const before = ctx.wall - clockLeadMs() - config.idExpirationMs;
+    const before = ctx.wall - config.idExpirationMs;
     for (const [transactionalId, known] of this.transactions) {
       if (!isIdle(known) || known.updatedAt >= before) continue;
+      if (known.updatedAt + clockLeadMs(known.updatedAt) >= before) continue;
       this.timeline.delete(this.transactions, transactionalId);
       ctx.append({ transactionalId, value: null });
     }

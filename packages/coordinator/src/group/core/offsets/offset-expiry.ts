@@ -84,7 +84,8 @@ export class OffsetExpiry {
       if (!isGone && start === undefined) continue;
       const due =
         offset.expireTimestamp >= 0 ? offset.expireTimestamp : (start ?? ctx.wall) + config.offsetsRetentionMs;
-      if (isGone || ctx.wall - this.#host.clockLeadMs() >= due) {
+      const since = offset.expireTimestamp >= 0 ? offset.commitTimestamp : (start ?? ctx.wall);
+      if (isGone || (ctx.wall >= due && ctx.wall - this.#host.clockLeadMs(since) >= due)) {
         this.#host.write({ type: 'offset', groupId, topic, partition, value: null }, ctx);
       }
     }

@@ -80,6 +80,15 @@ test('a simple group and its offsets are deleted after the retention period', ()
   expect(groups.replayed().offsets.size).toBe(0);
 });
 
+test('offsets that are committed after a clock jump expire on time', () => {
+  const groups = harness();
+  groups.clockLeadMs = 8 * dayMs;
+  groups.clockJumpAt = 0;
+  commitOffset(groups, { ...simple, offset: 5 });
+  groups.wait(8 * dayMs);
+  expect(groups.core.offsets.size).toBe(0);
+});
+
 test('offsets do not expire when the wall clock jumps forward by days', () => {
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 5 });
