@@ -17,8 +17,8 @@ export const nativeLibraries = ['@node-rs/crc32', 'lz4-napi', 'snappy'];
 
 /**
  * Loads Node's built-in modules with `process.getBuiltinModule`. An ES `import` evaluates every export of a built-in,
- * which loads unused modules and costs a tenth of a short command's run time. `require` is not an option, because it
- * would prevent users from bundling the library into an ES module.
+ * which loads unused modules and costs a tenth of a short command's run time. `require` cannot be used either, because
+ * it would prevent users from bundling the library into an ES module.
  */
 export const builtins: Plugin = {
   name: 'builtins',
@@ -49,7 +49,7 @@ export async function bundleCommand(to: string): Promise<void> {
     conditions: ['source'],
     external: nativeLibraries,
     plugins: [builtins],
-    // CommonJS libraries inside the bundle call require for Node's own modules.
+    // Define `require`, because CommonJS libraries inside the bundle call it to load Node's built-in modules.
     banner: {
       js:
         `import { createRequire as __createRequire } from 'node:module';` +

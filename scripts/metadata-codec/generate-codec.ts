@@ -45,7 +45,8 @@ function protobufjsCode(verb: 'encode' | 'decode', message: protobuf.Type): stri
       .replace(/^function ?\w*/, `function ${verb}${message.name}`)
       .replaceAll(/types\[(\d+)\]\.(?:en|de)code/g, nested)
       .replace('new C\n', '{}\n')
-      // The writer accepts unpaired surrogates, so strict UTF-8 validation could reject a committed record.
+      // Decode strings without strict UTF-8 validation. The encoder accepts unpaired surrogates, so validation could
+      // reject a record that is already committed.
       .replaceAll('.stringVerify()', '.string()')
   );
 }
@@ -72,7 +73,8 @@ function valueToWire(field: protobuf.Field, value: string): string {
   const { toWire: convert, defaultValue } = mappingOf(field);
   if (convert === undefined) return value;
   if (field.repeated) return `${value}.map(${convert})`;
-  // proto3 omits default values, but protobufjs cannot know that the zero UUID is one.
+  // Omit the zero UUID explicitly. proto3 omits default values, but protobufjs does not know that the zero UUID is the
+  // default of these fields.
   const omitsZeroUuid = defaultValue === 'zeroUuid' && absenceOf(field) === 'default';
   return omitsZeroUuid ? `${value} === zeroUuid ? undefined : ${convert}(${value})` : `${convert}(${value})`;
 }

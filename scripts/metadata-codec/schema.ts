@@ -44,7 +44,10 @@ export function absenceOf(field: protobuf.Field): 'default' | 'null' | 'omitted'
   return field.type === 'string' ? 'null' : 'omitted';
 }
 
-/** How one value of a field is represented. The conversions are source code that names a function. */
+/**
+ * How one value of a field is represented in the generated code. `toWire` and `fromWire` are the names of conversion
+ * functions, as source code.
+ */
 export interface ValueMapping {
   readonly typeScriptType: string;
   /** The proto3 default value, as source code. */

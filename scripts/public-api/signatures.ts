@@ -54,13 +54,19 @@ function isPublic(module: Module, member: Node): boolean {
   return docCommentOf(module, member)?.includes('@internal') !== true;
 }
 
-/** Callers see only the overloads of a method, not the signature of its implementation. */
+/**
+ * Returns true if the member is the implementation of an overloaded method. Callers see only the overloads, so its
+ * signature is not public API.
+ */
 function implementsOverloads(member: Node, previous: Node | undefined): boolean {
   if (member.type !== 'MethodDefinition' || previous?.type !== 'MethodDefinition') return false;
   return member.value.body !== null && previous.value.body === null;
 }
 
-/** An override inherits its documentation, and the type's own comment covers constructors and index signatures. */
+/**
+ * Returns true if the member needs its own doc comment. An override inherits its documentation, and the type's own
+ * comment covers constructors and index signatures.
+ */
 function needsDocComment(member: Node): boolean {
   if (member.type === 'TSIndexSignature' || ('override' in member && member.override)) return false;
   return member.type !== 'MethodDefinition' || member.kind !== 'constructor';
@@ -111,7 +117,8 @@ function implementationOf(node: Node): Range | undefined {
     case 'VariableDeclarator':
       return node.id.typeAnnotation ? after(node.id) : undefined;
     case 'CallExpression':
-      // The arguments of a call such as `api('Fetch', { ... })` are a whole wire schema. Keep only the first.
+      // Keep only the first argument of a call. In a call such as `api('Fetch', { ... })`, the second argument is a
+      // whole wire schema.
       return node.arguments[0] && { start: node.arguments[0].end, end: node.end - 1 };
     default:
       return undefined;

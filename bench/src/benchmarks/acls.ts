@@ -11,7 +11,10 @@ import { ChildProgram } from '../support/child-program.ts';
 import { resultOf } from '../support/result.ts';
 import { fastDeletion, runRound, type Contender } from '../support/time-slices.ts';
 
-/** The node's own requests also arrive as User:ANONYMOUS. They are allowed because the cluster resource has no ACLs. */
+/**
+ * Allow access to resources without ACLs. The node's own requests also arrive as User:ANONYMOUS, and they need the
+ * cluster resource, which has no ACLs in this benchmark.
+ */
 const settings = {
   ...fastDeletion,
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -39,7 +42,8 @@ export const authorization: Benchmark = {
   async run({ rounds }) {
     using load = new ChildProgram('load.ts');
     const throughputs = { none: [] as number[], withAcls: [] as number[] };
-    // Identical processes differ in speed by a few percent, so each round starts and warms up new brokers.
+    // Start and warm up new brokers in each round. Identical processes differ in speed by a few percent, which would
+    // bias the comparison if every round used the same ones.
     for (let round = 0; round < rounds; round++) {
       await using none = await prepareBroker(tidelog, fastDeletion);
       await using withAcls = await prepareBroker(tidelog, settings);

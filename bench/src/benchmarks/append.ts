@@ -1,7 +1,7 @@
 /**
  * Measures appends to a single log, without a network or broker. The baseline does only the unavoidable work: it
- * verifies the CRC and writes the same bytes. Both append ten batches per event loop iteration, as a busy connection
- * would, and run alternately.
+ * verifies the CRC and writes the same bytes. The log and the baseline run alternately. Both append ten batches per
+ * event loop iteration, as a busy connection would.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -13,10 +13,13 @@ import { resultOf, type BenchmarkResult } from '../support/result.ts';
 import { fastDeletion } from '../support/time-slices.ts';
 
 const shape = { recordBytes: 1024, requestBytes: 16 << 10, acks: -1 };
-/** Takes several seconds, so that each measurement overlaps several of the attacker's requests. */
+/**
+ * The producer's workload. It takes several seconds, so that each measurement overlaps several of the attacker's
+ * requests.
+ */
 const job = { shape, kind: 'produce', requests: 48_000, inFlight: 16 } as const satisfies Partial<LoadJob>;
 const everyMs = 1000;
-/** Aggressive retention deletes the data before the kernel writes it to disk. */
+/** Use aggressive retention, so that the produced data is deleted before the kernel writes it to disk. */
 const settings = {
   ...fastDeletion,
   'log.segment.bytes': 1 << 28,

@@ -1,7 +1,8 @@
 /**
- * Compares @tidelog/client with other JavaScript clients, run alternately against the same broker. Reports records per
- * second and CPU time per record, which does not depend on the machine's load. A bare socket that converts the same
- * responses to strings, without validating or parsing them, gives the lower bound for consuming.
+ * Compares @tidelog/client with other JavaScript clients. The clients run alternately against the same broker. Reports
+ * records per second and CPU time per record; the CPU time does not depend on the machine's load. The lower bound on
+ * the cost of consuming comes from a bare socket that converts the same responses to strings without validating or
+ * parsing them.
  */
 import { Kafka } from '@tidelog/client';
 import type { ConsumeJob } from '../programs/client-consume.ts';
@@ -15,7 +16,10 @@ import { resultOf, type BenchmarkResult, type Goal } from '../support/result.ts'
 const clients: readonly ClientName[] = ['tidelog', 'platformatic', 'kafkajs'];
 const partitions = 6;
 const inFlight = 100;
-/** `consumed` is large enough to take the fastest client half a second. Shorter runs are too noisy. */
+/**
+ * The workload sizes. `consumed` is the number of records to consume, chosen so that the fastest client needs half a
+ * second. Shorter runs are too noisy.
+ */
 const sizes = [
   { size: '100 B', valueBytes: 100, produced: 10_000, consumed: 300_000 },
   { size: '1 KiB', valueBytes: 1024, produced: 10_000, consumed: 200_000 },

@@ -1,7 +1,10 @@
 /**
- * Measures a cluster with 10,000 partitions and replication factor 3, as one topic and as 1,000 topics: creation time,
- * event loop delay and controller elections during creation, idle resource usage, and failover time when the active
- * controller, which also leads a third of the partitions, is killed.
+ * Measures a cluster with 10,000 partitions and replication factor 3, once as one topic and once as 1,000 topics. It
+ * reports:
+ *
+ * - the time to create the topics, and the event loop delay and controller elections during that time;
+ * - the resource usage of the idle cluster;
+ * - the failover time after the active controller is killed. That node also leads a third of the partitions.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CreateTopics, ErrorCode, errorName, ListOffsets, Metadata } from '@tidelog/protocol';

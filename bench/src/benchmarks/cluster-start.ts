@@ -1,6 +1,7 @@
 /**
- * Measures the startup time of three brokers in two forms: as processes with formatted storage, from spawn until a
- * record is replicated to all three, and in process, from the call of `createCluster` until it resolves.
+ * Measures the startup time of a three-broker cluster in two ways. For separate processes with formatted storage, the
+ * time runs from spawning them until a record is replicated to all three. For an in-process cluster, it is the duration
+ * of the `createCluster` call.
  */
 import type { CreateClusterResult } from '../programs/create-cluster.ts';
 import type { Benchmark } from '../support/benchmark.ts';

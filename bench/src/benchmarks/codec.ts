@@ -51,7 +51,7 @@ interface Sample {
   readonly rounds: number;
 }
 
-/** Returns the result for encoding a message, followed by the result for decoding it. */
+/** Benchmarks one message. Returns two results: one for encoding and one for decoding. */
 function bothWays<V extends I, I>(message: Message<V, I>, { name, bytes, version, rounds }: Sample): BenchmarkResult[] {
   const value = message.decode(bytes, version);
   const measure = (run: () => unknown): number[] =>

@@ -18,7 +18,7 @@ export const coldStart: Benchmark = {
     if ('missing' in kafka) skip(`cold start of Apache Kafka: ${kafka.missing}`);
     await using ours = await prepareBroker(tidelog);
     const own: number[] = [];
-    // The first start is not measured, because it fills V8's compile cache, which happens once per installation.
+    // Do not measure the first start. It fills V8's compile cache, which happens only once per installation.
     await startOnce(ours);
     if ('missing' in kafka) {
       for (let i = 0; i < rounds * 3; i++) own.push(await startOnce(ours));
@@ -49,7 +49,7 @@ function toResult(values: readonly number[], kafka: readonly number[] | undefine
   });
 }
 
-/** Restores the freshly formatted log directory, which the first call saves. */
+/** Resets the log directory to its freshly formatted state. The first call saves a copy of that state. */
 function resetStorage({ directory, dataDirectory }: NodeProcess): void {
   const formatted = join(directory, 'formatted');
   if (!existsSync(formatted)) cpSync(dataDirectory, formatted, { recursive: true });

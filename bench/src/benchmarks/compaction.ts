@@ -1,7 +1,7 @@
 /**
- * Measures compaction of a log of several hundred megabytes: bytes read and written per second of wall time and per
- * second of process CPU time, and the broker's event loop delay (sampled every 10 ms) compared with an idle broker. The
- * topic is filled first and then switched to `cleanup.policy=compact`.
+ * Measures compaction of a log of several hundred megabytes. The topic is filled first and then switched to
+ * `cleanup.policy=compact`. Reports the bytes read and written per second of wall time and per second of process CPU
+ * time. Also compares the broker's event loop delay, sampled every 10 ms, with that of an idle broker.
  */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -45,7 +45,7 @@ const bytesRead = 'kafka_log_logcleaner_bytes_read_total';
 const bytesWritten = 'kafka_log_logcleaner_bytes_written_total';
 const cleanings = 'kafka_log_logcleaner_cleanings_total';
 const loopDelay = 'nodejs_eventloop_lag_p99_seconds';
-/** ConfigResource.Type.TOPIC and AlterConfigOp.OpType.SET. */
+/** The protocol codes of Kafka's ConfigResource.Type.TOPIC and AlterConfigOp.OpType.SET. */
 const topicResource = 2;
 const setOperation = 0;
 
@@ -122,7 +122,7 @@ async function measure({ broker, connection }: Subject, topic: string, shape: Sh
   await createUncompacted(connection, topic);
   await fill(connection, topic, shape);
   const read = (name: string): Promise<number> => scrape(broker.httpPort, name);
-  // Each scrape resets the event loop delay histogram.
+  // Scrape once to reset the event loop delay histogram.
   await read(loopDelay);
   await sleep(3000);
   const idleDelayMs = (await read(loopDelay)) * 1000;

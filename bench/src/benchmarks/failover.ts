@@ -1,7 +1,8 @@
 /**
- * Measures how long an acks=all producer stalls when one of three nodes fails: a controlled shutdown of the partition
- * leader, SIGKILL of the leader, and SIGKILL of the active controller. Apache Kafka is measured with fewer repetitions,
- * because each takes ten seconds or more. The result is the p99, which is the maximum for fewer than 100 samples.
+ * Measures how long an acks=all producer stalls when one of three nodes fails. There are three cases: a controlled
+ * shutdown of the partition leader, SIGKILL of the leader, and SIGKILL of the active controller. Apache Kafka is
+ * measured with fewer repetitions, because each repetition takes ten seconds or more. The benchmark reports the p99
+ * stall, which equals the maximum if there are fewer than 100 samples.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka, KafkaError } from '@tidelog/client';
@@ -95,7 +96,8 @@ class FailoverScenarios implements AsyncDisposable {
       await this.#cluster.node(leader).signal(signal);
       await producer.more(100);
       const waited = others.map((pid, i) => waitedMs(pid) - (waitedBefore[i] ?? 0));
-      // Reported only for Tidelog, because a JVM's main thread does none of the broker's work.
+      // The CPU wait time is that of the main thread. Report it only for Tidelog, because a JVM's main thread does none
+      // of the broker's work.
       const detail = `; the other nodes waited ${Math.round(Math.max(...waited))} ms for a CPU`;
       this.#report(gap, producer.longestGapSince(from), this.#cluster.node(1).runtime.name === 'tidelog' ? detail : '');
       this.#cluster.node(leader).spawn();
@@ -123,7 +125,8 @@ class FailoverScenarios implements AsyncDisposable {
   }
 
   async #killController(controller: number, topics: readonly string[]): Promise<void> {
-    // Each producer has its own connections. Responses are ordered, so a stalled partition would block the other.
+    // Give each producer its own connections. A broker responds in request order, so on a shared connection a stalled
+    // partition would also block the other producer.
     const clients = topics.map(() => clientOf(this.#cluster));
     const producers = topics.map((topic, at) => new SteadyProducer(clients[at] ?? this.#kafka, topic));
     for (const producer of producers) await producer.more(50);
@@ -158,7 +161,8 @@ class FailoverScenarios implements AsyncDisposable {
   /** Creates a single-partition topic with replicas on `brokers`, the first of which is the preferred leader. */
   async #createTopic(name: string, brokers: readonly number[]): Promise<void> {
     await this.#kafka.admin.createTopics({ [name]: { assignment: [brokers] } }).catch((error: KafkaError) => {
-      // A broker that had just started may have delayed the request, so that the client retried it on another.
+      // Accept TOPIC_ALREADY_EXISTS. A broker that had just started may have delayed the request until the client
+      // retried it on another broker, so that it was processed twice.
       if (error.code !== 'TOPIC_ALREADY_EXISTS') throw error;
     });
   }

@@ -1,7 +1,8 @@
 /**
  * Measures the throughput of clients with a quota of 1 MB/s over ten seconds, and how much they slow down an
- * unthrottled producer. That producer runs with and without them in short time slices, in alternating order and after
- * equal idle time, because writes become slower after heavy writing regardless of other clients.
+ * unthrottled producer. The unthrottled producer runs in short time slices, with and without the throttled clients.
+ * Heavy writing slows down later writes regardless of other clients, so the two kinds of slice alternate in order and
+ * follow equal idle times.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
@@ -15,14 +16,14 @@ import { fastDeletion } from '../support/time-slices.ts';
 
 const bytesPerSecond = 1_000_000;
 const shape = { recordBytes: 1024, requestBytes: 16 << 10, acks: -1 };
-/** Aggressive retention deletes the data before the kernel writes it to disk. */
+/** Use aggressive retention, so that the produced data is deleted before the kernel writes it to disk. */
 const settings = {
   ...fastDeletion,
   'log.segment.bytes': 1 << 27,
   'log.retention.bytes': 1 << 27,
   'log.retention.check.interval.ms': 300,
 };
-/** Length of a time slice. The unthrottled producer needs about a third of it. */
+/** The length of a time slice. The unthrottled producer needs about a third of this time for its requests. */
 const sliceSeconds = 0.4;
 const pairsPerRound = 24;
 const otherJob = { topic: 'other', shape, kind: 'produce', requests: 3000, inFlight: 16 } as const;
@@ -81,7 +82,10 @@ class Clients {
     this.#loads = loads;
   }
 
-  /** Sends `forSeconds` worth of quota as fast as possible. Returns the throughput as a fraction of the quota. */
+  /**
+   * Transfers as many bytes as the quota allows in `forSeconds`, as fast as possible. Returns the throughput as a
+   * fraction of the quota.
+   */
   async throttledRate(kind: LoadJob['kind'], forSeconds: number): Promise<number> {
     const requests = Math.ceil((forSeconds * bytesPerSecond) / 16_100);
     // Use a new client ID, because a previous one may have unused quota.

@@ -1,7 +1,8 @@
 /**
- * Measures how long the surviving brokers' event loops stall when the leader of 1,000 busy partitions is killed. They
- * change roles for all partitions at once, while every client is waiting for them. The result is CPU time, because wall
- * time would include other processes on a machine with fewer cores than processes.
+ * Measures how long the surviving brokers' event loops stall when the leader of 1,000 busy partitions is killed. The
+ * surviving brokers then change their role for all partitions at once, while every client is waiting for them. The
+ * stall is measured in CPU time, because wall time would include other processes on a machine with fewer cores than
+ * processes.
  */
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

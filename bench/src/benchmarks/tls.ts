@@ -1,10 +1,10 @@
 /**
  * Measures produce and fetch throughput over TLS, alternating with a plaintext broker and with Apache Kafka over TLS.
  *
- * With 16 KiB requests, TLS adds about 1,200 ms of CPU time per GiB produced. A Node.js server that only receives
- * already pays 800 ms of that: 330 for AES, 210 for copies, and the rest for OpenSSL and one event per 16 KiB TLS
- * record. The following did not help: large read buffers (`onread`), concatenating a request's chunks, reading less
- * than 256 KiB per connection and event loop iteration, and a larger young generation.
+ * With 16 KiB requests, TLS adds about 1,200 ms of CPU time per GiB produced. Even a Node.js server that only receives
+ * the data spends 800 ms of that: 330 ms on AES, 210 ms on copies, and the rest on OpenSSL and on emitting one event
+ * per 16 KiB TLS record. The following did not help: large read buffers (`onread`), concatenating a request's chunks,
+ * reading less than 256 KiB per connection and event loop iteration, and a larger young generation.
  */
 import { must, testCa, testNode } from '@tidelog/core';
 import { connectTo, firstAcknowledgedRecord } from '@tidelog/harness';
@@ -30,7 +30,10 @@ const settings = {
   'ssl.truststore.certificates': line(testCa),
 };
 
-/** Apache Kafka's JIT compiler is still active in the second round and would slow down the other brokers. */
+/**
+ * Warm up for two rounds. Apache Kafka's JIT compiler is still active in the second round and would slow down the other
+ * brokers.
+ */
 const roundsToWarmUp = 2;
 
 export const tls: Benchmark = {

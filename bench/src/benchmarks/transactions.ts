@@ -17,14 +17,18 @@ import { resultOf, type BenchmarkResult } from '../support/result.ts';
 const topic = 'transactions';
 const slicesPerRound = 20;
 /**
- * Each time slice takes about 100 ms. With slices of several seconds, the ratio varied between 0.4 and 1. A commit
- * takes constant time, so its relative cost depends on the record size.
+ * The workload of one time slice, for several record sizes: a commit takes constant time, so its relative cost depends
+ * on the record size. Each slice takes about 100 ms. With slices of several seconds, the measured throughput ratio
+ * varied between 0.4 and 1.
  */
 const slices = [
   { name: '100 B', groups: 50, recordsPerGroup: 1000, recordBytes: 100 },
   { name: '1 KiB', groups: 20, recordsPerGroup: 1000, recordBytes: 1024 },
 ] as const;
-/** Much of the code runs once per transaction, so V8 needs more than 10,000 transactions to optimize it. */
+/**
+ * The warm-up workload. Much of the code runs only once per transaction, so V8 needs more than 10,000 transactions to
+ * optimize it.
+ */
 export const warmUp = { groups: 15_000, recordsPerGroup: 10, recordBytes: 100 };
 
 type Slice = (typeof slices)[number];

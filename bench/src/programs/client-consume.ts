@@ -11,7 +11,10 @@ import { fetchRequest } from '../support/requests.ts';
 import { serveJobs } from '../support/serve-jobs.ts';
 import kafkajs from 'kafkajs';
 
-/** `socket` is not a real client. It does the minimum work that any client needs, as a lower bound. */
+/**
+ * The clients that can be measured. `socket` is not a real client: it does only the minimum work that any client must
+ * do, which gives a lower bound on the cost of consuming.
+ */
 export type ReaderName = ClientName | 'socket';
 
 /** `records` must be the number of records in the topic. */
@@ -19,7 +22,7 @@ export type ConsumeJob = ClientWork<ReaderName>;
 
 const maxBytes = 2 ** 20;
 
-/** One consume loop per client. Each calls `read` for every value until it returns false. */
+/** The consume loop of each client. A loop calls `read` for every value until `read` returns false. */
 const readers: Readonly<
   Record<ReaderName, (job: ConsumeJob, group: string, read: (value: string) => boolean) => Promise<void>>
 > = {

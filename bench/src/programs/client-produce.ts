@@ -1,6 +1,7 @@
 /**
- * Child process that produces keyed records with acks=all, one per `send` call and `inFlight` at a time. Receives a
- * `ProduceJob` and returns a `ClientSpeed`. It first sends a tenth as many records to warm up.
+ * Child process that produces keyed records with acks=all. Each `send` call carries one record, and up to `inFlight`
+ * calls are pending at a time. Receives a `ProduceJob` and returns a `ClientSpeed`. It first sends a tenth as many
+ * records to warm up.
  */
 import { openSender, type Sender } from '../support/client-senders.ts';
 import { measureSpeed, type ClientSpeed, type ClientWork } from '../support/client-work.ts';

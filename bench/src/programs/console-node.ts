@@ -1,6 +1,6 @@
 /**
- * Child process that runs a broker with the web console, 10,000 topics, and 1,000 groups with offsets on one topic
- * each.
+ * Child process that runs a broker with the web console, 10,000 topics and 1,000 groups. Each group has committed
+ * offsets for one topic.
  */
 import { Kafka } from '@tidelog/client';
 import { createCluster, freePorts } from '@tidelog/testing';

@@ -56,7 +56,10 @@ async function produce(kafka: Kafka, { topic, work, records }: KafkaJsJob): Prom
   return result;
 }
 
-/** Measures consuming. The first tenth of the records is a warm-up, which also excludes the time to join the group. */
+/**
+ * Measures consumer throughput. The first tenth of the records is a warm-up and is not measured, so the time to join
+ * the group is excluded too.
+ */
 async function consume(kafka: Kafka, { topic, work, records, package: name }: KafkaJsJob): Promise<KafkaJsResult> {
   const consumer = kafka.consumer({ groupId: `${name}-${process.pid}`, maxWaitTimeInMs: 100 });
   await consumer.connect();

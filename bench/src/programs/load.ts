@@ -34,7 +34,10 @@ export interface LoadResult {
 }
 
 const kept = new Map<number, Socket>();
-/** Reused for every read. Otherwise garbage collection would take CPU time from the broker. */
+/**
+ * One buffer that is reused for every read. With a new buffer per read, garbage collection in this process would take
+ * CPU time away from the broker.
+ */
 const readInto = Buffer.allocUnsafeSlow(65_536);
 
 serveJobs(run);

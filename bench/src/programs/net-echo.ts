@@ -1,8 +1,8 @@
 /**
- * Microbenchmark of the network layer's overhead per request. Sends small pipelined requests through the listener,
- * framing, dispatcher and handler, and alternately to a bare node:net server that returns as many bytes. Each server
- * runs in its own process. The relevant result is server CPU microseconds per request, because requests per second
- * depend on the machine's load.
+ * Microbenchmark of the network layer's overhead per request. Sends small pipelined requests to two servers
+ * alternately: Tidelog's listener, framing, dispatcher and handler, and a bare node:net server that returns the same
+ * number of bytes. Each server runs in its own process. Compare the server CPU microseconds per request, because
+ * requests per second depend on the machine's load.
  *
  *    node --conditions=source bench/src/programs/net-echo.ts [rounds]
  */

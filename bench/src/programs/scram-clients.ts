@@ -23,7 +23,7 @@ export interface AuthenticationResult {
 
 const world = createNodeWorld();
 const tickMs = 10;
-/** A broker allows 1,000 unauthenticated connections per address and then closes the oldest. */
+/** Stay below the broker's limit of 1,000 unauthenticated connections per address, above which it closes the oldest. */
 const maxInFlight = 500;
 
 process.on('message', (job: AuthenticationJob) => void run(job).then((result) => process.send?.(result)));

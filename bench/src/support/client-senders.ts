@@ -19,7 +19,7 @@ const openers: Readonly<Record<ClientName, (work: ClientWork) => Promise<Sender>
     const producer = kafka.producer();
     return Promise.resolve({ send: (key, value) => producer.send(topic, { key, value }), close: () => kafka.close() });
   },
-  // The other two clients run without idempotence, because it limits them to one send in flight.
+  // kafkajs and @platformatic/kafka run without idempotence, because it would limit them to one send in flight.
   kafkajs: async ({ port, topic }) => {
     const { Kafka: KafkaJs, logLevel } = kafkajs;
     const producer = new KafkaJs({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.ERROR }).producer();

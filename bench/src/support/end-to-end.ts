@@ -15,7 +15,7 @@ export async function endToEndLatencies(cluster: LiveCluster, topic: string, rec
   const port = await leaderOf(cluster, topic);
   const [producer, consumer] = [connectTo(port), connectTo(port)];
   try {
-    // The leader may apply the new metadata later than the node that reported it.
+    // Wait until the leader serves the new topic. It may apply the new metadata later than the node that reported it.
     while ((await logEndOffset(producer, topic)) !== 0) await sleep(20);
     const latencies: number[] = [];
     for (let offset = 0; offset < warmup + records; offset++) {

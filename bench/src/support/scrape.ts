@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 export async function scrape(httpPort: number, name: string): Promise<number> {
   const deadline = performance.now() + 10_000;
   for (;;) {
-    // The HTTP listener starts after the broker is ready.
+    // Retry connection failures, because the HTTP listener starts after the broker is ready.
     const response = await fetch(`http://127.0.0.1:${httpPort}/metrics`).catch(() => undefined);
     if (response?.ok === true) return sumOf(await response.text(), name);
     if (performance.now() > deadline) throw new Error(`no metrics endpoint on port ${httpPort} after 10 seconds`);

@@ -84,7 +84,7 @@ export class TestGroup implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    // Requests still in flight will fail when their connections close.
+    // Record a failure now, so that the errors of the in-flight requests are ignored when their connections close.
     this.#failed ??= new Error('the group is disposed');
     this.stop();
     for (const connection of this.#connections) connection.close();

@@ -1,7 +1,8 @@
 /**
- * Runs one workload against several brokers in alternating time slices of less than a second. A machine's speed varies
- * by 20% from one second to the next, and in a VM the first access to a page is several times slower. With slices of
- * several seconds, the ratio between the same two brokers varied from 0.4 to 0.9.
+ * Runs one workload against several brokers in alternating time slices of less than a second. The slices are short
+ * because a machine's speed varies by 20% from one second to the next, and in a VM the first access to a memory page is
+ * several times slower than later ones. With slices of several seconds, the throughput ratio between the same two
+ * brokers varied from 0.4 to 0.9.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createTopics, logEndOffset, type NodeProcess } from '@tidelog/harness';
@@ -89,8 +90,8 @@ async function alternate(
 }
 
 /**
- * Returns the contenders in the order for one time slice. Rotating and reversing the order evens out the influence of
- * the previous contender, which may leave background work or warm caches.
+ * Returns the brokers in the order in which they run in one time slice. A broker may leave background work or warm
+ * caches that affect the next one, so the order is rotated and reversed from slice to slice.
  */
 function orderOf<T>(all: readonly T[], slice: number): T[] {
   const first = slice % all.length;

@@ -2,7 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { flushPageCache } from './flush-page-cache.ts';
 
 const pollMs = 500;
-/** The share of one CPU below which the brokers count as idle. Six idle brokers use about half of this. */
+/**
+ * The brokers count as idle when together they use less than this fraction of one CPU. Six idle brokers use about half
+ * as much.
+ */
 const idleShare = 0.2;
 const maxPolls = 30;
 

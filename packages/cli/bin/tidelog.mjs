@@ -14,9 +14,11 @@ if (existsSync(bundle)) {
   const cache = env.NODE_COMPILE_CACHE ?? join(env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'tidelog');
   const { status } = module.enableCompileCache(cache);
   if (status === module.constants.compileCacheStatus.FAILED) module.enableCompileCache();
-  // Node writes the cache on exit, which does not happen if the broker is killed, so flush it while running.
+  // Flush the compile cache while the process is running. Node otherwise writes it only on exit, so it would be lost if
+  // the broker is killed.
   setTimeout(module.flushCompileCache, 10_000).unref();
-  // PID 1 in a container ignores unhandled signals. Exit immediately until the command installs its own handlers.
+  // Exit immediately on these signals until the command installs its own handlers. A process that runs as PID 1 in a
+  // container ignores signals that it has no handler for.
   for (const [signal, code] of Object.entries({ SIGINT: 130, SIGTERM: 143 })) {
     process.on(signal, () => process.listenerCount(signal) === 1 && process.exit(code));
   }
@@ -34,7 +36,10 @@ function rejectOldNode() {
   process.exit(1);
 }
 
-/** Stops this process when its parent exits. A SIGTERM to npx kills the intermediate shell but is not forwarded. */
+/**
+ * Stops this process when its parent exits. A SIGTERM sent to npx kills the intermediate shell but never reaches this
+ * process.
+ */
 function stopWithNpm() {
   const parent = process.ppid;
   const watch = setInterval(() => {

@@ -8,7 +8,8 @@ const text = { type: 'string' } as const;
 const texts = { type: 'string', multiple: true } as const;
 
 /**
- * The fields of an output line in Kafka's order: the enabling property, the format, and whether it is on by default.
+ * The fields of an output line, in Kafka's order. Each entry has the property that enables the field, its format
+ * placeholder, and whether it is printed by default.
  */
 const parts = [
   ['print.timestamp', 'CreateTime:%T', false],

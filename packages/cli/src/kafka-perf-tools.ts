@@ -11,7 +11,8 @@ const olderNames: Readonly<Record<string, string>> = {
 const renamed = (args: readonly string[]): string[] => args.map((one) => olderNames[one] ?? one);
 
 /**
- * kafka-producer-perf-test takes the cluster address as a producer property: `--producer-props bootstrap.servers=...`.
+ * Translates the arguments of kafka-producer-perf-test. That tool takes the cluster address as a producer property
+ * (`--producer-props bootstrap.servers=...`), which becomes `--bootstrap-server`.
  */
 export function producerPerfArguments(args: readonly string[]): string[] {
   const bootstrap = args.find((one) => one.startsWith('bootstrap.servers='));
@@ -21,14 +22,18 @@ export function producerPerfArguments(args: readonly string[]): string[] {
   return bootstrap === undefined ? kept : [...kept, '--bootstrap-server', bootstrap.slice(bootstrap.indexOf('=') + 1)];
 }
 
-/** Drops the socket, fetch size and thread options, which only tune the Java consumer. */
+/**
+ * Translates the arguments of kafka-consumer-perf-test. Drops the socket, fetch size and thread options, which only
+ * tune the Java consumer.
+ */
 export function consumerPerfArguments(args: readonly string[]): string[] {
   const ignored = new Set(['--fetch-size', '--socket-buffer-size', '--threads', '--num-fetch-threads']);
   return renamed(args).filter((one, i, all) => !ignored.has(one) && !ignored.has(all[i - 1] ?? ''));
 }
 
 /**
- * Up to Kafka 4.1, kafka-e2e-latency takes positional arguments: brokers, topic, count, acks, size, properties file.
+ * Translates the arguments of kafka-e2e-latency. Up to Kafka 4.1, they are positional: brokers, topic, count, acks,
+ * size and properties file.
  */
 export function latencyArguments(args: readonly string[]): string[] {
   if (args[0]?.startsWith('--') !== false) return renamed(args);

@@ -61,13 +61,13 @@ const tools: Readonly<Record<string, Tool>> = {
   'kafka-leader-election': { command: 'leader-election' },
   'kafka-log-dirs': {
     command: 'log-dirs',
-    // Scripts parse the JSON document that kafka-log-dirs prints.
+    // Always print JSON, because scripts parse the JSON document that kafka-log-dirs prints.
     options: (args) => [...args.filter((one) => one !== '--describe'), '--json'],
   },
   'kafka-metadata-quorum': {
     command: 'quorum',
     subcommands: words('describe', 'add-controller', 'remove-controller'),
-    // Tidelog prints status and replication in one table.
+    // Drop --status and --replication, because `tidelog quorum describe` always prints both.
     options: (args) => args.filter((one) => one !== '--status' && one !== '--replication'),
   },
   'kafka-metadata-shell': { command: 'metadata-shell' },

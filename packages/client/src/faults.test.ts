@@ -1,4 +1,7 @@
-/** Fault tests: with wrong or missing broker responses and deleted topics, records are delayed but arrive once. */
+/**
+ * Tests the client with wrong or missing broker responses and with deleted topics. Records may be delayed but must
+ * arrive exactly once.
+ */
 import { connect } from 'node:net';
 import { createNodeWorld, silentLogger, type OpenStream } from '@tidelog/core';
 import { ErrorCode, Fetch, OffsetFetch, OffsetForLeaderEpoch, type Api, type ResponseOf } from '@tidelog/protocol';

@@ -137,7 +137,10 @@ export class KafkaJSAlterPartitionReassignmentsError extends KafkaJSProtocolErro
 
 /** Details for {@link KafkaJSNumberOfRetriesExceeded}. */
 export interface KafkaJSNumberOfRetriesExceededMetadata {
-  /** How often the handler was retried. 0 for failed requests, which are limited by time instead. */
+  /**
+   * The number of times that the handler was retried. It is 0 if a request failed, because request retries are limited
+   * by time and are not counted.
+   */
   retryCount: number;
   /** The backoff that the next handler retry would have used, in milliseconds. */
   retryTime: number;
@@ -148,7 +151,10 @@ export class KafkaJSNumberOfRetriesExceeded extends KafkaJSNonRetriableError {
   override name = 'KafkaJSNumberOfRetriesExceeded';
   /** The stack trace. */
   declare readonly stack: string;
-  /** How often the handler was retried. 0 for failed requests, which are limited by time instead. */
+  /**
+   * The number of times that the handler was retried. It is 0 if a request failed, because request retries are limited
+   * by time and are not counted.
+   */
   readonly retryCount: number;
   /** The backoff that the next handler retry would have used, in milliseconds. */
   readonly retryTime: number;

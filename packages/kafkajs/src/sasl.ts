@@ -88,7 +88,10 @@ interface PendingRequest {
   readonly onResponse: (bytes: Buffer) => void;
 }
 
-/** Bridges a plugin, which pushes requests through a callback, to the generator from which the client pulls them. */
+/**
+ * Adapts a kafkajs SASL plugin to the client's interface. The plugin sends its requests by calling a callback, whereas
+ * the client reads them from a generator.
+ */
 function pluginMechanism({ mechanism, authenticationProvider }: Mechanism, logger: Logger): SaslOptions {
   return {
     mechanism: mechanism.toUpperCase(),

@@ -10,8 +10,8 @@ import { clientLogger, type Logger } from './logger.ts';
 export type BrokersFunction = () => string[] | Promise<string[]>;
 
 /**
- * Retry settings. A failing handler is retried `retries` times. Requests are limited by time instead: the sum of these
- * backoffs plus `requestTimeout`.
+ * Retry settings. A failing handler is retried up to `retries` times. Requests are retried until a time limit instead,
+ * which is the sum of the `retries` backoffs plus `requestTimeout`.
  */
 export interface RetryOptions {
   /**

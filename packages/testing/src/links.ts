@@ -1,6 +1,7 @@
 /**
- * Tracks which node owns each port and which pairs of nodes are partitioned from each other. A partition delays
- * traffic, like a network that drops packets: when it heals, TCP retransmits everything that was sent in the meantime.
+ * Tracks which node owns each port and which pairs of nodes are partitioned from each other. A network partition delays
+ * traffic instead of discarding it, because on a real network TCP retransmits the dropped packets once the partition
+ * heals.
  */
 export class Links {
   readonly #ownerOfPort: ReadonlyMap<number, number>;

@@ -4,8 +4,8 @@
  * completed, because the descriptor may be reused. Data in the page cache survives: this emulates SIGKILL, not a power
  * failure.
  *
- * For the same reason fsync is skipped. Killing an in-process node cannot lose written data, and on a slow disk fsync
- * would dominate the duration of a test.
+ * fsync is skipped. Killing an in-process node cannot lose written data, and on a slow disk fsync would dominate the
+ * duration of a test.
  */
 import {
   DiskError,

@@ -1,7 +1,7 @@
 /**
  * The real network, as seen by a virtual process. Sockets close when the process is killed, stall while it is paused,
- * and buffer traffic while it is partitioned from the peer. Only the connecting side can identify its peer (by port),
- * so that side buffers both directions of a connection.
+ * and buffer traffic while it is partitioned from the peer. The side that opened a connection buffers both directions,
+ * because only that side can identify its peer, by the destination port.
  */
 import {
   NodeNetwork,

@@ -1,7 +1,7 @@
 /**
  * One connection of a virtual process. During a network partition, events in both directions (data, FIN, close) are
- * buffered, then delivered in order when the partition heals. The peer of a connection that was aborted during the
- * partition sees it close only then.
+ * buffered, then delivered in order when the partition heals. If one side aborts the connection during the partition,
+ * the peer also sees the close only after the partition heals.
  */
 import type { Millis, Socket, SocketHandlers, TlsPeer } from '@tidelog/core';
 import type { VirtualProcess } from './virtual-process.ts';
@@ -92,7 +92,10 @@ export class ProcessSocket implements Socket {
       queueMicrotask(() => this.#host.process.dispatch(() => this.#notifyClosed(handlers, reason)));
   }
 
-  /** Starts the connect timeout. It also fires if the operating system accepted the connection across a partition. */
+  /**
+   * Starts the connect timeout. During a simulated network partition, the timeout fires even though the operating
+   * system has accepted the connection.
+   */
   setConnectTimeout(timeoutMs: Millis): void {
     this.#connectTimer = setTimeout(() => {
       this.#host.process.dispatch(() => this.destroy(new Error(`connection timed out after ${timeoutMs} ms`)));

@@ -1,4 +1,7 @@
-/** Creates a World backed by the real clock, disk and network that pauses and dies with the given virtual process. */
+/**
+ * Creates a `World` that uses the real clock, disk and network. Its timers and I/O pause and stop together with the
+ * given virtual process.
+ */
 import { NodeClock, NodeRandom, type World } from '@tidelog/core';
 import { ProcessDisk } from './process-disk.ts';
 import { ProcessNetwork, type ProcessNetworkOptions } from './process-network.ts';

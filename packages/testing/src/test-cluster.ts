@@ -154,8 +154,8 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Node ID of the active controller that the most running nodes report, or undefined if none reports one, as during an
-   * election.
+   * The node ID of the active controller, or undefined if no running node knows one, as during an election. If the
+   * nodes disagree, this is the ID that the largest number of them report.
    */
   get controllerId(): number | undefined {
     const votes = new Map<number, number>();
@@ -260,7 +260,7 @@ export class TestCluster implements AsyncDisposable {
     this.#isClosed = true;
     this.#links.heal();
     for (const node of this.#nodes) node.kill();
-    // In-flight thread pool operations may still create files.
+    // Yield before deleting the directory, because in-flight thread pool operations may still create files in it.
     await new Promise((done) => void setImmediate(done));
     rmSync(this.directory, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 });
     directories.delete(this.directory);

@@ -82,7 +82,7 @@ export class TestNode {
     this.#stopping ??= this.#node;
     this.#node = undefined;
     process.resume();
-    // If the node is killed during shutdown, its stop() never settles.
+    // Also wait for a kill, because the node's `stop()` never settles if it is killed during shutdown.
     const killed = new Promise<void>((resolve) => process.onKill(resolve));
     try {
       await Promise.race([this.#stopping?.stop(), killed]);

@@ -51,7 +51,7 @@ describe.skipIf(!hasKafka)("Apache Kafka's tools", () => {
         statuses: voters.map((columns) => columns.at(-1) ?? '').toSorted(),
       };
     };
-    // The most recently restarted node may still be catching up.
+    // Poll, because the most recently restarted node may still be catching up.
     await expect.poll(described, pollOptions).toEqual({
       ids: ['1', '2', '3'],
       keepUp: true,

@@ -56,7 +56,7 @@ describe.skipIf(typeof program !== 'string')('web console', () => {
     // This timeout only catches hangs, so it allows for a heavily loaded machine.
     page.setDefaultTimeout(300_000);
     page.on('console', (message) => {
-      // A busy broker may return an HTTP error. The page displays it and retries.
+      // Ignore HTTP errors, which a busy broker may return. The page displays them and retries.
       const isHttpError = message.text().startsWith('Failed to load resource');
       if (message.type() === 'error' && !isHttpError) pageErrors.push(message.text());
     });

@@ -211,7 +211,8 @@ test('a flipped bit below the recovery point takes the partition offline and is 
     await corrupted.produce(`corrupted ${i}`);
     await healthy.produce(`healthy ${i}`);
   }
-  // A clean shutdown moves the recovery point to the log end. The following crash makes the next start verify the log.
+  // Shut down cleanly to move the recovery point to the log end. Then restart and kill the broker, so that its next
+  // start verifies the log.
   await node.signal('SIGTERM');
   await restart(node);
   await node.signal('SIGKILL');

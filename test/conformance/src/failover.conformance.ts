@@ -81,7 +81,8 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
     const args = ['-b', cluster.bootstrap, '-P', '-E', '-t', 'failover', ...safe, ...pace, '-v', '-v', '-v'];
     const ended = new AbortController();
     const killed = [1, 2, 3].map(() => Promise.withResolvers<void>());
-    // Hold back a quarter of the input for each of the first three kills, however fast the machine is.
+    // Release the input in quarters, one more after each of the first three kills. Records are then still being
+    // produced during those kills, however fast the machine is.
     const quarters = inQuarters(readFileSync(input), killed);
     const producing = runProgram({ program: 'kcat', args, input: quarters, stderr: stderrFile }).finally(() =>
       ended.abort(),

@@ -156,7 +156,8 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
 
     const { path } = input(topic, 5000);
     await produce(kafka, topic, path, Compression.None);
-    // kafkajs looks up the leader only in its cached metadata. Fetching the offsets adds the topic to that cache.
+    // Fetch the topic's offsets to add the topic to kafkajs's metadata cache. The next call looks up the leader only in
+    // that cache.
     await admin.fetchTopicOffsets(topic);
     await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '4000' }] });
     const offsets = await admin.fetchTopicOffsets(topic);

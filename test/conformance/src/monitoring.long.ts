@@ -83,7 +83,10 @@ function withValues(query: string): string {
   return filled.replaceAll(/instance="\.\*"/g, 'instance=~".*"').replaceAll('[5m]', '[15s]');
 }
 
-/** Returns the panels without data. `must` selects whether some or every query of a panel has to return samples. */
+/**
+ * Returns the panels that have no data. With `must` set to 'some', a panel has data if any of its queries returns
+ * samples. With 'every', all of its queries must.
+ */
 async function panelsWithoutData(queries: readonly PublicQuery[], must: 'some' | 'every'): Promise<string[]> {
   const panels = Map.groupBy(queries, ({ dashboard, panel }) => `${dashboard}: ${panel}`);
   const empty: string[] = [];
@@ -110,7 +113,8 @@ describe.skipIf(typeof prometheus !== 'string')('Prometheus', () => {
     const missing: string[] = [];
     for (const [name, labels] of Object.entries(exporterNames)) {
       const samples = await watcher.query(name);
-      // Prometheus drops empty labels, such as the member of an unconsumed partition, so one complete sample is enough.
+      // Require only one sample to have all labels. Prometheus drops empty labels, such as the member label of a
+      // partition that no consumer is assigned.
       const isComplete = samples.some(({ metric }) => labels.every((label) => metric[label] !== undefined));
       if (!isComplete) missing.push(`${name}: ${JSON.stringify(samples[0]?.metric)}`);
     }

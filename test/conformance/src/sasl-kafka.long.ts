@@ -36,7 +36,7 @@ describe.skipIf(!hasKafka)('Apache Kafka', () => {
     for (const mechanism of ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const) {
       await admin.admin.alterUserScramCredentials({ alice: { password: 'hush', mechanism } });
     }
-    // The broker receives new credentials shortly after the controller commits them.
+    // Poll for the new credentials, because the broker receives them shortly after the controller commits them.
     const credentials = async (): Promise<unknown> =>
       (await admin.admin.describeUserScramCredentials())[0]?.credentials ?? [];
     await expect.poll(credentials, { timeout: waitTimeoutMs }).toHaveLength(2);

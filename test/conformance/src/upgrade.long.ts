@@ -33,7 +33,10 @@ class Checkout implements Disposable {
   }
 }
 
-/** Versions that predate the console reject `admin.listeners`. Later ones need it to disable the default port. */
+/**
+ * Returns true if the checkout knows `admin.listeners`. Versions from before the console reject that setting, and later
+ * versions need it to disable the console's default port.
+ */
 function supportsAdminListeners(checkout: string): boolean {
   return spawnSync('git', ['-C', checkout, 'grep', '-qF', 'admin.listeners', '--', 'packages']).status === 0;
 }

@@ -108,8 +108,8 @@ export class NodeProcess implements AsyncDisposable {
   }
 
   /**
-   * Sends a signal immediately. Except for SIGSTOP and SIGCONT, waits for the process to exit and returns its exit
-   * code, which is null if the signal killed it.
+   * Sends a signal to the process immediately. For signals other than SIGSTOP and SIGCONT, it then waits for the
+   * process to exit and returns the exit code, or null if the signal killed the process.
    */
   async signal(signal: NodeJS.Signals): Promise<number | null> {
     const child = this.#child;
@@ -121,7 +121,8 @@ export class NodeProcess implements AsyncDisposable {
 
   /** Kills the process and deletes its directory. */
   async [Symbol.asyncDispose](): Promise<void> {
-    // Node.js writes a profile (--cpu-prof, --heap-prof) only on a clean exit.
+    // Use SIGTERM if the node is being profiled, because Node.js writes a profile (--cpu-prof, --heap-prof) only on a
+    // clean exit.
     await this.signal(this.runtime.server.some((flag) => /^--\S*prof/.test(flag)) ? 'SIGTERM' : 'SIGKILL');
     rmSync(this.directory, { recursive: true, force: true });
   }

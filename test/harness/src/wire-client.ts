@@ -84,7 +84,9 @@ async function produceOne(
   return partition?.errorCode === ErrorCode.NONE ? partition.baseOffset : undefined;
 }
 
-/** Short, so that a request to a paused or partitioned broker is soon retried on another. */
+/**
+ * The request timeout is short, so that a request to a paused or partitioned broker is soon retried on another broker.
+ */
 const requestTimeoutMs = 1500;
 
 /** Writes to and reads from single-partition topics of an in-process cluster, following the leader across failovers. */

@@ -21,7 +21,8 @@ test('a wall clock jump is confirmed only after the clocks of all three nodes ha
   };
   for (const node of cluster.nodes) node.start();
   await cluster.runUntil(() => false, 10_000);
-  // The clocks of nodes 1 and 2 agree first, then those of 2 and 3.
+  // Move two clocks forward at a time: first those of nodes 1 and 2, then those of nodes 2 and 3. Two agreeing clocks
+  // must not be enough to confirm the jump.
   await jump([1, 2], weekMs);
   await jump([1], -weekMs);
   await jump([3], weekMs);

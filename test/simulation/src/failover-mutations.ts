@@ -1,4 +1,7 @@
-/** Mutations that reintroduce past bugs in failover, truncation and log recovery, each with a staged fault. */
+/**
+ * Mutations that reintroduce past bugs in failover, truncation and log recovery. Each one is paired with a scripted
+ * sequence of faults (see staged-fault.ts) that exposes the bug.
+ */
 import type { Replica } from '@tidelog/broker';
 import { must } from '@tidelog/core';
 import { Checkpoints, LogOfflineError, LogRecovery, type LogState, LogSyncer, Producers } from '@tidelog/log';
@@ -16,7 +19,8 @@ import {
 import { onceSeen, redefine, together, wrap, type Mutation } from './mutating.ts';
 
 /**
- * Returns the settings that staged faults require: segments, leaders and ISRs change only when the fault changes them.
+ * Returns the cluster settings for a run with a scripted fault. With them, segments roll and leaders and ISRs change
+ * only when the script causes it.
  */
 function staged({ overrides, ...own }: Partial<ClusterSettings> = {}): Mutation['settings'] {
   return (picked) => ({
@@ -47,7 +51,8 @@ const producersReadLate: Mutation = {
           this.clear();
         };
       }),
-      // Only the first caller, the truncation, sees that the state is lost and reloads it. Appends do not wait.
+      // Report the producer state as lost only to the first caller, which is the truncation. It starts reloading the
+      // state, but appends see no loss and do not wait for the reload.
       redefine(Producers.prototype, 'isLost', function isLost() {
         return emptied.delete(this);
       }),
@@ -75,7 +80,10 @@ const earlyIsrShrink: Mutation = {
     }),
 };
 
-/** No follower can reach the epoch's start offset and join the ISR, and without one the leader accepts no appends. */
+/**
+ * The new leader's epoch starts beyond its log end offset. No follower can reach that offset and join the ISR, and the
+ * leader accepts no appends until one does.
+ */
 const epochBeyondEnd: Mutation = {
   name: 'a leader epoch starts after appends that failed',
   breaks: ['liveness'],
@@ -137,7 +145,8 @@ const truncationWithoutCheckpoint: Mutation = {
           return original.call(this, directory).catch(() => undefined);
         };
       }),
-      // Otherwise syncing the producer snapshot after the truncation would also fail and take the log offline in time.
+      // Skip the producer snapshot. Otherwise syncing it after the truncation would also fail and take the log offline
+      // before the bug has any effect.
       wrap(LogSyncer.prototype, 'saveProducers', () => () => undefined),
     ),
 };

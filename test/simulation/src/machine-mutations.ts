@@ -17,7 +17,7 @@ const clockJumpTrusted: Mutation = {
 const cleanStopTrusted: Mutation = {
   name: 'segments are served without CRC checks after a clean shutdown',
   firstDetectingSeed: 2,
-  // The liveness check fails if the corruption is never detected.
+  // If no read ever detects the corruption, the replica is never repaired and the liveness check fails.
   breaks: ['corrupt record served', 'liveness'],
   faults: faultsNamed('corruption at rest'),
   // With follower fetching, consumers can read the corrupt replica even if it is not the leader.

@@ -9,10 +9,11 @@ export interface Mutation {
   readonly name: string;
   /** The invariants that the mutation is expected to violate. Other violations do not count as detecting it. */
   readonly breaks: readonly string[];
-  /** The first seed that currently detects the mutation. Defaults to 1. */
+  /** The first seed that currently detects the mutation. Defaults to 1.  */
   readonly firstDetectingSeed?: number;
   /**
-   * True if it is too slow for `npm test`. Run it with `npm run simulate -- --mutation 'its name' --seeds 25 --once`.
+   * True if detecting the mutation is too slow for `npm test`. Run it with `npm run simulate -- --mutation 'its name'
+   * --seeds 25 --once`.
    */
   readonly manualOnly?: boolean;
   /** The faults that expose the bug. */
@@ -62,7 +63,8 @@ export function replaceGetter<T extends object, K extends keyof T>(of: T, name: 
 }
 
 /**
- * Polls the replicas until `find` returns an object, then calls `mutate` with it. Gives access to unexported classes.
+ * Polls the replicas until `find` returns an object, then calls `mutate` with it. This lets a mutation patch a class
+ * that its package does not export.
  */
 export function onceSeen<T>(
   cluster: SimCluster,

@@ -37,7 +37,8 @@ const minInsyncIgnored: Mutation = {
 };
 
 /**
- * With three ISR members, clients cannot observe this bug, because min.insync.replicas replicas still have each record.
+ * Only the check of the replicas' logs detects this bug. With three ISR members, clients cannot observe it, because
+ * each record is still on min.insync.replicas replicas.
  */
 const followerIgnored: Mutation = {
   name: 'the high watermark does not wait for one of two in-sync followers',
@@ -77,7 +78,7 @@ const everyStopClean: Mutation = {
   },
 };
 
-/** The process can read the vote that it wrote, but a power loss discards it. */
+/** The vote is written without fsync. The process can read it back, but a power loss discards it. */
 const voteNotSynced: Mutation = {
   name: 'the vote is not synced',
   breaks: ['vote forgotten', 'epoch forgotten', 'election safety'],

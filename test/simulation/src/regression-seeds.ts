@@ -4,7 +4,7 @@ import seeds from './seeds.json' with { type: 'json' };
 
 export interface RegressionSeed {
   readonly seed: number;
-  /** The duration of the safety phase, in virtual seconds. */
+  /** How long faults are injected, in virtual seconds. */
   readonly faultSeconds: number;
   readonly found: string;
   /** The optional features (keys of `withoutOptionalFeatures`) that the seed may choose. All others are disabled. */

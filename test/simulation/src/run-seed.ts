@@ -1,5 +1,5 @@
 /**
- * Runs one seed and returns the result. The seed determines every event.
+ * Runs the simulation for one seed and reports any invariant violation. The seed determines every event.
  *
  *   start ─▶ create topics ─▶ load and faults (safety phase) ─▶ heal ─▶ require progress (liveness phase) ─▶
  *   compare all logs with what the clients observed
@@ -31,7 +31,7 @@ import { Workload } from './workload/workload.ts';
 
 export interface RunOptions {
   readonly seed: number;
-  /** The duration of the safety phase in virtual milliseconds. By default the seed chooses one to three minutes. */
+  /** How long faults are injected, in virtual milliseconds. By default the seed chooses one to three minutes. */
   readonly faultMs?: number | undefined;
   /** The faults to inject. By default the seed chooses them. */
   readonly faults?: readonly Fault[] | undefined;
@@ -66,7 +66,7 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   const startedAt = performance.now();
   const random = new SeededRandom(options.seed);
   const picked = { ...pickSettings(random.fork()), ...options.settings };
-  // A mutation chooses the optional features that it needs.
+  // With a mutation, disable all optional features and let the mutation enable those that it needs.
   const settings = options.mutation?.settings({ ...picked, ...withoutOptionalFeatures }) ?? picked;
   const cluster = new SimCluster({ random: random.fork(), settings, onLine: options.onLine ?? (() => undefined) });
   const workload = new Workload(cluster, random.fork());
@@ -160,7 +160,8 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   const allAcknowledged = (): boolean => workload.allAcknowledged() && groups.allAcknowledged();
   await must(cluster, 'every record sent is acknowledged', allAcknowledged, restWithinMs);
   await must(cluster, 'corrupt replicas are rebuilt', () => cluster.corruption === undefined, restWithinMs);
-  // A node that was still stopping at the end of the safety phase may be corrupted later.
+  // Check for corruption again. A node that was still shutting down when fault injection ended may have a file
+  // corrupted afterward.
   const isRecovered = (): boolean => inSyncEverywhere(cluster) && cluster.corruption === undefined;
   await must(cluster, 'every replica is in sync', isRecovered, restWithinMs);
   await must(cluster, 'every controller is a voter', () => allControllersAreVoters(cluster), restWithinMs);

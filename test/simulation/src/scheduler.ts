@@ -28,7 +28,8 @@ export interface SimEvent {
 export type ErrorSink = (error: unknown, owner: Owner | undefined) => void;
 
 /**
- * The number of immediates queued at once, because a real event loop iteration costs more than most simulated events.
+ * The number of `setImmediate` callbacks queued per real event loop iteration, each of which runs one simulated event.
+ * They are batched because an iteration costs more than most simulated events.
  */
 const eventsPerPass = 256;
 

@@ -41,8 +41,8 @@ interface Found {
 }
 
 /**
- * Runs up to 25 seeds until one violates an invariant that the mutation lists. A bug that needs a more special seed
- * would not be found by random seeds either. Seeds that violate another invariant first are skipped.
+ * Runs up to 25 seeds until one violates an invariant that the mutation lists. Seeds that violate another invariant
+ * first are skipped. The limit is deliberate: a bug that 25 seeds do not expose is too rare for random runs to find.
  */
 async function firstFound(mutation: Mutation): Promise<Found> {
   const { firstDetectingSeed = 1 } = mutation;

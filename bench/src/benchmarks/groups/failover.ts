@@ -1,7 +1,7 @@
 /**
  * Measures a three-broker cluster in which one broker coordinates 10,000 groups, each with one member and ten committed
- * offsets: the coordinator's memory growth, and the time after SIGKILL until other brokers serve all groups. Runs once
- * with the coordinator on the active controller and once on another node.
+ * offsets. Reports the coordinator's memory growth, and the time from killing it with SIGKILL until other brokers serve
+ * all groups. Runs once with the coordinator on the active controller and once on another node.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { coordinatorPartition } from '@tidelog/core';
@@ -22,7 +22,9 @@ const groupCount = 10_000;
 const topic = 'committed';
 const partitions = Array.from({ length: 10 }, (_, partition) => partition);
 const offsetsTopicPartitions = 50;
-/** The default `group.max.session.timeout.ms`, because the members send no heartbeats. */
+/**
+ * The members send no heartbeats, so use the longest session that the default `group.max.session.timeout.ms` allows.
+ */
 const sessionTimeoutMs = 1_800_000;
 const settleMs = 5000;
 const mebibyte = 1 << 20;

@@ -54,7 +54,8 @@ export async function groupJoins(
 function resultsOf({ kind, name, goalMs }: Protocol, samples: ProductSamples<Sample>): BenchmarkResult[] {
   const joined = { part, unit: 'ms' };
   const goals = atMost(goalMs);
-  // Cooperative members that already own partitions rebalance twice, each taking up to one heartbeat interval (3 s).
+  // Set no goal for staggered joins with cooperative-sticky. Members that already own partitions must rebalance twice,
+  // and each rebalance takes up to one heartbeat interval (3 s).
   const staggeredGoals = kind === 'cooperative-sticky' ? [] : goals;
   const results = [
     resultOf({

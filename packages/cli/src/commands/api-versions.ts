@@ -1,7 +1,7 @@
 /**
- * `tidelog api-versions`: lists the API versions that each broker supports, like kafka-broker-api-versions. Health
- * checks run it from places where the advertised addresses may be unreachable, so an unreachable broker is not an
- * error.
+ * `tidelog api-versions`: lists the API versions that each broker supports, like kafka-broker-api-versions. An
+ * unreachable broker is not an error, because health checks run this command from hosts that may be unable to reach the
+ * advertised addresses.
  */
 import { KafkaError, routeTo, type Kafka } from '@tidelog/client';
 import { apiByKey, ApiVersions, errorName, type ResponseOf } from '@tidelog/protocol';

@@ -50,7 +50,8 @@ async function drain(kafka: Kafka, texts: readonly string[], flags: DrainFlags):
   const [unplaceable] = plan.unplaceable;
   if (unplaceable !== undefined) throw new Error(`no partitions were reassigned: ${unplaceableReason(unplaceable)}`);
   if (flags.dryRun === true) return showPlan(plan, look, flags);
-  // Cordon first, so that no new replicas arrive during the drain. Not every cluster supports cordoning.
+  // Cordon the brokers first, so that they get no new replicas during the drain. Continue if that fails, because not
+  // every cluster supports cordoning.
   const isCordoned = await cordonBrokers(kafka.admin, drained, true).then(
     () => true,
     (error: unknown) => {

@@ -81,7 +81,8 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
     onAssigned: (assigned) => {
       if (offset === undefined) return;
       for (const [topic, partitions] of assigned) {
-        // Seeking to a deleted offset would reset to the end of the log and skip the remaining records.
+        // Never seek below the log start offset. Seeking to a deleted offset would reset the position to the end of the
+        // log and skip the remaining records.
         const first = (partition: number): number => starts.get(partitionName({ topic, partition })) ?? 0;
         for (const one of partitions) consumer.seek(topic, one, Math.max(offset, first(one)));
       }
@@ -113,7 +114,10 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
   clearTimeout(idleTimer);
 }
 
-/** Reports an unreachable cluster or an unknown topic or partition immediately. The consumer itself would wait. */
+/**
+ * Fails immediately if the cluster is unreachable or a topic or partition is unknown. Without this check, the consumer
+ * would keep waiting.
+ */
 async function checkTopicsExist({ cluster }: Kafka, topics: readonly string[], flags: ConsumeFlags): Promise<void> {
   const { exit, partition: wanted } = flags;
   await cluster.metadata.refresh(topics);

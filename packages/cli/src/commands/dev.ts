@@ -1,6 +1,6 @@
 /**
  * `tidelog dev` (also `npm start`): runs a local cluster with one combined broker and controller process per node. It
- * prints example commands when the cluster is ready, and Ctrl-C shuts the cluster down cleanly.
+ * prints example commands when the cluster is ready. Ctrl-C shuts the cluster down cleanly.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

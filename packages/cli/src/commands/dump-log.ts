@@ -215,7 +215,10 @@ function summaryLine(summary: Summary): string {
   return `${parts.join(', ')}.`;
 }
 
-/** As in Kafka, an explicit decoder implies --print-data-log. The automatic metadata decoder does not. */
+/**
+ * Returns true if record contents are printed. As in Kafka, an explicit decoder option implies --print-data-log, but
+ * the automatically selected metadata decoder does not.
+ */
 function isPrinting(flags: Flags): boolean {
   return flags.printDataLog === true || flags.clusterMetadataDecoder === true;
 }

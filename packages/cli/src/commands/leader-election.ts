@@ -27,7 +27,7 @@ interface Outcome {
   /** The partition name, such as `orders-0`. */
   readonly partition: string;
   readonly isElected: boolean;
-  /** Null if a leader was elected or no election was needed. */
+  /** The reason why the election failed, or null if a leader was elected or no election was needed. */
   readonly error: string | null;
 }
 

@@ -57,7 +57,10 @@ async function show(names: readonly string[], flags: OffsetsFlags): Promise<void
   });
 }
 
-/** Kafka's tool also accepts the protocol's special timestamps. */
+/**
+ * The offsets that can be selected by name. As in Kafka's tool, the protocol's special negative timestamps are accepted
+ * too.
+ */
 const namedSpecs = new Map<string, OffsetSpec>([
   ['latest', 'latest'],
   ['-1', 'latest'],

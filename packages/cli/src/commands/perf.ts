@@ -156,7 +156,7 @@ function valuesOf({ payloadFile, recordSize }: ProduceFlags): (index: number) =>
     return (index) => payloads[index % payloads.length] as Buffer;
   }
   const size = Number(recordSize);
-  // Use different slices of one buffer, because identical values would compress unrealistically well.
+  // Use a different slice of one buffer for each value, because identical values would compress unrealistically well.
   const letters = Buffer.alloc(size + 4096);
   let state = 1;
   for (let i = 0; i < letters.length; i++) {

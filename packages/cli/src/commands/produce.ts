@@ -59,7 +59,7 @@ export function addProduce(program: Command): void {
     .action(produce);
 }
 
-/** The input may never end, so delivery failures are printed as they occur. */
+/** Print delivery failures as they occur instead of at the end, because the input may never end. */
 const printError: Logger['error'] = ({ err }, text) =>
   console.error(err instanceof Error ? `${text}: ${err.message}` : text);
 const logger: Logger = { ...silentLogger, warn: printError, error: printError };
@@ -125,9 +125,9 @@ async function stream(
 }
 
 /**
- * Handles Ctrl-C while reading from a pipe. The signal also stops the upstream command, so keep producing until the
- * pipe is drained; a second Ctrl-C exits immediately. Signals within 500 ms count as one, because wrapper scripts
- * forward a duplicate.
+ * Handles Ctrl-C while reading from a pipe. Ctrl-C also stops the command that writes to the pipe, so this process
+ * keeps producing until the pipe is empty. A second Ctrl-C exits immediately. Signals within 500 ms count as one,
+ * because wrapper scripts forward a duplicate.
  */
 function onInterrupt(): void {
   if (interruptedAt === undefined) console.error('Producing the remaining input. Press Ctrl-C again to exit now.');

@@ -62,7 +62,10 @@ function withFile(command: Command): Command {
   );
 }
 
-/** Prints the current and proposed assignments with the headings of Kafka's tool, which scripts split on. */
+/**
+ * Prints the current and proposed assignments. It uses the same headings as Kafka's tool, because scripts split the
+ * output at them.
+ */
 async function generate(kafka: Kafka, flags: GenerateFlags): Promise<void> {
   const { topic, topicsToMoveJsonFile: file } = flags;
   const topics = [...topic.flatMap((names) => names.split(',')), ...(file === undefined ? [] : readTopicsFile(file))];

@@ -20,7 +20,7 @@ function kafkaStarted(nodeId: number): string {
   return `[KafkaServer id=${nodeId}] started: Kafka Server started, Transitioning from RECOVERY to RUNNING`;
 }
 
-/** If startup takes longer than this, the buffered log lines are written without waiting for it. */
+/** Log lines are buffered during startup. If startup takes longer than this, they are written before it completes. */
 const logDueAfterMs = 1000;
 
 export function addServer(program: Command): void {

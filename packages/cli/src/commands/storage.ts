@@ -20,7 +20,7 @@ interface FormatFlags {
   readonly clusterId: string;
   readonly ignoreFormatted?: boolean;
   readonly standalone?: boolean;
-  /** False if --no-initial-controllers is given. */
+  /** The value of --initial-controllers, or false if --no-initial-controllers is given. */
   readonly initialControllers?: string | false;
   readonly feature: string[];
   readonly releaseVersion?: string;
@@ -78,7 +78,8 @@ async function format(flags: FormatFlags): Promise<void> {
   if (formatted.length === 0) writeBootstrapUsers(world.disk, metadataLogDir, users);
   const { identities, failed } = await formatNode({ world, config, clusterId: flags.clusterId, initialVoters }).finally(
     () => {
-      // Users are written first so that a formatted node always has them. Remove them if formatting failed.
+      // Remove the bootstrap users if no directory could be formatted. They were written before formatting, so that a
+      // formatted node always has them.
       if (users.length > 0 && !directories.some(isFormatted)) removeBootstrapUsers(world.disk, metadataLogDir);
     },
   );
@@ -88,7 +89,10 @@ async function format(flags: FormatFlags): Promise<void> {
   }
 }
 
-/** Rejects requested levels that differ from the initial ones, because a new cluster cannot start with other levels. */
+/**
+ * Throws if a requested feature level differs from the level that a new cluster starts with. The initial levels cannot
+ * be changed when formatting.
+ */
 function checkInitialLevels(wanted: readonly FeatureLevel[], own: Readonly<Record<string, number>>): void {
   for (const { feature, level } of wanted) {
     const supported = supportedFeatures.find(({ name }) => name === feature);

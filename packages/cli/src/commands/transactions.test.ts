@@ -12,8 +12,9 @@ beforeEach(() => void vi.spyOn(console, 'log').mockImplementation((line: string)
 afterEach(() => void vi.restoreAllMocks());
 
 test('a hanging transaction is found and aborted, and a live one requires force-terminate', async () => {
-  // Without verification, a client can start a transaction that no coordinator knows, as was possible before KIP-890.
   const alone = { 'offsets.topic.replication.factor': '1', 'transaction.state.log.replication.factor': '1' };
+  // Disable partition verification, so that a client can start a transaction that no coordinator knows about, as was
+  // possible before KIP-890.
   const unverified = { 'transaction.partition.verification.enable': 'false' };
   await using nodes = await FormattedNodes.create(1, { ...alone, ...unverified });
   await nodes.format(1, '--standalone');

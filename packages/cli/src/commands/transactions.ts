@@ -66,7 +66,10 @@ export function addTransactions(program: Command): void {
   addPartitionCommands(transactions);
 }
 
-/** Adds the subcommands that query partitions. A hanging transaction is visible there but not on its coordinator. */
+/**
+ * Adds the subcommands that query partitions instead of coordinators. A hanging transaction is visible only in its
+ * partition.
+ */
 function addPartitionCommands(transactions: Command): void {
   withPartition(
     transactions

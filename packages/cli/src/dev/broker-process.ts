@@ -23,7 +23,10 @@ export interface BrokerStart {
   readonly onLine: (line: string) => void;
 }
 
-/** All brokers stop at once, so a controlled shutdown would have no broker to move leadership to and no controller. */
+/**
+ * Disable controlled shutdown. All brokers stop at once, so there would be no other broker to move leadership to and no
+ * controller to move it.
+ */
 const togetherSettings = ['controlled.shutdown.enable=false'];
 
 export class BrokerProcess {
@@ -41,7 +44,8 @@ export class BrokerProcess {
     const directory = brokerDirectory(data, nodeId);
     const file = join(directory, 'server.properties');
     writeFileSync(file, settingsOf(start, directory));
-    // Use the `--option=value` form, which port-holder.ts omits when it displays a process's command line.
+    // Use the `--option=value` form. port-holder.ts omits such arguments when it shows which process is using a port,
+    // which keeps that message short.
     const flags = [...togetherSettings, ...overrides].map((override) => `--override=${override}`);
     const args = [...process.execArgv, process.argv[1] ?? '', 'server', file, `--cluster-id=${clusterId}`, ...flags];
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit', 'ipc'], env: environment() });
@@ -62,8 +66,8 @@ export class BrokerProcess {
   }
 
   /**
-   * Writes the log to a file and passes errors and warnings to `onLine`. Warnings during shutdown are expected, because
-   * the other brokers stop too, and are not passed on.
+   * Writes the broker's log to a file and passes errors and warnings to `onLine`. Warnings during shutdown are not
+   * passed on: they are expected, because the other brokers are stopping too.
    */
   #readLog(file: string, onLine: (line: string) => void): void {
     const { stdout } = this.#child;
@@ -90,7 +94,7 @@ function settingsOf({ nodeId, ports }: BrokerStart, directory: string): string {
     return { nodeId: i + 1, host: 'localhost', port: kafka, controllerPort: controller };
   });
   return formatProperties({
-    // A backslash starts an escape sequence in a .properties file.
+    // Use forward slashes in the path, because a backslash starts an escape sequence in a .properties file.
     ...combinedNodeSettings(address, voters, directory.replaceAll('\\', '/')),
     'advertised.listeners': `PLAINTEXT://localhost:${own.kafka}`,
     'http.listeners': `http://localhost:${own.http}`,

@@ -5,7 +5,10 @@ import { defaultPort, planPorts, type PortPlan } from './core/port-plan.ts';
 
 const connectTimeoutMs = 250;
 
-/** Returns a plan of free ports. If the port given by --port is in use, throws instead of skipping it. */
+/**
+ * Chooses free ports for each of `count` brokers, skipping ports that are in use. `requested` is the value of --port.
+ * If that port is in use, the function throws instead of skipping it.
+ */
 export async function findPorts(count: number, requested: number | undefined): Promise<PortPlan> {
   const first = requested ?? defaultPort;
   const taken = new Set<number>();
@@ -24,7 +27,7 @@ export async function findPorts(count: number, requested: number | undefined): P
   }
 }
 
-/** Returns one message per process whose ports were skipped. */
+/** Returns messages that explain which ports were skipped: one message for each process that is using some of them. */
 export function skippedPortMessages({ skipped }: PortPlan): string[] {
   const byHolder = Map.groupBy(skipped, (port) => holderText(portHolder(port)));
   return Array.from(byHolder, ([holder, ports]) => {
@@ -33,7 +36,10 @@ export function skippedPortMessages({ skipped }: PortPlan): string[] {
   });
 }
 
-/** Also tries to connect, because some systems let two processes listen on one port with different addresses. */
+/**
+ * Returns true if the port is free. Besides trying to listen on it, this tries to connect to it, because some systems
+ * let two processes listen on the same port with different addresses.
+ */
 async function isFree(port: number): Promise<boolean> {
   return !(await acceptsConnections(port)) && (await canListen(port));
 }
@@ -45,7 +51,8 @@ function acceptsConnections(port: number): Promise<boolean> {
       socket.destroy();
       done(connected);
     };
-    // A timeout does not prove that the port is in use: on a busy machine, "connection refused" arrives late too.
+    // Treat a timeout as "not connected". It does not prove that the port is in use, because on a busy machine
+    // ECONNREFUSED also arrives late.
     socket.once('connect', end(true)).once('error', end(false)).once('timeout', end(false));
   });
 }

@@ -24,7 +24,7 @@ export function stopOnSignals(brokers: readonly BrokerProcess[], status: StatusL
     stoppedAt ??= now;
   };
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, stop);
-  // Writes to a closed terminal fail, which must not interrupt the shutdown.
+  // Ignore write errors. Writes fail once the terminal is closed, and that must not interrupt the shutdown.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   return () => stoppedAt !== undefined;
 }

@@ -52,7 +52,8 @@ async function probeBroker(kafka: Kafka, brokerId: number | undefined): Promise<
   }
   const probe = { kind: 'ok', clusterId: described.clusterId } as const;
   if (brokerId === undefined) return { probe, described };
-  // A broker describes only its own configuration and rejects other broker IDs, which reveals its identity.
+  // Check the broker's ID by requesting that ID's configuration. A broker describes only its own configuration and
+  // rejects requests for other broker IDs.
   const resources = [{ resourceType: brokerResourceType, resourceName: String(brokerId), configurationKeys: null }];
   const { results } = await kafka.cluster.requestOnce(routeTo.anyBroker, DescribeConfigs, { resources });
   const { errorCode, configs = [] } = results[0] ?? {};

@@ -1,6 +1,6 @@
 /**
- * Drains brokers. It transfers leadership first, so that clients leave the brokers immediately, and then reassigns the
- * replicas. Each round derives the remaining work from the cluster's state, so an interrupted drain can be resumed.
+ * Drains brokers. It transfers leadership first, so that clients stop using the brokers immediately, and then reassigns
+ * the replicas. Each round derives the remaining work from the cluster's state, so an interrupted drain can be resumed.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { partitionName, partitionsByTopic, settle, type Kafka } from '@tidelog/client';
@@ -81,8 +81,8 @@ export class BrokerDrain {
   }
 
   /**
-   * Tries to transfer each partition's leadership once. If the election fails, the reassignment moves the leadership
-   * later.
+   * Transfers leadership away from the drained brokers, with at most one attempt per partition. If the election fails,
+   * the reassignment moves the leadership later. Returns true if it attempted any transfer.
    */
   async #transferLeadership({ leaderTransfers }: DrainPlan): Promise<boolean> {
     const due = leaderTransfers.filter((partition) => !this.#transferred.has(partitionName(partition)));
@@ -97,7 +97,8 @@ export class BrokerDrain {
   async #begin({ moves, inProgress }: DrainPlan, snapshot: ClusterSnapshot): Promise<void> {
     const { throttle } = this.#options;
     const next = moves.slice(0, Math.max(0, maxConcurrentReassignments - inProgress.length));
-    // Set the rate for every batch, because another drain may have finished and removed it in the meantime.
+    // Set the throttle rate before every batch of reassignments, because another drain may have finished and removed
+    // the rate in the meantime.
     if (throttle !== undefined && (!this.#hasBegun || next.length > 0))
       await setThrottleRate(this.#kafka.admin, throttle);
     this.#hasBegun = true;
@@ -110,8 +111,8 @@ export class BrokerDrain {
   }
 
   /**
-   * Starts reassignments. It forbids replication factor changes, because stale metadata could yield one replica too
-   * few.
+   * Starts reassignments and forbids them to change the replication factor. A target that was computed from stale
+   * metadata could otherwise have one replica too few.
    */
   async #alter(assignments: readonly Assignment[]): Promise<void> {
     const rejected = await alterReplicas(this.#kafka.admin, assignments, { mayResize: false });
@@ -122,7 +123,10 @@ export class BrokerDrain {
     await settle(this.#kafka.admin.electLeaders('preferred', { partitions: partitionsByTopic(assignments) }));
   }
 
-  /** Reports the progress, and returns the reasons for a stall once there has been no progress for a while. */
+  /**
+   * Reports the drain's progress. Returns the reasons for a stall if there has been no progress for `stallThresholdMs`,
+   * and an empty list otherwise.
+   */
   #reasons({ moved, left, bytes, stalledMs, reasons }: DrainStatus): readonly string[] {
     const all = counted(moved + left, 'partition');
     this.#options.onProgress(`${moved} of ${all} moved, ${bytesText(bytes)} remaining`);

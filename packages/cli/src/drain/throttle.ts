@@ -1,8 +1,10 @@
 /**
  * Throttles the replication traffic of a drain (KIP-73) with the same settings as Kafka's reassignment tool: a
- * cluster-wide rate, and a list of throttled replicas in each topic. In-sync replicas are never throttled.
+ * cluster-wide rate, and lists of throttled replicas in each topic's configuration. In-sync replicas are never
+ * throttled.
  *
- * A throttled partition always has the drained broker in its lists, so any later run can find and remove the entries.
+ * The lists always include the drained broker for each throttled partition. A later run can therefore find and remove
+ * the entries that an interrupted drain left.
  */
 import { partitionName, settle, type Admin, type ConfigUpdate } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
@@ -24,7 +26,10 @@ export async function setThrottleRate(admin: Admin, bytesPerSecond: number): Pro
   await admin.incrementalAlterConfigs([rateUpdate(bytesPerSecond)]);
 }
 
-/** Call this before starting the reassignments. `current` has the state of each partition by name. */
+/**
+ * Throttles the given reassignments. Call it before starting them. `current` maps each partition name to the
+ * partition's current state.
+ */
 export async function throttleReassignments(
   admin: Admin,
   moves: readonly Assignment[],
@@ -53,7 +58,7 @@ export async function removeThrottles(
 ): Promise<void> {
   const resources = topics.map((topic) => ({ topic }));
   const keys = [leaderReplicasKey, followerReplicasKey];
-  // A topic may have been deleted in the meantime.
+  // Ignore failures for individual topics, because a topic may have been deleted in the meantime.
   const { results } = await settle(admin.describeConfigs(resources, { keys }));
   const updates: ConfigUpdate[] = [];
   let isRateInUse = false;

@@ -46,7 +46,8 @@ export async function describe(kafka: Kafka, flags: DescribeFlags, names: readon
   const described = await kafka.admin.describeConsumerGroups(names);
   const groups = names.flatMap((name) => described[name] ?? []);
   if (flags.state === true) return await showState(kafka, groups, flags);
-  // Without this note, an empty table could also mean that the coordinator did not respond.
+  // Print a note for each group without members. Otherwise the user could not tell whether an empty table means that
+  // the coordinator did not respond.
   for (const { groupId, members } of groups) {
     if (members.length === 0) console.error(`Consumer group '${groupId}' has no active members.`);
   }
@@ -54,7 +55,9 @@ export async function describe(kafka: Kafka, flags: DescribeFlags, names: readon
   printOffsets(await offsetRows(kafka, groups), flags);
 }
 
-/** Returns a row for each partition that a group has a committed offset for or is assigned. */
+/**
+ * Returns one row per group and partition, for the partitions that have a committed offset or are assigned to a member.
+ */
 async function offsetRows({ admin }: Kafka, groups: readonly ConsumerGroupDescription[]): Promise<OffsetRow[]> {
   const committed = await admin.listConsumerGroupOffsets(groups.map(({ groupId }) => groupId));
   const positions = groups.map(({ groupId, members }) => ({ members, offsets: committed[groupId] }));

@@ -9,7 +9,10 @@ export interface ConsumingOptions {
   readonly topics: readonly string[];
   readonly group: string | undefined;
   readonly from: 'earliest' | 'latest';
-  /** The number of records to consume. If undefined, consumes up to the end offsets at the start of the run. */
+  /**
+   * The number of records to consume. If undefined, the run stops at the end offsets that the partitions had when it
+   * started.
+   */
   readonly records: number | undefined;
   /** The measurement ends if no record arrives for this long. */
   readonly idleTimeoutMs: number;

@@ -58,7 +58,7 @@ export async function measureProducing(producer: Producer, options: ProducingOpt
     await producer.ready();
   }
   await producer.flush();
-  // The callbacks of the last deliveries may run after `flush` has resolved.
+  // Wait for the remaining delivery callbacks, which may run after `flush` has resolved.
   while (state.inFlight > 0 && state.failure === undefined) await yieldToEventLoop();
   status.clear();
   if (state.failure !== undefined) throw state.failure;

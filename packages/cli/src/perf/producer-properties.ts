@@ -15,7 +15,10 @@ const readers: Readonly<Record<string, Reader>> = {
   'max.request.size': (value) => ({ maxRequestBytes: Number(value) }),
 };
 
-/** Throws for an unsupported property, because ignoring it would make the results misleading. */
+/**
+ * Returns the producer options for the given properties. Throws for an unsupported property, because ignoring it would
+ * make the measurement misleading.
+ */
 export function producerOptionsOf(
   pairs: readonly { readonly name: string; readonly value: string }[],
 ): ProducerOptions {

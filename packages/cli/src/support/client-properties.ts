@@ -18,7 +18,10 @@ export interface ClientProperties extends ClientSettings {
   readonly warnings: readonly string[];
 }
 
-/** Security properties never cause a warning. Kafka's tools also ignore them silently on a plaintext connection. */
+/**
+ * Matches the security properties, which never cause an "unused property" warning. Kafka's tools also ignore them
+ * silently on a plaintext connection.
+ */
 const securityKeys = /^(ssl|sasl)\./;
 
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];

@@ -51,8 +51,9 @@ async function readCommandConfig(command: Command): Promise<void> {
 }
 
 /**
- * Runs a command with a client and closes the client afterward. On a terminal, an unreachable cluster fails
- * immediately. A script may have just started its cluster, so there most commands wait for it, as Kafka's tools do.
+ * Runs a command with a client and closes the client afterward. On a terminal, the command fails immediately if the
+ * cluster is unreachable. In a script, most commands wait for the cluster as Kafka's tools do, because the script may
+ * have just started it.
  */
 export async function withClient<T>(flags: CommonFlags, run: (kafka: Kafka) => Promise<T>): Promise<T> {
   const { bootstrapServer: brokers, timeout, clientId, tls, sasl } = flags;

@@ -31,7 +31,10 @@ const names = [
   '4.3-IV0',
 ];
 const firstLevel = 7;
-/** The default level of each other feature, and the metadata.version level from which it applies. */
+/**
+ * The features other than metadata.version. Each defaults to `level` in releases whose metadata.version level is at
+ * least `since`.
+ */
 const features = [
   { feature: 'group.version', since: 22, level: 1 },
   { feature: 'transaction.version', since: 24, level: 2 },

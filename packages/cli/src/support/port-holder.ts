@@ -1,6 +1,6 @@
 /**
  * Finds the process that listens on a local port, using /proc on Linux and lsof elsewhere. It cannot identify processes
- * of other users, such as container port forwarders, or any process if lsof is missing.
+ * of other users, such as container port forwarders. Outside Linux, it finds nothing if lsof is missing.
  */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
@@ -33,7 +33,8 @@ function holderInProc(port: number): number | undefined {
 }
 
 /**
- * Returns the inodes of the sockets listening on `port`. Columns: slot, local address (hex), remote, state, ..., inode.
+ * Returns the inodes of the sockets that listen on `port`. `table` is the path /proc/net/tcp or tcp6, whose
+ * columns are: slot, local address (hex), remote address, state, ..., inode.
  */
 function listenersIn(table: string, port: number): string[] {
   const suffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;

@@ -2,7 +2,10 @@
 import { isUtf8 } from 'node:buffer';
 import type { Message } from '@tidelog/client';
 
-/** A string for valid UTF-8, which is faster to write, and raw bytes otherwise. */
+/**
+ * Formatted output. It is a string if the data is valid UTF-8, because strings are faster to write, and raw bytes
+ * otherwise.
+ */
 type Printed = string | Buffer;
 type Printer = (message: Message) => Printed;
 

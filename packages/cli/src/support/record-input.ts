@@ -8,7 +8,10 @@ import type { PlainRecord } from '@tidelog/client';
 export interface LineFormat {
   /** Separates the key from the value. Undefined if lines have no key. */
   readonly keySeparator?: string | undefined;
-  /** The format of the headers at the start of a line, by default `a:1,b:2` and a tab. Undefined if there are none. */
+  /**
+   * The format of the headers at the start of a line, or undefined if lines have no headers. The default format is
+   * `a:1,b:2` followed by a tab.
+   */
   readonly headers?: HeaderFormat | undefined;
   /** The text that represents null. */
   readonly nullMarker?: string | undefined;

@@ -44,7 +44,7 @@ test('alterConfig changes individual keys and describeConfig returns them', asyn
   const { admin } = shared.kafka;
   await admin.createTopics({ configured: { config: { 'retention.ms': 1000 } } });
   await admin.alterConfig({ topic: 'configured' }, { 'segment.bytes': 1_048_576, 'retention.ms': null });
-  // Apache Kafka's brokers apply the change shortly after the response.
+  // Poll, because Apache Kafka's brokers apply the change shortly after they respond.
   await expect
     .poll(() => admin.describeConfig({ topic: 'configured' }), { timeout: 30_000 })
     .toMatchObject({

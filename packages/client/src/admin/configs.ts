@@ -109,8 +109,8 @@ export interface AlterConfigsOptions extends AdminOptions {
    */
   readonly validateOnly?: boolean | undefined;
   /**
-   * Sends changes to a broker's configuration through any broker instead of that broker, so that they also succeed
-   * while it is down.
+   * If true, a change to a broker's configuration is sent through any available broker instead of the broker that it
+   * configures. The change then succeeds even while that broker is down.
    * @defaultValue `false`
    */
   readonly viaAnyBroker?: boolean | undefined;
@@ -151,7 +151,10 @@ function entryOf(entry: ResponseOf<typeof DescribeConfigs>['results'][number]['c
   return { value, source, isDefault, isReadOnly, isSensitive, type, documentation, synonyms };
 }
 
-/** With `replace`, uses the legacy AlterConfigs API, which removes the overrides of all keys that are not listed. */
+/**
+ * Alters configuration with IncrementalAlterConfigs. With `replace`, it uses the legacy AlterConfigs API instead, which
+ * removes the overrides of all keys that are not listed.
+ */
 export async function alterConfigs(
   cluster: Cluster,
   { updates, replace }: { readonly updates: readonly ConfigUpdate[]; readonly replace: boolean },
@@ -206,7 +209,9 @@ function toWire(resource: ConfigResource): WireResource {
   return { resourceType: resourceTypes[kind], resourceName: String(name ?? '') };
 }
 
-/** Returns an empty list for a resource type that this client does not know. */
+/**
+ * Converts a resource in a response to a one-element list, or to an empty list if this client does not know its type.
+ */
 function fromWire({ resourceType, resourceName: name }: WireResource): ConfigResource[] {
   const kind = resourceKinds.find((one) => resourceTypes[one] === resourceType);
   if (kind === 'broker') return [{ broker: name === '' ? null : Number(name) }];
@@ -219,7 +224,10 @@ function nameOf(resource: ConfigResource): string {
   return name === null ? 'all brokers' : `${kind} ${name}`;
 }
 
-/** Only the broker itself knows its static configuration and its log levels. */
+/**
+ * Returns the broker to send a resource's request to. A request about one broker goes to that broker, because no other
+ * knows its static configuration and log levels.
+ */
 function targetOf(resource: ConfigResource): RequestTarget {
   const [, name] = partsOf(resource);
   return typeof name === 'number' ? routeTo.broker(name) : routeTo.anyBroker;

@@ -45,8 +45,8 @@ export async function describeFeatures(cluster: Cluster, options: AdminOptions):
 }
 
 /**
- * Retries until the response has finalized features. A broker that has just started serves ApiVersions before it has
- * loaded them.
+ * Sends ApiVersions, and retries until the response has finalized features. A broker that has just started responds to
+ * ApiVersions before it has loaded them.
  */
 async function requestFinalizedFeatures(
   cluster: Cluster,
@@ -63,8 +63,8 @@ async function requestFinalizedFeatures(
     if (response.finalizedFeaturesEpoch >= 0 || response.supportedFeatures.length === 0) return response;
     deadline.recordFailure(new Error('the broker has not loaded the cluster metadata yet'));
     if (!(await deadline.backOff())) throw deadline.timedOut('Describing the features');
-    // Only a broker that has loaded the metadata lists the brokers, and the next request goes to the broker that
-    // responded last.
+    // Steer the retry to a broker that has loaded the metadata. `connect` waits for a response that lists the brokers,
+    // which only such a broker returns, and the next request goes to the broker that responded last.
     await cluster.connect({ ...options, timeoutMs: deadline.remainingMs });
   }
 }

@@ -49,7 +49,8 @@ export async function listConsumerGroupOffsets(
       version >= 8 ? { groups: ids.map((groupId) => ({ groupId, topics: null })) } : { groupId: firstId, topics: null };
     const response = await cluster.request(coordinator, OffsetFetch, request, attempt);
     if (response.groups.length > 0) return await Promise.all(response.groups.map((one) => offsetsOf(cluster, one)));
-    // Before version 8 (KIP-709), a request has a single group.
+    // Before version 8 (KIP-709), an OffsetFetch request holds only one group, so send a separate request for each of
+    // the other groups.
     const others = await Promise.all(otherIds.map((groupId) => send(coordinator, [groupId], attempt)));
     return [await offsetsOf(cluster, { ...response, groupId: firstId }), ...others.flat()];
   };
@@ -80,7 +81,8 @@ async function offsetsOf(
   if (topics.some((topic) => nameOf(topic) === undefined)) await cache.refreshAll();
   const committed = topics.flatMap((one) => {
     const topic = nameOf(one);
-    // A topic that is still unknown was deleted, so its offsets are meaningless.
+    // Skip a topic whose ID is still unknown after the metadata refresh. It was deleted, so its offsets are
+    // meaningless.
     if (topic === undefined) return [];
     return one.partitions
       .filter((entry) => entry.errorCode === ErrorCode.NONE && entry.committedOffset >= 0)
@@ -113,7 +115,8 @@ export async function alterConsumerGroupOffsets(
   const named = response.topics.map((topic) => ({ ...topic, name: topic.name || (names.get(topic.topicId) ?? '') }));
   const responses = partitionResponses(named, () => -1).map(({ errorCode, result }) => ({
     name: partitionName(result),
-    // The coordinator responds with UNKNOWN_MEMBER_ID to a commit by a non-member while the group has members.
+    // Report UNKNOWN_MEMBER_ID as NON_EMPTY_GROUP. The coordinator returns it when a non-member commits offsets for a
+    // group that has members.
     errorCode: errorCode === ErrorCode.UNKNOWN_MEMBER_ID ? ErrorCode.NON_EMPTY_GROUP : errorCode,
     result: { ...result, value: resolved[result.topic]?.[result.partition] ?? -1 },
   }));

@@ -237,8 +237,8 @@ function fromClassicGroup(group: ClassicGroupDescription): ConsumerGroupDescript
 }
 
 /**
- * Decodes a classic member's assignment. It is empty until the member's first SyncGroup. Clients write these bytes, so
- * a malformed assignment counts as empty instead of failing the other groups of the batch.
+ * Decodes a classic member's assignment, which is empty until the member's first SyncGroup. A malformed assignment is
+ * treated as empty: clients write these bytes, and one faulty client must not fail the description of the other groups.
  */
 function decodeAssignment(bytes: Buffer): PartitionsByTopic {
   try {

@@ -21,7 +21,7 @@ test('operations on many partitions send one request per leader', async () => {
   // This call also waits until every leader is ready, so that the counts below include no retries.
   const partitions = flattenPartitions(await shared.kafka.admin.listOffsets({ wide: 'latest' }));
   expect(await countRequests((admin) => admin.listOffsets({ wide: 'latest' }))).toMatchObject({ ListOffsets: 3 });
-  // A search by time also reads the end offsets.
+  // A search by timestamp also fetches the end offsets, so it sends two requests per broker.
   expect(await countRequests((admin) => admin.listOffsets({ wide: new Date() }))).toMatchObject({ ListOffsets: 6 });
   const counts = await countRequests(async (admin) => {
     await admin.deleteRecords(nestPartitions(partitions, () => 0));

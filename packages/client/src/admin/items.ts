@@ -26,15 +26,21 @@ export interface AdminOptions {
   readonly retry?: boolean | undefined;
 }
 
-/** Request options that return a response with its error codes instead of retrying because of them. */
+/**
+ * Options for `cluster.request` that disable retries on error codes, so that the caller receives the response with its
+ * error codes.
+ */
 export const acceptErrorCodes = { retryOn: (): boolean => false };
 
 /**
- * Thrown when some items of an admin operation fail. `code` and `retriable` are those of the first failure. Use
- * {@link settle} to get the partial results with their type.
+ * Thrown when some items of an admin operation fail. `code` and `retriable` are those of the first failure. Use {@link
+ * settle} to get typed access to the results of the items that succeeded.
  */
 export class ItemsFailedError extends KafkaError {
-  /** The error of each failed item, by item name: a topic name, `orders-0` for a partition, a group or broker ID. */
+  /**
+   * The error of each failed item, keyed by the item's name: a topic name, a partition name such as `orders-0`, a group
+   * ID or a broker ID.
+   */
   readonly failures: Readonly<Record<string, KafkaError>>;
   /** The results of the items that succeeded, in the shape that the method returns on success. */
   readonly results: unknown;
@@ -101,8 +107,10 @@ export interface Batch<Item, T> {
 }
 
 /**
- * Runs a batch until every item has a result or a final error. An unreachable broker fails only its own items.
- * @throws {KafkaError} if a request that any broker could serve fails, so that the cluster as a whole is unavailable.
+ * Runs an operation on a batch of items until every item has a result or a final error. An unreachable broker fails
+ * only its own items.
+ * @throws {KafkaError} if a request that any broker could serve fails, which means that the whole cluster is
+ *   unavailable.
  */
 export async function runBatch<Item, T>(
   cluster: Cluster,
@@ -192,7 +200,8 @@ class Attempt<Item, T> {
 
   #fail(item: Item, error: KafkaError, { retry }: { readonly retry: boolean }): void {
     this.#outcome.failures.set(this.#batch.nameOf(item), error);
-    // The cached leader may be the cause. Coordinators are looked up again in every attempt.
+    // Invalidate the cached leader, which may be stale and have caused the failure. Coordinators need no invalidation,
+    // because every attempt looks them up again.
     const target = this.#batch.targetOf(item);
     if (target.kind === 'leader') this.#cluster.invalidate(target);
     if (retry) this.#retriable.push(item);
@@ -209,7 +218,10 @@ export function outcomeOf<T>(action: string, responses: readonly ItemResponse<T>
   return outcome;
 }
 
-/** Returns the results in the given shape, or throws `ItemsFailedError` with them if any item failed. */
+/**
+ * Returns the successful items' results, converted by `shape`. If any item failed, throws an `ItemsFailedError` that
+ * carries those results instead.
+ */
 export function unwrap<T, R>({ results, failures }: Outcome<T>, shape: (results: Map<string, T>) => R): R {
   if (failures.size > 0) throw new ItemsFailedError(Object.fromEntries(failures), shape(results));
   return shape(results);

@@ -36,7 +36,10 @@ export interface LogDirDescription {
 export interface ReplicaInfo extends TopicPartition {
   /** The replica's log size in bytes. */
   readonly bytes: number;
-  /** The number of offsets by which the log lags behind the high watermark, or a future log behind the current log. */
+  /**
+   * The number of offsets by which this log lags behind the high watermark. For a future log, it is the lag behind the
+   * replica's current log.
+   */
   readonly offsetLag: number;
   /** True if this log will replace the replica's current log, which is in another directory. */
   readonly isFuture: boolean;

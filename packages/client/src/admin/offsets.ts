@@ -32,7 +32,8 @@ export interface ListOffsetsOptions extends AdminOptions {
    */
   readonly readCommitted?: boolean | undefined;
   /**
-   * Whether a date after the last record gives the `latest` offset. If `false`, it gives -1, as in the protocol.
+   * What to return for a date after the last record: the `latest` offset if `true`, or -1, as in the protocol, if
+   * `false`.
    * @defaultValue `true`
    */
   readonly fallBackToLatest?: boolean | undefined;
@@ -52,14 +53,15 @@ export async function listOffsets(
     const list = async (wanted: readonly PartitionValue<OffsetSpec>[]) => {
       if (wanted.length === 0) return [];
       const topics = groupByTopic(wanted, ({ partition: partitionIndex, value }) => {
-        // Negative timestamps have special meanings in the protocol.
+        // Clamp dates before 1970 to 0, because negative timestamps have special meanings in the protocol.
         return { partitionIndex, timestamp: value instanceof Date ? Math.max(0, value.getTime()) : timestamps[value] };
       });
       const request = { replicaId: -1, isolationLevel: readCommitted ? 1 : 0, topics };
       const response = await cluster.request(leader, ListOffsets, request, attempt);
       return partitionResponses(response.topics, ({ offset }) => offset);
     };
-    // Read the end offsets first. An end offset that is read after the search could skip a record appended in between.
+    // Fetch the fallback end offsets before searching by date. If they were fetched afterward, the returned offset
+    // could skip a record that was appended between the two requests.
     const byDate = fallBackToLatest ? items.filter(({ value }) => value instanceof Date) : [];
     const ends = await list(byDate.map((item) => ({ ...item, value: 'latest' })));
     const endByName = new Map(ends.map((end) => [end.name, end]));
@@ -95,8 +97,8 @@ export async function deleteRecords(
   options: AdminOptions,
 ): Promise<ByPartition<number>> {
   const items = flattenPartitions(before);
-  // The protocol reads -1 as the high watermark, but a caller may have got -1 from a group that has no committed
-  // offset.
+  // Reject negative offsets. DeleteRecords treats -1 as the high watermark, so it would delete all records. A caller
+  // can pass -1 by accident, because it is also the offset reported for a group that has not committed.
   const invalid = items.find(({ value }) => !(value >= 0));
   if (invalid !== undefined) {
     const text = `Cannot delete records of ${partitionName(invalid)} before ${invalid.value}`;

@@ -5,11 +5,12 @@ import { routeTo, type CoordinatorType, type RequestTarget } from '../cluster/ta
 
 type LookupOptions = Pick<RequestOptions, 'timeoutMs' | 'signal' | 'retry'>;
 
-/** The broker to send to, or the reason why there is none. */
+/** The broker to send a request to, or the error that explains why none is available. */
 type Route = RequestTarget | { readonly errorCode: number; readonly errorMessage?: string | null };
 
 /**
- * Returns a function that maps each leader and coordinator in `targets` to a broker, and other targets to themselves.
+ * Looks up the leaders and coordinators among `targets`. Returns a function that maps each of them to its broker and
+ * returns any other target unchanged.
  */
 export async function resolveTargets(
   cluster: Cluster,

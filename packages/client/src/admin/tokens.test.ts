@@ -30,7 +30,7 @@ test('a delegation token authenticates a client and can be renewed until it is e
     await using job = login(asJob);
     return await job.admin.createDelegationToken().catch(({ code }) => code);
   };
-  // Apache Kafka's brokers learn of a created or expired token shortly after the response.
+  // Poll, because Apache Kafka's brokers learn of a created or expired token shortly after the response.
   await expect.poll(work, patiently).toBe('DELEGATION_TOKEN_REQUEST_NOT_ALLOWED');
   expect(await bob.admin.describeDelegationToken({ owners: ['User:alice'] })).toEqual([token]);
   expect((await bob.admin.renewDelegationToken(hmac, { periodMs: 60_000 })).getTime()).toBeGreaterThan(Date.now());

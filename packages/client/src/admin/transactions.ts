@@ -138,7 +138,10 @@ export async function describeTransactions(
   return unwrap(await runBatch(cluster, batch, options), asRecord);
 }
 
-/** InitProducerId bumps the producer epoch and aborts the open transaction. It takes one transactional ID at a time. */
+/**
+ * Fences producers by sending InitProducerId, which bumps the producer epoch and aborts the open transaction. Each
+ * request holds only one transactional ID.
+ */
 export async function fenceProducers(cluster: Cluster, ids: readonly string[], options: AdminOptions): Promise<void> {
   const batch = idBatch('Cannot fence the producer of', ids, async (coordinator, transactionalIds, attempt) => {
     const responses = transactionalIds.map(async (transactionalId) => {
@@ -178,7 +181,8 @@ export async function abortTransaction(
   const marker = {
     producerId,
     producerEpoch,
-    // The coordinator epoch is -1 if the partition has never had a marker from this producer.
+    // Send 0 instead of -1. DescribeProducers reports a coordinator epoch of -1 if the partition has never had a marker
+    // from this producer.
     coordinatorEpoch: Math.max(0, spec.coordinatorEpoch),
     transactionResult: false,
     topics: [{ name: topic, partitionIndexes: [partition] }],

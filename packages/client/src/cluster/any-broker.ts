@@ -1,7 +1,8 @@
 /**
  * Sends a request to whichever broker responds. It tries the broker that responded last, then the other known brokers,
- * then the bootstrap addresses. The client therefore recovers when all broker addresses have changed (KIP-899). Hedged
- * requests also skip a broker that accepts connections but does not respond.
+ * then the bootstrap addresses. The client therefore recovers when all broker addresses have changed (KIP-899). A
+ * read-only request is hedged: if a broker accepts the connection but does not respond, the request is also sent to the
+ * next broker.
  */
 import type { Logger, Millis, World } from '@tidelog/core';
 import { NetworkError, type Endpoint, type NetworkErrorCode } from '@tidelog/net';

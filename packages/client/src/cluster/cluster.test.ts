@@ -51,7 +51,7 @@ test('finds the group coordinator and returns its error codes to the caller', as
     return (await kafka.cluster.request(routeTo.groupCoordinator('missing'), Heartbeat, request, { purpose: 'group' }))
       .errorCode;
   };
-  // A coordinator that is still loading the group accepts every heartbeat.
+  // Poll, because a coordinator that is still loading the group accepts every heartbeat.
   await expect.poll(rejection).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
 });
 
@@ -88,7 +88,7 @@ test('reconnects when a different broker is listening at the expected address', 
   if (one === undefined || other === undefined) throw new Error('expected at least two brokers');
   diverted = new Map([[one.port, other.port]]);
   opened.length = 0;
-  // A new purpose forces a new connection.
+  // Use a new `purpose`, so that the client has to open a new connection.
   await kafka.cluster.request(routeTo.broker(one.nodeId), DescribeLogDirs, { topics: null }, { purpose: 'new' });
   expect(opened.filter((port) => port === one.port).length).toBeGreaterThan(1);
 });

@@ -119,9 +119,9 @@ export interface TopicMetadataOptions {
 
 const defaults = { timeoutMs: 60_000, requestTimeoutMs: 30_000, metadataMaxAgeMs: 300_000 };
 /**
- * A new topic takes a moment to reach all brokers, so a topic counts as missing only after this time and this number of
- * responses. Time alone is unreliable on a busy machine, and a broker that is auto-creating the topic takes 2 s per
- * response.
+ * A topic counts as missing only after `unknownTopicMs` have passed and `unknownTopicResponses` Metadata responses have
+ * lacked it, because a new topic takes a moment to reach all brokers. A time limit alone would be unreliable: the
+ * machine may be busy, and a broker that is auto-creating the topic takes 2 s per response.
  */
 const unknownTopicMs: Millis = 5000;
 const unknownTopicResponses = 8;
@@ -160,7 +160,8 @@ export class Cluster implements AsyncDisposable {
     this.#options = options;
     this.requestTimeoutMs = options.requestTimeoutMs ?? defaults.requestTimeoutMs;
     const times = { requestTimeoutMs: this.requestTimeoutMs, connectTimeoutMs: options.connectTimeoutMs ?? 10_000 };
-    // If a different broker now has a known address, drop all broker addresses and bootstrap again.
+    // If a connection reaches a different broker than the metadata lists at that address, drop all broker addresses and
+    // bootstrap again.
     const expected = {
       at: (host: string, port: number) => this.metadata.image.identityAt(host, port),
       onMismatch: () => this.metadata.image.clearBrokers(),
@@ -391,7 +392,8 @@ export class Cluster implements AsyncDisposable {
     if (target.kind === 'coordinator') this.#coordinators.invalidate(target.type, target.key);
     else if (target.kind === 'leader') this.metadata.invalidate(target.topic);
     else if (target.kind === 'controller') this.metadata.invalidate();
-    // Broker addresses rarely change. Keep using the old one during the refresh, which preserves request order.
+    // Refresh the broker list in the background and keep using the cached address meanwhile. Broker addresses rarely
+    // change, and waiting for the refresh could reorder requests.
     else if (target.kind === 'broker') this.metadata.refresh([]).catch(() => undefined);
   }
 

@@ -26,7 +26,7 @@ interface Round {
  * Caches cluster metadata. It refreshes on demand, and periodically for the topics in use.
  *
  * At most one Metadata request is in flight. Callers that arrive meanwhile share the next request, so a thousand
- * partitions that lose their leader together cause two requests. Lookups that may auto-create topics are batched
+ * partitions that lose their leader together cause only two requests. Lookups that may auto-create topics are batched
  * separately from those that may not.
  */
 export class MetadataCache {

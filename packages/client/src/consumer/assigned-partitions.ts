@@ -14,7 +14,10 @@ export class AssignedPartitions {
   /** Called when a partition may have become fetchable. */
   onFetchable: () => void = () => undefined;
   readonly #buffers = new Map<string, PartitionBuffer>();
-  /** The pause state of each topic and the partitions that are exceptions to it. It survives rebalances. */
+  /**
+   * The pause state of each topic, which survives rebalances. `isPaused` applies to all partitions of the topic except
+   * those in `others`, which have the opposite state.
+   */
   readonly #pauses = new Map<string, { readonly isPaused: boolean; readonly others: Set<number> }>();
   #order: PartitionBuffer[] = [];
   #current = 0;
@@ -61,7 +64,10 @@ export class AssignedPartitions {
     this.#order = [...this.#buffers.values()];
   }
 
-  /** Returns true if this buffer is still current: its partition was not revoked, or lost and reassigned. */
+  /**
+   * Returns true if this buffer still belongs to an assigned partition. A partition that was revoked or lost gets a new
+   * buffer if it is assigned again.
+   */
   has(buffer: PartitionBuffer): boolean {
     return this.get(buffer.topic.name, buffer.partition) === buffer;
   }
@@ -72,7 +78,10 @@ export class AssignedPartitions {
     this.#order = [...this.#buffers.values()];
   }
 
-  /** Rewinds a partition to its abandoned records and wakes the fetcher, which is idle if the buffer was full. */
+  /**
+   * Rewinds a partition to the first record that a handler left unprocessed. Also wakes the fetcher, which is idle if
+   * the buffer was full.
+   */
   rewind(buffer: PartitionBuffer): void {
     if (buffer.rewind()) this.onFetchable();
   }
@@ -102,7 +111,8 @@ export class AssignedPartitions {
    */
   take(maxRecords: number, isFree: (buffer: PartitionBuffer) => boolean = () => true): RecordLease | undefined {
     const buffers = this.#order;
-    // One extra iteration lets the current partition continue if no other partition has records.
+    // Loop once more than there are partitions, so that the current partition can continue past its limit if no other
+    // partition has records.
     for (let tried = 0; tried <= buffers.length; tried++) {
       const buffer = buffers[this.#current % buffers.length];
       if (buffer !== undefined && this.#consecutive < maxConsecutiveRecords && buffer.isReadable && isFree(buffer)) {

@@ -23,8 +23,8 @@ export interface Committed {
 }
 
 /**
- * How often a consumer without group membership recommits unchanged offsets. The offsets of an empty group expire
- * offsets.retention.minutes (default 7 days) after their last commit.
+ * The interval at which a consumer without group membership recommits unchanged offsets. This keeps them from expiring:
+ * a group without members loses its offsets offsets.retention.minutes (default 7 days) after their last commit.
  */
 const repeatMs: Millis = 600_000;
 
@@ -62,8 +62,9 @@ export class Committer {
     for (const { buffer, offset } of offsets) buffer.commits.onRequested(offset);
     const { member, has } = this.#options;
     const former = member();
-    // If a partition was lost while this commit was queued, use the old member epoch. The member may have rejoined, and
-    // the coordinator would accept the stale offset under the new epoch.
+    // If a partition was lost while this commit was queued, send the member epoch from when the commit was requested,
+    // so that the coordinator rejects it. The member may have rejoined since, and under its new epoch the coordinator
+    // would accept the stale offset.
     const run = (): Promise<KafkaError | undefined> =>
       this.#commit(offsets, offsets.every(({ buffer }) => has(buffer)) ? member() : former);
     const result = this.#running.then(run, run);

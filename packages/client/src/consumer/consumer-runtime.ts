@@ -21,7 +21,10 @@ import { Subscription } from './subscription.ts';
 
 const patternMs: Millis = 30_000;
 const closeMs: Millis = 30_000;
-/** The extra time allowed for the final commit and leaving the group after `closeMs` has expired. */
+/**
+ * The extra time allowed for the final commit and for leaving the group, after `close` has stopped waiting for
+ * handlers.
+ */
 const leaveTimeoutMs: Millis = 5000;
 
 /** Whether the consumer commits processed offsets itself, or transactions commit them. */
@@ -29,7 +32,10 @@ export type CommitSource = 'processed' | 'transaction';
 
 export class ConsumerRuntime {
   readonly buffers = new AssignedPartitions();
-  /** Disables auto-commit during `transform`. An auto-commit could overwrite a newer transactional offset. */
+  /**
+   * Set to 'transaction' during `transform`, which disables auto-commit. An auto-commit could overwrite a newer offset
+   * that a transaction has committed.
+   */
   commitSource: CommitSource = 'processed';
   readonly #cluster: Cluster;
   readonly #options: ConsumerOptions;
@@ -48,8 +54,8 @@ export class ConsumerRuntime {
   /** Resolves when `close` stops waiting for running handlers. */
   readonly #handlersTimedOut = Promise.withResolvers<void>();
   /**
-   * A partition that was lost during an open transaction. The coordinator may still accept that transaction's offset,
-   * so revocations wait for it to end.
+   * The buffer of a partition that was lost while a transaction was processing its records. Later revocations wait for
+   * that transaction to end, because the coordinator may still accept its offset commit.
    */
   #transacting: PartitionBuffer | undefined;
   #timers: Timer[] = [];
@@ -191,7 +197,7 @@ export class ConsumerRuntime {
     if (this.isEnded) return;
     if (isManuallyAssigned(this.#options)) {
       this.#assignManually();
-      // No partition matches, so the consumer is already at the end.
+      // If no partition is assigned, a `stopAtEnd` consumer has nothing to read and finishes immediately.
       if (this.#options.stopAtEnd === true && this.buffers.all.length === 0) return this.#finish();
     } else if (group !== undefined) this.#session = this.#open(group, this.#options.protocol !== 'classic');
     if (group !== undefined) this.#every(commitIntervalMs, () => this.#commitQuietly(this.buffers.all));
@@ -199,8 +205,8 @@ export class ConsumerRuntime {
   }
 
   /**
-   * Retries until the initial metadata arrives. A missing topic is an error with manual assignment; a group member
-   * waits for it to be created.
+   * Retries until the initial metadata arrives. With manual assignment, a missing topic is an error. A group member
+   * instead waits for the topic to be created.
    */
   async #fetchInitialMetadata(): Promise<void> {
     const { metadata, logger, world } = this.#cluster;
@@ -298,7 +304,8 @@ export class ConsumerRuntime {
     const busy = [...buffers, this.#transacting].flatMap((buffer) => buffer?.idle() ?? []);
     await Promise.race([Promise.all(busy), this.#handlersTimedOut.promise]);
     if (this.groupId === undefined) return;
-    // The partitions were lost while waiting. If they were reassigned since, they have new buffers.
+    // Skip the callback and the commit if all these partitions were lost during the wait. Any that have been assigned
+    // again since then have new buffers.
     if (!buffers.some((buffer) => this.buffers.has(buffer))) return;
     await this.#options.onRevoked?.(partitions);
     await this.#commitQuietly(buffers);
@@ -335,7 +342,8 @@ export class ConsumerRuntime {
 
   #fail(error: unknown): void {
     if (this.#state === 'closed') return;
-    // Closing the client stops its consumers without an error, including any created during the close.
+    // If the client was closed, stop without an error. This also applies to a consumer that was created while the
+    // client was closing.
     if (this.#cluster.isClosed) return this.#finish();
     this.#failure ??= error;
     this.#cluster.logger.error({ error }, 'the consumer stopped because of a fatal error');

@@ -116,7 +116,7 @@ test('fetching stays within maxBufferedBytes and serves all partitions fairly', 
   const left = new Map(Array.from({ length: 6 }, (_, partition) => [partition, 10]));
   /** The partitions in each broker's fetch session, by node ID. */
   const sessions = new Map<number | undefined, Set<number>>();
-  /** By node ID, the partition that got no records in the last fetch and must be served next. */
+  /** For each broker, the partition that got no records in the last fetch and must therefore be served next. */
   const isNext = new Map<number | undefined, number | undefined>();
   const passedOver: number[] = [];
   const onCompleted = ({ api, nodeId, ...exchange }: RequestEvent): void => {

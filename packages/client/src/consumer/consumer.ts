@@ -54,7 +54,10 @@ export interface PartitionLag {
   readonly processed: number | undefined;
   /** The group's committed offset, or -1 if there is none. */
   readonly committed: number;
-  /** The offset that `commit()` would commit: `processed`, or a higher one committed explicitly since the last seek. */
+  /**
+   * The offset that `commit()` would commit. It equals `processed`, unless the application has explicitly committed a
+   * higher offset since the last seek.
+   */
   readonly nextCommit: number | undefined;
 }
 
@@ -161,7 +164,10 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     }
   }
 
-  /** Yields leases. Records still unprocessed when the caller resumes or exits the generator are redelivered. */
+  /**
+   * Yields the buffered records, one `RecordLease` at a time. Records that are still unprocessed when the caller
+   * resumes or exits the generator are redelivered.
+   */
   async *#read(options: BatchOptions, commits: CommitSource): AsyncGenerator<RecordLease, void, undefined> {
     this.#take(commits);
     const stop = (): void => this.#runtime.buffers.filled.wake();
@@ -237,7 +243,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     const { buffer, end } = lease;
     const { topicId } = buffer;
     const commitAt = async (offset: number, transaction: Transaction): Promise<void> => {
-      // Check ownership locally. A member that lost the partition may have rejoined with a valid epoch.
+      // Check here that the consumer still owns the partition. The coordinator's epoch check is not enough, because a
+      // member that lost the partition may have rejoined with a valid epoch.
       if (!this.#runtime.buffers.has(buffer) || buffer.topicId !== topicId) {
         const text = `Partition ${buffer.name} was reassigned or its topic was recreated during the transaction`;
         throw new KafkaError('STALE_MEMBER_EPOCH', text);
@@ -246,8 +253,9 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       await transaction.commitOffsets(groupId, [position], this.#runtime.groupMetadata);
     };
     if (buffer.commits.hasUncommittedSeek) {
-      // Commit the seek position first. Otherwise the older committed offset could be mistaken for this batch's commit
-      // after a failure.
+      // After a seek, commit the new position in its own transaction first. If this batch's transaction then fails, the
+      // consumer uses the committed offset to find out whether it succeeded, and an offset from before the seek could
+      // be mistaken for a successful commit.
       await producer.transaction((transaction) => commitAt(lease.from, transaction));
       if (!lease.isStale) buffer.commits.onSeekCommitted();
     }
@@ -263,9 +271,9 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       if (mayHaveCommitted && !buffer.commits.hasUncommittedSeek) this.#runtime.reloadPosition(buffer);
       throw error;
     } finally {
-      // If the partition was lost and reassigned while the offset commit was in flight, its new buffer may have loaded
-      // the previous offset. The coordinator can still accept the commit, because it may have treated this member as
-      // the owner throughout (simulation seed 25002263).
+      // If the partition was lost and assigned again while the offset commit was in flight, reload its position. Its
+      // new buffer may have loaded the offset from before the commit. The coordinator can still accept that commit,
+      // because it may have treated this member as the owner throughout (simulation seed 25002263).
       const again = this.#runtime.buffers.get(topic, partition) ?? buffer;
       const isSameTopic = this.#cluster.metadata.image.topics.get(topic)?.topicId === topicId;
       const unprocessed = isSameTopic ? lease.from : undefined;

@@ -15,7 +15,10 @@ import type { MemberIdentity, MembershipEffect } from './core/membership.ts';
 /** The settings and callbacks that the consumer provides to its group session. */
 export interface SessionHost extends MemberIdentity {
   readonly cluster: Cluster;
-  /** The name of the member's dedicated connection. A pending JoinGroup blocks all later responses on it. */
+  /**
+   * The connection purpose that gives this member a dedicated connection. It needs one because a pending JoinGroup
+   * blocks all later responses on the same connection.
+   */
   readonly purpose: string;
   readonly rebalanceTimeoutMs: Millis;
   readonly own: (partitions: Assignment) => void;
@@ -52,7 +55,10 @@ export class CoordinatorChannel {
   lastResponseAt: Millis;
   readonly #host: SessionHost;
   #request = new AbortController();
-  /** Identifies the current revocation. A revocation that was superseded by a partition loss is not reported. */
+  /**
+   * A counter that identifies the current revocation. If the partitions are lost while a revocation is in progress, the
+   * completion of that revocation is not reported to the state machine.
+   */
   #revocation = 0;
 
   constructor(host: SessionHost) {

@@ -35,8 +35,8 @@ type Request = RequestInputOf<typeof Fetch>;
 
 const fetchMaxBytes = 16 * 1024 * 1024;
 /**
- * The maximum fetch wait while a partition's buffer is full. That partition will need data again soon and must not wait
- * for a long poll on idle partitions.
+ * The maximum fetch wait while the buffer of some partition is full. That partition will need more data soon, so its
+ * next fetch must not be delayed by a long poll for idle partitions.
  */
 const shortWaitMs: Millis = 50;
 const backoffMs: Millis = 100;
@@ -176,13 +176,15 @@ export class Fetcher {
     this.#fetches++;
     for (const { topic, topicId, partitions } of response.responses) {
       const name = topic === '' ? cluster.metadata.image.nameOf(topicId) : topic;
-      // The topic was evicted from the metadata cache. The session would not resend this data, so reset it.
+      // The topic ID is unknown, because the topic was evicted from the metadata cache. Skip its records and reset the
+      // fetch session, so that the broker sends them again.
       if (name === undefined) {
         session.failed();
         continue;
       }
       for (const fetched of partitions) {
-        // The partition may have been revoked or repositioned meanwhile. After a seek, the end offset is still valid.
+        // Ignore the records if the partition was revoked or its position changed during the fetch. After a seek, the
+        // end offset in the response is still valid.
         const buffer = this.#options.buffers.get(name, fetched.partitionIndex);
         if (buffer === undefined) continue;
         if (fetched.errorCode === ErrorCode.NONE) this.#updateEndOffset(buffer, fetched);
@@ -190,7 +192,8 @@ export class Fetcher {
       }
     }
     const now = cluster.world.clock.monotonic();
-    // A partition omitted from the response is up to date. Partitions with an error are backing off.
+    // Record the response for every partition of the session, because one that the response omits is up to date. The
+    // call has no effect on partitions that are backing off after an error.
     for (const buffer of buffers) buffer.fetch.onResponse(now);
     // Wake handlers only after the next fetch is sent. Handlers that never await I/O would otherwise delay it.
     cluster.world.timers.endOfTurn(() => this.#options.buffers.filled.wake());
@@ -211,7 +214,8 @@ export class Fetcher {
     );
     // The first fetch of a partition returns immediately, so that its end offset is known even if it has no records.
     const isNew = buffers.some(({ fetch }) => fetch.endOffset === undefined);
-    // Leave half of the free memory for other brokers. A broker returns at least one batch regardless of the limit.
+    // Request at most half of the free buffer space, leaving the rest for fetches from other brokers. A broker returns
+    // at least one batch regardless of the limit.
     const freeBytes = (maxBufferedBytes - all.bufferedBytes - this.#requestedBytes) / 2;
     return {
       ...session,
@@ -272,7 +276,7 @@ export class Fetcher {
       const tries = (this.#corrupt.get(buffer) ?? 0) + 1;
       this.#corrupt.set(buffer, tries);
       this.#options.cluster.logger.warn({ partition: buffer.name, error }, 'fetched a corrupt batch; retrying');
-      // Repeated failures mean that the log itself is corrupt.
+      // Stop the consumer after repeated checksum failures, which mean that the log itself is corrupt.
       if (tries >= corruptTries) this.#options.onFailure(error);
       else this.#backOff(buffer);
     }

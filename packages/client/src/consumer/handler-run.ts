@@ -62,7 +62,10 @@ export class HandlerRun {
   readonly #handler: AnyHandler;
   readonly #options: RunOptions;
   readonly #lanes = new Map<string, RecordLease[]>();
-  /** The lanes of paused partitions. They do not count toward `maxWaiting`, so that other partitions continue. */
+  /**
+   * The keys of the lanes (see `#laneOf`) whose partition is paused. Their queued messages do not count toward
+   * `maxWaiting`, so that other partitions can continue.
+   */
   readonly #paused = new Set<string>();
   readonly #loop: RunLoop;
   readonly #deadLetters: DeadLetters | undefined;
@@ -94,7 +97,10 @@ export class HandlerRun {
     }
   }
 
-  /** Starts the next message whose lane is free. Returns false if there is none. */
+  /**
+   * Starts the next message that does not have to wait for an earlier one of its partition or key. Returns false if
+   * there is none.
+   */
   #startNext(): boolean {
     if (this.#startResumed()) return true;
     const { orderBy = 'partition' } = this.#options;
@@ -125,7 +131,10 @@ export class HandlerRun {
     return false;
   }
 
-  /** Returns the message's lane, or undefined if it is unordered. Messages in the same lane run sequentially. */
+  /**
+   * Returns the message's lane, which identifies its partition or its key, depending on `orderBy`. Messages in the same
+   * lane run one at a time. Returns undefined if the message is unordered.
+   */
   #laneOf({ buffer, records: [record] }: RecordLease, orderBy: 'partition' | 'key' | 'none'): string | undefined {
     if (orderBy === 'partition') return buffer.name;
     const { key } = record;

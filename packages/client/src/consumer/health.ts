@@ -1,4 +1,7 @@
-/** Consumer health checks. The consumer retries indefinitely, so these problems surface nowhere else. */
+/**
+ * Consumer health checks. The consumer retries indefinitely instead of throwing, so these checks are the only way for
+ * the application to notice problems such as an unreachable broker.
+ */
 import type { Millis } from '@tidelog/core';
 import type { PartitionBuffer } from './partition-buffer.ts';
 
@@ -22,7 +25,10 @@ export interface HealthInputs {
   readonly missing: readonly string[];
 }
 
-/** How long without a response is unhealthy. Fetches normally return within 500 ms, heartbeats within seconds. */
+/**
+ * The consumer is unhealthy after this long without a broker response. Fetches normally return within 500 ms, and
+ * heartbeats within seconds.
+ */
 const unresponsiveAfterMs: Millis = 10_000;
 
 export function healthOf({ now, failure, buffers, group, searchingSince, missing }: HealthInputs): ConsumerHealth {

@@ -14,7 +14,10 @@ export interface MessageBatch<M> extends Iterable<M> {
   readonly lag: number;
 }
 
-/** Deserializes the leased records. Passes invalid ones to `onInvalid`, or rejects with INVALID_RECORD without it. */
+/**
+ * Deserializes the leased records. A record that cannot be deserialized is passed to `onInvalid`. Without that
+ * callback, the function rejects with INVALID_RECORD.
+ */
 export async function messagesOf(
   { buffer, records }: RecordLease,
   onInvalid: InvalidMessageHandler | undefined,

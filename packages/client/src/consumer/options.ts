@@ -102,8 +102,8 @@ export interface ConsumerOptions<Choice = TopicSelector> {
    */
   readonly partitionFetchBytes?: number | undefined;
   /**
-   * The soft limit on fetched bytes waiting for handlers. Each partition may still buffer one batch, and each running
-   * handler holds up to about 1 MiB more.
+   * The soft limit on fetched bytes that are waiting for handlers. It can be exceeded, because each partition may
+   * always buffer one batch and each running handler holds up to about 1 MiB more.
    * @defaultValue 67108864 (64 MiB)
    */
   readonly maxBufferedBytes?: number | undefined;

@@ -32,7 +32,10 @@ import { VisibleBatches } from './core/visible-batches.ts';
 
 export type FetchedPartition = ResponseOf<typeof Fetch>['responses'][number]['partitions'][number];
 
-/** Limits the size of a lease, because leased records no longer count toward `maxBufferedBytes`. */
+/**
+ * The maximum size of the records that a handler takes at once. Those records no longer count toward
+ * `maxBufferedBytes`, so they need their own limit.
+ */
 const maxLeaseBytes = 1024 * 1024;
 
 type OneOrMore<T> = [T, ...T[]];
@@ -42,7 +45,10 @@ interface BufferedBatch extends Pick<BatchSlice, 'header' | 'bytes'> {
   readonly isVisible: boolean;
   /** The bytes that are released when the batch has been read. */
   heldBytes: number;
-  /** The consumer's total of fetched bytes when this batch arrived. */
+  /**
+   * The total number of bytes that the consumer had fetched when this batch arrived. It is used to detect a partition
+   * that is consumed much more slowly than the others.
+   */
   readonly fetchedAt: number;
 }
 
@@ -305,7 +311,10 @@ export class PartitionBuffer {
   }
 }
 
-/** Records that a handler is processing. After a seek, finishing the lease no longer affects the committable offset. */
+/**
+ * The records that one handler is currently processing. After a seek, finishing the lease no longer affects the
+ * committable offset.
+ */
 export class RecordLease implements OffsetRange {
   readonly buffer: PartitionBuffer;
   readonly records: Readonly<OneOrMore<BatchRecord>>;

@@ -52,13 +52,19 @@ export class Positions {
   /** Partitions whose offset was out of range. Their committed offset is ignored. */
   readonly #reset = new WeakSet<PartitionBuffer>();
   /**
-   * The first unprocessed offset of each partition whose position is being reloaded. The position never goes below it,
-   * because the group may have no committed offset.
+   * For each partition whose position is being reloaded from the group, its first unprocessed offset. The reloaded
+   * position never goes below this offset. Without that bound, a group with no committed offset would cause an offset
+   * reset.
    */
   readonly #readAt = new WeakMap<PartitionBuffer, number>();
-  /** The offset reached under each former topic ID of a partition whose topic was recreated. */
+  /**
+   * For each partition whose topic was recreated, the offset that the consumer had reached under each earlier topic ID.
+   */
   readonly #offsetsByTopicId = new WeakMap<PartitionBuffer, Map<Uuid, number>>();
-  /** The first topic ID seen for each name. Detects a recreated topic even if it arrives as a new assignment. */
+  /**
+   * The first topic ID seen for each topic name. It reveals a recreated topic even if its partitions arrive in a new
+   * assignment.
+   */
   readonly #firstIds = new Map<string, Uuid>();
   /** Partitions whose position was cleared during the current lookup. The lookup's results do not apply to them. */
   readonly #lostSince = new Set<PartitionBuffer>();
@@ -98,7 +104,8 @@ export class Positions {
       this.#reset.delete(buffer);
       this.#readAt.delete(buffer);
       this.#lostSince.add(buffer);
-      // Stale metadata may have briefly restored the old topic ID. If so, resume where this ID was left.
+      // If the consumer has read this topic ID before, resume at the offset that it had reached. This happens when
+      // stale metadata briefly brings back the old topic ID.
       const resumeAt = left.get(topicId);
       if (resumeAt === undefined) this.find();
       else buffer.seek(resumeAt);
@@ -119,8 +126,8 @@ export class Positions {
   }
 
   /**
-   * Checks for log truncation after a leader change (KIP-320). If the new leader's log ends before the position,
-   * resumes at that end or at the first unprocessed record, whichever is lower.
+   * Checks for log truncation after a leader change (KIP-320). If the new leader's log ends before the fetch position,
+   * the consumer resumes at the log's end or at the first unprocessed record, whichever is lower.
    */
   check(buffer: PartitionBuffer): void {
     if (this.#checking.has(buffer)) return;
@@ -224,7 +231,8 @@ export class Positions {
     const { cluster, member } = this.#options;
     const { memberId, epoch } = member();
     const byTopic = Map.groupBy(buffers, ({ topic }) => topic.name);
-    // An assigned topic may have been evicted from the cache, or be missing from stale metadata.
+    // Refresh the metadata if necessary. An assigned topic may have been evicted from the cache, or may be missing from
+    // stale metadata.
     const { metadata } = cluster;
     await metadata.ensureFresh(byTopic.keys());
     const topics = Array.from(byTopic, ([name, of]) => {
@@ -269,8 +277,9 @@ export class Positions {
   }
 
   /**
-   * Looks up the end offset for `stopAtEnd`. Uses ListOffsets because a new leader may report a stale high watermark in
-   * Fetch responses, but rejects ListOffsets until it is current.
+   * Looks up the end offset for `stopAtEnd`. It uses ListOffsets instead of the high watermark in a Fetch response. A
+   * newly elected leader may report a stale high watermark in Fetch, whereas it rejects ListOffsets until its high
+   * watermark is up to date.
    */
   async #findEnd(buffer: PartitionBuffer): Promise<void> {
     if (buffer.fetch.stopOffset !== undefined) return;
@@ -281,8 +290,8 @@ export class Positions {
   /** Sets the position according to the `from` option. */
   async #begin(buffer: PartitionBuffer): Promise<void> {
     const timestamp = this.#timestamp(buffer);
-    // The end offset is the fallback if no record is that recent. Fetch it first, or records produced between the two
-    // requests would be skipped.
+    // If no record is at or after the timestamp, the consumer starts at the end offset. Fetch the end offset first,
+    // because records produced between the two requests would otherwise be skipped.
     const end = timestamp < 0 ? undefined : await this.#listOffset(buffer, latest);
     const found = (await this.#listOffset(buffer, timestamp)) ?? end;
     if (found === undefined || !this.#isAwaited(buffer)) return;

@@ -1,6 +1,7 @@
 /**
- * Executes the accumulator's plans: obtains a producer ID, sends Produce requests, and completes or retries batches. It
- * plans at the end of each event loop iteration with a change, and when a linger, backoff or delivery timer fires.
+ * Sends the batches that the accumulator selects: obtains a producer ID, sends Produce requests, and completes or
+ * retries the batches. It consults the accumulator at the end of each event loop iteration in which something changed,
+ * and when a linger, backoff or delivery timer fires.
  */
 import { Chunks, zeroUuid, type Millis, type Timer } from '@tidelog/core';
 import {
@@ -34,7 +35,7 @@ export interface ProduceSenderOptions {
   readonly deliveryTimeoutMs: Millis;
   /** Called when buffer space may have been freed. */
   readonly onSpaceFreed: () => void;
-  /** Called when records without a receipt (from `enqueue`) fail. */
+  /** Called when records from `enqueue` fail. They have no promise that could report the failure. */
   readonly onLost: (count: number, error: Error) => void;
 }
 
@@ -72,7 +73,7 @@ export class ProduceSender {
     this.#identity = identity;
   }
 
-  /** Schedules planning for the end of this event loop iteration. */
+  /** Schedules a check for sendable batches at the end of this event loop iteration. */
   wake(): void {
     if (this.#isPlanned) return;
     this.#isPlanned = true;
@@ -107,7 +108,10 @@ export class ProduceSender {
     if (plan.wakeAt < this.#wakesAt) this.#wakeBy(plan.wakeAt, now);
   }
 
-  /** Sets the wake-up timer. It is usually a delivery timeout and is not canceled on delivery; firing is harmless. */
+  /**
+   * Sets the timer that wakes the sender at `time`. That time is usually a batch's delivery deadline. The timer is not
+   * canceled when the batch is delivered, because an extra wake-up is harmless.
+   */
   #wakeBy(time: Millis, now: Millis): void {
     this.#timer?.cancel();
     this.#wakesAt = time;
@@ -235,7 +239,8 @@ export class ProduceSender {
     const { topic, partition } = queue;
     const error = brokerError(`Cannot produce to ${topic}-${partition}`, errorCode, response.errorMessage);
     const outcome = produceOutcome(errorCode, batch.count);
-    // A transactional producer cannot bump its own epoch. Only ending the transaction does, so the batch fails.
+    // Fail the batch if it needs a new epoch and the producer is transactional. Such a producer cannot bump its own
+    // epoch; it gets a new one only by ending the transaction.
     const isOver = outcome === 'newEpoch' && this.#options.transactions !== undefined && queue.isNext(batch);
     switch (isOver ? 'rejected' : outcome) {
       case 'delivered':
@@ -290,7 +295,7 @@ export class ProduceSender {
   }
 
   #refresh(topic: string): void {
-    // Do not wait for the refresh. The next plan uses whatever metadata is available.
+    // Do not wait for the refresh. The next send uses whatever metadata is available by then.
     this.#cluster.metadata.refresh([topic]).catch(() => undefined);
   }
 

@@ -53,10 +53,16 @@ export class Producer implements AsyncDisposable {
   readonly #appenders = new Map<string, TopicAppender>();
   readonly #stopListening: () => void;
   readonly #transactions: TransactionManager | undefined;
-  /** The transaction phase. Records are accepted only in `working`, so that none leaks into the next transaction. */
+  /**
+   * The transaction phase. A transactional producer accepts records only in `working`, so that no record ends up in the
+   * next transaction.
+   */
   #transaction: 'none' | 'beginning' | 'working' | 'ending' = 'none';
   #spaceAvailable: PromiseWithResolvers<void> | undefined;
-  /** Failed `enqueue` records: the total, how many a flush has reported, and the first unreported error. */
+  /**
+   * Tracks the records from `enqueue` that have failed: their total number, how many of them a flush has reported, and
+   * the first error not yet reported.
+   */
   readonly #lost = { count: 0, reported: 0, first: undefined as Error | undefined };
   #closing: Promise<void> | undefined;
 
@@ -194,7 +200,8 @@ export class Producer implements AsyncDisposable {
 
   /** Resolves when the buffer has space for more records. */
   async ready(): Promise<void> {
-    // Records waiting for metadata or serializers also use the buffer, and sending batches does not free that part.
+    // Records that are waiting for metadata or a serializer also count toward the buffer. Sending batches does not free
+    // that space, so if batches use at most half of the buffer, wait for those records instead.
     while (this.#accumulator.isFull)
       await (this.#accumulator.isHalfEmpty ? this.#untilAppended() : this.#untilSpaceAvailable());
   }
@@ -207,7 +214,8 @@ export class Producer implements AsyncDisposable {
    *   first failure.
    */
   async flush(): Promise<void> {
-    // Read the count now, because a concurrent flush may report the same failures first.
+    // Read the number of reported failures before waiting, because a concurrent flush may report the same failures
+    // first.
     const { reported } = this.#lost;
     this.#accumulator.flushing++;
     try {
@@ -248,8 +256,9 @@ export class Producer implements AsyncDisposable {
   }
 
   /**
-   * Aborts the transaction. If that fails, the next transaction or the transaction timeout aborts it. Returns the error
-   * if the producer was fenced, and stops the producer so that it cannot reclaim the transactional ID.
+   * Aborts the transaction. If the abort fails, the next transaction or the transaction timeout aborts it later. If the
+   * producer was fenced, this returns the fencing error and stops the producer, so that it cannot reclaim the
+   * transactional ID.
    */
   async #abort(transactions: TransactionManager, transaction: Transaction): Promise<KafkaError | undefined> {
     await transaction.settled().catch(() => undefined);
@@ -270,8 +279,9 @@ export class Producer implements AsyncDisposable {
   }
 
   /**
-   * Sends one record. With `onFailed`, the caller may ignore the promise. The handler is attached only on failure,
-   * because an extra promise would add about 10% to the cost of a record.
+   * Sends one record. If `onFailed` is given, it receives any failure and the caller may ignore the returned promise.
+   * `onFailed` is attached to the promise only on failure, because creating an extra promise would add about 10% to the
+   * cost of every record.
    */
   #sendOne<Topic extends AnyTopic>(
     topic: Topic,

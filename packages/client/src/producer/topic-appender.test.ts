@@ -32,7 +32,8 @@ test('records waiting for buffer space share one delivery timeout instead of que
   const producer = kafka.producer({ maxBufferedBytes: 1, deliveryTimeoutMs: 100 });
   const sent = Array.from({ length: 10 }, () => producer.send('crowded', { value: 'x' }).catch((one: unknown) => one));
   const ends = await Promise.all(sent);
-  // One record is already in the buffer, and one more may get in just as the timeout expires.
+  // Expect at least 8 of the 10 sends to time out waiting for buffer space. One record is already in the buffer, and
+  // one more may enter it just as the timeout expires.
   const rejected = ends.filter((end) => /within 100 ms.*maxBufferedBytes/.test(String(end)));
   expect(rejected.length).toBeGreaterThanOrEqual(8);
   expect(ends).toMatchObject(sent.map(() => ({ code: 'TIMED_OUT' })));

@@ -20,7 +20,9 @@ type Later = Promise<Bytes>;
 /** The approximate memory that a waiting record uses in addition to its key and value, in bytes. */
 const recordOverhead = 100;
 
-/** An accepted record. Its key and value may still be serializing. */
+/**
+ * A record that the producer has accepted but not yet appended to a batch. Its key and value may still be serializing.
+ */
 export interface Accepted {
   readonly key: Bytes | Later;
   readonly value: Bytes | Later;
@@ -45,7 +47,10 @@ export interface TopicAppenderOptions {
   readonly waitForSpace: () => Promise<void>;
   /** Called after a record is appended to a batch or fails. */
   readonly onChange: () => void;
-  /** Called when a record without a receipt (from `enqueue`) fails before it reaches a batch. */
+  /**
+   * Called when a record from `enqueue` fails before it reaches a batch. Such a record has no promise that could report
+   * the failure.
+   */
   readonly onLost: (error: Error) => void;
 }
 
@@ -87,7 +92,10 @@ export class TopicAppender {
     return this.#working;
   }
 
-  /** Resolves when the records waiting now are in a batch or have failed. Undefined if none is waiting. */
+  /**
+   * Resolves when all records that are waiting now have been appended to a batch or have failed. Returns undefined if
+   * none is waiting.
+   */
   passed(): Promise<void> | undefined {
     return this.#last === undefined ? undefined : (this.#last.passed ??= Promise.withResolvers()).promise;
   }
@@ -102,7 +110,10 @@ export class TopicAppender {
     this.#available = (led.length > 0 ? led : topic.partitions).map(({ partition }) => partition);
   }
 
-  /** Accepts a record. Throws if the record can be appended immediately and is invalid. */
+  /**
+   * Accepts a record. If the record does not have to wait, it is appended immediately, and this method throws if it is
+   * invalid.
+   */
   accept(record: Accepted, receipt: RecordReceipt | undefined): void {
     const { key, value } = record;
     const isKnown = this.#topic !== undefined && !this.#isBeyond(record);
@@ -135,7 +146,8 @@ export class TopicAppender {
     while (this.#waiting.length > 0) {
       const round = this.#waiting;
       this.#waiting = [];
-      // If the refresh fails, validate against the cached metadata.
+      // If a record names a partition that is not in the cached metadata, refresh the metadata. If the refresh fails,
+      // validate the record against the cached metadata.
       if (round.some(({ record }) => this.#isBeyond(record))) {
         await this.#options.cluster.metadata.refresh([this.#name]).catch(() => undefined);
       }
@@ -152,7 +164,8 @@ export class TopicAppender {
         }
       }
     }
-    // Clear this synchronously. A continuation of the last record may send another, which would otherwise be stranded.
+    // Clear `#working` synchronously. Code that awaits the last record may send another one, which would otherwise be
+    // queued with no loop running to append it.
     this.#working = undefined;
   }
 
@@ -170,7 +183,10 @@ export class TopicAppender {
     this.#pass(waiting);
   }
 
-  /** Waits for buffer space. The timeout runs from acceptance, so that the waits of queued records do not add up. */
+  /**
+   * Waits for buffer space. The timeout starts when the record was accepted, so that the waits of queued records do not
+   * add up.
+   */
   async #untilSpaceFor({ acceptedAt }: Waiting): Promise<void> {
     const { waitForSpace, deliveryTimeoutMs } = this.#options;
     const leftMs = acceptedAt + deliveryTimeoutMs - this.#now();

@@ -2,11 +2,12 @@
  * Manages a producer's transactional ID: obtains the producer ID and epoch and ends each transaction. Every EndTxn
  * response supplies a new epoch for the next transaction (KIP-890).
  *
- * If EndTxn gets no response, the next transaction first aborts the unresolved one under its old epoch, which settles
- * it either way. A producer that was fenced meanwhile finds out and does not reclaim the ID. All requests are safe to
- * repeat, even to a new coordinator that knows only what is in its log.
+ * If EndTxn gets no response, the next transaction begins by sending an abort under the old epoch. This resolves the
+ * earlier transaction whether or not it had committed. If the producer was fenced meanwhile, the abort reveals that,
+ * and the producer does not reclaim the transactional ID. All requests are safe to repeat, even to a new coordinator
+ * that knows only what is in its log.
  *
- * Older clusters reuse one epoch across transactions and require explicit partition registration (TransactionScope).
+ * Older clusters reuse one epoch across transactions and require explicit partition registration (`TransactionScope`).
  */
 import { must, type Millis, type TopicPartition } from '@tidelog/core';
 import { EndTxn, ErrorCode, InitProducerId, TxnOffsetCommit } from '@tidelog/protocol';
@@ -66,7 +67,10 @@ export class TransactionManager {
   #unresolved: ProducerIdAndEpoch | undefined;
   /** The previous producer ID and epoch. InitProducerId sends them so that a fenced producer is rejected (KIP-360). */
   #former: ProducerIdAndEpoch | undefined;
-  /** Set only for clusters below transaction.version 2, where an epoch lasts until a transaction is aborted. */
+  /**
+   * Registers partitions with the coordinator. Set only for clusters below transaction.version 2, where the producer
+   * keeps its epoch until it aborts a transaction.
+   */
   #scope: TransactionScope | undefined;
 
   constructor({ cluster, transactionalId, timeoutMs }: TransactionManagerOptions) {
@@ -106,7 +110,8 @@ export class TransactionManager {
     } catch (error) {
       if (!committed) throw error;
       if (error instanceof KafkaError && error.code === 'INVALID_TXN_STATE') throw this.#timedOut(error);
-      // Only a rejected first attempt proves failure. If a retry is rejected, an earlier attempt may have committed.
+      // The commit has certainly failed only if the first attempt was rejected. If a retry was rejected, an earlier
+      // attempt may have committed, so the outcome is unknown.
       if (attempts === 1 && !isRetriableError(error)) throw error;
       const text = `The outcome of the transaction commit for ${this.id} is unknown`;
       const advice = "Check the transaction's records or committed offsets before retrying it";
@@ -128,7 +133,10 @@ export class TransactionManager {
     await this.#scope?.addPartitions(must(this.#identity), partitions);
   }
 
-  /** Maps INVALID_PRODUCER_EPOCH to a transaction timeout, the only cause left once fencing has been ruled out. */
+  /**
+   * Converts INVALID_PRODUCER_EPOCH to a transaction timeout error. Once fencing has been ruled out, a timeout is the
+   * only possible cause of that code.
+   */
   translateError(error: unknown): unknown {
     return error instanceof KafkaError && error.code === 'INVALID_PRODUCER_EPOCH' ? this.#timedOut(error) : error;
   }
@@ -146,8 +154,9 @@ export class TransactionManager {
     } catch (error) {
       const code = error instanceof KafkaError ? error.code : undefined;
       if (code === 'INVALID_TXN_STATE') {
-        // The transaction was committed. Repeat the commit to get the next epoch, because InitProducerId would reject
-        // the old epoch after a coordinator change (KAFKA-20357).
+        // The abort was rejected because the transaction had committed. Repeat the commit to get the next epoch.
+        // InitProducerId cannot be used for that, because it rejects the old epoch after a coordinator change
+        // (KAFKA-20357).
         await this.#end(identity, true).catch((failure: unknown) => this.#neverBegun(failure));
       } else if (code === 'INVALID_PRODUCER_ID_MAPPING') {
         // The transactional ID has expired on the coordinator.
@@ -155,7 +164,8 @@ export class TransactionManager {
         this.#unresolved = undefined;
       } else throw error;
     }
-    // The older protocol needs a new epoch here, or a delayed EndTxn could end the next transaction.
+    // With the older transaction protocol, force a new epoch. Otherwise a delayed EndTxn request could end the next
+    // transaction.
     if (this.#scope === undefined) return;
     this.#former = identity;
     this.#identity = undefined;
@@ -195,7 +205,8 @@ export class TransactionManager {
     const topics = await Promise.all(
       Array.from(byTopic, async ([name, of]) => ({
         name,
-        // The topic may not be cached, because this producer need not write to it.
+        // Fetch the topic's metadata if necessary. It may not be cached, because this producer may never have written
+        // to the topic.
         topicId: (await this.#cluster.topicMetadata(name)).topicId,
         partitions: of.map(
           ({ partition: partitionIndex, offset: committedOffset, leaderEpoch = -1, metadata = '' }) => {

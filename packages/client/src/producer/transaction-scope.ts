@@ -1,6 +1,7 @@
 /**
- * Registers a transaction's partitions and groups with the coordinator before they are written. Clusters below
- * transaction.version 2, including Apache Kafka before 4.0, require this and write markers only to those partitions.
+ * Registers a transaction's partitions and groups with the coordinator before the producer writes to them. Clusters
+ * below transaction.version 2, including Apache Kafka before 4.0, require this and write markers only to the registered
+ * partitions.
  */
 import { AddOffsetsToTxn, AddPartitionsToTxn, ErrorCode, isRetriable } from '@tidelog/protocol';
 import type { TopicPartition } from '../../../core/src/topic-partition.ts';

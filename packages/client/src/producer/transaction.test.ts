@@ -305,7 +305,8 @@ test('a producer recovers from an expired transactional ID unless another produc
 test('a transaction that exceeds its timeout fails with TRANSACTION_ABORTABLE', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ slow: {} });
-  // Apache Kafka's coordinator also uses this timeout for replicating its own log writes.
+  // Do not make this timeout much shorter, because Apache Kafka's coordinator also applies it to the replication of its
+  // own log writes.
   const producer = kafka.producer({ transactionalId: 'slow', transactionTimeoutMs: 200 });
   const slow = producer.transaction(async (transaction) => {
     await transaction.send('slow', { value: 'a' });

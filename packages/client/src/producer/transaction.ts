@@ -77,7 +77,8 @@ export class Transaction {
   }
 
   /**
-   * Rejects a late call. After a successful commit the rejection is left unhandled, so that the lost write is noticed.
+   * Rejects a call that is made after the transaction callback has finished. If the transaction has committed, the
+   * rejection is deliberately left unhandled, so that the application notices the lost write.
    */
   #reject(): Promise<never> {
     const text = 'This transaction has ended: make all of its calls before the transaction callback returns';

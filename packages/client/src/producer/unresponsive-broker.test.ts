@@ -42,7 +42,8 @@ async function start({ stateReplicas }: { readonly stateReplicas: number }) {
 }
 
 test('a transaction marker is redirected when an unresponsive leader is fenced (seed 25000028)', async () => {
-  // With more replicas, the commit itself would wait for the fencing, and no marker would be in flight before it.
+  // Use one replica for `__transaction_state`. With more, the commit itself would wait until the unresponsive broker is
+  // fenced, so no marker would be in flight at that point.
   await using world = await start({ stateReplicas: 1 });
   const { servers, producer, completed, coordinator, leader, third } = world;
   await producer.transaction(async (transaction) => {

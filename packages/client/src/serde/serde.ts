@@ -20,7 +20,8 @@ type Deserialize<T> = (bytes: Buffer | null, context: SerdeContext) => T | Promi
 type TextParser<T> = (text: string) => T;
 
 /**
- * Fast-path parsers, keyed by the `deserialize` function so that a copied serde that overrides it loses the fast path.
+ * Maps a serde's `deserialize` function to its fast-path parser. The key is the function and not the serde, so that a
+ * copy of a serde with a different `deserialize` does not use the fast path.
  */
 const textParsers = new WeakMap<object, TextParser<unknown>>();
 

@@ -196,7 +196,8 @@ test.each(cases)('%s: %s', async (_, principal, { url, body, needs, isList, stat
   expect(await send(['ALLOW', 'LITERAL', needs], ['DENY', 'PREFIXED', needs])).toEqual(rejected);
   const seen = isList === true ? expect.stringContaining('"orders"') : expect.any(String);
   expect(await send(['ALLOW', 'PREFIXED', needs])).toEqual([status, seen]);
-  // The 404 cases use another resource name, which only the prefixed ACL matches.
+  // Skip the literal ACL for the cases that expect 404. They use another resource name, which only the prefixed ACL
+  // matches.
   if (status !== 404) expect(await send(['ALLOW', 'LITERAL', needs])).toEqual([status, seen]);
 });
 
@@ -241,7 +242,8 @@ test('throughput includes only the topics that the principal may describe', asyn
   ]);
   const producer = kafka.producer();
   const read = async (): Promise<TrafficView> => (await app.inject('/traffic')).json<TrafficView>();
-  // Wait for the baseline sample. The allowed topic is written last, so the others are sampled once it appears.
+  // Wait for the first traffic sample, which is the baseline. The allowed topic is written last, so once it appears in
+  // the response, the other topics have been sampled too.
   await expect.poll(async () => (await read()).times).not.toEqual([]);
   for (const topic of ['orders', 'wages', 'ordnance']) await producer.send(topic, { value: 'x' });
   const seen = async (): Promise<string[]> => (await read()).topics.map(({ name }) => name);

@@ -17,7 +17,8 @@ export function readEvents({ history, groupEvents }: Timeline, query: EventQuery
     const words = `${event.title} ${event.reason ?? ''} ${event.details.join(' ')}`;
     return words.toLowerCase().includes(wanted);
   };
-  // Apply authorization before the text search, or searches would reveal hidden text one letter at a time.
+  // Remove what the viewer may not see before applying the text search. Otherwise the viewer could discover hidden text
+  // by searching for it one letter at a time.
   const shown = [...history.events, ...groupEvents.read()].flatMap((event) => viewer.redact(event) ?? []);
   const found = shown.filter(matches).toSorted((a, b) => b.time - a.time);
   return { events: found.slice(0, limit), more: Math.max(0, found.length - limit), since: history.since };

@@ -1,6 +1,6 @@
 /**
- * Derives rebalance events from the records that the group coordinators write to `__consumer_offsets`. The first
- * request starts a consumer one hour back. The consumer stops after 15 minutes without requests.
+ * Derives rebalance events from the records that the group coordinators write to `__consumer_offsets`. The first API
+ * request starts a consumer that reads from one hour ago. The consumer stops after 15 minutes without API requests.
  */
 import { partitionName, type Consumer, type Kafka } from '@tidelog/client';
 import { decodeGroupRecord } from '@tidelog/coordinator';
@@ -12,7 +12,10 @@ import { followRecords } from './records.ts';
 
 const topic = '__consumer_offsets';
 const lookBackMs = 3_600_000;
-/** Limits the initial read of each partition, most of whose records are offset commits. */
+/**
+ * The maximum number of existing records that the consumer reads from each partition when it starts. Most of them are
+ * offset commits, which produce no events.
+ */
 const maxLookBackRecords = 20_000;
 const maxEvents = 2000;
 const idleTimeoutMs = 900_000;
@@ -66,7 +69,8 @@ export class GroupEvents {
       }),
     );
     const consumer = followRecords(this.#kafka, topic, starts);
-    // After an error, the next request starts a new consumer after the record that could not be decoded.
+    // After an error, close the consumer. The next API request starts a new one, which resumes after the record that
+    // could not be decoded.
     this.#read(consumer).catch(() => this.close());
     return consumer;
   }

@@ -26,8 +26,8 @@ export interface LiveRequest extends LiveQuery {
   /** The Last-Event-ID header of a reconnecting client, or an empty string. */
   readonly lastId: string;
   /**
-   * Rechecks the client's authorization. The broker reads the topic as itself, so an ACL change would not otherwise end
-   * the stream.
+   * Rechecks the client's authorization, and returns the error if access is now denied. The broker reads the topic with
+   * its own credentials, so without this check a revoked ACL would not end the stream.
    */
   readonly rejection: () => Problem | undefined;
 }
@@ -39,7 +39,10 @@ const heartbeatMs = 10_000;
 /** A stream that lags by more than this many records in a partition skips to the newest records. */
 const maxLag = 2000;
 const newestRecords = 100;
-/** Limits the records per millisecond. A person cannot read more, and the limit protects the broker. */
+/**
+ * The maximum number of records that a stream sends per millisecond. A person cannot read more, and the limit protects
+ * the broker.
+ */
 const maxRecordsPerMs = 2;
 const chunkLength = 256 * 1024;
 

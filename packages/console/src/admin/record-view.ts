@@ -5,7 +5,10 @@ import type { Payload, RecordView } from '../api/records.ts';
 
 /** The maximum number of bytes returned of a key, value or header. */
 const shownBytes = 64 * 1024;
-/** These characters are rare in text, but common in binary formats whose bytes happen to be valid UTF-8. */
+/**
+ * Matches control characters, which indicate binary data. They are rare in text, but common in binary formats whose
+ * bytes happen to be valid UTF-8.
+ */
 // oxlint-disable-next-line no-control-regex
 const controlCharacters = /[\u0000-\u0008\u000e-\u001f]/;
 
@@ -18,7 +21,7 @@ function payloadOf(bytes: Buffer | null): Payload | null {
   if (bytes === null) return null;
   const size = bytes.length;
   const start = bytes.subarray(0, shownBytes);
-  // Truncation can split a UTF-8 character, which is up to four bytes long.
+  // Truncation can split a UTF-8 character, so allow up to three trailing bytes to be dropped when decoding.
   const maxTrim = size > shownBytes ? 3 : 0;
   for (let trim = 0; trim <= maxTrim; trim++) {
     const bytesOfText = start.subarray(0, start.length - trim);

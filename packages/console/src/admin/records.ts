@@ -1,6 +1,7 @@
 /**
- * Reads records for the console with an ordinary consumer that has no group. It returns a bounded page of the newest
- * records or of those from a given offset or time, optionally filtered, or follows the topic for the live stream.
+ * Reads records for the console with an ordinary consumer that has no group. It can return one page of records, either
+ * the newest ones or those from a given offset or time, with optional filters. It can also follow the topic for the
+ * live stream.
  */
 import { KafkaError, partitionName, type Consumer, type Kafka, type Message } from '@tidelog/client';
 import { dateOf, readOffsets, fetchTopic } from '@tidelog/operations';
@@ -84,7 +85,8 @@ async function search(kafka: Kafka, { topic, due, matches, limit, isNewest }: Se
       shownBytes += size;
       ofPartition.push(recordView(message));
       if (ofPartition.length <= limit) continue;
-      // When reading the newest records, drop the oldest one. Otherwise this partition has enough records.
+      // The partition has more records than the limit. When reading the newest records, drop the oldest one. Otherwise
+      // stop reading this partition.
       if (isNewest) ofPartition.shift();
       else left.set(partition, 0);
     }

@@ -14,7 +14,10 @@ import type { Permission, Viewer } from './viewer.ts';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** The required permission. List routes use `nothing` because they filter out unauthorized items instead. */
+    /**
+     * The required permission. Routes that return lists use `nothing`, because they omit the items that the user may
+     * not see instead of rejecting the request.
+     */
     readonly needs?: Permission | 'nothing';
   }
 }

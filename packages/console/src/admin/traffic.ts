@@ -23,7 +23,10 @@ const maxSamples = 180;
  * partitions.
  */
 const pauseFactor = 20;
-/** Caps the pause, because a sample may also be slow only because a broker was briefly unavailable. */
+/**
+ * The maximum pause between samples. Without it, one sample that was slow because a broker was briefly unavailable
+ * would cause a very long pause.
+ */
 const maxPauseMs = 15_000;
 /** The number of samples returned for each topic. */
 const samplesPerTopic = 60;
@@ -126,7 +129,7 @@ export class Traffic {
     const pauseMs = Math.max(this.#intervalMs, Math.min(maxPauseMs, pauseFactor * tookMs));
     this.#timer = undefined;
     if (this.#isClosed) return;
-    // Keep sampling until no request has arrived for the length of the whole history.
+    // Stop sampling once the time since the last API request exceeds the period that the history covers.
     if (Date.now() - this.#lastRequestAt < maxSamples * this.#intervalMs) {
       this.#timer = this.#cluster.world.timers.after(pauseMs, () => void this.#sampleAndReschedule());
       return;

@@ -41,8 +41,9 @@ export class Viewer implements Visibility {
   }
 
   /**
-   * Returns the event without unauthorized details, or undefined if it is hidden. An event with no topic or group
-   * concerns the cluster.
+   * Returns the event as this user may see it, or undefined if the user lacks DESCRIBE on its topic or group. For an
+   * event with neither, the cluster's permissions apply. The details of a configuration change are removed unless the
+   * user also has DESCRIBE_CONFIGS.
    */
   redact(event: ClusterEvent): ClusterEvent | undefined {
     const { topic, group, kind } = event;
@@ -56,7 +57,7 @@ export class Viewer implements Visibility {
     return this.#authorizer.authorize(this.#context, operation, resource, 'filter');
   }
 
-  /** Returns a 403 problem if the principal lacks the permission, and undefined otherwise. */
+  /** Returns a 403 problem details object (RFC 9457) if the principal lacks the permission, and undefined otherwise. */
   reject({ operation, on }: Permission, name = ''): Problem | undefined {
     const resource: Resource = on === 'CLUSTER' ? clusterResource : { type: on, name };
     const countsOnCluster = operation === 'CREATE' || (operation === 'DELETE' && on === 'TOPIC');

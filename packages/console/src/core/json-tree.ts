@@ -13,7 +13,7 @@ interface Source {
   readonly source?: string;
 }
 
-/** The source text of a number, which parsing to a JavaScript number could round. */
+/** Holds the source text of a JSON number, because converting it to a JavaScript number could round it. */
 class RawNumber {
   readonly text: string;
 

@@ -4,7 +4,10 @@ import type { Payload, RecordView } from '../api/records.ts';
 const maxRecords = 500;
 const maxCharacters = 16_000_000;
 
-/** Merges new records with the displayed ones and applies the limits. Both lists and the result are newest first. */
+/**
+ * Merges new records with the displayed ones, and drops the oldest to stay within the limits. All three lists are
+ * ordered newest first.
+ */
 export function newestOf(fresh: readonly RecordView[], old: readonly RecordView[]): readonly RecordView[] {
   const kept: RecordView[] = [];
   let characters = 0;

@@ -1,6 +1,6 @@
 /**
- * Keeps up to a few thousand recent cluster events. They are derived from the metadata log since its latest snapshot,
- * so every node reports the same events.
+ * Keeps up to a few thousand recent cluster events. They are derived from the metadata log records after the latest
+ * snapshot, so every node reports the same events.
  */
 import type { Millis } from '@tidelog/core';
 import type { MetadataChange } from '@tidelog/metadata';
@@ -42,7 +42,8 @@ export class EventHistory {
   }
 
   /**
-   * Records a change of the active controller. Raft reports it live, so changes before this node started are missing.
+   * Records a change of the active controller. These events come from Raft's notifications and not from the metadata
+   * log, so changes from before this node started are missing.
    */
   onController({ leaderId, epoch }: { readonly leaderId: number; readonly epoch: number }, time: Millis): void {
     // Ignore a leader that was only briefly unreachable and still has the same epoch.

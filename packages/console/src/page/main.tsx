@@ -22,7 +22,8 @@ import { Topics } from './topics/topics.tsx';
 const sessionPath = '/session';
 
 const queries: QueryClient = new QueryClient({
-  // Do not retry failed requests: the API's errors are actionable, and a retry would only delay them.
+  // Do not retry failed requests. The API's errors explain what the user should do, and a retry would only delay
+  // showing them.
   defaultOptions: { queries: { retry: false, staleTime: 1000 } },
   queryCache: new QueryCache({
     onError: (error, { queryKey: [path] }) => {

@@ -154,11 +154,14 @@ function checkNumbers({ operation, permissionType, resourceType, resourcePattern
   requireNumberOf('resource type', AclResourceTypes, resourceType);
 }
 
-/** kafkajs's constants, completed with the values that Kafka has added since. */
+/** kafkajs's constants, extended with the newer Kafka values that kafkajs lacks. */
 const resourceTypes = { ...AclResourceTypes, USER: 7 };
 const operations = { ...AclOperationTypes, CREATE_TOKENS: 13, DESCRIBE_TOKENS: 14, TWO_PHASE_COMMIT: 15 };
 
-/** The client uses the same names as kafkajs's constants. */
+/**
+ * Converts a kafkajs ACL filter to the client's format. Each numeric constant becomes its name, which is the same in
+ * kafkajs and in the client.
+ */
 function toClientFilter(filter: AclFilter): ClientAclFilter {
   const nameOf = (names: Readonly<Record<string, number>>, code: number): string | undefined => {
     if (code === 0) throw protocolError(ErrorCode.INVALID_REQUEST, 'An ACL or ACL filter must not contain UNKNOWN');

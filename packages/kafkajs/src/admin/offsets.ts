@@ -34,15 +34,18 @@ export interface OffsetAdmin {
   /** Returns each partition's first offset at or after a timestamp, or its high watermark if there is none. */
   fetchTopicOffsetsByTimestamp(topic: string, timestamp?: number | string): Promise<SeekEntry[]>;
   /**
-   * Returns a group's committed offsets, with -1 where there is none. With `resolveOffsets`, it first commits the end
-   * offset for those partitions.
+   * Returns a group's committed offsets, with -1 for partitions that have none. With `resolveOffsets`, it first commits
+   * the end offset for the partitions that have none.
    */
   fetchOffsets(request: { groupId: string; topics?: string[]; resolveOffsets?: boolean }): Promise<GroupOffsets[]>;
   /** Commits offsets for a group that has no members. -2 means the earliest offset and -1 the latest. */
   setOffsets(request: { groupId: string; topic: string; partitions: SeekEntry[] }): Promise<void>;
   /** Resets the offsets of a group that has no members to the latest offset, or to the earliest with `earliest`. */
   resetOffsets(request: { groupId: string; topic: string; earliest?: boolean }): Promise<void>;
-  /** Deletes the records before the given offsets. -1 deletes all records up to the high watermark. */
+  /**
+   * Deletes the records before the given offset in each partition. An offset of `'-1'` stands for the high watermark,
+   * so it deletes all committed records of that partition.
+   */
   deleteTopicRecords(request: { topic: string; partitions: SeekEntry[] }): Promise<void>;
 }
 
@@ -62,7 +65,8 @@ export function offsetAdmin(open: OpenClient): OffsetAdmin {
     },
     async fetchTopicOffsetsByTimestamp(topic, timestamp) {
       requireName('topic', topic);
-      // Applications often pass a message's timestamp, which kafkajs provides as a string.
+      // Convert the timestamp to a number, because applications often pass a message's timestamp, which kafkajs
+      // provides as a string.
       const at = timestamp === undefined ? 'latest' : new Date(Number(timestamp));
       return Array.from(await offsetsAt(await open(), topic, at), ([partition, offset]) => {
         return { partition, offset: String(offset) };

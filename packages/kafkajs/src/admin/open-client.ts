@@ -6,7 +6,10 @@ import { toKafkaJSError, failureOf } from '../translate-error.ts';
 /** Returns the client, connecting it first if necessary. */
 export type OpenClient = () => Promise<Kafka>;
 
-/** Awaits an admin call for which kafkajs throws a broker's error as a bare `KafkaJSProtocolError`. */
+/**
+ * Awaits an admin call and throws a broker's error directly as a `KafkaJSProtocolError`, without wrapping it. Use it
+ * for the methods that behave this way in kafkajs.
+ */
 export async function withProtocolErrors<T>(call: Promise<T>): Promise<T> {
   try {
     return await call;

@@ -1,6 +1,6 @@
 /**
  * Passes a batch to the application's `eachMessage` or `eachBatch` handler. A failing handler is retried with backoff
- * while other partitions continue. After the last retry the consumer crashes, in kafkajs's terms.
+ * while other partitions continue. If the last retry fails, the consumer stops with a `CRASH` event, as in kafkajs.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConsumerBatch, Message } from '@tidelog/client';
@@ -39,9 +39,15 @@ export interface EachBatchPayload {
   commitOffsetsIfNecessary: (offsets?: Offsets) => Promise<void>;
   /** Returns the offsets that are resolved but not yet committed. */
   uncommittedOffsets: () => Offsets;
-  /** Returns false once the consumer is stopping. After that result, the batch is not auto-resolved. */
+  /**
+   * Returns false once the consumer is stopping. If the handler has received `false`, only the offsets that it passed
+   * to `resolveOffset` count as processed, even with `eachBatchAutoResolve`.
+   */
   isRunning: () => boolean;
-  /** Returns true after a seek or revocation of the partition. After that result, the batch is not auto-resolved. */
+  /**
+   * Returns true after a seek or revocation of the partition. If the handler has received `true`, only the offsets that
+   * it passed to `resolveOffset` count as processed, even with `eachBatchAutoResolve`.
+   */
   isStale: () => boolean;
 }
 

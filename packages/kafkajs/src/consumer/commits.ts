@@ -1,4 +1,7 @@
-/** Auto-commits offsets after each batch, and within a batch per `autoCommitInterval` and `autoCommitThreshold`. */
+/**
+ * Auto-commits offsets after each batch. Also commits within a batch when `autoCommitInterval` or `autoCommitThreshold`
+ * is reached.
+ */
 import type { Consumer } from '@tidelog/client';
 import type { Offsets, TopicOffsets } from '../producer/transaction.ts';
 import { withKafkaJSErrors } from '../translate-error.ts';

@@ -1,6 +1,6 @@
 /**
- * Runs a consumer from `run` to `stop`: group membership, handlers and commits. After a permanent failure the consumer
- * crashes, in kafkajs's terms: it leaves the group, emits CRASH and restarts after a delay, unless the error is
+ * Runs a consumer from `run` to `stop`: group membership, handlers and commits. A permanent failure causes what kafkajs
+ * calls a crash: the consumer leaves the group and emits CRASH. It then restarts after a delay, unless the error is
  * non-retriable or `restartOnFailure` returns false.
  *
  *   start ─▶ joining ─▶ running ─▶ crashed ─(after a delay)─▶ joining
@@ -148,7 +148,8 @@ export class GroupRun {
   applyPauses(): void {
     const { names, hasPatterns } = this.#options.subscriptions;
     for (const { topic, partition, isPaused } of this.partitions) {
-      // Also pause unsubscribed topics: a kafkajs group leader assigns its own topics to every member.
+      // Also pause the partitions of topics that this member does not subscribe to. It can be assigned such partitions,
+      // because a kafkajs group leader assigns its own topics to every member.
       if (isPaused || !(hasPatterns || names.includes(topic))) this.#consumer?.pause(topic, partition);
       else this.#consumer?.resume(topic, partition);
     }

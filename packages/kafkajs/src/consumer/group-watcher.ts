@@ -104,7 +104,10 @@ export class GroupWatcher implements RequestListener {
     onJoined();
   }
 
-  /** Emits RECEIVED_UNSUBSCRIBED_TOPICS if the leader assigned unsubscribed topics, which then go unread. */
+  /**
+   * Emits RECEIVED_UNSUBSCRIBED_TOPICS if the group leader assigned topics that this member does not subscribe to. The
+   * member does not consume them.
+   */
   #checkTopics(
     assignment: IMemberAssignment,
     member: { readonly memberId: string; readonly generationId: number },

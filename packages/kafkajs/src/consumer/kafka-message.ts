@@ -46,7 +46,10 @@ export function kafkaMessage({ key, value, timestamp, offset, headers }: Message
 let lastTimestamp = -1;
 let lastText = '-1';
 
-/** Formats a timestamp and caches the last result. Timestamps often repeat, and formatting dominates the cost. */
+/**
+ * Converts a timestamp to a string and caches the last one. Consecutive records often share a timestamp, and this
+ * conversion is the most expensive part of creating a message.
+ */
 function textOf(timestamp: number): string {
   if (timestamp !== lastTimestamp) {
     lastTimestamp = timestamp;

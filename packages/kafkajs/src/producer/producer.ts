@@ -1,4 +1,7 @@
-/** The kafkajs producer. It uses one client producer per `acks` value, and one more for transactions. */
+/**
+ * The kafkajs producer. Internally it uses one `@tidelog/client` producer per `acks` value, and one more for
+ * transactions.
+ */
 import type { Kafka, Producer as ClientProducer, RecordMetadata as ClientRecordMetadata, Topic } from '@tidelog/client';
 import { ClientHandle } from '../client-handle.ts';
 import { codecOf } from '../compression.ts';
@@ -42,7 +45,8 @@ export interface ProducerConfig {
    */
   allowAutoTopicCreation?: boolean;
   /**
-   * Rejects sends with `acks` other than -1. Sends with `acks: -1` are idempotent regardless of this option.
+   * If true, sends with `acks` other than -1 are rejected. Sends with `acks: -1` are idempotent regardless of this
+   * option.
    * @defaultValue false
    */
   idempotent?: boolean;
@@ -134,7 +138,8 @@ export class Producer {
     this.#isDisconnecting = true;
     this.#producers.clear();
     try {
-      // Sends that are waiting for topic metadata have not reached the client yet, so its flush would miss them.
+      // First wait for the pending metadata lookups. The sends that are waiting for them have not reached the
+      // underlying client yet, so closing that client would not flush them.
       if (this.#lookups.size > 0) await Promise.allSettled(this.#lookups.values());
       await withKafkaJSErrors(() => this.#client.disconnect());
     } finally {

@@ -82,7 +82,10 @@ export interface RecordMetadata {
   logStartOffset?: string;
 }
 
-/** A record with an explicit timestamp. A different timestamp in the result is the broker's log append time. */
+/**
+ * A record that always has an explicit timestamp. If the producer's `RecordMetadata` for the record has a different
+ * timestamp, the topic uses LogAppendTime and that timestamp is the broker's append time.
+ */
 export type WrittenRecord = PlainRecord & { readonly timestamp: number };
 
 /** Validates a batch before any of it is sent. */
@@ -121,7 +124,10 @@ function headerPairs(headers: IHeaders): [string, Buffer | string | null][] {
   });
 }
 
-/** Returns one result per partition written, based on its record with the lowest offset. */
+/**
+ * Returns one kafkajs `RecordMetadata` per partition that was written to. Each describes the record with the lowest
+ * offset in that partition.
+ */
 export function metadataOf(
   records: readonly WrittenRecord[],
   deliveries: readonly ClientRecordMetadata[],

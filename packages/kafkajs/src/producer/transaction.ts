@@ -74,7 +74,8 @@ export async function openTransaction(producer: Producer, send: SendIn): Promise
       throw new KafkaJSNonRetriableError('This transaction was already committed or aborted: begin a new one');
     return await withKafkaJSErrors(run);
   };
-  // Track sends for `commit`. One that is waiting for topic metadata has not reached the client's transaction yet.
+  // Track the pending sends, so that `commit` can wait for them. A send that is waiting for topic metadata has not
+  // reached the underlying client's transaction yet.
   const sending = new Set<Promise<unknown>>();
   const sendBatch = (batch: ProducerBatch): Promise<RecordMetadata[]> =>
     whileActive(() => {

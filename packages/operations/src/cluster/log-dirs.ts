@@ -16,7 +16,10 @@ export interface BrokerDisk {
 }
 
 const largestLogsShown = 5;
-/** A cordoned directory with at least this fraction of free space was cordoned by an operator, not for being full. */
+/**
+ * A cordoned directory counts as nearly full if its fraction of free space is below this. With more free space, it must
+ * have been cordoned by an operator.
+ */
 const nearlyFullFraction = 0.1;
 const timeoutMs = 2000;
 
@@ -70,7 +73,8 @@ export async function readDirectories(admin: Admin): Promise<LogDirectory[]> {
 }
 
 async function describeAvailable(admin: Admin): Promise<[number, LogDirDescription[]][]> {
-  // Listing the brokers may retry for longer than the short time that each broker gets.
+  // List the brokers in a separate call with the default timeout. That call may need to retry for longer than the short
+  // DescribeLogDirs timeout.
   const brokers = (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId);
   const { results } = await settle(admin.describeLogDirs({ brokers, timeoutMs, retry: false }));
   return Object.entries(results).map(([nodeId, directories]) => [Number(nodeId), directories]);

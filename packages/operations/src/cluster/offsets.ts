@@ -4,7 +4,10 @@ import type { TopicPartition } from '@tidelog/core';
 
 const maxDateMs = 8.64e15;
 
-/** Converts a timestamp from a request to a date, rounding it up and clamping it to the range that both support. */
+/**
+ * Converts a timestamp from an API request to a `Date`. The timestamp is rounded up and clamped to the range from 0 to
+ * the largest valid `Date`.
+ */
 export const dateOf = (timestamp: number): Date => new Date(Math.min(maxDateMs, Math.max(0, Math.ceil(timestamp))));
 
 /** Returns offsets by partition name. It makes a single attempt and omits the partitions that fail. */

@@ -10,8 +10,8 @@ export interface ClusterSnapshot extends ReplicationState {
 }
 
 export async function readClusterSnapshot({ admin, cluster }: Kafka): Promise<ClusterSnapshot> {
-  // Read the reassignments before the metadata. One that completes in between then appears as in progress, not as still
-  // to be started.
+  // Read the reassignments before the metadata. A reassignment that completes between the two reads then appears to be
+  // in progress. In the opposite order, it would appear not to have started.
   const moves = await admin.listPartitionReassignments();
   await cluster.metadata.refreshAll();
   const { image } = cluster.metadata;

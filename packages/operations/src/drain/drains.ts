@@ -29,7 +29,8 @@ export class Drains {
     if (drained.size === 0) return [];
     const snapshot = await readClusterSnapshot(this.#kafka);
     return Array.from(this.#progress, ([nodeId, progress]) => {
-      // Other drained brokers are cordoned, so the plan places no replicas on them.
+      // Plan each broker's drain separately. The plan still places no replicas on the other drained brokers, because
+      // they are cordoned.
       const plan = planDrain({ ...snapshot, drained: new Set([nodeId]), redirect: false });
       const status = progress.observe(plan, snapshot, performance.now());
       const { moved, left, inProgress, bytes } = status;

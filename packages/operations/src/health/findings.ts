@@ -3,7 +3,8 @@ import { addressFindings, type ClusterImage } from '@tidelog/metadata';
 import type { Finding } from '../views/cluster.ts';
 
 /**
- * Returns the problems with advertised addresses. They are derived from the metadata, so every node reports the same.
+ * Returns the problems with advertised addresses. They are derived from the metadata, so every node reports the same
+ * problems.
  */
 export function clusterFindings(cluster: ClusterImage, interBrokerListenerName: string): readonly Finding[] {
   const byListener = new Map<string, { nodeId: number; host: string; port: number }[]>();

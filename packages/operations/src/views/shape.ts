@@ -15,7 +15,10 @@ type MaybeMissing<T, K extends keyof T> = string extends K ? never : object exte
 export const orNull = <S extends TSchema>(schema: S, options: { description?: string } = {}) =>
   Type.Union([schema, Type.Null()], options);
 
-/** A nullable string for requests. With `orNull`, validation would coerce null to an empty string. */
+/**
+ * A nullable string schema for requests. Use it instead of `orNull`, with which request validation would coerce null to
+ * an empty string.
+ */
 export const textOrNull = (description?: string) =>
   Type.Unsafe<string | null>({ type: ['string', 'null'], ...(description !== undefined && { description }) });
 

@@ -3,8 +3,8 @@
  * assignment and current assignment. A key starts with its record type and a value with an int16 version. A null value
  * is a tombstone.
  *
- * Kafka uses all 64 bits of `metadataHash`, and Tidelog uses 53. A hash written by Kafka saturates when decoded and
- * never matches, which causes one extra recomputation of the assignment.
+ * Kafka uses all 64 bits of `metadataHash`, and Tidelog uses 53. A hash written by Kafka is clamped to the safe integer
+ * range when decoded, so it never matches Tidelog's hash. The only effect is one extra recomputation of the assignment.
  */
 import { array, bytes, int32, int64, int8, string, struct, uuid } from '../schema/field.ts';
 import { data } from '../schema/message.ts';
@@ -27,7 +27,10 @@ export const ConsumerGroupMetadataValue = data('ConsumerGroupMetadataValue', {
   },
 });
 
-/** Still read but no longer written. The group now stores a hash of the topic metadata instead. */
+/**
+ * The key of a legacy record that is still read but no longer written. The group now stores a hash of the topic
+ * metadata instead.
+ */
 export const ConsumerGroupPartitionMetadataKey = data('ConsumerGroupPartitionMetadataKey', {
   recordType: 4,
   versions: [0, 0],

@@ -30,7 +30,8 @@ export function fuzzMessage(index: number, random: SeededRandom): Outcome {
   const name = `${message.name} v${version}`;
   const value = attempt(name, () => message.decode(scattered(bytes, random), version));
   if (value === undefined) return 'rejected';
-  // Invalid UTF-8 decodes to replacement characters, so the re-encoded string can exceed the length limit.
+  // Re-encoding may legitimately fail. Invalid UTF-8 decodes to replacement characters, which can make a string exceed
+  // the length limit.
   const again = attempt(name, () => message.encode(value, version));
   if (again === undefined) return 'rejected';
   const once = JSON.stringify(plain(value));

@@ -73,7 +73,10 @@ export function maxSizeOfRecord({ key, value, headers }: Pick<RecordInput, 'key'
   return maxRecordOverhead + (key?.length ?? 0) + (value?.length ?? 0) + sizeOfHeaders(headers);
 }
 
-/** The maximum sizes of the length, attributes, timestamp delta, offset delta, key length and value length. */
+/**
+ * The maximum overhead of a record in bytes: the length, attributes, timestamp delta, offset delta, key length and
+ * value length.
+ */
 const maxRecordOverhead = 5 + 1 + 10 + 5 + 5 + 5;
 const noHeaders: readonly HeaderInput[] = [];
 

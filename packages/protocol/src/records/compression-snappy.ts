@@ -5,8 +5,8 @@
  *   82 'SNAPPY' 00 | version i32 = 1 | compatible i32 = 1 | { length i32 | block }*
  *
  * Each block starts with its uncompressed length. Snappy expands 3 bytes to at most 64, so a declared length above 22
- * times the block size is rejected before any allocation. A stream of many tiny blocks is rejected too: each block
- * costs a call, and clients write a block under 1 KiB only at the end of a flush.
+ * times the block size is rejected before any allocation. A stream of many tiny blocks is rejected too, because each
+ * block costs a call to the decompressor. Real clients write a block under 1 KiB only at the end of a flush.
  */
 import { nativeLibrary } from '@tidelog/core';
 import type * as snappy from 'snappy';
@@ -70,7 +70,10 @@ export async function snappyDecompressAsync(bytes: Buffer, maxOutputLength: numb
   }
 }
 
-/** Splits a framed or raw stream into blocks, and checks that their declared lengths are plausible and in the limit. */
+/**
+ * Splits a framed or raw stream into blocks. Checks that each block's declared length is possible for its size, and
+ * that the total is at most `maxOutputLength`.
+ */
 function blocksOf(bytes: Buffer, maxOutputLength: number): Buffer[] {
   const blocks = bytes.subarray(0, magic.length).equals(magic) ? framedBlocks(bytes) : [bytes];
   let total = 0;

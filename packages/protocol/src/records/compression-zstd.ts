@@ -1,6 +1,7 @@
 /**
- * zstd (RFC 8878) using node:zlib. The window is limited to 128 MiB, the size that compression level 22 declares.
- * Window memory is touched only as it fills, so the output limit also bounds it.
+ * zstd (RFC 8878) using node:zlib. The decompression window is limited to 128 MiB, the size that compression level 22
+ * declares. The window uses physical memory only as it fills with output, so the output limit also bounds its memory
+ * use.
  */
 import { promisify } from 'node:util';
 import { codecError, tooLarge } from './compression-errors.ts';
@@ -13,7 +14,10 @@ const maxWindowLog = 27;
 /** The assumed compression ratio of a frame that does not declare its content size. */
 const assumedRatio = 4;
 const magic = 0xfd2fb528;
-/** The maximum sizes of the magic number, frame descriptor, window descriptor, dictionary ID and content size. */
+/**
+ * The maximum size of a frame header: the magic number, frame descriptor, window descriptor, dictionary ID and content
+ * size.
+ */
 const longestHeader = 4 + 1 + 1 + 4 + 8;
 /** The default of Kafka's `compression.zstd.level`. */
 const defaultLevel = 3;

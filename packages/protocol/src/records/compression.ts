@@ -1,7 +1,7 @@
 /**
- * Synchronous and asynchronous compression of record batches. Decompression always has an output limit, and a size that
- * a peer declares is checked against it before allocation. Malformed input throws CORRUPT_MESSAGE, and output over the
- * limit throws INVALID_RECORD. Native libraries are loaded on first use.
+ * Synchronous and asynchronous compression of record batches. Decompression always has an output limit. If the input
+ * declares its decompressed size, that size is checked against the limit before any allocation. Malformed input throws
+ * CORRUPT_MESSAGE, and output over the limit throws INVALID_RECORD. Native libraries are loaded on first use.
  */
 import type { Chunks } from '@tidelog/core';
 import { unreachable } from '@tidelog/core';

@@ -3,7 +3,10 @@
  * chunks and retaining the unused part of a large one.
  */
 const minChunk = 64;
-/** The minimum chunk for decompression, because a peer can understate the size and each chunk has overhead. */
+/**
+ * The minimum chunk size for decompression. A peer can declare too small an output size, which would otherwise cause
+ * many tiny chunks that each have overhead.
+ */
 const minDecompressionChunk = 16 * 1024;
 const maxChunk = 1024 * 1024;
 

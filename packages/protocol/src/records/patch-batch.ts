@@ -1,7 +1,7 @@
 /**
- * Updates the header fields that a broker assigns in a produced batch: the base offset and leader epoch, which the CRC
- * does not cover, and the timestamp fields, which it does. The bytes are modified in place, across chunk boundaries. A
- * previously parsed BatchHeader keeps its old values.
+ * Updates the header fields that a broker assigns in a produced batch. The CRC does not cover the base offset and
+ * leader epoch, but must be recomputed when the timestamp fields change. The bytes are modified in place, even across
+ * chunk boundaries. A previously parsed `BatchHeader` keeps its old values.
  */
 import { assert, crc32cOf, type Chunks } from '@tidelog/core';
 import { attributeBits, batchHeaderLength, crcStart, type BatchHeader, type TimestampType } from './batch-header.ts';

@@ -1,6 +1,6 @@
 /**
- * A forward-only cursor over the pieces of a `Chunks`. Slicing n batches or records from p pieces costs O(n + p) rather
- * than O(n * p), so a peer that sends one byte per packet cannot cause quadratic work.
+ * A forward-only cursor over the buffers (pieces) of a `Chunks`. Slicing n batches or records from p pieces costs O(n +
+ * p) rather than O(n * p), so a peer that sends one byte per packet cannot cause quadratic work.
  */
 import { assert, Chunks } from '@tidelog/core';
 

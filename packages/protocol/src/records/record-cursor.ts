@@ -12,7 +12,10 @@ import { malformedVarint, readVarint, readVarlong, type VarintCursor } from './v
 
 /** The maximum number of bytes before the key in a record that the fast path can read. */
 const maxFastPathHead = 9;
-/** Bit masks for a raw (zigzag) varint: it has more than two bytes, or it may also be negative. */
+/**
+ * Bit masks for a varint that has not been zigzag-decoded yet. `tooLong` matches a varint of more than two bytes, and
+ * `tooLongOrNegative` also matches a negative one.
+ */
 const tooLong = 0x4000;
 const tooLongOrNegative = 0x4001;
 /** A sentinel length that overruns any record, which forces the slow path. */
@@ -180,7 +183,10 @@ function shortVarint(bytes: Buffer, at: number): number {
 
 const sizeOfShort = (raw: number): number => (raw < 0x80 ? 1 : 2);
 
-/** Decodes a raw short varint as a length. Returns -1 for null, or a sentinel that forces the slow path. */
+/**
+ * Zigzag-decodes a one- or two-byte varint as a length. Returns -1 for null. For a longer varint or another negative
+ * value, it returns `invalidLength`, which forces the slow path.
+ */
 function shortLength(raw: number): number {
   if ((raw & tooLongOrNegative) === 0) return raw >>> 1;
   return raw === 1 ? -1 : invalidLength;

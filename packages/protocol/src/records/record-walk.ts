@@ -11,9 +11,15 @@ import type { Chunks } from '@tidelog/core';
 import { PieceCursor } from './piece-cursor.ts';
 import { malformedVarint, readVarint, readVarlong, type VarintCursor } from './varint.ts';
 
-/** The most bytes that the fast path reads without a bounds check: from the record length to the key length. */
+/**
+ * The maximum number of bytes that the fast path reads without a bounds check. They span the fields from the record
+ * length to the key length.
+ */
 const maxQuickHead = 12;
-/** One byte each for the attributes, the two deltas, the key and value lengths, and the header count. */
+/**
+ * The minimum length of a record: one byte each for the attributes, the two deltas, the key and value lengths, and the
+ * header count.
+ */
 const minRecordLength = 6;
 /** The minimum size of a record header: one byte each for the key length and the value length. */
 const minHeaderLength = 2;
@@ -36,7 +42,10 @@ export interface RecordWalk extends VarintCursor {
   sawUnsafeTimestamp: boolean;
   /** The structural error found at record `index`, if any. */
   failure: string | undefined;
-  /** The slow path's position in the current piece. `skipped` is the last field length that it read. */
+  /**
+   * State of the slow path. `at` is its position in the current buffer, and `skipped` is the length of the last field
+   * that it skipped.
+   */
   at: number;
   skipped: number;
 }

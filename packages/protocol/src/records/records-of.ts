@@ -68,7 +68,10 @@ export function recordsPayload(
   return codec === 'none' || header.recordCount === 0 ? payload : decompressor(codec, payload, maxBytes);
 }
 
-/** A record captured from a cursor. Callers can read the key and value from `memory` to avoid creating Buffers. */
+/**
+ * A copy of a cursor's current record. To avoid creating Buffers, callers can read the key and value directly from
+ * `memory`.
+ */
 export class BatchRecord implements Record {
   readonly offset: number;
   readonly timestamp: number;

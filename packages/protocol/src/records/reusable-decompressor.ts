@@ -1,14 +1,17 @@
 /**
  * Decompresses with a reusable node:zlib handle and a reusable output buffer. The one-shot functions of node:zlib
- * allocate both on every call. That costs more than decompressing a batch of a few kilobytes, and makes rejecting a
- * decompression bomb ten times as expensive.
+ * allocate both on every call. Those allocations cost more than decompressing a batch of a few kilobytes, and they make
+ * rejecting a decompression bomb ten times as expensive.
  *
  * The handle is an undocumented internal of node:zlib streams, so callers need a fallback for runtimes without it.
  */
 import type { Zlib } from 'node:zlib';
 import { corrupt, tooLarge } from './compression-errors.ts';
 
-/** The largest output buffer that is kept for reuse: just above the decompression limit at default batch sizes. */
+/**
+ * The size of the largest output buffer that is kept for reuse. It is just above the decompression limit that applies
+ * with the default maximum batch size.
+ */
 const maxRetainedBytes = 33 * 1024 * 1024;
 let memory: Buffer = Buffer.allocUnsafeSlow(64 * 1024);
 
@@ -70,7 +73,8 @@ export class ReusableDecompressor {
       if (spaceLeft > 0 || length === limit) break;
       out = grown(out, Math.min(2 * out.length, limit));
     }
-    // Reset now, because the handle can hold as much memory as the frame's window size.
+    // Reset the handle now instead of before the next use, because it can hold as much memory as the frame's window
+    // size.
     engine.reset();
     if (length === limit) throw tooLarge(codec, maxOutputLength);
     if (rejectsTrailingBytes && consumed < bytes.length) throw corrupt(codec, 'unexpected bytes after the frame');
@@ -84,7 +88,10 @@ export class ReusableDecompressor {
     return stream;
   }
 
-  /** Discards the handle, whose state is undefined after an error. zlib's message varies with the buffer size. */
+  /**
+   * Discards the handle, whose state is undefined after an error, and returns the error to throw. The error has a fixed
+   * message, because zlib's own message varies with the buffer size.
+   */
   #fail(engine: Engine, failure: string): Error {
     engine.close();
     this.#stream = undefined;

@@ -2,8 +2,8 @@
  * Validates the header of a produced batch before its records are read. Sequence numbers and the allowed codecs are
  * checked elsewhere.
  *
- * The caller must verify the CRC between `validateClientFrame` and `validateClientHeader`. Corruption in transit then
- * yields CORRUPT_MESSAGE, which clients retry.
+ * The caller must verify the CRC after `validateClientFrame` and before `validateClientHeader`. A batch that was
+ * corrupted in transit then fails with CORRUPT_MESSAGE, which clients retry.
  */
 import { ErrorCode } from '../errors.ts';
 import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
@@ -20,7 +20,10 @@ export interface HeaderLimits {
   readonly maxMessageBytes: number;
 }
 
-/** Checks the header fields that the CRC does not cover. Returns undefined for exactly one complete, valid batch. */
+/**
+ * Checks the header fields that the CRC does not cover. Returns undefined if the bytes are exactly one complete batch
+ * and those fields are valid, and the error otherwise.
+ */
 export function validateClientFrame(header: BatchHeader, limits: HeaderLimits): BatchError | undefined {
   if (header.magic !== 2) return invalid(`unsupported record format (magic ${header.magic}): only magic 2 is accepted`);
   if (header.sizeInBytes < batchHeaderLength || header.sizeInBytes > limits.available) {

@@ -42,7 +42,10 @@ export interface ValidationOptions {
   readonly timestampWindow?: TimestampWindow | undefined;
   /** The maximum decompressed size of this batch. */
   readonly maxBytes: number;
-  /** The request's decompression budget, which this call updates. It does not limit the request's first batch. */
+  /**
+   * The decompression budget that all batches of the request share. This call adds the batch's decompressed size to it.
+   * The request's first compressed batch is limited only by `maxBytes`.
+   */
   readonly decompressed?: Decompressed | undefined;
 }
 
@@ -72,7 +75,8 @@ export function validateRecords(batch: Chunks, header: BatchHeader, options: Val
     payload = recordsPayload(batch, header, allowed, decompressShared);
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    // Charge the full allowance, because decompression may have reached it before failing.
+    // Charge the budget with the maximum that this batch was allowed, because decompression may have produced that many
+    // bytes before it failed.
     decompressed.bytes += allowed;
     const isBudgetExhausted = error.code === ErrorCode.INVALID_RECORD && allowed < maxBytes;
     return isBudgetExhausted

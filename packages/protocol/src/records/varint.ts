@@ -92,7 +92,7 @@ export function writeVarlong(bytes: Uint8Array, start: number, value: number): n
   return at;
 }
 
-/** Zigzag-encodes a value. The result is exact up to 2^52, which exceeds any realistic timestamp delta. */
+/** Zigzag-encodes a value. The encoding is exact for values up to 2^52, which exceeds any realistic timestamp delta. */
 function zigZag(value: number): number {
   return value >= 0 ? value * 2 : -value * 2 - 1;
 }

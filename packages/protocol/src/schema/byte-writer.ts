@@ -1,12 +1,13 @@
 /**
- * Writes primitive values into a reusable slab. Records and large byte arrays are not copied; they become separate
- * pieces of the result, between contiguous runs of the slab:
+ * Writes primitive values into a reusable buffer, the slab. Records and large byte arrays are not copied into it.
+ * Instead, the output is a list of buffers in which they alternate with contiguous ranges of the slab, called runs:
  *
- *   slab  [ used ][ run 1 ][ run 2 ]             result  run 1, records, run 2
+ *   slab  [ used ][ run 1 ][ run 2 ]             output  run 1, records, run 2
  *                          ↑ records go here
  *
  * Each method throws a ProtocolError for a value that its type cannot represent, so the peer never receives a wrong
- * value. An int64 of ±(2^53 - 1), where the reader saturates, is written as Long.MAX_VALUE or Long.MIN_VALUE.
+ * value. The reader clamps an int64 to ±(2^53 - 1), so these two values are written as Long.MAX_VALUE and
+ * Long.MIN_VALUE.
  */
 import { Chunks, writeUuid, type Uuid } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
@@ -17,7 +18,10 @@ const slabBytes = 32 * 1024;
 const minFreeBytes = 512;
 /** Byte arrays smaller than this are copied, which is cheaper than an extra piece in a vectored write. */
 const spliceBytes = 1024;
-/** A run of this size ends when its slab is full, because copying it into a larger slab would be too slow. */
+/**
+ * When the slab is full, its unfinished output is normally copied into a larger slab. Output of at least this size
+ * becomes a separate buffer instead, because copying it would be too slow.
+ */
 const runBytes = 256 * 1024;
 const twoTo32 = 0x1_0000_0000;
 
@@ -28,7 +32,10 @@ export class ByteWriter {
   #at = 0;
   #pieces: Buffer[] = [];
   #pieceBytes = 0;
-  /** The number of open tagged fields. Their size prefix is filled in later, so a run must not end inside one. */
+  /**
+   * The number of tagged fields that are being written. Their size prefixes are filled in later, so their bytes must
+   * stay in one contiguous range of the slab.
+   */
   #openTags = 0;
 
   /** Prepares the writer for the next message, discarding any unfinished output. */
@@ -152,7 +159,7 @@ export class ByteWriter {
     this.#bytes.write(value, at, length);
   }
 
-  /** Starts a tagged field. Pass the result to `endTag`, which fills in the field's size. */
+  /** Starts a tagged field. Pass the return value to `endTag`, which fills in the field's size. */
   beginTag(tag: number): number {
     this.uvarint(tag);
     this.#openTags++;

@@ -1,6 +1,7 @@
 /**
  * The fallback codec for processes that disallow code generation from strings. It builds a tree of closures from the
- * same plan as the compiled codec and is two to three times slower. Tests also use it to cross-check that codec.
+ * same field layout (plan.ts) as the compiled codec and is two to three times slower. Tests also use it to cross-check
+ * the compiled codec.
  */
 import { defaultOf, isDefault, methodOf, reject, rejectStruct, type Codec, type Struct } from './codec.ts';
 import type { FieldPlan, MessagePlan, StructPlan, ValuePlan } from './plan.ts';

@@ -1,7 +1,7 @@
 /**
- * The default codec. It generates straight-line JavaScript from a plan and compiles it once per message, version and
- * direction. For struct 0, `r0` reads, `w0` writes, `d0` creates the defaults and `e0` compares with them. For array 0,
- * `ra0` reads and `wa0` writes.
+ * The default codec. It generates straight-line JavaScript from a message's field layout (the plan, see plan.ts) and
+ * compiles it once per message, version and direction. For struct 0, `r0` reads, `w0` writes, `d0` creates the defaults
+ * and `e0` compares a value with the defaults. For array 0, `ra0` reads and `wa0` writes.
  *
  *   function r1(r) { const o = { errorCode: r.int16(), name: r.compactString() }; r.skipTags(); return o; }
  *

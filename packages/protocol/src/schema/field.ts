@@ -40,7 +40,10 @@ export interface FieldOptions {
   readonly default?: number | boolean | string | null;
   /** Makes this a tagged field with the given tag. It is written only if it differs from its default. */
   readonly tag?: number;
-  /** Drops the value silently in versions that lack the field. Otherwise encoding such a request fails. */
+  /**
+   * If set, the encoder silently drops the value in versions that lack the field. Otherwise encoding a request with a
+   * non-default value fails in those versions.
+   */
   readonly ignorable?: true;
   /** Keeps the non-compact encoding in flexible versions. Used for the client ID in the request header. */
   readonly neverFlexible?: true;

@@ -17,9 +17,9 @@ import { steppedEncoder } from './stepped-encoder.ts';
 import { releaseWriter, acquireWriter } from './writer.ts';
 
 /**
- * The memory budget for decoding a request, in heap bytes per input byte. By the estimates in plan.ts, the densest
- * valid requests need 5 and responses 9, while a malicious message of empty structs needs 40. Requests are untrusted,
- * so they get a lower budget than messages from a peer or from disk.
+ * The memory budget for decoding a request, in heap bytes per input byte. By the estimates in plan.ts, valid requests
+ * need at most 5 heap bytes per input byte and valid responses at most 9, while a malicious message of empty structs
+ * needs 40. Requests are untrusted, so they get a lower budget than messages from a peer or from disk.
  */
 export const requestMemoryPerByte = 8;
 const trustedMemoryPerByte = 16;
@@ -136,7 +136,10 @@ export class Message<Value = unknown, Input = unknown> {
   }
 }
 
-/** Converts the TypeError caused by a value of a completely wrong type, such as a bigint or a symbol. */
+/**
+ * Converts a TypeError from the encoder to a ProtocolError. The TypeError occurs if a field's value has a completely
+ * wrong type, such as a bigint or a symbol.
+ */
 function fromTypeError(cause: TypeError): ProtocolError {
   return new ProtocolError(ErrorCode.INVALID_REQUEST, cause.message, { cause });
 }

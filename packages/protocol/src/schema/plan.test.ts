@@ -1,4 +1,4 @@
-/** Tests that an invalid declaration is rejected when its first codec is built. */
+/** Tests that an invalid message schema is rejected when its first codec is built. */
 import { expect, test } from 'vitest';
 import { int32, string, type Fields } from './field.ts';
 import { planMessage } from './plan.ts';

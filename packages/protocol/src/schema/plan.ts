@@ -1,8 +1,8 @@
 /**
- * Resolves a message declaration for one version: which fields are present and nullable, how each is encoded, and its
- * default. Both codecs are built only from this plan.
+ * Resolves a message schema for one version into a plan: which fields are present and nullable, how each is encoded,
+ * and its default. The compiled codec and the closure codec are built only from this plan.
  *
- * Planning also rejects invalid declarations: a name that is not an identifier, a duplicate tag, or a tagged field in a
+ * Planning also rejects invalid schemas: a name that is not an identifier, a duplicate tag, or a tagged field in a
  * non-flexible version.
  */
 import { assert, zeroUuid, Chunks } from '@tidelog/core';
@@ -67,7 +67,8 @@ const fixedSize: Partial<Record<Kind, number>> = {
 };
 
 /**
- * The approximate heap size of each type in bytes, with its slot. Measured on 64-bit V8 without pointer compression.
+ * The approximate heap size of a decoded value of each type, in bytes. It includes the 8 bytes that the value or its
+ * pointer occupies in the parent object or array. Measured on 64-bit V8 without pointer compression.
  */
 const heapWeight: Record<Kind, number> = {
   int8: 8,
@@ -206,7 +207,10 @@ export interface MessageDeclaration {
   readonly versions: VersionRange;
   readonly flexibleSince: number;
   readonly fields: Fields;
-  /** If true, encoding fails for a non-ignorable field that the version lacks. Set for requests and data messages. */
+  /**
+   * If true, encoding fails when a field that is not `ignorable` has a non-default value and the version lacks that
+   * field. Set for requests and data messages.
+   */
   readonly strict?: boolean;
   /** The maximum number of bytes that the decoder reads. Set for headers. */
   readonly maxBytes?: number;

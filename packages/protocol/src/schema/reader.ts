@@ -1,10 +1,10 @@
 /**
  * Reads the composite protocol types: strings, byte arrays, arrays, nullable structs and tagged fields.
  *
- * A declared length is never trusted for allocation. It must fit in the remaining bytes, as must an array's length
- * times its minimum element size. The estimated heap size of all array elements is charged to a per-message budget
- * (CVE-2026-111108). The reader also rejects lengths below -1, nulls in non-nullable fields, and tagged fields whose
- * content differs from their declared size.
+ * The reader validates every declared length before it allocates. A string or byte array must fit in the remaining
+ * bytes, and so must an array's length times its minimum element size. The estimated heap size of all array elements is
+ * charged to a per-message budget (CVE-2026-111108). The reader also rejects lengths below -1, nulls in non-nullable
+ * fields, and tagged fields whose actual size differs from their declared size.
  */
 import type { Chunks } from '@tidelog/core';
 import { ByteReader, malformed } from './byte-reader.ts';
@@ -18,7 +18,10 @@ export interface ReaderLimits {
 
 /** Kafka's maximum string length in bytes, for both compact and non-compact strings. */
 export const maxStringBytes = 0x7fff;
-/** The limit on tagged fields per struct. Kafka has none, but no schema comes close to it (CVE-2026-111115). */
+/**
+ * The maximum number of tagged fields per struct (CVE-2026-111115). Kafka has no such limit, but no schema comes close
+ * to this number.
+ */
 export const maxTaggedFields = 64;
 
 export class Reader extends ByteReader {

@@ -1,6 +1,6 @@
 /**
  * Writes the composite protocol types: nullable strings, byte arrays, records, arrays and nullable structs. One writer
- * and its slab are pooled for reuse; a nested encode gets a new writer.
+ * and its buffer are reused across messages. An encode that starts while another is in progress gets a new writer.
  */
 import { Chunks } from '@tidelog/core';
 import { ByteWriter, cannotEncode } from './byte-writer.ts';

@@ -43,7 +43,8 @@ export interface ChaosResult {
 
 const topic = 'chaos';
 /**
- * Recovery normally takes three seconds, but much longer on an overloaded machine. Only a permanent stall should fail.
+ * The time limit for recovering from a fault. Recovery normally takes three seconds, but much longer on an overloaded
+ * machine, and only a permanent stall should fail the run.
  */
 const recoverWithinMs = 60_000;
 /** Minimum number of faults per run, even if a slow machine exceeds the requested duration. */

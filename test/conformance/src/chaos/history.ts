@@ -25,7 +25,10 @@ export interface Acknowledged {
 }
 
 export interface History {
-  /** True if the producer reported every record as delivered. Every number below `sent` must then be in the log. */
+  /**
+   * True if the producer reported every record as delivered. Every sequence number below `sent` must then be in the
+   * log.
+   */
   readonly allDelivered: boolean;
   readonly sent: number;
   readonly acknowledged: readonly Acknowledged[];

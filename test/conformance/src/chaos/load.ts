@@ -10,7 +10,7 @@ import { findLibrdkafka } from '@tidelog/harness';
 import { rejectedPrefix, type Acknowledged, type Observed } from './history.ts';
 import { Outage } from './outage.ts';
 
-/** How long the producer retries a record. This is much longer than any fault. */
+/** How long the producer retries a record. This is much longer than any fault lasts. */
 const messageTimeoutMs = 300_000;
 const feedIntervalMs = 20;
 
@@ -93,7 +93,7 @@ export class Producer {
 
   #feed(count: number): void {
     const { stdin } = this.#child;
-    // Backpressure on the pipe means that the producer's queue is full.
+    // Send nothing while the pipe to kcat is full, which means that the producer's queue is full.
     if (stdin === null || stdin.writableNeedDrain) return;
     let text = '';
     for (let i = 0; i < count; i++) text += `${this.#sent++}\n`;
@@ -113,7 +113,7 @@ export class Producer {
 }
 
 const rejectedEveryMs = 1000;
-/** Exceeds the default max.message.bytes of 1,048,588. */
+/** The size of a rejected record. It exceeds the default max.message.bytes of 1,048,588. */
 const rejectedBytes = 1_100_000;
 
 /** Sends oversized records that the brokers always reject. No consumer may ever receive one. */

@@ -20,7 +20,7 @@ import { SocketWalks } from './socket-walks.ts';
 export interface FuzzRun {
   readonly seed: number;
   readonly durationMs: number;
-  /** Replays only the walk with this number. */
+  /** If set, only the socket walk with this number is replayed (see socket-walks.ts). */
   readonly walk?: number;
   readonly onProgress?: (line: string) => void;
 }
@@ -28,7 +28,10 @@ export interface FuzzRun {
 export interface FuzzRunReport {
   readonly text: string;
   readonly failures: readonly string[];
-  /** Number of the first walk in the last group that ran before the failure, or undefined if nothing failed. */
+  /**
+   * The number of the socket walk from which to search for the failure, or undefined if nothing failed. Walks run
+   * concurrently in groups, and this is the first walk of the last group.
+   */
   readonly failedWalk: number | undefined;
 }
 
@@ -37,8 +40,8 @@ const walksAtOnce = 16;
 /** Limit on the growth of retained memory after the warm-up, during which the codecs of all versions are compiled. */
 const growthMaxMebibytes = 64;
 /**
- * Limit on the growth of resident memory. It is higher because the server lets V8's heap grow to four times the size
- * that survives a collection. Observed values range from 10 to 90 MiB.
+ * Limit on the growth of resident memory. It is higher than the limit on retained memory, because the server lets V8's
+ * heap grow to four times the size that survives a collection. Observed values range from 10 to 90 MiB.
  */
 const residentGrowthMaxMebibytes = 256;
 const warmUpShare = 1 / 4;

@@ -7,7 +7,8 @@ const kafka = new kafkajs.Kafka({ brokers: bootstrap.split(','), logLevel: kafka
 const producer = kafka.producer({ transactionalId: to, idempotent: true, maxInFlightRequests: 1 });
 const consumer = kafka.consumer({ groupId: to, sessionTimeout: 6000, heartbeatInterval: 1000 });
 await producer.connect();
-// kafkajs does not request stable offsets, so the previous process's open transaction must end before it fetches them.
+// Run an empty transaction, which ends any transaction that the previous process left open. This must happen before the
+// consumer fetches its offsets, because kafkajs does not request stable offsets.
 await (await producer.transaction()).abort();
 await consumer.connect();
 await consumer.subscribe({ topic: from, fromBeginning: true });
@@ -31,7 +32,7 @@ async function copy(partition: number, messages: readonly kafkajs.KafkaMessage[]
     await transaction.sendOffsets({ consumerGroupId: to, topics });
     await transaction.commit();
   } catch (error) {
-    // The outcome is unknown. The next process resumes from the committed offsets.
+    // The transaction's outcome is unknown, so exit. The next process resumes from the committed offsets.
     console.error(error);
     process.exit(1);
   }

@@ -34,7 +34,10 @@ export function suspiciousLines(output: string): string[] {
   });
 }
 
-/** Returns the MiB that a broker retains after a full garbage collection. The broker must run with the probe. */
+/**
+ * Returns the memory in MiB that a broker retains after a full garbage collection. The broker must have been started
+ * with broker-probe.ts.
+ */
 export async function retainedMebibytes(node: NodeProcess): Promise<number> {
   const reports = (): RegExpExecArray[] => [
     ...node.output().matchAll(/^\{"level":30,"time":\d+,"retainedBytes":(\d+)\}$/gm),

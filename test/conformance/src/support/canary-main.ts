@@ -34,7 +34,10 @@ const times: number[] = [];
 const work = { stopping: false };
 let topicId = '';
 let next = 0;
-/** Deadline for retrying the first produce, which a leader that is still creating many partitions may reject. */
+/**
+ * The deadline for retrying the first Produce request. A leader that is still creating many partitions may reject that
+ * request.
+ */
 let startsUntil = performance.now() + waitTimeoutMs;
 
 process.stdin.on('end', () => (work.stopping = true)).resume();

@@ -33,7 +33,8 @@ export class Prometheus implements AsyncDisposable {
   static async start(cluster: ProcessCluster): Promise<Prometheus> {
     const directory = mkdtempSync(join(tmpdir(), 'tidelog-prometheus-'));
     const rules = readFileSync(join(import.meta.dirname, '../../../../deploy/alerts.yml'), 'utf8');
-    // Shorten the `for` durations, except for the ten-minute alerts, which would only reflect the machine's load.
+    // Shorten the alerts' `for` durations to 5 s. Leave the ten-minute alerts unchanged, because with a short duration
+    // they would fire merely because the machine is loaded.
     writeFileSync(join(directory, 'alerts.yml'), rules.replaceAll(/^( +for:) (30s|1m|5m)$/gm, '$1 5s'));
     // The labels that the Strimzi operator adds to its scrape targets.
     const targets = cluster.nodes.map(({ nodeId, httpPort }) => ({

@@ -1,4 +1,7 @@
-/** The part of a simulated cluster that the oracles and the loss budget can read. */
+/**
+ * The part of a simulated cluster that the invariant checks (oracle/) and the limits on data loss
+ * (faults/loss-budget.ts) can read.
+ */
 import type { DeletedRecords } from '../oracle/deleted-records.ts';
 import type { Scheduler } from '../scheduler.ts';
 import type { ClusterSettings } from './settings.ts';
@@ -8,7 +11,10 @@ import type { SimNode } from './sim-node.ts';
 export interface Corruption {
   readonly node: SimNode;
   readonly directory: string;
-  /** Returns true once the broker has repaired the replica by itself. Undefined if the operator repairs it. */
+  /**
+   * Returns true once the broker has repaired the replica by itself. The function is omitted if the simulated operator
+   * has to repair the replica.
+   */
   readonly isRepaired?: () => boolean;
 }
 

@@ -37,7 +37,10 @@ export interface ClusterSettings {
   readonly quorum: QuorumKind;
   /** The number of log directories per broker, each on its own volume. */
   readonly dataVolumes: 1 | 2;
-  /** True if the loss budget is tracked per partition instead of for the whole cluster. */
+  /**
+   * True if the limit on overlapping data loss faults (see loss-budget.ts) applies per partition instead of to the
+   * whole cluster.
+   */
   readonly lossesByPartition: boolean;
   /** Enables faults of individual connections and of the links between clients and brokers. */
   readonly connectionFaults: boolean;

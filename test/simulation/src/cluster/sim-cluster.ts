@@ -32,7 +32,10 @@ export interface SimClusterOptions {
 }
 
 const clusterId = 'c2ltdWxhdGlvbi1jbHVzdA';
-/** The range of clock drift rates. Good oscillators drift by parts per million, bad ones by parts per thousand. */
+/**
+ * The range of the simulated clock drift rates. Good oscillators drift by parts per million, and bad ones by parts per
+ * thousand.
+ */
 const driftRange = 0.002;
 
 export class SimCluster {
@@ -155,8 +158,8 @@ export class SimCluster {
   }
 
   /**
-   * Reports a coordinator shard failure as a violation unless a disk fault explains it. The broker reloads the shard,
-   * so clients might never notice the bug.
+   * Reports a failed coordinator shard as a violation, unless a disk fault explains the failure. This needs its own
+   * check, because the broker reloads the shard and clients might never notice the bug.
    */
   #onBrokenShard({ node: id, fields }: Omit<LogLine, 'time'>): void {
     const node = this.nodes.find((each) => each.id === id);

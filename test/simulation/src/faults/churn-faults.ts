@@ -1,4 +1,4 @@
-/** A staged fault for runs in which a topic is repeatedly deleted and recreated (workload/churn.ts). */
+/** A scripted fault for runs in which a topic is repeatedly deleted and recreated (workload/churn.ts). */
 import type { Fault } from './fault.ts';
 import { stagedFault } from './staged-fault.ts';
 

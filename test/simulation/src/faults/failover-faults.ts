@@ -1,5 +1,5 @@
 /**
- * Staged faults around a leader change, in which a second failure occurs while a replica is still handling the first.
+ * Scripted faults around a leader change, in which a second failure occurs while a replica is still handling the first.
  * Unless stated otherwise, they require two replicas, one log directory and a separate metadata volume.
  */
 import { must } from '@tidelog/core';
@@ -27,7 +27,8 @@ export const minIsrIncreaseUnknownToLeader: Fault = stagedFault(
   function* steps(stage) {
     const { leader, admin, held } = stage;
     const follower = followerOf(stage);
-    // A slow disk on the quorum leader would delay the configuration change itself.
+    // The partition leader must not also lead the metadata quorum, because its slow disk would then delay the
+    // configuration change itself.
     if (leader.node?.raft.state().role === 'leader') {
       yield* elect(stage, follower);
       return;
@@ -48,7 +49,7 @@ export const fullDiskOfNewLeader: Fault = stagedFault('full disk on a new leader
   const follower = followerOf(stage);
   const volume = volumeOf(follower);
   const isWriting = (): boolean => (replicaOf(follower)?.nextOffset ?? -1) > endOf(follower);
-  // After slow writes, the log switches to asynchronous writes.
+  // Slow down the disk, which makes the log switch to asynchronous writes.
   Object.assign(volume.faults, { slowness: 300, delayMs: 4000 });
   yield isWriting;
   stage.leader.kill();
@@ -57,7 +58,10 @@ export const fullDiskOfNewLeader: Fault = stagedFault('full disk on a new leader
   yield () => !isWriting();
 });
 
-/** The follower becomes leader briefly, then must replace the records of its own epoch by records of an older epoch. */
+/**
+ * Makes the follower lead briefly, so that it must then truncate the records of its own epoch and replace them with
+ * records of an older epoch. It loses power right after that.
+ */
 export const powerLossAfterTruncation: Fault = stagedFault('power loss after truncation', function* steps(stage) {
   const follower = followerOf(stage);
   const volume = volumeOf(follower);
@@ -76,8 +80,8 @@ export const powerLossAfterTruncation: Fault = stagedFault('power loss after tru
 });
 
 /**
- * Fails fsync while synced records are truncated and replaced by unsynced ones. At the power loss, everything has been
- * written back except the truncation of the segment.
+ * Makes fsync fail while synced records are truncated and replaced by unsynced ones, and then cuts the power. At that
+ * point, every change has reached the disk except the truncation of the segment.
  */
 export const syncErrorDuringTruncation: Fault = stagedFault('sync error during truncation', function* steps(stage) {
   const { leader, held, admin } = stage;
@@ -111,7 +115,8 @@ export const shortenedSegment: Fault = stagedFault('shortened segment', function
   const whole = disk.readFile(path);
   disk.replaceFile(path, short);
   leader.start();
-  // Use the scheduler directly, so that the file is restored even if the safety phase has ended.
+  // Use the scheduler directly instead of `later`, so that the file is restored even if the run has stopped injecting
+  // faults.
   cluster.scheduler.after(4000, undefined, 'operator', () => {
     leader.kill();
     disk.replaceFile(path, whole);

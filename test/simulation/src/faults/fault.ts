@@ -12,7 +12,7 @@ export interface FaultContext {
   readonly budget: LossBudget;
   /** Logs a message as the simulator. */
   readonly note: (what: string) => void;
-  /** Runs the callback after the delay, unless the safety phase has ended by then. */
+  /** Runs the callback after the delay, unless the run has stopped injecting faults by then. */
   readonly later: (delayMs: number, run: () => void) => void;
 }
 

@@ -20,7 +20,10 @@ function restartLater({ later, random }: FaultContext, node: SimNode, longestMs:
   });
 }
 
-/** Makes the node lose its unsynced data or a whole disk. Returns false if the loss budget does not allow it. */
+/**
+ * Makes the node lose its unsynced data or a whole disk. Returns false, and does nothing, if the cluster is not
+ * designed to survive that loss now.
+ */
 function lose(context: FaultContext, node: SimNode): boolean {
   const { budget, random, cluster, note } = context;
   const volume = someDataVolume(context, node);

@@ -1,12 +1,15 @@
 /**
- * Decides which faults may overlap, so that the simulator injects only what the configuration is designed to survive.
+ * The loss budget decides which faults may overlap, so that the simulator injects only what the configuration is
+ * designed to survive.
  *
- * With acks=all and min.insync.replicas=2, one replica at a time may lose acknowledged data. With min.insync.replicas=1
- * none may: if a follower restarts before the loss is detected, the affected replica is the only ISR member and becomes
- * leader again. With flush.before.ack=true, unsynced data is never acknowledged, so any node may lose power at any
- * time. With flush.before.ack=false a power loss counts as data loss. A replaced disk and a bit flip always do. While a
- * replica recovers from a loss, no other process may shut down uncleanly, because the controller must assume that it
- * lost data too (KIP-966).
+ * With acks=all and min.insync.replicas=2, one replica at a time may lose acknowledged data. With
+ * min.insync.replicas=1, no replica may: if a follower restarts before the loss is detected, the affected replica is
+ * the only ISR member and becomes leader again.
+ *
+ * With flush.before.ack=true, unsynced data is never acknowledged, so any node may lose power at any time. With
+ * flush.before.ack=false, a power loss counts as data loss. A replaced disk and a bit flip always count as data loss.
+ * While a replica recovers from a loss, no other process may shut down uncleanly, because the controller must assume
+ * that this process lost data too (KIP-966).
  *
  * The budget is tracked per partition (partition-losses.ts) or, in some seeds, for the whole cluster. In the second
  * case a loss is allowed only while all replicas are in sync.
@@ -36,13 +39,15 @@ export class LossBudget {
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;
     const { lossesByPartition, minInsyncReplicas } = cluster.settings;
-    // With min.insync.replicas=1 a record may have only one replica, so no loss is safe even while all are in sync.
+    // Always track losses per partition with min.insync.replicas=1. A record may then exist on only one replica, so the
+    // cluster-wide rule that allows a loss while all replicas are in sync would be unsafe.
     this.#partitions = lossesByPartition || minInsyncReplicas === 1 ? new PartitionLosses(cluster) : undefined;
   }
 
   get isRepairing(): boolean {
     if (this.#partitions !== undefined) return this.#partitions.isRepairing;
-    // A lasting fault may lose data only when it ends. Until then all replicas can appear to be in sync.
+    // Treat an active disk fault as an unrepaired loss. Such a fault may not lose data until it ends, and until then
+    // all replicas can appear to be in sync.
     const affectedNode = this.#affectedNode;
     const hasDiskFault =
       affectedNode === undefined ||
@@ -59,14 +64,17 @@ export class LossBudget {
     return this.#partitions?.mayDie(node) ?? (!this.isRepairing || this.#affectedNode === node);
   }
 
-  /** Returns true if the node may lose its unsynced data, and charges the budget if that counts as data loss. */
+  /**
+   * Returns true if the node may lose its unsynced data. If that counts as data loss, it is recorded, which blocks
+   * other losses until the node has recovered.
+   */
   mayLoseUnsynced(node: SimNode): boolean {
     return this.#cluster.settings.flushBeforeAck ? this.mayDie(node) : this.mayLose(node);
   }
 
   /**
-   * Returns true and charges the budget if the node may lose acknowledged data. With `restarts: false`, the loss ends
-   * as soon as the node is back in the ISR.
+   * Returns true if the node may lose acknowledged data, and records the loss. Pass `restarts: false` if the fault does
+   * not restart the node; the loss then counts as repaired as soon as the node is back in the ISR.
    */
   mayLose(node: SimNode, { restarts = true }: { readonly restarts?: boolean } = {}): boolean {
     if (this.#partitions !== undefined) return this.#partitions.mayLose(node, { restarts });
@@ -76,8 +84,9 @@ export class LossBudget {
   }
 
   /**
-   * Returns true and charges the budget if a file of the replica may be corrupted. Corruption is detected only on read,
-   * so until then the replica could catch up and complete a reassignment that removes all other replicas.
+   * Returns true if a file of the replica may be corrupted, and records that as a data loss. It may not if a
+   * reassignment is removing all other replicas. Corruption is detected only on read, so the corrupt replica could
+   * complete that reassignment and become the only one.
    */
   mayCorrupt(node: SimNode, { topicId, partition }: Replica): boolean {
     const placed = node.node?.broker?.broker.replicas.image.topics.partition(topicId, partition);

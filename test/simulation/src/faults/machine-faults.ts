@@ -9,8 +9,8 @@ import { duration, healthyNode, pick, type Fault, type FaultContext } from './fa
 const graceMs = 20_000;
 const dayMs = 86_400_000;
 /**
- * The first byte of a batch whose corruption is detectable. The broker assigns the earlier fields, and no CRC covers
- * them.
+ * The position of the first byte in a batch whose corruption can be detected. The earlier fields are assigned by the
+ * broker and not covered by the CRC.
  */
 const firstCheckedByte = 16;
 /** The longest delay per clock read. It exceeds the time slice after which background work yields to the event loop. */
@@ -31,8 +31,9 @@ const cpuStarvation: Fault = {
 };
 
 /**
- * Shifts one wall clock at a time, always by a different amount. Two clocks that agree, even through a delayed message,
- * would confirm each other, and retention could then legitimately delete records.
+ * Temporarily shifts one node's wall clock by several days. Only one clock is wrong at a time, and always by a
+ * different amount. If two nodes saw the same wrong time, even through a delayed message, they would accept it as
+ * correct, and retention could legitimately delete records.
  */
 const wrongDate: Fault = {
   name: 'wrong date',
@@ -57,7 +58,8 @@ const corruptionAtRest: Fault = {
     const { cluster, random, later, note, budget } = context;
     const node = healthyNode(context);
     const replica = pick(random, [...(node?.node?.broker?.broker.replicas.all() ?? [])]);
-    // An unsupervised node may be stopping for this same fault, with its corruption still to come.
+    // Allow only one corruption at a time. A node whose supervisor is disabled may be shutting down for an earlier
+    // injection of this fault, and will be corrupted once it has stopped.
     const isInProgress = cluster.corruption !== undefined || cluster.nodes.some(({ supervised }) => !supervised);
     if (node === undefined || replica === undefined || isInProgress || !budget.mayCorrupt(node, replica)) return false;
     note(`node ${node.id} stops, and a segment of ${replica.topic}-${replica.partition} will be corrupted`);
@@ -76,7 +78,8 @@ const corruptionAtRest: Fault = {
 };
 
 function corrupt({ cluster, random, note }: FaultContext, node: SimNode, name: string): void {
-  // Another bit flipped while the node was stopping, and the cluster tracks only one corruption at a time.
+  // Skip this corruption if another fault flipped a bit while the node was stopping. The cluster tracks only one
+  // corruption at a time.
   if (cluster.corruption !== undefined) return;
   const volume = node.dataVolumes.find(({ mountPoint, disk }) => disk.stat(`${mountPoint}/${name}`) !== undefined);
   if (volume === undefined) return;
@@ -90,8 +93,8 @@ function corrupt({ cluster, random, note }: FaultContext, node: SimNode, name: s
   const position = batch.position + firstCheckedByte + random.below(batch.header.sizeInBytes - firstCheckedByte);
   disk.flipBit(path, { position, bit: random.below(8) });
   note(`a bit flips at position ${position} of ${path} on node ${node.id}`);
-  // A rebuilt replica has files with the same names. In a compacted log, another batch may be at the same position and
-  // match the flipped byte by chance, so compare the whole batch.
+  // Detect the repair by comparing the whole batch. A rebuilt replica has files with the same names, and in a compacted
+  // log another batch at the same position could match the single flipped byte by chance.
   const batchIn = (content: Buffer): Buffer =>
     content.subarray(batch.position, batch.position + batch.header.sizeInBytes);
   const corrupted = batchIn(read());

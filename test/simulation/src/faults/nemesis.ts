@@ -118,7 +118,8 @@ export class Nemesis {
 function chooseFaults(random: SeededRandom, { quorum, dataVolumes, lossesByPartition }: ClusterSettings): Fault[] {
   const share = 0.15 + 0.6 * random.next();
   const isChosen = (): boolean => random.next() < share;
-  // Draw random numbers only for applicable faults, so that other seeds keep their random sequence.
+  // Draw random numbers only for the faults that apply to this run's settings, so that adding an optional fault does
+  // not change the random sequence of other seeds.
   return [
     ...baseFaults.filter(isChosen),
     ...(quorum === 'static' ? [] : voterFaults.filter(() => random.next() < 0.8)),

@@ -1,7 +1,7 @@
 /**
- * Operator actions under load: topic configuration changes and DeleteRecords. They preserve the oracle's assumptions:
- * min.insync.replicas never drops below its initial value, and flush.before.ack is toggled only in runs where losing
- * unsynced data is already charged to the loss budget.
+ * Operator actions under load: topic configuration changes and DeleteRecords. They preserve the assumptions of the
+ * invariant checks. min.insync.replicas never drops below its initial value, and flush.before.ack is toggled only in
+ * runs that already count the loss of unsynced data as data loss.
  */
 import { bulkSegmentBytes } from '../cluster/settings.ts';
 import { pick, type Fault, type FaultContext } from './fault.ts';

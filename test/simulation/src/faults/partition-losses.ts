@@ -51,8 +51,8 @@ export class PartitionLosses {
   }
 
   /**
-   * Returns true and records the loss if it is allowed. With `restarts`, it lasts until the node restarts and rejoins
-   * the ISR.
+   * Returns true if the node may lose acknowledged data, and records the loss. With `restarts`, the loss counts as
+   * unrepaired until the node has restarted and rejoined the ISR.
    */
   mayLose(node: SimNode, { restarts }: { readonly restarts: boolean }): boolean {
     this.#cluster.views.poll();
@@ -72,7 +72,8 @@ export class PartitionLosses {
   }
 
   /**
-   * Returns true if the voter may lose its metadata log and quorum state, which requires that no other voter may have.
+   * Returns true if the voter may lose its metadata log and quorum state. It may only if every other voter has
+   * recovered from its last data loss.
    */
   mayLoseVoter(voter: SimNode): boolean {
     return this.#cluster.nodes.every((other) => {
@@ -100,7 +101,7 @@ export class PartitionLosses {
     );
   }
 
-  /** Yields the partitions for which the node is a leader candidate. */
+  /** Yields the partitions of which the node could become leader. */
   *#candidacies(node: SimNode): Generator<PartitionView> {
     for (const view of this.#cluster.views.all()) if (this.#isCandidate(node, view)) yield view;
   }

@@ -63,7 +63,8 @@ const cleanRestart: Fault = {
   inject(context) {
     const node = healthyNode(context);
     if (node === undefined) return false;
-    // The shutdown becomes unclean if it exceeds the grace period.
+    // Check that an unclean shutdown is allowed, because the process is killed if its shutdown exceeds the grace
+    // period.
     if (!context.budget.mayDie(node)) return false;
     context.note(`clean restart of node ${node.id}`);
     node.supervised = false;

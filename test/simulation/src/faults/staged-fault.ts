@@ -1,7 +1,7 @@
 /**
  * A staged fault is a scripted sequence of steps that reaches a state which random faults rarely produce. It starts
- * while all replicas are in sync and ignores the loss budget, so it must be the only fault in its run. Random seeds
- * never choose staged faults.
+ * while all replicas are in sync. It ignores the limits on overlapping data loss (loss-budget.ts), so it must be the
+ * only fault in its run. Random seeds never choose staged faults.
  */
 import type { Replica } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
@@ -24,7 +24,10 @@ export interface Stage extends FaultContext {
 }
 
 const pollIntervalMs: Millis = 5;
-/** The latency between nodes. It is high enough that no round trip completes between two polls. */
+/**
+ * The network latency between nodes during a script. It is high enough that no round trip completes between two checks
+ * of the script's wait condition.
+ */
 const latencyMs: Millis = 2 * pollIntervalMs;
 const timeoutMs: Millis = 10_000;
 

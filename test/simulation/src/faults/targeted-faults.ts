@@ -20,7 +20,8 @@ export function watch(context: FaultContext, everyMs: Millis, poll: () => void):
 }
 
 /**
- * With min.insync.replicas=2, a leader that is alone in the ISR acknowledges nothing, so another replica can take over.
+ * Kills a leader that is the only ISR member. With min.insync.replicas=2, such a leader acknowledges no writes, so
+ * another replica can safely take over.
  */
 const deathOfLoneLeader: Fault = {
   name: 'kill of the only ISR member',
@@ -85,7 +86,7 @@ const powerLossInElection: Fault = {
   inject(context) {
     const { cluster, later, note, budget } = context;
     note('voters will lose power during elections');
-    // High latency makes several candidates in the same epoch likely.
+    // Add high latency, so that several nodes are likely to become candidates in the same epoch.
     const links = cluster.nodes.flatMap(({ hostName: from }) =>
       cluster.nodes.map(({ hostName: to }) => cluster.network.link(from, to).settings),
     );

@@ -19,7 +19,8 @@ const failedVolume: Fault = {
     if (holdsMetadata) node.activeDiskFaults++;
     volume.faults.failed = true;
     later(duration(random, 20_000), () => {
-      // The voters of a dynamic quorum may have changed since the loss budget was checked.
+      // Never replace the metadata disk in a dynamic quorum. The voters may have changed since this fault started, so
+      // losing one may no longer be safe.
       const isReplaced = random.next() < 0.4 && !(holdsMetadata && cluster.settings.quorum !== 'static');
       note(`${volume.mountPoint} of node ${node.id} is ${isReplaced ? 'replaced by an empty disk' : 'repaired'}`);
       node.kill();

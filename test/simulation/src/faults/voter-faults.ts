@@ -43,7 +43,8 @@ const replacedVoterDisk: Fault = {
     if (!(losesReplicas ? budget.mayLose(node) : budget.mayDie(node))) return false;
     const volume = node.metadataVolume;
     note(`${volume.mountPoint} of voter ${node.id} is replaced by an empty disk`);
-    // A power loss could also destroy new replicas on other volumes, whose directory entries are not synced yet.
+    // Cut the power only if the node may lose replicas anyway. A power loss could also destroy new replicas on other
+    // volumes, whose directory entries are not synced yet.
     if (losesReplicas) node.losePower(1);
     else node.kill();
     volume.replace();

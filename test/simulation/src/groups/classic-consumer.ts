@@ -113,7 +113,8 @@ export class ClassicConsumer extends GroupConsumer {
     this.#assignedCount = undefined;
     if (leader !== memberId) return new Map();
     const count = this.client.partitionsOf(sharedTopic);
-    // With skipAssignment, the partition count behind the current assignment is unknown, so 0 forces another rebalance.
+    // With skipAssignment, the leader does not know the partition count that the current assignment was computed for.
+    // Record 0, which forces another rebalance.
     this.#assignedCount = skipAssignment ? 0 : count;
     if (skipAssignment) return new Map();
     const claims = members.map((each) => claimOf(each.memberId, each.metadata));
@@ -148,7 +149,8 @@ export class ClassicConsumer extends GroupConsumer {
     const reply = await this.link.call(Heartbeat, request, { channel: 'group' });
     if (reply === undefined) return await this.#pause();
     if (reply.response.errorCode !== ErrorCode.NONE) return await this.#onError(reply.response.errorCode);
-    // A coordinator that is still loading accepts every heartbeat, as in Kafka (seed 12011031).
+    // Ignore the success of a heartbeat if the coordinator was still loading. As in Kafka, it then accepts every
+    // heartbeat (seed 12011031).
     const wasCurrent = reply.wasCurrent && reply.wasLoaded;
     if (fencedBy !== undefined && wasCurrent)
       history.failFenced(member, 'sent a heartbeat that was accepted', fencedBy);

@@ -81,9 +81,10 @@ export class ConsumerProtocolMember extends GroupConsumer {
   }
 
   /**
-   * Applies the assignment in a heartbeat response. Returns true if it changed, so that the next heartbeat is due
-   * immediately. Partitions revoked in the current member epoch are committed first. Partitions missing in a later
-   * epoch may already have another owner and are not.
+   * Applies the assignment in a heartbeat response. Returns true if the assignment changed, in which case the next
+   * heartbeat is due immediately. If partitions are revoked within the current member epoch, their offsets are
+   * committed first. If the epoch has advanced, they are dropped without a commit, because they may already have
+   * another owner.
    */
   async #applyAssignment(
     reply: Reply<HeartbeatResponse>,

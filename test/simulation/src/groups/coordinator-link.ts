@@ -17,7 +17,7 @@ export interface Reply<Response> {
    * True if the broker was the coordinator, according to the newest metadata on any node, when the request was sent.
    */
   readonly wasCurrent: boolean;
-  /** True if the broker had the group loaded from the request until the response. */
+  /** True if the broker had the group loaded for the whole time between the request and the response. */
   readonly wasLoaded: boolean;
 }
 

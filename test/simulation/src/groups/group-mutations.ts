@@ -29,7 +29,8 @@ function changeInput(change: (core: GroupCore, input: GroupInput) => GroupInput 
 const notLoaded = groupMutation({
   name: 'a coordinator serves requests without loading its state',
   firstDetectingSeed: 2,
-  // It may also assign all partitions to a joining member while the members that it forgot still own them.
+  // The buggy coordinator may also assign all partitions to a joining member while the members that it has forgotten
+  // still own them.
   breaks: ['committed offset decreased', 'fenced member accepted', 'partition has two owners'],
   kind: 'eager',
   apply: () => wrap(GroupCore.prototype, 'load', () => () => undefined),
@@ -117,7 +118,8 @@ const newPartitionsIgnored = groupMutation({
   name: 'the coordinator ignores new partitions',
   breaks: ['liveness'],
   kind: 'consumer',
-  // Avoid failovers, because a coordinator reads the newest metadata when it loads.
+  // Use a fault that causes no failovers. A new coordinator reads the latest metadata when it loads, which would hide
+  // the bug.
   under: ['clock jump'],
   apply: () => changeInput((_, input) => (input.type === 'metadataChanged' ? undefined : input)),
 });

@@ -173,7 +173,8 @@ export class GroupWorkload {
 
   #grow(): void {
     const count = this.#partitions() + 1;
-    // The count is too low while no node is up, because it is read from the nodes' metadata.
+    // Skip this step if the count is implausibly low. The count comes from the nodes' metadata, so that happens while
+    // no node is up.
     if (this.#isGrowing || count <= firstPartitions || count > maxPartitions) return;
     this.#isGrowing = true;
     this.#cluster.note(`the topic "${sharedTopic}" grows to ${count} partitions`);
@@ -182,7 +183,8 @@ export class GroupWorkload {
       for (;;) {
         const response = await this.#operator.call(CreatePartitions, { topics, timeoutMs: 4000, validateOnly: false });
         const error = response?.results[0]?.errorCode;
-        // A retry of a successful request gets INVALID_PARTITIONS.
+        // Treat INVALID_PARTITIONS as success, because it is the response to a retry of a request that already
+        // succeeded.
         if (error === ErrorCode.NONE || error === ErrorCode.INVALID_PARTITIONS) break;
         await this.#operator.sleep(300);
       }
@@ -217,7 +219,8 @@ export class GroupWorkload {
       partition,
       history,
       idempotent: true,
-      // The first batches to a new partition must not be reordered, because the leader accepts any initial sequence.
+      // Allow only one batch in flight. The leader of a new partition accepts any initial sequence number, so it would
+      // not notice if the first batches were reordered.
       maxInFlight: 1,
       intervalMs: 700,
       codec: 'none',

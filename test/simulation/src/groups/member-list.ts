@@ -50,7 +50,7 @@ export class MemberList {
     const group = reply?.response.groups[0];
     if (reply === undefined || group === undefined) return undefined;
     if (group.errorCode !== ErrorCode.NONE) return void link.mustRetry(group.errorCode);
-    // A former coordinator returns stale state.
+    // Ignore a response from a former coordinator, whose state is stale.
     if (!reply.wasCurrent) return void link.mustRetry(ErrorCode.NOT_COORDINATOR);
     return group.groupState === 'Stable' ? new Set(group.members.map(({ memberId }) => memberId)) : undefined;
   }

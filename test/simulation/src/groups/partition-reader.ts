@@ -146,7 +146,7 @@ export class PartitionReader {
     const group = reply?.response.groups?.[0];
     if (reply === undefined || group === undefined) return;
     if (group.errorCode !== ErrorCode.NONE) return void link.mustRetry(group.errorCode);
-    // A former coordinator returns stale offsets.
+    // Ignore a response from a former coordinator, whose offsets are stale.
     if (!reply.wasCurrent) return void link.mustRetry(ErrorCode.NOT_COORDINATOR);
     for (const { partitionIndex, committedOffset, committedLeaderEpoch, errorCode } of group.topics[0]?.partitions ??
       []) {
@@ -239,7 +239,7 @@ export class PartitionReader {
       const error = results.get(owned.partition);
       notify(error);
       if (error === ErrorCode.NONE) owned.committed = Math.max(owned.committed, offset);
-      // A fenced member finds out with its next heartbeat.
+      // Ignore fencing errors here. A fenced member finds out from its next heartbeat.
       else if (error !== undefined) link.mustRetry(error);
     }
   }

@@ -32,7 +32,7 @@ export interface SimGroupOptions {
 
 interface Slot {
   readonly instanceId: string | null;
-  /** The protocol of the next process in this slot. */
+  /** The rebalance protocol that the next consumer process in this slot will use. */
   kind: MemberKind;
   consumer: GroupConsumer | undefined;
   incarnations: number;
@@ -98,8 +98,8 @@ export class SimGroup {
   }
 
   /**
-   * Returns true if the group is assigned and the coordinator lists no other members, whose sessions could still
-   * expire.
+   * Returns true if every partition has a settled owner and the coordinator lists no members besides the running
+   * consumers. The session of such a member could still expire and cause a rebalance.
    */
   isQuiescent(partitions: number): boolean {
     const consumers = this.#slots.flatMap(({ consumer }) => consumer ?? []);
@@ -149,7 +149,7 @@ export class SimGroup {
     else if (draw < 75) this.#temporarily(consumer, 'stops heartbeating', () => (consumer.stalls = true));
     else if (draw < 90) this.#partitionFromBroker(consumer);
     else if (slot.instanceId !== null) {
-      // Start a duplicate static member before this one exits.
+      // Start a second process with the same instance ID while this one is still running.
       this.#start(slot);
       this.#later(() => this.#end(consumer, true));
     }
@@ -270,7 +270,10 @@ export class SimGroup {
     if (owner.paused && !owner.dead) this.#options.cluster.scheduler.resume(owner);
   }
 
-  /** Runs the callback after a random delay. It must be harmless if the safety phase has ended by then. */
+  /**
+   * Runs the callback after a random delay. The callback must be harmless if the run has stopped injecting faults by
+   * then.
+   */
   #later(run: () => void): void {
     const { cluster, random } = this.#options;
     cluster.scheduler.after(maxFaultMs * random.next(), undefined, 'group', run);

@@ -14,7 +14,7 @@ import type { SimNode } from '../cluster/sim-node.ts';
 import { Violation } from '../violation.ts';
 import { partitionKey } from './partition-key.ts';
 
-/** A node that has been running in an epoch for this long must have persisted that epoch. */
+/** A node that has been running in a quorum epoch for this long must have persisted that epoch. */
 const settledMs: Millis = 1000;
 
 interface Leadership {
@@ -96,7 +96,8 @@ export class ClusterWatch {
     if (leaderEpoch < known) {
       this.#fail('epoch forgotten', `node ${node.id} went back from quorum epoch ${known} to ${leaderEpoch}`);
     }
-    // Under CPU starvation an event loop iteration may take seconds, and a new epoch is persisted only in the next one.
+    // Allow for a busy node. Under CPU starvation, an event loop iteration may take seconds, and a new epoch is
+    // persisted only in the next iteration.
     const isBusy = (node.owner?.busyUntil ?? 0) > this.#cluster.scheduler.now;
     if (!isBusy) this.#quorumEpochs.set(replica, leaderEpoch);
     // A node with a full disk cannot persist its new epoch, and does not act on that epoch until it has.

@@ -15,7 +15,10 @@ export class DeletedRecords {
     this.#backdatedEnds.set(partition, Math.max(end, this.#backdatedEnds.get(partition) ?? 0));
   }
 
-  /** Records a deletion by retention.ms. Runs are too short for that, so it is accepted only for backdated records. */
+  /**
+   * Records a deletion by retention.ms. No record gets that old during a run, so the deletion is legitimate only for
+   * records that a leader with a wrong clock gave old timestamps.
+   */
   onAged(partition: string, offset: number): void {
     if (offset <= (this.#backdatedEnds.get(partition) ?? 0)) this.allowBelow(partition, offset);
   }

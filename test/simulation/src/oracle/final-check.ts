@@ -58,8 +58,8 @@ export function isCompacted({ topic }: Replica): boolean {
 }
 
 /**
- * Yields a replica's batches in order. Checks their CRCs, their leader epochs and, unless the log is compacted, for
- * gaps.
+ * Yields a replica's batches in order. Checks their CRCs and leader epochs. Unless the log is compacted, it also checks
+ * that there are no offset gaps.
  */
 export async function* batchesIn(cluster: SimCluster, replica: Replica, node: number): AsyncGenerator<BatchSlice> {
   const where = `${replica.topic}-${replica.partition} on node ${node}`;
@@ -95,7 +95,7 @@ export async function* batchesIn(cluster: SimCluster, replica: Replica, node: nu
   }
 }
 
-/** Advances virtual time until the promise settles, which disk reads require. */
+/** Advances virtual time until the promise settles. Simulated disk reads complete only while virtual time advances. */
 async function settled<T>(cluster: SimCluster, promise: Promise<T>): Promise<T> {
   let done = false;
   const mark = (): void => {

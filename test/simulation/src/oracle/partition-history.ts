@@ -43,16 +43,17 @@ export class PartitionHistory {
   }
 
   /**
-   * Returns true if an idempotent producer's record may be at a deleted offset. If no client has seen its offset (seed
-   * 24002490), returns whether a deleted offset after its predecessors is not known to hold another record.
+   * Returns true if an idempotent producer's record may have been deleted. If no client has seen the record's offset,
+   * the check uses the lowest offset that it could have: the first one after the producer's earlier records that is not
+   * known to hold another record (seed 24002490).
    */
   mayBeDeleted(value: string): boolean {
     return (this.#offsetOf.get(value) ?? this.#firstPossibleOffset(value)) < this.deletedEnd;
   }
 
   /**
-   * Returns true if the newest metadata on any node shows another leader. The node and its clients may not know that
-   * yet.
+   * Returns true if the newest metadata on any node shows that `nodeId` is not the partition's leader. That node and
+   * its clients may not know this yet.
    */
   isDeposed(nodeId: number, topicId: string): boolean {
     const { views } = this.#cluster;
@@ -127,7 +128,8 @@ export class PartitionHistory {
     for (const [value, offset] of this.#acknowledged) {
       const at = offsetsByValue.get(value);
       if (at === undefined && (this.#offsetOf.get(value) ?? 0) < this.deletedEnd) continue;
-      // A non-idempotent producer may have written it twice, and the acknowledged duplicate may be the deleted one.
+      // Skip a non-idempotent producer's record if its acknowledged offset was deleted. The record may have been
+      // written twice, so the log can still hold a duplicate at another offset.
       if (offset >= 0 && offset < this.deletedEnd && this.#sent.get(value)?.idempotent === false) continue;
       if (at === undefined)
         this.#fail('acknowledged record lost', `${value} was acknowledged at offset ${offset}, but is not in the log`);
@@ -173,7 +175,8 @@ export class PartitionHistory {
     const known = this.#offsetOf.get(value);
     if (known === undefined) this.#offsetOf.set(value, offset);
     if (known === undefined || known === offset || this.#sent.get(value)?.idempotent !== true) return;
-    // As in Kafka, a replica created after the original was deleted cannot detect the duplicate (seed 23005589).
+    // Allow the duplicate if the original was deleted. As in Kafka, a replica that was created after the deletion
+    // cannot detect the duplicate (seed 23005589).
     if (Math.min(known, offset) < this.deletedEnd) return;
     this.#fail('duplicate', `${value} is at ${known} and at ${offset}`);
   }

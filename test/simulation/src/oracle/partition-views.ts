@@ -17,7 +17,10 @@ export interface PartitionView {
   readonly leaderEpoch: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
-  /** The eligible leader replicas. They, and then `lastKnown`, can be elected when no ISR member is available. */
+  /**
+   * The eligible leader replicas (ELR). If no ISR member is available, the controller elects one of these, or else one
+   * from `lastKnown`.
+   */
   readonly elr: readonly number[];
   readonly lastKnown: readonly number[];
   /** The replicas that the leader has proposed to add to the ISR. */
@@ -25,7 +28,10 @@ export interface PartitionView {
 }
 
 export class PartitionViews {
-  /** The number of leaders elected from the ELR, and elected as the last known leader while the ELR was empty. */
+  /**
+   * The number of leaders that were elected from the ELR, and the number that were elected as the last known leader
+   * while the ELR was empty.
+   */
   readonly elections = { eligible: 0, lastKnown: 0 };
   readonly #cluster: ClusterState;
   readonly #views = new Map<string, PartitionView>();
@@ -55,8 +61,8 @@ export class PartitionViews {
 
   /**
    * Returns the partitions that have no committed records and need an unclean election, because their last leader lost
-   * its disk. A partition created on dead brokers that are not yet fenced starts outside the loss budget (seed
-   * 25002620).
+   * its disk. The limits on data loss cannot prevent this state if a partition is created on dead brokers that are not
+   * fenced yet (seed 25002620).
    */
   emptyWithoutLeader(): { readonly topic: string; readonly partitions: number[] }[] {
     return [...this.all()].flatMap(({ topicId, partition, isr, elr, lastKnown }) => {
@@ -160,7 +166,8 @@ export class PartitionViews {
       if (joining.length > 0 || known.joining.length > 0) this.#views.set(key, { ...known, joining });
       return;
     }
-    // The leader has an AlterPartition response that no node has read from the metadata log yet.
+    // The leader's ISR comes from an AlterPartition response and is newer than any node's metadata image. Derive the
+    // ELR from it as the controller does.
     const isEnough = isr.length >= leader.effectiveMinInsyncReplicas;
     const left = [...known.elr, ...known.isr].filter((id) => !isr.includes(id));
     const elr = isEnough ? [] : left;

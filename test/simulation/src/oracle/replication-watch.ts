@@ -1,13 +1,13 @@
 /**
  * Verifies commits against the replicas' logs instead of trusting the leader. Whenever a leader's high watermark
- * reaches a new maximum, every member of its maximal ISR (KIP-497) must have the records, on stable storage if
- * flush.before.ack is set. The ISR must also have at least min.insync.replicas members (KIP-966). Records may be served
- * or acknowledged with acks=all only below a verified high watermark.
+ * reaches a new maximum, every member of its maximal ISR (KIP-497) must have the records. If flush.before.ack is set,
+ * they must be on stable storage. The ISR must also have at least min.insync.replicas members (KIP-966). Records may be
+ * served, or acknowledged with acks=all, only below a verified high watermark.
  *
- * The check uses the leader's view of the ISR. If the controller has already changed the ISR, it has shrunk it, added a
- * replica that this leader proposed or elected another ISR member, and each of those had the records. A follower's
- * progress is that of the incarnation that sent the fetch. If that incarnation has ended, its final log end offset is
- * used.
+ * The check uses the leader's view of the ISR, which is safe even if the controller has changed the ISR since. The
+ * controller can only have shrunk the ISR, added a replica that this leader proposed, or elected another ISR member,
+ * and all those replicas had the records. For each follower, the check uses the log of the process incarnation that
+ * sent the fetch. If that incarnation has ended, it uses the log end offset at its exit.
  */
 import type { Replica } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
@@ -26,7 +26,10 @@ interface Replication {
   readonly ends: Map<number, number>;
   /** The highest offset that min.insync.replicas replicas have had at the same time. */
   replicatedEnd: number;
-  /** The last time at which the leader may have been a starting node, whose state the oracle cannot inspect. */
+  /**
+   * The last time at which the partition's leader may have been a node that was still starting up. The simulator cannot
+   * inspect a node until its startup completes, so it may have missed high watermark advances at that time.
+   */
   hiddenAt: Millis;
 }
 
@@ -75,8 +78,8 @@ export class ReplicationWatch {
     this.#poll(known);
     if (offset < known.committedEnd) return true;
     if (this.#cluster.scheduler.now - known.hiddenAt >= maxResponseDelayMs) return false;
-    // If the leader cannot be inspected, count the replicas that have the record. With a minimum of 1, the leader
-    // suffices.
+    // The leader may have committed the record while it was starting up and could not be inspected. Check instead that
+    // min.insync.replicas replicas have had the record. If that minimum is 1, the leader alone is enough.
     return minInsyncReplicasOf(topic, this.#cluster.settings) === 1 || offset < known.replicatedEnd;
   }
 
@@ -87,7 +90,8 @@ export class ReplicationWatch {
 
   #watchReplica(id: number, replica: Replica | undefined): void {
     if (replica === undefined) return;
-    // The high watermark advanced earlier, under an unknown ISR, so the ISR size is not checked.
+    // Check the current high watermark without checking the ISR size. It advanced before this call, and the ISR at that
+    // time is unknown.
     this.#onHighWatermark(id, replica, { rises: false });
     if (this.#watched.has(replica)) return;
     this.#watched.add(replica);
@@ -137,14 +141,16 @@ export class ReplicationWatch {
   }
 
   /**
-   * Returns the offset up to which a replica counts as having records: synced with flush.before.ack, otherwise written.
+   * Returns the offset up to which a replica counts as having the records. This is its synced offset with
+   * flush.before.ack, and its log end offset otherwise.
    */
   #promisedEndOf({ logEndOffset, ackableEndOffset }: Replica): number {
     return this.#cluster.settings.flushBeforeAck ? ackableEndOffset : logEndOffset;
   }
 
   /**
-   * Returns true if the replica left the ISR without the leader's knowledge. It may have discarded a corrupt log since.
+   * Returns true if the controller has removed the replica from the ISR and the leader does not know that yet. Such a
+   * replica may have discarded a corrupt log since.
    */
   #isOut(id: number, replica: Replica): boolean {
     const { views } = this.#cluster;
@@ -167,7 +173,8 @@ export class ReplicationWatch {
     if (replicas?.image.cluster.brokerEpoch(id) !== brokerEpoch) return known ?? Infinity;
     const follower = replicas.getById(replica.topicId, replica.partition);
     if (follower === undefined) return known ?? Infinity;
-    // Truncating for a later leader lowers the recovery point below what was synced at fetch time (seed 25000505).
+    // If the follower is already in a later leader epoch, use its log end offset. Truncating for the new leader lowers
+    // its recovery point below the offset that was synced at the time of the fetch (seed 25000505).
     return follower.core.leaderEpoch > replica.core.leaderEpoch ? follower.logEndOffset : this.#promisedEndOf(follower);
   }
 
@@ -183,7 +190,8 @@ export class ReplicationWatch {
       if (replica === undefined) continue;
       if (replica.role === 'leader') this.#watchReplica(id, replica);
       if (replica.logEndOffset >= 0) onEnd(id, replica.logEndOffset);
-      // A starting node already fetches but cannot be inspected, so use the leader's view of it.
+      // A node that is starting up already fetches but cannot be inspected yet, so use the log end offset that the
+      // leader has recorded for it.
       for (const { brokerId, logEndOffset } of replica.core.leader?.followers.values() ?? []) {
         if (nodes[brokerId - 1]?.state === 'starting') onEnd(brokerId, logEndOffset);
       }
@@ -194,8 +202,8 @@ export class ReplicationWatch {
       onEnd(leader, Math.max(ends.get(leader) ?? 0, replica.logEndOffset));
     }
     if (nodes.some(({ state }) => state === 'starting')) {
-      // A starting node may be the controller and may have elected a leader that no other node knows of (seed
-      // 25002064).
+      // The leader may be unknown because a node that is starting up is the active controller. It may have elected a
+      // leader that no other node knows of yet (seed 25002064).
       if (leader < 0 || quorumLeader(this.#cluster) === undefined) known.hiddenAt = scheduler.now;
     }
     const news = [...seen].filter(([id, end]) => ends.get(id) !== end);

@@ -116,8 +116,8 @@ function wholeViews(contents: Contents, end: number): View[] {
 }
 
 /**
- * Returns views of the records that all replicas still have and of each key's last value, except for keys rewritten
- * after `end`.
+ * Returns two sets of values to compare across the replicas of a compacted partition: the records below `end` that all
+ * replicas still have, and each key's last value. Keys that were written again at or after `end` are excluded.
  */
 function compactedViews(contents: Contents, end: number): View[] {
   const logs = [...contents.values()];

@@ -30,7 +30,10 @@ export class VoterWatch {
     this.#cluster = cluster;
   }
 
-  /** Checks the node after every commit, because the log discards superseded voter sets. */
+  /**
+   * Checks the node's voter sets after every commit. Polling could miss one, because the log discards superseded voter
+   * sets.
+   */
   onUp(node: SimNode): void {
     if (this.#cluster.settings.quorum === 'static') return;
     node.node?.raft.subscribe({
@@ -51,7 +54,8 @@ export class VoterWatch {
     this.#checkHistory(node, core);
     const { role } = core.role;
     if (role === 'leader') this.#checkChange(node, core);
-    // A removed leader commits its own removal and then resigns.
+    // Also check a resigned leader, because a leader that is removed from the voters commits its own removal and then
+    // resigns.
     if (role === 'leader' || role === 'resigned') this.#checkCommit(node, core.log);
   }
 
@@ -99,7 +103,8 @@ export class VoterWatch {
   }
 
   #checkCommit(node: SimNode, { voterSets, highWatermark }: Core['log']): void {
-    // Earlier offsets may have been committed by a majority of a previous voter set.
+    // Check only offsets after the latest voter change. Earlier offsets may have been committed by a majority of a
+    // previous voter set.
     if (highWatermark <= voterSets.latest.offset) return;
     const voters = voterSets.latest.value;
     const lacking = this.#lacking(voters, highWatermark);
@@ -109,7 +114,10 @@ export class VoterWatch {
     this.#cluster.fail(new Violation('committed by a majority', detail));
   }
 
-  /** Describes the running voters that have not synced up to the high watermark. Voters that are down may have. */
+  /**
+   * Describes the running voters that have not synced their log up to the high watermark. Voters that are down cannot
+   * be inspected and are assumed to have synced it.
+   */
   #lacking(voters: VoterSet, highWatermark: number): string[] {
     return voters.voters.flatMap(({ id, directoryId }) => {
       const member = this.#cluster.nodes.find((node) => node.id === id && node.directoryId === directoryId);

@@ -115,7 +115,7 @@ export class Application {
     if (this.isPaused && !this.isDead) this.#cluster.scheduler.resume(this.#owner);
   }
 
-  /** Kills the process. Unless `announced`, its host fails too, so its peers receive no connection resets. */
+  /** Kills the process. If `announced` is false, its host fails too, so its peers receive no connection resets. */
   kill({ announced }: { readonly announced: boolean }): void {
     if (this.isDead) return;
     this.diedAt = this.#cluster.scheduler.now;

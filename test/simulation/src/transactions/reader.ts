@@ -41,7 +41,8 @@ export async function audit(
 }
 
 /**
- * Polls and checks the auditor group's committed offsets. Stale offsets from a former coordinator must also be valid.
+ * Polls and checks the auditor group's committed offsets. The check also holds for stale offsets from a former
+ * coordinator.
  */
 export async function inspect(application: Application, history: TransactionHistory): Promise<void> {
   const { admin } = application.kafka;

@@ -127,7 +127,10 @@ export class Slot {
     });
   }
 
-  /** Runs the callback after a random delay. It must be harmless if the safety phase has ended by then. */
+  /**
+   * Runs the callback after a random delay. The callback must be harmless if the run has stopped injecting faults by
+   * then.
+   */
   #later(run: () => void): void {
     const { cluster, random } = this.#options;
     cluster.scheduler.after(maxFaultMs * random.next(), undefined, 'application', run);

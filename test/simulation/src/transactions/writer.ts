@@ -1,6 +1,6 @@
 /**
  * An application that writes to several partitions per transaction and aborts some transactions deliberately. It exits
- * on a fatal producer error, and its slot then starts another process.
+ * on a fatal producer error, and the simulator then starts a new process in its place.
  */
 import { KafkaError } from '@tidelog/client';
 import { Violation } from '../violation.ts';

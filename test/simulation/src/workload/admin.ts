@@ -127,7 +127,7 @@ export class Admin {
       { name: 'flush.before.ack', value: String(flushBeforeAck) },
       { name: 'segment.ms', value: String(segmentMs) },
       { name: 'internal.segment.bytes', value: String(segmentBytes) },
-      // No record reaches this age during a run, so a wrong clock on one node must not delete any.
+      // No record reaches this age during a run, so any deletion by time shows that a node trusted a wrong clock.
       { name: 'retention.ms', value: machineFaults ? String(86_400_000) : '-1' },
       { name: 'retention.bytes', value: String(name === loadTopic ? this.#settings.retentionBytes : -1) },
       // Allow for wall clocks that jump by an hour, or by days with machine faults.

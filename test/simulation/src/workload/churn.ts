@@ -17,7 +17,8 @@ const firstPartitions = 5;
 const maxPartitions = 7;
 const maxTopicLifetimeMs: Millis = 6000;
 /**
- * Producers per partition. With several, one request that waits on a deleted topic's leader does not stall the load.
+ * The number of producers per partition. There are several, so that the load continues while one producer's request is
+ * waiting on the leader of a deleted topic.
  */
 const producers = 3;
 const intervalMs: Millis = 200;
@@ -183,8 +184,8 @@ export class Churn {
   }
 
   /**
-   * Returns the log end offset of the acknowledging leader, or Infinity if leadership changed or the topic may be
-   * deleted.
+   * Returns the log end offset of the leader that acknowledged the record. Returns Infinity if leadership has changed
+   * since, or if the topic may have been deleted.
    */
   #endOf({ topicId, partition, leader }: Written): number {
     const { nodes, views } = this.#options.cluster;

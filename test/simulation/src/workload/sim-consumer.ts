@@ -47,7 +47,10 @@ const readReplicaMs: Millis = 8000;
 export class SimConsumer {
   readonly #options: SimConsumerOptions;
   #position = 0;
-  /** The highest position so far. The consumer returns to it after `#fetchesBack` more fetches of older records. */
+  /**
+   * The highest position that the consumer has reached. After seeking back, it returns to this position once it has
+   * made `#fetchesBack` more fetches.
+   */
   #frontier = 0;
   #fetchesBack = 0;
   #readReplica: ReadReplica | undefined;
@@ -85,7 +88,8 @@ export class SimConsumer {
       if (rereads) this.#maybeSeekBack();
       const fetched = await this.#fetch();
       if (fetched !== undefined && this.#take(fetched)) continue;
-      // Keep the read replica if only its metadata is stale.
+      // Return to the leader after an error, except for UNKNOWN_LEADER_EPOCH, which only means that the read replica's
+      // metadata is stale.
       if (fetched?.errorCode !== ErrorCode.UNKNOWN_LEADER_EPOCH) this.#readReplica = undefined;
       await client.sleep(retryMs * (1 + client.random.next()));
       await client.refresh();
@@ -134,7 +138,8 @@ export class SimConsumer {
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && this.#readReplica !== undefined) return false;
     const { deletedEnd } = this.#options.history;
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && this.#position < deletedEnd) {
-      // Skip only to this leader's log start offset. It may be deposed and lack the records that its successor deleted.
+      // Skip deleted records only up to this leader's log start offset. The broker may be a former leader that never
+      // had the later records that its successor deleted.
       this.#position = Math.min(deletedEnd, Math.max(this.#position, fetched.logStartOffset));
       return false;
     }

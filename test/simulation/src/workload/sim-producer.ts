@@ -32,7 +32,7 @@ export interface SimProducerOptions {
   /** The mean time between batches, in milliseconds. */
   readonly intervalMs: Millis;
   readonly codec: Codec;
-  /** The number of initial records that are padded to as much as 32 KiB. */
+  /** The number of records at the start of the run that are padded to a size of up to 32 KiB. */
   readonly largeRecords?: number;
 }
 
@@ -50,8 +50,8 @@ type PartitionResponse = ResponseOf<typeof Produce>['responses'][number]['partit
 
 const maxWaiting = 30;
 /**
- * The broker deduplicates only a producer's last five batches. The producer therefore never sends more than five
- * batches starting from the oldest unacknowledged one.
+ * The broker deduplicates only a producer's last five batches. The producer therefore sends at most five batches,
+ * counted from the oldest unacknowledged one.
  */
 const rememberedBatches = 5;
 const retryMs: Millis = 40;
@@ -133,8 +133,9 @@ export class SimProducer {
 
   #pump(): void {
     const { maxInFlight, idempotent } = this.#options;
-    // As in Kafka, a partition accepts any sequence number from an unknown producer. If the second batch succeeded
-    // after the first one failed, the first could never be appended.
+    // Keep only one batch in flight until the first is acknowledged. As in Kafka, a partition accepts any sequence
+    // number from an unknown producer, so if the first batch failed and the second succeeded, the first could never be
+    // appended.
     const max = idempotent && this.acknowledgedBatches > 0 ? maxInFlight : 1;
     if (this.#recovering) return;
     const first = this.#queue[0]?.number ?? 0;
@@ -195,10 +196,12 @@ export class SimProducer {
     // This error is expected for a batch that follows a failed one.
     if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && batch !== this.#queue[0]) return false;
     const { name, topic, partition, history } = this.#options;
-    // As in Kafka, a replica created after the batch was deleted cannot recognize the retry as a duplicate.
+    // Accept an out-of-order sequence error if the batch may have been written and then deleted. As in Kafka, a replica
+    // created after the deletion cannot recognize the retry as a duplicate.
     const isOutOfOrder = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
     if (isOutOfOrder && batch.values.some((value) => history.mayBeDeleted(value))) return true;
-    // A deposed leader lacks batches that its successor acknowledged (seed 25002770). A real loss also fails the retry.
+    // Retry if the error came from a former leader, which lacks the batches that its successor acknowledged (seed
+    // 25002770). If records were really lost, the retry fails too.
     const { nodeId, topicId } = must(batch.sentTo);
     if (isOutOfOrder && history.isDeposed(nodeId, topicId)) return false;
     throw new Violation(

@@ -82,7 +82,10 @@ export class Volume {
     }
   }
 
-  /** Makes all directory entries durable. They become durable in order, so syncing a new one covers all of them. */
+  /**
+   * Makes all directory entries durable. Entries become durable in creation order, so it is enough to create and sync
+   * one new entry.
+   */
   writeBackNames(): void {
     this.withoutFaults(() => this.disk.replaceFile(`${this.mountPoint}/.formatted`, Buffer.alloc(0)));
   }

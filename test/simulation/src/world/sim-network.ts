@@ -79,7 +79,8 @@ export class SimNetwork {
   }
 
   /**
-   * Closes the ports and sockets of a dead process. If `announced`, its host is still up and resets the connections.
+   * Closes the ports and sockets of a dead process. If `announced` is true, its host is still up and resets the
+   * connections.
    */
   abandon(owner: Owner, announced: boolean): void {
     for (const [key, listener] of this.#listeners) if (listener.owner === owner) this.#listeners.delete(key);

@@ -87,12 +87,13 @@ export class SimSocket implements Socket {
     this.out.break();
   }
 
-  /** Closes the socket of a dead process. If `announced`, its host is still up and notifies the peer. */
+  /** Closes the socket of a dead process. If `announced` is true, its host is still up and notifies the peer. */
   abandon(announced: boolean): void {
     if (this.#closed) return;
     this.#closed = true;
     if (this.out.isHeld) {
-      // Delayed data outlives the process, and the end of the stream follows it.
+      // Data that is delayed in the network still arrives after the process has died. Discard only the unsent data, and
+      // send the end of the stream after the delayed data.
       this.out.clear();
       if (announced) this.out.end();
       return;

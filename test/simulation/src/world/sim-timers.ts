@@ -1,15 +1,19 @@
 /**
- * The clocks and timers of one process incarnation, modeled on Node.js. Delays are whole milliseconds and at least one,
- * and timers fire slightly late. End-of-iteration callbacks run together with no microtasks between them, and callbacks
- * that they add run in the same iteration, up to a limit. Unlike in Node.js, callbacks added by their promises run in a
- * later iteration, so other events may interleave. The wall clock is skewed and can jump; the monotonic clock only
- * drifts.
+ * The clocks and timers of one process incarnation, modeled on Node.js. Delays are whole milliseconds, at least 1 ms,
+ * and timers fire slightly late. The wall clock is skewed and can jump; the monotonic clock only drifts.
+ *
+ * Callbacks for the end of an event loop iteration run together, with no microtasks between them. Callbacks that they
+ * add directly run in the same iteration, up to a limit. Unlike in Node.js, callbacks that their promises add run in a
+ * later iteration, so other events may interleave.
  */
 import { maxPassesPerTurn, TurnCallbacks } from '@tidelog/core';
 import type { Clock, Millis, Random, Timer, Timers } from '@tidelog/core';
 import type { Owner, Scheduler } from '../scheduler.ts';
 
-/** The maximum duration of an event loop iteration, in milliseconds. Events within it are handled before it ends. */
+/**
+ * The maximum duration of a simulated event loop iteration, in milliseconds. Events that occur during an iteration are
+ * handled before its end-of-iteration callbacks.
+ */
 const turnMs = 0.05;
 /** The wall clock time at the start of every run: 2025-11-21, chosen arbitrarily. */
 export const epochMs = 1_763_700_000_000;

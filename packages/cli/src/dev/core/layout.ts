@@ -1,6 +1,7 @@
 /**
- * Determines how many brokers `tidelog dev` starts. Existing data fixes the number: with fewer brokers the quorum may
- * have no majority and partitions no leaders, and additional nodes would not be members of the quorum.
+ * Determines how many brokers `tidelog dev` starts. If the data directory already has a cluster, its number of brokers
+ * must be kept. With fewer brokers, the quorum may have no majority and partitions may have no leader. Additional
+ * brokers would not be members of the quorum.
  */
 
 export interface LayoutInput {

@@ -1,7 +1,7 @@
 /**
  * Assigns ports to the brokers of `tidelog dev`. The assignment is deterministic as long as the same ports are free.
- * Each broker gets a Kafka port and a controller port counting up from the first port, an HTTP port from 8080 and a
- * console port from 8090. Ports that are in use are skipped.
+ * Each broker gets four ports. The Kafka and controller ports count up from the configured first port, the HTTP ports
+ * from 8080, and the console ports from 8090. Ports that are in use are skipped.
  */
 
 export interface BrokerPorts {
@@ -13,7 +13,10 @@ export interface BrokerPorts {
 
 export interface PortPlan {
   readonly brokers: readonly BrokerPorts[];
-  /** The skipped ports in the Kafka range. They are reported because users expect the well-known port numbers. */
+  /**
+   * The Kafka and controller ports that were skipped because they are in use. They are reported to the user, who
+   * expects the well-known port numbers.
+   */
   readonly skipped: readonly number[];
 }
 

@@ -23,7 +23,7 @@ export class Tally {
   bytes = 0;
   #latencySum = 0;
   maxLatencyMs = 0;
-  /** The number of records by latency, in tenths of a millisecond. */
+  /** A histogram that maps each latency, in tenths of a millisecond, to the number of records with that latency. */
   readonly #latencies = new Map<number, number>();
 
   constructor(since: Millis) {

@@ -13,7 +13,7 @@ export interface TopicState {
   readonly partitions: number;
   /** The number of partitions whose end offset could not be fetched. */
   readonly unavailable: number;
-  /** The sum of the end offsets of the other partitions. */
+  /** The sum of the end offsets of the available partitions. */
   readonly end: number;
   /** The topic's size, counting one replica of each partition. */
   readonly bytes: number;
@@ -51,7 +51,8 @@ export function frameOf(before: Snapshot, now: Snapshot): Frame {
     topics: now.topics
       .map((topic) => {
         const seen = topicsThen.get(topic.name);
-        // A partition that becomes available again adds its whole end offset to the sum, so skip this interval.
+        // Report no throughput for this interval if a partition has become available again. Its whole end offset is
+        // added to the sum, which would look like a burst of records.
         const then = seen === undefined || seen.unavailable > topic.unavailable ? topic : seen;
         const recordsPerSecond = grown(topic.end, then.end);
         return { ...topic, recordsPerSecond, bytesPerSecond: grown(topic.bytes, then.bytes) };

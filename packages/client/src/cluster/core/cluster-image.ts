@@ -119,7 +119,7 @@ export class ClusterImage {
   update(response: MetadataResponse, { complete = false } = {}): void {
     this.#clusterId = response.clusterId ?? this.#clusterId;
     this.#controllerId = response.controllerId;
-    // A broker that has just started may return an empty broker list.
+    // Keep the known brokers if the response lists none, as happens with a broker that has just started.
     if (response.brokers.length > 0) this.#brokers = new Map(response.brokers.map((one) => [one.nodeId, one]));
     const named = new Set<string>();
     for (const topic of response.topics) {
@@ -186,7 +186,8 @@ export class ClusterImage {
       })
       .toSorted((one, other) => one.partition - other.partition);
     if (before !== undefined && before.topicId !== topicId) this.#names.delete(before.topicId);
-    // Partitions are never removed, so a response with fewer partitions is stale.
+    // Keep the known partitions that the response lacks. Partitions are never removed from a topic, so such a response
+    // is stale.
     this.#topics.set(name, { name, topicId, isInternal, partitions: [...fresh, ...known.slice(fresh.length)] });
     this.#names.set(topicId, name);
     this.#errors.delete(name);

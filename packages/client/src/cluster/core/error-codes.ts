@@ -2,8 +2,8 @@
 import { ErrorCode } from '@tidelog/protocol';
 
 /**
- * Returns every error code in a response, at any depth. The producer and the fetcher do not use this generic traversal,
- * because their responses are large.
+ * Returns every error code in a response, at any depth. The producer and the fetcher do not use this function, because
+ * traversing their large responses would be too slow.
  */
 export function codesOf(response: unknown): number[] {
   const codes: number[] = [];

@@ -56,9 +56,11 @@ export interface ClassicMemberOptions extends MemberIdentity {
 export type ClassicMemberInput =
   | MembershipInput
   | { readonly kind: 'joined'; readonly response: ResponseOf<typeof JoinGroup> }
-  /** The result of `fetchMetadata`: the partition count of each topic, or 0 if it does not exist. */
+  /**
+   * The response to the `fetchMetadata` effect: the partition count of each topic, or 0 if the topic does not exist.
+   */
   | { readonly kind: 'metadataFetched'; readonly partitions: PartitionCounts }
-  /** The result of `runAssignor`: the encoded assignments by member ID. */
+  /** The response to the `runAssignor` effect: the encoded assignments by member ID. */
   | { readonly kind: 'assignorResult'; readonly assignments: ReadonlyMap<string, Buffer> }
   | { readonly kind: 'synced'; readonly response: ResponseOf<typeof SyncGroup> }
   | { readonly kind: 'heartbeatResponse'; readonly response: ResponseOf<typeof Heartbeat> }
@@ -98,7 +100,10 @@ export class ClassicMember {
   #memberId = '';
   #generationId = noGeneration;
   #owned: Assignment = emptyAssignment;
-  /** The owned partitions sent in the last JoinGroup request. No other member gets them in that generation. */
+  /**
+   * The partitions that the member reported as owned in its last JoinGroup request. No other member gets them in that
+   * generation.
+   */
   #claimed: Assignment = emptyAssignment;
   /** The previous assignment, which the sticky assignor sends as user data. */
   #before = noOwnedPartitions;
@@ -115,7 +120,10 @@ export class ClassicMember {
   #nextHeartbeatAt: Millis = Infinity;
   /** The JoinGroup response, kept until the SyncGroup request is sent. */
   #leading: Joined | undefined;
-  /** The partition counts that this leader last assigned from, used to detect new partitions. */
+  /**
+   * The partition counts from which this member, as group leader, computed the last assignment. They are used to detect
+   * new partitions.
+   */
   #assignedCounts: PartitionCounts | undefined;
 
   constructor(options: ClassicMemberOptions) {
@@ -159,7 +167,8 @@ export class ClassicMember {
       case 'noResponse':
         this.#isRequestInFlight = false;
         this.#leading = undefined;
-        // Rejoin, or the member would stay in the group forever without an assignment.
+        // If the member has not received its assignment yet, it must rejoin. Otherwise it would stay in the group
+        // forever without one.
         if (!this.#isSynced) this.#mustJoin = true;
         if (this.#isLeaving) return this.#end(ErrorCode.NONE, out);
         if (this.#isClosing) return;
@@ -235,7 +244,8 @@ export class ClassicMember {
       return;
     }
     if (response.errorCode !== ErrorCode.NONE) return this.#onError(response.errorCode, now, out);
-    // If the member missed a generation, another member may have owned its partitions in between.
+    // If the member missed a generation, treat its partitions as lost, because another member may have owned them in
+    // between.
     if (response.generationId !== this.#generationId + 1) this.#loseAll(out);
     this.#mustJoin = !isSameSet(this.#named, this.#topics);
     this.#isSynced = false;
@@ -293,7 +303,8 @@ export class ClassicMember {
     const moved = without(this.#owned, assigned);
     const given = without(assigned, this.#owned);
     this.#owned = assignmentOf([...pairsOf(this.#owned), ...pairsOf(assigned)]);
-    // Rejoin without the claimed partitions that were not reassigned, including lost ones, so that others get them.
+    // If the member claimed partitions in JoinGroup that it was not assigned, rejoin without claiming them, so that
+    // other members can get them. This includes partitions that it has lost since.
     if (sizeOf(without(this.#claimed, assigned)) > 0) this.#mustJoin = true;
     if (sizeOf(moved) > 0) this.#revoke(moved, out);
     if (sizeOf(given) > 0) out.push({ kind: 'own', partitions: given });

@@ -23,7 +23,10 @@ export class CommitState {
     return this.#hasUncommittedSeek;
   }
 
-  /** Returns the offset to commit next. It never undoes a successful explicit commit that is ahead of `processed`. */
+  /**
+   * Returns the offset to commit next. This is `processed`, unless the application has successfully committed a higher
+   * offset, which must not be undone.
+   */
   next(processed: number): number {
     return Math.max(processed, Math.min(this.#requested, this.#offset));
   }
@@ -46,7 +49,10 @@ export class CommitState {
     this.#offset = Math.max(this.#offset, offset);
   }
 
-  /** Records that the position was set, after which the next commit may be lower than an explicit one. */
+  /**
+   * Records that the fetch position was moved, as by a seek. The next commit may then be lower than the application's
+   * last explicit commit.
+   */
   onRepositioned(): void {
     this.#requested = -1;
   }

@@ -7,8 +7,8 @@
  *      └────── fenced ──────┘
  *
  * Newly assigned partitions can be read immediately, because the coordinator waits for their old owners to revoke them.
- * After a heartbeat gets no response, the member sends its full state, because the lost response may have had an
- * update.
+ * After a heartbeat gets no response, the member sends its full state, because the lost response may have contained a
+ * new assignment.
  */
 import type { Millis, Random, Uuid } from '@tidelog/core';
 import {
@@ -44,7 +44,10 @@ export type ConsumerMemberInput =
 
 export type ConsumerMemberEffect =
   | MembershipEffect
-  /** The assignment contains unknown topic IDs. This effect repeats until they are resolved. */
+  /**
+   * Requests the names of the unknown topic IDs in an assignment. The state machine repeats this effect until they are
+   * resolved.
+   */
   | { readonly kind: 'resolveTopicIds'; readonly topicIds: readonly Uuid[] }
   | { readonly kind: 'heartbeat'; readonly request: RequestInputOf<typeof ConsumerGroupHeartbeat> };
 
@@ -65,7 +68,10 @@ export class ConsumerMember {
   #revoking: Assignment | undefined;
   /** The coordinator's target assignment by topic ID. Undefined once it is fully reconciled. */
   #target: ReadonlyMap<Uuid, readonly number[]> | undefined;
-  /** True if the last response raised the member epoch. Partitions missing from the target may have new owners. */
+  /**
+   * True if the last response raised the member epoch. Owned partitions that are missing from the target assignment may
+   * then have new owners already, so they are treated as lost instead of being revoked.
+   */
   #epochAdvanced = false;
   #names: ReadonlyMap<Uuid, string> = new Map();
   /** True if the next heartbeat must include all fields. */

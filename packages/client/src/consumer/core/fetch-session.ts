@@ -10,7 +10,10 @@
 import type { Uuid } from '@tidelog/core';
 import { ErrorCode, nextSessionEpoch, SessionEpoch } from '@tidelog/protocol';
 
-/** A partition and its fetch position. Compared by identity: a reassigned partition is a new object. */
+/**
+ * A partition and its fetch position. The session compares these objects by identity, so a partition that is revoked
+ * and assigned again counts as a new one.
+ */
 export interface ReadPartition {
   readonly topic: { readonly name: string };
   readonly topicId: Uuid | undefined;

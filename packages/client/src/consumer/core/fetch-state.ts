@@ -34,7 +34,10 @@ export class FetchState {
     return this.#validatedEpoch;
   }
 
-  /** The number of the last fetch that returned records. The least recently served partition is requested first. */
+  /**
+   * The sequence number of the last fetch that returned records for this partition. The partition with the lowest
+   * number comes first in the next request.
+   */
   get lastServed(): number {
     return this.#lastServed;
   }
@@ -64,7 +67,10 @@ export class FetchState {
     this.#lastServed = fetchNumber;
   }
 
-  /** Records a completed fetch. It does not count if the partition had an error or has never had a response. */
+  /**
+   * Updates `lastResponseAt` after a fetch, unless the partition is backing off after an error or has never appeared in
+   * a response.
+   */
   onResponse(now: Millis): void {
     if (this.#endOffset !== undefined && !this.isBackingOff(now)) this.#lastResponseAt = now;
   }

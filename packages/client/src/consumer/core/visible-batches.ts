@@ -1,7 +1,7 @@
 /**
  * Filters aborted batches from one partition's fetch response for a read_committed consumer. The response lists the
- * overlapping aborted transactions by producer ID and first offset. Each ends at its abort marker, after which the same
- * producer may commit another. Every response has its own list, so no state carries over.
+ * overlapping aborted transactions by producer ID and first offset. Each of them ends at its abort marker, after which
+ * the same producer may write a transaction that commits. Every response has its own list, so no state carries over.
  */
 import type { BatchHeader } from '@tidelog/protocol';
 
@@ -20,7 +20,8 @@ export class VisibleBatches {
   }
 
   /**
-   * Returns true if the batch is visible. Call it for every batch in order. Only control batches call `isAbortMarker`.
+   * Returns true if the batch is visible to the consumer. Call it for every batch in order. `isAbortMarker` is called
+   * only for control batches.
    */
   has(header: BatchHeader, isAbortMarker: () => boolean): boolean {
     for (let next = this.#coming.at(-1); next !== undefined; next = this.#coming.at(-1)) {

@@ -66,7 +66,7 @@ export class Accumulator {
   #bufferedBytes = 0;
   /** The number of flushes in progress. */
   flushing = 0;
-  /** The bytes of accepted records that are not in a batch yet. */
+  /** The total size in bytes of the records that the producer has accepted but not yet appended to a batch. */
   waitingBytes = 0;
 
   constructor(settings: AccumulatorSettings) {
@@ -84,7 +84,10 @@ export class Accumulator {
     return this.#bufferedBytes >= this.#settings.maxBufferedBytes;
   }
 
-  /** True if batches use at most half of the buffer. Waking blocked senders earlier would produce small batches. */
+  /**
+   * True if batches use at most half of the buffer. Sends that are waiting for space resume only then, because resuming
+   * earlier would produce small batches.
+   */
   get isHalfEmpty(): boolean {
     return this.#bufferedBytes <= this.#settings.maxBufferedBytes / 2;
   }
@@ -119,7 +122,10 @@ export class Accumulator {
     this.#bufferedBytes += batch.byteLength;
   }
 
-  /** Decides what to do now. The batches in the returned requests count as in flight. */
+  /**
+   * Decides which batches to send, compress or expire now. The batches in the returned requests count as in flight from
+   * then on.
+   */
   plan(context: PlanContext): Plan {
     const { now, leaderOf } = context;
     const drafts = new Map<number, Draft>();
@@ -141,7 +147,8 @@ export class Accumulator {
       const isBackingOff = queue.isBackingOff(nodeId, now);
       if (isBackingOff) wakeAt = Math.min(wakeAt, queue.notBefore);
       if (nodeId === undefined || isBackingOff) toRefresh.add(queue.topic);
-      // A batch that cannot be sent yet stays open for more records.
+      // Check these conditions before sealing the batch, so that a batch that cannot be sent yet stays open for more
+      // records.
       else if (
         queue.maySend(nodeId, now) &&
         this.#fitsInRequest(drafts, nodeId, head) &&

@@ -155,7 +155,10 @@ export class Batch {
     this.#listeners.push(listener);
   }
 
-  /** Transfers completion to the parts of a split batch. This batch is settled when all parts are. */
+  /**
+   * Links this batch to the smaller batches that it was split into. It counts as settled once all of them are delivered
+   * or have failed.
+   */
   delegateTo(parts: readonly Batch[]): void {
     let left = parts.length;
     const onSettled = (): void => {

@@ -27,7 +27,7 @@ const maxSequence = 0x8000_0000;
 const maxEpoch = 32_766;
 /** How long a broker is assumed to keep producer state. Well below producer.id.expiration.ms (default one day). */
 const knownForMs: Millis = 600_000;
-/** The maximum initial capacity of a batch, since the batch may stay small. */
+/** The maximum initial buffer size of a batch, in bytes. It is capped because the batch may stay small. */
 const expectedBytesMax = 64 * 1024;
 
 export class PartitionQueue {
@@ -145,7 +145,10 @@ export class PartitionQueue {
     this.#restore();
   }
 
-  /** Returns true if no earlier batch is outstanding. Otherwise an earlier retry explains a sequence gap. */
+  /**
+   * Returns true if no earlier batch of this partition is in flight or waiting for a retry. If one is, it explains an
+   * out-of-order sequence error for this batch.
+   */
   isNext(batch: Batch): boolean {
     return this.#returned.length === 0 && this.#inFlight[0] === batch;
   }

@@ -5,7 +5,10 @@ export type ProduceOutcome =
   | 'delivered'
   /** A retriable error: resend the same batch. */
   | 'retry'
-  /** The broker has lost the preceding sequence numbers. See PartitionQueue. */
+  /**
+   * The broker no longer has the producer's preceding sequence numbers, so resend the batch under a new epoch. See
+   * `PartitionQueue`.
+   */
   | 'newEpoch'
   /** The batch is too large for the topic and must be split. */
   | 'split'

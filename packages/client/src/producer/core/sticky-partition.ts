@@ -1,6 +1,7 @@
 /**
  * The sticky partitioner for records without a key (KIP-794). It sends one batch's worth of bytes to a partition, then
- * switches to a random other one. Batches fill up, and partitions get equal bytes regardless of record size.
+ * switches to a random other one. This fills the batches and gives all partitions the same number of bytes, regardless
+ * of record size.
  */
 export class StickyPartition {
   readonly #batchBytes: number;

@@ -14,7 +14,10 @@ interface Sample {
   readonly size: number;
 }
 
-/** Limits the total size of all samples. Each group, and each topic of a group, counts as one entry. */
+/**
+ * Limits the total number of entries in all samples. In each sample, every group counts as one entry, and so does every
+ * topic of a group.
+ */
 const maxEntries = 100_000;
 
 export class GroupSamples {

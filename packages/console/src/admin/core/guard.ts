@@ -1,8 +1,8 @@
 /**
  * Protects the admin API from other websites. Any page in the user's browser can send requests to localhost (CSRF), or
  * resolve its own name to the broker's address (DNS rebinding). Therefore a request must have a known Host header, and
- * it must not come from another origin. Writes must also be JSON, which another site cannot send without a CORS
- * preflight.
+ * it must not come from another origin. The body of a write request must also be JSON, which another site cannot send
+ * without a CORS preflight.
  */
 
 export interface AdminRequest {

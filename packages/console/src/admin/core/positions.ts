@@ -1,6 +1,8 @@
 /** Encodes the next offset of each partition as the ID of a server-sent event, for example `0:12,1:7`. */
 
-/** The client sends the ID back in the Last-Event-ID header, whose size is limited. */
+/**
+ * The maximum length of an event ID. The client sends the ID back in the Last-Event-ID header, whose size is limited.
+ */
 const maxLength = 4000;
 
 /** Returns the event ID, or undefined if the topic has too many partitions for it to fit. */

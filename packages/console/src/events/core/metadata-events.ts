@@ -1,6 +1,6 @@
 /**
- * Derives human-readable events from a metadata delta. Partitions with the same change share one event, which includes
- * the cause if the metadata shows it.
+ * Derives human-readable events from a metadata delta. Partitions with the same change share one event. An event
+ * includes the cause of the change if the metadata reveals it.
  */
 import { ConfigResourceType, isSecretKey, type ConfigTexts } from '@tidelog/config';
 import {

@@ -42,7 +42,7 @@ export function Brokers(): JSX.Element {
 
 interface DirectoriesProps {
   readonly directories: readonly LogDirectory[];
-  /** The IDs of brokers that are down, whose directories are unknown. */
+  /** The IDs of the brokers that are down. Their log directories are unknown. */
   readonly down?: readonly number[] | undefined;
 }
 

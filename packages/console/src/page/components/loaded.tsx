@@ -1,5 +1,6 @@
 /**
- * Renders a resource. It shows a skeleton while loading, the error if there is no data, and a warning above stale data.
+ * Renders data that is loaded from the admin API. It shows a skeleton while loading and an error if loading failed. If
+ * a refresh failed, it shows the stale data with a warning.
  */
 import type { JSX } from 'preact';
 import { agoText } from '../../core/format.ts';

@@ -18,7 +18,10 @@ interface SettingsProps {
   readonly option: string;
 }
 
-/** With more keys than this, as on a broker, keys with default values are hidden until the user expands the list. */
+/**
+ * If a resource has more keys than this, as a broker does, the keys with default values are hidden until the user
+ * expands the list.
+ */
 const collapseThreshold = 100;
 
 export function SettingsTable({ path, option }: SettingsProps): JSX.Element {
@@ -135,7 +138,8 @@ function ChangeSetting({ setting, path, option, onDone }: SettingsProps & { sett
     return <p class="change quiet">This key is read-only. Set it in server.properties and restart the broker.</p>;
   }
   const field = { 'aria-label': name, value: text, class: 'mono', autofocus: true } as const;
-  // Preact's types accept each input type on its own, but not a union of them.
+  // Pass the attribute as an untyped object, because Preact's types accept each input type on its own but not a union
+  // of them.
   const kind: object = { type: isSensitive ? 'password' : 'text' };
   return (
     <form class="change" onSubmit={submit}>

@@ -22,7 +22,10 @@ export interface ResourceOptions {
 
 /** The polling interval is at least this multiple of the request's duration, which limits the load on the broker. */
 const pauseFactor = 20;
-/** Caps that interval, because a request may also be slow only because a broker was briefly unavailable. */
+/**
+ * The maximum polling interval. Without it, one request that was slow because a broker was briefly unavailable would
+ * stop the updates for a long time.
+ */
 const maxPauseMs = 15_000;
 const tookMs = new Map<string, number>();
 

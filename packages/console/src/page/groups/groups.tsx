@@ -36,7 +36,7 @@ export function Groups(): JSX.Element {
   );
 }
 
-/** Summarizes the lag of all groups. They must be sorted with the highest lag first. */
+/** Summarizes the lag of all groups in one sentence. The groups must be sorted with the highest lag first. */
 function verdictOn([first, ...others]: readonly GroupSummary[]): string {
   if (first === undefined || first.lag === 0) return 'No group has consumer lag.';
   const othersWithLag = others.filter(({ lag }) => lag > 0).length;

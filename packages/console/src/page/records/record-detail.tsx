@@ -71,7 +71,10 @@ function Part({ name, payload }: { name: string; payload: Payload | null }): JSX
   );
 }
 
-/** Returns true if the API truncated the payload. The length of base64 gives the size only to within its padding. */
+/**
+ * Returns true if the API truncated the payload. For binary data, the size computed from the base64 length can be up to
+ * two bytes too high because of padding.
+ */
 function isTruncated(payload: Payload): boolean {
   if ('text' in payload) return new TextEncoder().encode(payload.text).length < payload.size;
   return Math.floor(payload.base64.length * 0.75) < payload.size;

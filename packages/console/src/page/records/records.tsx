@@ -63,7 +63,10 @@ export function Records({ topic, route }: { topic: TopicView; route: Route }): J
   );
 }
 
-/** Prepends live records to a page. Both are requested at the same time, so duplicates are removed. */
+/**
+ * Prepends the live stream's records to a page of records and removes duplicates. The two can overlap, because they are
+ * requested at the same time.
+ */
 function withLiveRecords(old: readonly RecordView[], live: readonly RecordView[]): readonly RecordView[] {
   const known = new Set(live.map(keyOf));
   return [...live, ...old.filter((one) => !known.has(keyOf(one)))];

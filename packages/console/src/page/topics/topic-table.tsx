@@ -1,6 +1,6 @@
 /**
- * The topics table. It renders only the visible rows, with two spacer rows for the rest, so that it scales to ten
- * thousand topics.
+ * The topics table. To scale to ten thousand topics, it renders only the visible rows and replaces the others with two
+ * spacer rows.
  */
 import { useWindowVirtualizer } from '@tanstack/react-virtual';
 import type { TopicSummary } from '@tidelog/operations/views';

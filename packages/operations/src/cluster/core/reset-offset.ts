@@ -18,8 +18,8 @@ export interface PartitionRange {
 }
 
 /**
- * Returns the new offset, clamped to the partition's range. Returns undefined for a shift without a committed offset:
- * any starting point would be a guess that could make the group skip records.
+ * Returns the new offset, clamped to the partition's log start and end offsets. Returns undefined for a shift if the
+ * group has no committed offset, because guessing a starting point could make the group skip records.
  */
 export function offsetAfter(target: ResetTarget, range: PartitionRange): number | undefined {
   const { start, end, atTime = end, committed } = range;

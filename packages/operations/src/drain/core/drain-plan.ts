@@ -34,8 +34,8 @@ export interface DrainState {
   readonly brokers: readonly DrainBroker[];
   readonly drained: ReadonlySet<number>;
   /**
-   * Whether to retarget reassignments whose target broker is unavailable. Set it only at the start of a drain, because
-   * a broker that disappears later is probably restarting.
+   * If true, a reassignment in progress whose target broker is unavailable gets a new target. Set it only at the start
+   * of a drain, because a broker that disappears later is probably just restarting.
    */
   readonly redirect: boolean;
 }
@@ -122,7 +122,10 @@ function chooseNewReplicas(kept: readonly number[], count: number, loads: Loads)
 /** Treats a broker without a rack as its own rack. */
 const rackOf = ({ id, rack }: Pick<DrainBroker, 'id' | 'rack'>): string | number => rack ?? id;
 
-/** Orders the replicas. A new replica becomes the preferred leader if the current one leads clearly more partitions. */
+/**
+ * Returns the replica list with the preferred leader first. A new replica becomes the preferred leader if its broker
+ * leads at least two partitions fewer than the current preferred leader does.
+ */
 function leaderFirst(kept: readonly number[], added: readonly Load[], loads: Loads): number[] {
   const first = loads.get(kept[0] ?? -1);
   const leastLoaded = added.toSorted((a, b) => a.leaders - b.leaders)[0];

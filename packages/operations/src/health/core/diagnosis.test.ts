@@ -48,7 +48,8 @@ test.each<[string, ProbeResult, string]>([
   expect(found).toContain(said);
   expect(found).toContain('Set advertised.listeners of broker 1 (KAFKA_ADVERTISED_LISTENERS in a container)');
   expect(found).toContain('such as kafka.example:9092');
-  // The other two findings are the replication factors of the internal topics, which exceed the single broker.
+  // The other two findings report that the internal topics' replication factors exceed the number of brokers, which is
+  // one.
   expect(others).toHaveLength(2);
 });
 

@@ -81,7 +81,7 @@ function unlikelyAddresses(brokers: readonly ExaminedBroker[]): Diagnosis[] {
     .map(({ problem, remedy }) => ({ severity: 'warning', problem, remedy }));
 }
 
-/** Describes a probe result as the predicate of a sentence whose subject is the address. */
+/** Describes a probe result as a phrase that completes a sentence starting with the address. */
 function behavior(probe: ProbeResult): string {
   switch (probe.kind) {
     case 'unknownHost':
@@ -166,8 +166,8 @@ function partitionFindings({ partitions }: Examination): Diagnosis[] {
 }
 
 /**
- * Internal topics are created on first use. If the replication factor exceeds the broker count, creation fails and
- * clients wait indefinitely.
+ * The internal topics whose replication factor is checked. They are created on first use. If the replication factor
+ * exceeds the broker count, creation fails and clients wait indefinitely.
  */
 const internalTopics = [
   { topic: '__consumer_offsets', key: 'offsets.topic.replication.factor', feature: 'Consumer groups' },
@@ -191,7 +191,8 @@ function factorFindings({ brokers, partitions, settings }: Examination): Diagnos
   if (inSync > replicas) {
     const why = `min.insync.replicas is ${inSync}, but default.replication.factor is ${replicas}`;
     findings.push({
-      // Writes still succeed, because the effective minimum ISR size is capped at the replication factor.
+      // This is only a warning. Writes still succeed, because the effective minimum ISR size is capped at the
+      // replication factor.
       severity: 'warning',
       problem: `New topics will acknowledge writes with fewer replicas than configured: ${why}.`,
       remedy: 'Raise default.replication.factor, or lower min.insync.replicas.',

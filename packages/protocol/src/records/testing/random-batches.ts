@@ -19,7 +19,7 @@ export function randomBatch(random: SeededRandom, maxRecords = 40): BatchInput &
   return { records };
 }
 
-/** Copies the bytes into separate chunks of random size, at maxLength `maxLength` each. */
+/** Copies the bytes into separate chunks of random size, each at most `maxLength` bytes long. */
 export function inPieces(bytes: Buffer, random: SeededRandom, maxLength: number): Chunks {
   const pieces: Buffer[] = [];
   for (let at = 0; at < bytes.length;) {

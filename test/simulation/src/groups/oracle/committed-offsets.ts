@@ -1,10 +1,10 @@
 /**
- * Checks that committed offsets never move backward: an OffsetFetch returns at least every offset that was acknowledged
- * or read before the request was sent.
+ * Checks that committed offsets never move backward. An OffsetFetch must return an offset at least as high as any that
+ * was acknowledged or fetched before the request was sent.
  *
- * A commit with an unknown outcome may still be in flight on an abandoned connection and overwrite a later commit of
- * the same member. It therefore lowers the bound until a later owner has fetched the offset. By then the member is
- * fenced, and applying its commit is a violation.
+ * There is one exception. A commit with an unknown outcome may still be in flight on an abandoned connection and
+ * overwrite a later commit of the same member. Its lower offset is therefore accepted until a later owner of the
+ * partition has fetched the offset. By then the member is fenced, and applying its commit is a violation.
  */
 import { Violation } from '../../violation.ts';
 
@@ -62,8 +62,8 @@ export class CommittedOffsets {
   }
 
   /**
-   * Checks an OffsetFetch result. `read.floor` is the floor when the request was sent, and `read.isOver` identifies
-   * commits that can no longer take effect.
+   * Checks the offset that an OffsetFetch returned. `read.floor` is the highest offset that was known to be committed
+   * when the request was sent. `read.isOver` identifies the commits that can no longer take effect.
    */
   onRead(partition: number, read: Read): void {
     const known = this.#of(partition);

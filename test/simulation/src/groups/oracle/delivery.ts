@@ -1,4 +1,4 @@
-/** Checks at-least-once delivery: no member of the group skips a record that no other member has received. */
+/** Checks at-least-once delivery: a member of the group may skip a record only if another member has received it. */
 import { Violation } from '../../violation.ts';
 
 export class Delivery {

@@ -1,11 +1,12 @@
 /**
- * Checks that fenced members cannot commit. A member is fenced for a partition once a later generation has received its
- * assignment (classic protocol) or the partition was assigned in a later epoch (KIP-848 and mixed groups). It is fenced
- * permanently once its departure or its static replacement is in the log.
+ * Checks that fenced members cannot commit. With the classic protocol, a member is fenced for a partition once a later
+ * generation has received its assignment. In KIP-848 and mixed groups, it is fenced once the partition was assigned in
+ * a later epoch. A member is fenced permanently once the coordinator's log records that it left or was replaced by a
+ * static member.
  *
- * A cooperative member learns which partitions to revoke with its new generation and commits them once more in that
- * generation. In a mixed group, another member may already own them in a later epoch. The generation stays valid until
- * the member rejoins or its rebalance timeout expires.
+ * A cooperative member learns which partitions to revoke when it receives its new generation, and commits their offsets
+ * once more in that generation. In a mixed group, another member may already own them in a later epoch. The generation
+ * stays valid until the member rejoins or its rebalance timeout expires.
  */
 import type { Millis } from '@tidelog/core';
 import { Violation } from '../../violation.ts';
@@ -56,8 +57,9 @@ export class FencedMembers {
   }
 
   /**
-   * Records that a static member's new member ID is in the log. The previous member is certainly fenced only if it had
-   * received its join response before this one sent its request. Of two concurrent joins, either may win.
+   * Records that a static member's new member ID is in the coordinator's log. The previous member with that instance ID
+   * is certainly fenced only if it had received its join response before the new member sent its request. If the two
+   * joins were concurrent, either may win.
    */
   onStatic(
     { instanceId, memberId }: GroupMember,

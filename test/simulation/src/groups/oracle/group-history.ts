@@ -67,10 +67,13 @@ export class GroupHistory {
   }
 
   /**
-   * Records that a classic member sends JoinGroup. In a mixed group it has no lease until it receives its assignment,
-   * because partitions that a classic rebalance took from it become free when a consumer protocol member joins. A
-   * static member without a member ID may be admitted, and its predecessor's partitions reassigned, before it gets the
-   * response.
+   * Records that a classic member sends JoinGroup.
+   *
+   * In a mixed group, the member counts as owning no partitions until it receives its assignment. Partitions that a
+   * classic rebalance took from it become free as soon as a consumer protocol member joins.
+   *
+   * If the member is static and has no member ID yet, its predecessor stops counting as an owner now. The coordinator
+   * may admit the new member and reassign the predecessor's partitions before the response arrives.
    */
   onJoining(member: GroupMember): void {
     if (member.instanceId !== null && member.memberId === '') this.#owners.onSucceeded(member);
@@ -89,8 +92,8 @@ export class GroupHistory {
   }
 
   /**
-   * Records that the member's join is in the log. Until then, the next coordinator may know only its predecessor,
-   * because a classic group loses an unfinished rebalance on failover, as in Kafka.
+   * Records that the member's join is in the coordinator's log. Until then, a new coordinator may know only the
+   * member's predecessor, because a classic group loses an unfinished rebalance on failover, as in Kafka.
    */
   onWritten(member: GroupMember, { sentAt, wasCurrent }: RequestInfo): void {
     if (member.instanceId !== null && wasCurrent) this.#fenced.onStatic(member, { sentAt, acceptedAt: this.#now() });
@@ -118,7 +121,7 @@ export class GroupHistory {
 
   onLeft(member: GroupMember): void {
     this.#owners.onGone(member);
-    // A classic member is certainly fenced only by the next generation.
+    // Leaving does not fence a classic member with certainty. Only the next generation does.
     if (!member.isClassic) this.#fenced.onLeft(member);
   }
 
@@ -136,7 +139,8 @@ export class GroupHistory {
       this.#trace(`${sender.name} commits offset ${offset} of partition ${partition}`);
       if (fencedBy !== undefined)
         this.#fenced.fail(sender, `committed offset ${offset} of partition ${partition}`, fencedBy);
-      // As in Kafka, a cooperative member's last commit may overwrite a commit of the next owner (seed 23004325).
+      // Do not track a classic member's commit if the partition already has a new owner in a mixed group. As in Kafka,
+      // a cooperative member's last commit may overwrite a commit of that owner (seed 23004325).
       const isLate = this.#isMixed && sender.isClassic && this.#fenced.isAssignedAfter(partition, attempt.since);
       if (!isLate) this.#offsets.onAcknowledged(attempt);
     };
@@ -159,8 +163,8 @@ export class GroupHistory {
   }
 
   /**
-   * Identifies commits whose senders are fenced. Epochs cannot be compared for this, because a mixed group restarts
-   * them.
+   * Returns a predicate that is true for the unresolved commits whose senders are fenced. Comparing epochs would not
+   * work for this, because a mixed group restarts its epochs.
    */
   #overIn(partition: number): (attempt: CommitAttempt) => boolean {
     const over = this.#offsets.unknownOf(partition).filter((attempt) => {

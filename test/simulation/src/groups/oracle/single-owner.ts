@@ -1,15 +1,20 @@
 /**
  * Checks that each partition has at most one owner. A member holds a lease on its partitions until it revokes them or a
  * session timeout has passed since its last accepted request. A member that must revoke partitions loses its lease
- * after the rebalance timeout, even if its session is alive. The protocol cannot distinguish a delayed heartbeat from a
- * new one if it is a join (KAFKA-19233) or has the current member epoch, so partitions that it omits count as revoked.
+ * after the rebalance timeout, even if its session is alive.
+ *
+ * The coordinator cannot distinguish a delayed heartbeat from a new one if the heartbeat is a join (KAFKA-19233) or has
+ * the current member epoch. Partitions that such a heartbeat omits therefore count as revoked.
  */
 import type { Millis } from '@tidelog/core';
 import { Violation } from '../../violation.ts';
 import { rebalanceTimeoutMs, sessionTimeoutMs } from '../group-settings.ts';
 import { nameOfMember, type GroupMember } from './group-member.ts';
 
-/** Slightly shorter than the session timeout, to allow for clock drift. */
+/**
+ * How long a member counts as the owner of its partitions after an accepted request. It is slightly shorter than the
+ * session timeout, to allow for clock drift.
+ */
 const leaseMs: Millis = sessionTimeoutMs * 0.95;
 const revocationMs: Millis = rebalanceTimeoutMs * 0.95;
 

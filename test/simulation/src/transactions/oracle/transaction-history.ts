@@ -86,11 +86,13 @@ export class TransactionHistory {
   }
 
   /**
-   * Checks that a fenced producer really has a competitor: a live process, or one whose request may have arrived late.
+   * Checks that another process with the same transactional ID can have fenced this producer. That process must be
+   * alive, or have died so recently that its request may have arrived late.
    */
   onFenced(incarnation: WriterIncarnation, message: string): void {
     const { transactionalId, committedAt } = incarnation;
-    // The coordinator cannot distinguish the producer's own delayed InitProducerId from that of a new process.
+    // Accept the fencing if the producer's own InitProducerId request may have arrived late. The coordinator cannot
+    // distinguish that request from one sent by a new process.
     const { lostInitAt } = incarnation.process;
     if (lostInitAt !== undefined && committedAt <= lostInitAt + maxInFlightMs) return;
     const others = (this.#incarnations.get(transactionalId) ?? []).filter((other) => other !== incarnation);

@@ -1,7 +1,10 @@
 /** The oracle's record of a transaction and of the process that runs it. */
 import type { Millis } from '@tidelog/core';
 
-/** A transaction's state as its application knows it. `ending` means that it requested a commit and has no result. */
+/**
+ * A transaction's state as its application knows it. `ending` means that the application has requested a commit and
+ * does not know the outcome yet.
+ */
 export type Outcome = 'open' | 'ending' | 'committed' | 'aborted';
 
 /** One incarnation of a process that uses a transactional ID. */

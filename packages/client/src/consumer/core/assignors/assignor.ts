@@ -9,7 +9,10 @@ export interface MemberSubscription {
   readonly instanceId: string | null;
   /** The topics that the member subscribes to. */
   readonly topics: readonly string[];
-  /** The partitions the member owned when it joined. Empty for eager assignors without `usesStickyUserData`. */
+  /**
+   * The partitions that the member owned when it joined. Always empty for an eager assignor, unless it sets
+   * `usesStickyUserData`.
+   */
   readonly owned: Assignment;
   /** The generation in which the member owned those partitions, or -1 if unknown. */
   readonly generationId: number;

@@ -15,7 +15,7 @@ export const sticky: Assignor = {
 
 /**
  * The `cooperative-sticky` assignor (KIP-429), the default for the classic protocol. It balances like `sticky`, but
- * members revoke only the partitions that move. A moving partition is unassigned for one rebalance, so that its old
+ * members revoke only the partitions that move. A moving partition stays unassigned for one rebalance, so that its old
  * owner finishes before the new owner starts.
  */
 export const cooperativeSticky: Assignor = {
@@ -36,8 +36,8 @@ export const cooperativeSticky: Assignor = {
 };
 
 /**
- * Returns the current owner of each partition. The claim from the latest generation wins. Two claims from the same
- * generation are both ignored.
+ * Returns the current owner of each partition. If several members claim a partition, the claim from the latest
+ * generation wins. Two claims from the same generation are both ignored.
  */
 function ownersOf(
   subscribers: readonly MemberSubscription[],
@@ -110,8 +110,8 @@ class StickyTarget {
   }
 
   /**
-   * Moves one partition to an eligible member that has at least two fewer. Returns false if there is no such move. Each
-   * move reduces the sum of squared loads, so balancing terminates.
+   * Moves one partition to an eligible member that has at least two partitions fewer than the current owner. Returns
+   * false if there is no such move. Each move reduces the sum of the squared partition counts, so balancing terminates.
    */
   #moveOne(): boolean {
     const fullestFirst = [...this.#pairs.entries()].sort(([, a], [, b]) => b.length - a.length);
