@@ -4,7 +4,7 @@ import { readableMetrics } from './testing/readable-metrics.ts';
 import { TestController } from './testing/test-controller.ts';
 import { TopicMetrics } from './topic-metrics.ts';
 
-test('a deleted topic frees its metrics slot for a later topic and still counts in the total', () => {
+test('a deleted topic stops counting toward the per-topic metrics limit but stays in the totals', () => {
   const metrics = readableMetrics();
   const read = (): Reading => metrics.read('kafka_server_brokertopicmetrics_bytesin_total');
   const controller = new TestController();

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { consoleLogger } from './console-logger.ts';
 
-test('logs circular objects and bigints on one line', () => {
+test('the console logger prints circular objects and bigints on one line', () => {
   using warn = vi.spyOn(console, 'warn').mockReturnValue();
   const error: Record<string, unknown> = {};
   error['self'] = error;

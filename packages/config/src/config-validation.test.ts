@@ -51,7 +51,7 @@ test('malformed max.connections.per.ip.overrides entries are rejected', () => {
   for (const text of ['', '10.0.0.7:50, ::1:5', 'fe80::1%eth0:5']) expect(set(text)).not.toThrow();
 });
 
-test('an unenforced protective setting accepts only its default value', () => {
+test('a security setting that Tidelog does not enforce accepts only its default value', () => {
   const name = 'max.decompressed.message.bytes';
   expect(() => validateTopicConfig(texts({ [name]: '1000' }))).toThrow(/limits each decompressed batch/);
   expect(() => validateDynamicBrokerConfig(texts({ [name]: '1000' }), { clusterDefault: true })).toThrow(/limits each/);

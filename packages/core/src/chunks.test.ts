@@ -3,7 +3,7 @@ import { Chunks } from './chunks.ts';
 import { crc32c, crc32cOf } from './crc32c.ts';
 import { SeededRandom } from './random.ts';
 
-test('slice, patch and CRC-32C match a contiguous buffer for any piece boundaries', () => {
+test('slice, patch and CRC-32C give the same results as on a contiguous buffer, however it is split', () => {
   const random = new SeededRandom(3);
   for (let round = 0; round < 200; round++) {
     const whole = random.bytes(1 + random.below(100));

@@ -25,7 +25,7 @@ class ManualClock {
   }
 }
 
-test('deadlines share one timer, which tracks the earliest and is canceled with the last', () => {
+test('all deadlines share one timer, which is set to the earliest and canceled when none is left', () => {
   const clock = new ManualClock();
   const deadlines = new Deadlines(clock.world);
   const seen: string[] = [];

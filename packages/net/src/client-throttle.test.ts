@@ -55,7 +55,7 @@ async function start(clientThrottle: FakeThrottle): Promise<RunningListener> {
   return started;
 }
 
-test('a throttled client receives the throttle time, and its next request is delayed by it', async () => {
+test('a throttled client receives the throttle time, and its next request is delayed by that time', async () => {
   const clientThrottle = new FakeThrottle();
   const { connect } = await start(clientThrottle);
   const client = connect();
@@ -72,7 +72,7 @@ test('a throttled client receives the throttle time, and its next request is del
   expect(world.clock.monotonic() - before).toBeGreaterThan(290);
 });
 
-test('the request quota counts every step of a request, and exempt time is recorded separately', async () => {
+test('the request quota counts all processing time of a request, and exempt time is recorded separately', async () => {
   const clientThrottle = new FakeThrottle();
   const { connect } = await start(clientThrottle);
   const client = connect();

@@ -141,7 +141,7 @@ test('warnings are rate limited and report how many were suppressed', async () =
   expect(started.log.lines.at(-1)).toMatchObject({ suppressed: 19 });
 });
 
-test('a frame that arrives too slowly is dropped at its deadline, and one above the minimum rate is not', async () => {
+test('a frame that arrives below the minimum rate closes its connection, and a faster one does not', async () => {
   const started = await start({ limits: { partialFrameTimeoutMs: 150, partialFrameMinBytesPerSecond: 1000 } });
   const slow = started.connect();
   const steady = started.connect();

@@ -188,7 +188,7 @@ test('a broker returns REBOOTSTRAP_REQUIRED to a client that expects another nod
   expect(log.warnings).toHaveLength(1);
 });
 
-test("a listener without an identity, such as a controller's, ignores which node the client expects", async () => {
+test("a listener without a node identity, such as a controller's, ignores the expected node ID", async () => {
   const { connect } = await start();
   const client = connect();
   client.apiVersions(5, 0, { clusterId: 'elsewhere', nodeId: 7 });

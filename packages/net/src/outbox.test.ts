@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { FlushScheduler } from './flush-scheduler.ts';
 import { Outbox } from './outbox.ts';
 
-test('sent callbacks run even if the socket buffer never drains completely', () => {
+test('write callbacks run even if the socket buffer never drains completely', () => {
   const socket = {
     bufferedBytes: 0,
     write: (pieces: readonly Uint8Array[]): void => void (socket.bufferedBytes += Buffer.concat(pieces).length),

@@ -35,7 +35,7 @@ test('short work completes synchronously, and long work is interleaved with othe
   expect(log).toEqual(['s1', 'a1', 'a2', 'b1', 'b2', 'a3', 'a4', 'b3', 'b4', 'a5']);
 });
 
-test('an error in the first or a later slice reaches only the caller of that work', async () => {
+test('an error in any time slice rejects only the work that threw it', async () => {
   const slices = new TimeSlicer(manual);
   function* failing(after: number): Generator<void, void> {
     yield* steps('x', after, []);
@@ -117,7 +117,7 @@ test('a response larger than the response memory budget closes the connection wi
   expect(built.length).toBeLessThan(brokerCount);
 });
 
-test('a pipelined request does not start while an earlier one on its connection runs in steps', async () => {
+test('a pipelined request waits while an earlier request on its connection is spread over time slices', async () => {
   const log: string[] = [];
   const inSteps = handler(
     Produce,

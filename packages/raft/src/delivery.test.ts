@@ -69,7 +69,7 @@ test('delivery to a slow listener yields to the event loop and keeps batches in 
   );
 });
 
-test('a listener finishes the steps of a batch before it receives the next batch or leadership', async () => {
+test('a listener finishes processing a batch before it receives the next batch or a leader change', async () => {
   const { node } = await leaderWith(1);
   const listener = new SlowListener(({ baseOffset }, lines) =>
     (function* () {

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 
 const inTime = { timeout: 30_000 };
 
-test('a nearly full broker loses leadership; if all are full, writes fail but reads and commits work', async () => {
+test('a nearly full broker loses leadership, and if all brokers are full only produce requests fail', async () => {
   const [port = 0] = await freePorts(1);
   // All brokers are configured with this HTTP port. The first broker that is ready binds it.
   const http = `http://127.0.0.1:${port}`;

@@ -44,7 +44,7 @@ function isFree(): Promise<boolean> {
   });
 }
 
-test('a second instance reports the running cluster, and SIGKILL leaves no broker running', async () => {
+test('a second tidelog dev reports the running cluster, and SIGKILL leaves no broker running', async () => {
   const running = dev('--brokers', '1', '--port', String(port));
   await expect.poll(running.output, pollOptions).toContain(`1 broker ready. Bootstrap: localhost:${port}`);
   const second = dev();
@@ -55,14 +55,14 @@ test('a second instance reports the running cluster, and SIGKILL leaves no broke
   await expect.poll(isFree, pollOptions).toBe(true);
 });
 
-test('rejects data from a different number of brokers and suggests a command', async () => {
+test('tidelog dev rejects data from a different number of brokers and suggests a command', async () => {
   const other = dev('--brokers', '3');
   expect(await other.ended).toBe(1);
   expect(other.output()).toContain('contains a cluster of 1 broker, but --brokers is 3');
   expect(other.output()).toContain(`dev --data ${data}`);
 });
 
-test('rejects a requested port that is in use and names the process that holds it', async () => {
+test('tidelog dev rejects a requested port that is in use and names the process that holds it', async () => {
   const server = createServer();
   await new Promise<void>((done) => void server.listen(port, '127.0.0.1', done));
   const request = dev('--port', String(port));
@@ -72,7 +72,7 @@ test('rejects a requested port that is in use and names the process that holds i
   await new Promise((done) => void server.close(done));
 });
 
-test('exits silently with code 0 on SIGTERM', async () => {
+test('tidelog dev exits silently with code 0 on SIGTERM', async () => {
   const running = dev('--port', String(port));
   await expect.poll(running.output, pollOptions).toContain('Press Ctrl-C to stop the cluster.');
   const printed = running.output();
@@ -81,7 +81,7 @@ test('exits silently with code 0 on SIGTERM', async () => {
   expect(running.output()).toBe(printed);
 });
 
-test('reports a broker that exits during startup while the others keep running', async () => {
+test('tidelog dev reports a broker that exits during startup while the others keep running', async () => {
   const broken = join(directory, 'broken');
   mkdirSync(join(broken, 'broker-2'), { recursive: true });
   writeFileSync(

@@ -53,22 +53,22 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-test('the Java client copies exactly once', { timeout: testMs }, async () => {
+test('a Java consume-transform-produce loop writes each record exactly once', { timeout: testMs }, async () => {
   using copier = new JavaProgram('Copier');
   await copyUnderKills('java', copier.command());
 });
 
-test('librdkafka copies exactly once', { timeout: testMs }, async () => {
+test('a librdkafka consume-transform-produce loop writes each record exactly once', { timeout: testMs }, async () => {
   const modules = findLibrdkafka();
   if (typeof modules !== 'string') throw new Error(modules.missing);
   await copyUnderKills('librdkafka', ['env', `PYTHONPATH=${modules}`, 'python3', program('copier.py')]);
 });
 
-test('kafkajs copies exactly once', { timeout: testMs }, () =>
+test('a kafkajs consume-transform-produce loop writes each record exactly once', { timeout: testMs }, () =>
   copyUnderKills('kafkajs', nodeProgram('kafkajs-copier.ts')),
 );
 
-test('@tidelog/client copies exactly once', { timeout: testMs }, () =>
+test('a @tidelog/client consume-transform-produce loop writes each record exactly once', { timeout: testMs }, () =>
   copyUnderKills('tidelog', nodeProgram('copier.ts')),
 );
 

@@ -70,7 +70,7 @@ async function linesOf(path: string): Promise<string[]> {
 }
 
 describe.skipIf(typeof kcat !== 'string')('kcat', () => {
-  test('reads back exactly the acknowledged records after each broker was killed', async () => {
+  test('a consumer reads exactly the acknowledged records after each broker was killed', async () => {
     await createTopic('failover', 3);
     const input = join(directory, 'input');
     writeLines(input, count);

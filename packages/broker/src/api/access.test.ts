@@ -229,7 +229,7 @@ test('DescribeTransactions lists only the topics that the principal may describe
   expect(await send()).toEqual([['NONE', [orders.name]]]);
 });
 
-test('a follower fetch requires CLUSTER_ACTION and only then is exempt from quotas', async () => {
+test('a follower fetch requires CLUSTER_ACTION, and only an authorized one is exempt from quotas', async () => {
   const follow = { ...fetchRequest(orders), replicaState: { replicaId: 2, replicaEpoch: -1 } };
   let isExempt = false;
   const context = { principal: 'User:broker', exemptFromQuotas: () => void (isExempt = true) };

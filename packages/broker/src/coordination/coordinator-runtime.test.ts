@@ -267,7 +267,7 @@ test('a commit that the log rejects is rolled back', async () => {
   expect(await fetch(coordinator)).toBe(4);
 });
 
-test('an input that makes the core throw fails alone, and the shard is reloaded', async () => {
+test('a request that crashes the coordinator logic fails, and its partition is reloaded from the log', async () => {
   const cluster = await clusterOf(1);
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -277,7 +277,7 @@ test('an input that makes the core throw fails alone, and the shard is reloaded'
   await eventually(() => fetch(coordinator), 1);
 });
 
-test('a group ID that is too long to be re-encoded is rejected with INVALID_GROUP_ID', async () => {
+test('a group ID that is too long to be stored in the log is rejected with INVALID_GROUP_ID', async () => {
   const cluster = await clusterOf(1);
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -341,7 +341,7 @@ test('offsets from a committed transaction survive the rollback of an earlier re
   expect(await fetch(coordinator, 'tx')).toBe(5);
 });
 
-test('an assignment that is too large for the log makes only its own group rejoin', async () => {
+test('a group whose assignment is too large for the log rejoins without affecting other groups', async () => {
   const cluster = await clusterOf(1, 1, { maxMessageBytes: 1000 });
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -384,7 +384,7 @@ test('a new leader does not return loaded offsets until they are committed', asy
   await eventually(() => fetch(coordinator), 2);
 });
 
-test('a shard that fails to load is retried, and its groups are not listed until it loads', async () => {
+test('a coordinator partition that fails to load is retried, and its groups are not listed meanwhile', async () => {
   const cluster = await clusterOf(1);
   const first = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -420,7 +420,7 @@ test('transactional offsets are not visible until the commit marker is replicate
   expect(await fetch(groups)).toBe(5);
 });
 
-test('a shard that is closed while it is loading stays closed', async () => {
+test('a coordinator partition that is closed while it is loading stays closed', async () => {
   const cluster = await clusterOf(1);
   createTopics(cluster, [1]);
   const { world, replicas } = cluster.broker(1);

@@ -12,7 +12,7 @@ const decision: Decision = {
   mayWait: false,
 };
 
-test('deferrable records are written with the next regular write or when their delay expires', async () => {
+test('records that may be delayed are written with the next regular write or when their delay expires', async () => {
   const cluster = await TestCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1]] });
   const { world, replicas } = cluster.broker(1);

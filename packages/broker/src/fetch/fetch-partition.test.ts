@@ -21,7 +21,7 @@ test('the high watermark is resent to a follower that repeats its offset or has 
   expect(resendsHighWatermark(true, { fetchOffset: 6, currentLeaderEpoch: 1 })).toBe(true);
 });
 
-test('the high watermark is not resent to an advancing follower or to a consumer', () => {
+test('the leader does not resend an unchanged high watermark to an advancing follower or a consumer', () => {
   expect(resendsHighWatermark(true, { fetchOffset: 6 })).toBe(false);
   expect(resendsHighWatermark(false, {})).toBe(false);
 });

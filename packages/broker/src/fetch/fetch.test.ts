@@ -123,7 +123,7 @@ test('a recreated topic has none of the records of the deleted topic', async () 
   expect([response.highWatermark, valuesIn(response.records)]).toEqual([0, []]);
 });
 
-test('the first batch may exceed the size limits, and later partitions get only the remaining bytes', async () => {
+test('the first batch of a fetch may exceed max bytes, and later partitions get only what remains', async () => {
   const big = 'x'.repeat(1000);
   for (const partition of [0, 1]) await produce(broker, { topicId, partition, values: [big] });
   const response = await sendFetch({
@@ -161,7 +161,7 @@ test('a waiting incremental fetch wakes for any partition of its session', async
   expect(partitionsOf(await waiting)).toEqual([2]);
 });
 
-test('the next request of a session completes the one that is waiting', async () => {
+test("a new request in a fetch session completes the session's waiting fetch", async () => {
   const { sessionId } = await sendFetch({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] });
   const waiting = sendFetch({ sessionId, sessionEpoch: 1, maxWaitMs: 60_000 });
   const next = sendFetch({ sessionId, sessionEpoch: 2, partitions: [{ partition: 1, fetchOffset: 0 }] });
@@ -169,14 +169,14 @@ test('the next request of a session completes the one that is waiting', async ()
   expect(partitionsOf(await next)).toEqual([1]);
 });
 
-test('a request that closes a session completes the one that is waiting', async () => {
+test("a request that closes a fetch session completes the session's waiting fetch", async () => {
   const { sessionId } = await sendFetch({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] });
   const waiting = sendFetch({ sessionId, sessionEpoch: 1, maxWaitMs: 60_000 });
   await sendFetch({ sessionId, sessionEpoch: -1 });
   expect(partitionsOf(await waiting)).toEqual([]);
 });
 
-test('a follower can evict the session of an idle consumer even if it has a waiting fetch', async () => {
+test("a follower can evict an idle consumer's fetch session even if that session has a waiting fetch", async () => {
   const begin = { sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] };
   const ids: number[] = [];
   for (let id = (await sendFetch(begin)).sessionId; id !== 0; id = (await sendFetch(begin)).sessionId) ids.push(id);
@@ -291,7 +291,7 @@ test('a topic name above the maximum length is rejected without creating a sessi
   expect(response).toMatchObject({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, sessionId: 0 });
 });
 
-test('a partition with more data than its limit counts as the full limit toward min bytes', async () => {
+test('a partition with more data than its max bytes counts its full max bytes toward fetch.min.bytes', async () => {
   const limit = batchOf(['0123456789']).byteLength * 2 + 10;
   const requested = {
     topicId,

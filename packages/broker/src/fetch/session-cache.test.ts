@@ -7,7 +7,7 @@ import { sessionEvictionMs, SessionCache } from './session-cache.ts';
 const consumer = { usesTopicIds: true, isFollower: false, wakesForHighWatermark: false };
 const follower = { ...consumer, isFollower: true };
 
-test('a full cache does not evict a recent session for a new one', () => {
+test('a full fetch session cache does not evict a recent session to make room for a new one', () => {
   const cache = new SessionCache(1, new SeededRandom(1));
   expect(cache.create(5, { ...consumer, now: 0 })).toBeDefined();
   expect(cache.create(5, { ...consumer, now: 1 })).toBeUndefined();
@@ -21,7 +21,7 @@ test('an idle session can be evicted by any new session', () => {
   expect(cache.evictions).toBe(1);
 });
 
-test('a follower can evict an active consumer session of the minimum age, but not the reverse', () => {
+test('a follower can evict an old but active consumer session, and a consumer cannot evict a follower', () => {
   const cache = new SessionCache(2, new SeededRandom(1));
   const sessions = [cache.create(0, { ...consumer, now: 0 }), cache.create(0, { ...follower, now: 0 })];
   const now = sessionEvictionMs + 1;

@@ -5,7 +5,7 @@ import { batchOf } from '../testing/records.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
 import { admitTransaction } from './produce-admission.ts';
 
-test('an unverified batch is rejected if the broker becomes leader between verification and append', async () => {
+test('a transactional batch is rejected if the broker became leader after skipping its verification', async () => {
   const cluster = await TestCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1]] });
   const records = batchOf(['a'], { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true });

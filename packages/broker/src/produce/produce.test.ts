@@ -63,7 +63,7 @@ test("Kafka's admin client may write to internal topics", async () => {
   expect(result.errorCode).toBe(ErrorCode.NONE);
 });
 
-test('zstd is rejected before Produce v7, and so are two batches for one partition', async () => {
+test('Produce rejects zstd before v7 and rejects two batches for one partition', async () => {
   const topicData = (records: ReturnType<typeof batchOf>) => [
     { name: 'events', partitionData: [{ index: 0, records }] },
   ];
@@ -179,7 +179,7 @@ test('a batch that follows a failed transaction verification gets the same retri
   expect([await send(0), await send(1)]).toEqual([ErrorCode.NONE, ErrorCode.NONE]);
 });
 
-test('record errors are limited per response, but each batch reports at least one', async () => {
+test('a produce response limits the number of record errors but reports at least one per batch', async () => {
   const late = Array.from({ length: 1000 }, () => ({ key: null, value: null, timestamp: 9_000_000_000_000 }));
   const records = Chunks.of(buildBatch({ baseOffset: 0, partitionLeaderEpoch: -1, records: late }));
   const topicData = [{ topicId, partitionData: Array.from({ length: 12 }, () => ({ index: 0, records })) }];

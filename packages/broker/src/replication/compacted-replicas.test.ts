@@ -106,7 +106,7 @@ test.each(['table', '__consumer_offsets', '__transaction_state'])(
   },
 );
 
-test('a tombstone that was removed from the middle of a batch is detected', async () => {
+test('a returning replica detects that compaction removed a tombstone from the middle of a batch', async () => {
   await start([1, 2, 3]);
   await put(['deleted=1']);
   await whileBroker3IsDown(async () => {
@@ -132,7 +132,7 @@ test('a replica that missed a removed abort marker does not keep the aborted rec
   expect(await contentOf(3)).toEqual(['committed=1', 'marker']);
 });
 
-test('a replica whose open transaction has no records left does not miss its marker', async () => {
+test('a returning replica learns of a removed marker even if its transaction has no records left', async () => {
   await start([1, 2, 3]);
   await put(['aborted=1'], { baseSequence: 0 });
   for (const id of [1, 2, 3]) replicaOn(id).log?.incrementLogStartOffset(1, 'test');
@@ -147,7 +147,7 @@ test('a replica whose open transaction has no records left does not miss its mar
   expect(replicaOn(3).log?.oldestOpenTransaction).toBeUndefined();
 });
 
-test('a tombstone that the new leader removed while it was a follower is detected', async () => {
+test('a returning replica detects a tombstone that the new leader removed while it was a follower', async () => {
   await start([1, 2, 3]);
   await put(['deleted=1']);
   await whileBroker3IsDown(async () => {
@@ -205,7 +205,7 @@ test('the leader keeps tombstones and markers until a new replica has copied the
   expect(await contentOf(1)).toEqual([]);
 });
 
-test('a new replica starts again if it continues its copy from a leader that has compacted more', async () => {
+test('a new replica restarts its copy if the next leader has compacted further than the previous one', async () => {
   await start([1, 2]);
   await put(['deleted=1']);
   await put(['deleted']);
@@ -216,7 +216,7 @@ test('a new replica starts again if it continues its copy from a leader that has
   expect([await contentOf(3), refetches]).toEqual([[], 1]);
 });
 
-test('a full copy completes while the high watermark of the leader is outdated', async () => {
+test("a new replica finishes copying a compacted log while the leader's high watermark is outdated", async () => {
   await start([1, 2]);
   await put(['a=1']);
   await compact(1);

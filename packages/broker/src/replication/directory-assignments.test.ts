@@ -31,7 +31,7 @@ test('thousands of directory assignments are sent in consecutive batches without
   assignments.close();
 });
 
-test('a degraded replica is reported without a backoff, so that it cannot join the ISR meanwhile', async () => {
+test('a replica with a disk problem is reported to the controller without a backoff', async () => {
   const world = createNodeWorld();
   const delaysMs: number[] = [];
   const after: typeof world.timers.after = (delayMs, task) => {

@@ -95,7 +95,7 @@ async function corrupt(log: PartitionLog | undefined): Promise<void> {
   world.disk.remove(`${path.slice(0, path.indexOf('/events-0'))}/.kafka_cleanshutdown`);
 }
 
-test('a new log is created in its assigned directory, or its directory is reported to the controller', async () => {
+test('a new log is created in the assigned directory, or the controller is told which one was used', async () => {
   const logs = await open();
   expect(openLog(logs, { directories: [second, gone] })?.directoryId).toBe(second);
   expect(await reports()).toEqual([]);
@@ -115,7 +115,7 @@ test('a log is recreated if its directory was removed from the configuration', a
   expect(openLog(logs, { directories: [gone, second] })?.logEndOffset).toBe(0);
 });
 
-test('a corrupt log is marked as stray and replaced with an empty one if other replicas are in sync', async () => {
+test('a corrupt log is renamed to -stray and replaced with an empty one if other replicas are in sync', async () => {
   await corrupt(openLog(await open(), { directories: [first, second] }));
   const log = openLog(await open(), { directories: [first, second], isr: [2] });
   expect([log?.offline, log?.logEndOffset]).toEqual([undefined, 0]);
@@ -175,7 +175,7 @@ test.each([
   },
 );
 
-test('a replica keeps its records when a stray with the same name was loaded from another directory', async () => {
+test('a replica keeps its records if another directory has a -stray log with the same name', async () => {
   const log = openLog(await open(), { directories: [first, DirectoryId.UNASSIGNED] });
   log?.append(batchOf(['one', 'two']), { origin: 'client', leaderEpoch: 0, wallNow: world.clock.wall() });
   await store?.close({ brokerEpoch: 1 });

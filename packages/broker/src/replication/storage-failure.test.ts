@@ -83,7 +83,7 @@ test('a follower with a full disk leaves the ISR immediately and rejoins when sp
   await until(() => isr().length === 3, 'the follower to join the ISR');
 });
 
-test('a follower with a full disk is reported as FULL and is elected when the ISR is empty', async () => {
+test('a follower with a full disk reports that to the controller and is elected if the ISR is empty', async () => {
   await start(2, { minInsyncReplicas: 2 });
   const { controller } = cluster;
   const directory = (): string | undefined => controller.image.topics.partition(topicId, 0)?.directories[1];
@@ -109,7 +109,7 @@ test('a partition is under-replicated while the disk of a follower is full', asy
   await until(() => count() === 0, 'the metric to fall');
 });
 
-test('a healthy replica reports its directory again after a stale report marked it as degraded', async () => {
+test('a healthy replica reports its directory again if a delayed report marked it as unhealthy', async () => {
   await start(3);
   await produce(cluster.broker(1), { topicId });
   // Wait for the initial directory assignment to reach the controller.
@@ -215,7 +215,7 @@ function corrupt(broker: TestBroker, value: string): void {
   disk.open(path, 'write').write([Buffer.from('!')], position);
 }
 
-test('a leader never serves a corrupt record, hands over leadership, and replicates the log again', async () => {
+test('a leader that finds a corrupt record withholds it, resigns, and refetches from the new leader', async () => {
   await start(2, { log: { segmentBytes: 200 } });
   for (const value of ['first', 'second', 'third']) await produce(cluster.broker(1), { topicId, values: [value] });
   const stopped = await cluster.stopBroker(1);
@@ -252,7 +252,7 @@ test('a corrupt replica that is replaced on a full disk joins the ISR only after
   expect(replica()?.logEndOffset).toBe(3);
 });
 
-test('the background scrub finds corruption, and a sole replica keeps serving the intact records', async () => {
+test('the background checksum scan finds corruption, and a sole replica still serves intact records', async () => {
   const errors: string[] = [];
   await start(1, { logger: { ...silentLogger, error: (_, message) => errors.push(message) } });
   for (const value of ['first', 'second', 'third']) await produce(cluster.broker(1), { topicId, values: [value] });
@@ -266,7 +266,7 @@ test('the background scrub finds corruption, and a sole replica keeps serving th
 });
 
 // Regression test for simulation seed 12011528.
-test('a corrupt sole ISR member yields to an eligible replica that cannot fetch past the corruption', async () => {
+test('leadership moves from a corrupt sole ISR member to an ELR member that the corruption blocks', async () => {
   await start(2, { minInsyncReplicas: 2, log: { segmentBytes: 200 } });
   await produce(cluster.broker(1), { topicId, values: ['first'] });
   const lagging = await cluster.stopBroker(2);

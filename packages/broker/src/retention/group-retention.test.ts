@@ -44,7 +44,7 @@ test('retention deletes only the records that the group has consumed', async () 
   expect(await startAfterRun(Promise.resolve())).toBe(2);
 });
 
-test('a group that is configured during a retention run is honored by that run', async () => {
+test('a retention run waits for a group that is added to the configuration during that run', async () => {
   const start = startAfterRun(Promise.resolve());
   cluster.controller.commit(waits);
   expect(await start).toBe(0);

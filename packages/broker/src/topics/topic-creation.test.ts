@@ -4,7 +4,7 @@ import { ErrorCode, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { TopicCreation } from './topic-creation.ts';
 
-test('creation is requested again after all waiters timed out on a topic that never appeared', async () => {
+test('a topic is auto-created again after all requests that waited for it have timed out', async () => {
   let requestCount = 0;
   const creation = new TopicCreation({
     world: createNodeWorld(),
@@ -28,7 +28,7 @@ test('creation is requested again after all waiters timed out on a topic that ne
   expect(requestCount).toBe(2);
 });
 
-test('the CreateTopics timeout outlasts the waiters, because a timeout closes the shared connection', async () => {
+test('auto-creation uses a longer CreateTopics timeout than the requests that wait for the topic', async () => {
   const timeouts: (Millis | undefined)[] = [];
   const creation = new TopicCreation({
     world: createNodeWorld(),

@@ -105,7 +105,7 @@ test('drain warns that a broker may get new replicas if cordoning fails', async 
   expect(output).toContain('Broker 1 has no replicas left, but may be assigned new ones');
 });
 
-test('a failed unregister reports that the broker is no longer cordoned', async () => {
+test('a failed unregister command warns that the broker is no longer cordoned', async () => {
   await using nodes = await FormattedNodes.create(1);
   await startDenying(nodes, 'ALTER');
   const done = run(addCluster, 'cluster', 'unregister', '--id', '1', '--bootstrap-server', nodes.brokerAddress(1));

@@ -8,7 +8,7 @@ import { addDeleteRecords } from './delete-records.ts';
 import { addLogDirs } from './log-dirs.ts';
 import { addOffsets } from './offsets.ts';
 
-test('offsets, delete-records and log-dirs report and change the state of a topic', async () => {
+test('the offsets, delete-records and log-dirs commands report and change the state of a topic', async () => {
   await using nodes = await FormattedNodes.create(1);
   await nodes.format(1, '--standalone');
   await nodes.start(1);

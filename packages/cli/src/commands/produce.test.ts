@@ -17,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => void vi.restoreAllMocks());
 
-test('produces records from arguments and files, with keys and headers', async () => {
+test('the produce command sends records from arguments and files, with keys and headers', async () => {
   await using nodes = await FormattedNodes.create(1);
   await nodes.format(1, '--standalone');
   await nodes.start(1);

@@ -16,7 +16,7 @@ afterEach(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test('execute starts valid reassignments and reports invalid ones, and verify shows completion', async () => {
+test('reassign execute starts valid reassignments and reports invalid ones; verify shows completion', async () => {
   await using servers = await createCluster({ brokers: 2 });
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ orders: { assignment: [[1], [1]] } });
@@ -39,7 +39,7 @@ test('execute starts valid reassignments and reports invalid ones, and verify sh
   expect(await run('cancel', [[2]])).toContain('orders-0: NO_REASSIGNMENT_IN_PROGRESS');
 });
 
-test('generate rejects an unknown topic and uses the target replicas of an ongoing reassignment', async () => {
+test('reassign generate rejects an unknown topic and respects an ongoing reassignment', async () => {
   await using servers = await createCluster({ brokers: 3 });
   const offline = servers.controllerId === 3 ? 2 : 3;
   const at = `${servers.bootstrapBrokers[0]}`;

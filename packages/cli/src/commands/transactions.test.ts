@@ -11,7 +11,7 @@ let printed: string[] = [];
 beforeEach(() => void vi.spyOn(console, 'log').mockImplementation((line: string) => void printed.push(line)));
 afterEach(() => void vi.restoreAllMocks());
 
-test('a hanging transaction is found and aborted, and a live one requires force-terminate', async () => {
+test('abort ends a hanging transaction, but a transaction that is still active needs force-terminate', async () => {
   const alone = { 'offsets.topic.replication.factor': '1', 'transaction.state.log.replication.factor': '1' };
   // Disable partition verification, so that a client can start a transaction that no coordinator knows about, as was
   // possible before KIP-890.
@@ -60,7 +60,7 @@ test('a hanging transaction is found and aborted, and a live one requires force-
   await expect(run('list', '--transactional-id-pattern', '(')).rejects.toThrow('INVALID_REGULAR_EXPRESSION');
 });
 
-test("abort fails if the transaction's coordinator is unavailable", async () => {
+test('transactions abort fails if the coordinator of the transaction is unavailable', async () => {
   const settings = { 'transaction.state.log.replication.factor': 1, 'transaction.state.log.min.isr': 1 };
   await using cluster = await createCluster({ brokers: 3, settings });
   await using kafka = new Kafka(cluster.bootstrap);

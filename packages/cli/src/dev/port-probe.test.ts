@@ -2,7 +2,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
 import { findPorts } from './port-probe.ts';
 
-test('a port with a listener is in use, and a free port is detected even on a stalled event loop', async () => {
+test('the port probe distinguishes used and free ports, even if the event loop stalls', async () => {
   const server = createServer();
   await new Promise<void>((listening) => void server.listen(0, '127.0.0.1', listening));
   const { port } = server.address() as AddressInfo;

@@ -3,7 +3,7 @@ import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { removeThrottles, setThrottleRate, throttleReassignments } from './throttle.ts';
 
-test('removeThrottles keeps the throttles of another drain and removes the rate with the last one', async () => {
+test("removeThrottles keeps another drain's throttles and removes the rate when no drain is left", async () => {
   await using servers = await createCluster();
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ orders: { partitions: 3 } });

@@ -63,7 +63,7 @@ test.each<[string, Partial<GrantFlags>]>([
   expect(() => lines(flags)).toThrow(message);
 });
 
-test('resource options become ACL filters, and no option matches all ACLs', () => {
+test('resource options become ACL filters, and omitting them matches all ACLs', () => {
   expect(filtersOf(nothing)).toEqual([{}]);
   expect(filtersOf({ ...nothing, topic: ['t'], cluster: true, resourcePatternType: 'match' })).toEqual([
     { resourceType: 'TOPIC', resourceName: 't', patternType: 'MATCH' },

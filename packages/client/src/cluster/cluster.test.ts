@@ -30,7 +30,7 @@ const endOf = (name: string, partition: number) => ({
   topics: [{ name, partitions: [{ partitionIndex: partition, timestamp: -1 }] }],
 });
 
-test('retries a request on the new partition leader after the old leader is killed', async () => {
+test('the client retries a request on the new partition leader after the old leader is killed', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const { cluster } = kafka;
   await createTopic(kafka, 'moves');
@@ -73,7 +73,7 @@ test('skips a bootstrap broker that accepts connections but never responds', asy
   silent.close();
 });
 
-test('reconnects when a different broker is listening at the expected address', async () => {
+test('the client reconnects when a different broker is listening at the expected address', async () => {
   const opened: number[] = [];
   let diverted = new Map<number, number>();
   const openStream: OpenStream = ({ host, port }, onOpen) => {

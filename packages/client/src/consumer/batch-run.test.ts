@@ -17,7 +17,7 @@ async function filled(kafka: Kafka, topic: string, count: number): Promise<void>
   );
 }
 
-test('runBatches commits messages marked as processed and redelivers the rest', async () => {
+test('runBatches commits the messages marked as processed and redelivers the rest', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await filled(kafka, 'parts', 10);
   const consumer = kafka.consumer({ group: 'parts', topics: ['parts'], stopAtEnd: true });
@@ -70,22 +70,25 @@ test('commit stores explicit offsets and rejects an unassigned partition', async
   expect(await kafka.admin.committedOffsets('exact')).toEqual({ exact: { 0: 4 } });
 });
 
-test.each(['leave', 'break', 'throw'])('redelivers messages abandoned by %s with a full buffer', async (way) => {
-  await using kafka = new Kafka(servers.bootstrap);
-  await filled(kafka, way, 3);
-  const consumer = kafka.consumer({ topics: [way], partitionFetchBytes: 1, stopAtEnd: true });
-  if (way === 'break') for await (const _ of consumer.batches({ maxMessages: 1 })) break;
-  if (way === 'throw') await expect(consumer.run(() => Promise.reject(new Error('no')))).rejects.toThrow('no');
-  const seen: number[] = [];
-  let mustLeave = way === 'leave';
-  const run = consumer.runBatches(
-    (batch) => {
-      if (mustLeave) batch.redeliverUnprocessed();
-      else seen.push(...offsetsOf(batch.messages));
-      mustLeave = false;
-    },
-    { maxMessages: 1 },
-  );
-  await expect.poll(() => seen).toEqual([0, 1, 2]);
-  await run;
-});
+test.each(['leave', 'break', 'throw'])(
+  'with a full buffer, the consumer redelivers messages abandoned by %s',
+  async (way) => {
+    await using kafka = new Kafka(servers.bootstrap);
+    await filled(kafka, way, 3);
+    const consumer = kafka.consumer({ topics: [way], partitionFetchBytes: 1, stopAtEnd: true });
+    if (way === 'break') for await (const _ of consumer.batches({ maxMessages: 1 })) break;
+    if (way === 'throw') await expect(consumer.run(() => Promise.reject(new Error('no')))).rejects.toThrow('no');
+    const seen: number[] = [];
+    let mustLeave = way === 'leave';
+    const run = consumer.runBatches(
+      (batch) => {
+        if (mustLeave) batch.redeliverUnprocessed();
+        else seen.push(...offsetsOf(batch.messages));
+        mustLeave = false;
+      },
+      { maxMessages: 1 },
+    );
+    await expect.poll(() => seen).toEqual([0, 1, 2]);
+    await run;
+  },
+);

@@ -21,7 +21,7 @@ test('an error thrown by onAssigned stops the consumer', async () => {
   await consumer.close();
 });
 
-test('resumes a partition that was lost during revocation and then reassigned', async () => {
+test('the consumer resumes a partition that it lost during revocation and was assigned again', async () => {
   const { kafka } = shared;
   const topic = 'regained';
   await kafka.admin.createTopics({ [topic]: { partitions: 2 } });
@@ -132,30 +132,33 @@ test.each(['run', 'runBatches'] as const)('%s ignores a handler error for a lost
   await consumer.close();
 });
 
-test.each([undefined, 'recreated'])('from latest reads a recreated topic from its start: group %s', async (group) => {
-  const { kafka } = shared;
-  const topic = `latest-${group}`;
-  await kafka.admin.createTopics({ [topic]: {} });
-  // Use a separate client, which sees the recreated topic only after an explicit metadata refresh.
-  await using reader = new Kafka(shared.servers.bootstrap);
-  const consumer = reader.consumer({ group, topics: [topic], from: 'latest', commit: 'manual' });
-  const seen: string[] = [];
-  const run = consumer.run(({ value }) => void seen.push(String(value)));
-  await expect.poll(() => consumer.lag()[0]?.lag).toBe(0);
-  consumer.pause(topic);
-  await kafka.producer().send(topic, { value: 'old' });
-  await kafka.admin.deleteTopics([topic]);
-  await kafka.admin.createTopics({ [topic]: {} });
-  await kafka.producer().send(topic, [{ value: 'a' }, { value: 'b' }]);
-  await reader.cluster.metadata.refresh([topic]);
-  consumer.resume(topic);
-  await expect.poll(() => consumer.lag()[0]?.processed).toBe(2);
-  expect(seen.slice(0, 2)).toEqual(['a', 'b']);
-  await consumer.close();
-  await run;
-});
+test.each([undefined, 'recreated'])(
+  'a consumer with from: latest reads a recreated topic from its start (group: %s)',
+  async (group) => {
+    const { kafka } = shared;
+    const topic = `latest-${group}`;
+    await kafka.admin.createTopics({ [topic]: {} });
+    // Use a separate client, which sees the recreated topic only after an explicit metadata refresh.
+    await using reader = new Kafka(shared.servers.bootstrap);
+    const consumer = reader.consumer({ group, topics: [topic], from: 'latest', commit: 'manual' });
+    const seen: string[] = [];
+    const run = consumer.run(({ value }) => void seen.push(String(value)));
+    await expect.poll(() => consumer.lag()[0]?.lag).toBe(0);
+    consumer.pause(topic);
+    await kafka.producer().send(topic, { value: 'old' });
+    await kafka.admin.deleteTopics([topic]);
+    await kafka.admin.createTopics({ [topic]: {} });
+    await kafka.producer().send(topic, [{ value: 'a' }, { value: 'b' }]);
+    await reader.cluster.metadata.refresh([topic]);
+    consumer.resume(topic);
+    await expect.poll(() => consumer.lag()[0]?.processed).toBe(2);
+    expect(seen.slice(0, 2)).toEqual(['a', 'b']);
+    await consumer.close();
+    await run;
+  },
+);
 
-test('a handler without a group can still produce while its client is closing', async () => {
+test('a handler of a consumer without a group can still produce while the client is closing', async () => {
   await shared.kafka.admin.createTopics({ lone: {} });
   const kafka = new Kafka(shared.servers.bootstrap);
   const producer = kafka.producer();

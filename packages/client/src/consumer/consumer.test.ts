@@ -83,7 +83,7 @@ test('a consumer without a group reads all partitions from the start, then new r
   expect(seen.sort()).toEqual(['0@0:a', '0@1:b', '1@0:c', '1@1:d']);
 });
 
-test('iteration honors pause, seek, invalid records and close within already fetched data', async () => {
+test('pause, seek, close and invalid records take effect within data that is already fetched', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'steps');
   await produce(kafka, 'steps', ['0', '1', '2', 'x', '4']);
@@ -215,7 +215,7 @@ test('sends the next fetch before delivering the first message of a response', a
   expect(fetchedAfter.filter((count) => count === 0)).toHaveLength(2);
 });
 
-test('an idle member whose metadata was evicted reads the partitions it is later assigned', async () => {
+test('a member whose cached metadata expired while idle reads the partitions that it is assigned later', async () => {
   const metadataMaxAgeMs = 50;
   await using kafka = new Kafka({ brokers: servers.bootstrap, metadataMaxAgeMs });
   await using other = new Kafka(servers.bootstrap);
@@ -231,7 +231,7 @@ test('an idle member whose metadata was evicted reads the partitions it is later
   expect((await reading).map(valueOf)).toEqual(['a']);
 });
 
-test('a classic member finds its offset in a newly assigned topic whose metadata was evicted', async () => {
+test('a classic member finds its offset in a newly assigned topic whose cached metadata has expired', async () => {
   await using kafka = new Kafka({ brokers: servers.bootstrap, metadataMaxAgeMs: 50 });
   await using other = new Kafka(servers.bootstrap);
   const options = { group: 'by name', topics: ['named'], protocol: 'classic' } as const;

@@ -117,33 +117,36 @@ test('close does not wait for a pending retry backoff', async () => {
   expect(await kafka.admin.committedOffsets('hasty')).toEqual({ orders: { 0: 0 } });
 });
 
-test.each(['resume', 'close'])('pause holds messages queued by key until %s', async (way) => {
-  await using cluster = await createCluster({ brokers: 1 });
-  await using kafka = new Kafka(cluster.bootstrap);
-  await kafka.admin.createTopics({ orders: { partitions: 2 } });
-  const producer = kafka.producer();
-  // More than the 1,000 messages that may be queued by key.
-  const offsets = Array.from({ length: 1100 }, (_, i) => i);
-  await producer.send(
-    'orders',
-    offsets.map(() => ({ key: 'k', value: 'v', partition: 0 })),
-  );
-  const consumer = kafka.consumer({ group: 'paused', topics: ['orders'], partitions: [0, 1] });
-  const handled: [number[], number[]] = [[], []];
-  const handle = ({ partition, offset }: Message): void => {
-    handled[partition]?.push(offset);
-    if (partition === 0 && offset === 0) consumer.pause('orders', 0);
-  };
-  const run = consumer.run(handle, { orderBy: 'key', concurrency: 2 });
-  await expect.poll(() => handled[0].length).toBeGreaterThan(0);
-  await producer.send('orders', { value: 'other', partition: 1 });
-  await expect.poll(() => handled[1]).toEqual([0]);
-  expect(handled[0]).toHaveLength(1);
-  if (way === 'resume') {
-    consumer.resume('orders', 0);
-    await expect.poll(() => handled[0]).toEqual(offsets);
-  }
-  await consumer.close();
-  await run;
-  expect(await kafka.admin.committedOffsets('paused')).toEqual({ orders: { 0: handled[0].length, 1: 1 } });
-});
+test.each(['resume', 'close'])(
+  'pausing a partition holds back its messages in the per-key queues until %s',
+  async (way) => {
+    await using cluster = await createCluster({ brokers: 1 });
+    await using kafka = new Kafka(cluster.bootstrap);
+    await kafka.admin.createTopics({ orders: { partitions: 2 } });
+    const producer = kafka.producer();
+    // More than the 1,000 messages that may be queued by key.
+    const offsets = Array.from({ length: 1100 }, (_, i) => i);
+    await producer.send(
+      'orders',
+      offsets.map(() => ({ key: 'k', value: 'v', partition: 0 })),
+    );
+    const consumer = kafka.consumer({ group: 'paused', topics: ['orders'], partitions: [0, 1] });
+    const handled: [number[], number[]] = [[], []];
+    const handle = ({ partition, offset }: Message): void => {
+      handled[partition]?.push(offset);
+      if (partition === 0 && offset === 0) consumer.pause('orders', 0);
+    };
+    const run = consumer.run(handle, { orderBy: 'key', concurrency: 2 });
+    await expect.poll(() => handled[0].length).toBeGreaterThan(0);
+    await producer.send('orders', { value: 'other', partition: 1 });
+    await expect.poll(() => handled[1]).toEqual([0]);
+    expect(handled[0]).toHaveLength(1);
+    if (way === 'resume') {
+      consumer.resume('orders', 0);
+      await expect.poll(() => handled[0]).toEqual(offsets);
+    }
+    await consumer.close();
+    await run;
+    expect(await kafka.admin.committedOffsets('paused')).toEqual({ orders: { 0: handled[0].length, 1: 1 } });
+  },
+);

@@ -5,7 +5,7 @@ import { string } from '../serde/serde.ts';
 import { topic } from '../serde/topic.ts';
 import { PartitionBuffer } from './partition-buffer.ts';
 
-test('detects a leader with an older epoch than the fetched records, unless the topic ID changed', () => {
+test('the buffer detects a leader with an older epoch than its records, unless the topic ID changed', () => {
   const buffer = new PartitionBuffer(topic('orders', { value: string }), 0, 0);
   buffer.seek(91, 3);
   const isStale = (leaderEpoch: number, topicId: string): boolean => !buffer.updateLeader({ leaderEpoch }, topicId);
@@ -28,7 +28,7 @@ test('a partial batch at the end of a fetch response counts toward the buffered 
   expect(buffer.bufferedBytes).toBe(0);
 });
 
-test('copies records for a slow partition so that they do not retain whole fetch responses', () => {
+test('records of a slow partition are copied, so that they do not keep whole fetch responses in memory', () => {
   const buffer = new PartitionBuffer(topic('orders', { value: string }), 0, 0);
   buffer.seek(0);
   const responses = [0, 1000, 1001].map((fetchedBytes, baseOffset) => {
@@ -45,14 +45,14 @@ test('copies records for a slow partition so that they do not retain whole fetch
   expect(taken.map(({ memory }, i) => memory.buffer === responses[i]?.buffer)).toEqual([true, true, false]);
 });
 
-test('rejects a negative position and records fetched without a position', () => {
+test('the buffer rejects a negative position, and rejects fetched records while it has no position', () => {
   const buffer = new PartitionBuffer(topic('orders'), 0, 0);
   const options = { isReadCommitted: false, fetchedBytes: 0, maxBufferedBytes: 1000 };
   expect(() => buffer.seek(-1)).toThrow('must not be negative');
   expect(() => buffer.accept({ records: null, abortedTransactions: null }, options)).toThrow('without a position');
 });
 
-test('the next commit does not undo an explicit commit until the position moves', () => {
+test('an auto-commit does not overwrite an explicit commit until the position has moved', () => {
   const buffer = new PartitionBuffer(topic('orders'), 0, 0);
   buffer.seek(3);
   buffer.commits.onRequested(10);

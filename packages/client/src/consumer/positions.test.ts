@@ -31,7 +31,7 @@ function positionsIn(
   });
 }
 
-test('validates a position against the new leader if the old leader fails meanwhile', async () => {
+test('the consumer validates its position against the new leader if the old one fails meanwhile', async () => {
   const { admin, cluster } = shared.kafka;
   await admin.createTopics({ moved: { partitions: 1, replicationFactor: 3 } });
   await cluster.topicMetadata('moved');
@@ -65,7 +65,7 @@ test('stale metadata for a recreated topic does not reset the position in the ne
   expect([applyMetadata('old'), applyMetadata('new')]).toEqual([7, 3]);
 });
 
-test('reloadPosition uses the committed offset after a reset that was overridden by a seek', async () => {
+test('reloadPosition returns to the committed offset even if a seek replaced an offset reset', async () => {
   const { admin, cluster } = shared.kafka;
   await admin.createTopics({ chosen: { partitions: 1 } });
   await shared.kafka.producer().send(

@@ -73,7 +73,7 @@ async function start(options: Partial<ConsumerOptions>) {
   return { cluster, consumer, handled, write, transform, [Symbol.asyncDispose]: close };
 }
 
-test('does not reprocess a batch whose transaction commits after the partition was regained', async () => {
+test('transform does not reprocess a batch that commits after its partition was lost and reassigned', async () => {
   await using copier = await start({ stopAtEnd: true });
   await copier.write();
   await copier.transform();
@@ -81,7 +81,7 @@ test('does not reprocess a batch whose transaction commits after the partition w
   expect(copier.handled).toEqual(['a', 'b']);
 });
 
-test('with from latest and no committed offset, resumes after the in-flight transaction', async () => {
+test('with from: latest and no committed offset, transform resumes after the in-flight transaction', async () => {
   await using copier = await start({ from: 'latest' });
   const { cluster, consumer } = copier;
   const beginsAt = (offset: number) => expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(offset);
@@ -94,7 +94,7 @@ test('with from latest and no committed offset, resumes after the in-flight tran
   await running;
 });
 
-test('does not revoke the regained partition until the in-flight transaction has ended', async () => {
+test('a lost and reassigned partition is not revoked until its in-flight transaction has ended', async () => {
   const seen: string[] = [];
   await using copier = await start({ onRevoked: () => void seen.push('revoked') });
   copier.cluster.whenBack = async () => {

@@ -23,7 +23,7 @@ test('a record waiting for metadata or buffer space is unaffected by reuse of it
   expect(texts).toEqual(['aaaa', 'bbbb', 'cccc', 'dddd', 'eeee']);
 });
 
-test('records waiting for buffer space share one delivery timeout instead of queuing theirs', async () => {
+test("each record's wait for buffer space counts toward its own delivery timeout from the start", async () => {
   await using servers = await createCluster();
   await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
   await kafka.admin.createTopics({ crowded: { partitions: 1 } });

@@ -442,7 +442,7 @@ test('transform keeps its position after a failed commit when the group offset i
   expect(attempts).toBeGreaterThan(1);
 });
 
-test('retries transactional batches that overtake an earlier, rejected batch', async () => {
+test('the producer retries transactional batches that were sent after a rejected batch', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ overtaken: {} });
   await using cluster = faultyCluster();

@@ -3,7 +3,7 @@ import prometheus from 'prom-client';
 import { expect, test } from 'vitest';
 import { Kafka } from '../index.ts';
 
-test('attributes consumed records to their topic when an incremental fetch lists none', async () => {
+test('consumed records are counted for their topic even if the fetch request lists no topics', async () => {
   await using servers = await createCluster({ brokers: 1 });
   const register = new prometheus.Registry();
   await using kafka = new Kafka({ brokers: servers.bootstrap, metrics: { ...prometheus, register } });

@@ -44,7 +44,7 @@ async function runUntil(consumer: Consumer, isDone: () => boolean, config: Consu
   await consumer.disconnect();
 }
 
-test('retries a failed message before continuing with the rest of its batch', async () => {
+test('the consumer retries a failed message before it continues with the rest of the batch', async () => {
   await filled('fails', 3);
   const seen: string[] = [];
   const consumer = await consumerOf('fails');
@@ -57,7 +57,7 @@ test('retries a failed message before continuing with the rest of its batch', as
   expect(seen).toEqual(['0', '1', '1', '1', '2']);
 });
 
-test('crashes after the last retry and restarts unless the error is non-retriable', async () => {
+test('the consumer crashes after the last retry, and restarts unless the error is non-retriable', async () => {
   await filled('crashes', 2);
   const consumer = await consumerOf('crashes', { retry: { retries: 1, initialRetryTime: 10 } });
   const crashes: [string, boolean][] = [];

@@ -77,7 +77,7 @@ function withoutAbortFlag({ offset, key, value, timestamp }: Entry): Partial<Ent
   return { offset, key, value, timestamp };
 }
 
-test('an abort before the dirty section does not affect later records of its producer (seed 110)', () => run(110));
+test("an aborted transaction in the clean part of a log does not affect its producer's later records", () => run(110));
 
 test('compaction of random topics matches the model', async () => {
   for (const seed of modelSeeds(8)) {

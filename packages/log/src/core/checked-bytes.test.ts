@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { CheckedBytes } from './checked-bytes.ts';
 
-test('verified ranges are remembered and merged, from the start and from the middle of a segment', () => {
+test('the byte ranges of a segment with verified checksums are remembered and merged', () => {
   const checked = new CheckedBytes(100);
   expect(checked.has(0, 10)).toBe(false);
   checked.add(0, 10);

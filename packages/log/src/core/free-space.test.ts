@@ -9,7 +9,7 @@ test('the minimum free space is the smallest of the configured percentages and b
   expect(minFreeBytes([], 1_000_000)).toBe(0);
 });
 
-test('the free space level changes with hysteresis', () => {
+test('the free space level recovers only at a higher threshold than the one at which it dropped', () => {
   const seen: string[] = [];
   let level: FreeSpaceLevel = 'normal';
   for (const free of [101, 100, 99, 140, 150, 99, 49, 74, 75, 149, 150, 10, 150]) {

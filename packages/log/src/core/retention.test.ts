@@ -16,23 +16,23 @@ function plan(hold?: RetentionHold, logStartOffset = 0): object {
   return { count, waitingBytes, unreadBytes };
 }
 
-test('all expired segments are deleted if there is no retention hold', () => {
+test('all expired segments are deleted if retention waits for no consumer group', () => {
   expect(plan()).toEqual({ count: 5, waitingBytes: 0, unreadBytes: 0 });
 });
 
-test('a retention hold keeps a segment until it has been read completely', () => {
+test('an expired segment is kept until the consumer group has read it completely', () => {
   expect(plan({ readUpTo: 0, maxBytes: Infinity })).toEqual({ count: 0, waitingBytes: 500, unreadBytes: 0 });
   expect(plan({ readUpTo: 19, maxBytes: Infinity })).toEqual({ count: 1, waitingBytes: 400, unreadBytes: 0 });
   expect(plan({ readUpTo: 20, maxBytes: Infinity })).toEqual({ count: 2, waitingBytes: 300, unreadBytes: 0 });
   expect(plan({ readUpTo: 50, maxBytes: 0 })).toEqual({ count: 5, waitingBytes: 0, unreadBytes: 0 });
 });
 
-test('the oldest unread segments are deleted when the hold exceeds its size limit', () => {
+test('the oldest unread segments are deleted when they exceed retention.waits.max.bytes', () => {
   expect(plan({ readUpTo: 10, maxBytes: 250 })).toEqual({ count: 3, waitingBytes: 200, unreadBytes: 200 });
   expect(plan({ readUpTo: 0, maxBytes: 0 })).toEqual({ count: 5, waitingBytes: 0, unreadBytes: 500 });
 });
 
-test('the reported reason is that of the last deleted segment', () => {
+test('retention reports the deletion reason of the last segment that it deleted', () => {
   const segments = [0, 10, 20].map((baseOffset) => {
     return { baseOffset, sizeInBytes: 100, largestTimestamp: 0, modifiedAt: 0 };
   });
@@ -45,6 +45,6 @@ test('the reported reason is that of the last deleted segment', () => {
   expect(reasonFor(200)).toBe('log start');
 });
 
-test('a retention hold does not keep segments below the log start offset', () => {
+test('waiting for a consumer group does not keep segments below the log start offset', () => {
   expect(plan({ readUpTo: 0, maxBytes: Infinity }, 30)).toEqual({ count: 3, waitingBytes: 200, unreadBytes: 0 });
 });

@@ -70,7 +70,7 @@ test('a timestamp lookup fails instead of skipping a corrupt batch', async () =>
   await expect(found).rejects.toThrow(DiskError);
 });
 
-test('if corruption hides the truncation point, the log goes offline and is not truncated', async () => {
+test('if a corrupt batch prevents finding the truncation position, the log goes offline unchanged', async () => {
   const fixture = await sealed();
   const path = '/data/t-0/00000000000000000000.log';
   const { disk } = fixture.world;

@@ -44,13 +44,13 @@ test('a corrupt batch length causes a read error instead of ending the log', asy
   expect(log.offline).toBeUndefined();
 });
 
-test('scrubbing finds corruption in data that is never read', async () => {
+test('the background checksum scan finds corruption in data that is never read', async () => {
   const { fixture, log, at } = await corruptedLog();
   while (await fixture.world.run(log.scrubNext()));
   expect(log.corruption).toMatchObject({ path, position: at });
 });
 
-test('scrubbing verifies an intact log only once', async () => {
+test('the background checksum scan verifies an intact log only once', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   fixture.put(fixture.log(), ['value']);
   const log = await fixture.restart();

@@ -189,7 +189,7 @@ test('a log that crashed before its first sync keeps its topic ID after a flush 
   expect(fixture.store.get('t', 0)).toMatchObject({ topicId, logEndOffset: 2 });
 });
 
-test('pending bytes are limited across all logs, and deleting a log releases its share', async () => {
+test('unwritten bytes are limited across all logs, and deleting a log releases its share', async () => {
   const fixture = await LogFixture.open({ store: { pendingBytesTotalMax: 100 } });
   const [first, second, third] = [fixture.log(0), fixture.log(1), fixture.log(2)];
   expect(fixture.append(first, batch(['a'.repeat(100)]))).toMatchObject({ kind: 'accepted' });

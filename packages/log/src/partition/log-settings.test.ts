@@ -181,7 +181,7 @@ test('logs are spread across directories, and a failed directory takes only its 
   expect(disk.stat('/two/.kafka_cleanshutdown')).toBeDefined();
 });
 
-test('an explicit-only directory receives only the logs that request it', async () => {
+test('a metadata-only directory receives only the logs that are explicitly assigned to it', async () => {
   const fixture = await LogFixture.open({ directories: ['/data', '/meta'], explicitOnly: ['/meta'] });
   const directory = fixture.store.directories().find(({ path }) => path === '/meta')?.directoryId ?? '';
   const named = { topic: 'm', topicId, partition: 0, config: fixture.config, directory };

@@ -82,7 +82,7 @@ test('leader epochs are rebuilt for records that reappear after a crash', async 
   expect(again.endOffsetForEpoch(0)).toEqual({ epoch: 0, endOffset: 1 });
 });
 
-test('a fully truncated log keeps no old transaction, wherever the process crashes', async () => {
+test('a fully truncated log keeps no old transaction, regardless of when the process crashes', async () => {
   for (let n = 0, died = true; died; n++) {
     const fixture = await LogFixture.open();
     replicate(fixture, fixture.log(), batch(['never committed'], { ...transactional, partitionLeaderEpoch: 0 }));
@@ -95,7 +95,7 @@ test('a fully truncated log keeps no old transaction, wherever the process crash
   }
 });
 
-test('a log that restarts in the middle of a batch is not considered corrupt after a crash', async () => {
+test('a log whose start offset is inside a batch is not considered corrupt after a crash', async () => {
   for (let n = 0, died = true; died; n++) {
     const { fixture, appendAcrossStart } = await restartedFollower();
     const end = dieAfter(fixture, n);
@@ -140,7 +140,7 @@ test('a log that ends below its start offset after a power failure has no open t
 });
 
 test.each(['name', 'write'])(
-  'a log can start in the middle of a batch after a failed %s operation',
+  'a log can have its start offset inside a batch after a failed %s operation',
   async (failing) => {
     for (let n = 0, died = true; died; n++) {
       const { fixture, appendAcrossStart } = await restartedFollower();
@@ -191,7 +191,7 @@ test.each(['kill', 'crash'] as const)('retrying the batch that spans the log sta
   }
 });
 
-test('a truncated abort does not reappear from a transaction index whose write failed', async () => {
+test('an aborted transaction that was truncated does not reappear after a failed index write', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
   const log = fixture.log();
   const transaction = (baseOffset: number, producerId: number, committed: boolean): void => {

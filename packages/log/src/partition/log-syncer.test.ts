@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { batch, LogFixture } from '../testing/log-fixture.ts';
 
-test('a log that is written during every sync is synced at a roll, not continuously', async () => {
+test('a log under constant writes is synced once per segment roll, not continuously', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 2000 } });
   const { disk } = fixture.world;
   const log = fixture.log();

@@ -140,7 +140,7 @@ test('after truncating below the high watermark, appends fail until the producer
   expect([repeated.kind, log.lastStableOffset]).toEqual(['duplicate', 5]);
 });
 
-test('a delayed truncation is canceled if its unless callback returns true', async () => {
+test('a delayed truncation is skipped if the caller no longer needs it', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
   const log = fixture.log();
   for (let i = 0; i < 10; i++) fixture.put(log, [`v${i}`]);

@@ -32,7 +32,7 @@ async function filled() {
 const everything = { records: 100, producers: 1 };
 const nothing = { records: 0, producers: 0 };
 
-test('data ages at the normal rate during a clock jump and after the clock is corrected', async () => {
+test('records age at the normal rate for retention during a clock jump and after it is corrected', async () => {
   const { world, expire } = await filled();
   world.wallStart += 8 * dayMs;
   expect(await expire()).toEqual(everything);
@@ -54,7 +54,7 @@ test('a clock jump while the broker was down is detected from the checkpoint', a
   expect(await expire()).toEqual(everything);
 });
 
-test('the aging time is checkpointed before the first retention run deletes anything', async () => {
+test('the time used for retention is checkpointed before the first retention run deletes anything', async () => {
   const { fixture, world, expire } = await filled();
   await world.run(fixture.store.runRetention());
   await fixture.kill();
@@ -84,7 +84,7 @@ test('a clock jump is confirmed only by a majority of the other nodes', async ()
   expect(await expire()).toEqual(nothing);
 });
 
-test('a node without a checkpoint adopts the earlier time of another node', async () => {
+test("a node without a time checkpoint uses another node's time for retention if that is earlier", async () => {
   const { fixture, world, expire } = await filled();
   world.wallStart += 8 * dayMs;
   await fixture.kill();
@@ -105,7 +105,7 @@ test('a second clock jump is detected after a wrong date was corrected', async (
   expect(await expire()).toEqual(everything);
 });
 
-test('a node without a checkpoint adopts the earliest time if the other nodes disagree', async () => {
+test('a node without a time checkpoint uses the earliest time if the other nodes disagree', async () => {
   const { fixture, world, expire } = await filled();
   world.wallStart += 8 * dayMs;
   await fixture.kill();
@@ -113,7 +113,7 @@ test('a node without a checkpoint adopts the earliest time if the other nodes di
   expect(await expire()).toEqual(everything);
 });
 
-test('a controller without a checkpoint starts from an earlier timestamp, which never confirms a jump', async () => {
+test("an old metadata timestamp can lower a new controller's time but cannot confirm a clock jump", async () => {
   const { fixture, world, expire } = await filled();
   const before = world.clock.wall();
   world.wallStart += 8 * dayMs;

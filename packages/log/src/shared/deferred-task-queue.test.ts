@@ -3,7 +3,7 @@ import { createNodeWorld } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { DeferredTaskQueue, type DeferredTask } from './deferred-task-queue.ts';
 
-test('a few tasks run at once, and a large backlog runs in order over several event loop iterations', async () => {
+test('a few deferred tasks run immediately, and a large backlog runs over several event loop iterations', async () => {
   const world = createNodeWorld();
   const queue = new DeferredTaskQueue(world);
   const done: number[] = [];

@@ -32,7 +32,7 @@ test('a log that returns to a directory after a restart does not inherit its ear
   expect(await offsetsAfterKill(fixture, create(b))).toEqual([0, 0, 1]);
 });
 
-test('a log that is created and deleted during a checkpoint leaves no offsets for its successor', async () => {
+test('a log that is created and deleted during a checkpoint leaves no offsets for a recreated log', async () => {
   const fixture = await LogFixture.open();
   // After a restart, the first checkpoint rewrites every file.
   await fixture.restart();

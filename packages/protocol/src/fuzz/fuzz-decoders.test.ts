@@ -14,7 +14,7 @@ test('the decoders of all messages and record batches handle mutated bytes', asy
   }
 });
 
-test('a seed gives the same results whether it runs in one slice or in many', async () => {
+test('a fuzzer seed gives the same results whether its rounds run at once or in several parts', async () => {
   const counts = async (seed: number): Promise<unknown> => {
     const { messages, batches } = await fuzzDecoders({ seed, rounds: 1200 });
     return [messages, batches];

@@ -194,7 +194,7 @@ test('at most 1,000 record errors are reported for a batch', () => {
   expect(check(buildBatch({ records }), true).recordErrors.length).toBe(1000);
 });
 
-test('a mutated batch validates the same in any chunking and throws only ProtocolError', () => {
+test('a mutated batch gets the same validation result however it is chunked, and only ProtocolError', () => {
   const random = new SeededRandom(77);
   let rejected = 0;
   for (let round = 0; round < 4000; round++) {

@@ -178,7 +178,7 @@ test('later encode calls do not overwrite earlier results', () => {
   results.forEach((bytes, i) => expect(Scalars.decode(bytes, 1)).toMatchObject({ text: `text ${i}`, large: i }));
 });
 
-test('round-trips a struct larger than the slab and a tagged field with a multi-byte size', () => {
+test("a struct larger than the encoder's shared buffer round-trips, as does a large tagged field", () => {
   const text = 'x'.repeat(30_000);
   for (const size of [0, 100, 127, 128, 20_000]) {
     const value = { name: text, payload: null, extra: { id: 1, label: 'y'.repeat(size) } };

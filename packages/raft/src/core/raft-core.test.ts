@@ -25,6 +25,9 @@ test('the same seed produces the same trace', () => {
   expect(run()).toEqual(run());
 });
 
-test.each([1208, 1544, 1692])('a static quorum of mostly fresh voters elects a leader (seed %i)', (seed) => {
-  expect(runSeed({ seed, config: defaultRaftConfig, isStatic: true, faultyMs: 20_000 }).committed).toBeGreaterThan(0);
-});
+test.each([1208, 1544, 1692])(
+  'a static quorum elects a leader when most voters start with empty disks (seed %i)',
+  (seed) => {
+    expect(runSeed({ seed, config: defaultRaftConfig, isStatic: true, faultyMs: 20_000 }).committed).toBeGreaterThan(0);
+  },
+);

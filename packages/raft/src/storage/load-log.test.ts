@@ -63,7 +63,7 @@ test('loading the log does not iterate over epochs that have no records', async 
   ]);
 });
 
-test('a log that ends at a fetched snapshot but in a later epoch restarts at the snapshot', async () => {
+test("a log whose end matches a fetched snapshot's offset but not its epoch is reset to the snapshot", async () => {
   const world = memoryWorld();
   const store = await LogStore.open({ world, logger: silentLogger, logDirs, config: { logDefaults: config } });
   const log = store.create({ topic, topicId: metadataTopicId, partition: 0, config });

@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import { expect, onTestFinished, test } from 'vitest';
 import { clientCredentials } from './client-credentials.ts';
 
-test('caches a token while it is valid and does not cache a failed token request', async () => {
+test('an OAuth token is cached while it is valid, and a failed token request is not cached', async () => {
   const requests: string[] = [];
   const server = createServer((request, response) => {
     const isKnown = request.headers.authorization === `Basic ${Buffer.from('me:hush').toString('base64')}`;

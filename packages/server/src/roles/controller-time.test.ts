@@ -8,15 +8,15 @@ function timeIn(leaderEpoch: number, leaderId: number): ReturnType<typeof contro
   return controllerTime({ nodeId: 1, raft, loader });
 }
 
-test('a broker uses the timestamp written by an active controller on another node', () => {
+test('a broker checks its clock against a timestamp written by an active controller on another node', () => {
   expect(timeIn(4, 2)).toEqual({ source: 'otherNode', nodeId: 2, time: loader.lastLoadedTimestamp });
 });
 
-test('the active controller uses the timestamp from before its election, not its own', () => {
+test('the active controller checks its clock against the last timestamp from before its election', () => {
   expect(timeIn(4, 1)).toEqual({ source: 'previousController', time: loader.earlierTimestamp });
 });
 
-test('no time is reported without a record from the current controller epoch', () => {
+test('no reference time is available until a record from the current controller epoch has arrived', () => {
   expect(timeIn(5, 2)).toBeUndefined();
   expect(timeIn(4, -1)).toBeUndefined();
 });

@@ -56,7 +56,7 @@ test.each([
   expect(await seenBy(principal, ['alice'])).toEqual(seen.filter((one) => one === 'a'));
 });
 
-test("an empty owner list returns the caller's own tokens", async () => {
+test("DescribeDelegationToken with an empty owner list returns the caller's own tokens", async () => {
   expect(await seenBy('User:alice', [])).toEqual(['a']);
   expect(await seenBy('User:may', [])).toEqual([]);
 });

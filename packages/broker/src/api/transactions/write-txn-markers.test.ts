@@ -72,7 +72,7 @@ test('a partition that the coordinator does not know yet cannot be added to a tr
   expect(await add()).toBe(ErrorCode.NONE);
 });
 
-test('a transaction that starts with KIP-890 requests and ends with EndTxn v4 does not hang', async () => {
+test('a transaction that starts with the KIP-890 protocol can be ended with the older EndTxn v4', async () => {
   standalone = await StandaloneBroker.start();
   standalone.commit(
     ...topic('t', topicId),

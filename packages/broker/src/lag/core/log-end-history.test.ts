@@ -24,7 +24,7 @@ test('samples beyond the end of a truncated log are discarded', () => {
   expect(history.ageOf(149, 3000)).toBe(1000);
 });
 
-test('a bounded number of samples gives accurate ages over weeks', () => {
+test('record ages stay accurate over weeks although the number of log end offset samples is bounded', () => {
   const history = new LogEndHistory();
   const samples = (14 * 86_400) / 5;
   for (let i = 1; i <= samples; i++) history.observe(i * 1000, i * 5000);

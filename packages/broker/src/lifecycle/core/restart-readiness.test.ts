@@ -34,7 +34,7 @@ test('an out-of-sync replica blocks readiness while its ISR is at or below min.i
   expect(laggingOnBroker1({ replicas: [1, 2], isr: [2] }, 3)).toBe(1);
 });
 
-test('a replica does not block readiness if waiting cannot help', () => {
+test('an out-of-sync replica does not delay readiness if its partition is offline or it is being added', () => {
   expect(laggingOnBroker1({ replicas: [1, 2, 3], isr: [1] }), 'only other replicas are out of sync').toBe(0);
   expect(laggingOnBroker1({ replicas: [2, 3], isr: [2] }), 'the broker has no replica').toBe(0);
   expect(laggingOnBroker1({ replicas: [1, 2, 3], isr: [2], leader: -1 }), 'the partition has no leader').toBe(0);

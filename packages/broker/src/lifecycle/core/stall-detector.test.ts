@@ -6,7 +6,7 @@ test('no stall is detected while checks run on time, even without heartbeat resp
   for (let now = 0; now < 60_000; now += 250) expect(stallDetector.check(now)).toBe(false);
 });
 
-test('only a heartbeat that was sent after the stall clears it', () => {
+test('a stalled broker resumes only after the response to a heartbeat that it sent after the stall', () => {
   const stallDetector = new StallDetector(1000, 0);
   stallDetector.check(250);
   expect(stallDetector.check(5000)).toBe(true);

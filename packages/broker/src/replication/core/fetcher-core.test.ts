@@ -37,7 +37,7 @@ test('an idle fetcher keeps only one request in flight', () => {
   }
 });
 
-test('a failed session restarts even if its last response arrives after the backoff', () => {
+test('a failed fetch session is recreated even if its last response arrives after the backoff', () => {
   const core = new FetcherCore<FollowedReplica, FetchedData>({ backoffMaxMs: 1000, isThrottled: () => false });
   const offsets = { logStartOffset: 0, logEndOffset: 0, nextOffset: 0, ackableEndOffset: 0 };
   const replicaOf = (partition: number): FollowedReplica => ({ topicId: 't', partition, leaderEpoch: 0, ...offsets });

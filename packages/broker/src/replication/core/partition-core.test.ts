@@ -157,7 +157,7 @@ test("a new leader's high watermark is not current until it reaches the epoch st
   expect(harness.core.isHighWatermarkCurrent).toBe(true);
 });
 
-test('requests are fenced by leader epoch', () => {
+test('a request with a stale or unknown leader epoch is rejected', () => {
   const harness = new PartitionHarness({ replicas: [1], isr: [1] });
   expect(harness.core.checkEpoch(-1)).toBe(ErrorCode.NONE);
   expect(harness.core.checkEpoch(5)).toBe(ErrorCode.NONE);

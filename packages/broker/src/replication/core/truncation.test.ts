@@ -23,7 +23,7 @@ test.each([
   expect(planTruncation(diverging, log)).toBe(offset);
 });
 
-test('truncates to the high watermark if the leader reports no epoch', () => {
+test('a follower truncates to its high watermark if the leader reports no epoch', () => {
   expect(planTruncation({ epoch: -1, endOffset: -1 }, log)).toBe(12);
 });
 
@@ -39,7 +39,7 @@ test.each([
     { kind: 'restart', offset: 40 },
   ],
   ['continues if the logs overlap', { logStartOffset: 5, logEndOffset: 50 }, { kind: 'continue', offset: 30 }],
-])('out of range: %s', (_, leader, plan) => {
+])('after OFFSET_OUT_OF_RANGE: %s', (_, leader, plan) => {
   for (const leaderEpoch of [5, 6]) expect(planOutOfRange({ ...leader, leaderEpoch }, log)).toEqual(plan);
 });
 

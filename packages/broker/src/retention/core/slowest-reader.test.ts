@@ -12,7 +12,7 @@ test('retention waits for the group with the lowest committed offset', () => {
   expect(of()).toBeUndefined();
 });
 
-test('a group with no committed offset, or an unknown one, retains the whole log', () => {
+test('retention keeps the whole log for a group whose committed offset is missing or unknown', () => {
   expect(slowestReader(['new'], () => -1)).toEqual({ groupId: 'new', readUpTo: 0 });
   expect(slowestReader(['unknown'], () => undefined)).toEqual({ groupId: 'unknown', readUpTo: 0 });
 });

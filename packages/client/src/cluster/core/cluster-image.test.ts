@@ -25,7 +25,7 @@ function response(topics: Readonly<Record<string, readonly Leader[] | number>>, 
   };
 }
 
-test('ignores metadata with an older leader epoch', () => {
+test('the client ignores metadata with an older leader epoch', () => {
   const image = new ClusterImage();
   image.update(response({ t: [{ leaderId: 2, leaderEpoch: 5 }] }));
   image.update(response({ t: [{ leaderId: 1, leaderEpoch: 4 }] }));

@@ -171,7 +171,7 @@ test('a member that missed a generation treats its partitions as lost', () => {
   expect(harness.sync(a(0))).toBe('identify m1@3; own a:0');
 });
 
-test('a member rejoins to release a partition that it claimed and then lost', () => {
+test('a member rejoins to release a partition that it listed as owned in JoinGroup and then lost', () => {
   const harness = new Harness(cooperativeSticky);
   harness.step({ kind: 'subscribed', topics: ['a'] });
   harness.join({ generationId: 1 });

@@ -78,13 +78,13 @@ function joined(): Harness {
   return harness;
 }
 
-test('acknowledges an assignment immediately, then sends heartbeats without it', () => {
+test('a member acknowledges an assignment immediately and omits it from later heartbeats', () => {
   const harness = joined();
   expect(harness.wait()).toBe('heartbeat@1 owns(same)');
   expect(harness.now).toBe(5000);
 });
 
-test('acknowledges a revocation only after it completes and heartbeats meanwhile', () => {
+test('a member keeps sending heartbeats during a revocation and acknowledges it only when complete', () => {
   const harness = joined();
   harness.wait();
   expect(harness.respond(1, [0])).toBe('revoke a:1');
@@ -94,13 +94,13 @@ test('acknowledges a revocation only after it completes and heartbeats meanwhile
   expect(harness.respond(2)).toBe('epoch 2');
 });
 
-test('treats a partition missing from the assignment of a later epoch as lost', () => {
+test('a member treats a partition as lost if the assignment of a later epoch omits it', () => {
   const harness = joined();
   harness.wait();
   expect(harness.respond(3, [0])).toBe('epoch 3; lose a:1; heartbeat@3 owns(0)');
 });
 
-test('sends a full heartbeat after a heartbeat gets no response', () => {
+test('a member sends a full heartbeat after a heartbeat gets no response', () => {
   const harness = joined();
   harness.wait();
   expect(harness.step({ kind: 'noResponse' })).toBe('findCoordinator');
@@ -114,7 +114,7 @@ test('a fenced member loses its partitions and rejoins with epoch 0', () => {
   expect(harness.wait()).toBe('heartbeat@0 owns() wants(a)');
 });
 
-test('defers an assignment until its topic ID is resolved to a name', () => {
+test('a member defers an assignment until it has resolved the topic ID to a name', () => {
   const harness = new Harness();
   harness.step({ kind: 'subscribed', topics: ['a'] });
   expect(harness.respond(1, [0])).toBe('epoch 1; resolveTopicIds');

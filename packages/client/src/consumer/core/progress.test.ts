@@ -25,7 +25,7 @@ test('the committable offset stops at the first unprocessed record, in any compl
   expect([progress.isIdle, progress.hasAbandoned]).toEqual([true, false]);
 });
 
-test('an abandoned range blocks later commits and can no longer be finished', () => {
+test('an abandoned range of records blocks later commits and cannot be marked as processed', () => {
   const progress = new Progress(0);
   const [first, second] = [deliver(progress, 0, 5), deliver(progress, 5, 6)];
   progress.finish(first, 2);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Batch } from './batch.ts';
 import { PartitionQueue } from './partition-queue.ts';
 
-test('sizes the next batch from the previous one, up to 64 KiB', () => {
+test('the initial buffer size of a batch follows the size of the previous batch, up to 64 KiB', () => {
   const queue = new PartitionQueue('t', 0);
   const expectedAfter = (valueBytes: number): number => {
     const batch = new Batch(0);

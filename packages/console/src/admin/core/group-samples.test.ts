@@ -6,7 +6,7 @@ const group = (groupId: string, ...topics: readonly (readonly [string, number, n
   return { groupId, topics: topics.map(([name, committed, lag]) => ({ name, committed, lag, lagMs: lag * 10 })) };
 };
 
-test('add sums the records consumed between samples by topic and ignores offsets that move back', () => {
+test('consumed records are summed per topic between samples, ignoring offsets that move backward', () => {
   const samples = new GroupSamples(10);
   expect(samples.add(1, [group('a', ['t', 100, 5]), group('b', ['t', 50, 0])])).toEqual(new Map());
   const second = [group('a', ['t', 110, 7], ['u', 9, 1]), group('b', ['t', 20, 30]), group('c', ['t', 3, 0])];
@@ -16,7 +16,7 @@ test('add sums the records consumed between samples by topic and ignores offsets
   expect(samples.historyOf('c', everything).times).toEqual([2]);
 });
 
-test('old samples are dropped, and sooner when there are many groups', () => {
+test('old offset samples are dropped, and they are dropped sooner when there are many groups', () => {
   const samples = new GroupSamples(3);
   for (let time = 1; time <= 5; time++) samples.add(time, [group('a', ['t', time, 0])]);
   expect(samples.historyOf('a', everything).times).toEqual([3, 4, 5]);

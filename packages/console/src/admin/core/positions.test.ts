@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { decodePositions, encodePositions } from './positions.ts';
 
-test('positions round-trip through an event ID, and malformed entries are ignored', () => {
+test('stream positions survive encoding as an event ID, and malformed entries are ignored', () => {
   const positions = new Map([
     [0, 12],
     [11, 0],

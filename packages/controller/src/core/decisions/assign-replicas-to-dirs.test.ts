@@ -60,13 +60,13 @@ function assign(harness: CoreHarness, brokerId: number, id: Uuid): void {
 }
 
 describe('AssignReplicasToDirs', () => {
-  it('removes a LOST replica from the ISR without adding it to the ELR', () => {
+  it('removes a replica whose data is lost from the ISR without adding it to the ELR', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.LOST);
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [], leader: 2 });
   });
 
-  it('removes a LOST replica from the ELR', () => {
+  it('removes a replica whose data is lost from the ELR', () => {
     const harness = twoInSync();
     harness.expireSessions(1);
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [1] });
@@ -74,7 +74,7 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [] });
   });
 
-  it('removes a DEGRADED leader from the ISR and accepts its directory again after recovery', () => {
+  it('removes a leader with a corrupt log from the ISR and accepts it again after recovery', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.DEGRADED);
     expect(harness.partition('t')).toMatchObject({ isr: [2], leader: 2 });
@@ -83,14 +83,14 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t').directories[0]).toBe(directory);
   });
 
-  it('keeps the last ISR member as leader even if it is DEGRADED', () => {
+  it('keeps the last ISR member as leader even if its log is corrupt', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.DEGRADED);
     assign(harness, 2, DirectoryId.DEGRADED);
     expect(harness.partition('t')).toMatchObject({ isr: [2], leader: 2 });
   });
 
-  it('replaces a DEGRADED last ISR member with an ELR member once that member is back', () => {
+  it('replaces a corrupt last ISR member with an ELR member once that member is back', () => {
     const harness = twoInSync();
     harness.expireSessions(1);
     assign(harness, 2, DirectoryId.DEGRADED);
@@ -113,14 +113,14 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [1], leader: 1 });
   });
 
-  it('removes a FULL replica from the ELR when it becomes DEGRADED', () => {
+  it('removes a replica with a full disk from the ELR when its log becomes corrupt', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.FULL);
     assign(harness, 1, DirectoryId.DEGRADED);
     expect(harness.partition('t').elr).toEqual([]);
   });
 
-  it('elects the last known leader once the only ELR member changes from FULL to DEGRADED', () => {
+  it('elects the last known leader if the only ELR member has a full disk and then becomes corrupt', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.FULL);
     harness.expireSessions(2);
@@ -129,7 +129,7 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [2], leader: 2 });
   });
 
-  it('removes a FULL replica from the ELR when any log directory of its broker fails', () => {
+  it('removes a replica with a full disk from the ELR when any log directory of its broker fails', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.FULL);
     harness.heartbeat(1, { offlineLogDirs: [...(harness.state.image.cluster.broker(1)?.logDirs ?? [])] });
@@ -139,7 +139,7 @@ describe('AssignReplicasToDirs', () => {
   it.each([
     { disk: 'expanded', elr: [1] },
     { disk: 'replaced', elr: [] },
-  ])('keeps a FULL replica in the ELR after a restart only with the same disk ($disk)', ({ disk, elr }) => {
+  ])('keeps a replica with a full disk in the ELR only if it restarts on the same disk ($disk)', ({ disk, elr }) => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.FULL);
     harness.expireSessions(1);

@@ -123,7 +123,7 @@ describe('BrokerHeartbeat', () => {
     expect(harness.heartbeat(1, { shutDown: true }).shouldShutDown).toBe(true);
   });
 
-  it('removes a stopping broker from 500 ISRs per heartbeat and lets it shut down after the last', () => {
+  it('removes a stopping broker from 500 ISRs per heartbeat, and approves shutdown when none is left', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.createTopic('t', { assignments: Array.from({ length: 1800 }, (_, n) => (n % 3 === 0 ? [1, 2] : [2, 1])) });

@@ -62,7 +62,7 @@ describe('CreateTopics', () => {
     ['uneven replica counts', 't', { assignments: [[1, 2], [1]] }, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['an assignment to fenced brokers only', 't', { assignments: [[4]] }, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
   ];
-  it('does not let a negative partition count offset the per-request partition limit', () => {
+  it('does not let a negative partition count bypass the per-request partition limit', () => {
     const harness = cluster();
     const topic = { replicationFactor: -1, assignments: [], configs: [] };
     const topics = [

@@ -58,7 +58,7 @@ it('stops fencing a broker that sends a heartbeat between two batches', () => {
   expect(harness.state.image.cluster.broker(1)?.fenced).toBe(false);
 });
 
-it('reports a partially fenced broker as caught up only after it has replayed its lost leaderships', () => {
+it('reports a partly fenced broker as caught up only after it has learned of its lost leaderships', () => {
   const harness = silentLeader();
   const before = harness.nextOffset - 1;
   harness.apply(decideFenceStaleBroker(harness.context)?.records ?? []);

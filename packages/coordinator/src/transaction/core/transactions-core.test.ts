@@ -334,7 +334,7 @@ test('an InitProducerId retry gets the same response, and one with an older epoc
   expect(harness.init({ producerId: 7, producerEpoch: 0 })).toBe('PRODUCER_FENCED | Empty 7@2');
 });
 
-test("InitProducerId from a zombie is fenced instead of returning its successor's epoch", () => {
+test("InitProducerId from a zombie producer is fenced and does not reveal the new producer's epoch", () => {
   const harness = begun();
   expect(harness.init()).toBe('7@1 | Empty 7@1');
   expect(harness.init({ producerId: 7, producerEpoch: 0 })).toBe('PRODUCER_FENCED | Empty 7@1');
@@ -345,7 +345,7 @@ test("InitProducerId from a zombie is fenced instead of returning its successor'
   expect(harness.end(0)).toBe('PRODUCER_FENCED | CompleteCommit 7@1');
 });
 
-test("InitProducerId from a zombie at the maximum epoch does not return its successor's producer ID", () => {
+test("InitProducerId from a zombie at the maximum epoch does not reveal the new producer's ID", () => {
   const harness = begun(32_766);
   expect(harness.init({ freshProducerId: 8 })).toBe('8@0 | Empty 8@0');
   expect(harness.init({ producerId: 7, producerEpoch: 32_766 })).toBe('PRODUCER_FENCED | Empty 8@0');
@@ -454,7 +454,7 @@ test('requests with epoch 32767, which is reserved for fencing, are rejected', (
   expect(harness.end(32_767, { isCommit: false, freshProducerId: 8 })).toBe('PRODUCER_FENCED | CompleteAbort 7@32767');
 });
 
-test('a transactional ID that exceeds the maximum string length is rejected without failing the shard', () => {
+test('a transactional ID that exceeds the maximum string length is rejected without a crash', () => {
   const harness = new TransactionHarness();
   const sent = { transactionalId: '\u{fffd}'.repeat(20_000), producerId: -1, producerEpoch: -1, freshProducerId: 7 };
   const results = [

@@ -19,7 +19,7 @@ test('a reset clamps the new offset to the start and end offsets of the partitio
   expect(offsetAfter({ kind: 'shift', by: 500 }, range)).toBe(100);
 });
 
-test('without a committed offset, a reset to the current offset gives the end and a shift gives nothing', () => {
+test('without a committed offset, --to-current resets to the log end and a shift has no result', () => {
   expect(offsetAfter({ kind: 'current' }, { ...range, committed: undefined })).toBe(100);
   expect(offsetAfter({ kind: 'shift', by: -1 }, { ...range, committed: undefined })).toBeUndefined();
 });

@@ -46,7 +46,7 @@ test('the plan keeps a reassignment in progress, and moves a sole replica withou
   });
 });
 
-test('with redirect, the plan retargets a reassignment whose target broker is down', () => {
+test('the plan can choose a new target for a reassignment whose target broker is down', () => {
   const going = partition(0, [1, 2, 4], { adding: [4], leaving: [3] });
   const without4 = brokers({ 1: null, 2: null, 3: null, 5: null });
   expect(plan([going], { brokers: without4 })).toMatchObject({ inProgress: ['0: 1 2 4'], moves: [] });

@@ -18,7 +18,7 @@ function reason(partition: Partial<PartitionState>, around: Partial<StallContext
   return stallReasons([{ ...going, ...partition }], { ...usual, ...around })[0];
 }
 
-test('the reason for a stall names the broker that needs attention', () => {
+test('the explanation of a stalled drain names the broker that is responsible', () => {
   expect(reason({ leaderId: -1 })).toBe('orders-3 has no leader to replicate from: start broker 1 or 2');
   expect(reason({}, { serving: new Set([1, 2, 3]) })).toContain('is being moved to broker 4, which is down: start it');
   expect(reason({}, { sizeOf: () => 2000 })).toContain('does not fit on broker 4');

@@ -44,7 +44,7 @@ test('principal, host, resource type and permission type must match exactly unle
   expect(found('LITERAL', 'orders', { permissionType: 2 })).toEqual([]);
 });
 
-test('a filter with an unknown code yields no matcher, unlike a valid filter that matches nothing', () => {
+test('an ACL filter with an unknown enum value is reported as invalid instead of matching nothing', () => {
   expect(
     aclMatcher({ ...any, resourceTypeFilter: 99, resourceNameFilter: null, patternTypeFilter: 1 }),
   ).toBeUndefined();

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { DecisionCache } from './decision-cache.ts';
 
-test('caches a decision unless the resource name is longer than the topic name limit', () => {
+test('an authorization decision is cached unless the resource name exceeds the topic name limit', () => {
   const known = new DecisionCache<boolean>();
   const alice = { principal: 'User:alice', host: '10.0.0.1' };
   const longest = 'o'.repeat(249);

@@ -32,20 +32,20 @@ function predecessorAndSuccessor(): {
   return { history, former, successor, requested };
 }
 
-test('a static member may commit until its successor is in the log', () => {
+test('a static member may commit until the coordinator has written the member that replaces it', () => {
   const { history, former } = predecessorAndSuccessor();
   const notify = history.onCommit(former, { partition: 0, offset: 5, since });
   expect(() => notify(ErrorCode.NONE)).not.toThrow();
 });
 
-test('a static member may not commit once its successor is in the log', () => {
+test('a static member may not commit once the coordinator has written the member that replaces it', () => {
   const { history, former, successor, requested } = predecessorAndSuccessor();
   history.onWritten(successor, requested);
   const notify = history.onCommit(former, { partition: 0, offset: 5, since });
   expect(() => notify(ErrorCode.NONE)).toThrow('was replaced');
 });
 
-test("a static member's partitions may be reassigned once its successor has sent JoinGroup", () => {
+test("a static member's partitions may be reassigned once its replacement has sent JoinGroup", () => {
   const history = new GroupHistory('g', { now: () => 0, trace: () => undefined });
   const requested = { sentAt: 0, wasCurrent: true };
   const [former, other] = [newMember('former'), { ...newMember('other'), instanceId: 'o' }];

@@ -30,7 +30,7 @@ test('a member keeps its partitions while its session is alive', () => {
   expect(() => given({ now: overdue, sentAt: late })).toThrow('owns it for another');
 });
 
-test('a member that must revoke partitions loses its lease after the rebalance timeout', () => {
+test('a member that must revoke partitions stops owning them after the rebalance timeout', () => {
   expect(() => given({ now: overdue, sentAt: late, revokingSince: requested })).not.toThrow();
 });
 
@@ -52,11 +52,11 @@ function assignAfterUnanswered(owned: readonly number[], partition: number): voi
   owners.onAssigned(second, [partition]);
 }
 
-test('a partition that an unanswered heartbeat omitted may be reassigned', () => {
+test('a partition may be reassigned if its owner omitted it from a heartbeat that got no response', () => {
   expect(() => assignAfterUnanswered([0], 1)).not.toThrow();
 });
 
-test('a partition that an unanswered heartbeat listed may not be reassigned', () => {
+test('a partition may not be reassigned if its owner listed it in a heartbeat that got no response', () => {
   expect(() => assignAfterUnanswered([0], 0)).toThrow('owns it for another');
 });
 

@@ -221,7 +221,7 @@ test('a static member rejoins without a rebalance and fences its previous member
   expect(group.state).toBe('Stable');
 });
 
-test('a rejoining static leader gets SkipAssignment in v9, and its old member ID as leader before v9', () => {
+test('a static leader that rejoins is told to skip assignment, using the mechanism of its API version', () => {
   const group = staticPair();
   expect(group.join('a', { instanceId: 'A', memberId: '', apiVersion: 9 })).toBe(
     'generation 1 of range, leads B-2 A-3, skips',

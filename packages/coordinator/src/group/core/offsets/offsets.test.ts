@@ -69,7 +69,7 @@ test('a delayed commit for a deleted topic does not apply to the recreated topic
   expect(fetchOffset(groups, { groupId: 's' })).toBe(-1);
 });
 
-test('a simple group and its offsets are deleted after the retention period', () => {
+test('a group that only commits offsets is deleted with them after the retention period', () => {
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 5 });
   groups.wait(7 * dayMs - 1000);
@@ -116,7 +116,7 @@ test('offsets of a deleted topic are removed by expiration if the first deletion
   expect(fetchOffset(groups, { groupId: 's', partition: 1 })).toBe(7);
 });
 
-test('offset expiration runs in bounded slices until all expired offsets are deleted', () => {
+test('offset expiration deletes a limited number of offsets per step until none is left', () => {
   const groups = new GroupHarness({ config: { offsetsRetentionMs: 60_000 } });
   groups.createTopic('t', 1);
   for (let i = 0; i < 10_000; i++) commitOffset(groups, { ...simple, groupId: `s${i}`, offset: 5 });
@@ -345,7 +345,7 @@ test('a commit that lists a partition repeatedly writes one record with the last
   expect(fetchOffset(groups, { groupId: 's' })).toBe(99);
 });
 
-test('DescribeGroups returns the same result for a simple group before and after a failover', () => {
+test('a group that only commits offsets has the same description before and after a failover', () => {
   const groups = harness();
   const described = (): unknown => groups.request((to) => ({ type: 'describeClassic', groupId: 's', to })).response;
   commitOffset(groups, { ...simple, offset: 5 });
