@@ -8,8 +8,8 @@ export interface TestResult {
 
 /** Maps a test name prefix to the reason why those tests may be skipped. */
 const maySkip: Readonly<Record<string, string>> = {
-  'a full disk:': 'only root may mount a small tmpfs',
-  'containers:': 'they need a Docker engine and run only with --all',
+  'a full disk': 'only root may mount a small tmpfs',
+  'a docker compose cluster': 'they need a Docker engine and run only with --all',
 };
 
 export interface SkippedTests {

@@ -246,7 +246,10 @@ export class Broker {
     const { world, logger } = this.#options;
     const readiness = this.#readiness.check(() => this.#laggingReplicas(), world.clock.monotonic());
     if (readiness.kind === 'stalled')
-      logger.warn({}, `reporting ready although replication has stalled: ${readiness.reason}`);
+      logger.warn(
+        {},
+        `reporting this broker as ready because its replicas have stopped catching up: ${readiness.reason}`,
+      );
     return readiness.kind === 'catchingUp' ? readiness.reason : undefined;
   }
 

@@ -79,7 +79,7 @@ export const groupSpecs = {
     min: 0,
     synonyms: [synonym('group.streams.acceptable.recovery.lag')],
     internal: true,
-    doc: 'Ignored: warm-up tasks in streams groups are not supported.',
+    doc: 'Ignored because Tidelog does not support warm-up tasks in streams groups.',
   }),
   'streams.assignment.interval.ms': int(1000, {
     min: 0,
@@ -111,7 +111,7 @@ export const groupSpecs = {
     min: 0,
     synonyms: [synonym('group.streams.num.warmup.replicas')],
     internal: true,
-    doc: 'Ignored: warm-up tasks in streams groups are not supported.',
+    doc: 'Ignored because Tidelog does not support warm-up tasks in streams groups.',
   }),
   'streams.rack.aware.assignment.tags': list([], {
     synonyms: [synonym('group.streams.rack.aware.assignment.tags')],
@@ -127,6 +127,6 @@ export const groupSpecs = {
     min: 1,
     synonyms: [synonym('group.streams.task.offset.interval.ms')],
     internal: true,
-    doc: 'Ignored: warm-up tasks in streams groups are not supported.',
+    doc: 'Ignored because Tidelog does not support warm-up tasks in streams groups.',
   }),
 };

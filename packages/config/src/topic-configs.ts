@@ -13,7 +13,7 @@ export const topicSpecs = {
   'cleanup.policy': list(['delete'], {
     oneOf: ['compact', 'delete'],
     synonyms: [synonym('log.cleanup.policy')],
-    doc: 'delete removes old segments; compact keeps the latest value per key; empty retains everything.',
+    doc: '"delete" removes old segments, "compact" keeps the latest value per key, and "" keeps everything.',
   }),
   'compression.gzip.level': int(-1, {
     min: 1,
@@ -31,7 +31,7 @@ export const topicSpecs = {
   'compression.type': string('producer', {
     oneOf: ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'],
     synonyms: [synonym('compression.type')],
-    doc: "Compression codec of stored batches. The value producer keeps the producer's codec.",
+    doc: 'Compression codec of stored batches. The value "producer" keeps the codec that the producer used.',
   }),
   'compression.zstd.level': int(3, {
     min: -131_072,
@@ -75,7 +75,10 @@ export const topicSpecs = {
     synonyms: [synonym('log.index.interval.bytes')],
     doc: 'Number of log bytes between two offset index entries.',
   }),
-  'internal.segment.bytes': int(null, { internal: true, doc: 'Segment size without the usual minimum, for tests.' }),
+  'internal.segment.bytes': int(null, {
+    internal: true,
+    doc: 'Overrides segment.bytes without enforcing its minimum. Intended for tests.',
+  }),
   'leader.replication.throttled.replicas': list([], {
     validator: { kind: 'throttledReplicas' },
     doc: 'Replicas whose outbound replication is throttled, as a list of partition:broker or *.',

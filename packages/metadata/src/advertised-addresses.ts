@@ -33,8 +33,7 @@ export function addressFindings(addresses: readonly AdvertisedAddress[]): Addres
 function describeProblem(one: AdvertisedAddress, all: readonly AdvertisedAddress[]): string | undefined {
   const { nodeId, host, port } = one;
   const twin = all.find((other) => other.nodeId < nodeId && other.host === host && other.port === port);
-  if (twin !== undefined)
-    return `the same address as broker ${twin.nodeId}, so requests for one broker reach the other`;
+  if (twin !== undefined) return `the same address as broker ${twin.nodeId}, so requests may reach the wrong broker`;
   if (isLoopback(host) && all.some((other) => !isLoopback(other.host))) {
     return 'a loopback address that remote clients cannot reach, while other brokers advertise remote addresses';
   }

@@ -96,8 +96,8 @@ function advertisedApis({ handlers, advertise }: Advertisement) {
 }
 
 const misrouted =
-  'a client expected a different broker at this address and was told to rebootstrap. Check that the advertised ' +
-  'address of the expected broker resolves correctly (advertised.listeners, DNS, load balancer)';
+  'a client connected to this broker but expected a different one, and was told to bootstrap again. Check that ' +
+  "the other broker's advertised.listeners, DNS name or load balancer does not point here";
 
 type ApiVersionsRequest = RequestOf<typeof ApiVersions>;
 

@@ -19,6 +19,9 @@ export class FollowerConnections {
     const newest = this.#newest.get(replicaId) ?? -1;
     if (connectionId > newest) this.#newest.set(replicaId, connectionId);
     if (connectionId >= newest) return;
-    throw new RejectedRequestError('outdated', `stale fetch: broker ${replicaId} has since opened a newer connection`);
+    throw new RejectedRequestError(
+      'outdated',
+      `ignoring a delayed fetch from broker ${replicaId}, which has since opened a newer connection`,
+    );
   }
 }

@@ -159,7 +159,11 @@ export class ReplicaLogs {
     const isKnown = this.#known.has(assigned);
     if (!isKnown && !reserved.has(assigned) && this.#hasUnreadable) {
       const fields = { topic, partition, directoryId: assigned };
-      this.#deps.logger.error(fields, 'the log may be in an unreadable log directory; the replica stays offline');
+      this.#deps.logger.error(
+        fields,
+        'not creating an empty log, because the existing one may be in an unreadable log directory; the replica ' +
+          'stays offline',
+      );
       return undefined;
     }
     const where = isKnown ? { directory: assigned } : {};
@@ -170,7 +174,11 @@ export class ReplicaLogs {
     const { store, logger } = this.#deps;
     const fields = { topic, topicId, partition, reason };
     store.markStray(topic, partition).then(
-      (path) => logger.warn({ ...fields, path }, `renamed a stray log to ${path ?? 'removed'}; ${howToRemove}`),
+      (path) =>
+        logger.warn(
+          { ...fields, path },
+          `a stray log was ${path === undefined ? 'removed' : `renamed to ${path}`}; ${howToRemove}`,
+        ),
       (cause: unknown) => logger.error({ ...fields, cause: String(cause) }, 'failed to mark a log as stray'),
     );
     return undefined;

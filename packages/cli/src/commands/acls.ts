@@ -30,7 +30,9 @@ export function addAcls(program: Command): void {
     )
     .action((flags: CommonFlags & GrantFlags) => create(flags));
   withGrants(
-    withResources(acls.command('delete').description('delete ACLs; without a principal, all ACLs of the resource')),
+    withResources(
+      acls.command('delete').description('delete ACLs; if no principal is given, deletes all ACLs of the resource'),
+    ),
   )
     .option('--force', 'accepted for compatibility; the command never prompts')
     .addHelpText(
@@ -67,8 +69,8 @@ function withGrants(command: Command): Command {
     .option('--allow-host <address>', 'client address for --allow-principal (default: all hosts)', collect, [])
     .option('--deny-host <address>', 'client address for --deny-principal (default: all hosts)', collect, [])
     .option('--operation <name>', 'operation, such as Read, Write or Describe (repeatable; default: All)', collect, [])
-    .option('--producer', 'the operations that a producer needs on --topic')
-    .option('--consumer', 'the operations that a consumer needs on --topic and --group')
+    .option('--producer', 'select the operations that a producer needs on --topic')
+    .option('--consumer', 'select the operations that a consumer needs on --topic and --group')
     .option('--idempotent', 'with --producer, add IdempotentWrite (needed before Kafka 2.8)');
 }
 

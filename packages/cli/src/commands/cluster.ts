@@ -47,7 +47,7 @@ async function unregister(kafka: Kafka, flags: CommonFlags & { id: string }): Pr
   await cordonBrokers(kafka.admin, [brokerId], false);
   await kafka.admin.unregisterBroker(brokerId).catch((error: unknown) => {
     if (!(error instanceof KafkaError)) throw error;
-    const lifted = `If broker ${brokerId} was drained, it is no longer cordoned and may be assigned replicas.`;
+    const lifted = `Broker ${brokerId} is no longer cordoned, even if it was drained. It may get new replicas.`;
     const todo = `Retry the command, or cordon the broker again with: tidelog brokers drain ${brokerId}`;
     throw new Error(`${error.message}\n  ${lifted}\n  ${todo}`, { cause: error });
   });

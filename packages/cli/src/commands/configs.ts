@@ -83,7 +83,7 @@ function withEntity(command: Command): Command {
     .option('--group <name>', 'group ID')
     .option('--entity-type <type>', `entity type, as in kafka-configs: ${Object.keys(resourcesByType).join(', ')}`)
     .option('--entity-name <name>', 'entity name or broker ID, with --entity-type')
-    .option('--entity-default', 'the cluster-wide default, with --entity-type brokers');
+    .option('--entity-default', 'with --entity-type brokers, select the default for all brokers');
 }
 
 function resourceOf(flags: EntityFlags): ConfigResource {

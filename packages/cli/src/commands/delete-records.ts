@@ -24,7 +24,10 @@ export function addDeleteRecords(program: Command): void {
     .argument('[topics...]', 'topics or partitions, such as orders or orders:0,1');
   withCommonOptions(command)
     .option('--before <offset>', 'new log start offset, or "end" to delete all records')
-    .option('--offset-json-file <file>', 'kafka-delete-records file with an offset per partition (-1 deletes all)')
+    .option(
+      '--offset-json-file <file>',
+      'JSON file with an offset per partition, as for kafka-delete-records (-1 deletes all records)',
+    )
     .addHelpText('after', examples)
     .action(remove);
 }

@@ -38,7 +38,11 @@ export function addDev(program: Command): void {
   program
     .command('dev')
     .description('run a local development cluster (same as "npm start")')
-    .option('--brokers <n>', 'number of brokers (default: that of the existing data, or 3)', numberUpTo(maxBrokers))
+    .option(
+      '--brokers <n>',
+      'number of brokers (default: 3, or as many as the existing data has)',
+      numberUpTo(maxBrokers),
+    )
     .option('--port <n>', 'first port to use (default: 9092, or the next free port)', numberUpTo(highestPort))
     .option('--data <directory>', 'data directory', 'data')
     .option('--ephemeral', 'store data in a temporary directory that is deleted on exit')

@@ -35,12 +35,12 @@ export function addLeaderElection(program: Command): void {
   withCommonOptions(program.command('leader-election').description('trigger a preferred or unclean leader election'))
     .requiredOption(
       '--election-type <preferred|unclean>',
-      'election type; unclean applies to partitions without a leader and may lose data',
+      'election type; an unclean election applies only to partitions without a leader and may lose data',
       electionType,
     )
     .option('--topic <name>', 'topic name (requires --partition)')
     .option('--partition <n>', 'partition number')
-    .option('--all-topic-partitions', 'all partitions that need an election')
+    .option('--all-topic-partitions', 'run the election for all partitions that need one')
     .option(
       '--path-to-json-file <path>',
       'file that lists partitions: {"partitions":[{"topic":"orders","partition":0}]}',

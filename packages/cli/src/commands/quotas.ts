@@ -52,12 +52,15 @@ export function addQuotas(program: Command): void {
 function withEntity(command: Command, name: 'optional' | 'required'): Command {
   const shown = (what: string): string => (name === 'optional' ? `[${what}]` : `<${what}>`);
   return withCommonOptions(command)
-    .option(`--user ${shown('name')}`, 'user name; with --client, that user and client ID combined')
+    .option(
+      `--user ${shown('name')}`,
+      'user name; with --client, selects the combination of this user and that client ID',
+    )
     .option(`--client ${shown('id')}`, 'client ID')
     .option(`--ip ${shown('address')}`, 'client IP address')
-    .option('--user-defaults', 'the default for users without their own quota')
-    .option('--client-defaults', 'the default for client IDs without their own quota')
-    .option('--ip-defaults', 'the default for IP addresses without their own quota');
+    .option('--user-defaults', 'select the default quota for users that have none of their own')
+    .option('--client-defaults', 'select the default quota for client IDs that have none of their own')
+    .option('--ip-defaults', 'select the default quota for IP addresses that have none of their own');
 }
 
 function filterOf(flags: EntityFlags): QuotaFilter {

@@ -42,8 +42,16 @@ export function addStorage(program: Command): void {
     .option('-s, --standalone', 'create a dynamic quorum with this controller as its only voter')
     .option('-I, --initial-controllers <list>', 'create a dynamic quorum with voters id@host:port:directoryId[,...]')
     .option('-N, --no-initial-controllers', 'format a controller that will join an existing dynamic quorum')
-    .option('-f, --feature <name=level>', 'require this initial feature level (repeatable)', collect, [])
-    .option('-r, --release-version <release>', 'require the initial feature levels of this Kafka release')
+    .option(
+      '-f, --feature <name=level>',
+      'fail unless the new cluster starts with this feature level (repeatable)',
+      collect,
+      [],
+    )
+    .option(
+      '-r, --release-version <release>',
+      'fail unless the new cluster starts with the feature levels of this Kafka release',
+    )
     .option(
       '-S, --add-scram <user>',
       'initial SCRAM user: SCRAM-SHA-512=[name=alice,password=...] (repeatable)',

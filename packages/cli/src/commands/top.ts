@@ -26,7 +26,11 @@ Examples:
 export function addTop(program: Command): void {
   withCommonOptions(program.command('top').description('show live topic throughput and consumer group lag'))
     .option('--interval <ms>', 'refresh interval', wholeNumber, '2000')
-    .option('--frames <n>', 'exit after this many frames (default: 1 if the output is not a terminal)', wholeNumber)
+    .option(
+      '--frames <n>',
+      'exit after this many screen updates (default: 1 if the output is not a terminal)',
+      wholeNumber,
+    )
     .addHelpText('after', examples)
     .action((flags: TopFlags) => withClient(flags, (kafka) => watch(kafka, flags)));
 }

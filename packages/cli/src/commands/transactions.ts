@@ -81,7 +81,9 @@ function addPartitionCommands(transactions: Command): void {
       return withClient(flags, (kafka) => describeProducers(kafka, oneName('--topic', topic, flags.topic), flags));
     });
   withPartition(
-    transactions.command('find-hanging').description('find open transactions that no coordinator will complete'),
+    transactions
+      .command('find-hanging')
+      .description('find hanging transactions, which are open in a partition but unknown to their coordinator'),
   )
     .option('--broker-id <id>', 'search only partitions with a replica on this broker', wholeNumber)
     .option(

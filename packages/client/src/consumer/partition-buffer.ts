@@ -352,7 +352,7 @@ export class RecordLease implements OffsetRange {
 }
 
 function assertOrder(progress: Progress | undefined, position: number): void {
-  assert(progress !== undefined, 'a partition with a position must track its progress');
+  assert(progress !== undefined, 'a partition that has a fetch position must also track its processed offsets');
   assert(progress.committable <= progress.next, 'the committable offset is ahead of the delivered records');
   assert(progress.next <= position, 'the delivered records are ahead of the fetch position');
 }

@@ -41,7 +41,10 @@ export class RunLoop {
     const { runtime, logger } = this.#options;
     const isTaken = buffer.isRevoked || !runtime.buffers.has(buffer);
     if (isTaken && !runtime.isEnded)
-      logger.warn({ partition: buffer.name, error }, 'handler failed on a revoked partition');
+      logger.warn(
+        { partition: buffer.name, error },
+        'ignoring a handler error because the partition is no longer assigned to this consumer',
+      );
     else this.#failure ??= { error };
   }
 

@@ -195,7 +195,7 @@ export class TopicAppender {
     const text = `No buffer space for a record to ${this.#name} within ${deliveryTimeoutMs} ms; it was not sent`;
     throw new KafkaError(
       'TIMED_OUT',
-      `${text}. Earlier records fill maxBufferedBytes: check the brokers or lower the send rate`,
+      `${text}. Undelivered records already use all of maxBufferedBytes: check the brokers or lower the send rate`,
     );
   }
 
@@ -220,7 +220,10 @@ export class TopicAppender {
     const size = sizeOf(record.key) + sizeOf(record.value);
     if (size > maxRecordBytes) {
       const text = `A record of ${size} bytes for ${this.#name} exceeds maxRequestBytes (${maxRecordBytes})`;
-      throw new KafkaError('MESSAGE_TOO_LARGE', `${text}. Raise it together with the topic's max.message.bytes`);
+      throw new KafkaError(
+        'MESSAGE_TOO_LARGE',
+        `${text}. Raise maxRequestBytes together with the topic's max.message.bytes`,
+      );
     }
     const number = this.#partitionFor(record, partition, size);
     const queue = (this.#queues[number] ??= new PartitionQueue(this.#name, number));

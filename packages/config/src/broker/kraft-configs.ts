@@ -16,7 +16,7 @@ export const kraftConfigs = {
   'controller.performance.always.log.threshold.ms': long(2000, {
     min: 0,
     internal: true,
-    doc: 'Duration above which a controller event is always logged.',
+    doc: 'Controller events that take longer than this are always logged.',
   }),
   'controller.performance.sample.period.ms': long(60_000, {
     min: 100,

@@ -21,7 +21,7 @@ export const logConfigs = {
   'log.cleanup.policy': list(['delete'], {
     oneOf: ['compact', 'delete'],
     update: 'cluster-wide',
-    doc: 'Default cleanup policy: delete removes old segments; compact keeps the latest value per key.',
+    doc: 'Default cleanup policy: "delete" removes old segments, and "compact" keeps the latest value per key.',
   }),
   'log.dir': list(['/tmp/kafka-logs'], {
     importance: 'high',

@@ -111,7 +111,7 @@ export const modernGroupConfigs = {
   'group.streams.acceptable.recovery.lag': long(10_000, {
     min: 0,
     internal: true,
-    doc: 'Ignored: warm-up tasks in streams groups are not supported.',
+    doc: 'Ignored because Tidelog does not support warm-up tasks in streams groups.',
   }),
   'group.streams.assignment.interval.ms': int(1000, {
     min: 0,
@@ -154,7 +154,7 @@ export const modernGroupConfigs = {
   'group.streams.max.warmup.replicas': int(20, {
     min: 0,
     internal: true,
-    doc: 'Ignored: warm-up tasks in streams groups are not supported.',
+    doc: 'Ignored because Tidelog does not support warm-up tasks in streams groups.',
   }),
   'group.streams.min.assignment.interval.ms': int(0, {
     min: 0,
@@ -171,7 +171,7 @@ export const modernGroupConfigs = {
   'group.streams.min.task.offset.interval.ms': int(15_000, {
     min: 1,
     internal: true,
-    doc: 'Ignored: warm-up tasks in streams groups are not supported.',
+    doc: 'Ignored because Tidelog does not support warm-up tasks in streams groups.',
   }),
   'group.streams.num.standby.replicas': int(0, {
     min: 0,
@@ -180,7 +180,7 @@ export const modernGroupConfigs = {
   'group.streams.num.warmup.replicas': int(2, {
     min: 0,
     internal: true,
-    doc: 'Ignored: warm-up tasks in streams groups are not supported.',
+    doc: 'Ignored because Tidelog does not support warm-up tasks in streams groups.',
   }),
   'group.streams.rack.aware.assignment.tags': list([], {
     importance: 'low',
@@ -193,7 +193,7 @@ export const modernGroupConfigs = {
   'group.streams.task.offset.interval.ms': int(60_000, {
     min: 1,
     internal: true,
-    doc: 'Ignored: warm-up tasks in streams groups are not supported.',
+    doc: 'Ignored because Tidelog does not support warm-up tasks in streams groups.',
   }),
   'group.streams.topology.description.plugin.class': className(null, {
     doc: 'Java plugin that stores topology descriptions. Ignored.',

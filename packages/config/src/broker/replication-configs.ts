@@ -12,10 +12,10 @@ export const replicationConfigs = {
   'controller.socket.timeout.ms': int(30_000, { doc: 'Timeout for requests to the controller.' }),
   'default.replication.factor': int(1, { doc: 'Default replication factor for new topics.' }),
   'delete.records.purgatory.purge.interval.requests': int(1, {
-    doc: 'Purge interval of a request purgatory. Ignored: Tidelog has no purgatories.',
+    doc: "Purge interval of Kafka's queue of delayed requests. Ignored because Tidelog does not need it.",
   }),
   'fetch.purgatory.purge.interval.requests': int(1000, {
-    doc: 'Purge interval of a request purgatory. Ignored: Tidelog has no purgatories.',
+    doc: "Purge interval of Kafka's queue of delayed requests. Ignored because Tidelog does not need it.",
   }),
   'follower.fetch.last.tiered.offset.enable': boolean(false, {
     update: 'cluster-wide',
@@ -34,7 +34,7 @@ export const replicationConfigs = {
     doc: 'Number of fetcher threads per source broker. Ignored: one connection per leader is used.',
   }),
   'producer.purgatory.purge.interval.requests': int(1000, {
-    doc: 'Purge interval of a request purgatory. Ignored: Tidelog has no purgatories.',
+    doc: "Purge interval of Kafka's queue of delayed requests. Ignored because Tidelog does not need it.",
   }),
   'replica.fetch.backoff.ms': int(1000, {
     min: 0,

@@ -39,7 +39,7 @@ export const saslConfigs = {
   }),
   'sasl.login.refresh.buffer.seconds': short(300, {
     update: 'per-broker',
-    doc: 'Time before its expiry by which a credential is refreshed. Ignored.',
+    doc: 'How long before its expiry a credential is refreshed. Ignored.',
   }),
   'sasl.login.refresh.min.period.seconds': short(60, {
     update: 'per-broker',

@@ -36,7 +36,7 @@ export const serverConfigs = {
     oneOf: ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'],
     importance: 'high',
     update: 'cluster-wide',
-    doc: "Compression codec of stored batches. The value producer keeps the producer's codec.",
+    doc: 'Compression codec of stored batches. The value "producer" keeps the codec that the producer used.',
   }),
   'compression.zstd.level': int(3, {
     min: -131_072,

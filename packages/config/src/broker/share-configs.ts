@@ -68,7 +68,7 @@ export const shareConfigs = {
     doc: 'Time for which a record stays locked for the share consumer that acquired it.',
   }),
   'share.fetch.purgatory.purge.interval.requests': int(1000, {
-    doc: 'Purge interval of a request purgatory. Ignored: Tidelog has no purgatories.',
+    doc: "Purge interval of Kafka's queue of delayed requests. Ignored because Tidelog does not need it.",
   }),
   'share.coordinator.append.linger.ms': int(-1, {
     min: -1,

@@ -51,7 +51,7 @@ export class EventHistory {
     this.#quorumEpoch = epoch;
     const isFirst = epoch === 1;
     const reason = isFirst
-      ? 'It won the first election.'
+      ? 'This node won the first election of the cluster.'
       : `The previous controller resigned or became unreachable. The new epoch is ${epoch}.`;
     const fields = { title: `Node ${leaderId} is the active controller`, reason, nodeId: leaderId, details: [] };
     this.add({ id: `quorum-${epoch}`, time, kind: 'controller', tone: 'quiet', ...fields });

@@ -62,7 +62,8 @@ function checkSequence(header: BatchHeader, { entry, verification }: BatchContex
     if (verification !== undefined && first > verification.lowestSequence) {
       return outOfOrder(
         header,
-        `sequence ${first} is higher than sequence ${verification.lowestSequence}, which is still being verified`,
+        `sequence ${first} arrived before the earlier sequence ${verification.lowestSequence}, whose ` +
+          'transaction is still being verified',
       );
     }
     if (verification?.supportsEpochBump !== true || first === 0) return undefined;

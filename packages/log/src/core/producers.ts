@@ -113,7 +113,9 @@ export class Producers {
     const verification = this.#verifications.get(header.producerId);
     if (checks.verificationRequired && header.isTransactional && !this.#hasOpenTransaction(header)) {
       if (verification === undefined || verification.guard !== checks.verificationGuard) {
-        const detail = `producer ${header.producerId} epoch ${header.producerEpoch}: the transaction is not verified`;
+        const detail =
+          `producer ${header.producerId} epoch ${header.producerEpoch}: the coordinator has not confirmed that ` +
+          'this partition is in the transaction';
         return { error: ErrorCode.INVALID_TXN_STATE, detail };
       }
     }

@@ -99,7 +99,8 @@ export class SaslServerAuthenticator implements PendingAuthentication {
       this.#warn(
         isUnknown
           ? unsupported
-          : 'unexpected SaslHandshake: an exchange is already in progress, or the mechanism changed',
+          : 'unexpected SaslHandshake: authentication is already in progress, or the client switched to another ' +
+              'mechanism',
       );
       this.#options.end();
     }

@@ -5,7 +5,7 @@ import { count, oneOf, orNull, time, type Shape } from './shape.ts';
 const PartitionList = Type.Object({
   count: count(),
   topics: Type.Array(Type.Object({ name: Type.String(), count: count() }), {
-    description: 'The topics with the most affected partitions',
+    description: 'The topics that have the most partitions in this state',
   }),
 });
 export type PartitionList = Shape<typeof PartitionList>;
@@ -16,7 +16,7 @@ const BrokerView = Type.Object({
   port: Type.Integer(),
   rack: orNull(Type.String()),
   state: oneOf(['up', 'down']),
-  since: Type.Optional(time('The last change of state, if it is within the event history')),
+  since: Type.Optional(time('The time at which the broker last went up or down, if that is within the event history')),
   isDrained: Type.Boolean({
     description: 'True if the broker is being drained or has been drained, and gets no new replicas',
   }),
@@ -32,7 +32,7 @@ const BrokerView = Type.Object({
           description: 'True if free space is below log.min.free.space, so that produce requests are rejected',
         }),
       },
-      { description: "The fullest volume of the broker's log directories" },
+      { description: "The disk with the least free space among the broker's log directories" },
     ),
   ),
 });

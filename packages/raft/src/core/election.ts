@@ -42,7 +42,7 @@ function decideVote(member: Member, request: VoteRequest): VoteResponse {
   if (!epochsFit || request.candidate.id < 0 || request.lastOffset < 0) return rejection(ErrorCode.INVALID_REQUEST);
   if (request.epoch > member.epoch) becomeUnattached(member, { epoch: request.epoch });
   if (request.voter !== undefined && !mayBeReplica(request.voter, member.local)) {
-    rejected('the request is for a different directory ID than the voter has; update the voter set');
+    rejected("the vote request names a directory ID that differs from this voter's; update the voter set");
     return rejection(ErrorCode.INVALID_VOTER_KEY);
   }
   onLogSeen(member, request.candidate.id, request.lastOffset === 0);

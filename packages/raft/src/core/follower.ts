@@ -115,10 +115,14 @@ function appendBatches(member: Member, role: Follower, { batches, highWatermark,
     const fits = batch.baseOffset === log.endOffset && batch.epoch <= leaderEpoch && batch.epoch >= log.lastEpoch;
     if (!fits) {
       const { baseOffset, epoch } = batch;
-      member.logMessage('warn', 'ignoring a fetched batch whose offset or epoch does not follow the end of the log', {
-        baseOffset,
-        batchEpoch: epoch,
-      });
+      member.logMessage(
+        'warn',
+        'ignoring a fetched batch because its offset or epoch does not continue the local log',
+        {
+          baseOffset,
+          batchEpoch: epoch,
+        },
+      );
       break;
     }
     member.append(batch);

@@ -15,7 +15,7 @@ import type { VoterSet } from './voter-set.ts';
 
 export function beginTransfer(member: Member, role: Follower, id: OffsetAndEpoch): void {
   if (id.offset < 0 || id.epoch < 0 || id.offset < member.log.highWatermark || id.epoch > role.epoch) {
-    member.logMessage('warn', 'ignoring a snapshot from the leader with an invalid offset or epoch', {
+    member.logMessage('warn', "ignoring the leader's snapshot because its offset or epoch is invalid", {
       offset: id.offset,
       ofEpoch: id.epoch,
     });

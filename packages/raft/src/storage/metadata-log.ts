@@ -50,7 +50,7 @@ export class MetadataLog {
     const outcome = this.#log.append(bytes, { origin: 'raft', leaderEpoch: batch.epoch, wallNow: timestamp });
     assert(
       outcome.kind !== 'duplicate',
-      'the metadata log reported a duplicate batch, but it has no idempotent producers',
+      'unexpected duplicate batch in the metadata log, which has no idempotent producers',
     );
     if (outcome.kind === 'rejected') {
       this.#lose(batch.baseOffset, outcome.detail);

@@ -262,7 +262,7 @@ test('a second SaslHandshake during authentication closes the connection', async
   await handshake(twice, 'PLAIN');
   expect(await handshake(twice, 'PLAIN')).toMatchObject({ errorCode: ErrorCode.ILLEGAL_SASL_STATE });
   await until(() => twice.ended);
-  expect(running.log.warnings[0]).toContain('an exchange is already in progress');
+  expect(running.log.warnings[0]).toContain('authentication is already in progress');
 });
 
 test('sasl.server.max.receive.size limits requests only before authentication', async () => {

@@ -53,7 +53,7 @@ export const topicTables: readonly MetricTable<TopicInCluster>[] = [
       replication_factor: String(partitions.get(0)?.replicas.length ?? -1),
       cleanup_policy: cleanupPolicy,
     }),
-    metrics: { kminion_kafka_topic_info: ['Topic information in the labels. Always 1.', () => 1] },
+    metrics: { kminion_kafka_topic_info: ['Always 1. The labels describe the topic.', () => 1] },
   },
 ];
 
@@ -73,12 +73,12 @@ export const brokerTables: readonly MetricTable<BrokerInCluster>[] = [
   {
     set: 'kafka-exporter',
     labels: ({ id, address, port }) => ({ id: String(id), address: `${address}:${port}` }),
-    metrics: { kafka_broker_info: ['Information about a live broker in the labels. Always 1.', () => 1] },
+    metrics: { kafka_broker_info: ['Always 1. The labels describe a live broker.', () => 1] },
   },
   {
     set: 'kminion',
     labels: (broker) => ({ ...minionBroker(broker), is_controller: String(broker.isController) }),
-    metrics: { kminion_kafka_broker_info: ['Information about a live broker in the labels. Always 1.', () => 1] },
+    metrics: { kminion_kafka_broker_info: ['Always 1. The labels describe a live broker.', () => 1] },
   },
 ];
 
@@ -116,11 +116,16 @@ export const clusterTables: readonly MetricTable<ClusterInfo>[] = [
       cluster_version: version,
       controller_id: String(nodeId),
     }),
-    metrics: { kminion_kafka_cluster_info: ['Cluster information in the labels. Always 1.', () => 1] },
+    metrics: { kminion_kafka_cluster_info: ['Always 1. The labels describe the cluster.', () => 1] },
   },
   {
     set: 'kminion',
     labels: ({ version }) => ({ version }),
-    metrics: { kminion_exporter_up: ['Always 1, because the exporter is built into the cluster.', () => 1] },
+    metrics: {
+      kminion_exporter_up: [
+        'Whether the exporter is up. Always 1, because the exporter is built into the cluster.',
+        () => 1,
+      ],
+    },
   },
 ];

@@ -102,5 +102,8 @@ function alter(
 }
 
 function otherBroker(name: string, nodeId: number): Failure {
-  return [ErrorCode.INVALID_REQUEST, `This is broker ${nodeId}. Send this request to broker ${name}.`];
+  return [
+    ErrorCode.INVALID_REQUEST,
+    `The request is for the loggers of broker ${name}, but this is broker ${nodeId}. Send it to that broker.`,
+  ];
 }

@@ -143,7 +143,10 @@ function lookUp(
   switch (resourceType) {
     case ConfigResourceType.TOPIC:
       if (!allowed('TOPIC'))
-        return [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'DESCRIBE_CONFIGS on the topic is required.'];
+        return [
+          ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+          'Describing this configuration requires DESCRIBE_CONFIGS permission on the topic.',
+        ];
       if (!isLegalTopicName(resourceName)) return [ErrorCode.INVALID_TOPIC_EXCEPTION, 'The topic name is invalid.'];
       if (image.topics.get(resourceName) === undefined) {
         return [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${resourceName} does not exist.`];
@@ -151,22 +154,38 @@ function lookUp(
       return effectiveTopicConfig(configContext, resourceName);
     case ConfigResourceType.BROKER:
       if (!allowedOnCluster())
-        return [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'DESCRIBE_CONFIGS on the cluster is required.'];
+        return [
+          ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+          'Describing this configuration requires DESCRIBE_CONFIGS permission on the cluster.',
+        ];
       if (resourceName === '') return clusterDefaults(effectiveBrokerConfig(configContext));
       if (resourceName === String(nodeId)) return effectiveBrokerConfig(configContext);
-      return [ErrorCode.INVALID_REQUEST, `This is broker ${nodeId}. Send this request to broker ${resourceName}.`];
+      return [
+        ErrorCode.INVALID_REQUEST,
+        `The request is for the configuration of broker ${resourceName}, but this is broker ${nodeId}. Send it to ` +
+          'that broker.',
+      ];
     case ConfigResourceType.BROKER_LOGGER:
       if (!allowedOnCluster())
-        return [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'DESCRIBE_CONFIGS on the cluster is required.'];
+        return [
+          ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+          'Describing this configuration requires DESCRIBE_CONFIGS permission on the cluster.',
+        ];
       return describeLoggers(deps, resourceName);
     case ConfigResourceType.GROUP:
       if (!allowed('GROUP'))
-        return [ErrorCode.GROUP_AUTHORIZATION_FAILED, 'DESCRIBE_CONFIGS on the group is required.'];
+        return [
+          ErrorCode.GROUP_AUTHORIZATION_FAILED,
+          'Describing this configuration requires DESCRIBE_CONFIGS permission on the group.',
+        ];
       if (resourceName === '') return [ErrorCode.INVALID_REQUEST, 'The group name must not be empty.'];
       return effectiveGroupConfig(configContext, resourceName);
     case ConfigResourceType.CLIENT_METRICS:
       if (!allowedOnCluster())
-        return [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'DESCRIBE_CONFIGS on the cluster is required.'];
+        return [
+          ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+          'Describing this configuration requires DESCRIBE_CONFIGS permission on the cluster.',
+        ];
       return effectiveClientMetricsConfig(configContext, resourceName);
     default:
       return [ErrorCode.INVALID_REQUEST, `Unsupported config resource type ${resourceType}.`];

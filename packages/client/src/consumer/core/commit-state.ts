@@ -62,7 +62,7 @@ export class CommitState {
   }
 
   onSeekCommitted(): void {
-    assert(this.#hasUncommittedSeek, 'there is no seek to commit');
+    assert(this.#hasUncommittedSeek, 'cannot commit a seek position: no seek is pending');
     this.#hasUncommittedSeek = false;
   }
 

@@ -63,7 +63,10 @@ export class FetchState {
 
   /** Records that a fetch returned records for this partition. */
   onServed(fetchNumber: number): void {
-    assert(fetchNumber >= this.#lastServed, 'fetch numbers must not decrease');
+    assert(
+      fetchNumber >= this.#lastServed,
+      'the sequence number of a fetch must not be lower than that of the previous fetch',
+    );
     this.#lastServed = fetchNumber;
   }
 

@@ -48,11 +48,12 @@ function brokerEvent(
   if (!served && !now.fenced) return { tone: 'good', title: `${broker} is online` };
   if (served && now.fenced) {
     if (before.inControlledShutdown)
-      return { tone: 'quiet', title: `${broker} stopped`, reason: 'It completed a controlled shutdown.' };
+      return { tone: 'quiet', title: `${broker} stopped`, reason: 'The broker completed a controlled shutdown.' };
     const restarted = before.incarnationId !== now.incarnationId;
     const reason = restarted
-      ? 'It restarted and will be unfenced once it has caught up with the metadata log.'
-      : 'The controller received no heartbeat and fenced it. The broker has crashed, is stalled or is unreachable.';
+      ? 'The broker restarted and will be unfenced once it has caught up with the metadata log.'
+      : 'The controller fenced the broker because its heartbeats stopped. The broker has crashed, is stalled or ' +
+        'is unreachable.';
     return { tone: 'bad', title: `${broker} is down`, reason };
   }
   if (now.inControlledShutdown && before?.inControlledShutdown === false && served) {

@@ -31,7 +31,7 @@ export function verdictOn(cluster: ClusterView, now: number): Verdict {
     return { tone: 'warn', text: `${text}, but the disk of broker ${full.nodeId} is nearly full.` };
   }
   if (down.length === 0) return { tone, text: `${text}.` };
-  const advice = 'No partition is affected, because no replicas are assigned there.';
+  const advice = 'No partition is affected, because the brokers that are down host no replicas.';
   return { tone: 'warn', text: `${text}, but ${downText(down, now)}.`, advice };
 }
 
