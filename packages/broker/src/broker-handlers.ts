@@ -9,7 +9,7 @@ import type {
   TransactionCoordinator,
   TransactionVerifier,
 } from '@tidelog/coordinator';
-import type { Logger, Metrics, World } from '@tidelog/core';
+import { RateLimitedLog, type Logger, type Metrics, type World } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
 import { bind, type BoundHandler, type ControllerChannel } from '@tidelog/net';
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
@@ -55,19 +55,21 @@ export interface BrokerParts {
 
 export function brokerHandlers(parts: BrokerParts): BoundHandler[] {
   const { groups: coordinator, authorizer, config } = parts;
+  const log = new RateLimitedLog(parts.world, parts.logger);
   return [
-    ...dataHandlers(parts),
+    ...dataHandlers(parts, log),
     ...metadataHandlers(parts),
     ...forwardedHandlers({ ...parts, nodeId: parts.config.nodeId }),
-    ...groupHandlers({ coordinator, authorizer }),
-    ...transactionHandlers({ ...parts, offsetsTopic: offsetsTopicSpec(config.internalTopics) }),
+    ...groupHandlers({ coordinator, authorizer, log }),
+    ...transactionHandlers({ ...parts, log, offsetsTopic: offsetsTopicSpec(config.internalTopics) }),
   ];
 }
 
-function dataHandlers(parts: BrokerParts): BoundHandler[] {
+function dataHandlers(parts: BrokerParts, log: RateLimitedLog): BoundHandler[] {
   const { world, metrics, replicas, authorizer, quotas, store, config, producerIds, transactions, verifier } = parts;
   const { nodeId, fetchMaxBytes, fetchSessionSlots } = config;
   return dataPathHandlers({
+    log,
     world,
     metrics,
     store,

@@ -30,6 +30,7 @@ const own = new Set([
   'log.level',
   'replace.lost.replicas.after.ms',
   'log.min.free.space',
+  'socket.request.max.elements',
   'sasl.users.file',
   'sasl.node.user',
   'sasl.jaas.file',

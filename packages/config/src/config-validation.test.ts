@@ -51,13 +51,6 @@ test('malformed max.connections.per.ip.overrides entries are rejected', () => {
   for (const text of ['', '10.0.0.7:50, ::1:5', 'fe80::1%eth0:5']) expect(set(text)).not.toThrow();
 });
 
-test('a security setting that Tidelog does not enforce accepts only its default value', () => {
-  const name = 'max.decompressed.message.bytes';
-  expect(() => validateTopicConfig(texts({ [name]: '1000' }))).toThrow(/limits each decompressed batch/);
-  expect(() => validateDynamicBrokerConfig(texts({ [name]: '1000' }), { clusterDefault: true })).toThrow(/limits each/);
-  expect(validateTopicConfig(texts({ [name]: '2147483639' })).size).toBe(1);
-});
-
 test('principal.builder.class cannot be changed dynamically', () => {
   const builder = texts({ 'principal.builder.class': 'com.example.Principals' });
   expect(() => validateDynamicBrokerConfig(builder, { clusterDefault: false })).toThrow(/restart the broker/);

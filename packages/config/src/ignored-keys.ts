@@ -32,11 +32,6 @@ const reasons: readonly Reason[] = [
     protects: true,
   },
   {
-    why: 'Tidelog instead limits each decompressed batch to 32 times max.message.bytes',
-    keys: ['max.decompressed.message.bytes'],
-    protects: true,
-  },
-  {
     why: 'Tidelog runs on a single event loop',
     keys: [
       '*.threads',

@@ -2,11 +2,11 @@
  * Converts a topic's effective configuration to the `LogConfig` of packages/log. This package may not import that type,
  * so a mismatch shows up as a compile error in the caller.
  */
-import { longMax } from './config-spec.ts';
+import { arrayMax, longMax } from './config-spec.ts';
 import type { ConfigDefinition, ConfigValue } from './config-definition.ts';
 import { topicValuesOf, type TopicConfigValues } from './config-tables.ts';
 import { defaultValue, parseConfigValue } from './config-value.ts';
-import type { EffectiveConfigs } from './effective-config.ts';
+import { ConfigSource, type EffectiveConfigs } from './effective-config.ts';
 
 /**
  * Parses the result of `effectiveTopicConfig`. An invalid value, which a controller of a different version may have
@@ -45,6 +45,7 @@ export function logConfigOf(effective: EffectiveConfigs) {
     retentionBytes: values['retention.bytes'],
     cleanupPolicy: values['cleanup.policy'],
     maxMessageBytes: values['max.message.bytes'],
+    ...decompressionLimits(effective, values),
     messageTimestampType: values['message.timestamp.type'],
     messageTimestampBeforeMaxMs: unlimited(values['message.timestamp.before.max.ms']),
     messageTimestampAfterMaxMs: unlimited(values['message.timestamp.after.max.ms']),
@@ -57,6 +58,21 @@ export function logConfigOf(effective: EffectiveConfigs) {
     flushMessages: unlimited(values['flush.messages']),
     flushMs: unlimited(values['flush.ms']),
     flushBeforeAck: values['flush.before.ack'],
+  };
+}
+
+/** The broker's limit while max.decompressed.message.bytes has Kafka's default, which stands for no limit there. */
+const defaultDecompressedBytes = 32 * 1024 * 1024;
+
+/** The broker's max.decompressed.message.bytes is a ceiling: a topic can lower the limit but cannot raise it. */
+function decompressionLimits(effective: EffectiveConfigs, values: TopicConfigValues) {
+  const key = 'max.decompressed.message.bytes';
+  const ofBroker = effective.get(key)?.synonyms.find(({ source }) => source !== ConfigSource.DYNAMIC_TOPIC_CONFIG);
+  const configured = Number(ofBroker?.value ?? arrayMax);
+  const ceiling = configured < arrayMax ? configured : defaultDecompressedBytes;
+  return {
+    maxDecompressedMessageBytes: Math.min(values[key], ceiling),
+    maxDecompressedBatchBytes: Math.max(defaultDecompressedBytes, ceiling),
   };
 }
 

@@ -102,7 +102,7 @@ export const topicSpecs = {
     min: 1,
     max: arrayMax,
     synonyms: [synonym('max.decompressed.message.bytes')],
-    doc: 'Maximum size of a record after decompression. Only the default is supported.',
+    doc: "Maximum size of a record after decompression. The broker's limit applies if it is lower.",
   }),
   'max.message.bytes': int(1_048_588, {
     min: 0,

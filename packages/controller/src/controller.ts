@@ -10,7 +10,16 @@
  *
  * The decision logic is in core/. This class encodes and appends records, waits for commits and runs the timers.
  */
-import { Driver, firstStepOf, noMetrics, type Logger, type Metrics, type Steps, type World } from '@tidelog/core';
+import {
+  Driver,
+  firstStepOf,
+  noMetrics,
+  RateLimitedLog,
+  type Logger,
+  type Metrics,
+  type Steps,
+  type World,
+} from '@tidelog/core';
 import {
   decodeRecord,
   encodeRecord,
@@ -129,8 +138,9 @@ export class Controller {
   /**
    * Returns the controller listener's handlers, except those for the Raft APIs. Pass those as `others`, so that
    * forwarded requests such as DescribeQuorum and AddRaftVoter can reach them. They are not included in the result.
+   * `maxRequestElements` is socket.request.max.elements, which also applies to the request inside an envelope.
    */
-  handlers(others: readonly BoundHandler[] = []): readonly BoundHandler[] {
+  handlers(others: readonly BoundHandler[] = [], maxRequestElements?: number): readonly BoundHandler[] {
     const { world, logger, metrics = noMetrics, nodeId, clusterId, raft, authorizer, quotas, config } = this.#options;
     const own = controllerHandlers({
       controller: this,
@@ -147,8 +157,16 @@ export class Controller {
       },
     });
     const handlers = [...own, ...others];
-    const dispatcher = new Dispatcher({ world, logger, metrics, handlers, listenerKind: 'controller' });
-    return [...own, envelopeHandler({ controller: this, authorizer, dispatcher, clock: world.clock })];
+    const dispatcher = new Dispatcher({
+      world,
+      logger,
+      metrics,
+      handlers,
+      listenerKind: 'controller',
+      maxRequestElements,
+    });
+    const log = new RateLimitedLog(world, logger);
+    return [...own, envelopeHandler({ controller: this, authorizer, dispatcher, log, clock: world.clock })];
   }
 
   /**

@@ -22,7 +22,7 @@ export {
 export type { GroupOffsets } from './group/core/offsets/offset-store.ts';
 export { GroupCoordinator, type GroupCoordinatorConfig } from './group/group-coordinator.ts';
 export { Re2TopicPatterns } from './group/topic-patterns.ts';
-export { compilePattern } from './pattern.ts';
+export { compilePattern, type Pattern } from './pattern.ts';
 export type { EncodedRecord } from './runtime/core/shard-core.ts';
 export { Timeline } from './runtime/core/timeline.ts';
 export { StepContext, type Requester, type TransactionalProducer } from './runtime/core/step-context.ts';

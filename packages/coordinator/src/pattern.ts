@@ -1,14 +1,34 @@
-/** Compiles client-supplied regexes with RE2, which matches in linear time. Size limits bound the compile time. */
+/**
+ * Compiles every regex that a client supplies. RE2 matches in time proportional to the pattern's size times the text's
+ * length, so limits on both bound a single match. Callers bound the number of matches per event loop iteration.
+ */
 import { RE2JS } from 're2js';
-import { isSmallPattern } from './group/core/consumer/pattern-size.ts';
+import { maxPatternCost, patternCost } from './group/core/consumer/pattern-size.ts';
 
 const maxLength = 4096;
+const maxTopicNameLength = 249;
 
-/** Returns the compiled regex, or undefined if the pattern is invalid or too large. */
-export function compilePattern(pattern: string): RE2JS | undefined {
-  if (pattern.length > maxLength || !isSmallPattern(pattern)) return undefined;
+export interface Pattern {
+  /** The length of the longest text that may be matched. It is never less than that of a topic name. */
+  readonly maxTextLength: number;
+  /** Returns true if the pattern matches the whole text. */
+  matches(text: string): boolean;
+  /** Frees the matcher, whose cache can grow to 8 MiB. The next match compiles the pattern again. */
+  trim(): void;
+}
+
+/** Returns the compiled regex, or undefined if the pattern is invalid or too expensive. */
+export function compilePattern(pattern: string): Pattern | undefined {
+  const cost = pattern.length > maxLength ? Infinity : patternCost(pattern);
+  // The cost is NaN if a repetition count overflows.
+  if (!(cost <= maxPatternCost)) return undefined;
   try {
-    return RE2JS.compile(pattern);
+    let compiled: RE2JS | undefined = RE2JS.compile(pattern);
+    return {
+      maxTextLength: (maxTopicNameLength * maxPatternCost) / Math.max(cost, 1),
+      matches: (text) => (compiled ??= RE2JS.compile(pattern)).matches(text),
+      trim: () => void (compiled = undefined),
+    };
   } catch {
     return undefined;
   }

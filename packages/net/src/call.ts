@@ -6,9 +6,11 @@
  *                        └──────throw───▶ failed (the connection closes)
  */
 import { Chunks, type Clock, type Millis } from '@tidelog/core';
+import { ErrorCode, ProtocolError, type Decoded } from '@tidelog/protocol';
 import type { ByteBudget } from './byte-budget.ts';
 import { RequestCost, type ClientThrottle } from './client-throttle.ts';
 import { noResponse, type BoundHandler, type NoResponse } from './handler.ts';
+import { smallRequestElements, type LargeRequest, type LargeRequests } from './large-requests.ts';
 import type { ApiMeter } from './network-metrics.ts';
 import type { Peer } from './peer.ts';
 import type { PipelinedCall } from './pipeline.ts';
@@ -56,6 +58,7 @@ export interface ApiRoute {
   readonly meter: ApiMeter;
   /** Runs long work in time slices. */
   readonly slices: TimeSlicer;
+  readonly largeRequests: LargeRequests;
   readonly clock: Clock;
 }
 
@@ -75,7 +78,7 @@ const maxThrottleMs: Millis = 20_000;
 const guaranteedResponseBytes = 1024 * 1024;
 
 /** One inbound request. Private fields come first to keep V8's fast properties (see docs/design/process.md). */
-export class Call implements RequestContext, PipelinedCall {
+export class Call implements RequestContext, PipelinedCall, LargeRequest {
   readonly #route: ApiRoute;
   readonly #header: CallHeader;
   readonly #owner: CallOwner;
@@ -85,6 +88,7 @@ export class Call implements RequestContext, PipelinedCall {
   #startedAt: Millis = 0;
   #returnedAt: Millis = 0;
   #reservedBytes = 0;
+  #isLarge = false;
   #closeCallbacks: (() => void)[] | undefined;
   readonly receivedAt: Millis;
   readonly frameBytes: number;
@@ -204,18 +208,49 @@ export class Call implements RequestContext, PipelinedCall {
   }
 
   start(now: Millis): void {
-    this.#startedAt = now;
-    this.#cost?.begin();
-    const { api, handle } = this.#route.handler;
-    const frame = this.#frame as Chunks;
-    this.#frame = undefined;
+    const { largeRequests } = this.#route;
     let request: unknown;
     try {
-      request = api.request.decode(frame, this.#header.apiVersion, this.#header.bodyAt);
+      request = this.#decode(now, Math.min(smallRequestElements, largeRequests.maxElements)).value;
     } catch (error) {
-      this.#owner.onCallFailed(this, 'decode', error);
-      return;
+      if (!exceedsElementLimit(error)) return this.#owner.onCallFailed(this, 'decode', error);
+      this.#isLarge = this.isInOrderedWork = true;
+      return largeRequests.add(this);
     }
+    this.#handle(request);
+  }
+
+  decodeLarge(): ReturnType<LargeRequest['decodeLarge']> {
+    let decoded: Decoded<unknown>;
+    try {
+      decoded = this.#decode(this.#route.clock.monotonic(), this.#route.largeRequests.maxElements);
+    } catch (error) {
+      this.#owner.onCallFailed(this, 'decode', exceedsElementLimit(error) ? tooManyElements(error) : error);
+      return undefined;
+    }
+    this.#cost?.end();
+    const handle = (): void => {
+      if (this.closed) return;
+      this.isInOrderedWork = false;
+      this.#cost?.begin();
+      this.#handle(decoded.value);
+      if (!this.done && !this.closed) this.#owner.onCallAdvanced();
+    };
+    return { elements: decoded.elements, handle };
+  }
+
+  #decode(now: Millis, maxElements: number): Decoded<unknown> {
+    const { api } = this.#route.handler;
+    const { apiVersion, bodyAt } = this.#header;
+    this.#startedAt = now;
+    this.#cost?.begin();
+    this.authenticator?.checkSession(api.key, now);
+    return api.request.decodePrefix(this.#frame as Chunks, apiVersion, bodyAt, { maxElements });
+  }
+
+  #handle(request: unknown): void {
+    const { handle } = this.#route.handler;
+    this.#frame = undefined;
     let reply: unknown;
     try {
       reply = handle(request as never, this);
@@ -225,6 +260,7 @@ export class Call implements RequestContext, PipelinedCall {
     }
     this.#cost?.end();
     this.#returnedAt = this.#route.clock.monotonic();
+    if (this.#route.slices.mustYield(this.#startedAt, this.#returnedAt)) this.#owner.mute?.(1);
     if (!(reply instanceof Promise)) {
       this.#respond(reply, this.#returnedAt);
       return;
@@ -238,6 +274,7 @@ export class Call implements RequestContext, PipelinedCall {
   /** Releases the call's memory after its connection closed early. Returns the `onClose` callbacks to run. */
   abandon(): readonly (() => void)[] {
     this.reserveResponse(0);
+    if (this.#isLarge) this.#route.largeRequests.remove(this);
     const callbacks = this.#closeCallbacks ?? [];
     this.#closeCallbacks = undefined;
     this.#frame = undefined;
@@ -254,16 +291,18 @@ export class Call implements RequestContext, PipelinedCall {
     const response = this.throttleMs > 0 ? { ...(reply as object), throttleTimeMs: Math.ceil(this.throttleMs) } : reply;
     let body: Chunks | Promise<Chunks>;
     try {
-      body = large
+      // A response with records has already reserved its memory, and its records are not copied.
+      const isLarge = large || (this.#isLarge && this.#reservedBytes === 0);
+      body = isLarge
         ? this.#route.slices.run(this.#encodeInSteps(response))
         : api.response.encode(response, this.#header.apiVersion);
     } catch (error) {
       this.#owner.onCallFailed(this, 'encode', error);
       return;
     }
-    if (!(body instanceof Promise)) return this.#finish(this.#framed(body), respondedAt);
+    if (!(body instanceof Promise)) return this.#finish(framed(this.#route, this.#header, body), respondedAt);
     body.then(
-      (encoded) => this.#finish(this.#framed(encoded), respondedAt),
+      (encoded) => this.#finish(framed(this.#route, this.#header, encoded), respondedAt),
       (error: unknown) => this.#owner.onCallFailed(this, 'encode', error),
     );
   }
@@ -295,19 +334,9 @@ export class Call implements RequestContext, PipelinedCall {
     this.throttle(this.#cost?.charge(this) ?? 0);
     this.#measure(respondedAt);
     this.reserveResponse(0);
+    if (this.#isLarge) this.#route.largeRequests.remove(this);
     this.done = true;
     this.#owner.onCallAdvanced();
-  }
-
-  #framed(body: Chunks): Buffer[] {
-    const { api } = this.#route.handler;
-    const { apiVersion, correlationId } = this.#header;
-    const headerBytes = api.responseHeaderVersion(apiVersion) === 0 ? 4 : 5;
-    const head = Buffer.allocUnsafe(4 + headerBytes);
-    head.writeInt32BE(headerBytes + body.byteLength, 0);
-    head.writeInt32BE(correlationId, 4);
-    if (headerBytes === 5) head[8] = 0;
-    return [head, ...body.pieces];
   }
 
   #measure(respondedAt: Millis): void {
@@ -324,4 +353,25 @@ export class Call implements RequestContext, PipelinedCall {
       respondedAt,
     });
   }
+}
+
+function framed({ handler }: ApiRoute, { apiVersion, correlationId }: CallHeader, body: Chunks): Buffer[] {
+  const headerBytes = handler.api.responseHeaderVersion(apiVersion) === 0 ? 4 : 5;
+  const head = Buffer.allocUnsafe(4 + headerBytes);
+  head.writeInt32BE(headerBytes + body.byteLength, 0);
+  head.writeInt32BE(correlationId, 4);
+  if (headerBytes === 5) head[8] = 0;
+  return [head, ...body.pieces];
+}
+
+function exceedsElementLimit(error: unknown): error is ProtocolError {
+  return error instanceof ProtocolError && error.code === ErrorCode.MESSAGE_TOO_LARGE;
+}
+
+/** The connection is closed, because an error response would have to list every element. */
+function tooManyElements({ detail }: ProtocolError): RejectedRequestError {
+  return new RejectedRequestError(
+    'elements',
+    `${detail} (socket.request.max.elements): split it into smaller requests`,
+  );
 }

@@ -17,6 +17,11 @@ class FakeThrottle implements ClientThrottle {
   readonly busy: [clientId: string | null, busyMs: Millis][] = [];
   exemptMs = 0;
   waitMs = 0;
+  remainingMs = 0;
+
+  requestThrottleMs(): Millis {
+    return this.remainingMs;
+  }
 
   recordRequestTime({ clientId }: { readonly clientId: string | null }, busyMs: Millis): Millis {
     this.busy.push([clientId, busyMs]);
@@ -96,4 +101,14 @@ test('a new connection is delayed by the connection rate quota of its IP address
   client.request(Heartbeat, 4, { groupId: 'node', generationId: 0, memberId: '' });
   await until(() => client.frames.length === 1);
   expect(world.clock.monotonic() - before).toBeGreaterThan(190);
+});
+
+test('a new connection waits for the remaining throttle time of its client', async () => {
+  const clientThrottle = new FakeThrottle();
+  clientThrottle.remainingMs = 100;
+  const client = (await start(clientThrottle)).connect();
+  const sentAt = world.clock.monotonic();
+  client.heartbeat('group');
+  await until(() => client.frames.length === 1);
+  expect(world.clock.monotonic() - sentAt).toBeGreaterThan(95);
 });

@@ -17,6 +17,8 @@ export interface ClientThrottle {
   readonly hasRequestQuota: boolean;
   /** Records the event loop time that a request used and returns the client's throttle time. */
   recordRequestTime(request: ThrottledClient, busyMs: Millis): Millis;
+  /** Returns the client's remaining throttle time under its request quota. */
+  requestThrottleMs(request: ThrottledClient): Millis;
   /** Records event loop time used by inter-node requests, which are exempt from quotas. */
   recordExemptTime(busyMs: Millis): void;
   /**

@@ -10,6 +10,7 @@ import { ApiVersions, ProtocolError, RequestHeader, type Api } from '@tidelog/pr
 import { unsupportedApiVersions, withApiVersions, type AdvertisedFeatures, type NodeIdentity } from './api-versions.ts';
 import { Call, type ApiRoute, type CallHeader, type CallOwner } from './call.ts';
 import type { BoundHandler, VersionRange } from './handler.ts';
+import { defaultMaxRequestElements, LargeRequests } from './large-requests.ts';
 import { NetworkMetrics } from './network-metrics.ts';
 import { RejectedRequestError } from './rejected-request-error.ts';
 import { saslHandlers } from './sasl/handlers.ts';
@@ -25,6 +26,8 @@ export interface DispatcherOptions {
   readonly listenerKind: 'broker' | 'controller';
   readonly logger: Logger;
   readonly metrics: Metrics;
+  /** socket.request.max.elements, which applies to every API. Defaults to 100,000. */
+  readonly maxRequestElements?: number | undefined;
   /**
    * This broker's identity. A client that expects another node must rebootstrap (KIP-1242). If absent, the client's
    * expectation is not checked.
@@ -57,9 +60,11 @@ export class Dispatcher {
     });
     const networkMetrics = NetworkMetrics.of(metrics);
     const slices = new TimeSlicer(world);
+    const largeRequests = new LargeRequests(world, options.maxRequestElements ?? defaultMaxRequestElements);
     const serve = (handler: BoundHandler): ApiRoute => ({
       handler,
       slices,
+      largeRequests,
       meter: networkMetrics.meterOf(handler.api.name),
       clock: world.clock,
     });

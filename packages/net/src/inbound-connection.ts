@@ -69,6 +69,8 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   #inFlightBytes = 0;
   #paused = false;
   #pumping = false;
+  /** True once the client has sent a request that a quota can apply to. */
+  #isIdentified = false;
   /** True if the peer half-closed while frames were still buffered. Draining starts once they are all accepted. */
   #hasPeerEnded = false;
   #disconnectCallbacks: (() => void)[] | undefined;
@@ -275,6 +277,11 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#inFlightBytes += call.frameBytes;
     this.shared.budgets.requestBytes.acquire(call.frameBytes);
     this.#pipeline.add(call);
+    if (!this.#isIdentified && this.authenticator?.isPending !== true) {
+      this.#isIdentified = true;
+      // A new connection inherits the client's throttle time, so that reconnecting does not avoid it.
+      this.mute(this.shared.clientThrottle?.requestThrottleMs(call) ?? 0);
+    }
     this.#pipeline.advance(now);
   }
 

@@ -1,4 +1,12 @@
-export type RejectionReason = 'authentication' | 'header' | 'api' | 'version' | 'size' | 'acksZeroFailure' | 'outdated';
+export type RejectionReason =
+  | 'authentication'
+  | 'header'
+  | 'api'
+  | 'version'
+  | 'size'
+  | 'elements'
+  | 'acksZeroFailure'
+  | 'outdated';
 
 /** Thrown by the network layer or a handler to reject a request by closing its connection and logging a warning. */
 export class RejectedRequestError extends Error {

@@ -6,6 +6,7 @@
 import type { Millis, World } from '@tidelog/core';
 
 const sliceMs: Millis = 4;
+const longIterationMs: Millis = 50;
 
 /**
  * Work split into steps, ending with a result. A yielded promise is awaited before the next step and must not reject.
@@ -21,6 +22,8 @@ export class TimeSlicer {
   readonly #world: Pick<World, 'clock' | 'timers'>;
   readonly #unfinished: Unfinished[] = [];
   #isDue = false;
+  /** When the first slow handler of the current event loop iteration started. */
+  #busySince: Millis | undefined;
 
   constructor(world: Pick<World, 'clock' | 'timers'>) {
     this.#world = world;
@@ -45,6 +48,19 @@ export class TimeSlicer {
       if (first === undefined) this.#queue({ advance });
       else void this.#resumeAfter(first, { advance });
     });
+  }
+
+  /**
+   * Records the time that a handler ran. Returns true if slow handlers have occupied this event loop iteration for so
+   * long that the connection's next request must wait for a later one.
+   */
+  mustYield(startedAt: Millis, returnedAt: Millis): boolean {
+    if (returnedAt - startedAt < 1) return false;
+    if (this.#busySince === undefined) {
+      this.#busySince = startedAt;
+      this.#world.timers.after(0, () => (this.#busySince = undefined));
+    }
+    return returnedAt - this.#busySince > longIterationMs;
   }
 
   /** Resumes work as soon as `wait` resolves. Like new work, it gets a slice immediately instead of being queued. */

@@ -43,7 +43,8 @@ test('a batch larger than 100 MiB is replicated if the size limits allow it', as
 
 test('a controller response larger than 100 MiB is returned for a forwarded request', async () => {
   const maxBytes = 200 * 1024 * 1024;
-  await using cluster = await createCluster({ brokers: 1, settings: { 'socket.request.max.bytes': maxBytes } });
+  const settings = { 'socket.request.max.bytes': maxBytes, 'socket.request.max.elements': 1_000_000 };
+  await using cluster = await createCluster({ brokers: 1, settings });
   const [host = '', port] = cluster.bootstrap.split(':');
   const options = { world: createNodeWorld(), logger: silentLogger, clientId: 'c', maxResponseBytes: maxBytes };
   const connection = new Connection({ ...options, host, port: Number(port) });
@@ -51,4 +52,19 @@ test('a controller response larger than 100 MiB is returned for a forwarded requ
   const pending = connection.send(DeleteTopics, { topicNames, timeoutMs: 1000 }, { version: 4, timeoutMs: 100_000 });
   const { responses } = await pending.finally(() => connection.close());
   expect(responses[0]?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+});
+
+test('the controller rejects a request for more than 10,000 topics', async () => {
+  await using cluster = await createCluster({ brokers: 1 });
+  const [host = '', port] = cluster.bootstrap.split(':');
+  const options = { world: createNodeWorld(), logger: silentLogger, clientId: 'c' };
+  const connection = new Connection({ ...options, host, port: Number(port) });
+  const errorsFor = async (length: number): Promise<number[]> => {
+    const topicNames = Array.from({ length }, (_, i) => `topic-${i}`);
+    const { responses } = await connection.send(DeleteTopics, { topicNames, timeoutMs: 1000 }, { version: 4 });
+    return [...new Set(responses.map(({ errorCode }) => errorCode))];
+  };
+  const errors = [await errorsFor(10_000), await errorsFor(10_001)];
+  connection.close();
+  expect(errors).toEqual([[ErrorCode.UNKNOWN_TOPIC_OR_PARTITION], [ErrorCode.POLICY_VIOLATION]]);
 });

@@ -1,6 +1,6 @@
 /** Binds the data path handlers (Produce, Fetch, ListOffsets and related APIs) to their dependencies. */
 import type { ProducerIds, TransactionCoordinator, TransactionVerifier } from '@tidelog/coordinator';
-import type { Metrics, World } from '@tidelog/core';
+import type { Metrics, RateLimitedLog, World } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
 import { bind, type BoundHandler } from '@tidelog/net';
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
@@ -18,6 +18,7 @@ import { initProducerId } from './transactions/init-producer-id.ts';
 
 export interface DataPathDeps {
   readonly world: World;
+  readonly log: RateLimitedLog;
   readonly metrics: Metrics;
   readonly store: LogStore;
   readonly replicas: Replicas;
@@ -40,7 +41,7 @@ export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
   exposeSessions(metrics, sessions);
   const { topicMetrics } = replicas;
   return [
-    bind(produce, { replicas, authorizer, quotas, metrics: topicMetrics, verifier }),
+    bind(produce, { replicas, authorizer, quotas, metrics: topicMetrics, verifier, log: deps.log }),
     bind(fetch, { ...deps, sessions, followers: new FollowerConnections(), metrics: topicMetrics }),
     bind(listOffsets, deps),
     bind(offsetForLeaderEpoch, deps),

@@ -1,6 +1,6 @@
 import { newPartition } from '@tidelog/metadata';
 import type { RequestContext } from '@tidelog/net';
-import { Fetch, Produce } from '@tidelog/protocol';
+import { ErrorCode, Fetch, Produce } from '@tidelog/protocol';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
@@ -62,4 +62,35 @@ test('a consumer with a quota gets small responses and is throttled, but a follo
   const before = waits.length;
   expect(await fetch('reader', 2)).toBeGreaterThan(9);
   expect(waits.slice(before).every((ms) => ms === 0)).toBe(true);
+});
+
+test('a consumer that ignores its throttle time gets empty responses and keeps its session', async () => {
+  quota('reconnecting', 'consumer_byte_rate', 1);
+  const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000_000 }] }];
+  const request = { maxWaitMs: 0, minBytes: 1, topics, forgottenTopicsData: [] };
+  const inSession = (sessionId: number, sessionEpoch: number) =>
+    standalone.request(Fetch, { ...request, sessionId, sessionEpoch }, as('reconnecting'));
+  const { sessionId, responses } = await inSession(0, 0);
+  expect(responses).toHaveLength(1);
+  const empty = { errorCode: ErrorCode.NONE, responses: [] };
+  for (const epoch of [1, 2]) expect(await inSession(sessionId, epoch)).toMatchObject({ ...empty, sessionId });
+  expect(await inSession(0, 0)).toMatchObject({ ...empty, sessionId: 0 });
+  expect(await fetch('reconnecting')).toBe(0);
+  expect(waits.every((ms) => ms > 100_000)).toBe(true);
+  expect(await fetch('reconnecting', 2)).toBeGreaterThan(0);
+  quota('reconnecting', 'consumer_byte_rate', 1e9);
+  expect((await inSession(sessionId, 3)).responses).toHaveLength(1);
+});
+
+test('a producer that ignores its throttle time waits until its quota admits the request', async () => {
+  const endOffset = (): number => standalone.broker.replicas.get('events', 0)?.logEndOffset ?? -1;
+  quota('reconnecting', 'producer_byte_rate', 1);
+  await produce('reconnecting');
+  const before = endOffset();
+  const waiting = produce('reconnecting');
+  await produce('other');
+  expect(endOffset()).toBe(before + 1);
+  quota('reconnecting', 'producer_byte_rate', 1e9);
+  await waiting;
+  expect(endOffset()).toBe(before + 2);
 });

@@ -18,7 +18,7 @@ test('the undo log does not retain groups that were created and removed without 
   const core = new GroupCore({
     config: { ...defaultGroupConfig, offsetsRetentionCheckIntervalMs: 1 },
     timingsOf: () => defaultConsumerGroupTimings,
-    patterns: new Re2TopicPatterns(),
+    patterns: new Re2TopicPatterns({ monotonic: () => 0 }),
     image: () => replicas.image,
   });
   const shard = new Shard({

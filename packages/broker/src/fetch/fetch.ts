@@ -3,11 +3,10 @@
  * than min bytes waits without polling. Requests are pipelined, so the next request of a session can arrive during that
  * wait. The handler then completes the waiting request before the new one changes the session.
  */
-import type { World } from '@tidelog/core';
+import type { Millis, World } from '@tidelog/core';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, Fetch, SessionEpoch, type RequestOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer, type ClientQuotas } from '@tidelog/security';
-import { checkRequestItemLimit } from '../api/request-limits.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
 import { DelayedFetch } from './delayed-fetch.ts';
@@ -48,20 +47,12 @@ function handleFetch(
   request: FetchRequest,
   context: RequestContext,
 ): FetchResponse | Promise<FetchResponse> {
-  checkRequestItemLimit(partitionsIn(request), 'partitions to fetch or forget');
   // Complete the waiting fetch even if this request closes the session: a closing consumer awaits both responses.
   const waiting = deps.sessions.get(request.sessionId)?.waiting;
   waiting?.forceComplete();
   if (waiting === undefined || waiting.isFinished) return serve(deps, request, context);
   // The previous request is still reading from disk. It must complete before this request changes the session.
   return new Promise<void>((resolve) => waiting.onFinished(resolve)).then(() => handleFetch(deps, request, context));
-}
-
-function partitionsIn({ topics, forgottenTopicsData }: FetchRequest): number {
-  let count = 0;
-  for (const { partitions } of topics) count += partitions.length;
-  for (const { partitions } of forgottenTopicsData) count += partitions.length;
-  return count;
 }
 
 function serve(
@@ -75,6 +66,8 @@ function serve(
   const isUnauthorizedFollower =
     isFollower && !deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource, 'filter');
   if (isFollower && !isUnauthorizedFollower) admitFollower(deps, reader, context);
+  const delayMs = isFollower ? 0 : deps.quotas.admissionDelayMs('consumer_byte_rate', context);
+  if (delayMs > 0) return throttledResponse(deps, request, context, delayMs);
   const maxBytes = Math.min(request.maxBytes, deps.fetchMaxBytes, isFollower ? Infinity : quotaMaxBytes(deps, context));
   const params = paramsOf(request, { version: context.apiVersion, reader, deps, isUnauthorizedFollower });
   const opened = openFetch(deps.sessions, params, deps.world.clock.monotonic(), () => delayed.wake());
@@ -117,6 +110,24 @@ function serve(
   return pending;
 }
 
+/** Returns the empty response that Kafka sends to a throttled consumer. An incremental fetch keeps its session. */
+function throttledResponse(
+  deps: FetchDeps,
+  request: FetchRequest,
+  context: RequestContext,
+  delayMs: Millis,
+): FetchResponse {
+  context.throttle(delayMs);
+  const reader = readerOf(deps, request, context);
+  const isFull = request.sessionEpoch === SessionEpoch.BEGIN || request.sessionEpoch === SessionEpoch.NONE;
+  const params = paramsOf(request, { version: context.apiVersion, reader, deps, isUnauthorizedFollower: false });
+  // A full fetch may close a session but must not open one, because clients ignore a throttled empty response.
+  const sessionEpoch = isFull ? SessionEpoch.NONE : request.sessionEpoch;
+  const opened = openFetch(deps.sessions, { ...params, sessionEpoch }, deps.world.clock.monotonic(), () => {});
+  if (opened.kind === 'rejected') return { errorCode: opened.errorCode, responses: [] };
+  return finish(deps, opened, { results: [] }, context);
+}
+
 function admitFollower({ replicas, followers }: FetchDeps, { replicaId }: FetchReader, context: RequestContext): void {
   context.exemptFromQuotas();
   // Track only registered brokers, so that arbitrary replica IDs cannot grow the map.
@@ -136,7 +147,7 @@ function isEmpty(opened: Exclude<OpenedFetch, { kind: 'rejected' }>): boolean {
 function finish(
   deps: FetchDeps,
   opened: Exclude<OpenedFetch, { kind: 'rejected' }>,
-  { results }: RoundResult,
+  { results }: Pick<RoundResult, 'results'>,
   context: RequestContext,
 ): FetchResponse {
   const { replicas, sessions, metrics, quotas } = deps;

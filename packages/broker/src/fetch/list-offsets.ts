@@ -12,6 +12,7 @@ import { distinctPartitions } from '../api/duplicate-items.ts';
 import type { ReadBound } from '../replication/replica.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
+import { mapInSteps } from '../api/map-in-steps.ts';
 
 export interface ListOffsetsDeps {
   readonly replicas: Replicas;
@@ -50,16 +51,14 @@ async function handleListOffsets(
   context: RequestContext,
 ): Promise<ListOffsetsResponse> {
   const distinct = distinctPartitions(request.topics, ({ partitionIndex }) => partitionIndex);
-  const topics = await Promise.all(
-    distinct.map(async ({ name, partitions, repeated }) => {
-      const results = partitions.map(async (requested) => {
-        // As in Kafka, a duplicate partition is invalid, because its entries may have different timestamps.
-        if (repeated.has(requested)) return failed(requested, ErrorCode.INVALID_REQUEST);
-        return listPartition(deps, { topic: name, requested, request, context });
-      });
-      return { name, partitions: await Promise.all(results) };
-    }),
-  );
+  const topics = await mapInSteps(context, distinct, async ({ name, partitions, repeated }) => {
+    const results = await mapInSteps(context, partitions, async (requested) => {
+      // As in Kafka, a duplicate partition is invalid, because its entries may have different timestamps.
+      if (repeated.has(requested)) return failed(requested, ErrorCode.INVALID_REQUEST);
+      return listPartition(deps, { topic: name, requested, request, context });
+    });
+    return { name, partitions: results };
+  });
   return { topics };
 }
 

@@ -9,7 +9,7 @@
  * the batch, and PartitionCore enforces acks and min.insync.replicas.
  */
 import type { TransactionVerifier } from '@tidelog/coordinator';
-import type { Chunks } from '@tidelog/core';
+import type { Chunks, RateLimitedLog } from '@tidelog/core';
 import { handler, noResponse, RejectedRequestError, type NoResponse, type RequestContext } from '@tidelog/net';
 import {
   ErrorCode,
@@ -36,6 +36,7 @@ export interface ProduceDeps {
   readonly quotas: ClientQuotas;
   readonly metrics: TopicMetrics;
   readonly verifier: TransactionVerifier;
+  readonly log: RateLimitedLog;
 }
 
 type ProduceRequest = RequestOf<typeof Produce>;
@@ -60,10 +61,6 @@ function handleProduce(
   request: ProduceRequest,
   context: RequestContext,
 ): ProduceResponse | NoResponse | Promise<ProduceResponse | NoResponse> {
-  const { quotas } = deps;
-  if (quotas.isSet('producer_byte_rate')) {
-    context.throttle(quotas.charge('producer_byte_rate', context, recordsBytesOf(request)));
-  }
   const pending = new PendingProduce(deps.replicas.deadlines);
   const finish = (topics: TopicResponses[]): ProduceResponse | NoResponse | Promise<ProduceResponse> => {
     if (request.acks === 0) return closeOnFailure(topics);
@@ -89,6 +86,7 @@ function* appendAll(
   state: ProduceState,
 ): Generator<Promise<void> | undefined, TopicResponses[], undefined> {
   const { request, context, pending } = state;
+  if (deps.quotas.isSet('producer_byte_rate') && !(yield* chargeQuota(deps, state))) return [];
   const rejection = checkRequest(deps, state);
   const admission = rejection === undefined ? admissionOf(deps, state) : undefined;
   if (admission !== undefined) yield admission.done;
@@ -111,6 +109,22 @@ function* appendAll(
     topics.push({ name: name ?? topic.name, topicId: topic.topicId, partitionResponses });
   }
   return topics;
+}
+
+/** Waits until the quota admits the request, then charges it. Returns false if the client disconnects first. */
+function* chargeQuota(
+  { quotas, replicas }: ProduceDeps,
+  { request, context }: ProduceState,
+): Generator<Promise<void>, boolean, undefined> {
+  for (;;) {
+    const delayMs = quotas.admissionDelayMs('producer_byte_rate', context);
+    if (delayMs === 0) break;
+    // Check again every second at the latest, to notice a raised quota or a closed connection.
+    yield new Promise((resolve) => void replicas.deadlines.after(Math.min(delayMs, 1000), resolve));
+    if (context.closed) return false;
+  }
+  context.throttle(quotas.charge('producer_byte_rate', context, recordsBytesOf(request)));
+  return true;
 }
 
 function admissionOf(deps: ProduceDeps, { request, produced, context }: ProduceState): ProduceAdmission | undefined {
@@ -220,6 +234,10 @@ function append(deps: ProduceDeps, partitionAppend: PartitionAppend): void {
   if (outcome.kind === 'rejected') {
     waiter?.withdraw();
     reject(response, outcome.error, outcome.detail);
+    if (outcome.error === ErrorCode.INVALID_RECORD) {
+      const fields = { topic, partition: response.index, principal: context.principal };
+      deps.log.write('warn', 'invalid-record', fields, `produced batch rejected: ${outcome.detail}`);
+    }
     response.recordErrors = pending.limitRecordErrors(outcome.recordErrors).map(({ batchIndex, message }) => ({
       batchIndex,
       batchIndexErrorMessage: message,

@@ -1,7 +1,6 @@
 /** The batches of a produce request. Each batch header is parsed once here and reused by all later stages. */
 import type { Chunks, Uuid } from '@tidelog/core';
 import { readBatchHeader, type BatchHeader, type Produce, type RequestOf } from '@tidelog/protocol';
-import { checkRequestItemLimit } from '../api/request-limits.ts';
 
 export interface ProducedBatch {
   readonly index: number;
@@ -17,9 +16,6 @@ export interface ProducedTopic {
 }
 
 export function producedTopics({ topicData }: RequestOf<typeof Produce>): ProducedTopic[] {
-  let count = 0;
-  for (const { partitionData } of topicData) count += partitionData.length;
-  checkRequestItemLimit(count, 'partitions to produce to');
   return topicData.map(({ name, topicId, partitionData }) => ({
     name,
     topicId,

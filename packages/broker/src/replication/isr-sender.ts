@@ -19,6 +19,8 @@ export interface IsrSenderDeps {
 }
 
 const retryBackoffMs: Millis = 50;
+/** Keeps an AlterPartition request well below the default of socket.request.max.elements. */
+const maxProposalsPerRequest = 5000;
 
 export class IsrSender {
   readonly #deps: IsrSenderDeps;
@@ -57,8 +59,12 @@ export class IsrSender {
 
   #next(): void {
     if (this.#inFlight || this.#closed) return;
-    const batch = new Map([...this.#waiting].filter(([replica, proposal]) => isCurrent(replica, proposal)));
-    this.#waiting.clear();
+    const batch = new Map<Replica, IsrProposal>();
+    for (const [replica, proposal] of this.#waiting) {
+      if (batch.size === maxProposalsPerRequest) break;
+      this.#waiting.delete(replica);
+      if (isCurrent(replica, proposal)) batch.set(replica, proposal);
+    }
     if (batch.size === 0) return;
     this.#inFlight = true;
     const { controller, nodeId, brokerEpoch } = this.#deps;

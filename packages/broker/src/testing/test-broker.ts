@@ -8,6 +8,7 @@ import {
   createNodeWorld,
   noMetrics,
   randomUuid,
+  RateLimitedLog,
   silentLogger,
   type Chunks,
   type Logger,
@@ -122,6 +123,7 @@ export class TestBroker {
     const here = { nodeId, coordinator: transactions };
     const verifies = (): boolean => true;
     const handlers = dataPathHandlers({
+      log: new RateLimitedLog(world, silentLogger),
       world,
       store,
       nodeId,

@@ -141,15 +141,19 @@ async function dumpBatches(dump: Dump, path: string): Promise<Summary> {
   let end = 0;
   try {
     for (const batch of segment.batches) {
-      const { header, position, isValid, records } = batch;
+      const { header, position, isValid } = batch;
       end = position + header.sizeInBytes;
       count.batches++;
-      count.records += deepIteration && isValid ? records.length : header.recordCount;
+      count.records += header.recordCount;
       if (!isValid)
         problems.push(`checksum mismatch in the batch with offset ${header.baseOffset} at byte ${position}`);
       if (flags.json === true) print(dump, { type: 'batch', position, isValid, ...batchValue(header) });
       else if (flags.skipRecordMetadata !== true) output.line(batchLine(batch));
-      if (isPrinting(flags)) printRecords(dump, batch, decoder);
+      for (const record of batch.records) {
+        if (!isPrinting(flags)) continue;
+        printRecord(dump, batch, record, decoder);
+        await output.flush({ all: false });
+      }
       await output.flush({ all: false });
       progress.at(end);
     }
@@ -164,14 +168,12 @@ async function dumpBatches(dump: Dump, path: string): Promise<Summary> {
   return { ...count, bytes: end };
 }
 
-function printRecords(dump: Dump, batch: Parameters<typeof recordLine>[0], decoder: Decoder | undefined): void {
+function printRecord(dump: Dump, ...args: Parameters<typeof recordLine>): void {
   const { flags, output } = dump;
-  for (const record of batch.records) {
-    if (flags.json === true) print(dump, { type: 'record', ...recordValue(batch, record, decoder) });
-    else if (flags.skipRecordMetadata !== true) output.line(recordLine(batch, record, decoder));
-    else if (!batch.header.isControl)
-      output.line(recordLine(batch, record, decoder).replace(/^.*headerKeys: \[[^\]]*\] /, ''));
-  }
+  const [{ header }] = args;
+  if (flags.json === true) print(dump, { type: 'record', ...recordValue(...args) });
+  else if (flags.skipRecordMetadata !== true) output.line(recordLine(...args));
+  else if (!header.isControl) output.line(recordLine(...args).replace(/^.*headerKeys: \[[^\]]*\] /, ''));
 }
 
 /** Copies the header's fields into a plain object, because JSON.stringify skips getters. */

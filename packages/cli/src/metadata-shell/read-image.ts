@@ -41,12 +41,12 @@ function batchesOf(disk: Disk, path: string): DumpedBatch[] {
 }
 
 function valuesOf({ header, records }: DumpedBatch): Buffer[] {
-  return header.isControl ? [] : records.flatMap(({ value }) => value ?? []);
+  return header.isControl ? [] : [...records].flatMap(({ value }) => value ?? []);
 }
 
 function replay(loader: MetadataLoader, { header, records }: DumpedBatch): void {
   const { baseOffset, partitionLeaderEpoch: epoch, maxTimestamp: appendTimestamp } = header;
-  const values = header.isControl ? [] : records;
+  const values = header.isControl ? [] : [...records];
   const rest = loader.onCommitted({
     baseOffset,
     lastOffset: baseOffset + header.lastOffsetDelta,

@@ -1,6 +1,7 @@
 /** Formats records for `tidelog consume`, with a kcat-style format string or as one line of JSON. */
 import { isUtf8 } from 'node:buffer';
 import type { Message } from '@tidelog/client';
+import { printedHeaders } from './printed-headers.ts';
 
 /**
  * Formatted output. It is a string if the data is valid UTF-8, because strings are faster to write, and raw bytes
@@ -19,7 +20,11 @@ const fields: Readonly<Record<string, Printer>> = {
   S: ({ value }) => String(value?.length ?? -1),
   T: ({ timestamp }) => String(timestamp),
   h: ({ headers }) =>
-    joined(headers.flatMap(({ key, value }) => [',', key, '=', value ?? 'NULL'].map(printed)).slice(1)),
+    joined(
+      printedHeaders(headers)
+        .flatMap(({ key, value }) => [',', key, '=', value ?? 'NULL'].map(printed))
+        .slice(1),
+    ),
   '%': () => '%',
 };
 
@@ -53,7 +58,10 @@ function joined(parts: readonly Printed[]): Printed {
 
 /** Formats a record as JSON. Data that is not valid UTF-8 is base64-encoded in `keyBase64` or `valueBase64`. */
 export function jsonLine({ topic, partition, offset, timestamp, key, value, headers }: Message): string {
-  const pairs = headers.map(({ key: name, value: text }) => ({ key: name.toString('utf8'), ...shown('value', text) }));
+  const pairs = printedHeaders(headers).map(({ key: name, value: text }) => ({
+    key: name.toString('utf8'),
+    ...shown('value', text),
+  }));
   return JSON.stringify({
     topic,
     partition,

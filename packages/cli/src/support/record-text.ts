@@ -4,6 +4,7 @@
  */
 import { readControlMessage, readControlRecord, readEndTxnMarker, type Record } from '@tidelog/protocol';
 import type { DumpedBatch } from '@tidelog/log';
+import { printedHeaders } from './printed-headers.ts';
 
 export type Decoder = (value: Buffer) => unknown;
 
@@ -22,7 +23,9 @@ export function batchLine({ header, position, isValid }: DumpedBatch): string {
 
 export function recordLine({ header }: DumpedBatch, record: Record, decoder: Decoder | undefined): string {
   const { offset, timestamp, key, value, headers } = record;
-  const names = headers.map((one) => escaped(one.key.toString('utf8'))).join(',');
+  const names = printedHeaders(headers)
+    .map((one) => escaped(one.key.toString('utf8')))
+    .join(',');
   const sequence = header.baseSequence < 0 ? '' : ` sequence: ${sequenceOf(header, offset)}`;
   const shape =
     `| offset: ${offset} ${header.timestampType}: ${timestamp} keySize: ${key?.length ?? -1} ` +
@@ -41,7 +44,10 @@ export function recordValue({ header }: DumpedBatch, record: Record, decoder: De
     timestamp,
     key: key?.toString('utf8') ?? null,
     ...(decoded === undefined ? { value: value?.toString('utf8') ?? null } : { value: decoded }),
-    headers: headers.map((one) => ({ key: one.key.toString('utf8'), value: one.value?.toString('utf8') ?? null })),
+    headers: printedHeaders(headers).map((one) => ({
+      key: one.key.toString('utf8'),
+      value: one.value?.toString('utf8') ?? null,
+    })),
     ...(header.isControl ? { control: controlText(record) } : {}),
   };
 }

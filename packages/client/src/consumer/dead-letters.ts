@@ -3,6 +3,9 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { Producer } from '../producer/producer.ts';
 import type { Message } from './message.ts';
 
+/** Further headers are not copied. A compressed record can have more than fit in memory as objects. */
+const maxCopiedHeaders = 100_000;
+
 export class DeadLetters {
   readonly #topic: string;
   readonly #producer: Producer;
@@ -23,7 +26,7 @@ export class DeadLetters {
       error: error instanceof Error ? error.message : String(error),
     };
     const headers = [
-      ...message.headers.map((header) => [header.key.toString(), header.value] as const),
+      ...message.headers.slice(0, maxCopiedHeaders).map((header) => [header.key.toString(), header.value] as const),
       ...Object.entries(facts).map(([name, fact]) => [`dead-letter-${name}`, fact] as const),
     ];
     await this.#producer.send(this.#topic, { key, value, headers, timestamp });

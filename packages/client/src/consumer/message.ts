@@ -17,7 +17,10 @@ export interface Message<Key = Buffer | null, Value = Buffer | null> {
   readonly key: Key;
   /** The deserialized value. For an untyped topic, `null` is a tombstone. */
   readonly value: Value;
-  /** The record's headers in their original order. A key may occur more than once. */
+  /**
+   * The record's headers in their original order. A key may occur more than once. If there are more than 1,024, each
+   * one is decoded on access. Check `length` before you copy the headers of untrusted records.
+   */
   readonly headers: readonly RecordHeader[];
 }
 

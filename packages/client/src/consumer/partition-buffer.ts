@@ -37,6 +37,8 @@ export type FetchedPartition = ResponseOf<typeof Fetch>['responses'][number]['pa
  * `maxBufferedBytes`, so they need their own limit.
  */
 const maxLeaseBytes = 1024 * 1024;
+/** Limits the memory of a lease after decompression and decoding, which can be thousands of times its fetched size. */
+const maxDecompressedLeaseBytes = 16 * 1024 * 1024;
 
 type OneOrMore<T> = [T, ...T[]];
 
@@ -257,10 +259,16 @@ export class PartitionBuffer {
     }
     const records: OneOrMore<BatchRecord> = [first];
     const before = this.#bufferedBytes;
-    while (records.length < maxRecords && before - this.#bufferedBytes < maxLeaseBytes) {
+    let decompressedBytes = heapBytesOf(first);
+    while (
+      records.length < maxRecords &&
+      before - this.#bufferedBytes < maxLeaseBytes &&
+      decompressedBytes < maxDecompressedLeaseBytes
+    ) {
       const record = this.#next(progress.next);
       if (record === undefined) break;
       records.push(record);
+      decompressedBytes += heapBytesOf(record);
     }
     const lease = new RecordLease(this, records, progress);
     progress.deliver(lease);
@@ -365,4 +373,9 @@ function corruptBatch(partitionName: string, { baseOffset }: BatchHeader): Kafka
 function isAbortMarker(bytes: BatchSlice['bytes'], header: BatchHeader): boolean {
   for (const { key } of recordsOf(bytes, header)) return readControlRecord(key)?.name === 'ABORT';
   return false;
+}
+
+/** Estimates the memory that a record takes once it is delivered with its headers. */
+function heapBytesOf({ size, headerCount }: BatchRecord): number {
+  return size + 100 + 250 * headerCount;
 }

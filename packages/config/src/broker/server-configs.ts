@@ -73,7 +73,7 @@ export const serverConfigs = {
     min: 1,
     max: arrayMax,
     update: 'cluster-wide',
-    doc: 'Maximum size of a record after decompression. Only the default is supported.',
+    doc: 'Maximum decompressed size of a record, which no topic can raise. The default stands for 32 MiB.',
   }),
   'message.max.bytes': int(1_048_588, {
     min: 0,

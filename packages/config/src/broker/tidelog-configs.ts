@@ -2,7 +2,7 @@
  * Broker settings that are specific to Tidelog. `log.flush.before.ack` is the default for the topic setting
  * `flush.before.ack`.
  */
-import { boolean, list, long, password, string } from '../config-spec.ts';
+import { boolean, int, list, long, password, string } from '../config-spec.ts';
 
 export const tidelogConfigs = {
   'http.listeners': list(['http://0.0.0.0:8080'], {
@@ -54,6 +54,10 @@ export const tidelogConfigs = {
     importance: 'high',
     update: 'cluster-wide',
     doc: 'Free disk space (bytes or percent; the smallest applies) below which writes are rejected.',
+  }),
+  'socket.request.max.elements': int(100_000, {
+    min: 1000,
+    doc: 'Maximum number of elements, such as topics, partitions and groups, in all arrays of one request.',
   }),
   'sasl.users.file': string(null, { doc: 'Path of a file with PLAIN and SCRAM users, one name=password per line.' }),
   'sasl.node.user': string(null, {

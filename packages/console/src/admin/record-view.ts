@@ -12,9 +12,27 @@ const shownBytes = 64 * 1024;
 // oxlint-disable-next-line no-control-regex
 const controlCharacters = /[\u0000-\u0008\u000e-\u001f]/;
 
+/** The maximum number of headers of one record that are returned or searched. */
+export const maxShownHeaders = 100;
+const maxHeaderKeyBytes = 1024;
+
 export function recordView({ partition, offset, timestamp, key, value, headers }: Message): RecordView {
-  const shown = headers.map((header) => [header.key.toString(), payloadOf(header.value)] as const);
-  return { partition, offset, timestamp, key: payloadOf(key), value: payloadOf(value), headers: shown };
+  const shown: [string, Payload | null][] = [];
+  let bytes = 0;
+  for (const header of headers) {
+    if (shown.length === maxShownHeaders || bytes > shownBytes) break;
+    shown.push([header.key.toString('utf8', 0, maxHeaderKeyBytes), payloadOf(header.value)]);
+    bytes += header.key.length + (header.value?.length ?? 0);
+  }
+  const omitted = shown.length < headers.length ? { omittedHeaders: headers.length - shown.length } : {};
+  return { partition, offset, timestamp, key: payloadOf(key), value: payloadOf(value), headers: shown, ...omitted };
+}
+
+/** Returns the size of a record in bytes. For headers that are never shown, it counts only their minimum size. */
+export function sizeOf({ key, value, headers }: Message): number {
+  let size = (key?.length ?? 0) + (value?.length ?? 0) + 2 * headers.length;
+  for (const header of headers.slice(0, maxShownHeaders)) size += header.key.length + (header.value?.length ?? 0);
+  return size;
 }
 
 function payloadOf(bytes: Buffer | null): Payload | null {

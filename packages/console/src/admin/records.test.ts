@@ -31,3 +31,23 @@ test('a page is marked incomplete while a partition has no leader', async () => 
   await servers.stop(3);
   expect(await isComplete()).toBe(false);
 });
+
+test('a record with very many headers is returned with the first hundred', async () => {
+  await using servers = await createCluster();
+  await using kafka = new Kafka(servers.bootstrap);
+  const headers = Array.from({ length: 50_000 }, () => ['', ''] as const);
+  await kafka.producer().send('orders', { value: 'a', headers });
+  const [record] = (await readRecords(kafka, { topic: 'orders', limit: 50, text: 'a' })).records;
+  expect([record?.headers.length, record?.omittedHeaders]).toEqual([100, 49_900]);
+});
+
+test('a page is limited by the decompressed size of its records, including their headers', async () => {
+  await using servers = await createCluster();
+  await using kafka = new Kafka(servers.bootstrap);
+  const producer = kafka.producer({ compression: 'zstd' });
+  const headers = [['large', Buffer.alloc(900_000)] as const];
+  for (let i = 0; i < 30; i++) await producer.send('orders', { value: 'a', headers });
+  const { records, isComplete } = await readRecords(kafka, { topic: 'orders', limit: 50 });
+  expect(records.length).toBeLessThan(30);
+  expect(isComplete).toBe(false);
+});

@@ -3,10 +3,11 @@
  * the newest ones or those from a given offset or time, with optional filters. It can also follow the topic for the
  * live stream.
  */
+import { setImmediate } from 'node:timers/promises';
 import { KafkaError, partitionName, type Consumer, type Kafka, type Message } from '@tidelog/client';
 import { dateOf, readOffsets, fetchTopic } from '@tidelog/operations';
 import type { LiveQuery, RecordQuery, RecordPage, RecordView } from '../api/records.ts';
-import { recordView } from './record-view.ts';
+import { maxShownHeaders, recordView, sizeOf } from './record-view.ts';
 
 export interface RecordsRequest extends RecordQuery {
   readonly topic: string;
@@ -79,7 +80,7 @@ async function search(kafka: Kafka, { topic, due, matches, limit, isNewest }: Se
       if (rest === 0) break;
       left.set(partition, rest - 1);
       searched++;
-      const size = (message.key?.length ?? 0) + (message.value?.length ?? 0);
+      const size = sizeOf(message);
       bytes += size;
       if (matches?.(message) === false) continue;
       shownBytes += size;
@@ -93,6 +94,8 @@ async function search(kafka: Kafka, { topic, due, matches, limit, isNewest }: Se
     isTruncated ||= shownBytes > pageBytes || bytes > maxBytesSearched;
     if (isTruncated || [...left.values()].every((count) => count === 0)) break;
     if (left.get(partition) === 0) consumer.seek(topic, partition, ends.get(partition) ?? 0);
+    // This runs in the broker, and buffered batches would otherwise be decompressed without yielding.
+    await setImmediate();
   }
   clearTimeout(timer);
   return { found: [...found.values()].flat(), searched, isTruncated };
@@ -108,7 +111,12 @@ export function filterOf({ key, text }: LiveQuery): ((message: Message) => boole
   const contains = (bytes: Buffer | null): boolean => bytes?.toString().toLowerCase().includes(wanted) === true;
   return (message) => {
     if (key !== undefined && message.key?.toString() !== key) return false;
-    return wanted === '' || [message.value, message.key, ...message.headers.map(({ value }) => value)].some(contains);
+    return (
+      wanted === '' ||
+      [message.value, message.key, ...message.headers.slice(0, maxShownHeaders).map(({ value }) => value)].some(
+        contains,
+      )
+    );
   };
 }
 

@@ -17,6 +17,7 @@ export const RecordView = Type.Object(
     key: orNull(Payload),
     value: orNull(Payload),
     headers: Type.Array(Type.Tuple([Type.String(), orNull(Payload)])),
+    omittedHeaders: Type.Optional(count('The number of headers omitted after the first 100 headers or 64 KiB')),
   },
   { description: 'A record, also used as the data of live stream events' },
 );

@@ -87,3 +87,19 @@ export function writeFor<Response>(
 export function authorizationFailure({ principal }: RequestContext, operation: Operation): string {
   return `Authorization failed: ${principal} does not have the ${operation} permission on the cluster.`;
 }
+
+/** The number of topics or resources that one request may change, like Kafka's limit on records per operation. */
+const maxChangesPerRequest = 10_000;
+
+/**
+ * Runs a write operation that is authorized separately for each of `count` topics or resources. Any principal can send
+ * such a request, and a decision cannot yield to the event loop, so too many are rejected before they are examined.
+ */
+export function writeEach<Response>(
+  { deps, count }: { readonly deps: ControllerDeps; readonly count: number },
+  decide: (state: DecisionContext) => Decision<Response>,
+  reject: Reject<Response>,
+): Response | Promise<Response> {
+  if (count <= maxChangesPerRequest) return deps.controller.write(decide, reject);
+  return reject(ErrorCode.POLICY_VIOLATION, `The request has ${count} changes; the limit is ${maxChangesPerRequest}.`);
+}

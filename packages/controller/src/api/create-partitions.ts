@@ -2,7 +2,7 @@
 import { handler } from '@tidelog/net';
 import { CreatePartitions } from '@tidelog/protocol';
 import { decideCreatePartitions } from '../core/decisions/create-partitions.ts';
-import { pipelined, type ControllerDeps } from './controller-deps.ts';
+import { pipelined, writeEach, type ControllerDeps } from './controller-deps.ts';
 import { partitionQuotaOf } from './partition-quota.ts';
 import { topicAccess, topicForbidden } from './topic-access.ts';
 
@@ -13,7 +13,8 @@ export const createPartitions = handler(
   CreatePartitions,
   [0, 3],
   (deps: ControllerDeps, request, context) =>
-    deps.controller.write(
+    writeEach(
+      { deps, count: request.topics.length },
       (known) => {
         const partitionQuota = request.validateOnly ? undefined : partitionQuotaOf(deps, context, strictSince);
         const state = { ...known, partitionQuota };

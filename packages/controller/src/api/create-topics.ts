@@ -2,7 +2,7 @@
 import { handler } from '@tidelog/net';
 import { CreateTopics, ErrorCode } from '@tidelog/protocol';
 import { decideCreateTopics, rejectedTopic } from '../core/decisions/create-topics.ts';
-import { pipelined, type ControllerDeps } from './controller-deps.ts';
+import { pipelined, writeEach, type ControllerDeps } from './controller-deps.ts';
 import { partitionQuotaOf } from './partition-quota.ts';
 import { topicAccess, topicForbidden } from './topic-access.ts';
 
@@ -13,7 +13,8 @@ export const createTopics = handler(
   CreateTopics,
   [2, 7],
   (deps: ControllerDeps, request, context) =>
-    deps.controller.write(
+    writeEach(
+      { deps, count: request.topics.length },
       (known) => {
         const partitionQuota = request.validateOnly ? undefined : partitionQuotaOf(deps, context, strictSince);
         const state = { ...known, partitionQuota };
@@ -33,7 +34,7 @@ export const createTopics = handler(
         topics: request.topics.map(({ name }) => rejectedTopic(name, { errorCode, errorMessage })),
       }),
     ),
-  pipelined,
+  { ...pipelined, large: true },
 );
 
 const hiddenConfigs = {

@@ -8,11 +8,12 @@ import { DeleteTopics } from '@tidelog/protocol';
 import type { DecisionContext } from '../core/decision.ts';
 import {
   decideDeleteTopics,
+  failedDeletion,
   wantedTopics,
   type DeletableTopicResult,
   type DeleteTopicsRequest,
 } from '../core/decisions/delete-topics.ts';
-import { pipelined, type ControllerDeps } from './controller-deps.ts';
+import { pipelined, writeEach, type ControllerDeps } from './controller-deps.ts';
 import { partitionQuotaOf } from './partition-quota.ts';
 import { topicAccess, topicForbidden, type TopicAccess } from './topic-access.ts';
 
@@ -23,7 +24,8 @@ export const deleteTopics = handler(
   DeleteTopics,
   [1, 6],
   (deps: ControllerDeps, request, context) =>
-    deps.controller.write(
+    writeEach(
+      { deps, count: request.topics.length + request.topicNames.length },
       (known) => {
         const state = { ...known, partitionQuota: partitionQuotaOf(deps, context, strictSince) };
         const may = topicAccess(deps, context);
@@ -40,7 +42,7 @@ export const deleteTopics = handler(
         return { ...decision, response: { ...response, responses: [...response.responses, ...rejected] } };
       },
       (errorCode, errorMessage) => ({
-        responses: wantedTopics(request).map((topic) => ({ ...topic, errorCode, errorMessage })),
+        responses: wantedTopics(request).map((topic) => failedDeletion(topic, { errorCode, errorMessage })),
       }),
     ),
   pipelined,
@@ -60,5 +62,5 @@ function reject(
   if (topicName === null || may('DELETE', topicName)) return undefined;
   const isKnown = may('DESCRIBE', topicName);
   if (isKnown && topic === undefined) return undefined;
-  return { name: byId && !isKnown ? null : topicName, topicId, ...topicForbidden };
+  return failedDeletion({ name: byId && !isKnown ? null : topicName, topicId }, topicForbidden);
 }

@@ -4,7 +4,7 @@
  *
  * Rejects envelopes that are not from a broker, APIs that cannot be forwarded, and malformed principals.
  */
-import { Chunks, type Clock } from '@tidelog/core';
+import { Chunks, type Clock, type RateLimitedLog } from '@tidelog/core';
 import { bind, handler, type BoundHandler, type Dispatcher, type RequestContext } from '@tidelog/net';
 import { apiByKey, DefaultPrincipalData, Envelope, ErrorCode, ProtocolError, type RequestOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer } from '@tidelog/security';
@@ -14,6 +14,7 @@ export interface EnvelopeDeps {
   readonly controller: ControllerDeps['controller'];
   readonly authorizer: Authorizer;
   readonly dispatcher: Dispatcher;
+  readonly log: RateLimitedLog;
   readonly clock: Clock;
 }
 
@@ -107,7 +108,11 @@ interface Sender {
   readonly context: RequestContext;
 }
 
-function dispatch({ dispatcher, clock }: EnvelopeDeps, requestData: Buffer, sender: Sender): Promise<EnvelopeResponse> {
+function dispatch(
+  { dispatcher, log, clock }: EnvelopeDeps,
+  requestData: Buffer,
+  sender: Sender,
+): Promise<EnvelopeResponse> {
   const { user, remoteAddress, context } = sender;
   const { connectionId, listenerName } = context;
   return new Promise((resolve) => {
@@ -122,8 +127,10 @@ function dispatch({ dispatcher, clock }: EnvelopeDeps, requestData: Buffer, send
         const responseData = Buffer.concat(call.response).subarray(lengthBytes);
         resolve({ responseData, errorCode: ErrorCode.NONE });
       },
-      onCallFailed: (_call: unknown, stage: string) =>
-        resolve(rejected(stage === 'decode' ? ErrorCode.INVALID_REQUEST : ErrorCode.UNKNOWN_SERVER_ERROR)),
+      onCallFailed: (_call: unknown, stage: string, error: unknown) => {
+        log.write('warn', stage, { ...user, api: call.apiName }, `a forwarded request failed: ${String(error)}`);
+        resolve(rejected(stage === 'decode' ? ErrorCode.INVALID_REQUEST : ErrorCode.UNKNOWN_SERVER_ERROR));
+      },
     };
     let call: ReturnType<Dispatcher['open']>;
     try {

@@ -10,9 +10,11 @@ export type TopicOperation = 'CREATE' | 'DELETE' | 'ALTER' | 'DESCRIBE' | 'DESCR
 export type TopicAccess = (operation: TopicOperation, topic: string) => boolean;
 
 export function topicAccess({ authorizer }: ControllerDeps, context: RequestContext): TopicAccess {
+  const onCluster: Partial<Record<TopicOperation, boolean>> = {};
   return (operation, name) => {
     const isForAll = operation === 'CREATE' || operation === 'DELETE';
-    if (isForAll && authorizer.authorize(context, operation, clusterResource, 'filter')) return true;
+    if (isForAll && (onCluster[operation] ??= authorizer.authorize(context, operation, clusterResource, 'filter')))
+      return true;
     const purpose = operation.startsWith('DESCRIBE') ? 'filter' : 'access';
     return authorizer.authorize(context, operation, { type: 'TOPIC', name }, purpose);
   };

@@ -54,7 +54,7 @@ export class GroupCoordinator {
     const { world, logger, replicas, config } = deps;
     this.#deps = deps;
     this.#image = replicas.image;
-    const patterns = new Re2TopicPatterns();
+    const patterns = new Re2TopicPatterns(world.clock);
     this.#runtime = new CoordinatorRuntime({
       world,
       logger,

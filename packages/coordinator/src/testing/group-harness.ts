@@ -50,6 +50,9 @@ export class GroupHarness {
   clockLeadMs = 0;
   /** The time of that jump. It does not apply to later timestamps. */
   clockJumpAt = Infinity;
+  /** The time that matching one topic name against a regex takes. */
+  matchCostMs = 0;
+  #matchClockMs = 0;
   now = 1000;
   image: MetadataImage = emptyMetadataImage;
   readonly log: EncodedRecord[] = [];
@@ -156,7 +159,7 @@ export class GroupHarness {
     return new GroupCore({
       config: { ...defaultGroupConfig, ...config },
       timingsOf: () => ({ ...defaultConsumerGroupTimings, ...timings }),
-      patterns: new Re2TopicPatterns(),
+      patterns: new Re2TopicPatterns({ monotonic: () => (this.#matchClockMs += this.matchCostMs) }),
       image: () => this.image,
       clockLeadMs: (since) => (since < this.clockJumpAt ? this.clockLeadMs : 0),
     });

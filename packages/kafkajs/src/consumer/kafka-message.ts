@@ -58,10 +58,13 @@ function textOf(timestamp: number): string {
   return lastText;
 }
 
-/** Converts headers to an object. A repeated name maps to an array of values. */
+/** A compressed record can have more headers than fit in memory as objects. */
+const maxHeaders = 100_000;
+
+/** Converts the first 100,000 headers to an object. A repeated name maps to an array of values. */
 function headersOf(pairs: Message['headers']): IHeaders {
   const headers = new Map<string, Buffer | Buffer[]>();
-  for (const { key, value } of pairs) {
+  for (const { key, value } of pairs.length > maxHeaders ? pairs.slice(0, maxHeaders) : pairs) {
     const name = key.toString();
     const one = value as Buffer;
     const before = headers.get(name);

@@ -5,10 +5,10 @@ import {
   compress,
   compressAsync,
   decompressAsync,
-  defaultMaxRecordsBytes,
   recordsPayload,
   type BatchHeader,
 } from '@tidelog/protocol';
+import { maxStoredPayloadBytes, type LogConfig } from '../core/log-config.ts';
 import type { SourceBatch } from './source-reader.ts';
 
 /** The largest compressed batch that is decompressed on the event loop. */
@@ -17,12 +17,13 @@ const maxSyncDecompressBytes = 16 * 1024;
 const maxSyncCompressBytes = 64 * 1024;
 
 /** Returns the decompressed records of a batch. Throws or rejects with ProtocolError if decompression fails. */
-export function payloadOf({ header, bytes }: SourceBatch): Buffer | Promise<Buffer> {
+export function payloadOf({ header, bytes }: SourceBatch, config: LogConfig): Buffer | Promise<Buffer> {
+  const maxBytes = maxStoredPayloadBytes(config);
   const { codec } = header;
   if (codec === 'none' || codec === 'unknown' || bytes.length <= maxSyncDecompressBytes) {
-    return recordsPayload(Chunks.of(bytes), header, defaultMaxRecordsBytes);
+    return recordsPayload(Chunks.of(bytes), header, maxBytes);
   }
-  return decompressAsync(codec, bytes.subarray(batchHeaderLength), defaultMaxRecordsBytes);
+  return decompressAsync(codec, bytes.subarray(batchHeaderLength), maxBytes);
 }
 
 /** Compresses records with the codec of their original batch. */

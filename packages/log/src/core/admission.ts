@@ -5,7 +5,9 @@
  */
 import { Chunks } from '@tidelog/core';
 import {
-  buildBatch,
+  batchHeaderLength,
+  codecId,
+  compress,
   ErrorCode,
   patchBatch,
   patchTimestamps,
@@ -14,15 +16,16 @@ import {
   readControlRecord,
   readEndTxnMarker,
   recordCursor,
-  recordsOf,
+  recordsPayload,
   validateClientFrame,
   validateClientHeader,
   validateRecords,
   verifyCrc,
+  writeBatchHeader,
   type BatchHeader,
   type Codec,
 } from '@tidelog/protocol';
-import type { LogConfig } from './log-config.ts';
+import { maxStoredPayloadBytes, type LogConfig } from './log-config.ts';
 import type { AppendOptions, RecordError, Rejected } from './outcomes.ts';
 import type { TransactionMarker } from './producer-entry.ts';
 
@@ -56,11 +59,13 @@ export function reject(error: ErrorCode, detail: string, recordErrors = noRecord
 }
 
 /**
- * The maximum decompressed size of a batch, as a multiple of max.message.bytes. Validation decompresses on the event
- * loop, so a decompression bomb must not block it longer than a legitimate large batch.
+ * Recompression runs on the event loop, and its cost depends on settings that a topic's owner chooses. These limits on
+ * the decompressed size keep it short: any compression level, at most the default level, and the fastest level.
+ * A larger batch keeps the producer's codec.
  */
-const decompressedGrowthMax = 32;
-const decompressedBytesMin = 16 * 1024 * 1024;
+const maxBytesAtAnyLevel = 64 * 1024;
+const maxBytesAtDefaultLevel = 1024 * 1024;
+const maxRecompressedBytes = 4 * 1024 * 1024;
 
 /** Validates a client's batch and applies the topic's timestamp type and compression codec. */
 export function checkClientBatch(records: Chunks, config: LogConfig, options: AppendOptions): CheckedBatch | Rejected {
@@ -82,7 +87,8 @@ export function checkClientBatch(records: Chunks, config: LogConfig, options: Ap
           latest: options.wallNow + config.messageTimestampAfterMaxMs,
         }
       : undefined,
-    maxBytes: Math.max(decompressedBytesMin, decompressedGrowthMax * maxMessageBytes),
+    maxBytes: config.maxDecompressedBatchBytes,
+    maxRecordBytes: config.maxDecompressedMessageBytes,
     decompressed: options.decompressed,
   });
   if (errors.error !== ErrorCode.NONE) return reject(errors.error, errors.detail, errors.recordErrors);
@@ -130,20 +136,34 @@ function recompressed(batch: CheckedBatch, config: LogConfig): CheckedBatch {
   if (config.compressionType === 'producer' || header.isControl) return batch;
   const codec: Codec = config.compressionType === 'uncompressed' ? 'none' : config.compressionType;
   if (header.codec === codec) return batch;
-  const rebuilt = Chunks.of(
-    buildBatch({
-      records: [...recordsOf(records, header)],
-      codec,
-      level: config.compressionLevel,
-      timestampType: header.timestampType,
-      maxTimestamp: header.maxTimestamp,
-      producerId: header.producerId,
-      producerEpoch: header.producerEpoch,
-      baseSequence: header.baseSequence,
-      isTransactional: header.isTransactional,
-    }),
-  );
+  // The records are copied as bytes. As objects, they could take a hundred times their size.
+  const payload = recordsPayload(records, header, maxStoredPayloadBytes(config));
+  if (codec !== 'none' && payload.length > maxRecompressedBytes) return batch;
+  const compressed = compress(codec, payload, levelFor(codec, payload.length, config.compressionLevel));
+  const bytes = Buffer.concat([records.contiguous(0, batchHeaderLength), compressed]);
+  const { baseOffset, partitionLeaderEpoch, lastOffsetDelta, baseTimestamp, maxTimestamp, recordCount } = header;
+  const { producerId, producerEpoch, baseSequence } = header;
+  writeBatchHeader(bytes, {
+    baseOffset,
+    partitionLeaderEpoch,
+    lastOffsetDelta,
+    baseTimestamp,
+    maxTimestamp,
+    recordCount,
+    producerId,
+    producerEpoch,
+    baseSequence,
+    attributes: (header.attributes & ~7) | codecId(codec),
+  });
+  const rebuilt = Chunks.of(bytes);
   return { ...batch, records: rebuilt, header: readBatchHeader(rebuilt, 0) ?? header };
+}
+
+/** Returns the compression level for a payload of this size. Undefined stands for the codec's default. */
+function levelFor(codec: Codec, bytes: number, configured: number | undefined): number | undefined {
+  if (bytes <= maxBytesAtAnyLevel) return configured;
+  const maxLevel = bytes > maxBytesAtDefaultLevel ? 1 : codec === 'gzip' ? 6 : 3;
+  return Math.min(configured ?? maxLevel, maxLevel);
 }
 
 function fits(batch: CheckedBatch, config: LogConfig): CheckedBatch | Rejected {

@@ -2,6 +2,8 @@
  * The config of one partition's log: Kafka's topic config keys in camel case, already resolved against the broker
  * config and the defaults. Where Kafka allows an unlimited value, it is -1 or Infinity.
  */
+import { defaultMaxRecordsBytes } from '@tidelog/protocol';
+
 export type CleanupPolicy = 'delete' | 'compact';
 export type CompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 export type MessageTimestampType = 'CreateTime' | 'LogAppendTime';
@@ -19,6 +21,10 @@ export interface LogConfig {
   /** If empty, only DeleteRecords removes data (KIP-1161). */
   readonly cleanupPolicy: readonly CleanupPolicy[];
   readonly maxMessageBytes: number;
+  /** The maximum size of one record of a produced compressed batch, after decompression. */
+  readonly maxDecompressedMessageBytes: number;
+  /** The maximum size of a produced batch after decompression. It depends only on the broker's configuration. */
+  readonly maxDecompressedBatchBytes: number;
   readonly messageTimestampType: MessageTimestampType;
   readonly messageTimestampBeforeMaxMs: number;
   readonly messageTimestampAfterMaxMs: number;
@@ -50,6 +56,8 @@ export const defaultLogConfig: LogConfig = {
   retentionBytes: -1,
   cleanupPolicy: ['delete'],
   maxMessageBytes: 1_048_588,
+  maxDecompressedMessageBytes: 33_554_432,
+  maxDecompressedBatchBytes: 33_554_432,
   messageTimestampType: 'CreateTime',
   messageTimestampBeforeMaxMs: Infinity,
   messageTimestampAfterMaxMs: 3_600_000,
@@ -63,3 +71,8 @@ export const defaultLogConfig: LogConfig = {
   flushMs: Infinity,
   flushBeforeAck: false,
 };
+
+/** Returns the decompression limit for stored batches, which may have been accepted under a higher limit. */
+export function maxStoredPayloadBytes(config: LogConfig): number {
+  return Math.max(defaultMaxRecordsBytes, config.maxDecompressedBatchBytes);
+}

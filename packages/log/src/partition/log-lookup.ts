@@ -3,7 +3,8 @@
  * match, the lookup fails: returning a later offset, or none, would make the consumer skip records.
  */
 import { DiskError } from '@tidelog/core';
-import { recordsOf, type Record } from '@tidelog/protocol';
+import { recordCursor, type Record } from '@tidelog/protocol';
+import { maxStoredPayloadBytes } from '../core/log-config.ts';
 import type { TimestampedOffset } from '../core/outcomes.ts';
 import { scanSegment, type ScannedBatch, type ScanOptions } from '../segment/segment-scan.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
@@ -46,7 +47,8 @@ async function findInSegment(
   let found: TimestampedOffset | undefined;
   const visit = ({ header, bytes }: ScannedBatch): boolean => {
     if (header.maxTimestamp < timestamp || header.lastOffset < state.offsets.start) return false;
-    for (const record of recordsOf(bytes, header)) {
+    const record = recordCursor(bytes, header, { maxBytes: maxStoredPayloadBytes(state.config) });
+    while (record.next()) {
       if (record.timestamp < timestamp || record.offset < state.offsets.start) continue;
       found = describe(record, header.partitionLeaderEpoch);
       return true;
@@ -69,7 +71,8 @@ export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffs
     const { timestamp, offset } = segment.indexes.newest;
     const visit = ({ header, bytes }: ScannedBatch): boolean => {
       if (header.maxTimestamp < (best?.timestamp ?? 0)) return false;
-      for (const record of recordsOf(bytes, header)) {
+      const record = recordCursor(bytes, header, { maxBytes: maxStoredPayloadBytes(state.config) });
+      while (record.next()) {
         if (record.offset < start) continue;
         if (isLater(record, best)) best = describe(record, header.partitionLeaderEpoch);
         if (record.timestamp >= timestamp) return true;
@@ -92,6 +95,6 @@ async function scanWhole(segment: Segment, options: ScanOptions): Promise<void> 
   if (problem !== undefined) throw new DiskError('EIO', segment.path, new Error(`${problem}, at byte ${end}`));
 }
 
-function describe({ offset, timestamp }: Record, leaderEpoch: number): TimestampedOffset {
+function describe({ offset, timestamp }: Pick<Record, 'timestamp' | 'offset'>, leaderEpoch: number): TimestampedOffset {
   return { offset, timestamp, leaderEpoch };
 }

@@ -222,3 +222,30 @@ test('startup completes or rolls back an interrupted compaction', async () => {
   expect(values).toEqual(['kept', ...[0, 1, 2, 3, 4, 5].slice(end).map((i) => `v${i}`)]);
   expect(killed.logEndOffset).toBe(6);
 });
+
+test('max.decompressed.message.bytes limits each record of a compressed batch', async () => {
+  const fixture = await LogFixture.open({ config: { maxDecompressedMessageBytes: 500 } });
+  const log = fixture.log();
+  const tooLarge = ['small', 'x'.repeat(500)];
+  expect(fixture.put(log, compressible, { codec: 'zstd' })).toMatchObject({ kind: 'accepted' });
+  expect(fixture.put(log, tooLarge)).toMatchObject({ kind: 'accepted' });
+  expect(fixture.put(log, tooLarge, { codec: 'zstd' })).toMatchObject({
+    error: ErrorCode.INVALID_RECORD,
+    recordErrors: [{ batchIndex: 1, message: expect.stringContaining('max.decompressed.message.bytes') }],
+  });
+});
+
+test('max.message.bytes does not raise the limit on the decompressed size of a batch', async () => {
+  const fixture = await LogFixture.open({ config: { maxMessageBytes: 2 ** 31 - 1, maxDecompressedBatchBytes: 500 } });
+  expect(fixture.put(fixture.log(), compressible, { codec: 'zstd' })).toMatchObject({
+    error: ErrorCode.INVALID_RECORD,
+    detail: expect.stringContaining('max.decompressed.message.bytes'),
+  });
+});
+
+test("a batch that is too large to recompress keeps the producer's codec", async () => {
+  const fixture = await LogFixture.open({ config: { compressionType: 'gzip' } });
+  const log = fixture.log();
+  for (const mebibytes of [3, 5]) fixture.put(log, ['x'.repeat(mebibytes << 20)], { codec: 'zstd' });
+  expect(Array.from(batchesOf(await stored(fixture, log)), ({ header }) => header.codec)).toEqual(['gzip', 'zstd']);
+});

@@ -17,7 +17,7 @@ test('every file of a closed log can be dumped, and the indexes match the log', 
       const dump = dumpSegment(disk, `${path}/${name}`, { deepIteration: true });
       expect(dump.startingOffset).toBe(next);
       for (const { header, isValid, records } of dump.batches) {
-        expect([isValid, header.baseOffset, records.map(({ offset }) => offset)]).toEqual([
+        expect([isValid, header.baseOffset, Array.from(records, ({ offset }) => offset)]).toEqual([
           true,
           next,
           [next, next + 1],

@@ -15,8 +15,8 @@ export interface DumpedBatch {
   readonly header: BatchHeader;
   readonly position: number;
   readonly isValid: boolean;
-  /** The decoded records. Empty unless `deepIteration` is set and the batch is valid. */
-  readonly records: readonly Record[];
+  /** The records, decoded during a single iteration. Empty unless `deepIteration` is set and the batch is valid. */
+  readonly records: Iterable<Record>;
 }
 
 export interface DumpOptions {
@@ -84,7 +84,7 @@ function* wholeBatches(slice: Chunks, start: number, deep: boolean): Generator<D
     const header = readBatchHeader(slice, at);
     if (header === undefined || header.batchLength < 49 || at + header.sizeInBytes > slice.byteLength) return;
     const isValid = header.magic === 2 && verifyCrc(slice, at, header);
-    const records = deep && isValid ? [...recordsOf(slice.slice(at, at + header.sizeInBytes), header)] : [];
+    const records = deep && isValid ? recordsOf(slice.slice(at, at + header.sizeInBytes), header) : [];
     yield { header, position: start + at, isValid, records };
     at += header.sizeInBytes;
   }

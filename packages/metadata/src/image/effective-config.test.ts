@@ -134,3 +134,23 @@ test('any negative log.retention.ms means unlimited retention', () => {
   const context = { configs: configs(), brokerId: 1, staticConfig: new Map([['log.retention.ms', '-2']]) };
   expect(logConfigOf(effectiveTopicConfig(context, 'orders')).retentionMs).toBe(-1);
 });
+
+test.each([
+  { topic: undefined, broker: undefined, record: 32 << 20, batch: 32 << 20 },
+  { topic: 1000, broker: undefined, record: 1000, batch: 32 << 20 },
+  { topic: 2_000_000_000, broker: undefined, record: 32 << 20, batch: 32 << 20 },
+  { topic: 2_000_000_000, broker: 5000, record: 5000, batch: 32 << 20 },
+  { topic: undefined, broker: 100 << 20, record: 100 << 20, batch: 100 << 20 },
+])('max.decompressed.message.bytes of $topic on the topic and $broker on the broker', (limits) => {
+  const key = 'max.decompressed.message.bytes';
+  const image = configs(
+    limits.topic === undefined
+      ? [TOPIC, 't', 'max.message.bytes', '2147483647']
+      : [TOPIC, 't', key, String(limits.topic)],
+  );
+  const ofBroker = limits.broker === undefined ? {} : { [key]: String(limits.broker) };
+  expect(logConfigOf(effectiveTopicConfig(context(image, ofBroker), 't'))).toMatchObject({
+    maxDecompressedMessageBytes: limits.record,
+    maxDecompressedBatchBytes: limits.batch,
+  });
+});

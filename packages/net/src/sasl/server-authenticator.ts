@@ -5,7 +5,7 @@
  * has authenticated, a client is limited to one small request at a time.
  */
 import type { Chunks, Deadlines, Millis, RateLimitedLog, World } from '@tidelog/core';
-import { ErrorCode, type ResponseInputOf, type SaslAuthenticate, type SaslHandshake } from '@tidelog/protocol';
+import { ErrorCode, SaslAuthenticate, type ResponseInputOf, type SaslHandshake } from '@tidelog/protocol';
 import type { NetworkMetrics } from '../network-metrics.ts';
 import type { Peer } from '../peer.ts';
 import { RejectedRequestError } from '../rejected-request-error.ts';
@@ -20,7 +20,7 @@ export interface ListenerSasl {
   readonly mechanisms: readonly ServerMechanism[];
   /** connections.max.reauth.ms for a mechanism; 0 means no limit. */
   readonly maxReauthMs: (mechanism: string) => Millis;
-  /** sasl.server.max.receive.size: the maximum request size before authentication. */
+  /** sasl.server.max.receive.size: the size limit for SaslAuthenticate, and for all unauthenticated requests. */
   readonly maxReceiveBytes: number;
   /** connection.failed.authentication.delay.ms */
   readonly failedDelayMs: Millis;
@@ -76,6 +76,11 @@ export class SaslServerAuthenticator implements PendingAuthentication {
    */
   admit(frame: Chunks, now: Millis): Chunks {
     const request = this.usesRawTokens && this.#exchange !== undefined ? toSaslRequest(frame) : frame;
+    const { maxReceiveBytes } = this.#options.sasl;
+    if (frame.byteLength > maxReceiveBytes && request.contiguous(0, 2).readInt16BE(0) === SaslAuthenticate.key) {
+      const detail = `SaslAuthenticate request of ${frame.byteLength} bytes exceeds ${maxReceiveBytes} bytes`;
+      throw new RejectedRequestError('authentication', `${detail} (sasl.server.max.receive.size)`);
+    }
     if (this.#state.isAuthenticated(now)) return request;
     const rejection =
       request.byteLength < 8
@@ -83,6 +88,15 @@ export class SaslServerAuthenticator implements PendingAuthentication {
         : this.#state.rejectionOf(request.contiguous(0, 2).readInt16BE(0), now);
     if (rejection === undefined) return request;
     throw new RejectedRequestError('authentication', rejection);
+  }
+
+  /**
+   * Checks an admitted request again when it starts, because the session may have ended while the request was queued.
+   * Throws RejectedRequestError.
+   */
+  checkSession(apiKey: number, now: Millis): void {
+    const rejection = this.isPending ? undefined : this.#state.rejectionOf(apiKey, now);
+    if (rejection !== undefined) throw new RejectedRequestError('authentication', rejection);
   }
 
   /** Handles SaslHandshake. If `usesRawTokens` is set (v0), the tokens that follow have no Kafka request headers. */

@@ -121,6 +121,9 @@ function walkRun(bytes: Buffer, start: number, end: number, walk: RecordWalk): n
       } else if (index < 0x10_0000) {
         if (bytes[p++] !== (low | 0x80) || bytes[p++] !== (((index >> 6) & 0x7f) | 0x80)) break quick;
         if (bytes[p++] !== index >> 13) break quick;
+      } else if (index < 0x800_0000) {
+        if (bytes[p++] !== (low | 0x80) || bytes[p++] !== (((index >> 6) & 0x7f) | 0x80)) break quick;
+        if (bytes[p++] !== (((index >> 13) & 0x7f) | 0x80) || bytes[p++] !== index >> 20) break quick;
       } else {
         break quick;
       }
@@ -199,10 +202,22 @@ function fail(walk: RecordWalk, failure: string, start: number): number {
 function skipHeaders(bytes: Buffer, walk: RecordWalk, end: number): boolean {
   const count = readVarint(bytes, walk, end);
   if (count < 0 || count * minHeaderLength > end - walk.at) return false;
+  let { at } = walk;
   for (let i = 0; i < count; i++) {
-    if (!skipField(bytes, walk, end, false) || !skipField(bytes, walk, end, true)) return false;
+    // The fast path, for one-byte lengths. A compressed batch can hold millions of such headers.
+    const key = at < end ? (bytes[at] as number) : 0x80;
+    const valueAt = at + 1 + (key >>> 1);
+    const value = (key & 0x81) === 0 && valueAt < end ? (bytes[valueAt] as number) : 0x80;
+    if ((value & 0x81) === 0 || value === nullLength) {
+      at = valueAt + 1 + (value >>> 1);
+      continue;
+    }
+    walk.at = at;
+    if (at > end || !skipField(bytes, walk, end, false) || !skipField(bytes, walk, end, true)) return false;
+    at = walk.at;
   }
-  return true;
+  walk.at = at;
+  return at <= end;
 }
 
 /** Skips a length-prefixed field and stores its length in `walk.skipped`. Returns false if the length is invalid. */

@@ -5,10 +5,11 @@
  */
 import type { Chunks } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
+import { lazyArray } from '../schema/lazy-list.ts';
 import { batchHeaderLength, readBatchHeader, type BatchHeader } from './batch-header.ts';
 import { decompress } from './compression.ts';
 import { RecordCursor } from './record-cursor.ts';
-import { readVarint } from './varint.ts';
+import { readVarint, type VarintCursor } from './varint.ts';
 
 /** The default limit on the decompressed size of one batch. */
 export const defaultMaxRecordsBytes: number = 128 * 1024 * 1024;
@@ -81,8 +82,8 @@ export class BatchRecord implements Record {
   readonly keyLength: number;
   readonly valueAt: number;
   readonly valueLength: number;
+  readonly headerCount: number;
   readonly #headersAt: number;
-  readonly #headerCount: number;
   readonly #end: number;
 
   constructor(cursor: RecordCursor) {
@@ -94,8 +95,13 @@ export class BatchRecord implements Record {
     this.valueAt = cursor.valueAt;
     this.valueLength = cursor.valueLength;
     this.#headersAt = cursor.headersAt;
-    this.#headerCount = cursor.headerCount;
+    this.headerCount = cursor.headerCount;
     this.#end = cursor.end;
+  }
+
+  /** The approximate size of the decompressed record in bytes. */
+  get size(): number {
+    return this.#end - this.keyAt;
   }
 
   get key(): Buffer | null {
@@ -106,33 +112,70 @@ export class BatchRecord implements Record {
     return this.valueLength < 0 ? null : this.memory.subarray(this.valueAt, this.valueAt + this.valueLength);
   }
 
+  /** The headers. If there are more than 1,024, each one is decoded when it is accessed, and none is retained. */
   get headers(): readonly RecordHeader[] {
-    return this.#headerCount === 0
-      ? noHeaders
-      : readHeaders(this.memory, this.#headersAt, this.#headerCount, this.#end);
+    const count = this.headerCount;
+    if (count === 0) return noHeaders;
+    const reader = new HeaderReader(this.memory, this.#headersAt, count, this.#end);
+    if (count > maxEagerHeaders) return lazyArray(count, (index) => reader.read(index));
+    const headers: RecordHeader[] = [];
+    for (let index = 0; index < count; index++) headers.push(reader.read(index));
+    return headers;
   }
 }
 
 const noHeaders: readonly RecordHeader[] = [];
+/** An empty header takes two bytes in a record, and almost nothing once compressed, but 250 bytes as objects. */
+const maxEagerHeaders = 1024;
 
-function readHeaders(bytes: Buffer, at: number, count: number, end: number): RecordHeader[] {
-  const headers: RecordHeader[] = [];
-  const cursor = { at };
-  const field = (): Buffer | null => {
-    const length = readVarint(bytes, cursor, end);
-    const from = cursor.at;
-    if (length < -1 || from + length > end) {
-      throw new ProtocolError(ErrorCode.INVALID_RECORD, 'invalid length in a record header');
-    }
-    cursor.at = from + Math.max(length, 0);
-    return length < 0 ? null : bytes.subarray(from, cursor.at);
-  };
-  for (let i = 0; i < count; i++) {
-    const key = field();
-    if (key === null) throw new ProtocolError(ErrorCode.INVALID_RECORD, 'a record header has a null key');
-    headers.push({ key, value: field() });
+/** Reads the headers of one record by index. Reading them in ascending order takes constant time for each. */
+class HeaderReader {
+  readonly #bytes: Buffer;
+  readonly #start: number;
+  readonly #count: number;
+  readonly #end: number;
+  readonly #cursor: VarintCursor;
+  #nextIndex = 0;
+
+  constructor(bytes: Buffer, start: number, count: number, end: number) {
+    if (2 * count > end - start) throw invalidHeader('a record has fewer headers than it declares');
+    this.#bytes = bytes;
+    this.#start = start;
+    this.#count = count;
+    this.#end = end;
+    this.#cursor = { at: start };
   }
-  if (cursor.at !== end)
-    throw new ProtocolError(ErrorCode.INVALID_RECORD, 'unexpected bytes after the last record header');
-  return headers;
+
+  read(index: number): RecordHeader {
+    if (index < this.#nextIndex) [this.#nextIndex, this.#cursor.at] = [0, this.#start];
+    for (; this.#nextIndex < index; this.#nextIndex++) {
+      this.#skipField();
+      this.#skipField();
+    }
+    const key = this.#readField();
+    if (key === null) throw invalidHeader('a record header has a null key');
+    const value = this.#readField();
+    if (++this.#nextIndex === this.#count && this.#cursor.at !== this.#end) {
+      throw invalidHeader('unexpected bytes after the last record header');
+    }
+    return { key, value };
+  }
+
+  #readField(): Buffer | null {
+    const length = this.#skipField();
+    return length < 0 ? null : this.#bytes.subarray(this.#cursor.at - length, this.#cursor.at);
+  }
+
+  /** Skips a length-prefixed field and returns its length, or -1 if it is null. */
+  #skipField(): number {
+    const cursor = this.#cursor;
+    const length = readVarint(this.#bytes, cursor, this.#end);
+    if (length < -1 || cursor.at + length > this.#end) throw invalidHeader('invalid length in a record header');
+    cursor.at += Math.max(length, 0);
+    return length;
+  }
+}
+
+function invalidHeader(detail: string): ProtocolError {
+  return new ProtocolError(ErrorCode.INVALID_RECORD, detail);
 }

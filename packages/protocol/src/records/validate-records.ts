@@ -14,6 +14,7 @@ import { RecordCursor } from './record-cursor.ts';
 import { newRecordWalk, walkRecords, type RecordWalk } from './record-walk.ts';
 import { recordsPayload } from './records-of.ts';
 import { validateCounts, validateTimestamps } from './validate-header.ts';
+import { readVarint } from './varint.ts';
 
 export interface RecordError {
   readonly batchIndex: number;
@@ -42,6 +43,8 @@ export interface ValidationOptions {
   readonly timestampWindow?: TimestampWindow | undefined;
   /** The maximum decompressed size of this batch. */
   readonly maxBytes: number;
+  /** The maximum decompressed size of one record of a compressed batch. Defaults to `maxBytes`. */
+  readonly maxRecordBytes?: number;
   /**
    * The decompression budget that all batches of the request share. This call adds the batch's decompressed size to it.
    * The request's first compressed batch is limited only by `maxBytes`.
@@ -81,7 +84,10 @@ export function validateRecords(batch: Chunks, header: BatchHeader, options: Val
     const isBudgetExhausted = error.code === ErrorCode.INVALID_RECORD && allowed < maxBytes;
     return isBudgetExhausted
       ? rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted)
-      : rejected(error.code, error.detail);
+      : rejected(
+          error.code,
+          error.code === ErrorCode.INVALID_RECORD ? `${error.detail} ${limitSetting}` : error.detail,
+        );
   }
   decompressed.bytes += payload.length;
   if (header.codec === 'lz4' && hasLinkedBlocks(batch, batchHeaderLength)) {
@@ -90,7 +96,25 @@ export function validateRecords(batch: Chunks, header: BatchHeader, options: Val
       'lz4: linked blocks are not supported because the Java consumer cannot read them',
     );
   }
-  return validatePayload(Chunks.of(payload), 0, header, options);
+  const result = validatePayload(Chunks.of(payload), 0, header, options);
+  const { maxRecordBytes = maxBytes } = options;
+  if (result.error !== ErrorCode.NONE || payload.length <= maxRecordBytes) return result;
+  return findOversizedRecord(payload, maxRecordBytes) ?? result;
+}
+
+const limitSetting = '(max.decompressed.message.bytes)';
+
+/** Reads only the length of each record, so the payload must already be validated. */
+function findOversizedRecord(payload: Buffer, maxRecordBytes: number): RecordErrors | undefined {
+  const cursor = { at: 0 };
+  for (let batchIndex = 0; cursor.at < payload.length; batchIndex++) {
+    const size = readVarint(payload, cursor, payload.length);
+    cursor.at += size;
+    if (size <= maxRecordBytes) continue;
+    const message = `a record decompresses to ${size} bytes, above the limit of ${maxRecordBytes} ${limitSetting}`;
+    return { ...rejected(ErrorCode.INVALID_RECORD, message), recordErrors: [{ batchIndex, message }] };
+  }
+  return undefined;
 }
 
 /** Returned with a retriable error code, so that the producer resends the batch in a request with fewer batches. */
@@ -138,11 +162,12 @@ function findRecordErrors(
     if (timestamp > maxTimestamp) maxTimestamp = timestamp;
     if (!badTime && !keyMissing) continue;
     badTimes ||= badTime;
+    if (recordErrors.length === maxRecordErrors) continue;
     const message = badTime
       ? `timestamp ${timestamp} is outside the allowed range ${window?.earliest ?? 0} to ` +
         `${window?.latest ?? Number.MAX_SAFE_INTEGER}`
       : 'a record in a compacted topic must have a key';
-    if (recordErrors.length < maxRecordErrors) recordErrors.push({ batchIndex, message });
+    recordErrors.push({ batchIndex, message });
   }
   if (recordErrors.length === 0) return { error: ErrorCode.NONE, detail: '', recordErrors, maxTimestamp };
   const error = badTimes ? ErrorCode.INVALID_TIMESTAMP : ErrorCode.INVALID_RECORD;

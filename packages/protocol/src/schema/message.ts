@@ -31,12 +31,19 @@ export interface DecodeLimits {
    * request, or 16 times for any other message.
    */
   readonly memoryBudget?: number;
+  /**
+   * The maximum total number of elements in all arrays, including nested ones. Each full 128 bytes of a string count as
+   * one more element. Above the limit, decoding throws MESSAGE_TOO_LARGE. Unlimited by default.
+   */
+  readonly maxElements?: number;
 }
 
 export interface Decoded<Value> {
   readonly value: Value;
   /** The position of the first byte after the message. */
   readonly end: number;
+  /** The number of elements, counted as for `maxElements`. */
+  readonly elements: number;
 }
 
 export class Message<Value = unknown, Input = unknown> {
@@ -101,9 +108,9 @@ export class Message<Value = unknown, Input = unknown> {
     try {
       const { maxBytes = bytes.byteLength, memoryPerByte = trustedMemoryPerByte } = this.declaration;
       const memoryBudget = limits?.memoryBudget ?? fixedMemory + memoryPerByte * (bytes.byteLength - offset);
-      const reader = new Reader(bytes, offset, { memoryBudget, maxBytes });
+      const reader = new Reader(bytes, offset, { memoryBudget, maxBytes, maxElements: limits?.maxElements });
       const value = codec.decode(reader) as Value;
-      return { value, end: reader.position };
+      return { value, end: reader.position, elements: reader.elements.total };
     } catch (cause) {
       throw this.#withContext(cause, version);
     }

@@ -5,8 +5,12 @@
  * bytes, and so must an array's length times its minimum element size. The estimated heap size of all array elements is
  * charged to a per-message budget (CVE-2026-111108). The reader also rejects lengths below -1, nulls in non-nullable
  * fields, and tagged fields whose actual size differs from their declared size.
+ *
+ * The reader counts the elements of all arrays in a message against one limit, before it decodes them. A long string
+ * counts as several elements, so the limit bounds the work that a message causes, whatever its shape.
  */
 import type { Chunks } from '@tidelog/core';
+import { ErrorCode, ProtocolError } from '../errors.ts';
 import { ByteReader, malformed } from './byte-reader.ts';
 
 export interface ReaderLimits {
@@ -14,7 +18,12 @@ export interface ReaderLimits {
   readonly memoryBudget: number;
   /** The maximum number of bytes to read. */
   readonly maxBytes: number;
+  /** The maximum number of elements in the message. Unlimited by default. */
+  readonly maxElements?: number | undefined;
 }
+
+/** A string counts as one element for each full 128 bytes. */
+const stringBytesPerElement = 128;
 
 /** Kafka's maximum string length in bytes, for both compact and non-compact strings. */
 export const maxStringBytes = 0x7fff;
@@ -24,12 +33,35 @@ export const maxStringBytes = 0x7fff;
  */
 export const maxTaggedFields = 64;
 
+/** Counts the elements of one message against its limit. */
+class ElementCount {
+  readonly #max: number;
+  #total = 0;
+
+  constructor(max: number) {
+    this.#max = max;
+  }
+
+  get total(): number {
+    return this.#total;
+  }
+
+  add(count: number): void {
+    this.#total += count;
+    if (this.#total <= this.#max) return;
+    const detail = `the message has at least ${this.#total} elements, above the limit of ${this.#max}`;
+    throw new ProtocolError(ErrorCode.MESSAGE_TOO_LARGE, detail);
+  }
+}
+
 export class Reader extends ByteReader {
   #budget: number;
+  readonly elements: ElementCount;
 
   constructor(chunks: Chunks, offset: number, limits: ReaderLimits) {
     super(chunks, offset, limits.maxBytes);
     this.#budget = limits.memoryBudget;
+    this.elements = new ElementCount(limits.maxElements ?? Infinity);
   }
 
   string(): string {
@@ -144,6 +176,7 @@ export class Reader extends ByteReader {
     }
     if (length > maxStringBytes)
       throw malformed(`string length ${length} exceeds the limit of ${maxStringBytes} bytes`);
+    if (length >= stringBytesPerElement) this.elements.add(Math.floor(length / stringBytesPerElement));
     return this.text(length);
   }
 
@@ -159,6 +192,7 @@ export class Reader extends ByteReader {
       throw malformed(`invalid array length ${count}`);
     }
     if (count * minSize > this.remaining) throw this.tooShort(count * minSize);
+    this.elements.add(count);
     this.#budget -= count * weight;
     if (this.#budget < 0)
       throw malformed(`an array of ${count} elements exceeds the memory budget for decoding the message`);

@@ -48,10 +48,12 @@ export class ClientQuotas implements MetadataPublisher {
   /** Connection rate quotas. The IP address is stored in the `user` field. */
   readonly #connections: QuotaMeters;
   readonly #exemptTime: WindowedRate;
+  readonly #windowMs: Millis;
 
   constructor({ clock, metrics, windows, controllerWindows }: ClientQuotasOptions) {
     this.#clock = clock;
     const { windowMs } = windows;
+    this.#windowMs = windowMs;
     const timeMs = windows.windows * windowMs;
     const mutationsMs = controllerWindows.windows * controllerWindows.windowMs;
     // Allow only a small burst, so that a client that sends as fast as it can stays close to its quota over any ten
@@ -112,6 +114,18 @@ export class ClientQuotas implements MetadataPublisher {
     return this.isSet(kind) ? this.#meters[kind].throttleMs(clientOf(request), this.#clock.monotonic()) : 0;
   }
 
+  /**
+   * Returns how long the client must wait before the broker transfers more records for it, or 0 if it need not wait.
+   * Muting affects only one connection, so this limits a client that reconnects or uses many connections.
+   *
+   * A client may be one quota window ahead. The delay ends half a window before the throttle time does, so that a
+   * waiting connection is served before the connection that was served last.
+   */
+  admissionDelayMs(kind: 'producer_byte_rate' | 'consumer_byte_rate', request: QuotaRequest): Millis {
+    const throttleMs = this.throttleMs(kind, request);
+    return throttleMs > this.#windowMs ? throttleMs - this.#windowMs / 2 : 0;
+  }
+
   /** True if any `request_percentage` quota is configured. */
   get hasRequestQuota(): boolean {
     return this.isSet('request_percentage');
@@ -120,6 +134,11 @@ export class ClientQuotas implements MetadataPublisher {
   /** Records the event loop time that a request used and returns the client's throttle time. */
   recordRequestTime(request: QuotaRequest, busyMs: Millis): Millis {
     return this.charge('request_percentage', request, percentOf(busyMs));
+  }
+
+  /** Returns the client's remaining throttle time under its request quota. */
+  requestThrottleMs(request: QuotaRequest): Millis {
+    return this.throttleMs('request_percentage', request);
   }
 
   /**

@@ -304,6 +304,35 @@ test('a request on an expired session closes the connection', async () => {
   expect(running.log.warnings[0]).toContain('the SASL session expired and the client did not re-authenticate');
 });
 
+test('a queued request does not start after the session has expired', async () => {
+  const { later, running } = await startWithClock({ maxReauthMs: () => 60_000 });
+  const client = running.connect();
+  await authenticate(client);
+  const heartbeat = (groupId: string): Buffer => requestFrame(Heartbeat, 0, { ...beat, groupId });
+  client.send(heartbeat('wait'), heartbeat('now'));
+  await until(() => running.bench.contexts.length === 1);
+  later(60_000);
+  running.bench.finish('wait');
+  await until(() => client.closed || client.frames.length === 4);
+  expect(running.bench.contexts).toHaveLength(1);
+  expect(running.log.warnings).toEqual([expect.stringContaining('the SASL session expired')]);
+});
+
+test.each([0, 1])(
+  'sasl.server.max.receive.size applies to re-authentication after SaslHandshake v%i',
+  async (version) => {
+    const { later, running } = await startWithClock({});
+    const client = running.connect();
+    await authenticate(client);
+    later(2000);
+    await send(client, SaslHandshake, version, { mechanism: 'PLAIN' });
+    const authBytes = Buffer.alloc(sasl.maxReceiveBytes + 1);
+    client.send(version === 0 ? framed(authBytes) : requestFrame(SaslAuthenticate, 2, { authBytes }));
+    await until(() => client.closed);
+    expect(running.log.warnings).toEqual([expect.stringContaining('sasl.server.max.receive.size')]);
+  },
+);
+
 test('the client re-authenticates before its session expires', async () => {
   const running = await start({ maxReauthMs: () => 1200 });
   let authentications = 0;

@@ -100,6 +100,7 @@ async function startListeners(
     metrics,
     handlers,
     listenerKind: 'broker',
+    maxRequestElements: config.reader.number('socket.request.max.elements'),
     identity: { clusterId: parts.realClusterId, nodeId: config.nodeId },
     features: () => advertisedFeatures(loader.image, parts.raft.kraftVersion),
   });

@@ -26,12 +26,14 @@ export async function startController(parts: NodeParts): Promise<RunningControll
     config: { ...controllerConfig(config), bootstrapRecords: readBootstrapUsers(world.disk, config.metadataLogDir) },
   });
   const quorum = quorumHandlers(raft, authorizer);
+  const maxRequestElements = config.reader.number('socket.request.max.elements');
   const dispatcher = new Dispatcher({
     world,
     logger,
     metrics,
     listenerKind: 'controller',
-    handlers: [...controller.handlers(quorum), ...quorum],
+    maxRequestElements,
+    handlers: [...controller.handlers(quorum, maxRequestElements), ...quorum],
     features: () => advertisedFeatures(loader.image, raft.kraftVersion),
   });
   for (const { listenerName, host, port } of config.controllerListeners) {

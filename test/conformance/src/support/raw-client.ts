@@ -86,6 +86,8 @@ export class RawClient {
     this.#pending.push(chunk);
     this.#pendingBytes += chunk.length;
     if (this.#pendingBytes < 4) return;
+    const [first] = this.#pending;
+    if (first !== undefined && first.length >= 4 && this.#pendingBytes < 4 + first.readInt32BE(0)) return;
     let all = Buffer.concat(this.#pending);
     while (all.length >= 4 && all.length >= 4 + all.readInt32BE(0)) {
       const end = 4 + all.readInt32BE(0);

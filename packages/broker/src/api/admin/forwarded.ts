@@ -117,12 +117,17 @@ function forwarded<A extends Api>(
   versions: VersionRange,
   failed: (request: RequestOf<A>) => Reply<A>,
 ): BoundHandler {
-  const served = handler(api, versions, async ({ forwarding }: ForwardedDeps, request: RequestOf<A>, context) => {
-    // The cast is safe: a decoded response has every field that the encoder needs.
-    const response = (await forwarding.forward(api, request, context)) as (Reply<A> & Throttled) | undefined;
-    // The controller enforces the controller mutation quota, but this broker must mute the client's connection.
-    context.throttle(response?.throttleTimeMs ?? 0);
-    return response ?? failed(request);
-  });
+  const served = handler(
+    api,
+    versions,
+    async ({ forwarding }: ForwardedDeps, request: RequestOf<A>, context) => {
+      // The cast is safe: a decoded response has every field that the encoder needs.
+      const response = (await forwarding.forward(api, request, context)) as (Reply<A> & Throttled) | undefined;
+      // The controller enforces the controller mutation quota, but this broker must mute the client's connection.
+      context.throttle(response?.throttleTimeMs ?? 0);
+      return response ?? failed(request);
+    },
+    { large: true },
+  );
   return bind(served, deps);
 }

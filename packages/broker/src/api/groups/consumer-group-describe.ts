@@ -3,6 +3,7 @@ import type { DescribedConsumerGroup } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ConsumerGroupDescribe, ErrorCode, type RequestOf } from '@tidelog/protocol';
 import { authorizedOperations } from '@tidelog/security';
+import { mapInSteps } from '../map-in-steps.ts';
 import { authorizeGroup, authorizeTopic } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 
@@ -10,8 +11,10 @@ export const consumerGroupDescribe = handler(
   ConsumerGroupDescribe,
   [0, 1],
   async ({ coordinator, authorizer }: GroupDeps, request: RequestOf<typeof ConsumerGroupDescribe>, context) => {
-    const groups = await Promise.all(
-      [...new Set(request.groupIds)].map(async (groupId): Promise<DescribedConsumerGroup> => {
+    const groups = await mapInSteps(
+      context,
+      [...new Set(request.groupIds)],
+      async (groupId): Promise<DescribedConsumerGroup> => {
         if (!authorizeGroup(authorizer, context, { operation: 'DESCRIBE', groupId })) {
           return failed(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED);
         }
@@ -29,7 +32,7 @@ export const consumerGroupDescribe = handler(
           ? authorizedOperations(authorizer, context, { type: 'GROUP', name: groupId })
           : undefined;
         return { ...described, authorizedOperations: operations };
-      }),
+      },
     );
     return { groups };
   },

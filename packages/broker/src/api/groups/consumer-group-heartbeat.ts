@@ -4,6 +4,7 @@
 import { heartbeatError, type ConsumerHeartbeatResponse } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ConsumerGroupHeartbeat, ErrorCode, type RequestOf } from '@tidelog/protocol';
+import { logRejectedPattern } from '../rejected-pattern.ts';
 import { authorizeGroup, authorizeTopic } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 import { clientOf } from './join-group.ts';
@@ -14,7 +15,7 @@ export const consumerGroupHeartbeat = handler(
   ConsumerGroupHeartbeat,
   [0, 1],
   (
-    { coordinator, authorizer }: GroupDeps,
+    { coordinator, authorizer, log }: GroupDeps,
     request: RequestOf<typeof ConsumerGroupHeartbeat>,
     context,
   ): ConsumerHeartbeatResponse | Promise<ConsumerHeartbeatResponse> => {
@@ -36,9 +37,15 @@ export const consumerGroupHeartbeat = handler(
     // Generate a member ID only if the request has none. Generating a UUID takes as long as handling the rest of a
     // steady-state heartbeat.
     const uuid = request.memberId === '' ? coordinator.newUuid() : '';
-    return coordinator.call<ConsumerHeartbeatResponse>(groupId, {
+    const response = coordinator.call<ConsumerHeartbeatResponse>(groupId, {
       input: (to) => ({ ...input, client: clientOf(context), uuid, to }),
       failed,
+    });
+    const regex = request.subscribedTopicRegex;
+    if (regex === null || regex === '') return response;
+    return Promise.resolve(response).then((result) => {
+      if (result.errorCode === ErrorCode.INVALID_REGULAR_EXPRESSION) logRejectedPattern(log, context, regex);
+      return result;
     });
   },
 );

@@ -45,7 +45,7 @@ interface OffsetTopicsCheck {
 
 /** Splits the request's topics into valid ones, resolved to name and ID, and error results for the rest. */
 export function checkOffsetTopics(
-  { coordinator, authorizer }: GroupDeps,
+  { coordinator, authorizer }: Omit<GroupDeps, 'log'>,
   { request, context, byId }: OffsetTopicsCheck,
 ): { topics: CommitTopic[]; rejected: TopicResult[] } {
   const topics: CommitTopic[] = [];

@@ -8,6 +8,7 @@ import { zeroUuid } from '@tidelog/core';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, OffsetFetch, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { distinctItems, distinctPartitions } from '../duplicate-items.ts';
+import { mapInSteps } from '../map-in-steps.ts';
 import { authorizeGroup, authorizeTopic } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 
@@ -25,10 +26,9 @@ export const offsetFetch = handler(
     const { apiVersion } = context;
     if (apiVersion >= manyGroupsSince) {
       const { requireStable } = request;
-      const groups = await Promise.all(
-        distinctItems(request.groups, ({ groupId }) => groupId).map((group) =>
-          fetchGroup(deps, { group, requireStable, context }),
-        ),
+      const distinct = distinctItems(request.groups, ({ groupId }) => groupId);
+      const groups = await mapInSteps(context, distinct, (group) =>
+        fetchGroup(deps, { group, requireStable, context }),
       );
       return { groups };
     }

@@ -14,7 +14,7 @@ import { ErrorCode, FindCoordinator } from '@tidelog/protocol';
 import type { Authorizer } from '@tidelog/security';
 import { addressOf, leaderFor, type NodeAddress } from '../../cluster-view.ts';
 import type { TopicCreation, TopicSpec } from '../../topics/topic-creation.ts';
-import { checkRequestItemLimit } from '../request-limits.ts';
+import { mapInSteps } from '../map-in-steps.ts';
 
 export interface FindCoordinatorDeps {
   readonly world: Pick<World, 'timers'>;
@@ -56,14 +56,15 @@ const loadPollMs: Millis = 5;
 
 export const findCoordinator = handler(FindCoordinator, [0, 6], async (deps: FindCoordinatorDeps, request, context) => {
   const keys = context.apiVersion >= 4 ? [...new Set(request.coordinatorKeys)] : [request.key];
-  checkRequestItemLimit(keys.length, 'coordinator keys');
   const loading = new Map<number, Promise<boolean>>();
   const isServed = (partition: number): Promise<boolean> => {
     const known = loading.get(partition) ?? awaitLocalCoordinator(deps, request.keyType, partition);
     loading.set(partition, known);
     return known;
   };
-  const found = await Promise.all(keys.map((key) => find(deps, { key, keyType: request.keyType, isServed }, context)));
+  const found = await mapInSteps(context, keys, (key) =>
+    find(deps, { key, keyType: request.keyType, isServed }, context),
+  );
   if (context.apiVersion < 4) {
     const { error, message, node } = found[0] ?? failed(ErrorCode.INVALID_REQUEST, null);
     return { errorCode: error, errorMessage: message, ...addressFields(node) };

@@ -17,7 +17,6 @@ import { leaderError, leaderFor, offlineReplicas, reachableBrokers } from '../..
 import { isInternalTopic } from '../../internal-topics.ts';
 import type { TopicCreation, TopicSpec } from '../../topics/topic-creation.ts';
 import { distinctItems } from '../duplicate-items.ts';
-import { checkRequestItemLimit } from '../request-limits.ts';
 
 export interface MetadataDeps {
   readonly clusterId: string;
@@ -119,7 +118,6 @@ async function createMissing(
     // never learn the cause.
     else errors.set(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   }
-  checkRequestItemLimit(missing.length, 'topics to create');
   await Promise.all(missing.map(async (spec) => errors.set(spec.name, await deps.topicCreation.ensure(spec))));
   // The controller sees this broker as the requester, so the client's mutation quota must be charged here.
   const createdPartitions = missing.reduce(

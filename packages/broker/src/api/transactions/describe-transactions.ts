@@ -2,6 +2,7 @@
 import { handler } from '@tidelog/net';
 import { DescribeTransactions, ErrorCode, type ResponseInputOf } from '@tidelog/protocol';
 import { authorizeTopic } from '../groups/group-authorization.ts';
+import { mapInSteps } from '../map-in-steps.ts';
 import { authorizeTransaction } from './transaction-authorization.ts';
 import type { TransactionDeps } from './transaction-deps.ts';
 
@@ -11,8 +12,10 @@ export const describeTransactions = handler(
   DescribeTransactions,
   [0, 0],
   async ({ transactions, authorizer }: TransactionDeps, request, context) => {
-    const transactionStates = await Promise.all(
-      [...new Set(request.transactionalIds)].map(async (transactionalId): Promise<Described> => {
+    const transactionStates = await mapInSteps(
+      context,
+      [...new Set(request.transactionalIds)],
+      async (transactionalId): Promise<Described> => {
         if (!authorizeTransaction(authorizer, context, { operation: 'DESCRIBE', transactionalId })) {
           return failed(transactionalId, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
         }
@@ -33,7 +36,7 @@ export const describeTransactions = handler(
           producerEpoch: found.producerEpoch,
           topics: seen.map(([topic, partitions]) => ({ topic, partitions: [...partitions] })),
         };
-      }),
+      },
     );
     return { transactionStates };
   },

@@ -33,6 +33,9 @@ export function RecordDetail({ record }: { record: RecordView }): JSX.Element {
               </div>
             ))}
           </dl>
+          {record.omittedHeaders !== undefined && (
+            <p class="quiet">{record.omittedHeaders} more headers are not shown.</p>
+          )}
         </section>
       )}
     </div>

@@ -53,8 +53,7 @@ export function decideCreateTopics(
 }
 
 export function rejectedTopic(name: string, { errorCode, errorMessage }: Rejection): CreatableTopicResult {
-  const nothing = { topicId: zeroUuid, numPartitions: -1, replicationFactor: -1, configs: null };
-  return { name, errorCode, errorMessage, ...nothing };
+  return { name, errorCode, errorMessage, topicId: zeroUuid, numPartitions: -1, replicationFactor: -1, configs: null };
 }
 
 /** Limits the partitions per request, so that its records do not overload the metadata log or the brokers. */

@@ -28,18 +28,29 @@ export function decideDeleteTopics(
   const deleted = new Set<Uuid>();
   const responses = wanted.map((topic): DeletableTopicResult => {
     const found = context.config.deleteTopicEnable ? findTopic(context, topic) : deletionDisabled(apiVersion);
-    if ('errorCode' in found) return { ...topic, ...found };
+    if ('errorCode' in found) return failedDeletion(topic, found);
     const repeated = duplicateNames.has(found.name) || duplicateIds.has(found.id) || deleted.has(found.id);
     if (repeated) {
-      return { ...topic, ...rejection(ErrorCode.INVALID_REQUEST, 'The topic appears more than once in the request.') };
+      return failedDeletion(
+        topic,
+        rejection(ErrorCode.INVALID_REQUEST, 'The topic appears more than once in the request.'),
+      );
     }
     const throttled = context.partitionQuota?.take(found.partitions.size);
-    if (throttled !== undefined) return { ...topic, ...throttled };
+    if (throttled !== undefined) return failedDeletion(topic, throttled);
     deleted.add(found.id);
     records.push({ type: 'removeTopic', topicId: found.id });
     return { name: found.name, topicId: found.id, errorCode: ErrorCode.NONE, errorMessage: null };
   });
   return { records, response: { responses } };
+}
+
+/** Returns the result for a topic that is not deleted. */
+export function failedDeletion(
+  { name, topicId }: Wanted,
+  { errorCode, errorMessage }: Rejection,
+): DeletableTopicResult {
+  return { name, topicId, errorCode, errorMessage };
 }
 
 /** Returns the requested topics in one form for all request versions. */

@@ -26,8 +26,11 @@ export interface TopicNames {
 export interface TopicPatterns {
   /** Returns true if the pattern is valid RE2 syntax and within the size limit. */
   isValid(pattern: string): boolean;
-  /** Returns the matching topic names in sorted order. An invalid pattern matches nothing. */
-  match(pattern: string, topics: TopicNames): readonly string[];
+  /**
+   * Returns the matching topic names in sorted order. An invalid pattern matches nothing. Calls with the same `step`
+   * share one time budget. If it runs out, the result is undefined, and a call in a later step continues the work.
+   */
+  match(pattern: string, topics: TopicNames, step: object): readonly string[] | undefined;
 }
 
 export interface GroupHost {

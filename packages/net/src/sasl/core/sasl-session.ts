@@ -71,7 +71,7 @@ export class SaslSession {
     if (this.isAuthenticated(now)) return undefined;
     if (this.#principal !== undefined) {
       if (saslApis.has(apiKey)) return undefined;
-      return 'the SASL session expired and the client did not re-authenticate in time';
+      return 'the SASL session expired and the client did not re-authenticate in time (connections.max.reauth.ms)';
     }
     if (++this.#requests > maxUnauthenticatedRequests) {
       return `the client sent over ${maxUnauthenticatedRequests} requests without authenticating`;

@@ -49,6 +49,9 @@ export function subscribedTopicsOf(group: ClassicGroup): ReadonlySet<string> | u
   return topics;
 }
 
+/** Limits a subscription or assignment. A request carries it as bytes, which the request's element limit ignores. */
+export const embeddedLimits = { maxElements: 100_000 };
+
 /**
  * Parses a ConsumerProtocolSubscription with its int16 version prefix. Versions above `newest` are parsed as `newest`.
  */
@@ -60,7 +63,7 @@ export function readSubscription(
   const version = Math.min(bytes.readInt16BE(0), newest);
   if (version < 0) return undefined;
   try {
-    return ConsumerProtocolSubscription.decode(Chunks.of(bytes), version, 2);
+    return ConsumerProtocolSubscription.decode(Chunks.of(bytes), version, 2, embeddedLimits);
   } catch (error) {
     if (error instanceof ProtocolError) return undefined;
     throw error;

@@ -38,18 +38,20 @@ export class ConsumerEpochs {
   /**
    * Resolves a subscription regex if it is unresolved or its resolution is stale. Returns true if the matching topics
    * changed. As in Kafka, the result includes only topics that the heartbeating member is authorized to describe.
+   * Returns undefined if matching is incomplete. The previous result then stays in effect until a later heartbeat.
    */
   resolveRegex(
     group: ConsumerGroup,
     { regex, canDescribe }: { regex: string; canDescribe: TopicFilter },
     ctx: GroupContext,
-  ): boolean {
+  ): boolean | undefined {
     const { patterns, config } = this.#host;
     const image = this.#host.image();
     const before = group.regexes.get(regex);
     const isFresh = before !== undefined && ctx.wall - before.timestamp < config.regexRefreshIntervalMs;
     if (isFresh && (!group.metadataIsStale || before.version >= image.offset)) return false;
-    const topics = patterns.match(regex, image.topics.byName).filter(canDescribe);
+    const topics = patterns.match(regex, image.topics.byName, ctx)?.filter(canDescribe);
+    if (topics === undefined) return undefined;
     const same = before?.topics.length === topics.length && topics.every((topic, i) => topic === before.topics[i]);
     if (same && isFresh) return false;
     const value = { topics, version: image.offset, timestamp: ctx.wall };
@@ -74,13 +76,16 @@ export class ConsumerEpochs {
   advanceGroup(group: ConsumerGroup, forceBump: boolean, ctx: GroupContext, canDescribe?: TopicFilter): void {
     if (!forceBump && !group.metadataIsStale) return;
     let topicsChanged = false;
+    let isResolved = canDescribe !== undefined || group.regexes.size === 0;
     if (group.metadataIsStale && canDescribe !== undefined) {
       for (const regex of Array.from(group.regexes.keys())) {
-        if (this.resolveRegex(group, { regex, canDescribe }, ctx)) topicsChanged = true;
+        const changed = this.resolveRegex(group, { regex, canDescribe }, ctx);
+        if (changed === undefined) isResolved = false;
+        else topicsChanged ||= changed;
       }
     }
     const hash = hashOfTopics(this.#host.image(), group.subscribedTopics());
-    group.metadataIsStale &&= canDescribe === undefined && group.regexes.size > 0;
+    group.metadataIsStale &&= !isResolved;
     if (!forceBump && !topicsChanged && hash === group.metadataHash) return;
     const value = { epoch: group.groupEpoch + 1, metadataHash: hash };
     this.#host.write({ type: 'groupEpoch', groupId: group.groupId, value }, ctx);

@@ -44,7 +44,7 @@ export class ConsumerHeartbeat {
     const isNew = !group.members.has(memberId);
     let needsEpochBump = this.#epochs.updateMember(group, updated, ctx);
     const regex = updated.subscribedTopicRegex;
-    if (regex !== null && this.#epochs.resolveRegex(group, { regex, canDescribe }, ctx)) needsEpochBump = true;
+    if (regex !== null && this.#epochs.resolveRegex(group, { regex, canDescribe }, ctx) === true) needsEpochBump = true;
     if (regex !== before.subscribedTopicRegex) this.#epochs.dropRegexes(group, ctx);
     this.#epochs.advanceGroup(group, needsEpochBump, ctx, canDescribe);
     this.#epochs.advanceTarget(group, ctx);
@@ -244,7 +244,7 @@ export function requestRejection(input: ConsumerHeartbeatInput, host: GroupHost)
   }
   if (subscribedTopicRegex === null || subscribedTopicRegex === '') return undefined;
   if (host.patterns.isValid(subscribedTopicRegex)) return undefined;
-  const message = 'SubscribedTopicRegex is not a valid RE2 regular expression, or it is too long or repetitive.';
+  const message = 'SubscribedTopicRegex is not a valid RE2 regular expression, or it is too long or complex.';
   return rejection(ErrorCode.INVALID_REGULAR_EXPRESSION, message);
 }
 

@@ -5,7 +5,7 @@
 import type { MetadataImage } from '@tidelog/metadata';
 import { Chunks } from '@tidelog/core';
 import { ConsumerProtocolAssignment, ProtocolError } from '@tidelog/protocol';
-import { readSubscription } from '../classic/classic-records.ts';
+import { embeddedLimits, readSubscription } from '../classic/classic-records.ts';
 import type { ClassicProtocol } from '../classic/classic-group.ts';
 import { fitsWire } from '../text-limit.ts';
 import {
@@ -22,6 +22,9 @@ export interface EmbeddedSubscription {
   readonly owned: readonly TopicPartitions[];
 }
 
+/** Limits the metadata of all protocols of one member together, because each of them is parsed. */
+const maxMetadataBytes = 2 * 1024 * 1024;
+
 /**
  * Returns the subscription of a member's preferred protocol. Returns undefined if any of its protocols has invalid
  * consumer metadata, or if a topic name or the rack ID is too long to store.
@@ -30,6 +33,7 @@ export function subscriptionIn(
   protocols: readonly ClassicProtocol[],
   image: MetadataImage,
 ): EmbeddedSubscription | undefined {
+  if (protocols.reduce((bytes, { metadata }) => bytes + metadata.length, 0) > maxMetadataBytes) return undefined;
   const subscriptions = protocols.map(({ metadata }) => readSubscription(metadata));
   const [first] = subscriptions;
   if (first === undefined || subscriptions.includes(undefined)) return undefined;
@@ -62,7 +66,7 @@ export function assignmentIn(bytes: Buffer, image: MetadataImage): Assignment | 
   const version = Math.min(bytes.readInt16BE(0), ConsumerProtocolAssignment.versions.max);
   if (version < 0) return undefined;
   try {
-    const { assignedPartitions } = ConsumerProtocolAssignment.decode(Chunks.of(bytes), version, 2);
+    const { assignedPartitions } = ConsumerProtocolAssignment.decode(Chunks.of(bytes), version, 2, embeddedLimits);
     return assignmentOf(withIds(assignedPartitions, image));
   } catch (error) {
     if (error instanceof ProtocolError) return undefined;

@@ -175,6 +175,17 @@ test('a regex subscription picks up created topics and drops deleted ones', () =
   expect(group.join('b', { regex: 't[' })).toBe('INVALID_REGULAR_EXPRESSION');
 });
 
+test('an expensive regex is resolved over several heartbeats, and keeps its previous topics meanwhile', () => {
+  const group = members(2);
+  group.join('a', { regex: '.?'.repeat(900) });
+  group.harness.matchCostMs = 100;
+  for (let i = 0; i < 3; i++) group.harness.createTopic(`${i}`.padEnd(30, 'x'), 1);
+  group.heartbeat('a');
+  expect(group.counts()).toEqual({ a: 2 });
+  group.settle(5);
+  expect(group.counts()).toEqual({ a: 5 });
+});
+
 test('a regex subscription excludes topics that the member is not authorized to describe', () => {
   const group = members(2);
   group.harness.createTopic('top-secret', 3);

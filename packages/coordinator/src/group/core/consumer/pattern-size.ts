@@ -1,65 +1,70 @@
 /**
- * Estimates the size of a regex after its counted repetitions are expanded. Nested repetitions multiply, so a short
- * pattern can take seconds to compile. The estimate takes one pass over the pattern and runs before compilation.
+ * Estimates the cost of compiling a regex and of matching one character with it. Nested repetitions multiply, and the
+ * compiler expands a case-insensitive range one code point at a time, so a short pattern can take seconds to compile.
+ * The estimate takes one pass over the pattern and runs before compilation. Its unit is one literal character.
  */
 
-/** The maximum number of atoms in the expanded pattern. It equals RE2's limit for a single repetition count. */
-const maxExpandedSize = 1000;
-const countedRepeat = /\{(\d+)(?:,(\d*))?\}/y;
+/** A pattern of this cost takes up to about 50 ms to compile and 100 ms to match against the longest topic name. */
+export const maxPatternCost = 5000;
+/** An optional or unbounded repetition keeps an additional alternative alive during matching. */
+const branchCost = 4;
+const unicodeClassCost = 200;
+const foldedCodePointsPerUnit = 32;
 
-/** Returns true if a regex is small enough to compile. A regex without counted repetitions always passes. */
-export function isSmallPattern(pattern: string): boolean {
-  return expandedSize(pattern) <= Math.max(pattern.length, maxExpandedSize);
+const quoted = String.raw`\\Q.*?(?:\\E|$)`;
+const escape = String.raw`\\[pPx]\{[^}]*\}|\\.`;
+const characterClass = String.raw`\[\^?\]?(?:\[:\^?[a-z]+:\]|\\.|[^\]])*\]?`;
+const flags = String.raw`\(\?[a-zA-Z-]*\)`;
+const repeat = String.raw`\{(\d+)(,\d*)?\}`;
+const tokens = new RegExp([quoted, escape, characterClass, flags, String.raw`\(\?:?`, repeat, '.'].join('|'), 'gsu');
+
+/** Returns the estimated cost of a pattern. It is meaningless for an invalid one, which the parser rejects early. */
+export function patternCost(pattern: string): number {
+  // In a character class, this can be the end of a range or the start of a named class. Do not guess where it ends.
+  if (pattern.includes('-[:')) return Infinity;
+  return expandedSize(pattern) + classCost(pattern);
 }
 
-/** Returns an upper bound on the number of atoms (characters, escapes, classes) in the expanded pattern. */
-export function expandedSize(pattern: string): number {
+/** Returns the size of the pattern with its counted repetitions expanded. */
+function expandedSize(pattern: string): number {
   const outer: number[] = [];
   let sum = 0;
+  /** The size of the expression that a following repetition applies to. */
   let last = 0;
-  for (let at = 0; at < pattern.length;) {
-    const char = pattern[at] as string;
-    countedRepeat.lastIndex = at;
-    const repeat = char === '{' ? countedRepeat.exec(pattern) : null;
-    if (repeat !== null) {
-      const times = Math.max(1, Number(repeat[1]), Number(repeat[2] ?? 0));
-      sum += last * (times - 1);
-      last *= times;
-      at += repeat[0].length;
-      continue;
-    }
-    if (char === '(') {
+  for (const [token, min, max] of pattern.matchAll(tokens)) {
+    if (min !== undefined) {
+      const times = Math.max(1, Number(min), Number(max?.slice(1) ?? 0));
+      const repeated = last * times + branchCost * (max === ',' ? 1 : times - Number(min));
+      sum += repeated - last;
+      last = repeated;
+    } else if (token === ')') {
+      last = sum + 1;
+      sum = last + (outer.pop() ?? 0);
+    } else if (token.startsWith('(')) {
+      // Flags such as `(?i)` are not an expression, so a repetition after them applies to the previous one.
+      if (token.endsWith(')')) continue;
       outer.push(sum);
       sum = last = 0;
-    } else if (char === ')') {
-      last = sum;
-      sum += outer.pop() ?? 0;
-    } else if (!'*+?|'.includes(char)) {
+    } else if (token.startsWith('\\Q')) {
+      sum += token.length;
+      last = Math.max(last, 1);
+    } else if ('*+?'.includes(token)) {
+      sum += branchCost;
+      last += branchCost;
+    } else {
       sum += last = 1;
     }
-    at = endOfAtom(pattern, at);
   }
-  return sum + outer.reduce((all, size) => all + size, 0);
+  return outer.reduce((all, size) => all + size, sum);
 }
 
-/** Returns the index after the character, escape sequence or character class that starts at `at`. */
-function endOfAtom(pattern: string, at: number): number {
-  if (pattern[at] === '\\') {
-    const takesBraces = pattern[at + 2] === '{' && 'pPx'.includes(pattern[at + 1] ?? ' ');
-    return takesBraces ? indexAfter(pattern, '}', at + 3) : at + 2;
+/** Returns the cost of building the character classes, which does not depend on repetitions. */
+function classCost(pattern: string): number {
+  let cost = (pattern.match(/\\p/gi)?.length ?? 0) * unicodeClassCost;
+  if (!/\(\?[a-zA-Z-]*i/.test(pattern)) return cost;
+  for (const [, hex, literal] of pattern.matchAll(/-(?:\\x\{([0-9a-fA-F]+)|\\?(\P{ASCII})|\\[0-7x])/gu)) {
+    const rangeEnd = hex === undefined ? (literal?.codePointAt(0) ?? 0o777) : parseInt(hex, 16);
+    cost += Math.ceil(rangeEnd / foldedCodePointsPerUnit);
   }
-  if (pattern[at] !== '[') return at + 1;
-  let end = at + (pattern[at + 1] === '^' ? 2 : 1);
-  // A "]" at the start of a character class is a literal.
-  if (pattern[end] === ']') end++;
-  while (end < pattern.length && pattern[end] !== ']') {
-    if (pattern[end] === '[' && pattern[end + 1] === ':') end = indexAfter(pattern, ':]', end + 2);
-    else end += pattern[end] === '\\' ? 2 : 1;
-  }
-  return end + 1;
-}
-
-function indexAfter(pattern: string, text: string, from: number): number {
-  const found = pattern.indexOf(text, from);
-  return found < 0 ? pattern.length : found + text.length;
+  return cost;
 }

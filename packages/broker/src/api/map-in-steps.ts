@@ -1,0 +1,25 @@
+/** Serves the items of a request concurrently without blocking the event loop. */
+import type { RequestContext } from '@tidelog/net';
+
+const itemsPerStep = 64;
+
+/** Like `Promise.all(items.map(serve))`, but starts the items of a long list in time slices. */
+export async function mapInSteps<Item, Result>(
+  context: Pick<RequestContext, 'inSteps'>,
+  items: readonly Item[],
+  serve: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  if (items.length <= itemsPerStep) return await Promise.all(items.map(serve));
+  const groups: Promise<Result[]>[] = [];
+  function* startAll(): Generator<void, void> {
+    for (let at = 0; at < items.length; at += itemsPerStep) {
+      const group = Promise.all(items.slice(at, at + itemsPerStep).map(serve));
+      // A failure is reported below. Until then, it must not count as an unhandled rejection.
+      group.catch(() => undefined);
+      groups.push(group);
+      yield;
+    }
+  }
+  await context.inSteps(startAll());
+  return (await Promise.all(groups)).flat();
+}

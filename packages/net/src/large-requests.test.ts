@@ -1,0 +1,68 @@
+import type { Millis, Timers } from '@tidelog/core';
+import { Metadata } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { LargeRequests, smallRequestElements, type LargeRequest } from './large-requests.ts';
+import { requestFrame, startListener, until } from './testing/wire.ts';
+
+/** Returns a queue with a limit of 100 elements, and timers that fire only when the test says so. */
+function manualQueue() {
+  const pending = new Set<{ readonly delayMs: Millis; readonly callback: () => void }>();
+  const timers: Timers = {
+    after(delayMs, callback) {
+      const timer = { delayMs, callback };
+      pending.add(timer);
+      return { cancel: () => void pending.delete(timer) };
+    },
+    endOfTurn: (callback) => callback(),
+  };
+  const queue = new LargeRequests({ timers }, 100);
+  const started: string[] = [];
+  const add = (name: string, elements: number): LargeRequest => {
+    const request = { decodeLarge: () => ({ elements, handle: () => void started.push(name) }) };
+    queue.add(request);
+    return request;
+  };
+  const fire = (maxDelayMs: Millis): void => {
+    for (const timer of Array.from(pending)) if (timer.delayMs <= maxDelayMs && pending.delete(timer)) timer.callback();
+  };
+  return { queue, started, add, fire };
+}
+
+test('large requests are decoded and handled in separate event loop iterations, and a removed one never starts', () => {
+  const { queue, started, add, fire } = manualQueue();
+  add('a', 10);
+  queue.remove(add('b', 10));
+  add('c', 10);
+  add('d', 10);
+  const afterEachIteration = Array.from({ length: 5 }, () => {
+    fire(0);
+    return started.join('');
+  });
+  expect(afterEachIteration).toEqual(['a', 'a', 'ac', 'ac', 'acd']);
+});
+
+test('a request waits while the running ones have too many elements, until they complete or have run for long', () => {
+  const { queue, started, add, fire } = manualQueue();
+  const [first] = ['a', 'b', 'c'].map((name) => add(name, 100));
+  const settle = (): string => {
+    for (let i = 0; i < 10; i++) fire(0);
+    return started.join('');
+  };
+  expect(settle()).toBe('a');
+  if (first !== undefined) queue.remove(first);
+  expect(settle()).toBe('ab');
+  fire(1000);
+  expect(settle()).toBe('abc');
+});
+
+test('queued large requests and small ones on the same connection get their responses in order', async () => {
+  const { listener, connect } = await startListener();
+  const client = connect();
+  const frames = [smallRequestElements + 1, smallRequestElements + 1, 1, smallRequestElements + 1].map((length, id) => {
+    return requestFrame(Metadata, 1, { topics: Array.from({ length }, () => ({ name: '0' })) }, id);
+  });
+  client.send(...frames);
+  await until(() => client.frames.length === 4);
+  expect(client.correlationIds).toEqual([0, 1, 2, 3]);
+  await listener.stop({ graceMs: 0 });
+});
