@@ -3,33 +3,45 @@
  * prints statistics. On failure, it prints a replay command and exits with code 1.
  */
 import { readFlags } from '@tidelog/harness';
+import { runExtreme } from './run-extreme.ts';
 import { runFuzz } from './run-fuzz.ts';
 
 const help = `npm run fuzz                              fuzz for one minute with a random seed
 npm run fuzz -- --seed 7 --minutes 10     set the seed and the duration
 npm run fuzz -- --seed 7 --walk 1234      replay a single socket walk
+npm run fuzz -- --extreme --minutes 20    send only valid but extreme requests
+npm run fuzz -- --seed 7 --request 123    replay a single extreme request
 
-A fifth of the time goes to the decoders, and the rest to the socket of a real broker that also serves a canary client.
+Half of the time goes to malformed input for the decoders and for the socket of a real broker that also serves a canary
+client. The other half goes to valid but extreme requests from authenticated users, against a 512 MiB heap.
 On failure, it prints a replay command and exits with code 1.`;
 
 const values = readFlags(help, {
   seed: { type: 'string', default: String(Math.floor(Math.random() * 2 ** 31)) },
   minutes: { type: 'string', default: '1' },
   walk: { type: 'string' },
+  extreme: { type: 'boolean', default: false },
+  request: { type: 'string' },
 });
 const seed = Number(values.seed);
 const walk = values.walk === undefined ? undefined : Number(values.walk);
+const request = values.request === undefined ? undefined : Number(values.request);
+const runsMalformed = !values.extreme && request === undefined;
+const runsExtreme = walk === undefined;
+const durationMs = (Number(values.minutes) * 60_000) / (runsMalformed && runsExtreme ? 2 : 1);
+const run = { seed, durationMs, onProgress: (line: string) => console.log(line) };
+const failures: string[] = [];
+let replay = values.extreme ? ' --extreme' : '';
 console.log(`seed ${seed}`);
-const report = await runFuzz({
-  seed,
-  durationMs: Number(values.minutes) * 60_000,
-  ...(walk === undefined ? {} : { walk }),
-  onProgress: (line) => console.log(line),
-});
-console.log(report.text);
-if (report.failures.length > 0) {
-  for (const failure of report.failures) console.error(`FAILED: ${failure}`);
-  const replay = report.failedWalk === undefined ? '' : ` --walk ${report.failedWalk}`;
+if (runsMalformed) {
+  const report = await runFuzz({ ...run, ...(walk === undefined ? {} : { walk }) });
+  console.log(report.text);
+  failures.push(...report.failures);
+  if (report.failedWalk !== undefined) replay = ` --walk ${report.failedWalk}`;
+}
+if (runsExtreme) console.log(await runExtreme({ ...run, request }, failures));
+if (failures.length > 0) {
+  for (const failure of failures) console.error(`FAILED: ${failure}`);
   console.error(`Replay with: npm run fuzz -- --seed ${seed}${replay}`);
   process.exitCode = 1;
 }

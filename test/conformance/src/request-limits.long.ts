@@ -1,0 +1,49 @@
+/**
+ * Fills every array of every API up to socket.request.max.elements and sends it to a broker with a 512 MiB heap. The
+ * broker must survive, keep each event loop iteration under 250 ms of CPU time, and retain little memory afterward.
+ */
+import { DescribeGroups } from '@tidelog/protocol';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ExtremeTarget, maxElements } from './fuzz/extreme-target.ts';
+import { peakMebibytes, retainedMebibytes } from './support/broker-health.ts';
+import { requestFrame } from './support/raw-client.ts';
+import { arrayPaths, filling, servedApis, shapedRequest } from './support/request-shapes.ts';
+
+let target: ExtremeTarget;
+
+beforeAll(async () => void (target = await ExtremeTarget.start()));
+afterAll(() => target?.[Symbol.asyncDispose]());
+
+test.each([
+  ['guest', 'port'],
+  ['admin', 'port'],
+  ['guest', 'controllerPort'],
+] as const)('full arrays from the %s user on the listener at %s', { timeout: 1_800_000 }, async (user, listener) => {
+  const before = await retainedMebibytes(target.node);
+  const first = await target.connect(user, listener);
+  for (const { api, maxVersion } of await servedApis(first).finally(() => first.destroy())) {
+    const paths = arrayPaths(api, maxVersion);
+    for (const path of paths) {
+      const client = await target.connect(user, listener);
+      const request = shapedRequest(api, maxVersion, { lengths: filling(paths, path, maxElements) });
+      client.send(requestFrame(api, maxVersion, request));
+      await client.nextFrame().finally(() => client.destroy());
+      expect.soft(await target.check(), `${api.name} ${path}`).toEqual([]);
+    }
+  }
+  const growth = Math.round((await retainedMebibytes(target.node)) - before);
+  const peak = Math.round(peakMebibytes(target.node.pid));
+  console.log(`longest iteration ${target.longestMs} ms, peak RSS ${peak} MiB, ${growth} MiB more retained`);
+  expect(growth).toBeLessThan(64);
+});
+
+test('fifty full requests at the same time', { timeout: 1_800_000 }, async () => {
+  const frame = requestFrame(DescribeGroups, 5, {
+    groups: Array.from({ length: maxElements }, (_, i) => `group-${i}`),
+  });
+  const clients = await Promise.all(Array.from({ length: 50 }, () => target.connect('tenant')));
+  for (const client of clients) client.send(frame);
+  const responses = await Promise.all(clients.map((client) => client.nextFrame().finally(() => client.destroy())));
+  expect(responses).not.toContain(undefined);
+  expect(await target.check()).toEqual([]);
+});
