@@ -25,22 +25,32 @@ function channelForThisTest(name: string): object {
   return { subscribe };
 }
 
-function program(bootstrap: string): string {
-  const blocks = Array.from(readme.matchAll(/^```ts\n(.*?)^```/gms), ([, code]) => code);
-  const imports = /^import (.*?) from ('.*?');/gm;
-  const code = stripTypeScriptTypes(blocks.join('\n')).replace(imports, 'const $1 = modules[$2];');
-  return code.replaceAll("'localhost:9092'", `'${bootstrap}'`);
+/** Runs code blocks as one program against `bootstrap`, with their imports resolved from `modules`. */
+async function runExamples(blocks: Iterable<RegExpExecArray>, bootstrap: string): Promise<void> {
+  const source = Array.from(blocks, ([, code]) => code).join('\n');
+  const code = stripTypeScriptTypes(source)
+    .replace(/^import (.*?) from ('.*?');/gm, 'const $1 = modules[$2];')
+    .replaceAll("'localhost:9092'", `'${bootstrap}'`);
+  const AsyncFunction = (async () => undefined).constructor as new (
+    ...texts: string[]
+  ) => (...values: unknown[]) => Promise<void>;
+  await new AsyncFunction('modules', 'lines', code)(modules, ['one', 'two']);
 }
 
-test('the README examples run as printed', async () => {
+test("the producer and consumer in the project's README run as printed", async () => {
+  await using cluster = await createCluster();
+  const projectReadme = readFileSync(join(import.meta.dirname, '../../../README.md'), 'utf8');
+  using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  await runExamples(projectReadme.matchAll(/^```js\n(.*?)^```/gms), cluster.bootstrap);
+  expect(log.mock.calls).toEqual([['order-1: 2 x pizza']]);
+});
+
+test('the examples in the client README run as printed', async () => {
   await using cluster = await createCluster({ brokers: 1 });
   onTestFinished(() => prometheus.register.clear());
   const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   const debug = vi.spyOn(console, 'debug').mockImplementation(() => undefined);
-  const AsyncFunction = (async () => undefined).constructor as new (
-    ...texts: string[]
-  ) => (...values: unknown[]) => Promise<void>;
-  await new AsyncFunction('modules', 'lines', program(cluster.bootstrap))(modules, ['one', 'two']);
+  await runExamples(readme.matchAll(/^```ts\n(.*?)^```/gms), cluster.bootstrap);
   const printed = log.mock.calls.map(([line]) => String(line));
   const traced = debug.mock.calls.map(([line]) => String(line));
   vi.restoreAllMocks();
