@@ -50,7 +50,7 @@ metadata:
 spec:
   serviceName: tidelog-nodes
   replicas: 3
-  # Start all pods at once, because none becomes ready until a majority of the controllers is running.
+  # Start all pods at once, because none becomes ready without a quorum, and the first start needs all controllers.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app: tidelog }

@@ -34,6 +34,7 @@ const own = new Set([
   'sasl.users.file',
   'sasl.node.user',
   'sasl.jaas.file',
+  'controller.quorum.majority.bootstrap.enable',
   'storage.format.on.start',
   'storage.cluster.id',
 ]);

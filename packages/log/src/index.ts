@@ -26,6 +26,7 @@ export type {
 export type { ProducerEntry } from './core/producer-entry.ts';
 export { Producers } from './core/producers.ts';
 export type { RetentionHold, RetentionHoldStats } from './core/retention.ts';
+export { parseStrayDirectory } from './core/segment-names.ts';
 export type { AbortedEntry } from './core/transaction-index.ts';
 export type { LogDirectory } from './shared/directory-health.ts';
 export {

@@ -59,6 +59,7 @@ export {
 } from './records/control-records.ts';
 export {
   patchBatch,
+  patchProducerId,
   patchTimestamps,
   verifyCrc,
   type BatchAssignment,

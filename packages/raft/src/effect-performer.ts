@@ -9,8 +9,9 @@ import type { LogBatch } from './core/log-batch.ts';
 import type { OutboundResponse, SentRequest } from './core/messages.ts';
 import type { PeerAddress } from './core/replica-key.ts';
 import type { Delivery } from './delivery.ts';
-import { sendRequest, type SendOptions } from './rpc/send-request.ts';
+import type { Send } from './history-check.ts';
 import type { SnapshotManager } from './snapshot-manager.ts';
+import type { CommittedOffsetFile } from './storage/committed-offset-file.ts';
 import type { MetadataLog } from './storage/metadata-log.ts';
 import type { SnapshotStore } from './storage/snapshot-store.ts';
 
@@ -21,11 +22,13 @@ export interface EffectPerformerOptions {
   readonly snapshots: SnapshotStore;
   readonly snapshotManager: SnapshotManager;
   readonly delivery: Delivery;
-  readonly peers: SendOptions;
+  readonly committedOffsetFile: CommittedOffsetFile;
+  readonly send: Send;
   readonly step: (input: RaftInput) => void;
   readonly persist: (state: QuorumState) => void;
   readonly respond: (token: number, response: OutboundResponse) => void;
   readonly finish: () => void;
+  readonly onConflict: (detail: string) => void;
 }
 
 export class EffectPerformer {
@@ -80,6 +83,9 @@ export class EffectPerformer {
       case 'finishShutdown':
         finish();
         return undefined;
+      case 'stopOnConflict':
+        this.#options.onConflict(effect.detail);
+        return undefined;
       case 'fail':
         throw new Error(effect.detail);
       default:
@@ -107,15 +113,16 @@ export class EffectPerformer {
   }
 
   #commit(highWatermark: number): void {
-    const { log, delivery, snapshotManager } = this.#options;
+    const { log, delivery, snapshotManager, committedOffsetFile } = this.#options;
     log.commit(highWatermark);
+    committedOffsetFile.write(highWatermark);
     delivery.pump();
     snapshotManager.onCommitted();
   }
 
   #send(correlation: number, to: PeerAddress, request: SentRequest): void {
-    const { peers, step, logger } = this.#options;
-    sendRequest(peers, to, request).then(
+    const { send, step, logger } = this.#options;
+    send(to, request).then(
       (response) => step({ kind: 'responseReceived', correlation, response }),
       (error: unknown) => {
         const detail = error instanceof Error ? error.message : String(error);

@@ -1,85 +1,18 @@
+import { must } from '@tidelog/core';
 import { afterEach, describe, expect, test } from 'vitest';
-import { SeededRandom } from '@tidelog/core';
-import type { QuorumSource } from './raft-options.ts';
 import { formatMetadataDirectory } from './storage/format.ts';
+import { memoryWorld } from './testing/node-fixture.ts';
 import {
-  DirectTransport,
-  memoryWorld,
-  openNode,
-  Recorder,
-  type Fixture,
-  type FixtureOptions,
-} from './testing/node-fixture.ts';
+  closeMembers,
+  dirId,
+  longTimeouts,
+  Quorum,
+  shortTimeouts,
+  staticVoters,
+  type Member,
+} from './testing/test-quorum.ts';
 
-const opened: Member[] = [];
-afterEach(async () => {
-  await Promise.all(opened.splice(0).map((member) => member.fixture.close()));
-});
-
-interface Member {
-  readonly id: number;
-  readonly world: ReturnType<typeof memoryWorld>;
-  fixture: Fixture;
-  recorder: Recorder;
-}
-
-const shortTimeouts = { electionTimeoutMs: 200, fetchTimeoutMs: 400, requestTimeoutMs: 400 };
-/** These timeouts exceed the test timeout, so a passing test proves that a failover does not wait for them. */
-const longTimeouts = { ...shortTimeouts, fetchTimeoutMs: 60_000, requestTimeoutMs: 60_000 };
-const dirId = (id: number): string => `${'A'.repeat(19)}B${id}A`;
-
-class Quorum {
-  readonly transport = new DirectTransport();
-  readonly members = new Map<number, Member>();
-  readonly voters: QuorumSource;
-  readonly config: Parameters<typeof openNode>[0]['config'];
-
-  constructor(voters: QuorumSource, config: Parameters<typeof openNode>[0]['config'] = shortTimeouts) {
-    this.voters = voters;
-    this.config = config;
-  }
-
-  async open(id: number, world = memoryWorld(), more: Partial<FixtureOptions> = {}): Promise<Member> {
-    const { transport, voters, config } = this;
-    const options = { world, directory: '/a', nodeId: id, directoryId: dirId(id), voters, transport };
-    const fixture = await openNode({ ...options, ...(config && { config }), ...more });
-    transport.nodes.set(9090 + id, fixture.node);
-    transport.unreachable.delete(9090 + id);
-    const recorder = new Recorder();
-    fixture.node.subscribe(recorder);
-    const member = { id, world, fixture, recorder };
-    this.members.set(id, member);
-    opened.push(member);
-    return member;
-  }
-
-  /** Simulates a crash: the member does not resign, and its unsynced data is lost. */
-  kill(member: Member): void {
-    this.transport.unreachable.add(9090 + member.id);
-    this.members.delete(member.id);
-    opened.splice(opened.indexOf(member), 1);
-    member.world.disk.crash(new SeededRandom(member.id));
-  }
-
-  async leader(after = 0): Promise<Member & { epoch: number }> {
-    for (;;) {
-      for (const member of this.members.values()) {
-        const last = member.recorder.leaders.at(-1);
-        if (last?.isLeader === true && last.epoch > after) return { ...member, epoch: last.epoch };
-      }
-      await new Promise((resolve) => setTimeout(resolve, 2));
-    }
-  }
-
-  async replicatedToAll(value: string): Promise<void> {
-    const has = ({ recorder }: Member): Promise<void> => recorder.until(({ values }) => values.includes(value));
-    await Promise.all([...this.members.values()].map(has));
-  }
-}
-
-function staticVoters(...ids: number[]): QuorumSource {
-  return { kind: 'static', voters: ids.map((id) => ({ id, host: 'localhost', port: 9090 + id })) };
-}
+afterEach(closeMembers);
 
 test('three voters elect a leader, replicate, and fail over without waiting for a timeout', async () => {
   const quorum = new Quorum(staticVoters(1, 2, 3), longTimeouts);
@@ -146,7 +79,7 @@ describe.each(['static', 'dynamic'])('while a %s quorum migrates to another cont
     { first: 'CONTROLLER', second: 'SECURE' },
     { first: 'SECURE', second: 'CONTROLLER' },
   ])('a controller and a broker on $second discover a leader that uses $first', async ({ first, second }) => {
-    const quorum = new Quorum(staticVoters(), longTimeouts);
+    const quorum = new Quorum(staticVoters(), { ...longTimeouts, majorityBootstrap: true });
     await Promise.all([open(quorum, 1, first), open(quorum, 2, first)]);
     const { fixture, epoch, id } = await quorum.leader();
     const others = await Promise.all([open(quorum, 3, second), open(quorum, 4, second)]);
@@ -159,7 +92,7 @@ describe.each(['static', 'dynamic'])('while a %s quorum migrates to another cont
 });
 
 test('a follower with a full disk backs off, then catches up when space is available', async () => {
-  const quorum = new Quorum(staticVoters(1, 2, 3));
+  const quorum = new Quorum(staticVoters(1, 2, 3), { ...shortTimeouts, majorityBootstrap: true });
   await Promise.all([quorum.open(1), quorum.open(2)]);
   const { fixture, epoch } = await quorum.leader();
   fixture.node.append([Buffer.from('a')], { epoch });
@@ -339,8 +272,3 @@ test('a Vote request with the wrong cluster ID or topic is rejected without chan
   expect(await vote('test-cluster', 'other')).toMatchObject({ errorCode: 42 });
   expect(fixture.node.state()).toMatchObject({ role: 'leader', leaderEpoch: epoch });
 });
-
-function must<T>(value: T | undefined): T {
-  if (value === undefined) throw new Error('missing');
-  return value;
-}

@@ -30,6 +30,7 @@ export const defaultRaftConfig: RaftConfig = {
   fetchSnapshotMaxBytes: 1_048_576,
   fetchMaxWaitMs: 500,
   autoJoin: false,
+  majorityBootstrap: false,
   maxBatchSizeInBytes: 8_388_608,
   maxBytesBetweenSnapshots: 20_971_520,
   maxSnapshotIntervalMs: 3_600_000,

@@ -13,11 +13,15 @@ import { Delivery } from './delivery.ts';
 import { EffectLoop } from './effect-loop.ts';
 import { EffectPerformer } from './effect-performer.ts';
 import { createHandlers, type RaftHandlers, type ResponseTo, type SnapshotBytes } from './handlers.ts';
+import { withHistoryCheck } from './history-check.ts';
 import { BatchTooLargeError, NotLeaderError } from './not-leader-error.ts';
 import type { RaftListener } from './raft-listener.ts';
 import { RaftMetrics } from './raft-metrics.ts';
 import type { RaftNodeOptions, RaftNodeState } from './raft-options.ts';
+import { sendRequest } from './rpc/send-request.ts';
 import { SnapshotManager } from './snapshot-manager.ts';
+import { CommittedOffsetFile } from './storage/committed-offset-file.ts';
+import { ConflictMarker, LogConflictError } from './storage/conflict-marker.ts';
 import { loadLog } from './storage/load-log.ts';
 import { MetadataLog } from './storage/metadata-log.ts';
 import { QuorumStateFile } from './storage/quorum-state-file.ts';
@@ -85,26 +89,23 @@ export class RaftNode {
     return this.#running?.core.log.highWatermark ?? -1;
   }
 
-  /** Loads the `quorum-state` file, the log and the snapshots. A sole voter becomes the leader without any timeout. */
+  /**
+   * Loads the `quorum-state` file, the log and the snapshots. A sole voter becomes the leader without any timeout.
+   * @throws {LogConflictError} If the node stopped earlier because its log conflicts with the leader's.
+   */
   async start(): Promise<void> {
     assert(this.#running === undefined, 'the Raft node is already started');
-    const { world, metadataDir, log, config, listenerName, clusterId, transport, logger } = this.#options;
-    const storage = { log, snapshots: this.#snapshots, configuredVoters: votersOf(this.#options) };
-    const { initial, bytesSinceSnapshot } = await loadLog(storage);
-    // A killed process can leave records that exist only in the page cache. Sync them now, because the core treats the
-    // whole initial log as durable and acknowledges it to the leader.
-    await log.flush();
-    const stateFile = new QuorumStateFile(world.disk, metadataDir);
-    const core = new RaftCore({
-      local: { id: this.#options.nodeId, directoryId: this.#options.directoryId },
-      listenerName,
-      endpoints: this.#options.listeners,
-      canBeVoter: this.#options.canBeVoter,
-      bootstrapServers: this.#bootstrapServers(),
-      quorumState: stateFile.read(),
-      log: initial,
-      config,
-      seed: world.random.below(0x1_0000_0000),
+    const { world, metadataDir, nodeId, log, config, clusterId, transport, logger } = this.#options;
+    new ConflictMarker(world.disk, metadataDir).check();
+    const stateFile = new QuorumStateFile(world.disk, metadataDir, nodeId);
+    const committedOffsetFile = new CommittedOffsetFile(world.disk, metadataDir);
+    const { core, bytesSinceSnapshot } = await this.#load(stateFile, committedOffsetFile);
+    const onConflict = (detail: string): void => this.#stopOnConflict(detail);
+    const send = await withHistoryCheck({
+      log,
+      onConflict,
+      committedOffset: core.log.committedOffset,
+      send: (to, request) => sendRequest({ transport, clusterId, timeoutMs: config.requestTimeoutMs }, to, request),
     });
     const step: EffectLoop['step'] = (input) => loop.step(input);
     const onError = (error: unknown): void => this.#fail(error);
@@ -135,7 +136,9 @@ export class RaftNode {
       snapshotManager,
       delivery,
       step,
-      peers: { transport, clusterId, timeoutMs: config.requestTimeoutMs },
+      send,
+      onConflict,
+      committedOffsetFile,
       persist: (state) => {
         const voterIds = core.log.voters.voters.map(({ id }) => id);
         stateFile.write(state, { kraftVersion: core.log.kraftVersion, voterIds });
@@ -247,6 +250,34 @@ export class RaftNode {
     return this.#requireRunning().snapshotManager.create({ offset: id.offset, epoch: id.epoch }, records);
   }
 
+  async #load(
+    stateFile: QuorumStateFile,
+    committedOffsetFile: CommittedOffsetFile,
+  ): Promise<{ core: RaftCore; bytesSinceSnapshot: number }> {
+    const { world, log, config, listenerName, nodeId, directoryId, listeners, canBeVoter } = this.#options;
+    const { initial, bytesSinceSnapshot } = await loadLog({
+      log,
+      snapshots: this.#snapshots,
+      configuredVoters: votersOf(this.#options),
+      committedOffset: committedOffsetFile.read(),
+    });
+    // A killed process can leave records that exist only in the page cache. Sync them now, because the core treats the
+    // whole initial log as durable and acknowledges it to the leader.
+    await log.flush();
+    const core = new RaftCore({
+      local: { id: nodeId, directoryId },
+      listenerName,
+      endpoints: listeners,
+      canBeVoter,
+      bootstrapServers: bootstrapServersOf(this.#options),
+      quorumState: stateFile.read(),
+      log: initial,
+      config,
+      seed: world.random.below(0x1_0000_0000),
+    });
+    return { core, bytesSinceSnapshot };
+  }
+
   #serve<K extends ServedRequest['kind']>(
     request: Extract<ServedRequest, { kind: K }>,
     listenerName: string,
@@ -295,14 +326,15 @@ export class RaftNode {
     }
   }
 
-  #bootstrapServers(): Destination[] {
-    const { voters, listeners } = this.#options;
-    if (voters.kind === 'static') return [];
-    const isOwn = (host: string, port: number): boolean =>
-      listeners.some((own) => own.host === host && own.port === port);
-    return voters.servers
-      .filter(({ host, port }) => !isOwn(host, port))
-      .map(({ host, port }, i) => ({ nodeId: -2 - i, host, port }));
+  #stopOnConflict(detail: string): void {
+    const { world, metadataDir, canBeVoter, logger } = this.#options;
+    if (this.#isStopped) return;
+    try {
+      if (canBeVoter) new ConflictMarker(world.disk, metadataDir).write(detail);
+    } catch (error) {
+      logger.error({ error: String(error) }, 'failed to record the metadata log conflict');
+    }
+    this.#fail(new LogConflictError(metadataDir, detail));
   }
 
   #requireRunning(): Running {
@@ -334,6 +366,15 @@ export class RaftNode {
 function logResourceExhausted({ logger, metadataDir }: RaftNodeOptions, { path, code }: DiskError): void {
   const remedy = code === 'EMFILE' ? 'raise the open file limit (ulimit -n)' : `free disk space in ${metadataDir}`;
   logger.error({ path, code }, `cannot write Raft state; this node is suspended from the quorum until you ${remedy}`);
+}
+
+function bootstrapServersOf({ voters, listeners }: RaftNodeOptions): Destination[] {
+  if (voters.kind === 'static') return [];
+  const isOwn = (host: string, port: number): boolean =>
+    listeners.some((own) => own.host === host && own.port === port);
+  return voters.servers
+    .filter(({ host, port }) => !isOwn(host, port))
+    .map(({ host, port }, i) => ({ nodeId: -2 - i, host, port }));
 }
 
 function votersOf({ voters, listenerName }: RaftNodeOptions): VoterSet {

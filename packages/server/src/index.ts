@@ -5,6 +5,14 @@ export { lineOfJson, logText, type LogLine } from './log-text.ts';
 export { createLogger, logLevelOf, nodeIdOf, type LoggingOptions, type ServerLogger } from './logging.ts';
 export { MetricsRegistry } from './metrics/metrics-registry.ts';
 export { nodeConfigOf, type NodeConfig } from './config/node-config.ts';
+export { readImage, type MetadataFiles } from './read-image.ts';
+export {
+  planQuorumRecovery,
+  recoverQuorum,
+  type KeptVoter,
+  type QuorumRecoveryPlan,
+} from './recovery/quorum-recovery.ts';
+export { adoptStray, findStrays } from './recovery/stray-adoption.ts';
 export { formatStorage, openStorage, readIdentity, StorageError, type DirectoryIdentity } from './storage.ts';
 export { TidelogNode } from './tidelog-node.ts';
 export type { NodeOptions } from './node-parts.ts';

@@ -1,9 +1,9 @@
 /** `tidelog metadata-shell`: the equivalent of kafka-metadata-shell. It reads one node's files and needs no broker. */
 import { createInterface } from 'node:readline/promises';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { readImage, type MetadataFiles } from '@tidelog/server';
 import type { Command } from 'commander';
 import { commands, MetadataShell } from '../metadata-shell/core/shell.ts';
-import { readImage, type MetadataFiles } from '../metadata-shell/read-image.ts';
 
 const help = `
 Commands (as arguments or at the interactive prompt):${commands}

@@ -2,6 +2,7 @@
 import type { Kafka, QuorumInfo, RaftVoter } from '@tidelog/client';
 import { zeroUuid } from '@tidelog/core';
 import type { Command } from 'commander';
+import type { RecoverFlags } from '../recovery/recover-quorum.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
 
@@ -14,8 +15,19 @@ interface AddFlags extends VoterFlags {
   readonly endpoint: string;
 }
 
+const recoverHelp = `
+Stop all nodes, compare them with --dry-run, and recover only the one with the most recent metadata.
+Metadata changes that this node lacks are lost. See docs/disaster-recovery.md for the procedures.
+
+Examples:
+  tidelog quorum recover -c server.properties --dry-run
+  tidelog quorum recover -c server.properties
+  tidelog quorum recover -c server.properties --voters 1@new-one:9093,2@new-two:9093,3@new-three:9093`;
+
 export function addQuorum(program: Command): void {
-  const quorum = program.command('quorum').description('describe the controller quorum, and add or remove voters');
+  const quorum = program
+    .command('quorum')
+    .description('describe or recover the controller quorum, and add or remove voters');
   withCommonOptions(quorum.command('describe').description('show the leader, voters, observers and their lag')).action(
     (flags: CommonFlags) => withClient(flags, (kafka) => describe(kafka, flags)),
   );
@@ -25,6 +37,20 @@ export function addQuorum(program: Command): void {
   withVoter(quorum.command('remove-controller').description('remove a controller from the voter set')).action(
     (flags: VoterFlags) => withClient(flags, (kafka) => remove(kafka, flags)),
   );
+  quorum
+    .command('recover')
+    .description("make a stopped controller's metadata authoritative after the quorum has lost its majority")
+    .option('-c, --config <file>', "the node's server.properties file; KAFKA_* variables take precedence")
+    .option('--dry-run', "show this node's log position and the effects, without changing anything")
+    .option(
+      '--voters <id[@host:port],...>',
+      'voters that still have their disks, with any new addresses (default: this node)',
+    )
+    .option('--restored', 'all nodes were restored from snapshots, and this node has the most recent one')
+    .option('--json', 'print the output as JSON')
+    .addHelpText('after', recoverHelp)
+    // Loaded on demand, because the other subcommands do not need the server.
+    .action(async (flags: RecoverFlags) => await (await import('../recovery/recover-quorum.ts')).recover(flags));
 }
 
 function withVoter(command: Command): Command {

@@ -1,19 +1,13 @@
 /** `tidelog storage`: generates IDs, and formats and inspects log directories, like kafka-storage. */
-import { readFileSync } from 'node:fs';
-import { collectProperties, parseVoters, SettingsError } from '@tidelog/config';
+import { parseVoters } from '@tidelog/config';
 import { createNodeWorld, randomUuid } from '@tidelog/core';
 import { parseBootstrapUser, removeBootstrapUsers, writeBootstrapUsers } from '@tidelog/security';
-import {
-  formatNode,
-  nodeConfigOf,
-  readIdentity,
-  supportedFeatures,
-  type InitialVoters,
-  type NodeConfig,
-} from '@tidelog/server';
+import { formatNode, readIdentity, supportedFeatures, type InitialVoters, type NodeConfig } from '@tidelog/server';
 import type { Command } from 'commander';
+import { addStrayCommands } from '../recovery/strays.ts';
 import { collect } from '../support/common-options.ts';
 import { wantedLevels, type FeatureLevel } from '../support/feature-levels.ts';
+import { readConfig } from '../support/node-config.ts';
 
 interface FormatFlags {
   readonly config: string;
@@ -66,6 +60,7 @@ export function addStorage(program: Command): void {
     .requiredOption('-c, --config <file>', "the node's server.properties file")
     .option('--json', 'print the output as JSON')
     .action(info);
+  addStrayCommands(storage);
 }
 
 async function format(flags: FormatFlags): Promise<void> {
@@ -143,14 +138,5 @@ function info(flags: { config: string; json?: boolean }): void {
         ? `${path}: not formatted`
         : `${path}: cluster ${clusterId}, node ${nodeId}, directory ${directoryId}`,
     );
-  }
-}
-
-function readConfig(file: string): ReturnType<typeof nodeConfigOf> {
-  const sources = { file: readFileSync(file, 'utf8'), path: file, environment: process.env };
-  try {
-    return nodeConfigOf(collectProperties(sources));
-  } catch (error) {
-    throw error instanceof SettingsError ? error.withOrigins(sources) : error;
   }
 }

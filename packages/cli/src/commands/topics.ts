@@ -20,6 +20,7 @@ interface TopicFlags extends CommonFlags {
 interface CreateFlags extends TopicFlags {
   readonly partitions: string;
   readonly replicationFactor: string;
+  readonly replicaAssignment?: number[][];
   readonly config: string[];
   readonly ifNotExists?: boolean;
 }
@@ -37,6 +38,11 @@ export function addTopics(program: Command): void {
     .addOption(countOption('--partitions <n>', 'number of partitions', 'num.partitions'))
     .addOption(
       countOption('--replication-factor <n>', 'number of replicas per partition', 'default.replication.factor'),
+    )
+    .addOption(
+      new Option('--replica-assignment <id:id,...>', 'broker IDs of the replicas of each partition, such as 1:2,2:3')
+        .argParser(replicaAssignment)
+        .conflicts(['partitions', 'replicationFactor']),
     )
     .option('--config <key=value,...>', 'topic configuration (repeatable)', collect, [])
     .option('--if-not-exists', 'succeed if the topic already exists')
@@ -84,9 +90,14 @@ function countOption(flags: string, description: string, key: string): Option {
   return new Option(flags, description).argParser(wholeNumber).default('-1', `the cluster's ${key}`);
 }
 
+function replicaAssignment(text: string): number[][] {
+  return text.split(',').map((replicas) => replicas.split(':').map((id) => Number(wholeNumber(id.trim()))));
+}
+
 async function create({ admin }: Kafka, name: string, flags: CreateFlags): Promise<void> {
   const config = Object.fromEntries(keyValues(flags.config, '--config').map((pair) => [pair.name, pair.value]));
-  const topic = { partitions: Number(flags.partitions), replicationFactor: Number(flags.replicationFactor), config };
+  const counts = { partitions: Number(flags.partitions), replicationFactor: Number(flags.replicationFactor) };
+  const topic = { ...counts, assignment: flags.replicaAssignment, config };
   const { results, failures } = await settle(admin.createTopics({ [name]: topic }, noRetry));
   const [created] = Object.values(results);
   if (created === undefined) {

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { readImage } from '@tidelog/server';
 import { expect, test } from 'vitest';
 import { FormattedNodes } from '../testing/formatted-nodes.ts';
 import { MetadataShell } from './core/shell.ts';
-import { readImage } from './read-image.ts';
 
 test('the metadata of a running node can be browsed as a tree, with secrets redacted', async () => {
   await using nodes = await FormattedNodes.create(1);

@@ -66,6 +66,9 @@ export const tidelogConfigs = {
   'sasl.jaas.file': string(null, {
     doc: "Path of a JAAS file, the equivalent of Java's java.security.auth.login.config.",
   }),
+  'controller.quorum.majority.bootstrap.enable': boolean(false, {
+    doc: 'Whether a majority of empty voters may create a new cluster without waiting for the other voters.',
+  }),
   'storage.format.on.start': boolean(true, {
     doc: 'Whether empty log directories are formatted automatically at startup.',
   }),

@@ -62,6 +62,11 @@ export function strayDirectoryName(log: TopicPartition, unique: string): string 
   return suffixed(log, `.${unique}-stray`);
 }
 
+/** Returns the partition that a stray directory came from, or undefined for any other name. */
+export function parseStrayDirectory(name: string): TopicPartition | undefined {
+  return parsePartitionDirectory(/^(.+)\.[0-9a-zA-Z_-]+-stray$/.exec(name)?.[1] ?? '');
+}
+
 function suffixed(log: TopicPartition, suffix: string): string {
   return `${partitionDirectoryName(log).slice(0, 255 - suffix.length)}${suffix}`;
 }

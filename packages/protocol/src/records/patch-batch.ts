@@ -62,3 +62,12 @@ export function patchTimestamps(bytes: Chunks, at: number, header: BatchHeader, 
   bytes.patch(at + 17, scratch.subarray(0, 4));
   return crc;
 }
+
+/** Sets the producer ID of the batch at the start of `bytes` in place, then updates the CRC. */
+export function patchProducerId(bytes: Chunks, header: BatchHeader, producerId: number): void {
+  const scratch = Buffer.alloc(8);
+  scratch.writeBigInt64BE(BigInt(producerId));
+  bytes.patch(43, scratch);
+  scratch.writeUInt32BE(crc32cOf(bytes, crcStart, header.sizeInBytes));
+  bytes.patch(17, scratch.subarray(0, 4));
+}

@@ -8,7 +8,7 @@
  */
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import { canRunForElection } from './eligibility.ts';
-import { freshVoterRejectionReason, onLogSeen, preVotesNeeded } from './fresh-voter.ts';
+import { provisionalVoteError, votesNeeded } from './fresh-voter.ts';
 import type { InFlightRequest } from './in-flight-requests.ts';
 import type { Member } from './member.ts';
 import type { LeaderInfo, VoteRequest, VoteResponse } from './messages.ts';
@@ -22,6 +22,8 @@ import {
   becomeProspective,
   becomeUnattached,
 } from './transitions.ts';
+
+const freshVoterReason = 'the voter has no quorum-state file and must first catch up with a leader';
 
 export function handleVote(member: Member, token: number, request: VoteRequest): void {
   member.respond(token, decideVote(member, request));
@@ -45,13 +47,17 @@ function decideVote(member: Member, request: VoteRequest): VoteResponse {
     rejected("the vote request names a directory ID that differs from this voter's; update the voter set");
     return rejection(ErrorCode.INVALID_VOTER_KEY);
   }
-  onLogSeen(member, request.candidate.id, request.lastOffset === 0);
-  const reason = voteRejectionReason(member, request) ?? freshVoterRejectionReason(member, request);
+  const reason = voteRejectionReason(member, request);
   if (reason !== undefined) {
     rejected(reason);
     return rejection();
   }
   if (!request.preVote) grantVote(member, request);
+  if (member.isFreshVoter && request.lastOffset > 0) {
+    rejected(freshVoterReason);
+    return rejection(provisionalVoteError);
+  }
+  if (!request.preVote) member.hasParticipated = true;
   return { ...member.leaderInfo(), kind: 'vote', granted: true };
 }
 
@@ -92,7 +98,6 @@ function grantVote(member: Member, { candidate }: VoteRequest): void {
   const { role } = member;
   if (role.role !== 'unattached' && role.role !== 'prospective') return;
   role.voted = candidate;
-  member.hasParticipated = true;
   if (canRunForElection(member)) role.electionDeadline = member.randomDeadline(member.config.electionTimeoutMs);
 }
 
@@ -123,7 +128,7 @@ function decide(member: Member, role: Prospective | Candidate): boolean {
   }
   const { voters } = member.log;
   const count = (ids: Iterable<number>): number => [...ids].filter((id) => voters.get(id) !== undefined).length;
-  const needed = role.role === 'prospective' ? preVotesNeeded(member) : voters.majority;
+  const needed = votesNeeded(member);
   if (count(role.votes.granted.keys()) >= needed) {
     if (role.role === 'prospective') becomeCandidate(member);
     else becomeLeader(member);
@@ -131,7 +136,7 @@ function decide(member: Member, role: Prospective | Candidate): boolean {
   }
   // Only a lost pre-vote ends early. A candidate that has lost still waits for its deadline, because immediate retries
   // could split the vote indefinitely.
-  const lost = role.role === 'prospective' && count(role.votes.rejected) > voters.size - voters.majority;
+  const lost = role.role === 'prospective' && count(role.votes.rejected) > Math.max(0, voters.size - needed);
   if (!lost && member.now < role.electionDeadline) return false;
   member.lostElections++;
   if (role.role === 'candidate') becomeProspective(member);
@@ -148,8 +153,8 @@ export function onVoteResponse(member: Member, call: InFlightRequest, response: 
   if (!isExpected || (role.role !== 'prospective' && role.role !== 'candidate')) return;
   if (role.epoch !== call.request.epoch || response.leaderEpoch > role.epoch) return;
   const peer = call.to.nodeId;
-  if (response.error === ErrorCode.NONE && response.granted) {
-    if (call.request.lastOffset === 0) onLogSeen(member, peer, true);
+  const isGranted = response.error === ErrorCode.NONE && response.granted;
+  if (isGranted || (response.error === provisionalVoteError && member.isAuthoritative)) {
     const voter = member.log.voters.get(peer);
     role.votes.granted.set(peer, { id: peer, directoryId: voter?.directoryId ?? member.local.directoryId });
     return;
@@ -166,6 +171,7 @@ export function onVoteResponse(member: Member, call: InFlightRequest, response: 
 function inferRejectionReason({ error, leaderId }: VoteResponse): string {
   if (error === ErrorCode.INVALID_VOTER_KEY)
     return "the voter's directory ID differs from the one in the voter set; update the voter set";
+  if (error === provisionalVoteError) return freshVoterReason;
   if (error !== ErrorCode.NONE) return errorName(error);
   return leaderId >= 0
     ? `the voter is following leader ${leaderId}`

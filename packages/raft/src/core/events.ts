@@ -17,6 +17,8 @@ export interface QuorumState {
   readonly leaderId: number;
   readonly leaderEpoch: number;
   readonly voted: ReplicaKey | undefined;
+  /** True if this static voter may count the provisional votes of fresh voters. See fresh-voter.ts. */
+  readonly isAuthoritative: boolean;
 }
 
 export type RaftInput =
@@ -86,6 +88,8 @@ export type RaftEffect =
       readonly fields: LogEffectFields;
     }
   | { readonly kind: 'finishShutdown' }
+  /** The node must stop without changing its log, because the leader's log contradicts its committed records. */
+  | { readonly kind: 'stopOnConflict'; readonly detail: string }
   /** The node must stop, because continuing would violate a safety guarantee. */
   | { readonly kind: 'fail'; readonly detail: string };
 

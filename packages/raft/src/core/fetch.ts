@@ -5,6 +5,7 @@
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './epoch-cache.ts';
+import { onVoterFetch } from './fresh-voter.ts';
 import { recordContact, recordFetch, advanceHighWatermark } from './leader-progress.ts';
 import type { Member } from './member.ts';
 import type { FetchRequest, FetchSnapshotRequest } from './messages.ts';
@@ -34,6 +35,7 @@ export function handleFetch(member: Member, token: number, request: FetchRequest
   if (request.replica.id >= 0 && request.replica.id !== member.local.id) {
     recordFetch(member, role, request.replica, request.fetchOffset);
     advanceHighWatermark(member, role);
+    onVoterFetch(member, role, request);
   }
   if (tryCompleteFetch(member, token, request)) return;
   const maxWaitMs = Math.min(request.maxWaitMs, config.fetchMaxWaitMs);

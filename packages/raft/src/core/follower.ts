@@ -10,6 +10,7 @@ import { learnLeader } from './election.ts';
 import { canRunForElection } from './eligibility.ts';
 import { participateOnceCaughtUp } from './fresh-voter.ts';
 import type { InFlightRequest } from './in-flight-requests.ts';
+import { stopIfTruncationConflicts } from './log-conflict.ts';
 import type { Member } from './member.ts';
 import type { FetchRequest, FetchResponse, SentRequest } from './messages.ts';
 import { beginTransfer, onLeaderSeen, pollTransfer } from './snapshot-fetch.ts';
@@ -92,14 +93,7 @@ function truncate(member: Member, { diverging }: FetchResponse): void {
   if (diverging === undefined) return;
   const { log } = member;
   const point = log.truncationPoint(diverging);
-  if (point < log.highWatermark) {
-    const detail =
-      `cannot truncate the metadata log to offset ${point}, below the high watermark ${log.highWatermark}: ` +
-      'committed records would be lost. A voter was probably restarted with an outdated or empty disk. Restore ' +
-      'its disk or remove that voter.';
-    member.emit({ kind: 'fail', detail });
-    return;
-  }
+  if (stopIfTruncationConflicts(member, point)) return;
   member.logMessage('info', 'truncating the metadata log because it diverged from the leader', {
     endOffset: log.endOffset,
     truncateTo: point,

@@ -1,56 +1,54 @@
 /**
- * Restricts voting by a fresh voter: one that has no `quorum-state` file because it is new or its disk was replaced.
+ * Keeps voters that may have lost their disks from electing a leader that lacks committed records. A fresh voter has no
+ * `quorum-state` file, because it is new or its disk was replaced. It cannot tell which, so there are three rules:
  *
- * At kraft.version 1 a replaced disk has a new directory ID, so the node is a different replica and not a voter. At
- * kraft.version 0 it is still a voter, but it has lost its votes and the records that it acknowledged. If it voted, the
- * new majority might not overlap the one that committed a record, and an epoch could have two leaders. A fresh voter
- * therefore votes, and writes its first `quorum-state`, only in these cases:
+ * 1. A candidate with an empty log needs the votes of all voters. A voter that has records rejects it, so a new cluster
+ *    forms only if no voter has any. `controller.quorum.majority.bootstrap.enable` lowers this to a majority.
+ * 2. A fresh voter gives a candidate that has records only a provisional vote. It may have acknowledged records that
+ *    the candidate lacks, so the candidate must not count the vote. The voter stops being fresh, and writes its first
+ *    `quorum-state`, once its log has reached a high watermark that a leader committed in that leader's own epoch.
+ * 3. An authoritative candidate does count provisional votes, because no other voter can have a committed record that
+ *    it lacks. A voter is authoritative if it was the only voter before the static quorum grew, or if an operator chose
+ *    it with `tidelog quorum recover`. It stays so until a majority has caught up.
  *
- * - Its log has reached a high watermark that a leader committed in that leader's own epoch. It then has every record
- *   that it could have acknowledged before, and its epoch is at least as new.
- * - This is the quorum's first election: epoch 1, with empty logs on both the voter and the candidate.
- * - All other voters have shown that their logs are empty too. If any record were committed, one of them would have it.
+ * On the wire, a provisional vote is a rejection with the error REPLICA_NOT_AVAILABLE.
  *
- * Safety still assumes that only one disk is lost at a time, and only after every voter has participated. Replacing a
- * disk must also take longer than the node's in-flight messages and the check-quorum timeout.
+ * Safety assumes that replacing a disk takes longer than the node's in-flight messages and the check-quorum timeout.
  */
+import { ErrorCode } from '@tidelog/protocol';
 import type { Member } from './member.ts';
-import type { VoteRequest } from './messages.ts';
-import type { Follower } from './states.ts';
+import type { FetchRequest } from './messages.ts';
+import type { Follower, Leader } from './states.ts';
 
-/** Returns the reason why a fresh voter must reject this request, or undefined if the normal voting rules apply. */
-export function freshVoterRejectionReason(
-  member: Member,
-  { epoch, preVote, lastOffset }: VoteRequest,
-): string | undefined {
-  if (!member.isFreshVoter) return undefined;
-  const isFirst = epoch === (preVote ? 0 : 1);
-  if (isFirst && member.log.endOffset === 0 && lastOffset === 0) return undefined;
-  return 'the voter has no quorum-state file and must first catch up with a leader';
+export const provisionalVoteError: ErrorCode = ErrorCode.REPLICA_NOT_AVAILABLE;
+
+/** Returns the number of votes or pre-votes, including its own, that this member needs to win an election. */
+export function votesNeeded({ isFreshVoter, log, config }: Member): number {
+  if (log.endOffset === 0) return config.majorityBootstrap ? log.voters.majority : log.voters.size;
+  return isFreshVoter ? Infinity : log.voters.majority;
 }
 
-/**
- * Returns the number of pre-votes, including its own, that this member needs to become a candidate. For a fresh voter
- * past epoch 0 this is Infinity, so it never becomes one. It still sends pre-vote requests, because they show the other
- * voters that its log is empty.
- */
-export function preVotesNeeded({ isFreshVoter, log, epoch }: Member): number {
-  return isFreshVoter && epoch > 0 ? Infinity : log.voters.majority;
-}
-
-/** Records whether another voter's log is empty, as revealed by its Vote request or by its vote for an empty log. */
-export function onLogSeen(member: Member, id: number, isEmpty: boolean): void {
-  if (!member.isFreshVoter) return;
-  const { log, local, emptyLogs } = member;
-  if (isEmpty) emptyLogs.add(id);
-  else emptyLogs.delete(id);
-  const others = log.voters.voters.filter((voter) => voter.id !== local.id);
-  if (log.endOffset === 0 && others.every((voter) => emptyLogs.has(voter.id))) member.hasParticipated = true;
-}
-
-/** Allows a fresh voter to vote once it has caught up. The caller must ensure that the whole log is synced. */
-export function participateOnceCaughtUp(member: Member, { epoch, leaderHighWatermark }: Follower): void {
+/** Ends the special status of a follower that has caught up. The caller must ensure that the whole log is synced. */
+export function participateOnceCaughtUp(member: Member, role: Follower): void {
   const { log } = member;
-  if (!member.isFreshVoter || leaderHighWatermark <= 0 || leaderHighWatermark > log.endOffset) return;
-  if (log.epochs.epochAt(leaderHighWatermark - 1) === epoch) member.hasParticipated = true;
+  const { epoch, leaderHighWatermark, hasUpdatedVoter } = role;
+  // An observer has never voted. The leader adds it to the voter set only after it has caught up.
+  if (!member.isVoter && log.endOffset > 0) member.hasParticipated = true;
+  if (leaderHighWatermark <= 0 || leaderHighWatermark > log.endOffset) return;
+  if (log.epochs.epochAt(leaderHighWatermark - 1) !== epoch) return;
+  // While a static quorum grows, a leader with the old voter set commits records without this voter. The leader accepts
+  // UpdateRaftVoter only from its own voters.
+  if (log.kraftVersion === 0 && !hasUpdatedVoter) return;
+  member.hasParticipated = true;
+  member.isAuthoritative = false;
+}
+
+/** Ends the leader's authority once a majority has caught up, so that an ordinary election can succeed. */
+export function onVoterFetch(member: Member, leader: Leader, { replica, highWatermark }: FetchRequest): void {
+  const { log } = member;
+  if (!member.isAuthoritative || !log.voters.has(replica)) return;
+  if (log.kraftVersion === 0 && !leader.voterUpdates.has(replica.id)) return;
+  if (highWatermark <= leader.epochStartOffset || highWatermark < log.highWatermark) return;
+  leader.caughtUpVoters.add(replica.id);
+  if (leader.caughtUpVoters.size + 1 >= log.voters.majority) member.isAuthoritative = false;
 }

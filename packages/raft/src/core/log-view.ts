@@ -16,6 +16,8 @@ export const bootstrapSnapshot: OffsetAndEpoch = { offset: 0, epoch: 0 };
 export interface InitialLog {
   readonly startOffset: number;
   readonly endOffset: number;
+  /** The records before this offset are known to be committed. */
+  readonly committedOffset: number;
   /** The epoch of the record before `startOffset`: the epoch of the snapshot at that offset, or 0. */
   readonly baseEpoch: number;
   readonly epochs: readonly EpochEntry[];
@@ -41,8 +43,10 @@ export class LogView {
   epochs: EpochCache;
   voterSets: History<VoterSet>;
   kraftVersions: History<number>;
+  readonly #committedAtStartup: number;
 
   constructor(initial: InitialLog) {
+    this.#committedAtStartup = initial.committedOffset;
     this.startOffset = initial.startOffset;
     this.endOffset = initial.endOffset;
     this.readableOffset = initial.endOffset;
@@ -57,6 +61,11 @@ export class LogView {
 
   get position(): { readonly highWatermark: number; readonly logStartOffset: number } {
     return { highWatermark: this.highWatermark, logStartOffset: this.startOffset };
+  }
+
+  /** The offset after the last record known to be committed. Unlike the high watermark, it survives restarts. */
+  get committedOffset(): number {
+    return Math.max(this.highWatermark, this.#committedAtStartup);
   }
 
   get lastEpoch(): number {

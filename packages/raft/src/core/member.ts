@@ -40,6 +40,8 @@ export interface CoreConfig {
   readonly fetchMaxWaitMs: number;
   /** controller.quorum.auto.join.enable */
   readonly autoJoin: boolean;
+  /** controller.quorum.majority.bootstrap.enable */
+  readonly majorityBootstrap: boolean;
 }
 
 export interface CoreOptions {
@@ -59,7 +61,13 @@ export interface CoreOptions {
   readonly seed: number;
 }
 
-export const noQuorumState: QuorumState = { leaderId: -1, leaderEpoch: 0, voted: undefined };
+/** The result of the last request to a peer. `text` completes a sentence whose subject is the peer. */
+export interface PeerStatus {
+  readonly kind: 'reachable' | 'unreachable' | 'fresh';
+  readonly text: string;
+}
+
+export const noQuorumState: QuorumState = { leaderId: -1, leaderEpoch: 0, voted: undefined, isAuthoritative: false };
 
 export class Member {
   readonly options: CoreOptions;
@@ -79,8 +87,12 @@ export class Member {
   isShutDown = false;
   /** True if a `quorum-state` file existed at startup or the member has since become eligible to vote. */
   hasParticipated: boolean;
-  /** The voters whose logs were empty when last observed. Only a fresh voter maintains this set. */
-  readonly emptyLogs = new Set<number>();
+  /** True if no other voter can have a committed record that this member lacks. See fresh-voter.ts. */
+  isAuthoritative: boolean;
+  /** Keyed by `host:port`. */
+  readonly peerStatuses = new Map<string, PeerStatus>();
+  /** The time of the next warning that there is no leader. Undefined while there is one. */
+  quorumWarningAt: number | undefined;
   readonly rejectedVotes = new RejectedVotes();
   #out: RaftEffect[] = [];
   #persisted: QuorumState;
@@ -95,6 +107,7 @@ export class Member {
     this.random = new SeededRandom(options.seed);
     this.#persisted = options.quorumState ?? noQuorumState;
     this.hasParticipated = options.quorumState !== undefined;
+    this.isAuthoritative = this.#persisted.isAuthoritative && this.log.kraftVersion === 0 && this.log.endOffset > 0;
     const { leaderEpoch, voted } = this.#persisted;
     this.role = { role: 'unattached', epoch: leaderEpoch, leaderId: -1, voted, electionDeadline: Infinity };
   }
@@ -109,10 +122,7 @@ export class Member {
 
   /** True if this voter may have lost its earlier votes with a replaced disk. See fresh-voter.ts. */
   get isFreshVoter(): boolean {
-    const { voters } = this.log;
-    return (
-      !this.hasParticipated && this.isVoter && !voters.isOnly(this.local) && !voters.isDirectoryKnown(this.local.id)
-    );
+    return !this.hasParticipated && this.options.canBeVoter && !this.log.voters.isOnly(this.local);
   }
 
   /** The current leader's ID, or -1 if unknown. */
@@ -233,11 +243,11 @@ export class Member {
 
   #persist(): void {
     if (this.isFreshVoter) return;
-    const { role } = this;
-    const state: QuorumState = { leaderId: persistedLeader(this), leaderEpoch: role.epoch, voted: votedIn(this) };
+    const { epoch: leaderEpoch, isAuthoritative } = this;
+    const state: QuorumState = { leaderId: persistedLeader(this), leaderEpoch, voted: votedIn(this), isAuthoritative };
     const before = this.#persisted;
     const same = before.leaderId === state.leaderId && before.leaderEpoch === state.leaderEpoch;
-    if (same && sameVote(before.voted, state.voted)) return;
+    if (same && before.isAuthoritative === isAuthoritative && sameVote(before.voted, state.voted)) return;
     this.#persisted = state;
     this.#out.push({ kind: 'persistQuorumState', state });
   }

@@ -26,14 +26,14 @@ function firstViolation(mutation: SimMutation, firstSeed: number): string | unde
  * seeds.
  */
 test.each([
-  ['votesNotPersisted', 8, /election safety|leader completeness|state machine safety|log matching/],
+  ['votesNotPersisted', 4, /election safety|leader completeness|state machine safety|log matching/],
   ['syncsNotAwaited', 2, /leader completeness|state machine safety|committed records would be lost|log matching/],
   [
     'truncationSkipped',
     1,
     /leader completeness|state machine safety|log matching|not committed on all members|batch at/,
   ],
-  ['freshVotersVote', 14, /election safety|leader completeness|state machine safety|log matching/],
+  ['freshVotersVote', 30, /election safety|leader completeness|state machine safety|log matching/],
 ] satisfies [SimMutation, number, RegExp][])(
   'the simulation detects the mutation %s',
   (mutation, firstSeed, expected) => {

@@ -26,6 +26,7 @@ import type { LogBatch } from './log-batch.ts';
 import type { LogView } from './log-view.ts';
 import { Member, type CoreOptions } from './member.ts';
 import type { SentResponse, ServedRequest } from './messages.ts';
+import { onPeerFailed, onPeerResponded, pollQuorumWait } from './quorum-wait.ts';
 import type { PeerAddress } from './replica-key.ts';
 import { restore } from './restore.ts';
 import {
@@ -162,7 +163,7 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
       }
       case 'requestFailed': {
         const call = member.inFlight.finish(input.correlation);
-        if (call !== undefined) this.#onFailure(call);
+        if (call !== undefined) this.#onFailure(call, input.detail);
         return;
       }
       case 'snapshotCreated':
@@ -208,6 +209,7 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
 
   #onResponse(call: InFlightRequest, response: SentResponse): void {
     const member = this.#member;
+    onPeerResponded(member, call.to, response);
     switch (response.kind) {
       case 'vote':
         return onVoteResponse(member, call, response);
@@ -230,7 +232,8 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
     }
   }
 
-  #onFailure(call: InFlightRequest): void {
+  #onFailure(call: InFlightRequest, detail: string): void {
+    onPeerFailed(this.#member, call.to, detail);
     onLeaderUnreachable(this.#member, call);
     if (call.request.kind === 'endQuorumEpoch') onEndQuorumEpochFailed(this.#member, call);
   }
@@ -255,7 +258,7 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
 
   #expire(): void {
     const member = this.#member;
-    for (const call of member.inFlight.takeExpired(member.now)) this.#onFailure(call);
+    for (const call of member.inFlight.takeExpired(member.now)) this.#onFailure(call, 'the request timed out');
     const { role, log, local, now } = member;
     if (role.role === 'leader' && now >= role.checkQuorumDeadline && !log.voters.isOnly(local)) this.#poll();
   }
@@ -274,6 +277,7 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
 
   #finish(): void {
     const member = this.#member;
+    pollQuorumWait(member);
     if (isShutdownDone(member)) {
       member.isShutDown = true;
       member.emit({ kind: 'finishShutdown' });

@@ -8,19 +8,22 @@ import { ErrorCode } from '@tidelog/protocol';
 import { learnLeader } from './election.ts';
 import type { OffsetAndEpoch } from './epoch-cache.ts';
 import type { InFlightRequest } from './in-flight-requests.ts';
+import { stopIfSnapshotConflicts } from './log-conflict.ts';
 import type { Member } from './member.ts';
 import type { FetchSnapshotResponse } from './messages.ts';
+import { onQuorumReached } from './quorum-wait.ts';
 import type { Follower, SnapshotTransfer } from './states.ts';
 import type { VoterSet } from './voter-set.ts';
 
 export function beginTransfer(member: Member, role: Follower, id: OffsetAndEpoch): void {
-  if (id.offset < 0 || id.epoch < 0 || id.offset < member.log.highWatermark || id.epoch > role.epoch) {
+  if (id.offset < 0 || id.epoch < 0 || id.epoch > role.epoch) {
     member.logMessage('warn', "ignoring the leader's snapshot because its offset or epoch is invalid", {
       offset: id.offset,
       ofEpoch: id.epoch,
     });
     return;
   }
+  if (stopIfSnapshotConflicts(member, id)) return;
   role.snapshot = { id, position: -1, installing: false };
   member.emit({ kind: 'openSnapshotPart', id });
 }
@@ -131,4 +134,5 @@ export function onLeaderSeen(member: Member, role: Follower): void {
   role.hasFetched = true;
   role.isLeaderLost = false;
   role.failures = 0;
+  onQuorumReached(member);
 }

@@ -86,6 +86,8 @@ export interface Leader {
   /** The voters that have fetched since `checkQuorumDeadline` was last reset. */
   readonly fetchedVoters: Set<number>;
   checkQuorumDeadline: number;
+  /** The voters that have reported the current high watermark. Only an authoritative leader tracks them. */
+  readonly caughtUpVoters: Set<number>;
   readonly delayedFetches: DelayedFetch[];
   voterChange: VoterChange | undefined;
   /** The UpdateRaftVoter data of each voter at kraft.version 0, which is kept only in memory. */

@@ -20,6 +20,7 @@ import { canRunForElection } from './eligibility.ts';
 import { addProgress } from './leader-progress.ts';
 import type { ControlRecord } from './log-batch.ts';
 import type { Member } from './member.ts';
+import { onQuorumReached } from './quorum-wait.ts';
 import type { Endpoint, PeerAddress, ReplicaKey } from './replica-key.ts';
 import type { Follower, Leader, RoleState } from './states.ts';
 
@@ -117,6 +118,7 @@ export function becomeLeader(member: Member): void {
     beginQuorumDeadline: now,
     fetchedVoters: new Set(),
     checkQuorumDeadline: now + config.fetchTimeoutMs * checkQuorumFactor,
+    caughtUpVoters: new Set(),
     delayedFetches: [],
     voterChange: undefined,
     voterUpdates: new Map(),
@@ -136,6 +138,7 @@ export function becomeLeader(member: Member): void {
     controls.push({ kind: 'voters', offset: epochStartOffset + 2, voters });
   }
   member.lostElections = 0;
+  onQuorumReached(member);
   become(member, leader);
   const lastOffset = epochStartOffset + controls.length - 1;
   const payload = { kind: 'controls' } as const;

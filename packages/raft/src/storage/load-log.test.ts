@@ -36,7 +36,7 @@ test.each([
   const again = (await open()).get(topic, 0);
   if (again === undefined) throw new Error('the metadata log is missing after the restart');
   expect(again.logStartOffset).toBe(0);
-  const { initial } = await loadLog({ log: again, snapshots, configuredVoters: VoterSet.none });
+  const { initial } = await loadLog({ log: again, snapshots, configuredVoters: VoterSet.none, committedOffset: 0 });
   expect(initial).toMatchObject({ startOffset: 0, endOffset: epochs.length, snapshots: [id] });
   expect(initial.epochs).toEqual([...new Set(epochs)].map((epoch) => ({ epoch, startOffset: epochs.indexOf(epoch) })));
 });
@@ -55,7 +55,7 @@ test('loading the log does not iterate over epochs that have no records', async 
     return endOffsetForEpoch(epoch);
   };
   const snapshots = new SnapshotStore(world, '/a/__cluster_metadata-0');
-  const { initial } = await loadLog({ log, snapshots, configuredVoters: VoterSet.none });
+  const { initial } = await loadLog({ log, snapshots, configuredVoters: VoterSet.none, committedOffset: 0 });
   expect(initial.epochs).toEqual([
     { epoch: 1, startOffset: 0 },
     { epoch: 3, startOffset: 2 },
@@ -72,7 +72,7 @@ test("a log whose end matches a fetched snapshot's offset but not its epoch is r
   const snapshots = new SnapshotStore(world, '/a/__cluster_metadata-0');
   const id = { offset: 4, epoch: 2 };
   await snapshots.create({ id, lastContainedLogTimestamp: 0, kraftVersion: 0, voters: VoterSet.none, records: [] });
-  const { initial } = await loadLog({ log, snapshots, configuredVoters: VoterSet.none });
+  const { initial } = await loadLog({ log, snapshots, configuredVoters: VoterSet.none, committedOffset: 0 });
   expect(initial).toMatchObject({ startOffset: 4, endOffset: 4, baseEpoch: 2, epochs: [] });
 });
 

@@ -17,6 +17,8 @@ export interface LoadOptions {
   readonly snapshots: SnapshotStore;
   /** The voters in `controller.quorum.voters`. Empty if the node uses bootstrap servers. */
   readonly configuredVoters: VoterSet;
+  /** The content of the `committed-offset` file. */
+  readonly committedOffset: number;
 }
 
 export interface LoadedLog {
@@ -25,7 +27,7 @@ export interface LoadedLog {
   readonly bytesSinceSnapshot: number;
 }
 
-export async function loadLog({ log, snapshots, configuredVoters }: LoadOptions): Promise<LoadedLog> {
+export async function loadLog({ log, snapshots, configuredVoters, committedOffset }: LoadOptions): Promise<LoadedLog> {
   const ids = snapshots.load();
   const latest = ids.at(-1);
   if (latest !== undefined && isBehind(log, latest)) {
@@ -60,6 +62,8 @@ export async function loadLog({ log, snapshots, configuredVoters }: LoadOptions)
   const initial: InitialLog = {
     startOffset: log.logStartOffset,
     endOffset: log.logEndOffset,
+    // The log's checkpointed high watermark covers directories that have no `committed-offset` file yet.
+    committedOffset: Math.min(Math.max(committedOffset, log.highWatermark, latest?.offset ?? 0), log.logEndOffset),
     baseEpoch: base?.epoch ?? 0,
     epochs: epochsOf(log),
     snapshots: ids.filter((id) => id.offset >= log.logStartOffset),

@@ -3,6 +3,7 @@
  * replaced atomically and synced before the node sends any message that depends on it.
  *
  * Version 0 (kraft.version 0) lists the voters. Version 1 has the directory ID of the voted candidate instead.
+ * An authoritative voter lists only itself, as the sole voter of a quorum does.
  */
 import { DiskError, isUuid, zeroUuid, type Disk } from '@tidelog/core';
 import type { QuorumState } from '../core/events.ts';
@@ -12,8 +13,10 @@ const fileName = 'quorum-state';
 export class QuorumStateFile {
   readonly #disk: Disk;
   readonly #path: string;
+  readonly #nodeId: number;
 
-  constructor(disk: Disk, metadataDir: string) {
+  constructor(disk: Disk, metadataDir: string, nodeId: number) {
+    this.#nodeId = nodeId;
     this.#disk = disk;
     this.#path = `${metadataDir}/${fileName}`;
   }
@@ -27,7 +30,7 @@ export class QuorumStateFile {
       if (error instanceof DiskError && error.code === 'ENOENT') return undefined;
       throw error;
     }
-    return parse(text, this.#path);
+    return parse(text, this.#path, this.#nodeId);
   }
 
   write(state: QuorumState, { kraftVersion, voterIds }: { kraftVersion: number; voterIds: readonly number[] }): void {
@@ -41,7 +44,7 @@ export class QuorumStateFile {
             leaderEpoch,
             votedId,
             appliedOffset: 0,
-            currentVoters: voterIds.map((voterId) => ({ voterId })),
+            currentVoters: (state.isAuthoritative ? [this.#nodeId] : voterIds).map((voterId) => ({ voterId })),
             data_version: 0,
           }
         : { leaderId, leaderEpoch, votedId, votedDirectoryId: voted?.directoryId ?? zeroUuid, data_version: 1 };
@@ -49,7 +52,7 @@ export class QuorumStateFile {
   }
 }
 
-function parse(text: string, path: string): QuorumState {
+function parse(text: string, path: string, nodeId: number): QuorumState {
   const bad = (what: string): Error =>
     new Error(`${path} ${what}. Restore it from a backup, or remove this replica from the voter set and reformat it`);
   let content: unknown;
@@ -74,5 +77,6 @@ function parse(text: string, path: string): QuorumState {
     leaderId: integer('leaderId'),
     leaderEpoch: Math.max(0, integer('leaderEpoch')),
     voted: votedId < 0 ? undefined : { id: votedId, directoryId },
+    isAuthoritative: JSON.stringify(fields.get('currentVoters')) === JSON.stringify([{ voterId: nodeId }]),
   };
 }

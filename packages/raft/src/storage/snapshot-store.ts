@@ -32,10 +32,17 @@ export class SnapshotStore {
 
   /** Returns the IDs of the complete snapshots, oldest first. Deletes temporary files left by a crash. */
   load(): OffsetAndEpoch[] {
-    const ids: OffsetAndEpoch[] = [];
     for (const name of this.#disk.list(this.#directory)) {
       if (name.endsWith(`${suffix}.new.part`) || name.endsWith(`${suffix}.deleted`))
         this.#disk.remove(this.#path(name));
+    }
+    return this.list();
+  }
+
+  /** Returns the IDs of the complete snapshots, oldest first. */
+  list(): OffsetAndEpoch[] {
+    const ids: OffsetAndEpoch[] = [];
+    for (const name of this.#disk.list(this.#directory)) {
       const match = pattern.exec(name);
       if (match !== null) ids.push({ offset: Number(match[1]), epoch: Number(match[2]) });
     }

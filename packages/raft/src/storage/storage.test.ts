@@ -16,9 +16,9 @@ function emptyDisk(): ReturnType<typeof memoryWorld> {
 
 test('quorum-state round-trips through the JSON format of Kafka in versions 0 and 1', () => {
   const { disk } = emptyDisk();
-  const file = new QuorumStateFile(disk, directory);
+  const file = new QuorumStateFile(disk, directory, 1);
   expect(file.read()).toBeUndefined();
-  const state = { leaderId: 3, leaderEpoch: 7, voted: voter };
+  const state = { leaderId: 3, leaderEpoch: 7, voted: voter, isAuthoritative: false };
   file.write(state, { kraftVersion: 1, voterIds: [1, 3] });
   expect(JSON.parse(disk.readFile('/a/quorum-state').toString())).toEqual({
     leaderId: 3,
@@ -38,7 +38,7 @@ test('quorum-state round-trips through the JSON format of Kafka in versions 0 an
     currentVoters: [{ voterId: 1 }, { voterId: 3 }],
     data_version: 0,
   });
-  expect(file.read()).toEqual({ leaderId: 3, leaderEpoch: 7, voted: { id: 1, directoryId: zeroUuid } });
+  expect(file.read()).toEqual({ ...state, voted: { id: 1, directoryId: zeroUuid } });
 });
 
 test.each([
@@ -50,7 +50,7 @@ test.each([
 ])('a corrupt quorum-state file %j is rejected', (text, expected) => {
   const { disk } = emptyDisk();
   disk.replaceFile('/a/quorum-state', Buffer.from(text));
-  expect(() => new QuorumStateFile(disk, directory).read()).toThrow(expected);
+  expect(() => new QuorumStateFile(disk, directory, 1).read()).toThrow(expected);
 });
 
 async function someSnapshot(): Promise<{ bytes: Buffer; id: { offset: number; epoch: number } }> {

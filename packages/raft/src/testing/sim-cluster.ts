@@ -228,7 +228,7 @@ export class SimCluster {
     if (this.#options.trace !== undefined) this.#trace(member, describeEffect(effect));
     switch (effect.kind) {
       case 'persistQuorumState':
-        if (this.#options.mutation !== 'votesNotPersisted') member.quorumState = effect.state;
+        member.quorumState = this.#options.mutation === 'votesNotPersisted' ? noQuorumState : effect.state;
         return;
       case 'append':
         return this.#append(member, effect.batch);
@@ -260,6 +260,10 @@ export class SimCluster {
         member.addSnapshot(snapshot);
         return this.#at(member, 1, () => this.step(member, { kind: 'snapshotInstalled', ...snapshot }));
       }
+      case 'commit':
+        member.committedOffset = effect.highWatermark;
+        return;
+      case 'stopOnConflict':
       case 'fail':
         throw new Error(`member ${member.id} failed: ${effect.detail}`);
       case 'finishShutdown':

@@ -40,6 +40,7 @@ export class SimMember {
   batches: LogBatch[] = [];
   syncedEnd = 0;
   startOffset = 0;
+  committedOffset = 0;
   quorumState: QuorumState | undefined;
   snapshots: SimSnapshot[] = [];
   partBytes = new Map<string, number>();
@@ -82,17 +83,18 @@ export class SimMember {
   }
 
   /**
-   * Replaces the disk with an empty one. In a dynamic quorum the member becomes a new replica that is not a voter. A
-   * static voter remains a voter.
+   * Replaces the disk with an empty one. With a new directory ID, a member of a dynamic quorum becomes a new replica
+   * that is not a voter. With its old one, it is formatted as it was at first.
    */
   replaceDisk(directoryId: string): void {
+    const isSameReplica = directoryId === this.key.directoryId;
     this.key = { id: this.id, directoryId };
     this.batches = [];
     this.startOffset = 0;
     this.syncedEnd = 0;
+    this.committedOffset = 0;
     this.quorumState = undefined;
-    const { voters, kraftVersion } = this.options;
-    this.snapshots = [this.#bootstrap(kraftVersion === 0 ? voters : VoterSet.none)];
+    this.snapshots = [this.#bootstrap(isSameReplica ? this.options.voters : VoterSet.none)];
   }
 
   #bootstrap(voters: VoterSet): SimSnapshot {
@@ -148,6 +150,7 @@ export class SimMember {
     return {
       startOffset: this.startOffset,
       endOffset: this.endOffset,
+      committedOffset: Math.min(this.committedOffset, this.endOffset),
       baseEpoch: base?.id.epoch ?? 0,
       epochs,
       snapshots: this.snapshots.map(({ id }) => id),

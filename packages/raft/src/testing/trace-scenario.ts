@@ -4,6 +4,7 @@
  *
  *   cluster <members> <voters>      creates a dynamic quorum with all members stopped
  *   static <members> <voters>       creates a static quorum, without directory IDs (kraft.version 0)
+ *   majority-bootstrap              sets controller.quorum.majority.bootstrap.enable for the next quorum
  *   start <id>... | crash <id>... | shutdown <id>...
  *   run <ms>                        advances virtual time
  *   quiet <ms>                      advances virtual time without tracing
@@ -42,7 +43,7 @@ export function runScenario(text: string, config: CoreConfig): string {
 }
 
 class ScenarioRunner {
-  readonly #config: CoreConfig;
+  #config: CoreConfig;
   #cluster: SimCluster | undefined;
   #lines: string[] = [];
   #isQuiet = false;
@@ -61,6 +62,10 @@ class ScenarioRunner {
     const [name = '', ...args] = command.split(' ');
     const numbers = args.map(Number);
     const [first = 0, second = 0] = numbers;
+    if (name === 'majority-bootstrap') {
+      this.#config = { ...this.#config, majorityBootstrap: true };
+      return;
+    }
     if (name === 'cluster' || name === 'static') {
       this.#cluster = this.#createCluster({ members: first, voters: second, isStatic: name === 'static' });
       return;

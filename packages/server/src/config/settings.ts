@@ -59,6 +59,7 @@ export function raftConfig({ reader }: NodeConfig): RaftConfig {
     fetchMaxBytes: reader.number('controller.quorum.fetch.max.bytes'),
     fetchSnapshotMaxBytes: reader.number('controller.quorum.fetch.snapshot.max.bytes'),
     autoJoin: reader.boolean('controller.quorum.auto.join.enable'),
+    majorityBootstrap: reader.boolean('controller.quorum.majority.bootstrap.enable'),
     maxBatchSizeInBytes: reader.number('internal.metadata.max.batch.size.in.bytes'),
     maxBytesBetweenSnapshots: reader.number('metadata.log.max.record.bytes.between.snapshots'),
     maxSnapshotIntervalMs: reader.number('metadata.log.max.snapshot.interval.ms'),

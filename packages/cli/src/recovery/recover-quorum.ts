@@ -1,0 +1,77 @@
+/** Runs `tidelog quorum recover` and explains its effects and the next steps. */
+import { parseVoters, splitList } from '@tidelog/config';
+import { counted, createNodeWorld, type TopicPartition } from '@tidelog/core';
+import { planQuorumRecovery, recoverQuorum, type KeptVoter, type QuorumRecoveryPlan } from '@tidelog/server';
+import { readConfig } from '../support/node-config.ts';
+import { printJson } from '../support/output.ts';
+
+export interface RecoverFlags {
+  readonly config?: string;
+  readonly dryRun?: boolean;
+  readonly voters?: string;
+  readonly restored?: boolean;
+  readonly json?: boolean;
+}
+
+export async function recover(flags: RecoverFlags): Promise<void> {
+  const config = readConfig(flags.config);
+  const { dryRun = false, restored: isRestored = false } = flags;
+  const keptVoters = splitList(flags.voters ?? '').map(parseKeptVoter);
+  const options = { world: createNodeWorld(), config, keptVoters, isRestored };
+  const plan = dryRun ? planQuorumRecovery(options) : await recoverQuorum(options);
+  const { log, topicCount, lostVoters, voters, outOfSync, lost } = plan;
+  const { nodeId } = config;
+  const { lastEpoch, endOffset } = log;
+  if (flags.json === true) {
+    const partitions = { outOfSyncPartitions: outOfSync, lostPartitions: lost };
+    return printJson({
+      nodeId,
+      dryRun,
+      lastEpoch,
+      endOffset,
+      topicCount,
+      lostVoters,
+      voters: voters ?? null,
+      ...partitions,
+    });
+  }
+  console.log(
+    `Metadata log of node ${nodeId}: epoch ${lastEpoch}, end offset ${endOffset}, ${counted(topicCount, 'topic')}`,
+  );
+  console.log(`Voters: ${votersText(plan)}`);
+  if (lostVoters.length > 0) console.log(`Lost voters, whose replicas leave every ISR: ${lostVoters.join(', ')}`);
+  printPartitions('Partitions that may lack acknowledged records, because no surviving replica is in sync', outOfSync);
+  printPartitions('Partitions without a surviving replica', lost);
+  console.log(
+    dryRun
+      ? '\nDry run: nothing was changed. Recover on the node with the highest epoch, or for equal epochs the highest ' +
+          'end offset.'
+      : `\nRecovered. Do not run this command on another node. ${nextSteps(plan)} See docs/disaster-recovery.md.`,
+  );
+}
+
+function parseKeptVoter(text: string): KeptVoter {
+  if (/^\d+$/.test(text)) return { nodeId: Number(text) };
+  const [{ nodeId, host, port } = { nodeId: -1, host: '', port: 0 }] = parseVoters(text, '--voters');
+  return { nodeId, address: { host, port } };
+}
+
+function votersText({ voters }: QuorumRecoveryPlan): string {
+  if (voters === undefined) return 'as listed in controller.quorum.voters (static quorum)';
+  return voters.map(({ id, endpoints: [first] }) => `${id}@${first?.host}:${first?.port}`).join(', ');
+}
+
+function printPartitions(title: string, partitions: readonly TopicPartition[]): void {
+  if (partitions.length === 0) return;
+  console.log(`${title}: ${partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(', ')}`);
+}
+
+function nextSteps({ voters, lostVoters }: QuorumRecoveryPlan): string {
+  if (lostVoters.length === 0) {
+    return 'Start this node and just enough other voters to form a majority. Start the rest once there is a leader.';
+  }
+  return voters === undefined
+    ? 'Start this node, then start the lost voters with empty disks. The quorum needs a majority of them.'
+    : 'Start the voters. Then start the lost controllers with empty disks and add them with "tidelog quorum ' +
+        'add-controller".';
+}

@@ -1,0 +1,145 @@
+/**
+ * A test fixture for docs/disaster-recovery.md: up to three combined nodes in this process, whose disks, addresses and
+ * configuration files can change between starts.
+ */
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Kafka } from '@tidelog/client';
+import {
+  combinedNodeSettings,
+  formatProperties,
+  toProperties,
+  type NodeAddress,
+  type NodeSettings,
+} from '@tidelog/config';
+import { createNodeWorld, must } from '@tidelog/core';
+import { readIdentity } from '@tidelog/server';
+import { freePorts } from '@tidelog/testing';
+import { Links, TestNode } from '@tidelog/testing/internal';
+import { Command } from 'commander';
+import { addQuorum } from '../commands/quorum.ts';
+import { addStorage } from '../commands/storage.ts';
+import { addTopics } from '../commands/topics.ts';
+
+const host = '127.0.0.1';
+export const clusterId = 'AAAAAAAAAAAAAAAAAAAAAA';
+
+export class RecoveryCluster implements AsyncDisposable {
+  readonly directory: string = mkdtempSync(join(tmpdir(), 'tidelog-recovery-'));
+  /** The node IDs in `controller.quorum.voters`, or in `controller.quorum.bootstrap.servers` for a dynamic quorum. */
+  voters: readonly number[] = [1, 2, 3];
+  /** Settings that apply to every node that starts from now on. */
+  settings: NodeSettings = {};
+  readonly #isDynamic: boolean;
+  readonly #nodes = new Map<number, TestNode>();
+  #ports: readonly number[] = [];
+
+  private constructor(isDynamic: boolean) {
+    this.#isDynamic = isDynamic;
+  }
+
+  static async create(quorum: 'static' | 'dynamic'): Promise<RecoveryCluster> {
+    const cluster = new RecoveryCluster(quorum === 'dynamic');
+    await cluster.changeAddresses();
+    return cluster;
+  }
+
+  async changeAddresses(): Promise<void> {
+    this.#ports = await freePorts(6);
+  }
+
+  brokerAddress(id: number): string {
+    return `${host}:${this.#address(id).port}`;
+  }
+
+  controllerAddress(id: number): string {
+    return `${host}:${this.#address(id).controllerPort}`;
+  }
+
+  logDir(id: number): string {
+    return join(this.directory, `node-${id}`);
+  }
+
+  directoryId(id: number): string {
+    return must(readIdentity(createNodeWorld().disk, this.logDir(id))).directoryId;
+  }
+
+  /** Writes the node's `server.properties` and returns its path. */
+  configFile(id: number): string {
+    const path = join(this.directory, `${id}.properties`);
+    writeFileSync(path, formatProperties(this.#settingsOf(id)));
+    return path;
+  }
+
+  /** Starts the nodes concurrently. Resolves when all are ready, and rejects if one stops with an error. */
+  async start(...ids: readonly number[]): Promise<void> {
+    const nodes = ids.map((nodeId) => {
+      const texts = toProperties(this.#settingsOf(nodeId));
+      const node = new TestNode({ nodeId, texts, clusterId, links: new Links(new Map()), onLog: () => undefined });
+      this.#nodes.set(nodeId, node);
+      return node;
+    });
+    await Promise.all(nodes.map((node) => node.start()));
+  }
+
+  async stop(id: number): Promise<void> {
+    await this.#nodes.get(id)?.stop();
+  }
+
+  kill(...ids: readonly number[]): void {
+    for (const id of ids) this.#nodes.get(id)?.kill();
+  }
+
+  /** Kills the nodes and empties their disks. */
+  loseDisks(...ids: readonly number[]): void {
+    this.kill(...ids);
+    for (const id of ids) rmSync(this.logDir(id), { recursive: true, force: true, maxRetries: 5 });
+  }
+
+  /** Copies a node's disk, as a volume snapshot does. Returns a function that kills the node and restores the copy. */
+  snapshot(id: number): () => void {
+    const copy = mkdtempSync(join(this.directory, 'snapshot-'));
+    cpSync(this.logDir(id), copy, { recursive: true });
+    return () => {
+      this.loseDisks(id);
+      cpSync(copy, this.logDir(id), { recursive: true });
+    };
+  }
+
+  client(id: number): Kafka {
+    return new Kafka(this.brokerAddress(id));
+  }
+
+  /** Runs a `tidelog` command in this process. */
+  async run(...args: readonly string[]): Promise<void> {
+    const program = new Command('tidelog').exitOverride();
+    for (const add of [addQuorum, addStorage, addTopics]) add(program);
+    await program.parseAsync(args, { from: 'user' });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.kill(...this.#nodes.keys());
+    // In-flight thread pool operations may still create files.
+    await new Promise((done) => void setImmediate(done));
+    rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
+  }
+
+  #settingsOf(id: number): NodeSettings {
+    const voters = this.voters.map((voter) => this.#address(voter));
+    const dynamic = {
+      'controller.quorum.voters': undefined,
+      'controller.quorum.bootstrap.servers': this.voters.map((voter) => this.controllerAddress(voter)).join(','),
+    };
+    return {
+      ...combinedNodeSettings(this.#address(id), voters, this.logDir(id)),
+      ...(this.#isDynamic && dynamic),
+      ...this.settings,
+    };
+  }
+
+  #address(nodeId: number): NodeAddress {
+    const [port = 0, controllerPort = 0] = this.#ports.slice(2 * nodeId - 2);
+    return { nodeId, host, port, controllerPort };
+  }
+}

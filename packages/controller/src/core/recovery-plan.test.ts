@@ -1,0 +1,68 @@
+import { MetadataDelta, type MetadataImage, type PartitionRecord } from '@tidelog/metadata';
+import { expect, test } from 'vitest';
+import { planRecovery } from './recovery-plan.ts';
+
+const topicId = 'AAAAAAAAAAAAAAAAAAABAA';
+
+function imageWith(partition: Partial<PartitionRecord>, elrLevel = 1): MetadataImage {
+  const delta = new MetadataDelta();
+  delta.replay({ type: 'featureLevel', name: 'eligible.leader.replicas.version', featureLevel: elrLevel });
+  delta.replay({ type: 'topic', name: 't', topicId });
+  delta.replay({
+    type: 'partition',
+    topicId,
+    partitionId: 0,
+    replicas: [2, 3, 1],
+    directories: [],
+    isr: [2, 3, 1],
+    eligibleLeaderReplicas: [],
+    lastKnownElr: [],
+    addingReplicas: [],
+    removingReplicas: [],
+    leader: 2,
+    leaderEpoch: 7,
+    partitionEpoch: 9,
+    leaderRecoveryState: 0,
+    ...partition,
+  });
+  return delta.apply({ offset: 2, epoch: 1 });
+}
+
+const lostMajority = { nodeId: 1, lostBrokers: [2, 3], isRestored: false };
+const listed = [{ topic: 't', partition: 0 }];
+
+test('lost brokers leave the ISR, and epochs and producer IDs that they may have used are skipped', () => {
+  expect(planRecovery(imageWith({}), lostMajority)).toMatchObject({
+    records: [{ nextProducerId: 1_000_000 }, { isr: [1], leaderEpoch: 1007, partitionEpoch: 1009 }],
+    outOfSync: [],
+    lost: [],
+  });
+});
+
+test('a surviving eligible leader replica counts as complete', () => {
+  expect(planRecovery(imageWith({ isr: [2], eligibleLeaderReplicas: [3, 1] }), lostMajority)).toMatchObject({
+    records: [{}, { isr: [], eligibleLeaderReplicas: [1], leader: -1 }],
+    outOfSync: [],
+  });
+});
+
+test.each([
+  { elrLevel: 1, expected: { isr: [], lastKnownElr: [1] } },
+  { elrLevel: 0, expected: { isr: [1], lastKnownElr: [] } },
+])(
+  'an out-of-sync survivor is reported and preferred to empty replicas (ELR level $elrLevel)',
+  ({ elrLevel, expected }) => {
+    const plan = planRecovery(imageWith({ isr: [2, 3] }, elrLevel), lostMajority);
+    expect(plan).toMatchObject({ records: [{}, expected], outOfSync: listed });
+  },
+);
+
+test('a partition without a surviving replica is reported', () => {
+  expect(planRecovery(imageWith({ replicas: [2, 3], isr: [2, 3] }), lostMajority).lost).toEqual(listed);
+});
+
+test('after a restore, the recovered node takes over only the partitions for which it was in sync', () => {
+  const restored = { nodeId: 1, lostBrokers: [], isRestored: true };
+  expect(planRecovery(imageWith({}), restored).records[1]).toMatchObject({ isr: [1] });
+  expect(planRecovery(imageWith({ isr: [2, 3] }), restored).records[1]).toMatchObject({ isr: [2, 3] });
+});

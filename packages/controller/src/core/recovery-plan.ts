@@ -1,0 +1,80 @@
+/**
+ * Plans the metadata changes of `tidelog quorum recover`. Without them, the brokers would leave each ISR in the order
+ * in which they register again, and the last one would lead even if its disk is empty or outdated.
+ *
+ * The recovered metadata may lack the last changes of the lost voters. The plan therefore also skips the leader epochs
+ * and producer IDs that those changes may have used, because replicas on other disks can contain them.
+ */
+import type { TopicPartition } from '@tidelog/core';
+import type { MetadataImage, MetadataRecord, PartitionImage } from '@tidelog/metadata';
+import { without } from './lists.ts';
+import { noLeader } from './partition-change.ts';
+import { isElrEnabled } from './topic-settings.ts';
+
+const skippedEpochs = 1000;
+const skippedProducerIds = 1_000_000;
+
+export interface Recovery {
+  /** The node whose metadata log is being recovered. */
+  readonly nodeId: number;
+  /** The brokers whose replicas are lost. */
+  readonly lostBrokers: readonly number[];
+  /** True if all nodes were restored from snapshots, of which this node has the most recent one. */
+  readonly isRestored: boolean;
+}
+
+export interface RecoveryPlan {
+  readonly records: readonly MetadataRecord[];
+  /** The partitions whose surviving replicas were all out of sync and may lack acknowledged records. */
+  readonly outOfSync: readonly TopicPartition[];
+  /** The partitions that have no surviving replica. */
+  readonly lost: readonly TopicPartition[];
+}
+
+type ReplicaSets = Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr'>;
+
+export function planRecovery(image: MetadataImage, recovery: Recovery): RecoveryPlan {
+  const nextProducerId = image.nextProducerId + skippedProducerIds;
+  const records: MetadataRecord[] = [{ type: 'producerIds', brokerId: -1, brokerEpoch: -1, nextProducerId }];
+  const outOfSync: TopicPartition[] = [];
+  const lost: TopicPartition[] = [];
+  for (const topic of image.topics) {
+    for (const [partitionId, partition] of topic.partitions) {
+      const survivors = without(partition.replicas, recovery.lostBrokers);
+      const complete = survivors.length === 0 ? partition : completeReplicas(partition, recovery);
+      if (survivors.length === 0) lost.push({ topic: topic.name, partition: partitionId });
+      if (complete === undefined) outOfSync.push({ topic: topic.name, partition: partitionId });
+      const { isr, elr, lastKnownElr } = complete ?? lastResort(image, survivors, recovery);
+      const { elr: _, ...unchanged } = partition;
+      records.push({
+        ...unchanged,
+        type: 'partition',
+        topicId: topic.id,
+        partitionId,
+        isr,
+        eligibleLeaderReplicas: elr,
+        lastKnownElr,
+        leader: [partition.leader, ...isr].find((id) => isr.includes(id) && image.cluster.isActive(id)) ?? noLeader,
+        leaderEpoch: partition.leaderEpoch + skippedEpochs,
+        partitionEpoch: partition.partitionEpoch + skippedEpochs,
+      });
+    }
+  }
+  return { records, outOfSync, lost };
+}
+
+/** Returns the surviving replicas that may lead, or undefined if only out-of-sync replicas survive. */
+function completeReplicas(partition: PartitionImage, recovery: Recovery): ReplicaSets | undefined {
+  const { nodeId, lostBrokers, isRestored } = recovery;
+  if (isRestored && partition.isr.includes(nodeId)) return { isr: [nodeId], elr: [], lastKnownElr: [] };
+  const isr = without(partition.isr, lostBrokers);
+  const elr = without(partition.elr, lostBrokers);
+  const lastKnownElr = without(partition.lastKnownElr, lostBrokers);
+  return isr.length + elr.length + lastKnownElr.length === 0 ? undefined : { isr, elr, lastKnownElr };
+}
+
+/** Makes one survivor the last known leader, which the controller elects as soon as it is available. */
+function lastResort(image: MetadataImage, survivors: readonly number[], { nodeId }: Recovery): ReplicaSets {
+  const chosen = survivors.includes(nodeId) ? [nodeId] : survivors.slice(0, 1);
+  return isElrEnabled(image) ? { isr: [], elr: [], lastKnownElr: chosen } : { isr: chosen, elr: [], lastKnownElr: [] };
+}

@@ -1,0 +1,87 @@
+/** Tests that committed records survive empty voters, and that a node stops if the leader has another history. */
+import { must, silentLogger, type Logger } from '@tidelog/core';
+import { afterEach, expect, test } from 'vitest';
+import { memoryWorld } from './testing/node-fixture.ts';
+import { closeMembers, Quorum, staticVoters, type Member } from './testing/test-quorum.ts';
+
+afterEach(closeMembers);
+
+const poll = { timeout: 20_000 };
+const stateFile = '/a/__cluster_metadata-0/quorum-state';
+const segment = '/a/__cluster_metadata-0/00000000000000000000.log';
+
+async function commit(quorum: Quorum, ...values: readonly string[]): Promise<void> {
+  const { fixture, epoch } = await quorum.leader();
+  for (const value of values) {
+    fixture.node.append([Buffer.from(value)], { epoch });
+    await quorum.replicatedToAll(value);
+  }
+}
+
+/** Returns the stopped node 1 of a single-voter quorum that has committed the values in epoch 1. */
+async function formerSoleVoter(...values: readonly string[]): Promise<Member> {
+  const quorum = new Quorum(staticVoters(1));
+  const member = await quorum.open(1);
+  await commit(quorum, ...values);
+  await quorum.stop(member);
+  return member;
+}
+
+test('the former sole voter is elected by empty voters, and is authoritative until they have caught up', async () => {
+  const { world } = await formerSoleVoter('a');
+  const quorum = new Quorum(staticVoters(1, 2, 3));
+  await Promise.all([quorum.open(2), quorum.open(3)]);
+  await quorum.open(1, world);
+  await quorum.replicatedToAll('a');
+  const listedVoters = (): unknown => JSON.parse(world.disk.readFile(stateFile).toString()).currentVoters;
+  await expect.poll(listedVoters, poll).toHaveLength(3);
+});
+
+test('a new voter stays fresh while it follows a leader that does not count it as a voter', async () => {
+  const quorum = new Quorum(staticVoters(1, 2, 3));
+  await quorum.open(1, memoryWorld(), { voters: staticVoters(1) });
+  const messages: string[] = [];
+  const logger: Logger = { ...silentLogger, info: (_, message) => void messages.push(message) };
+  const { world } = await quorum.open(2, memoryWorld(), { logger });
+  await commit(quorum, 'a');
+  await expect.poll(() => messages, poll).toContain('the leader rejected a voter change request from this node');
+  await commit(quorum, 'b');
+  expect(world.disk.stat(stateFile)).toBeUndefined();
+});
+
+test.each([
+  { leaderLog: 'shorter', values: [], detail: 'the leader lacks the committed records at offsets 1 to 2' },
+  { leaderLog: 'longer', values: ['x', 'y', 'z'], detail: 'the leader has a different record at offset 2 (epoch 1)' },
+])(
+  'a node stops and keeps its log if the leader has a $leaderLog log from another history',
+  async ({ values, detail }) => {
+    const old = new Quorum(staticVoters(1));
+    await old.open(1);
+    const observer = await old.open(2, memoryWorld(), { canBeVoter: false });
+    await commit(old, 'a', 'b');
+    await old.stop(observer);
+    const { world } = observer;
+    // After a crash, this checkpoint is usually outdated.
+    world.disk.remove('/a/replication-offset-checkpoint');
+    const before = world.disk.readFile(segment);
+
+    const quorum = new Quorum(staticVoters(1));
+    await quorum.open(1);
+    await commit(quorum, ...values);
+    const { fixture, recorder } = await quorum.open(2, world, { canBeVoter: false });
+    await expect.poll(() => fixture.failures[0]?.message, poll).toContain(detail);
+    expect(world.disk.readFile(segment)).toEqual(before);
+    expect(recorder.values).not.toContain('z');
+  },
+);
+
+test('a controller that found a conflict does not start again', async () => {
+  const { world } = await formerSoleVoter('a');
+  const quorum = new Quorum(staticVoters(2));
+  await quorum.open(2);
+  await commit(quorum, 'x', 'y');
+  const member = await quorum.open(1, world);
+  await expect.poll(() => member.fixture.failures.length, poll).toBe(1);
+  await quorum.stop(member);
+  await expect(quorum.open(1, world)).rejects.toThrow(must(member.fixture.failures[0]).message);
+});

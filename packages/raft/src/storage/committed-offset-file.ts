@@ -1,0 +1,45 @@
+/**
+ * The `committed-offset` file, which remembers the high watermark across restarts so that a node can recognize a leader
+ * that lacks committed records.
+ *
+ * The file is overwritten in place on every commit and is never synced. Any earlier value is a valid lower bound, so a
+ * stale, missing or torn file only weakens the check.
+ */
+import { crc32c, DiskError, type Disk } from '@tidelog/core';
+
+export class CommittedOffsetFile {
+  readonly #disk: Disk;
+  readonly #path: string;
+
+  constructor(disk: Disk, metadataDir: string) {
+    this.#disk = disk;
+    this.#path = `${metadataDir}/committed-offset`;
+  }
+
+  /** Returns the stored offset, or 0 if the file is missing or corrupt. */
+  read(): number {
+    if (this.#disk.stat(this.#path) === undefined) return 0;
+    const content = this.#disk.readFile(this.#path);
+    const offset = Number(content.toString('latin1', 0, 20));
+    return Number.isSafeInteger(offset) && content.equals(encode(offset)) ? offset : 0;
+  }
+
+  write(offset: number): void {
+    try {
+      const file = this.#disk.open(this.#path, 'write');
+      try {
+        file.write([encode(offset)], 0);
+      } finally {
+        file.close();
+      }
+    } catch (error) {
+      // The log is on the same disk and reports its failures. The next commit retries this write.
+      if (!(error instanceof DiskError)) throw error;
+    }
+  }
+}
+
+function encode(offset: number): Buffer {
+  const digits = String(offset).padStart(20, '0');
+  return Buffer.from(`${digits} ${crc32c(Buffer.from(digits)).toString(16).padStart(8, '0')}\n`);
+}

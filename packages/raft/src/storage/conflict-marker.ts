@@ -1,0 +1,45 @@
+/**
+ * The `log-conflict` file, which keeps a controller from starting after it found a conflict with the leader's log. The
+ * controller has adopted that leader's epoch, so together with other such voters it could otherwise depose the leader.
+ */
+import type { Disk } from '@tidelog/core';
+
+/** Thrown if this node's committed metadata conflicts with the leader's log. The message explains the options. */
+export class LogConflictError extends Error {
+  override readonly name = 'LogConflictError';
+
+  constructor(metadataDir: string, detail: string) {
+    super(
+      `the metadata log ${metadataDir} conflicts with the log of the quorum leader: ${detail}. No records were ` +
+        'changed. If the running cluster is correct, move that directory out of the log directory and restart this ' +
+        'node. If this node has the correct metadata, stop all nodes and run "tidelog quorum recover" on it. See ' +
+        'docs/disaster-recovery.md',
+    );
+  }
+}
+
+export class ConflictMarker {
+  readonly #disk: Disk;
+  readonly #metadataDir: string;
+  readonly #path: string;
+
+  constructor(disk: Disk, metadataDir: string) {
+    this.#disk = disk;
+    this.#metadataDir = metadataDir;
+    this.#path = `${metadataDir}/log-conflict`;
+  }
+
+  /** @throws {LogConflictError} If an earlier process recorded a conflict. */
+  check(): void {
+    if (this.#disk.stat(this.#path) === undefined) return;
+    throw new LogConflictError(this.#metadataDir, this.#disk.readFile(this.#path).toString().trim());
+  }
+
+  write(detail: string): void {
+    this.#disk.replaceFile(this.#path, Buffer.from(`${detail}\n`));
+  }
+
+  remove(): void {
+    if (this.#disk.stat(this.#path) !== undefined) this.#disk.remove(this.#path);
+  }
+}

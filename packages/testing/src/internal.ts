@@ -1,0 +1,3 @@
+/** Unpublished parts of the test kit, for tests in this repository that configure each node themselves. */
+export { Links } from './links.ts';
+export { TestNode } from './test-node.ts';
