@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -19,4 +19,19 @@ test('lock() fails while another process holds the lock and succeeds after it ex
   expect(other()).toBe('true');
   expect(new NodeDisk().lock(path)).toBe(true);
   expect(other()).toBe('false');
+});
+
+// No read can show whether data was synced. Linux rejects a sync of /dev/null or /proc, which proves the system call.
+test.skipIf(process.platform !== 'linux')('every kind of sync reaches the kernel and reports its error', async () => {
+  const disk = new NodeDisk();
+  const rejected = { name: 'DiskError', cause: { code: 'EINVAL' } };
+  const file = disk.open('/dev/null', 'write');
+  await expect(file.sync()).rejects.toMatchObject(rejected);
+  expect(() => file.syncNow()).toThrow('/dev/null');
+  file.close();
+  await expect(disk.syncDirectory('/proc')).rejects.toMatchObject(rejected);
+  const path = `${makeRoot()}/checkpoint`;
+  symlinkSync('/dev/null', `${path}.tmp`);
+  expect(() => disk.replaceFile(path, Buffer.from('x'))).toThrow(path);
+  expect(disk.stat(path)).toBeUndefined();
 });

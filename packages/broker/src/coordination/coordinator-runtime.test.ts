@@ -14,6 +14,7 @@ import {
   type JoinResponse,
   type SyncResponse,
   type TransactionalProducer,
+  type TransactionMarker,
 } from '@tidelog/coordinator';
 import { must, noMetrics, silentLogger } from '@tidelog/core';
 import { ErrorCode, errorName } from '@tidelog/protocol';
@@ -418,6 +419,77 @@ test('transactional offsets are not visible until the commit marker is replicate
   cluster.reconnect(2, 1);
   await written;
   expect(await fetch(groups)).toBe(5);
+});
+
+const transactional = { producerId: 7, producerEpoch: 0 };
+
+/** Starts two coordinators. The first one has committed offset 1, and has offset 5 in an open transaction. */
+async function withOpenTransaction() {
+  const cluster = await clusterOf(2, 1, { replicaLagTimeMaxMs: 60_000 });
+  const first = coordinatorOn(cluster, cluster.broker(1), 60_000);
+  const second = coordinatorOn(cluster, cluster.broker(2), 60_000);
+  createTopics(cluster, [1, 2]);
+  await eventually(() => commit(first, 1), 'NONE');
+  const { world, replicas } = cluster.broker(1);
+  const log = must(replicas.get('__consumer_offsets', 0)?.log);
+  const verificationGuard = must(
+    log.startVerification({ ...transactional, baseSequence: 0, supportsEpochBump: false }),
+  );
+  await eventually(() => commit(first, 5, { producer: { ...transactional, verificationGuard } }), 'NONE');
+  const writeMarker = async (fields: Partial<TransactionMarker>, timeoutMs = 60_000): Promise<string> => {
+    const marker = { ...transactional, coordinatorEpoch: 0, transactionResult: true, transactionVersion: 0, ...fields };
+    const markers = new PartitionMarkers({ world, replicas, groups: first, timeoutMs });
+    return errorName(await must(markers.write(marker, [{ topic: '__consumer_offsets', partition: 0 }])[0]));
+  };
+  return { cluster, first, second, writeMarker };
+}
+
+/** Returns the first response to OffsetFetch after the coordinator has loaded. */
+async function fetchAfterLoading(coordinator: GroupCoordinator): Promise<number | string> {
+  await eventually(() => Promise.resolve(coordinator.serves(0)), true);
+  return fetch(coordinator);
+}
+
+test('a marker is not reported as written until it is replicated', async () => {
+  const { cluster, writeMarker } = await withOpenTransaction();
+  cluster.disconnect(2, 1);
+  expect(await writeMarker({}, 50)).toBe('REQUEST_TIMED_OUT');
+});
+
+test.each([
+  { state: 'committed', transactionResult: true, offset: 5 },
+  { state: 'aborted', transactionResult: false, offset: 1 },
+  { state: 'open', transactionResult: undefined, offset: 1 },
+])('a new coordinator returns offset $offset if the transaction is $state', async ({ transactionResult, offset }) => {
+  const { cluster, second, writeMarker } = await withOpenTransaction();
+  if (transactionResult !== undefined) expect(await writeMarker({ transactionResult })).toBe('NONE');
+  cluster.controller.elect(offsetsId, 0, { leader: 2 });
+  expect(await fetchAfterLoading(second)).toBe(offset);
+});
+
+test('a marker that the log rejects does not end the transaction', async () => {
+  const { first, writeMarker } = await withOpenTransaction();
+  expect(await writeMarker({ producerEpoch: -1 })).toBe('INVALID_PRODUCER_EPOCH');
+  expect(await fetch(first)).toBe(1);
+});
+
+test('a marker is rejected while the coordinator is loading', async () => {
+  const { cluster, first, writeMarker } = await withOpenTransaction();
+  cluster.controller.elect(offsetsId, 0, { leader: 1 });
+  expect(await writeMarker({})).toBe('NOT_LEADER_OR_FOLLOWER');
+  expect(await fetchAfterLoading(first)).toBe(1);
+});
+
+test('an offset whose write fails on a full disk is not returned afterward', async () => {
+  const cluster = await clusterOf(1);
+  const coordinator = coordinatorOn(cluster, cluster.broker(1));
+  createTopics(cluster, [1]);
+  await eventually(() => commit(coordinator, 1), 'NONE');
+  const { disk } = cluster.broker(1).world;
+  disk.writeFault = 'ENOSPC';
+  expect(await commit(coordinator, 2)).toBe('NOT_COORDINATOR');
+  disk.writeFault = undefined;
+  expect(await fetchAfterLoading(coordinator)).toBe(1);
 });
 
 test('a coordinator partition that is closed while it is loading stays closed', async () => {

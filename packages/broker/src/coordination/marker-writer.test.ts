@@ -153,3 +153,22 @@ test('markers queued for an unresponsive broker go to the new leader when it is 
   await second;
   expect(done).not.toContain('WriteTxnMarkers');
 });
+
+test('a transaction is complete only after its last marker, which waits for a leader', async () => {
+  const controller = new TestController();
+  const otherId = 'UUUUUUUUUUUUUUUUUUUUUA';
+  controller.createTopic({ name: 'u', topicId: otherId, replicas: [[1]] });
+  controller.elect(otherId, 0, { leader: -1 });
+  const seen: string[] = [];
+  const write: MarkerWriterDeps['here']['markers']['write'] = (_, partitions) => {
+    seen.push(...partitions.map(({ topic }) => topic));
+    controller.elect(otherId, 0, { leader: 1 });
+    return partitions.map(() => Promise.resolve<ErrorCode>(ErrorCode.NONE));
+  };
+  const writer = writerOf(new Peer(2), { nodeId: 1, markers: { write } }, controller);
+  const partitions = new Map(Object.entries({ t: [0], u: [0] }));
+  await new Promise<void>((onWritten) =>
+    writer.write({ ...jobOf({ isCancelled: () => false, onWritten }), partitions }),
+  );
+  expect(seen).toEqual(['t', 'u']);
+});

@@ -1,5 +1,5 @@
 import { ShardWriter, Timeline, type Decision } from '@tidelog/coordinator';
-import { Deadlines } from '@tidelog/core';
+import { Deadlines, must } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { TestCluster } from '../testing/test-cluster.ts';
 
@@ -56,5 +56,31 @@ test('records that may be delayed are written with the next regular write or whe
   await committed();
   expect(replica.logEndOffset).toBe(5);
   expect(waits).toHaveLength(2);
+  await cluster.stop();
+});
+
+test('a write that spans several batches is acknowledged only when the last one is committed', async () => {
+  const replication = { replicaFetchMaxBytes: 1 };
+  const cluster = await TestCluster.start({ brokers: 2, log: { maxMessageBytes: 300 }, replication });
+  cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1, 2]] });
+  const { world, replicas } = cluster.broker(1);
+  const replica = must(replicas.get('t', 0));
+  const writer = new ShardWriter({
+    world,
+    deadlines: replicas.deadlines,
+    replica,
+    leaderEpoch: replica.leaderEpoch,
+    timeline: new Timeline(),
+    codec: 'none',
+    commitTimeoutMs: 60_000,
+    onReverted: () => undefined,
+    onLost: () => undefined,
+  });
+  const records = Array.from({ length: 3 }, () => ({ key: Buffer.from('k'), value: Buffer.alloc(150) }));
+  const highWatermark = await new Promise<number>((resolve) => {
+    const waiter = { ignoresTimeout: true, settle: () => resolve(replica.highWatermark) };
+    writer.add({ ...decision, records, waiters: [waiter] });
+  });
+  expect(highWatermark).toBe(3);
   await cluster.stop();
 });

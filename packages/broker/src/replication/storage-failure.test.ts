@@ -220,9 +220,12 @@ test('a leader that finds a corrupt record withholds it, resigns, and refetches 
   for (const value of ['first', 'second', 'third']) await produce(cluster.broker(1), { topicId, values: [value] });
   const stopped = await cluster.stopBroker(1);
   corrupt(stopped, 'second');
+  // The first fetch or the background scrub reports the corruption. Delay the handover until both fetches are done.
+  cluster.controller.isDown = true;
   const broker = await cluster.startBroker(1, stopped);
   expect(valuesIn((await fetch(broker, { topicId, offset: 0 })).records)).toEqual(['0:first']);
   expect((await fetch(broker, { topicId, offset: 1 })).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+  cluster.controller.isDown = false;
   await until(() => cluster.broker(2).replicas.get('events', 0)?.role === 'leader', 'another leader');
   expect(valuesIn((await fetch(cluster.broker(2), { topicId, offset: 1 })).records)[0]).toBe('1:second');
   await until(() => isr().length === 2, 'the replacement replica to join the ISR');

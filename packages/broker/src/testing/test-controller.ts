@@ -20,7 +20,7 @@ export class TestController {
   image: MetadataImage = emptyMetadataImage;
   /** While true, the controller does not respond to ISR changes. */
   isDown = false;
-  readonly #publishers: MetadataPublisher[] = [];
+  #publishers: MetadataPublisher[] = [];
   #nextProducerId = 1000;
 
   addPublisher(publisher: MetadataPublisher): void {
@@ -30,7 +30,7 @@ export class TestController {
   }
 
   removePublisher(publisher: MetadataPublisher): void {
-    this.#publishers.splice(this.#publishers.indexOf(publisher), 1);
+    this.#publishers = this.#publishers.filter((other) => other !== publisher);
   }
 
   readonly #records: AnyMetadataRecord[] = [];

@@ -31,3 +31,51 @@ test('a sync that outlives its deleted log does not overwrite the leader epochs 
   await world.advance(100);
   expect((await fixture.restart()).epochAt(0)).toBe(0);
 });
+
+test('a sync that started before a truncation does not cover the records that replace the truncated ones', async () => {
+  const fixture = await LogFixture.open();
+  const { world } = fixture;
+  const log = fixture.log();
+  for (const value of ['a', 'b']) fixture.put(log, [value]);
+  world.withDiskLatency(100, () => log.sync());
+  await world.run(log.truncateTo(1));
+  fixture.put(log, ['c']);
+  await world.advance(100);
+  const { recoveryPoint } = log;
+  expect((await fixture.crash()).logEndOffset).toBeGreaterThanOrEqual(recoveryPoint);
+});
+
+test('a sync does not cover records that were written after it started', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  fixture.put(log, ['a']);
+  fixture.world.withDiskLatency(100, () => log.sync());
+  fixture.put(log, ['b']);
+  await fixture.world.advance(100);
+  expect(log.recoveryPoint).toBe(1);
+});
+
+test('a sync that fails with ENOSPC is not retried, because the kernel may have dropped the data', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  fixture.put(log, ['a']);
+  fixture.world.disk.fault = (operation) => (operation === 'sync' ? 'ENOSPC' : undefined);
+  await expect(fixture.world.run(log.flush())).rejects.toThrow('ENOSPC');
+  fixture.world.disk.fault = undefined;
+  await fixture.world.advance(1000);
+  expect([log.offline !== undefined, log.recoveryPoint]).toEqual([true, 0]);
+});
+
+test('a segment that could not be opened for a sync is synced by the retry', async () => {
+  const fixture = await LogFixture.open({ store: { maxOpenFiles: 1 } });
+  const { world } = fixture;
+  const log = fixture.log();
+  fixture.put(log, ['a']);
+  // Writing to another log closes the first log's file.
+  fixture.put(fixture.log(1), ['other']);
+  world.disk.fault = (operation, path) => (operation === 'open' && path.endsWith('.log') ? 'EMFILE' : undefined);
+  await expect(world.run(log.flush())).rejects.toThrow('EMFILE');
+  world.disk.fault = undefined;
+  await world.run(log.flush());
+  expect((await fixture.crash()).logEndOffset).toBe(1);
+});
