@@ -54,6 +54,9 @@ async function main(typed: readonly string[]): Promise<void> {
   const isOne = requested !== undefined && Object.hasOwn(commands, requested) && requested !== 'completion';
   const wanted = isOne ? [requested] : Object.keys(commands);
   for (const name of wanted) (await commands[name]?.())?.(program);
+  // These two commands print colored log lines, which escape their own values.
+  if (requested !== 'server' && requested !== 'dev')
+    (await import('./support/escaped-console.ts')).escapeConsoleOutput();
   await program.parseAsync(args, { from: 'user' });
 }
 

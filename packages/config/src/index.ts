@@ -25,6 +25,7 @@ export { logConfigOf, topicConfigValues } from './log-config.ts';
 export { minFreeSpaceOf, cleanerConfigOf, producerRulesOf } from './log-store-config.ts';
 export { Checks, SettingsError } from './node/checks.ts';
 export { withImpliedSettings } from './node/implied-settings.ts';
+export { hasPlaceholder } from './node/config-providers.ts';
 export { ConfigReader } from './node/config-reader.ts';
 export {
   parseEndpoints,

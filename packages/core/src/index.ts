@@ -64,5 +64,6 @@ export { maxPassesPerTurn, TurnCallbacks } from './turn-callbacks.ts';
 export { WindowedRate, type Windows } from './windowed-rate.ts';
 export { coordinatorPartition, javaStringHash } from './java-hash.ts';
 export { isLegalTopicName, topicNameProblem } from './topic-name.ts';
+export { escapeForTerminals, escapeLinesForTerminals } from './terminal-escapes.ts';
 export { counted } from './counted.ts';
 export type { TopicPartition } from './topic-partition.ts';

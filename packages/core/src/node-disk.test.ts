@@ -35,3 +35,13 @@ test.skipIf(process.platform !== 'linux')('every kind of sync reaches the kernel
   expect(() => disk.replaceFile(path, Buffer.from('x'))).toThrow(path);
   expect(disk.stat(path)).toBeUndefined();
 });
+
+test('readFile() rejects pipes, devices and oversized files instead of blocking', () => {
+  const root = makeRoot();
+  const disk = new NodeDisk();
+  execFileSync('mkfifo', [`${root}/pipe`]);
+  for (const path of [`${root}/pipe`, '/dev/zero']) expect(() => disk.readFile(path)).toThrow('is not a regular file');
+  disk.replaceFile(`${root}/file`, Buffer.alloc(100_000, 1));
+  expect(disk.readFile(`${root}/file`, 100_000).equals(Buffer.alloc(100_000, 1))).toBe(true);
+  expect(() => disk.readFile(`${root}/file`, 99_999)).toThrow('is larger than 99999 bytes');
+});

@@ -6,7 +6,7 @@
  * about fifty in the thread pool. Callers that observe slow calls switch to the asynchronous ones.
  */
 import * as fs from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import {
   DiskError,
   type Disk,
@@ -24,16 +24,19 @@ const knownCodes: ReadonlySet<string> = new Set(['ENOENT', 'EEXIST', 'ENOSPC', '
  */
 const scratch = Buffer.allocUnsafeSlow(64 * 1024);
 const gatherPiecesMin = 5;
+const privateMode = 0o600;
 
 /** Windows cannot fsync a directory. Its file system journals directory changes instead. */
 const syncsDirectories = process.platform !== 'win32';
 
 export class NodeDisk implements Disk {
   readonly #locks = new Map<string, { close(): void }>();
+  readonly #privateDirectories = new Set<string>();
 
   open(path: string, mode: OpenMode): DiskFile {
     const { O_RDONLY, O_RDWR, O_CREAT } = fs.constants;
-    return attempt(path, () => new NodeFile(path, fs.openSync(path, mode === 'read' ? O_RDONLY : O_RDWR | O_CREAT)));
+    const flags = mode === 'read' ? O_RDONLY : O_RDWR | O_CREAT;
+    return attempt(path, () => new NodeFile(path, fs.openSync(path, flags, this.#modeFor(path))));
   }
 
   stat(path: string): FileStat | undefined {
@@ -47,6 +50,16 @@ export class NodeDisk implements Disk {
 
   makeDirectory(path: string): void {
     attempt(path, () => fs.mkdirSync(path, { recursive: true }));
+  }
+
+  makePrivate(directory: string): void {
+    this.#privateDirectories.add(resolve(directory));
+    attempt(directory, () => {
+      fs.chmodSync(directory, 0o700);
+      for (const entry of fs.readdirSync(directory, { withFileTypes: true })) {
+        if (entry.isFile()) fs.chmodSync(join(directory, entry.name), privateMode);
+      }
+    });
   }
 
   rename(from: string, to: string): void {
@@ -69,14 +82,33 @@ export class NodeDisk implements Disk {
     return promised<void>(path, (done) => fs.rm(path, { recursive: true, force: true }, done));
   }
 
-  readFile(path: string): Buffer {
-    return attempt(path, () => fs.readFileSync(path));
+  readFile(path: string, maxBytes = Infinity): Buffer {
+    return attempt(path, () => {
+      // Without O_NONBLOCK, opening a pipe waits for a writer.
+      const fd = fs.openSync(path, fs.constants.O_RDONLY | fs.constants.O_NONBLOCK);
+      try {
+        if (!fs.fstatSync(fd).isFile()) throw new DiskError('OTHER', path, 'is not a regular file');
+        if (maxBytes === Infinity) return fs.readFileSync(fd);
+        // Count the bytes while reading, because files in /proc report a size of 0.
+        const chunks: Buffer[] = [];
+        for (let total = 0; total <= maxBytes;) {
+          const chunk = Buffer.allocUnsafe(64 * 1024);
+          const length = fs.readSync(fd, chunk);
+          if (length === 0) return Buffer.concat(chunks);
+          chunks.push(chunk.subarray(0, length));
+          total += length;
+        }
+        throw new DiskError('OTHER', path, `is larger than ${maxBytes} bytes`);
+      } finally {
+        fs.closeSync(fd);
+      }
+    });
   }
 
   replaceFile(path: string, content: Uint8Array, { isPrivate = false }: ReplaceOptions = {}): void {
     const temporary = `${path}.tmp`;
     attempt(path, () => {
-      const fd = fs.openSync(temporary, 'w', isPrivate ? 0o600 : 0o666);
+      const fd = fs.openSync(temporary, 'w', isPrivate ? privateMode : this.#modeFor(path));
       try {
         writeAll(fd, [content], 0);
         fs.fsyncSync(fd);
@@ -131,6 +163,10 @@ export class NodeDisk implements Disk {
   unlock(path: string): void {
     this.#locks.get(path)?.close();
     this.#locks.delete(path);
+  }
+
+  #modeFor(path: string): number {
+    return this.#privateDirectories.has(resolve(dirname(path))) ? privateMode : 0o666;
   }
 }
 

@@ -62,6 +62,8 @@ export interface Disk {
   stat(path: string): FileStat | undefined;
   list(directory: string): string[];
   makeDirectory(path: string): void;
+  /** Restricts an existing directory to its owner, including its files and those that this process creates in it. */
+  makePrivate(directory: string): void;
   rename(from: string, to: string): void;
   remove(path: string): void;
   /** Removes a file without blocking the event loop. Use it for large files, which are slow to remove. */
@@ -69,7 +71,8 @@ export interface Disk {
   /** Removes a directory recursively. */
   removeDirectory(path: string): void;
   removeDirectoryAsync(path: string): Promise<void>;
-  readFile(path: string): Buffer;
+  /** Reads a whole regular file. Fails for a pipe or device, which could block forever, and beyond `maxBytes`. */
+  readFile(path: string, maxBytes?: number): Buffer;
   /** Replaces a file atomically and durably: writes and syncs a temporary file, renames it, and syncs the directory. */
   replaceFile(path: string, content: Uint8Array, options?: ReplaceOptions): void;
   syncDirectory(path: string): Promise<void>;
@@ -110,7 +113,7 @@ export class DiskError extends Error {
   readonly path: string;
 
   constructor(code: DiskErrorCode, path: string, cause?: unknown) {
-    super(`${code}: ${path}`, { cause });
+    super(typeof cause === 'string' ? `${path} ${cause}` : `${code}: ${path}`, { cause });
     this.code = code;
     this.path = path;
   }

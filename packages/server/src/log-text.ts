@@ -7,7 +7,13 @@
  * operational error such as a port in use.
  */
 import { styleText } from 'node:util';
-import { AssertionError, type LogFields, type LogLevel } from '@tidelog/core';
+import {
+  AssertionError,
+  escapeForTerminals,
+  escapeLinesForTerminals,
+  type LogFields,
+  type LogLevel,
+} from '@tidelog/core';
 
 export interface LogLine {
   readonly level: LogLevel;
@@ -30,7 +36,7 @@ export function logText({ level, time, fields, message }: LogLine): string {
   const cause = err instanceof Error && !isRedundant ? [err.message] : [];
   const details = [...cause, ...shown].join(' ');
   const text = escapeForTerminals(`${message}${details === '' ? '' : ` (${details})`}`);
-  const stack = isDefect(err) ? `\n${err.stack ?? ''}` : '';
+  const stack = isDefect(err) ? `\n${escapeLinesForTerminals(err.stack ?? '')}` : '';
   return `${at} ${node === undefined ? '' : `node ${valueText(node)} `}${titles[level]}${text}${stack}`;
 }
 
@@ -45,17 +51,6 @@ export function lineOfJson(json: string): LogLine | undefined {
   } catch {
     return undefined;
   }
-}
-
-/**
- * Escapes characters that can control a terminal or disguise text, including those that JSON leaves unescaped: C1
- * controls, line separators and bidirectional marks. Clients can inject them through client IDs and resource names.
- */
-export function escapeForTerminals(line: string): string {
-  // eslint-disable-next-line no-control-regex
-  return line.replaceAll(/[\u0000-\u001f\u007f-\u009f\u200e\u200f\u2028-\u202e\u2066-\u2069]/g, (character) => {
-    return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  });
 }
 
 /** Returns true for a programming error, as opposed to a configuration, disk or network error. */

@@ -3,8 +3,9 @@
  * deferred. Earlier lines are buffered and written with their original timestamps once pino has loaded.
  */
 import { withImpliedSettings, type Properties } from '@tidelog/config';
-import type { LogFields, Logger, LogLevel } from '@tidelog/core';
-import { escapeForTerminals, logText, type LogLine } from './log-text.ts';
+import { escapeForTerminals, type LogFields, type Logger, type LogLevel } from '@tidelog/core';
+import { limitedFields, limitedMessage } from './log-limits.ts';
+import { logText, type LogLine } from './log-text.ts';
 
 type Sink = (line: LogLine) => void;
 
@@ -44,7 +45,8 @@ export function createLogger({ level: first, base, isText = false }: LoggingOpti
   const log =
     (at: LogLevel) =>
     (fields: LogFields, message: string): void => {
-      if (ranks[at] >= ranks[level]) sink({ level: at, time: Date.now(), fields, message });
+      if (ranks[at] < ranks[level]) return;
+      sink({ level: at, time: Date.now(), fields: limitedFields(fields), message: limitedMessage(message) });
     };
   let opened: Promise<void> | undefined;
   const open = async (): Promise<void> => {

@@ -52,6 +52,10 @@ export class ProcessDisk implements Disk {
     this.#alive(path).makeDirectory(path);
   }
 
+  makePrivate(directory: string): void {
+    this.#alive(directory).makePrivate(directory);
+  }
+
   rename(from: string, to: string): void {
     this.#alive(from).rename(from, to);
   }
@@ -72,8 +76,8 @@ export class ProcessDisk implements Disk {
     return this.#process.dispatchResult(this.#alive(path).removeDirectoryAsync(path));
   }
 
-  readFile(path: string): Buffer {
-    return this.#alive(path).readFile(path);
+  readFile(path: string, maxBytes?: number): Buffer {
+    return this.#alive(path).readFile(path, maxBytes);
   }
 
   replaceFile(path: string, content: Uint8Array, options?: ReplaceOptions): void {

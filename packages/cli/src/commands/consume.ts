@@ -1,5 +1,6 @@
 /** `tidelog consume`: prints records from topics, like kafka-console-consumer and kcat. */
 import { Kafka, partitionName, type Message, type StartPosition } from '@tidelog/client';
+import { escapeForTerminals } from '@tidelog/core';
 import { readOffsets } from '@tidelog/operations';
 import { Option, type Command } from 'commander';
 import { collect, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
@@ -133,6 +134,7 @@ async function checkTopicsExist({ cluster }: Kafka, topics: readonly string[], f
 }
 
 function printerFor({ json, format, key }: ConsumeFlags): (message: Message) => string | Buffer {
+  if (json === true && process.stdout.isTTY) return (message) => `${escapeForTerminals(jsonLine(message))}\n`;
   if (json === true) return (message) => `${jsonLine(message)}\n`;
   const print = formatPrinter(format ?? (key === true ? '%k\\t%s\\n' : '%s\\n'));
   return process.stdout.isTTY ? (message) => visible(print(message).toString()) : print;

@@ -3,6 +3,7 @@
  * command exits silently.
  */
 import { once } from 'node:events';
+import { escapeLinesForTerminals } from '@tidelog/core';
 
 const pieceLength = 64 * 1024;
 
@@ -20,8 +21,9 @@ export class LineOutput {
     });
   }
 
+  /** Appends a line, with its control characters escaped. */
   line(text: string): void {
-    this.#pending += `${text}\n`;
+    this.#pending += `${escapeLinesForTerminals(text)}\n`;
   }
 
   /** Appends text or bytes without a newline. */

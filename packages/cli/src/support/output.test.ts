@@ -33,3 +33,7 @@ test('an empty list prints a message on a terminal and nothing to a pipe', () =>
     process.stdout.isTTY = isTerminal;
   }
 });
+
+test('a value cannot add rows to a table', () => {
+  expect(tableText([{ key: 'a\nforged', meaning: 'b' }], columns).split('\n')).toHaveLength(2);
+});

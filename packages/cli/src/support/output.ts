@@ -1,4 +1,5 @@
 /** Output helpers for commands: tables for people and JSON for scripts. */
+import { escapeForTerminals } from '@tidelog/core';
 import Table from 'cli-table3';
 
 export interface Column<Row> {
@@ -35,7 +36,7 @@ function tableOf<Row>(rows: readonly Row[], columns: readonly Column<Row>[], las
     style: { head: [], border: [], compact: true },
     chars: borderless,
   });
-  for (const row of rows) table.push(columns.map(({ value }) => String(value(row))));
+  for (const row of rows) table.push(columns.map(({ value }) => escapeForTerminals(String(value(row)))));
   return table.toString();
 }
 
@@ -45,7 +46,7 @@ export function printJson(value: unknown): void {
 
 /** Prints one name per line. If there are none, prints `none` on a terminal. */
 export function printNames(names: readonly string[], none: string): void {
-  for (const name of names) console.log(name);
+  for (const name of names) console.log(escapeForTerminals(name));
   if (names.length === 0) printNone(none);
 }
 

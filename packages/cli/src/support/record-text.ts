@@ -2,6 +2,7 @@
  * Formats batches and records like Kafka's DumpLogSegments, so that existing scripts can parse the output. Keys and
  * values are printed as text, with control characters escaped.
  */
+import { escapeForTerminals } from '@tidelog/core';
 import { readControlMessage, readControlRecord, readEndTxnMarker, type Record } from '@tidelog/protocol';
 import type { DumpedBatch } from '@tidelog/log';
 import { printedHeaders } from './printed-headers.ts';
@@ -24,7 +25,7 @@ export function batchLine({ header, position, isValid }: DumpedBatch): string {
 export function recordLine({ header }: DumpedBatch, record: Record, decoder: Decoder | undefined): string {
   const { offset, timestamp, key, value, headers } = record;
   const names = printedHeaders(headers)
-    .map((one) => escaped(one.key.toString('utf8')))
+    .map((one) => escapeForTerminals(one.key.toString('utf8')))
     .join(',');
   const sequence = header.baseSequence < 0 ? '' : ` sequence: ${sequenceOf(header, offset)}`;
   const shape =
@@ -76,12 +77,5 @@ function markerText(name: string, value: Buffer | null): string {
 }
 
 function text(bytes: Buffer): string {
-  return escaped(bytes.toString('utf8'));
-}
-
-function escaped(value: string): string {
-  // eslint-disable-next-line no-control-regex
-  return value.replaceAll(/[\u0000-\u001f\u007f-\u009f]/g, (character) => {
-    return `\\u${(character.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`;
-  });
+  return escapeForTerminals(bytes.toString('utf8'));
 }

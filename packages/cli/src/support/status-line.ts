@@ -1,3 +1,5 @@
+import { escapeForTerminals, escapeLinesForTerminals } from '@tidelog/core';
+
 /** A transient status line at the bottom of a terminal. It prints nothing if the stream is not a terminal. */
 export class StatusLine {
   readonly #stream: NodeJS.WriteStream;
@@ -10,7 +12,7 @@ export class StatusLine {
   show(text: string): void {
     if (!this.#stream.isTTY) return;
     this.#text = text;
-    this.#stream.write(`\r${text}\u001b[K`);
+    this.#stream.write(`\r${escapeForTerminals(text)}\u001b[K`);
   }
 
   clear(): void {
@@ -22,7 +24,7 @@ export class StatusLine {
   printAbove(line: string): void {
     const text = this.#text;
     this.clear();
-    this.#stream.write(`${line}\n`);
+    this.#stream.write(`${escapeLinesForTerminals(line)}\n`);
     if (text !== '') this.show(text);
   }
 }

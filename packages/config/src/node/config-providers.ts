@@ -60,6 +60,11 @@ export function withProvidedValues(texts: ReadonlyMap<string, string>, environme
   return resolved;
 }
 
+/** Returns true if the text contains a config provider placeholder such as `${env:NAME}`. */
+export function hasPlaceholder(text: string): boolean {
+  return text.search(reference) >= 0;
+}
+
 function valueOf(key: string, whole: string, provide: () => string | undefined): string {
   let why = 'the variable or key does not exist';
   try {

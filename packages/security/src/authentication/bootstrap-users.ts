@@ -45,7 +45,7 @@ export function writeBootstrapUsers(disk: Disk, metadataLogDir: string, users: r
     return { ...user, ...Object.fromEntries(keys.map((key) => [key, user[key].toString('base64')])) };
   });
   disk.makeDirectory(metadataLogDir);
-  disk.replaceFile(`${metadataLogDir}/${file}`, Buffer.from(JSON.stringify(texts)));
+  disk.replaceFile(`${metadataLogDir}/${file}`, Buffer.from(JSON.stringify(texts)), { isPrivate: true });
 }
 
 export function removeBootstrapUsers(disk: Disk, metadataLogDir: string): void {

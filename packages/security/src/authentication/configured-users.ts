@@ -5,7 +5,7 @@
  * They come from JAAS settings per listener and mechanism, as in Kafka, or from `sasl.users.file`. That file has one
  * `name=password` entry per line and serves both PLAIN and SCRAM.
  */
-import { ConfigError, type ConfigReader } from '@tidelog/config';
+import { ConfigError, hasPlaceholder, type ConfigReader } from '@tidelog/config';
 import type { Disk } from '@tidelog/core';
 import { parse } from 'dot-properties';
 import type { ClientCredentials } from '../sasl/client-credentials.ts';
@@ -42,6 +42,8 @@ export class ConfiguredUsers {
     };
     this.#users = new Map(Object.entries(read('sasl.users.file', parse) ?? {}) as [string, string][]);
     this.#entries = read('sasl.jaas.file', parseJaasFile) ?? new Map();
+    for (const [user, password] of this.#users) checkPassword('sasl.users.file', `the password of ${user}`, password);
+    for (const { options } of [...this.#entries.values()].flat()) checkJaasPasswords('sasl.jaas.file', options);
   }
 
   /** Returns the JAAS login module entry for a listener and mechanism, or undefined if none is configured. */
@@ -57,6 +59,7 @@ export class ConfiguredUsers {
     const text = this.#reader.texts.get(key);
     if (text === undefined) return undefined;
     const login = withConfigError(key, 'invalid JAAS configuration', () => parseJaasConfig(text));
+    checkJaasPasswords(key, login.options);
     if (login.module === module) return login;
     if (key !== own) return undefined;
     throw new ConfigError(key, `${key} specifies ${login.module}, but mechanism ${mechanism} requires ${module}`);
@@ -117,6 +120,24 @@ export class ConfiguredUsers {
 
 export function jaasKey(listener: string, mechanism: SaslMechanism): string {
   return `listener.name.${listener.toLowerCase()}.${mechanism.toLowerCase()}.${jaasConfig}`;
+}
+
+/**
+ * Rejects passwords that anyone could guess. A placeholder remains if it is in a file, where config providers do not
+ * apply, or if its provider is unknown.
+ */
+function checkPassword(key: string, name: string, password: string): void {
+  if (password === '') throw new ConfigError(key, `${key}: ${name} is empty. Set a password or remove the entry`);
+  if (!hasPlaceholder(password)) return;
+  const rule = 'The env, file and directory providers apply only to the node configuration';
+  const fix = 'write the password itself, or use one of them in sasl.jaas.config';
+  throw new ConfigError(key, `${key}: ${name} contains an unresolved config provider placeholder. ${rule}: ${fix}`);
+}
+
+function checkJaasPasswords(key: string, options: JaasLoginModule['options']): void {
+  for (const [name, value] of options) {
+    if (name === 'password' || name.startsWith(userPrefix)) checkPassword(key, `option ${name}`, value);
+  }
 }
 
 function withConfigError<T>(key: string, problem: string, read: () => T): T {

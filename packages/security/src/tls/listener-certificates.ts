@@ -27,6 +27,9 @@ const changeable = [...configDefinitions.broker.values()]
   .filter(({ name, update }) => name.startsWith('ssl.') && update === 'per-broker')
   .map(({ name }) => name);
 
+/** Limits the size of a key store or trust store, because a dynamic setting can name any file on the broker. */
+const maxStoreBytes = 2 * 1024 * 1024;
+
 interface Current {
   /** This node's certificate, or undefined if no key store is configured. */
   readonly certificate: X509Certificate | undefined;
@@ -109,7 +112,7 @@ function digestOf({ disk }: CertificatesOptions, ssl: SslSettings): string {
   for (const key of changeable) hash.update(`${key}=${ssl.of(key)}\n`);
   for (const path of storeFiles(ssl)) {
     try {
-      hash.update(disk.readFile(path));
+      hash.update(disk.readFile(path, maxStoreBytes));
     } catch {
       hash.update('missing');
     }
@@ -118,7 +121,7 @@ function digestOf({ disk }: CertificatesOptions, ssl: SslSettings): string {
 }
 
 async function readCurrent({ isListening, disk }: CertificatesOptions, ssl: SslSettings): Promise<Current> {
-  const stores = await readStores(ssl, (path) => disk.readFile(path));
+  const stores = await readStores(ssl, (path) => disk.readFile(path, maxStoreBytes));
   if (isListening && stores.cert === undefined) {
     const key = ssl.nameOf('ssl.keystore.location');
     throw new ConfigError(key, `${key} must be set: a TLS listener requires a private key and its certificate`);

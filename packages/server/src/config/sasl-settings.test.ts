@@ -167,3 +167,18 @@ test("the SCRAM salt of an unknown user cannot be used to verify a guess of the 
   expect(await saltAt(node)).toBe(await saltAt(node));
   expect(await saltAt(guessedRight)).not.toBe(await saltAt(node));
 });
+
+test.each([
+  ['sasl.users.file', 'alice=\n', 'the password of alice is empty'],
+  ['sasl.users.file', 'alice\n', 'the password of alice is empty'],
+  ['sasl.users.file', 'alice=${env:PASSWORD}\n', 'the password of alice contains an unresolved'],
+  ['sasl.jaas.file', 'KafkaServer { PlainLoginModule required user_bob="${env:X}"; };', 'option user_bob contains'],
+])('%s with the content %j is rejected', async (key, content, message) => {
+  expect(await configError({ ...secured, [key]: fileOf(content) })).toContain(`${key}: ${message}`);
+});
+
+test('an empty SCRAM password in a JAAS setting is rejected', async () => {
+  const jaas = 'ScramLoginModule required username="admin" password="";';
+  const settings = { ...secured, 'listener.name.controller.scram-sha-512.sasl.jaas.config': jaas };
+  expect(await configError(settings)).toContain('option password is empty');
+});

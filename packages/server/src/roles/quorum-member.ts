@@ -1,5 +1,5 @@
 /** Creates this node's Raft replica of the metadata log, with its storage and network transport. */
-import { metadataTopicId } from '@tidelog/core';
+import { DiskError, metadataTopicId } from '@tidelog/core';
 import { defaultLogConfig, type LogStore } from '@tidelog/log';
 import { createRaftNode, type RaftNode } from '@tidelog/raft';
 import { raftConfig } from '../config/settings.ts';
@@ -20,6 +20,16 @@ export function createQuorumMember(
   const directoryId = parts.directoryIdOf(config.metadataLogDir);
   const { quorum } = config;
   const traffic = raftTraffic(metrics);
+  const log = metadataLog(store, directoryId);
+  const metadataDir = `${config.metadataLogDir}/${metadataTopic}-0`;
+  try {
+    // The log and its snapshots contain SCRAM credentials and dynamic passwords.
+    world.disk.makePrivate(metadataDir);
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    const fix = "make the node's user the owner of the directory";
+    logger.warn({ err: error }, `cannot restrict access to ${metadataDir}, which contains credentials: ${fix}`);
+  }
   return createRaftNode({
     world,
     logger,
@@ -28,8 +38,8 @@ export function createQuorumMember(
     directoryId,
     clusterId: parts.realClusterId,
     nodeId: config.nodeId,
-    log: metadataLog(store, directoryId),
-    metadataDir: `${config.metadataLogDir}/${metadataTopic}-0`,
+    log,
+    metadataDir,
     voters:
       quorum.kind === 'static'
         ? { kind: 'static', voters: quorum.voters.map(({ nodeId, host, port }) => ({ id: nodeId, host, port })) }

@@ -176,6 +176,9 @@ export class MountedDisk implements Disk {
     this.#volumeOf(path).disk.makeDirectory(path);
   }
 
+  /** Does nothing, because simulated volumes have no file permissions. */
+  makePrivate(): void {}
+
   rename(from: string, to: string): void {
     this.#volumeOf(from).disk.rename(from, to);
   }
@@ -196,8 +199,8 @@ export class MountedDisk implements Disk {
     return this.#volumeOf(path).disk.removeDirectoryAsync(path);
   }
 
-  readFile(path: string): Buffer {
-    return this.#volumeOf(path).disk.readFile(path);
+  readFile(path: string, maxBytes?: number): Buffer {
+    return this.#volumeOf(path).disk.readFile(path, maxBytes);
   }
 
   replaceFile(path: string, content: Uint8Array): void {

@@ -27,6 +27,16 @@ interface Element {
 
 const versionTag = 0xa0;
 
+/** The encodings of the ASN.1 string types, by tag. */
+const encodings: Readonly<Record<number, BufferEncoding>> = {
+  0x0c: 'utf8', // UTF8String
+  0x13: 'ascii', // PrintableString
+  0x14: 'latin1', // TeletexString
+  0x16: 'ascii', // IA5String
+  0x1b: 'ascii', // GeneralString
+  0x1e: 'utf16le', // BMPString
+};
+
 /** Returns the distinguished name of the subject. `der` must be a certificate that was already parsed and verified. */
 export function subjectName(der: Buffer): string {
   const [certificate] = elements(der);
@@ -46,17 +56,29 @@ function partName({ content }: Element): string {
       if (type === undefined || value === undefined) return '';
       const number = typeNumber(type.content);
       const keyword = keywords[number];
-      return keyword === undefined
-        ? `${number}=#${value.whole.toString('hex')}`
-        : `${keyword}=${escaped(value.content)}`;
+      const text = keyword === undefined ? undefined : textOf(value);
+      return `${keyword ?? number}=${text === undefined ? `#${value.whole.toString('hex')}` : escaped(text)}`;
     })
     .join('+');
 }
 
-function escaped(value: Buffer): string {
+/**
+ * Decodes a string in the encoding that its tag specifies. Returns undefined for other types and for invalid content,
+ * which are written in hex so that they cannot equal the name of another principal.
+ */
+function textOf({ tag, content }: Element): string | undefined {
+  const encoding = encodings[tag];
+  if (encoding === undefined || (encoding === 'utf16le' && content.length % 2 !== 0)) return undefined;
+  // A BMPString is big-endian.
+  const bytes = encoding === 'utf16le' ? Buffer.from(content).swap16() : content;
+  const text = bytes.toString(encoding);
+  return text.isWellFormed() && Buffer.from(text, encoding).equals(bytes) ? text : undefined;
+}
+
+function escaped(value: string): string {
   return value
-    .toString()
     .replaceAll(/[,=+<>#;"\\]/g, String.raw`\$&`)
+    .replaceAll('\0', '\\00')
     .replaceAll(/^[ \r]+|[ \r]+$/g, (blanks) => blanks.replaceAll(/./gs, String.raw`\$&`));
 }
 

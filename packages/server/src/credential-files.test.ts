@@ -1,0 +1,20 @@
+import { chmodSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { createCluster } from '@tidelog/testing';
+import { expect, test } from 'vitest';
+
+test('only the owner can access the metadata log, also in a directory from an older version', async () => {
+  await using cluster = await createCluster();
+  const paths = (): string[] =>
+    readdirSync(cluster.directory, { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.includes('__cluster_metadata-0'))
+      .map((name) => join(cluster.directory, name));
+  const accessible = (): string[] =>
+    paths().filter((path) => ((statSync(path, { throwIfNoEntry: false })?.mode ?? 0) & 0o077) !== 0);
+  expect(paths().some((path) => path.endsWith('.log'))).toBe(true);
+  expect(accessible()).toEqual([]);
+  await cluster.stop(1);
+  for (const path of paths()) chmodSync(path, 0o755);
+  await cluster.restart(1);
+  expect(accessible()).toEqual([]);
+});
