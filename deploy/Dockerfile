@@ -1,7 +1,7 @@
 # The image of a Tidelog node. Build it from the root of the repository:
 #
 #   docker build -f deploy/Dockerfile -t tidelog .
-#   docker run -p 9092:9092 -e KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092 tidelog
+#   docker run -p 127.0.0.1:9092:9092 -e KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092 tidelog
 #
 # It is a drop-in replacement for apache/kafka and confluentinc/cp-kafka, with the same KAFKA_* variables, paths, tools and
 # user. Without cluster settings, the container runs a single-node cluster. See docs/deployment.md.
@@ -16,11 +16,11 @@ RUN set -e; \
     npx --yes pnpm@12.21.0 install --frozen-lockfile --reporter=append-only; \
     node_modules/node/bin/node --conditions=source scripts/build.ts --bundle; \
     npx --yes pnpm@12.21.0 --filter tidelog deploy --legacy --prod /app; \
-    mkdir -p /app/cache
+    chmod -R u=rwX,go=rX /app
 
 FROM node:26-bookworm-slim
-# The runtime user must own /app, because V8 writes its compile cache there.
-COPY --from=build --chown=1000:1000 /app /app
+# Root owns the application, so that a compromised node cannot modify it.
+COPY --from=build --chown=0:0 /app /app
 COPY deploy/image /
 RUN set -e; \
     usermod --login appuser --home /home/appuser --move-home node; \
@@ -41,11 +41,10 @@ RUN set -e; \
     ln -s /etc/kafka/docker /etc/confluent/docker; \
     cp /etc/kafka/docker/defaults.properties /etc/kafka/kafka.properties; \
     cp /etc/kafka/docker/defaults.properties /opt/kafka/config/server.properties; \
-    chown -R appuser:appuser /var/lib/kafka /etc/kafka /mnt/shared /opt/kafka
+    chown -R appuser:appuser /var/lib/kafka /etc/kafka /mnt/shared /opt/kafka/config
 USER 1000:1000
 WORKDIR /home/appuser
-ENV NODE_ENV=production \
-    NODE_COMPILE_CACHE=/app/cache
+ENV NODE_ENV=production
 EXPOSE 9092 9093 8080
 VOLUME /var/lib/kafka/data
 STOPSIGNAL SIGTERM
