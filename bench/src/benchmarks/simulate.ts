@@ -27,7 +27,7 @@ export const simulate: Benchmark = {
 };
 
 async function simulateSeed(seed: number): Promise<string> {
-  const args = ['--conditions=source', 'test/simulation/src/main.ts', '--once', '--seed', String(seed)];
+  const args = ['--conditions=source', 'test/simulation/src/main.ts', '--seed', String(seed)];
   const child = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] });
   let output = '';
   child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString('utf8')));

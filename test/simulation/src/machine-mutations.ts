@@ -8,7 +8,7 @@ const settings: Mutation['settings'] = (picked) => ({ ...picked, brokers: 3, mac
 
 const clockJumpTrusted: Mutation = {
   name: 'retention trusts a wall clock that has jumped by days',
-  breaks: ['leader completeness', 'acknowledged record lost', 'committed record lost', 'served before commit'],
+  breaks: ['records deleted unexpectedly', 'committed record lost'],
   faults: faultsNamed('wrong date'),
   settings,
   apply: () => wrap(AgingTime.prototype, 'jumpsAt', () => () => []),
@@ -16,6 +16,7 @@ const clockJumpTrusted: Mutation = {
 
 const cleanStopTrusted: Mutation = {
   name: 'segments are served without CRC checks after a clean shutdown',
+  despite: ['fetch error during corruption'],
   firstDetectingSeed: 2,
   // If no read ever detects the corruption, the replica is never repaired and the liveness check fails.
   breaks: ['corrupt record served', 'liveness'],

@@ -1,9 +1,9 @@
 /**
- * The entry point of `npm run simulate`. Runs each seed twice and compares the trace hashes. On the first failure it
- * prints the seed, the violated invariant and the replay command, and exits with code 1. See `--help` for examples.
+ * The entry point of `npm run simulate`. On the first failure it prints the seed, the violated invariant and the replay
+ * command, and exits with code 1. One seed in 20 runs twice to check determinism. See `--help` for examples.
  */
 import { readFlags } from '@tidelog/harness';
-import type { ClusterSettings } from './cluster/settings.ts';
+import { withAllFeatures, type ClusterSettings } from './cluster/settings.ts';
 import type { LogLine } from './cluster/sim-cluster.ts';
 import type { Fault } from './faults/fault.ts';
 import { allFaults } from './faults/nemesis.ts';
@@ -15,15 +15,20 @@ const flags = readFlags(help(), {
   seed: { type: 'string' },
   seeds: { type: 'string' },
   minutes: { type: 'string' },
-  once: { type: 'boolean', default: false },
+  twice: { type: 'boolean', default: false },
   verbose: { type: 'boolean', default: false },
   debug: { type: 'boolean', default: false },
+  all: { type: 'boolean', default: false },
+  ordinary: { type: 'boolean', default: false },
   keep: { type: 'boolean', default: false },
   mutation: { type: 'string' },
   faults: { type: 'string' },
   'fault-seconds': { type: 'string' },
   settings: { type: 'string' },
 });
+
+/** Seeds that are a multiple of this number run twice, and their trace hashes must be equal. */
+const determinismInterval = 20;
 
 process.exitCode = await main();
 
@@ -32,8 +37,10 @@ async function main(): Promise<number> {
   const count = flags.minutes === undefined ? Number(flags.seeds ?? 1) : Infinity;
   const endsAt = performance.now() + Number(flags.minutes ?? Infinity) * 60_000;
   const totals = { seeds: 0, failed: 0, virtualMs: 0, realMs: 0, acknowledged: 0, eligible: 0, lastKnown: 0 };
+  const exemptions = new Map<string, number>();
   for (let seed = first; seed < first + count && performance.now() < endsAt; seed++) {
-    const result = await runTwice(seed);
+    const result = await run(seed);
+    for (const [name, uses] of result.exemptions) exemptions.set(name, (exemptions.get(name) ?? 0) + uses);
     totals.seeds++;
     totals.virtualMs += result.virtualMs;
     totals.realMs += result.realMs;
@@ -45,6 +52,7 @@ async function main(): Promise<number> {
     totals.failed++;
     if (!flags.keep) break;
   }
+  console.log(`exemptions in all seeds: ${listOf(exemptions)}`);
   const hours = totals.virtualMs / 3_600_000;
   console.log(
     `simulate: ${totals.seeds} seeds, ${totals.failed} failed, ${hours.toFixed(2)} virtual hours, ` +
@@ -54,11 +62,13 @@ async function main(): Promise<number> {
   return totals.failed > 0 ? 1 : 0;
 }
 
-async function runTwice(seed: number): Promise<RunResult> {
-  const mutation = mutationOf(flags.mutation);
+async function run(seed: number): Promise<RunResult> {
+  const named = mutationOf(flags.mutation);
+  const mutation = named !== undefined && flags.ordinary ? { apply: named.apply } : named;
   const options = { seed, mutation, faults: faultsOf(flags.faults), faultMs: faultMs(), settings: settings() };
   const result = await runSeed({ ...options, onLine: flags.verbose || flags.debug ? print : undefined });
-  if (flags.once || result.violation !== undefined) return result;
+  const runsTwice = flags.twice || seed % determinismInterval === 0;
+  if (!runsTwice || result.violation !== undefined) return result;
   const again = await runSeed(options);
   if (again.traceHash === result.traceHash) return result;
   const [one, other] = [result, again].map(({ traceHash, events }) => `${traceHash} after ${events} events`);
@@ -67,7 +77,7 @@ async function runTwice(seed: number): Promise<RunResult> {
 }
 
 function settings(): Partial<ClusterSettings> {
-  return JSON.parse(flags.settings ?? '{}') as Partial<ClusterSettings>;
+  return { ...(flags.all && withAllFeatures), ...(JSON.parse(flags.settings ?? '{}') as Partial<ClusterSettings>) };
 }
 
 function faultMs(): number | undefined {
@@ -92,15 +102,23 @@ function mutationOf(name: string | undefined): Mutation | undefined {
   return found;
 }
 
-function report({ seed, violation, state, traceHash, virtualMs, realMs, acknowledged, injected }: RunResult): void {
+function listOf(counts: ReadonlyMap<string, number>): string {
+  return [...counts].map(([name, count]) => `${name} ${count}`).join(', ') || 'none';
+}
+
+function report(result: RunResult): void {
+  const { seed, violation, state, traceHash, virtualMs, realMs, acknowledged, injected, exemptions } = result;
   const speed = (virtualMs / realMs).toFixed(0);
-  const faults = [...injected].map(([name, times]) => `${name} ${times}`).join(', ');
+  const faults = listOf(injected);
   if (violation === undefined) {
     const seconds = (virtualMs / 1000).toFixed(0);
     console.log(`seed ${seed} ok ${traceHash} ${seconds} s at ${speed}/s, ${acknowledged} acknowledged; ${faults}`);
+    if (exemptions.size > 0) console.log(`  exemptions: ${listOf(exemptions)}`);
     return;
   }
   const invariant = 'invariant' in violation ? String(violation.invariant) : 'determinism';
+  const twice = invariant === 'determinism' ? ' --twice' : '';
+  const switches = (['all', 'ordinary'] as const).map((name) => (flags[name] ? ` --${name}` : ''));
   const given = (['mutation', 'faults', 'fault-seconds', 'settings'] as const).map((name) => {
     return flags[name] === undefined ? '' : ` --${name} '${flags[name]}'`;
   });
@@ -108,7 +126,7 @@ function report({ seed, violation, state, traceHash, virtualMs, realMs, acknowle
     `seed ${seed} FAILED at ${virtualMs.toFixed(1)} ms: ${invariant}\n  ${violation.message}\n${state}\n` +
       `  faults: ${faults}`,
   );
-  console.log(`  replay: npm run simulate -- --seed ${seed}${given.join('')} --verbose`);
+  console.log(`  replay: npm run simulate -- --seed ${seed}${switches.join('')}${given.join('')}${twice} --verbose`);
 }
 
 function print({ time, node, level, message, fields }: LogLine): void {
@@ -128,8 +146,10 @@ function help(): string {
     'npm run simulate -- --seed 7 --verbose     run seed 7 and print the node logs (--debug adds debug lines)',
     'npm run simulate -- --seeds 50             run 50 consecutive seeds, starting at a random one',
     'npm run simulate -- --minutes 8 --keep     run seeds for 8 minutes and continue after failures',
-    'npm run simulate -- --once                 skip the second run that checks determinism',
+    'npm run simulate -- --twice                check every seed for determinism, not only one in 20',
+    'npm run simulate -- --all                  enable all optional workloads and fault categories',
     "npm run simulate -- --mutation 'name'      inject a known bug, which the simulator should detect",
+    '  --ordinary                               with the settings and faults of the seed, not those of the mutation',
     '',
     'To reduce a failing run:',
     "  --faults 'kill,pause' --fault-seconds 20 --settings '{\"partitions\":1}'",

@@ -1,20 +1,21 @@
 /** The `Mutation` type, and helpers that patch production classes and restore them afterward. */
 import type { Replica } from '@tidelog/broker';
+import { assert } from '@tidelog/core';
 import type { ClusterSettings } from './cluster/settings.ts';
 import type { SimCluster } from './cluster/sim-cluster.ts';
 import type { Fault } from './faults/fault.ts';
 import { allFaults } from './faults/nemesis.ts';
+import type { Exemption } from './oracle/exemptions.ts';
 
 export interface Mutation {
   readonly name: string;
   /** The invariants that the mutation is expected to violate. Other violations do not count as detecting it. */
   readonly breaks: readonly string[];
-  /** The first seed that currently detects the mutation. Defaults to 1.  */
+  /** The first seed that currently detects the mutation. Defaults to 1. */
   readonly firstDetectingSeed?: number;
-  /**
-   * True if detecting the mutation is too slow for `npm test`. Run it with `npm run simulate -- --mutation 'its name'
-   * --seeds 25 --once`.
-   */
+  /** The exemptions that can apply in this mutation's runs and must not hide the bug. */
+  readonly despite?: readonly Exemption[];
+  /** True if detecting the mutation is too slow for `npm test`. Use `npm run simulate -- --mutation` instead. */
   readonly manualOnly?: boolean;
   /** The faults that expose the bug. */
   readonly faults: readonly Fault[];
@@ -24,6 +25,11 @@ export interface Mutation {
 }
 
 export function faultsNamed(...names: readonly string[]): Fault[] {
+  for (const wanted of names)
+    assert(
+      allFaults.some(({ name }) => name === wanted),
+      `unknown fault ${wanted}`,
+    );
   return allFaults.filter(({ name }) => names.includes(name));
 }
 

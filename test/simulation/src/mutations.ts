@@ -8,6 +8,8 @@ import { failoverMutations } from './failover-mutations.ts';
 import { groupMutations } from './groups/group-mutations.ts';
 import { machineMutations } from './machine-mutations.ts';
 import { faultsNamed, onceSeen, redefine, replaceGetter, type Mutation } from './mutating.ts';
+import { retentionMutations } from './retention-mutations.ts';
+import { storageMutations } from './storage-mutations.ts';
 import { transactionMutations } from './transactions/transaction-mutations.ts';
 import { voterMutations } from './voter-mutations.ts';
 
@@ -17,6 +19,7 @@ const losses = ['leader completeness', 'acknowledged record lost', 'inconsistent
 /** The leader acknowledges writes with an ISR of one, while the rest of the cluster relies on two in-sync replicas. */
 const minInsyncIgnored: Mutation = {
   name: 'min.insync.replicas is ignored',
+  despite: ['commit by a starting leader', 'follower outside the ISR'],
   breaks: ['committed before replicated', 'acknowledged before commit', 'served before commit', ...losses],
   faults: faultsNamed('kill', 'isolation', 'partition between two nodes', 'pause', 'kill of the only ISR member'),
   settings: (settings) => ({
@@ -68,6 +71,7 @@ function countFetchForAll(leader: Leadership): () => void {
 /** Brokers always report a clean shutdown, so a replica that lost records stays in the ISR or ELR (KIP-966). */
 const everyStopClean: Mutation = {
   name: 'every shutdown is reported as clean',
+  despite: ['follower outside the ISR', 'unclean election of an empty partition'],
   firstDetectingSeed: 8,
   breaks: ['committed before replicated', ...losses],
   faults: faultsNamed('last replica standing', 'data loss on the only ISR member', 'power loss', 'replaced disk'),
@@ -165,4 +169,6 @@ export const mutations: readonly Mutation[] = [
   ...transactionMutations,
   ...machineMutations,
   ...failoverMutations,
+  ...retentionMutations,
+  ...storageMutations,
 ];

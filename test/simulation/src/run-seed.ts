@@ -8,23 +8,27 @@ import { SeededRandom } from '@tidelog/core';
 import { pickSettings, withoutOptionalFeatures, type ClusterSettings } from './cluster/settings.ts';
 import { SimCluster, type LogLine } from './cluster/sim-cluster.ts';
 import { allControllersAreVoters } from './cluster/voters.ts';
+import { crashPointFaults } from './faults/crash-point-faults.ts';
+import { derivedFileFaults } from './faults/derived-file-faults.ts';
 import type { Fault } from './faults/fault.ts';
 import { inSyncEverywhere } from './faults/loss-budget.ts';
 import { connectionFaults } from './faults/connection-faults.ts';
 import { machineFaults } from './faults/machine-faults.ts';
 import { operatorFaults } from './faults/operator-faults.ts';
+import { outageFaults } from './faults/process-faults.ts';
 import { transactionFaults } from './faults/transaction-faults.ts';
 import { chooseSome, Nemesis } from './faults/nemesis.ts';
 import { offsetsTopic } from './groups/group-settings.ts';
 import { GroupWorkload } from './groups/group-workload.ts';
 import type { Mutation } from './mutating.ts';
 import { ClusterWatch } from './oracle/cluster-watch.ts';
+import type { Exemption } from './oracle/exemptions.ts';
 import type { PartitionViews } from './oracle/partition-views.ts';
 import { VoterWatch } from './oracle/voter-watch.ts';
 import { checkLogs } from './oracle/final-check.ts';
 import { checkTransactionalReplicas } from './oracle/transactional-replicas.ts';
 import { stateTopic } from './transactions/state-topic.ts';
-import { copiesTopic, ledgerTopic } from './transactions/transaction-settings.ts';
+import { copiesTopic, ledgerTopic, tableTopic } from './transactions/transaction-settings.ts';
 import { TransactionWorkload } from './transactions/transaction-workload.ts';
 import { Violation } from './violation.ts';
 import { Workload } from './workload/workload.ts';
@@ -35,7 +39,8 @@ export interface RunOptions {
   readonly faultMs?: number | undefined;
   /** The faults to inject. By default the seed chooses them. */
   readonly faults?: readonly Fault[] | undefined;
-  readonly mutation?: Mutation | undefined;
+  /** The bug to inject. If it has no settings or faults, the seed chooses them. */
+  readonly mutation?: (Pick<Mutation, 'apply'> & Partial<Mutation>) | undefined;
   readonly settings?: Partial<ClusterSettings> | undefined;
   readonly onLine?: ((line: LogLine) => void) | undefined;
 }
@@ -51,6 +56,8 @@ export interface RunResult {
   readonly events: number;
   readonly acknowledged: number;
   readonly injected: ReadonlyMap<string, number>;
+  /** The number of times that the oracle applied each exemption. */
+  readonly exemptions: ReadonlyMap<Exemption, number>;
   readonly elections: PartitionViews['elections'];
   readonly settings: ClusterSettings;
 }
@@ -67,7 +74,7 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   const random = new SeededRandom(options.seed);
   const picked = { ...pickSettings(random.fork()), ...options.settings };
   // With a mutation, disable all optional features and let the mutation enable those that it needs.
-  const settings = options.mutation?.settings({ ...picked, ...withoutOptionalFeatures }) ?? picked;
+  const settings = options.mutation?.settings?.({ ...picked, ...withoutOptionalFeatures }) ?? picked;
   const cluster = new SimCluster({ random: random.fork(), settings, onLine: options.onLine ?? (() => undefined) });
   const workload = new Workload(cluster, random.fork());
   const { admin } = workload;
@@ -87,6 +94,9 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   if (settings.transactionMoves && transactions.isPresent && faults === undefined) {
     nemeses.push(new Nemesis({ cluster, random: random.fork(), admin, faults: transactionFaults }));
   }
+  addNemesis(settings.expiry || (settings.cleanedTopics && transactions.isPresent), outageFaults);
+  addNemesis(settings.derivedFileFaults, derivedFileFaults);
+  addNemesis(settings.crashPoints, crashPointFaults);
   const undo = options.mutation?.apply(cluster);
   const onRejection = (error: unknown): void => cluster.fail(error, cluster.scheduler.current);
   process.on('unhandledRejection', onRejection);
@@ -108,6 +118,7 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
     events: cluster.scheduler.events,
     acknowledged: workload.acknowledged,
     injected: new Map(nemeses.flatMap(({ injected }) => [...injected])),
+    exemptions: cluster.exemptions,
     elections: cluster.views.elections,
     settings,
   };
@@ -122,7 +133,7 @@ interface Parts {
   readonly faultMs: number;
 }
 
-async function phases({ cluster, workload, groups, transactions, nemeses, faultMs }: Parts): Promise<void> {
+function startWatches(cluster: SimCluster): void {
   const watch = new ClusterWatch(cluster);
   const voters = new VoterWatch(cluster);
   cluster.onUp = (node) => {
@@ -135,7 +146,12 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
     voters.poll();
     cluster.replication.poll();
     cluster.views.poll();
+    cluster.clocks.poll();
   });
+}
+
+async function phases({ cluster, workload, groups, transactions, nemeses, faultMs }: Parts): Promise<void> {
+  startWatches(cluster);
   for (const node of cluster.nodes) node.start();
   await must(cluster, 'the cluster starts and creates the topics', workload.createTopics(), startWithinMs);
   await must(cluster, "the consumer groups' topics are created", groups.createTopics(), startWithinMs);
@@ -151,7 +167,8 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   transactions.heal();
   repeat(cluster, () => {
     for (const node of cluster.nodes) node.start();
-    workload.admin.electUnclean(cluster.views.emptyWithoutLeader());
+    const isElecting = workload.admin.electUnclean(cluster.views.emptyWithoutLeader());
+    if (isElecting) cluster.exempt('unclean election of an empty partition');
   });
   await must(cluster, 'every producer gets an acknowledgment', workload.progress(), progressWithinMs);
   await must(cluster, 'every writer commits transactions', transactions.progress(), progressWithinMs);
@@ -174,6 +191,8 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
     () => transactions.allQuiescent(),
     restWithinMs,
   );
+  await must(cluster, 'every replica of the cleaned topics is scanned', transactions.scanReplicas(), restWithinMs);
+  await must(cluster, 'the offsets with a short retention time expire', () => groups.allExpired(), restWithinMs);
   await must(cluster, 'every group becomes stable', () => groups.allQuiescent(), restWithinMs);
   // This wait also lets the followers learn the final high watermark.
   const rebalanced = await cluster.runUntil(() => !groups.allOwned(), 2000);
@@ -182,7 +201,7 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   await workload.check();
   await checkLogs(cluster, new Map([...workload.histories, ...groups.histories]));
   await transactions.check();
-  await checkTransactionalReplicas(cluster, [ledgerTopic, copiesTopic, stateTopic, offsetsTopic]);
+  await checkTransactionalReplicas(cluster, [ledgerTopic, copiesTopic, tableTopic, stateTopic, offsetsTopic]);
 }
 
 async function must(cluster: SimCluster, what: string, condition: () => boolean, withinMs: number): Promise<void> {

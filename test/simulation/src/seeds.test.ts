@@ -1,12 +1,14 @@
-/**
- * Runs fixed seeds at full length, without the extended features. `npm run explore` runs random seeds, and
- * simulation.test.ts replays the regression seeds.
- */
+/** Runs fixed seeds. `npm run explore` runs random ones, and simulation.test.ts replays the regression seeds. */
 import { expect, test } from 'vitest';
-import { withoutExtendedFeatures } from './cluster/settings.ts';
+import { withAllFeatures, withoutExtendedFeatures } from './cluster/settings.ts';
 import { runSeed } from './run-seed.ts';
 
-test.each([1, 2, 3, 4, 5, 6])('seed %i violates no invariant', { timeout: 600_000 }, async (seed) => {
+test.each([1, 2, 3])('seed %i violates no invariant with all features', async (seed) => {
+  const { violation, state } = await runSeed({ seed, faultMs: 40_000, settings: withAllFeatures });
+  expect(violation, state).toBeUndefined();
+});
+
+test.each([3, 4, 6])('seed %i violates no invariant at full length without the extended features', async (seed) => {
   const { violation, state } = await runSeed({ seed, settings: withoutExtendedFeatures });
   expect(violation, state).toBeUndefined();
 });

@@ -1,4 +1,5 @@
 /** Tests determinism, replays the regression seeds and checks that the oracle detects each mutation. */
+import { exemptions } from './oracle/exemptions.ts';
 import { expect, test } from 'vitest';
 import { withoutExtendedFeatures } from './cluster/settings.ts';
 import type { Mutation } from './mutating.ts';
@@ -33,6 +34,10 @@ test.each(quick)('detects the mutation: $name', { timeout: 600_000 }, async (mut
   // Without the mutation, the same faults must cause no violation.
   const { violation, state } = await runSeed({ seed, mutation: without, faultMs: Math.min(virtualMs, mutatedMs) });
   expect(violation, state).toBeUndefined();
+});
+
+test.each(exemptions)('a mutation is detected despite the exemption: %s', (exemption) => {
+  expect(quick.flatMap(({ despite = [] }) => despite)).toContain(exemption);
 });
 
 interface Found {

@@ -57,3 +57,15 @@ test('a write to a full disk stores the bytes that fit and throws ENOSPC', () =>
   expect(() => file.write([Buffer.from('1234567')], 0)).toThrow('ENOSPC');
   expect(file.read(0, 10).toString()).toBe('12345');
 });
+
+test('with syncsPerDirectory, an entry survives a crash only if every directory on its path was synced', async () => {
+  const disk = new MemoryDisk({ syncsPerDirectory: true });
+  for (const directory of ['/a', '/b']) disk.makeDirectory(directory);
+  await disk.syncDirectory('/');
+  disk.makeDirectory('/c');
+  for (const path of ['/a/file', '/b/file', '/c/file']) disk.open(path, 'write').close();
+  await disk.syncDirectory('/a');
+  await disk.syncDirectory('/c');
+  disk.crash(new SeededRandom(1));
+  expect([disk.list('/'), disk.list('/a'), disk.list('/b')]).toEqual([['a', 'b'], ['file'], []]);
+});

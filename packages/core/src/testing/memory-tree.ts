@@ -1,6 +1,6 @@
 /**
- * The directory tree of the in-memory disk, with file contents as leaves. Changes are represented as values, so that
- * they can be applied to the visible tree immediately and to the durable tree later.
+ * The directory tree of the in-memory disk, with file contents as leaves. Each directory has visible and durable
+ * entries. A change is visible immediately, and is kept as a value so that it can be made durable later.
  */
 import { DiskError } from '../world.ts';
 import type { MemoryFileContent } from './memory-file-content.ts';
@@ -8,14 +8,21 @@ import type { MemoryFileContent } from './memory-file-content.ts';
 export type MemoryNode = MemoryFileContent | MemoryDirectory;
 
 export class MemoryDirectory {
-  readonly children = new Map<string, MemoryNode>();
+  children = new Map<string, MemoryNode>();
+  /** The entries that survive a power failure. */
+  readonly durableChildren = new Map<string, MemoryNode>();
 }
 
-export type NameChange =
-  | { readonly kind: 'add'; readonly path: string; readonly file: MemoryFileContent }
-  | { readonly kind: 'directory'; readonly path: string }
-  | { readonly kind: 'rename'; readonly from: string; readonly to: string }
-  | { readonly kind: 'remove'; readonly path: string };
+export interface DirectoryEntry {
+  readonly directory: MemoryDirectory;
+  readonly name: string;
+}
+
+/** An atomic change of directory entries. A rename both removes and adds an entry. */
+export interface NameChange {
+  readonly removes?: DirectoryEntry;
+  readonly adds?: DirectoryEntry & { readonly node: MemoryNode };
+}
 
 export function lookUp(root: MemoryDirectory, path: string): MemoryNode | undefined {
   let node: MemoryNode | undefined = root;
@@ -26,31 +33,28 @@ export function lookUp(root: MemoryDirectory, path: string): MemoryNode | undefi
   return node;
 }
 
-/** Applies a change to the tree. Throws ENOENT if the path or its parent directory does not exist. */
-export function applyChange(root: MemoryDirectory, change: NameChange): void {
-  if (change.kind === 'directory') {
-    makeDirectories(root, change.path);
-  } else if (change.kind === 'add') {
-    parentOf(root, change.path).children.set(nameOf(change.path), change.file);
-  } else if (change.kind === 'remove') {
-    if (!parentOf(root, change.path).children.delete(nameOf(change.path))) throw new DiskError('ENOENT', change.path);
-  } else {
-    const from = parentOf(root, change.from);
-    const node = from.children.get(nameOf(change.from));
-    if (node === undefined) throw new DiskError('ENOENT', change.from);
-    const to = parentOf(root, change.to);
-    from.children.delete(nameOf(change.from));
-    to.children.set(nameOf(change.to), node);
-  }
+/** Returns the parent directory and name of a path. Throws ENOENT if the parent directory does not exist. */
+export function entryOf(root: MemoryDirectory, path: string): DirectoryEntry {
+  const nameAt = path.lastIndexOf('/') + 1;
+  const directory = lookUp(root, path.slice(0, nameAt));
+  if (!(directory instanceof MemoryDirectory)) throw new DiskError('ENOENT', path);
+  return { directory, name: path.slice(nameAt) };
 }
 
-/** Copies the directory structure. The copy shares its file contents with the original. */
-export function copyTree(root: MemoryDirectory): MemoryDirectory {
-  const copy = new MemoryDirectory();
-  for (const [name, node] of root.children) {
-    copy.children.set(name, node instanceof MemoryDirectory ? copyTree(node) : node);
-  }
-  return copy;
+export function applyChange({ removes, adds }: NameChange, to: 'children' | 'durableChildren'): void {
+  removes?.directory[to].delete(removes.name);
+  adds?.directory[to].set(adds.name, adds.node);
+}
+
+/** Returns the directory that must be synced to make the change durable. For a rename, this is the target directory. */
+export function directoryOf({ removes, adds }: NameChange): MemoryDirectory | undefined {
+  return (adds ?? removes)?.directory;
+}
+
+/** Discards the entries that are not durable, as a power failure does. */
+export function revertToDurable(directory: MemoryDirectory): void {
+  directory.children = new Map(directory.durableChildren);
+  for (const node of directory.children.values()) if (node instanceof MemoryDirectory) revertToDurable(node);
 }
 
 export function* filesOf(root: MemoryDirectory): Generator<MemoryFileContent> {
@@ -60,26 +64,6 @@ export function* filesOf(root: MemoryDirectory): Generator<MemoryFileContent> {
   }
 }
 
-function makeDirectories(root: MemoryDirectory, path: string): void {
-  let directory = root;
-  for (const part of partsOf(path)) {
-    const next: MemoryNode = directory.children.get(part) ?? new MemoryDirectory();
-    if (!(next instanceof MemoryDirectory)) throw new DiskError('ENOTDIR', path);
-    directory.children.set(part, next);
-    directory = next;
-  }
-}
-
-function parentOf(root: MemoryDirectory, path: string): MemoryDirectory {
-  const parent = lookUp(root, path.slice(0, path.lastIndexOf('/') + 1));
-  if (!(parent instanceof MemoryDirectory)) throw new DiskError('ENOENT', path);
-  return parent;
-}
-
-function nameOf(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
-}
-
-function partsOf(path: string): string[] {
+export function partsOf(path: string): string[] {
   return path.split('/').filter((part) => part !== '' && part !== '.');
 }

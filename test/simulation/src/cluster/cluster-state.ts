@@ -3,6 +3,7 @@
  * (faults/loss-budget.ts) can read.
  */
 import type { DeletedRecords } from '../oracle/deleted-records.ts';
+import type { Exempt } from '../oracle/exemptions.ts';
 import type { Scheduler } from '../scheduler.ts';
 import type { ClusterSettings } from './settings.ts';
 import type { SimNode } from './sim-node.ts';
@@ -25,6 +26,7 @@ export interface ClusterState {
   readonly upNodes: readonly SimNode[];
   readonly deletedRecords: DeletedRecords;
   readonly corruption: Corruption | undefined;
+  readonly exempt: Exempt;
   /** Reports an invariant violation. The first violation ends the run. */
   fail(error: unknown): void;
 }

@@ -6,7 +6,14 @@ import type { Properties } from '@tidelog/config';
 import { randomUuid, type SeededRandom } from '@tidelog/core';
 import type { InitialVoters } from '@tidelog/server';
 import { groupProperties, pickGroups, type GroupKind } from '../groups/group-settings.ts';
-import { pickTransactions, transactionProperties, type TransactionKind } from '../transactions/transaction-settings.ts';
+import {
+  pickTransactions,
+  tableTopic,
+  transactionProperties,
+  windowBytes,
+  windowTopic,
+  type TransactionKind,
+} from '../transactions/transaction-settings.ts';
 
 /**
  * How the voters of the metadata quorum are determined:
@@ -63,6 +70,19 @@ export interface ClusterSettings {
   readonly replacesLost: boolean;
   /** Enables reassignments of transactional topics and of __transaction_state. */
   readonly transactionMoves: boolean;
+  /** Makes the transactions also write to a compacted topic and to a topic with retention. Requires transactions. */
+  readonly cleanedTopics: boolean;
+  /**
+   * Expires producer IDs, committed offsets, and the tombstones and markers of the internal topics within seconds.
+   * Brokers then cannot deduplicate late retries, so producers that are not transactional are not idempotent either.
+   */
+  readonly expiry: boolean;
+  /** Enables lost, truncated, corrupt and stale indexes, producer snapshots and checkpoint files. */
+  readonly derivedFileFaults: boolean;
+  /** Enables kills and power losses immediately before a disk operation. */
+  readonly crashPoints: boolean;
+  /** True if syncing a directory does not make the changes of other directories durable. */
+  readonly syncsPerDirectory: boolean;
 }
 
 /** The minimum segment size in runs with the bulk producer, whose batches must fit into one segment. */
@@ -75,11 +95,33 @@ export function minInsyncReplicasOf(topic: string, settings: ClusterSettings): n
   return (topic.startsWith('__') ? defaultReplication : settings).minInsyncReplicas;
 }
 
-/** Settings that disable machine faults, operator actions, retention and the heavier workloads. */
+/** A topic's retention.bytes and retention.ms. -1 means no limit. */
+export interface Retention {
+  readonly bytes: number;
+  readonly ms: number;
+}
+
+export function isCompactedTopic(topic: string): boolean {
+  return topic.startsWith('__') || topic === tableTopic;
+}
+
+export function retentionOf(topic: string, { retentionBytes, machineFaults }: ClusterSettings): Retention {
+  if (isCompactedTopic(topic)) return { bytes: -1, ms: -1 };
+  if (topic === windowTopic) return { bytes: windowBytes, ms: -1 };
+  // No record reaches an age of one day during a run, so a wrong clock on one node must not delete any.
+  return { bytes: topic === loadTopic ? retentionBytes : -1, ms: machineFaults ? 86_400_000 : -1 };
+}
+
+/** Settings that disable machine and file faults, operator actions, retention, expiry and the heavier workloads. */
 export const withoutExtendedFeatures = {
   machineFaults: false,
   operatorFaults: false,
   transactionMoves: false,
+  cleanedTopics: false,
+  expiry: false,
+  derivedFileFaults: false,
+  crashPoints: false,
+  syncsPerDirectory: false,
   churn: false,
   bulk: false,
   retentionBytes: -1,
@@ -98,6 +140,31 @@ export const withoutOptionalFeatures = {
   epochOverflow: false,
   replacesLost: false,
   ...withoutExtendedFeatures,
+} satisfies Partial<ClusterSettings>;
+
+/** Settings that enable every optional feature that can be combined with the others, except for the bulk producer. */
+export const withAllFeatures = {
+  brokers: 4,
+  groups: ['mixed'],
+  dataVolumes: 2,
+  lossesByPartition: true,
+  connectionFaults: true,
+  machineFaults: true,
+  operatorFaults: true,
+  bulk: false,
+  churn: true,
+  retentionBytes: 50_000,
+  racks: 2,
+  transactions: 'mixed',
+  epochOverflow: true,
+  replacesLost: true,
+  transactionMoves: true,
+  cleanedTopics: true,
+  expiry: true,
+  derivedFileFaults: true,
+  crashPoints: true,
+  syncsPerDirectory: true,
+  ...defaultReplication,
 } satisfies Partial<ClusterSettings>;
 
 /** The topic that the non-transactional producers write to and that the consumers read from the beginning. */
@@ -145,6 +212,11 @@ export function pickSettings(random: SeededRandom): ClusterSettings {
     retentionBytes: random.next() < 0.7 ? -1 : oneOf(10_000, 50_000, 200_000),
     replacesLost: random.next() < 0.5,
     transactionMoves: random.next() < 0.6,
+    cleanedTopics: random.next() < 0.7,
+    expiry: random.next() < 0.35,
+    derivedFileFaults: random.next() < 0.5,
+    crashPoints: random.next() < 0.5,
+    syncsPerDirectory: random.next() < 0.6,
   };
 }
 
@@ -156,8 +228,17 @@ function pickReplication(
   return { replicationFactor, minInsyncReplicas: 1 + random.below(replicationFactor) };
 }
 
+const expiryProperties = {
+  'producer.id.expiration.ms': '3000',
+  'producer.id.expiration.check.interval.ms': '1000',
+  'offsets.retention.check.interval.ms': '1000',
+  'log.cleaner.delete.retention.ms': '2000',
+  'log.cleaner.min.cleanable.ratio': '0.1',
+};
+
 export function propertiesOf(nodeId: number, settings: ClusterSettings): Properties {
   const isController = nodeId <= controllers;
+  const hasRetention = settings.machineFaults || settings.retentionBytes >= 0 || settings.cleanedTopics;
   const texts = {
     'process.roles': isController ? 'broker,controller' : 'broker',
     'node.id': String(nodeId),
@@ -179,7 +260,8 @@ export function propertiesOf(nodeId: number, settings: ClusterSettings): Propert
     }),
     ...((settings.groups.length > 0 || settings.transactions !== 'none') && groupProperties()),
     ...(settings.transactions !== 'none' && transactionProperties()),
-    ...((settings.machineFaults || settings.retentionBytes >= 0) && { 'log.retention.check.interval.ms': '3000' }),
+    ...(hasRetention && { 'log.retention.check.interval.ms': '3000' }),
+    ...(settings.expiry && expiryProperties),
     ...(settings.replacesLost && settings.brokers > 3 && { 'replace.lost.replicas.after.ms': '3000' }),
     ...settings.overrides,
   };

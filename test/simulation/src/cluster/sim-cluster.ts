@@ -5,8 +5,10 @@
 import { shardFailureMessage } from '@tidelog/coordinator';
 import type { LogFields, SeededRandom } from '@tidelog/core';
 import { LossBudget } from '../faults/loss-budget.ts';
+import { ClockWatch } from '../oracle/clock-watch.ts';
 import { DeletedRecords } from '../oracle/deleted-records.ts';
 import { describeCluster } from '../oracle/describe-cluster.ts';
+import type { Exempt, Exemption } from '../oracle/exemptions.ts';
 import { PartitionViews } from '../oracle/partition-views.ts';
 import { ReplicationWatch } from '../oracle/replication-watch.ts';
 import { Scheduler, type Owner } from '../scheduler.ts';
@@ -45,7 +47,11 @@ export class SimCluster {
   readonly nodes: readonly SimNode[];
   readonly replication: ReplicationWatch = new ReplicationWatch(this);
   readonly views: PartitionViews = new PartitionViews(this);
-  readonly deletedRecords = new DeletedRecords();
+  readonly clocks: ClockWatch = new ClockWatch(this);
+  readonly deletedRecords: DeletedRecords = new DeletedRecords(this);
+  /** The number of times that the oracle applied each exemption. */
+  readonly exemptions = new Map<Exemption, number>();
+  readonly exempt: Exempt = (name) => void this.exemptions.set(name, (this.exemptions.get(name) ?? 0) + 1);
   readonly budget: LossBudget;
   /** Called whenever a node has finished starting. */
   onUp: (node: SimNode) => void = () => undefined;
@@ -73,6 +79,7 @@ export class SimCluster {
         this.onUp(node);
       },
       onStart: (node) => this.onStart(node),
+      beforeRemoval: (node, volume, path) => this.deletedRecords.beforeRemoval(node, volume, path),
       onEnd: (node) => {
         this.replication.onEnd(node);
         this.views.onEnd(node);
@@ -86,6 +93,7 @@ export class SimCluster {
         texts: propertiesOf(i + 1, settings),
         initialVoters: initialVoters(i + 1),
         mountPoints: mountPointsOf(settings),
+        syncsPerDirectory: settings.syncsPerDirectory,
         random: random.fork(),
         wall: { offsetMs: (random.next() - 0.5) * 2000, drift: 1 + (random.next() - 0.5) * driftRange, clockReadMs: 0 },
         host,
@@ -111,6 +119,13 @@ export class SimCluster {
     return this.nodes.filter(({ state }) => state === 'up');
   }
 
+  /** Returns true and counts an exemption if a replica is corrupt, which explains any fetch error. */
+  toleratesFetchError(): boolean {
+    if (this.corruption === undefined) return false;
+    this.exempt('fetch error during corruption');
+    return true;
+  }
+
   note(message: string, fields: LogFields = {}): void {
     this.#line({ node: 0, level: 'info', message, fields });
   }
@@ -123,6 +138,8 @@ export class SimCluster {
   /** Records a violation or an unexpected error and ends the run. */
   fail(error: unknown, owner?: Owner): void {
     if (this.#violation !== undefined) return;
+    // A node that dies at a disk operation runs to the end of its event, with every further operation failing.
+    if (owner?.dead === true && owner.id < 100 && !(error instanceof Violation)) return;
     if (error instanceof Violation) this.#violation = error;
     else {
       const where =
@@ -145,16 +162,15 @@ export class SimCluster {
 
   #onFatal(node: SimNode, error: Error): void {
     this.note(`node ${node.id} exits with a fatal error: ${error.message}`);
-    if (node.activeDiskFaults > 0 || (node.state === 'starting' && node.hasFullVolume)) return;
+    if (node.activeDiskFaults > 0 || (node.state === 'starting' && node.hasFullVolume)) {
+      return this.exempt('failure during a disk fault');
+    }
     this.fail(new Violation('healthy node crashed', `node ${node.id}: ${error.stack ?? error.message}`));
   }
 
   #line(line: Omit<LogLine, 'time'>): void {
     this.#onLine({ ...line, time: this.scheduler.now });
     if (line.message === shardFailureMessage) this.#onBrokenShard(line);
-    const { log, reason, logStartOffset } = line.fields;
-    if (reason === 'retention.bytes') this.deletedRecords.allowBelow(String(log), Number(logStartOffset));
-    if (reason === 'retention.ms') this.deletedRecords.onAged(String(log), Number(logStartOffset));
   }
 
   /**
@@ -165,6 +181,7 @@ export class SimCluster {
     const node = this.nodes.find((each) => each.id === id);
     const hasDiskFault =
       node === undefined || node.activeDiskFaults > 0 || node.hasFullVolume || this.corruption?.node === node;
-    if (!hasDiskFault) this.fail(new Violation('coordinator shard failed', `node ${id}: ${JSON.stringify(fields)}`));
+    if (hasDiskFault) this.exempt('failure during a disk fault');
+    else this.fail(new Violation('coordinator shard failed', `node ${id}: ${JSON.stringify(fields)}`));
   }
 }

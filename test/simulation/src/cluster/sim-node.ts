@@ -18,7 +18,7 @@ import {
   type ServerLogger,
 } from '@tidelog/server';
 import { createOwner, type Owner, type Scheduler } from '../scheduler.ts';
-import { Volume } from '../world/sim-disk.ts';
+import { Volume, type VolumeHost } from '../world/sim-disk.ts';
 import type { SimNetwork } from '../world/sim-network.ts';
 import { epochMs, type WallClock } from '../world/sim-timers.ts';
 import { createSimWorld } from '../world/sim-world.ts';
@@ -38,12 +38,15 @@ export interface NodeHost {
   onStart(node: SimNode): void;
   /** Called just before the process ends, for any reason. */
   onEnd(node: SimNode): void;
+  /** Called before the process removes or renames a file. */
+  beforeRemoval(node: SimNode, volume: Volume, path: string): void;
 }
 
 export interface SimNodeOptions {
   readonly id: number;
   readonly texts: Properties;
   readonly mountPoints: readonly string[];
+  readonly syncsPerDirectory: boolean;
   /** The voters to format the node with before its first start. If undefined, the node formats itself at startup. */
   readonly initialVoters: InitialVoters | undefined;
   readonly random: SeededRandom;
@@ -80,11 +83,15 @@ export class SimNode {
     this.wall = options.wall;
     this.#options = options;
     this.#random = options.random;
-    const host = {
-      defer: (delayMs: Millis, completion: () => void): void => {
-        options.host.scheduler.after(delayMs, this.#owner, 'disk', completion);
+    const host: VolumeHost = {
+      syncsPerDirectory: options.syncsPerDirectory,
+      onOperation: (volume, operation, path) => {
+        if (operation === 'name') options.host.beforeRemoval(this, volume, path);
       },
-      stall: (ms: Millis): void => {
+      defer: (delayMs, completion) => {
+        if (this.#owner !== undefined) options.host.scheduler.after(delayMs, this.#owner, 'disk', completion);
+      },
+      stall: (ms) => {
         const { now } = options.host.scheduler;
         if (this.#owner !== undefined) this.#owner.busyUntil = Math.max(this.#owner.busyUntil, now) + ms;
       },
@@ -181,7 +188,7 @@ export class SimNode {
     return await TidelogNode.start({
       world,
       texts,
-      logger: this.#logger(),
+      logger: this.#logger(owner),
       metrics: new MetricsRegistry(),
       format: true,
       clusterId,
@@ -263,12 +270,13 @@ export class SimNode {
     if (this.state !== 'stopping') host.onFatal(this, error);
   }
 
-  #logger(): ServerLogger {
+  #logger(owner: Owner): ServerLogger {
     const { host, id } = this.#options;
     const log =
       (level: string) =>
-      (fields: LogFields, message: string): void =>
-        host.log({ node: id, level, message, fields });
+      (fields: LogFields, message: string): void => {
+        if (!owner.dead) host.log({ node: id, level, message, fields });
+      };
     return {
       debug: log('debug'),
       info: log('info'),

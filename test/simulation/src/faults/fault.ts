@@ -40,3 +40,12 @@ export function healthyNode({ cluster, random }: FaultContext): SimNode | undefi
     cluster.upNodes.filter((node) => !node.isPaused),
   );
 }
+
+/** Keeps a node that is down from being restarted for a random time of up to `longestMs`. */
+export function restartLater({ later, random }: FaultContext, node: SimNode, longestMs: number): void {
+  node.supervised = false;
+  later(duration(random, longestMs), () => {
+    node.supervised = true;
+    node.start();
+  });
+}

@@ -7,18 +7,10 @@ import type { Millis } from '@tidelog/core';
 import { loadTopic } from '../cluster/settings.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { someDataVolume } from './disk-faults.ts';
-import { duration, pick, type Fault, type FaultContext } from './fault.ts';
+import { duration, pick, restartLater, type Fault, type FaultContext } from './fault.ts';
 import { loneLeader, watch } from './targeted-faults.ts';
 
 const graceMs: Millis = 20_000;
-
-function restartLater({ later, random }: FaultContext, node: SimNode, longestMs: Millis): void {
-  node.supervised = false;
-  later(duration(random, longestMs), () => {
-    node.supervised = true;
-    node.start();
-  });
-}
 
 /**
  * Makes the node lose its unsynced data or a whole disk. Returns false, and does nothing, if the cluster is not

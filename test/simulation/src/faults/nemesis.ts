@@ -8,13 +8,15 @@ import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { Admin } from '../workload/admin.ts';
 import { clusterFaults } from './cluster-faults.ts';
 import { connectionFaults } from './connection-faults.ts';
+import { crashPointFaults } from './crash-point-faults.ts';
+import { derivedFileFaults } from './derived-file-faults.ts';
 import { diskFaults, repairCorruption } from './disk-faults.ts';
 import { pick, type Fault, type FaultContext } from './fault.ts';
 import { lastReplicaFaults } from './last-replica-faults.ts';
 import { machineFaults } from './machine-faults.ts';
 import { networkFaults } from './network-faults.ts';
 import { operatorFaults } from './operator-faults.ts';
-import { processFaults } from './process-faults.ts';
+import { outageFaults, processFaults } from './process-faults.ts';
 import { targetedFaults } from './targeted-faults.ts';
 import { transactionFaults } from './transaction-faults.ts';
 import { volumeFaults } from './volume-faults.ts';
@@ -37,6 +39,9 @@ export const allFaults: readonly Fault[] = [
   ...machineFaults,
   ...operatorFaults,
   ...transactionFaults,
+  ...outageFaults,
+  ...derivedFileFaults,
+  ...crashPointFaults,
 ];
 
 export interface NemesisOptions {

@@ -1,17 +1,8 @@
-/** Process faults: kills, power losses, clean restarts, pauses and wall clock jumps. */
-import type { SimNode } from '../cluster/sim-node.ts';
-import { duration, healthyNode, type Fault, type FaultContext } from './fault.ts';
+/** Process faults: kills, power losses, clean restarts, long outages, pauses and wall clock jumps. */
+import { duration, healthyNode, restartLater, type Fault, type FaultContext } from './fault.ts';
 
 const graceMs = 20_000;
 const hourMs = 3_600_000;
-
-function restartLater({ later, random }: FaultContext, node: SimNode, longestMs: number): void {
-  node.supervised = false;
-  later(duration(random, longestMs), () => {
-    node.supervised = true;
-    node.start();
-  });
-}
 
 const kill: Fault = {
   name: 'kill',
@@ -54,7 +45,8 @@ const powerLossEverywhere: Fault = {
   },
 };
 
-function keepProbability({ random }: FaultContext): number {
+/** Picks the probability that an unsynced sector survives a power loss. */
+export function keepProbability({ random }: FaultContext): number {
   return [0, 0.5, 1, random.next()][random.below(4)] ?? 0;
 }
 
@@ -122,6 +114,23 @@ const clockJump: Fault = {
     return true;
   },
 };
+
+/** Keeps a node down for long enough that the others compact its partitions and remove their tombstones and markers. */
+const longOutage: Fault = {
+  name: 'long outage',
+  inject(context) {
+    const { cluster, random, budget, note, later } = context;
+    const node = healthyNode(context);
+    if (node === undefined || cluster.upNodes.length < cluster.nodes.length || !budget.mayDie(node)) return false;
+    note(`node ${node.id} goes down for a long time`);
+    const outageMs = 10_000 + 10_000 * random.next();
+    node.supervised = false;
+    node.stop(random.next() < 0.5 ? graceMs : 0, () => later(outageMs, () => restartLater(context, node, 10_000)));
+    return true;
+  },
+};
+
+export const outageFaults: readonly Fault[] = [longOutage];
 
 export const processFaults: readonly Fault[] = [
   kill,

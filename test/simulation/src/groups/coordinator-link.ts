@@ -21,6 +21,14 @@ export interface Reply<Response> {
   readonly wasLoaded: boolean;
 }
 
+interface CallOptions {
+  readonly channel: string;
+  readonly timeoutMs?: Millis;
+  readonly maxVersion?: number;
+  /** Called if the request was sent but got no response. */
+  readonly onLost?: (sentAt: Millis) => void;
+}
+
 export class CoordinatorLink {
   readonly #options: CoordinatorLinkOptions;
   #nodeId: number | undefined;
@@ -40,7 +48,7 @@ export class CoordinatorLink {
   async call<A extends Api>(
     api: A,
     request: RequestInputOf<A>,
-    { channel, timeoutMs, onLost }: { channel: string; timeoutMs?: Millis; onLost?: (sentAt: Millis) => void },
+    { onLost, ...options }: CallOptions,
   ): Promise<Reply<ResponseOf<A>> | undefined> {
     const { client, groupId, coordinators } = this.#options;
     const nodeId = (this.#nodeId ??= await this.#find());
@@ -48,7 +56,7 @@ export class CoordinatorLink {
     const sentAt = client.now;
     const wasCurrent = coordinators.isCurrent(nodeId, groupId);
     const loadedIn = coordinators.loadedIn(nodeId, groupId);
-    const response = await client.send({ nodeId, channel, timeoutMs }, api, request).catch(onlyNetworkErrors);
+    const response = await client.send({ nodeId, ...options }, api, request).catch(onlyNetworkErrors);
     coordinators.isCurrent(nodeId, groupId);
     const wasLoaded = loadedIn !== undefined && loadedIn === coordinators.loadedIn(nodeId, groupId);
     if (response !== undefined) return { response, sentAt, wasCurrent, wasLoaded };

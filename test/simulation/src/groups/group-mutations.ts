@@ -1,9 +1,10 @@
 /** Mutations of the group coordinator, with the invariants that each one violates. */
 import { GroupCore, StepContext, type GroupInput } from '@tidelog/coordinator';
+import { ErrorCode } from '@tidelog/protocol';
 import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
 import type { GroupKind } from './group-settings.ts';
 
-interface GroupBug extends Pick<Mutation, 'name' | 'firstDetectingSeed' | 'breaks' | 'apply'> {
+interface GroupBug extends Pick<Mutation, 'name' | 'firstDetectingSeed' | 'breaks' | 'despite' | 'apply'> {
   readonly kind: GroupKind;
   /** The names of the faults to inject. Defaults to the failover faults. */
   readonly under?: readonly string[];
@@ -82,6 +83,7 @@ const epochIgnoredWhileMixed = groupMutation({
 
 const respondsEarly = groupMutation({
   name: 'the coordinator responds before its records are committed',
+  despite: ['stale coordinator', 'late offset commit'],
   breaks: ['committed offset decreased'],
   kind: 'consumer',
   apply: () =>
@@ -94,6 +96,7 @@ const respondsEarly = groupMutation({
 
 const assignedTooEarly = groupMutation({
   name: 'a partition is assigned before its owner has revoked it',
+  despite: ['stale coordinator', 'delayed heartbeat'],
   breaks: ['partition has two owners'],
   kind: 'consumer',
   apply: () => {
@@ -155,6 +158,8 @@ const spuriousRebalance = groupMutation({
 
 const throwing = groupMutation({
   name: 'the coordinator throws on some heartbeats',
+  despite: ['failure during a disk fault'],
+  under: ['sync error', 'disk full'],
   breaks: ['coordinator shard failed'],
   kind: 'consumer',
   apply: () => {
@@ -166,6 +171,29 @@ const throwing = groupMutation({
   },
 });
 
+const rejectedCommitStored = groupMutation({
+  name: 'the coordinator stores offset commits that it rejects',
+  breaks: ['failed commit is visible'],
+  kind: 'eager',
+  apply: () =>
+    wrap(GroupCore.prototype, 'step', (original) => {
+      return function step(this: GroupCore, input, context): void {
+        if (input.type === 'commitOffsets') {
+          const topics = input.topics.map(({ name, topicId, partitions }) => {
+            const errorCode = ErrorCode.REBALANCE_IN_PROGRESS;
+            return {
+              name,
+              topicId,
+              partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+            };
+          });
+          context.reply = (to) => context.replyNow(to, { topics });
+        }
+        original.call(this, input, context);
+      };
+    }),
+});
+
 export const groupMutations: readonly Mutation[] = [
   notLoaded,
   generationIgnored,
@@ -175,6 +203,7 @@ export const groupMutations: readonly Mutation[] = [
   assignedTooEarly,
   newPartitionsIgnored,
   offsetsMoved,
+  rejectedCommitStored,
   spuriousRebalance,
   throwing,
 ];

@@ -10,6 +10,7 @@ import { Admin } from '../workload/admin.ts';
 import { SimClient } from '../workload/sim-client.ts';
 import { SimProducer } from '../workload/sim-producer.ts';
 import { Coordinators } from './coordinators.ts';
+import { ExpiringOffsets } from './expiring-offsets.ts';
 import { coordinatorPartitions, maxPartitions, offsetsTopic, sharedTopic } from './group-settings.ts';
 import { SimGroup } from './sim-group.ts';
 
@@ -27,6 +28,7 @@ export class GroupWorkload {
   readonly #load: SimClient;
   readonly #groups: readonly SimGroup[];
   readonly #producers: SimProducer[] = [];
+  readonly #expiringOffsets: ExpiringOffsets | undefined;
   #clients = 0;
   #injectsFaults = true;
   #isGrowing = false;
@@ -50,6 +52,9 @@ export class GroupWorkload {
         newClient: () => this.#newClient(),
       });
     });
+    if (cluster.settings.expiry && this.#groups.length > 0) {
+      this.#expiringOffsets = new ExpiringOffsets(cluster, this.#newClient(), coordinators);
+    }
   }
 
   /** Starts creating the topics. The returned function reports whether they exist. */
@@ -74,6 +79,7 @@ export class GroupWorkload {
       }
     });
     for (const group of this.#groups) group.start();
+    this.#expiringOffsets?.start();
     this.#next();
   }
 
@@ -84,6 +90,11 @@ export class GroupWorkload {
 
   stopProducing(): void {
     for (const producer of this.#producers) producer.stop();
+    this.#expiringOffsets?.stop();
+  }
+
+  allExpired(): boolean {
+    return this.#expiringOffsets?.isDone ?? true;
   }
 
   allAcknowledged(): boolean {
@@ -218,7 +229,7 @@ export class GroupWorkload {
       topic: sharedTopic,
       partition,
       history,
-      idempotent: true,
+      idempotent: !this.#cluster.settings.expiry,
       // Allow only one batch in flight. The leader of a new partition accepts any initial sequence number, so it would
       // not notice if the first batches were reordered.
       maxInFlight: 1,

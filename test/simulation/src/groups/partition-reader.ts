@@ -147,7 +147,10 @@ export class PartitionReader {
     if (reply === undefined || group === undefined) return;
     if (group.errorCode !== ErrorCode.NONE) return void link.mustRetry(group.errorCode);
     // Ignore a response from a former coordinator, whose offsets are stale.
-    if (!reply.wasCurrent) return void link.mustRetry(ErrorCode.NOT_COORDINATOR);
+    if (!reply.wasCurrent) {
+      history.onStaleOffsets();
+      return void link.mustRetry(ErrorCode.NOT_COORDINATOR);
+    }
     for (const { partitionIndex, committedOffset, committedLeaderEpoch, errorCode } of group.topics[0]?.partitions ??
       []) {
       const owned = lost.find(({ partition }) => partition === partitionIndex);

@@ -60,6 +60,7 @@ export class SimGroup {
     this.history = new GroupHistory(groupId, {
       now: () => cluster.scheduler.now,
       trace: (what) => cluster.trace(what),
+      exempt: cluster.exempt,
       isMixed: kind === 'mixed',
     });
     this.#meanMs = 1000 * 6 ** random.next();
@@ -191,7 +192,7 @@ export class SimGroup {
       this.#end(consumer, true);
       if (!this.#injectsFaults && slot.consumer === undefined) this.#start(slot);
     };
-    const toleratesCorruption = (): boolean => cluster.corruption !== undefined;
+    const toleratesCorruption = (): boolean => cluster.toleratesFetchError();
     const { history } = this;
     const options = { client, kind, member, history, coordinators, records, toleratesCorruption, onFenced };
     const consumer = kind === 'consumer' ? new ConsumerProtocolMember(options) : new ClassicConsumer(options);

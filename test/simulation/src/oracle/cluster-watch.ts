@@ -6,6 +6,7 @@
  *  - At most one replica considers itself the leader of a partition in each leader epoch.
  *  - A leader's high watermark never decreases within its epoch and never exceeds its log end offset.
  *  - Leader completeness: a leader has all records below the high watermarks of earlier leaders (KIP-101, KIP-966).
+ *  - No log start offset passes the boundary that retention and DeleteRecords requests allow.
  */
 import { crc32c, type Millis } from '@tidelog/core';
 import type { Replica } from '@tidelog/broker';
@@ -83,7 +84,10 @@ export class ClusterWatch {
     for (const node of this.#cluster.nodes) {
       if (node.node === undefined) continue;
       this.#checkQuorum(node);
-      for (const replica of node.node.broker?.broker.replicas.all() ?? []) this.#checkReplica(node, replica);
+      for (const replica of node.node.broker?.broker.replicas.all() ?? []) {
+        this.#checkLogStart(node, replica);
+        this.#checkReplica(node, replica);
+      }
     }
   }
 
@@ -128,6 +132,15 @@ export class ClusterWatch {
       const detail = `node ${node.id}: batch ${baseOffset} ends at ${content}; expected ${known}`;
       this.#fail('metadata log differs', detail);
     }
+  }
+
+  #checkLogStart({ id }: SimNode, { topic, partition, logStartOffset }: Replica): void {
+    if (logStartOffset <= 0) return;
+    const name = `${topic}-${partition}`;
+    const boundary = this.#cluster.deletedRecords.endOf(name);
+    if (logStartOffset <= boundary) return;
+    const detail = `${name} starts at ${logStartOffset} on node ${id}, expected at most ${boundary}`;
+    this.#fail('records deleted unexpectedly', detail);
   }
 
   #checkReplica(node: SimNode, replica: Replica): void {

@@ -1,30 +1,102 @@
 /**
- * Tracks the offset below which each partition's records may have been deleted by DeleteRecords or retention. Those
- * records may be missing on any replica, even if the deletion was never acknowledged. No other record may be missing.
+ * Computes the offset below which each partition's records may be deleted. Those records may be missing on any replica,
+ * even if the deletion was never acknowledged. No other record may be missing.
+ *
+ * The boundary does not depend on anything that the broker reports about retention. It is the maximum of the operator's
+ * DeleteRecords requests and of what the topic's retention settings allow for the segment files on a replica's disk.
+ * The files are evaluated whenever the broker is about to remove or rename a segment.
  */
-export class DeletedRecords {
-  readonly #ends = new Map<string, number>();
-  readonly #backdatedEnds = new Map<string, number>();
+import { Chunks, type Millis } from '@tidelog/core';
+import { batchesOf, ProtocolError, type BatchHeader } from '@tidelog/protocol';
+import { retentionOf, type ClusterSettings, type Retention } from '../cluster/settings.ts';
+import type { SimNode } from '../cluster/sim-node.ts';
+import type { Scheduler } from '../scheduler.ts';
+import type { Volume } from '../world/sim-disk.ts';
+import { epochMs } from '../world/sim-timers.ts';
 
+interface Run {
+  readonly settings: ClusterSettings;
+  readonly scheduler: Scheduler;
+}
+
+export interface SegmentFile {
+  readonly sizeInBytes: number;
+  /** The offset after the segment's last record. */
+  readonly endOffset: number;
+  /** The time since the largest timestamp in the segment, by a correct clock. */
+  readonly ageMs: Millis;
+}
+
+const segmentPath = /^(?<directory>.*\/(?<topic>[^/]+)-(?<partition>\d+))\/\d{20}\.log$/;
+
+export class DeletedRecords {
+  readonly #run: Run;
+  readonly #ends = new Map<string, number>();
+
+  constructor(run: Run) {
+    this.#run = run;
+  }
+
+  /** Allows the deletion of a partition's records below the offset. */
   allowBelow(partition: string, offset: number): void {
     this.#ends.set(partition, Math.max(offset, this.endOf(partition)));
-  }
-
-  /** Records that a leader whose clock is days behind assigned timestamps to records up to `end` (seed 12013073). */
-  onBackdated(partition: string, end: number): void {
-    this.#backdatedEnds.set(partition, Math.max(end, this.#backdatedEnds.get(partition) ?? 0));
-  }
-
-  /**
-   * Records a deletion by retention.ms. No record gets that old during a run, so the deletion is legitimate only for
-   * records that a leader with a wrong clock gave old timestamps.
-   */
-  onAged(partition: string, offset: number): void {
-    if (offset <= (this.#backdatedEnds.get(partition) ?? 0)) this.allowBelow(partition, offset);
   }
 
   /** Returns the offset below which records may have been deleted, or 0 if none may. */
   endOf(partition: string): number {
     return this.#ends.get(partition) ?? 0;
   }
+
+  /** Called before a node removes or renames a file. If it is a segment, updates the boundary of its partition. */
+  beforeRemoval({ node }: SimNode, volume: Volume, path: string): void {
+    const { directory, topic, partition } = segmentPath.exec(path)?.groups ?? {};
+    if (directory === undefined || topic === undefined) return;
+    const retention = retentionOf(topic, this.#run.settings);
+    if (retention.bytes < 0 && retention.ms < 0) return;
+    // Retention must not delete uncommitted records. The replicas of a starting node cannot be inspected.
+    const highWatermark = node?.broker?.broker.replicas.get(topic, Number(partition))?.highWatermark ?? Infinity;
+    const end = retentionBoundary(this.#segmentsIn(volume, directory), retention);
+    this.allowBelow(`${topic}-${partition}`, Math.min(end, highWatermark));
+  }
+
+  #segmentsIn(volume: Volume, directory: string): SegmentFile[] {
+    const now = epochMs + this.#run.scheduler.now;
+    const { disk } = volume;
+    const names = disk.list(directory).filter((name) => name.endsWith('.log'));
+    return names.sort().map((name, index) => {
+      const content = volume.withoutFaults(() => disk.readFile(`${directory}/${name}`));
+      const headers = headersOf(content);
+      const largestTimestamp = headers.reduce((max, { maxTimestamp }) => Math.max(max, maxTimestamp), -1);
+      const next = names[index + 1];
+      return {
+        sizeInBytes: content.length,
+        endOffset: next === undefined ? (headers.at(-1)?.nextOffset ?? 0) : Number.parseInt(next, 10),
+        ageMs: largestTimestamp < 0 ? 0 : now - largestTimestamp,
+      };
+    });
+  }
+}
+
+/** Returns the end offset of the last segment that Kafka's retention rules delete, or 0 if they delete none. */
+export function retentionBoundary(segments: readonly SegmentFile[], { bytes, ms }: Retention): number {
+  let remainingBytes = segments.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0);
+  let boundary = 0;
+  for (const { sizeInBytes, endOffset, ageMs } of segments) {
+    remainingBytes -= sizeInBytes;
+    const isExpired = (bytes >= 0 && remainingBytes >= bytes) || (ms >= 0 && ageMs > ms);
+    if (!isExpired) break;
+    boundary = endOffset;
+  }
+  return boundary;
+}
+
+/** Returns the batch headers of a segment, up to the first one that is torn or corrupt. */
+function headersOf(content: Buffer): BatchHeader[] {
+  const headers: BatchHeader[] = [];
+  try {
+    for (const { header } of batchesOf(Chunks.of(content))) headers.push(header);
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error;
+  }
+  return headers;
 }

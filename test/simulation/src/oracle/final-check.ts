@@ -4,6 +4,7 @@
  */
 import { batchesOf, recordsOf, verifyCrc, type BatchSlice } from '@tidelog/protocol';
 import type { Replica } from '@tidelog/broker';
+import { isCompactedTopic } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Violation } from '../violation.ts';
 import { nameOf } from '../workload/sim-consumer.ts';
@@ -28,11 +29,6 @@ export async function checkLogs(
       for (const replica of node.node?.broker?.broker.replicas.all() ?? []) {
         if (`${replica.topic}-${replica.partition}` !== name) continue;
         const { logStartOffset: startOffset } = replica;
-        const deletedEnd = cluster.deletedRecords.endOf(name);
-        if (startOffset > deletedEnd) {
-          const detail = `${name} starts at ${startOffset} on node ${node.id}, expected at most ${deletedEnd}`;
-          throw new Violation('records deleted unexpectedly', detail);
-        }
         contents.push({ node: node.id, startOffset, records: await contentOf(cluster, replica, node.id) });
       }
     }
@@ -52,11 +48,6 @@ export async function contentOf(cluster: SimCluster, replica: Replica, node: num
   return records;
 }
 
-/** Returns true if the replica's topic is compacted. In the simulator, only the internal topics are. */
-export function isCompacted({ topic }: Replica): boolean {
-  return topic.startsWith('__');
-}
-
 /**
  * Yields a replica's batches in order. Checks their CRCs and leader epochs. Unless the log is compacted, it also checks
  * that there are no offset gaps.
@@ -74,14 +65,15 @@ export async function* batchesIn(cluster: SimCluster, replica: Replica, node: nu
     const from = offset;
     for (const batch of batchesOf(outcome.records)) {
       const { header, bytes } = batch;
-      if (header.baseOffset > offset && !isCompacted(replica)) {
+      if (header.baseOffset > offset && !isCompactedTopic(replica.topic)) {
         throw new Violation('offset gap', `${where}: ${offset} is followed by ${header.baseOffset}`);
       }
       if (!verifyCrc(bytes, 0, header)) throw new Violation('replica corrupt', `${where} at ${header.baseOffset}`);
       const epoch = replica.log?.epochAt(header.lastOffset);
       // As in Kafka, segments deleted just before a power loss may reappear without their leader epoch entries.
       const isForgotten = epoch === -1 && header.lastOffset < deletedEnd;
-      if (epoch !== header.partitionLeaderEpoch && !isForgotten) {
+      if (isForgotten) cluster.exempt('epoch of a deleted record');
+      else if (epoch !== header.partitionLeaderEpoch) {
         const detail =
           `${where}: offset ${header.lastOffset} has epoch ${header.partitionLeaderEpoch} in its batch and ` +
           `${epoch} in the checkpoint`;

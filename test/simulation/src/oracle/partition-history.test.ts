@@ -38,7 +38,7 @@ test.each<Past & { why: string; mayBe: boolean }>([
   },
   {
     why: 'its predecessor needs the last deleted offset',
-    acknowledged: { 'a.0': 6, 'a.1': -1 },
+    acknowledged: { 'a.0': 6 },
     deletedEnd: 8,
     mayBe: false,
   },

@@ -5,6 +5,7 @@
 import { must } from '@tidelog/core';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Violation } from '../violation.ts';
+import type { Exempt } from './exemptions.ts';
 
 export interface Sent {
   readonly producer: string;
@@ -15,8 +16,9 @@ export interface Sent {
 
 export class PartitionHistory {
   readonly name: string;
+  readonly exempt: Exempt;
   readonly #sent = new Map<string, Sent>();
-  /** The acknowledged offset of each record, or -1 if the broker reported a duplicate without an offset. */
+  /** The acknowledged offset of each record. */
   readonly #acknowledged = new Map<string, number>();
   readonly #seen: (string | undefined)[] = [];
   readonly #offsetOf = new Map<string, number>();
@@ -27,6 +29,7 @@ export class PartitionHistory {
 
   constructor(cluster: SimCluster, topic: string, partition: number) {
     this.name = `${topic}-${partition}`;
+    this.exempt = cluster.exempt;
     this.#cluster = cluster;
     this.#topic = topic;
     this.#partition = partition;
@@ -68,7 +71,7 @@ export class PartitionHistory {
   onAcknowledged(value: string, offset: number): void {
     this.#acknowledged.set(value, offset);
     this.#cluster.trace(`${this.name}: ${value} acknowledged at ${offset}`);
-    if (offset < 0) return;
+
     if (!this.#isReplicated(offset)) {
       this.#fail(
         'acknowledged before commit',
@@ -127,13 +130,15 @@ export class PartitionHistory {
   #checkAcknowledged(offsetsByValue: ReadonlyMap<string, readonly number[]>): void {
     for (const [value, offset] of this.#acknowledged) {
       const at = offsetsByValue.get(value);
-      if (at === undefined && (this.#offsetOf.get(value) ?? 0) < this.deletedEnd) continue;
-      // Skip a non-idempotent producer's record if its acknowledged offset was deleted. The record may have been
-      // written twice, so the log can still hold a duplicate at another offset.
-      if (offset >= 0 && offset < this.deletedEnd && this.#sent.get(value)?.idempotent === false) continue;
+      // A non-idempotent producer may have written the record twice, so a duplicate of a deleted record can remain.
+      const mayRemain = this.#sent.get(value)?.idempotent === false;
+      if (offset < this.deletedEnd && (at === undefined || (mayRemain && !at.includes(offset)))) {
+        this.exempt('deleted record');
+        continue;
+      }
       if (at === undefined)
         this.#fail('acknowledged record lost', `${value} was acknowledged at offset ${offset}, but is not in the log`);
-      if (offset >= 0 && !at.includes(offset)) {
+      if (!at.includes(offset)) {
         this.#fail('acknowledged record moved', `${value} was acknowledged at ${offset} and is at ${at.join(', ')}`);
       }
     }
@@ -177,7 +182,7 @@ export class PartitionHistory {
     if (known === undefined || known === offset || this.#sent.get(value)?.idempotent !== true) return;
     // Allow the duplicate if the original was deleted. As in Kafka, a replica that was created after the deletion
     // cannot detect the duplicate (seed 23005589).
-    if (Math.min(known, offset) < this.deletedEnd) return;
+    if (Math.min(known, offset) < this.deletedEnd) return this.exempt('retry of a deleted batch');
     this.#fail('duplicate', `${value} is at ${known} and at ${offset}`);
   }
 

@@ -124,9 +124,7 @@ export class PartitionViews {
       const broker = image.cluster.broker(id);
       if (broker === undefined || hasDirectory(decided, broker)) continue;
       const directory = decided.directories[decided.replicas.indexOf(id)];
-      const detail =
-        `${name}: ISR member ${id} is in directory ${directory}, but its broker registered ` +
-        `${broker.logDirs.join(', ')}`;
+      const detail = `${name}: ISR member ${id} is in directory ${directory}, not in ${broker.logDirs.join(', ')}`;
       this.#cluster.fail(new Violation('ISR member in a failed directory', detail));
     }
   }

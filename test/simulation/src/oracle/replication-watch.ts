@@ -80,7 +80,9 @@ export class ReplicationWatch {
     if (this.#cluster.scheduler.now - known.hiddenAt >= maxResponseDelayMs) return false;
     // The leader may have committed the record while it was starting up and could not be inspected. Check instead that
     // min.insync.replicas replicas have had the record. If that minimum is 1, the leader alone is enough.
-    return minInsyncReplicasOf(topic, this.#cluster.settings) === 1 || offset < known.replicatedEnd;
+    if (minInsyncReplicasOf(topic, this.#cluster.settings) > 1 && offset >= known.replicatedEnd) return false;
+    this.#cluster.exempt('commit by a starting leader');
+    return true;
   }
 
   /** Samples all partitions. Called periodically and before a node ends. */
@@ -98,18 +100,8 @@ export class ReplicationWatch {
     replica.watch({
       onReplicaChanged: (change) => {
         if (change === 'highWatermark') this.#onHighWatermark(id, replica, { rises: true });
-        else this.#noteBackdating(id, replica);
       },
     });
-  }
-
-  #noteBackdating(id: number, replica: Replica): void {
-    const config = replica.log?.config;
-    if (config?.messageTimestampType !== 'LogAppendTime' || replica.role !== 'leader') return;
-    const { nodes, deletedRecords } = this.#cluster;
-    const behindMs = -(nodes[id - 1]?.wall.offsetMs ?? 0);
-    const isOld = config.retentionMs >= 0 && behindMs > config.retentionMs;
-    if (isOld) deletedRecords.onBackdated(`${replica.topic}-${replica.partition}`, replica.logEndOffset);
   }
 
   #onHighWatermark(id: number, replica: Replica, { rises }: { readonly rises: boolean }): void {
@@ -132,7 +124,11 @@ export class ReplicationWatch {
     known.committedEnd = highWatermark;
     const lacking = ends.filter(({ end }) => end < highWatermark);
     const isEnough = !rises || decided.length >= min;
-    if (isEnough && lacking.every(({ other }) => this.#isOut(other, replica))) return;
+    if (isEnough && lacking.every(({ other }) => this.#isOut(other, replica))) {
+      const isUnverified = lacking.length > 0 || ends.some(({ end }) => end === Infinity);
+      if (isUnverified) this.#cluster.exempt('follower outside the ISR');
+      return;
+    }
     const described = ends.map(({ other, end }) => `${other} ends at ${end}`).join(', ');
     const detail =
       `${topic}-${partition}: leader ${id} in epoch ${core.leaderEpoch}/${partitionEpoch} has high watermark ` +

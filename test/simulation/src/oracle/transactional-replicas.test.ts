@@ -36,9 +36,11 @@ const bugs: readonly Bug[] = [
     name: 'a follower has lost the latest transaction states',
     breaks: ['replicas differ'],
     apply: (cluster) =>
-      onceSeen(cluster, followerOf(stateTopic), (replica) =>
-        redefine(replica, 'logStartOffset', () => replica.logEndOffset),
-      ),
+      onceSeen(cluster, followerOf(stateTopic), (replica) => {
+        // Otherwise the check of the log start offset would report the bug first.
+        cluster.deletedRecords.allowBelow(`${stateTopic}-${replica.partition}`, Infinity);
+        return redefine(replica, 'logStartOffset', () => replica.logEndOffset);
+      }),
   },
 ];
 

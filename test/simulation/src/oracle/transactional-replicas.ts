@@ -9,9 +9,10 @@
 import type { Replica } from '@tidelog/broker';
 import { must } from '@tidelog/core';
 import { readControlRecord, recordsOf } from '@tidelog/protocol';
+import { isCompactedTopic } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Violation } from '../violation.ts';
-import { batchesIn, isCompacted } from './final-check.ts';
+import { batchesIn } from './final-check.ts';
 
 /**
  * The time within which every follower learns the high watermark, even if it has to retry after a lost fetch response.
@@ -43,7 +44,9 @@ export async function checkTransactionalReplicas(cluster: SimCluster, topics: re
     const end = await commonStableOffset(cluster, name, held);
     const contents = new Map<number, Served[]>();
     for (const one of held) contents.set(one.node, await servedBy(cluster, one));
-    const views = isCompacted(must(held[0]).replica) ? compactedViews(contents, end) : wholeViews(contents, end);
+    const views = isCompactedTopic(must(held[0]).replica.topic)
+      ? compactedViews(contents, end)
+      : wholeViews(contents, end);
     for (const view of views) compare(name, view);
   }
 }
@@ -85,7 +88,7 @@ async function servedBy(cluster: SimCluster, { node, replica }: Held): Promise<S
       open.set(producerId, [...(open.get(producerId) ?? []), { offset: from, isAborted }]);
     }
     // Compaction drops an aborted transaction from the index together with its last record.
-    const ranges = isCompacted(replica) ? '' : `, aborted ${JSON.stringify(aborted)}`;
+    const ranges = isCompactedTopic(replica.topic) ? '' : `, aborted ${JSON.stringify(aborted)}`;
     for (const record of records) {
       const [key = '', value] = [record.key, record.value].map((part) => part?.toString('hex'));
       const text = `${key}=${value} of producer ${producerId} epoch ${producerEpoch}${ranges}`;

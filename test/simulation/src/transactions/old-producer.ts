@@ -14,11 +14,7 @@ import {
   Produce,
   type RequestInputOf,
 } from '@tidelog/protocol';
-
-interface OldRecord {
-  readonly partition: number;
-  readonly value: string;
-}
+import type { OutgoingRecord, TransactionalProducer, Writing } from './writing.ts';
 
 interface OldProducerOptions {
   readonly transactionalId: string;
@@ -28,7 +24,7 @@ interface OldProducerOptions {
 const retryMs = 50;
 const attempts = 60;
 
-export class OldProducer {
+export class OldProducer implements TransactionalProducer {
   readonly #cluster: Cluster;
   readonly #options: OldProducerOptions;
   #producer = { producerId: -1, producerEpoch: -1 };
@@ -44,27 +40,25 @@ export class OldProducer {
   /**
    * Runs a transaction. Records are buffered until `work` returns, so the promises from `send` are not acknowledgments.
    */
-  async transaction<Result>(
-    work: (writing: { send: (topic: string, record: OldRecord) => Promise<void> }) => Promise<Result>,
-  ): Promise<Result> {
+  async transaction(work: (writing: Writing) => Promise<void>): Promise<void> {
     if (this.#needsEpoch) await this.#init();
-    const records = new Map<string, Map<number, string[]>>();
-    const send = (topic: string, { partition, value }: OldRecord): Promise<void> => {
-      const partitions = records.get(topic) ?? new Map<number, string[]>();
-      records.set(topic, partitions.set(partition, [...(partitions.get(partition) ?? []), value]));
+    const records = new Map<string, Map<number, OutgoingRecord[]>>();
+    const send = (topic: string, record: OutgoingRecord): Promise<void> => {
+      const { partition } = record;
+      const partitions = records.get(topic) ?? new Map<number, OutgoingRecord[]>();
+      records.set(topic, partitions.set(partition, [...(partitions.get(partition) ?? []), record]));
       return Promise.resolve();
     };
     // Once all records are written, a failure must not trigger an abort, because the commit may have succeeded.
     let isWritten = false;
     try {
-      const result = await work({ send });
+      await work({ send });
       this.#needsEpoch = true;
       await this.#add(records);
       await this.#write(records);
       isWritten = true;
-      await this.#end(true);
+      await this.#commit();
       this.#needsEpoch = false;
-      return result;
     } catch (error) {
       if (this.#needsEpoch && !isWritten) await this.#end(false).catch(() => undefined);
       throw isOutdated(error)
@@ -106,13 +100,13 @@ export class OldProducer {
     }
   }
 
-  async #write(records: ReadonlyMap<string, ReadonlyMap<number, readonly string[]>>): Promise<void> {
+  async #write(records: ReadonlyMap<string, ReadonlyMap<number, readonly OutgoingRecord[]>>): Promise<void> {
     for (const [name, partitions] of records) {
-      for (const [index, values] of partitions) await this.#writeTo(name, index, values);
+      for (const [index, batch] of partitions) await this.#writeTo(name, index, batch);
     }
   }
 
-  async #writeTo(name: string, index: number, values: readonly string[]): Promise<void> {
+  async #writeTo(name: string, index: number, batch: readonly OutgoingRecord[]): Promise<void> {
     const key = `${name}-${index}`;
     const baseSequence = this.#sequences.get(key) ?? 0;
     const timestamp = this.#cluster.world.clock.wall();
@@ -120,7 +114,7 @@ export class OldProducer {
       ...this.#producer,
       baseSequence,
       isTransactional: true,
-      records: values.map((value) => ({ key: null, value: Buffer.from(value), timestamp })),
+      records: batch.map((record) => ({ key: bytesOf(record.key), value: bytesOf(record.value), timestamp })),
     });
     const { transactionalId } = this.#options;
     const topicData = [{ name, partitionData: [{ index, records: Chunks.of(records) }] }];
@@ -128,18 +122,28 @@ export class OldProducer {
     const options = { maxVersion: 11, purpose: 'produce' };
     const target = routeTo.leader(name, index);
     const reply = await this.#cluster.request(target, Produce, request, { ...options, retryOn: isRetriableCode });
-    throwIfError(
-      `Cannot write to ${key}`,
-      reply.responses[0]?.partitionResponses[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR,
-    );
-    this.#sequences.set(key, baseSequence + values.length);
+    const { errorCode = ErrorCode.UNKNOWN_SERVER_ERROR, baseOffset = -1 } =
+      reply.responses[0]?.partitionResponses[0] ?? {};
+    throwIfError(`Cannot write to ${key}`, errorCode);
+    for (const [i, { onAcknowledged }] of batch.entries()) onAcknowledged?.(baseOffset + i);
+    this.#sequences.set(key, baseSequence + batch.length);
   }
 
-  async #end(committed: boolean): Promise<void> {
+  /** Only a rejected first attempt proves that the commit failed. Any other error becomes COMMIT_UNKNOWN. */
+  async #commit(): Promise<void> {
+    let isRetried = false;
+    await this.#end(true, () => (isRetried = true)).catch((error: unknown) => {
+      if (!(error instanceof KafkaError) || !(isRetried || error.retriable)) throw error;
+      throw new KafkaError('COMMIT_UNKNOWN', `The outcome of the commit is unknown: ${error.message}`);
+    });
+  }
+
+  async #end(committed: boolean, onRetry?: () => void): Promise<void> {
     const { transactionalId } = this.#options;
     const request = { transactionalId, ...this.#producer, committed };
     const reply = await this.#cluster.request(routeTo.transactionCoordinator(transactionalId), EndTxn, request, {
       maxVersion: 4,
+      onRetry,
     });
     throwIfError('Cannot end the transaction', reply.errorCode);
   }
@@ -152,6 +156,10 @@ export class OldProducer {
 /** Returns true if the transaction timed out or the producer was fenced. The next InitProducerId reveals which. */
 function isOutdated(error: unknown): boolean {
   return error instanceof KafkaError && (error.code === 'INVALID_PRODUCER_EPOCH' || error.code === 'PRODUCER_FENCED');
+}
+
+function bytesOf(text: string | null | undefined): Buffer | null {
+  return typeof text === 'string' ? Buffer.from(text) : null;
 }
 
 function isRetriableCode(code: number): boolean {

@@ -1,13 +1,14 @@
 /**
- * Transaction mutations: bugs that Apache Kafka has had, named with their issue numbers, and one client bug. Other
+ * Transaction mutations: bugs that Apache Kafka has had, named with their issue numbers, and a few others. Other
  * Kafka bugs are covered by unit tests, which also cite the issue numbers.
  */
 import { Replicas } from '@tidelog/broker';
 import { Consumer } from '@tidelog/client';
 import { TransactionsCore } from '@tidelog/coordinator';
+import { ErrorCode } from '@tidelog/protocol';
 import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
 
-interface TransactionBug extends Pick<Mutation, 'name' | 'breaks' | 'apply' | 'manualOnly'> {
+interface TransactionBug extends Pick<Mutation, 'name' | 'breaks' | 'despite' | 'apply' | 'manualOnly'> {
   /** The names of the faults to inject. */
   readonly under: readonly string[];
 }
@@ -70,4 +71,41 @@ const committedEarly = transactionMutation({
     }),
 });
 
-export const transactionMutations: readonly Mutation[] = [lateMarkers, idsTwice, committedEarly];
+const failedCommitApplied = transactionMutation({
+  name: 'the coordinator commits a transaction and responds with an error',
+  breaks: ['failed commit is visible'],
+  under: ['lost responses'],
+  apply: () =>
+    wrap(TransactionsCore.prototype, 'step', (original) => {
+      let commits = 0;
+      return function step(this: TransactionsCore, input, context): void {
+        if (input.type === 'end' && input.isCommit && ++commits % 10 === 0) {
+          const response = { errorCode: ErrorCode.INVALID_TXN_STATE, producerId: -1, producerEpoch: -1 };
+          context.reply = (to) => context.replyNow(to, response);
+        }
+        original.call(this, input, context);
+      };
+    }),
+});
+
+const fencedWithoutCause = transactionMutation({
+  name: 'the coordinator fences a producer that has no successor',
+  breaks: ['producer fenced without a successor'],
+  despite: ['delayed InitProducerId'],
+  under: ['delayed requests', 'lost responses'],
+  apply: () =>
+    wrap(TransactionsCore.prototype, 'step', (original) => {
+      return function step(this: TransactionsCore, input, context): void {
+        const isFenced = input.type === 'end' && input.producerEpoch >= 5;
+        original.call(this, isFenced ? { ...input, producerEpoch: 0 } : input, context);
+      };
+    }),
+});
+
+export const transactionMutations: readonly Mutation[] = [
+  lateMarkers,
+  idsTwice,
+  committedEarly,
+  failedCommitApplied,
+  fencedWithoutCause,
+];

@@ -11,6 +11,14 @@ export type TransactionKind = 'none' | 'old' | 'new' | 'mixed';
 export const ledgerTopic = 'ledger';
 /** The topic to which the copiers copy the ledger, exactly once. */
 export const copiesTopic = 'copies';
+/** A compacted topic with one partition, to which the writers send values and tombstones. */
+export const tableTopic = 'table';
+/** The delete.retention.ms of the table topic. */
+export const deleteRetentionMs: Millis = 3000;
+/** A topic with one partition whose retention often deletes records of open transactions. */
+export const windowTopic = 'window';
+/** The retention.bytes of the window topic. */
+export const windowBytes = 2000;
 export const ledgerPartitions = 3;
 
 export const copierGroup = 'copiers';

@@ -9,6 +9,7 @@ import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Admin } from '../workload/admin.ts';
 import { SimClient } from '../workload/sim-client.ts';
 import { Application } from './application.ts';
+import { CleanedTopics } from './cleaned-topics.ts';
 import { copy } from './copier.ts';
 import { ageTransactionalIds } from './epoch-overflow.ts';
 import { checkTransactions } from './oracle/decided-log.ts';
@@ -17,7 +18,14 @@ import { TransactionHistory } from './oracle/transaction-history.ts';
 import { audit, everythingOf, inspect, read } from './reader.ts';
 import { Slot, type SlotOptions } from './slot.ts';
 import { createStateTopic } from './state-topic.ts';
-import { copiesTopic, ledgerPartitions, ledgerTopic } from './transaction-settings.ts';
+import {
+  copiesTopic,
+  ledgerPartitions,
+  ledgerTopic,
+  tableTopic,
+  windowBytes,
+  windowTopic,
+} from './transaction-settings.ts';
 import { write } from './writer.ts';
 
 /** The first host number. It is chosen not to overlap with the IDs of the other workloads. */
@@ -38,6 +46,7 @@ export class TransactionWorkload {
   readonly #consumers = new Map<string, Consumer>();
   readonly #commits = new Map<string, number>();
   readonly #meanMs: number;
+  #cleanedTopics: CleanedTopics | undefined;
   #applications = firstApplication;
   #isStopped = false;
   #injectsFaults = true;
@@ -77,8 +86,16 @@ export class TransactionWorkload {
     const topics = [ledgerTopic, copiesTopic];
     const random = this.#random.fork();
     const id = firstApplication - 1;
-    const client = new SimClient({ scheduler, network, random, id, brokers: settings.brokers, topics });
-    let missing = 2;
+    const cleaned = settings.cleanedTopics ? [tableTopic, windowTopic] : [];
+    const known = [...topics, ...cleaned];
+    const client = new SimClient({ scheduler, network, random, id, brokers: settings.brokers, topics: known });
+    let missing = 2 + cleaned.length;
+    for (const topic of cleaned) {
+      const segmentBytes = topic === windowTopic ? windowBytes / 2 : 20_000;
+      const own = { ...settings, partitions: 1, segmentMs: 1000, segmentBytes, bulk: false };
+      new Admin(client, { settings: own, topics: [topic] }).createTopics(() => missing--);
+    }
+    if (settings.cleanedTopics) this.#cleanedTopics = new CleanedTopics(this.#cluster, client);
     new Admin(client, { settings: { ...settings, partitions: ledgerPartitions }, topics }).createTopics(
       () => missing--,
     );
@@ -99,6 +116,7 @@ export class TransactionWorkload {
   start(): void {
     for (const slot of this.#slots) slot.start();
     if (!this.isPresent) return;
+    this.#cleanedTopics?.start();
     this.#next();
     const number = this.#applications++;
     const random = this.#random.fork();
@@ -133,8 +151,15 @@ export class TransactionWorkload {
     );
   }
 
+  /** Starts the final scans of the cleaned topics. The returned function reports whether they are complete. */
+  scanReplicas(): () => boolean {
+    return this.#cleanedTopics?.finish() ?? (() => true);
+  }
+
   async check(): Promise<void> {
-    if (this.isPresent) await checkTransactions(this.#cluster, this.#history);
+    if (!this.isPresent) return;
+    const committed = await checkTransactions(this.#cluster, this.#history);
+    this.#cleanedTopics?.check((transaction) => committed.has(transaction));
   }
 
   describe(): string {
@@ -179,6 +204,7 @@ export class TransactionWorkload {
           history,
           incarnation: history.onStart(name, incarnation, application),
           isOld: kind === 'old' || (kind === 'mixed' && application.random.next() < 0.5),
+          cleanedTopics: this.#cleanedTopics,
           isStopped: () => this.#isStopped,
           onCommitted: () => this.#commits.set(name, this.#commitsOf(name) + 1),
         });

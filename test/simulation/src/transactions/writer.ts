@@ -2,13 +2,15 @@
  * An application that writes to several partitions per transaction and aborts some transactions deliberately. It exits
  * on a fatal producer error, and the simulator then starts a new process in its place.
  */
-import { KafkaError } from '@tidelog/client';
+import { KafkaError, type Producer } from '@tidelog/client';
 import { Violation } from '../violation.ts';
 import type { Application } from './application.ts';
+import type { CleanedTopics } from './cleaned-topics.ts';
 import { OldProducer } from './old-producer.ts';
 import type { Transaction, WriterIncarnation } from './oracle/transaction.ts';
 import type { TransactionHistory } from './oracle/transaction-history.ts';
 import { ledgerPartitions, ledgerTopic, transactionTimeoutMs } from './transaction-settings.ts';
+import type { TransactionalProducer, Writing } from './writing.ts';
 
 export interface WriterOptions {
   readonly application: Application;
@@ -16,13 +18,9 @@ export interface WriterOptions {
   readonly history: TransactionHistory;
   /** True to use the transaction protocol from before KIP-890. */
   readonly isOld: boolean;
+  readonly cleanedTopics: CleanedTopics | undefined;
   readonly isStopped: () => boolean;
   readonly onCommitted: () => void;
-}
-
-/** The part of the transaction API that both the client's producer and `OldProducer` provide. */
-interface Writing {
-  send(topic: string, record: { readonly partition: number; readonly value: string }): Promise<unknown>;
 }
 
 const maxRecords = 6;
@@ -37,7 +35,7 @@ export async function write(options: WriterOptions): Promise<void> {
   const name = { transactionalId: incarnation.transactionalId, transactionTimeoutMs };
   const producer = isOld
     ? new OldProducer(kafka.cluster, name)
-    : kafka.producer({ ...name, deliveryTimeoutMs: 15_000, lingerMs: random.below(2) * 5 });
+    : adapt(kafka.producer({ ...name, deliveryTimeoutMs: 15_000, lingerMs: random.below(2) * 5 }));
   for (let number = 0; !isStopped(); number++) {
     // The delay is usually so short that the next transaction starts while the previous markers are being written.
     await application.sleep(longestPauseMs * random.next() ** 4);
@@ -59,6 +57,9 @@ export async function write(options: WriterOptions): Promise<void> {
       if (!isOld && error.code === 'INVALID_TXN_STATE' && transaction?.outcome === 'aborted') {
         throw new Violation('unexpected error code', `${transaction.name}: ${error.message}`);
       }
+      if (transaction?.outcome === 'ending' && error.code !== 'COMMIT_UNKNOWN') {
+        history.onCommitFailed(transaction, error.message);
+      }
       if (!error.fatal) continue;
       history.onFenced(incarnation, error.message);
       throw error;
@@ -66,15 +67,36 @@ export async function write(options: WriterOptions): Promise<void> {
   }
 }
 
+function adapt(producer: Producer): TransactionalProducer {
+  return {
+    transaction: (work) =>
+      producer.transaction((transaction) =>
+        work({
+          send: (topic, { onAcknowledged, ...record }) => {
+            const sent = transaction.send(topic, record);
+            // The transaction reports a failed send.
+            if (onAcknowledged)
+              sent.then(
+                ({ offset }) => onAcknowledged(offset),
+                () => undefined,
+              );
+            return sent;
+          },
+        }),
+      ),
+  };
+}
+
 async function fill(
-  { application, history }: WriterOptions,
+  { application, history, cleanedTopics }: WriterOptions,
   transaction: Transaction,
   writing: Writing,
 ): Promise<void> {
   const { random } = application;
   const count = 1 + random.below(maxRecords);
-  const waits = random.next() < 0.3;
-  const sent: Promise<unknown>[] = [];
+  // Open transactions block compaction, so runs with cleaned topics have fewer long ones.
+  const waits = random.next() < (cleanedTopics === undefined ? 0.3 : 0.08);
+  const sent = cleanedTopics?.write(writing, transaction, random) ?? [];
   for (let i = 0; i < count; i++) {
     const partition = random.below(ledgerPartitions);
     const value = transaction.nameNext();

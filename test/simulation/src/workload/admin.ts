@@ -11,8 +11,9 @@ import {
   RemoveRaftVoter,
 } from '@tidelog/protocol';
 import { zeroUuid } from '@tidelog/core';
-import { bulkSegmentBytes, loadTopic, type ClusterSettings } from '../cluster/settings.ts';
+import { bulkSegmentBytes, isCompactedTopic, retentionOf, type ClusterSettings } from '../cluster/settings.ts';
 import type { VoterKey } from '../cluster/voters.ts';
+import { deleteRetentionMs } from '../transactions/transaction-settings.ts';
 import { onlyNetworkErrors, type SimClient } from './sim-client.ts';
 
 export interface Move {
@@ -26,6 +27,12 @@ const topicResource = 2;
 const retryMs = 200;
 const attempts = 20;
 const timeoutMs = 4000;
+
+const compactionConfigs = [
+  { name: 'cleanup.policy', value: 'compact' },
+  { name: 'delete.retention.ms', value: String(deleteRetentionMs) },
+  { name: 'min.cleanable.dirty.ratio', value: '0.01' },
+];
 
 export class Admin {
   readonly topics: readonly string[];
@@ -88,14 +95,15 @@ export class Admin {
     });
   }
 
-  /** Requests an unclean leader election, unless such a request is already in flight. */
-  electUnclean(topicPartitions: { readonly topic: string; readonly partitions: number[] }[]): void {
-    if (topicPartitions.length === 0 || this.#isElecting) return;
+  /** Requests an unclean leader election. Returns false if there is nothing to elect or a request is in flight. */
+  electUnclean(topicPartitions: { readonly topic: string; readonly partitions: number[] }[]): boolean {
+    if (topicPartitions.length === 0 || this.#isElecting) return false;
     this.#isElecting = true;
     this.#client.spawn(async () => {
       await this.#client.call(ElectLeaders, { electionType: 1, topicPartitions, timeoutMs });
       this.#isElecting = false;
     });
+    return true;
   }
 
   removeVoter({ id, directoryId }: VoterKey, onResult: (reply: string) => void): void {
@@ -122,14 +130,15 @@ export class Admin {
     const { partitions, replicationFactor, minInsyncReplicas, flushBeforeAck, segmentMs, machineFaults, bulk } =
       this.#settings;
     const segmentBytes = Math.max(this.#settings.segmentBytes, bulk ? bulkSegmentBytes : 0);
+    const retention = retentionOf(name, this.#settings);
     const configs = [
       { name: 'min.insync.replicas', value: String(minInsyncReplicas) },
       { name: 'flush.before.ack', value: String(flushBeforeAck) },
       { name: 'segment.ms', value: String(segmentMs) },
       { name: 'internal.segment.bytes', value: String(segmentBytes) },
-      // No record reaches this age during a run, so any deletion by time shows that a node trusted a wrong clock.
-      { name: 'retention.ms', value: machineFaults ? String(86_400_000) : '-1' },
-      { name: 'retention.bytes', value: String(name === loadTopic ? this.#settings.retentionBytes : -1) },
+      ...(isCompactedTopic(name) ? compactionConfigs : []),
+      { name: 'retention.ms', value: String(retention.ms) },
+      { name: 'retention.bytes', value: String(retention.bytes) },
       // Allow for wall clocks that jump by an hour, or by days with machine faults.
       { name: 'message.timestamp.after.max.ms', value: String(machineFaults ? 1e12 : 86_400_000) },
     ];

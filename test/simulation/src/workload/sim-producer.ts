@@ -63,6 +63,8 @@ export class SimProducer {
   acknowledgedBatches = 0;
   #queue: Batch[] = [];
   #nextNumber = 0;
+  /** The number of the latest batch that was sent. */
+  #highestSent = -1;
   #nextSequence = 0;
   #producerId = -1;
   #producerEpoch = -1;
@@ -147,6 +149,7 @@ export class SimProducer {
 
   #send(batch: Batch): void {
     batch.isInFlight = true;
+    this.#highestSent = Math.max(this.#highestSent, batch.number);
     this.#inFlight++;
     void this.#await(batch);
   }
@@ -155,8 +158,9 @@ export class SimProducer {
     const reply = await this.#produce(batch, 'produce');
     batch.isInFlight = false;
     this.#inFlight--;
-    if (reply !== undefined && this.#isSuccess(batch, reply)) this.#acknowledge(batch, reply);
-    else this.#recover();
+    if (reply?.errorCode === ErrorCode.NONE) this.#acknowledge(batch, reply);
+    else if (reply === undefined || this.#mustRetry(batch, reply)) this.#recover();
+    else this.#queue.splice(this.#queue.indexOf(batch), 1);
     this.#afterResponse();
   }
 
@@ -190,20 +194,26 @@ export class SimProducer {
     return Buffer.from(padded(value, Number(value.slice(name.length + 1)) < largeRecords));
   }
 
-  #isSuccess(batch: Batch, { errorCode, errorMessage }: PartitionResponse): boolean {
-    if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return true;
-    if (isRetriable(errorCode) && errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return false;
-    // This error is expected for a batch that follows a failed one.
-    if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && batch !== this.#queue[0]) return false;
-    const { name, topic, partition, history } = this.#options;
-    // Accept an out-of-order sequence error if the batch may have been written and then deleted. As in Kafka, a replica
-    // created after the deletion cannot recognize the retry as a duplicate.
+  /** Returns true to retry a failed batch, or false to drop it unacknowledged. Throws if the error is a violation. */
+  #mustRetry(batch: Batch, { errorCode, errorMessage }: PartitionResponse): boolean {
     const isOutOfOrder = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
-    if (isOutOfOrder && batch.values.some((value) => history.mayBeDeleted(value))) return true;
+    // A sequence error is expected for a batch that follows a failed one.
+    if (isOutOfOrder ? batch !== this.#queue[0] : isRetriable(errorCode)) return true;
+    const { name, topic, partition, history } = this.#options;
     // Retry if the error came from a former leader, which lacks the batches that its successor acknowledged (seed
     // 25002770). If records were really lost, the retry fails too.
     const { nodeId, topicId } = must(batch.sentTo);
-    if (isOutOfOrder && history.isDeposed(nodeId, topicId)) return false;
+    if (isOutOfOrder && history.isDeposed(nodeId, topicId)) {
+      history.exempt('sequence error from a deposed leader');
+      return true;
+    }
+    // As in Kafka, a replica created after the batch was deleted cannot recognize the retry as a duplicate. It rejects
+    // the retry if it has a later batch of this producer.
+    const isOvertaken = batch.number < this.#highestSent;
+    if (isOutOfOrder && isOvertaken && batch.values.some((value) => history.mayBeDeleted(value))) {
+      history.exempt('retry of a deleted batch');
+      return false;
+    }
     throw new Violation(
       isOutOfOrder ? 'acknowledged record lost' : 'unexpected error code',
       `${topic}-${partition}: node ${nodeId} rejected the batch of ${name} at sequence ${batch.baseSequence} ` +
@@ -216,8 +226,8 @@ export class SimProducer {
     const { history, client, idempotent } = this.#options;
     this.#queue.splice(this.#queue.indexOf(batch), 1);
     this.acknowledgedBatches++;
-    const base = reply.errorCode === ErrorCode.NONE ? reply.baseOffset : -1;
-    for (const [i, value] of batch.values.entries()) history.onAcknowledged(value, base < 0 ? -1 : base + i);
+
+    for (const [i, value] of batch.values.entries()) history.onAcknowledged(value, reply.baseOffset + i);
     if (idempotent && client.random.next() < replayChance) void this.#produce(batch, 'replay');
   }
 

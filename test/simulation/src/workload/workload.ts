@@ -9,6 +9,7 @@ import { Churn, churnTopic } from './churn.ts';
 import { SimClient } from './sim-client.ts';
 import { SimConsumer } from './sim-consumer.ts';
 import { SimProducer } from './sim-producer.ts';
+import { probeTimestamps } from './timestamp-prober.ts';
 import { VoterOperator } from './voter-operator.ts';
 
 const producers = 2;
@@ -64,6 +65,9 @@ export class Workload {
     for (const client of [...this.#producers, ...this.#consumers]) client.start();
     this.#voterOperator?.start();
     this.#churn?.start();
+    if (!this.#cluster.settings.derivedFileFaults) return;
+    const client = this.#client();
+    client.spawn(() => probeTimestamps(this.#cluster, client));
   }
 
   /** Returns a function that reports whether every producer has had a new batch acknowledged since this call. */
@@ -116,7 +120,7 @@ export class Workload {
         name: `p${index}-${partition}`,
         history: this.#historyOf(partition),
         // The last producer is non-idempotent with a probability of one half.
-        idempotent: index < producers - 1 || this.#random.next() < 0.5,
+        idempotent: !this.#cluster.settings.expiry && (index < producers - 1 || this.#random.next() < 0.5),
       });
       this.#producers.push(producer);
     }
@@ -133,7 +137,7 @@ export class Workload {
       codec: 'none',
       name: 'bulk',
       history: this.#historyOf(0),
-      idempotent: true,
+      idempotent: !this.#cluster.settings.expiry,
       largeRecords: 1500,
     });
     this.#producers.push(producer);
@@ -145,7 +149,7 @@ export class Workload {
     const rack = rackOf(index, settings);
     const rereads = settings.machineFaults;
     for (let partition = 0; partition < this.#cluster.settings.partitions; partition++) {
-      const toleratesCorruption = (): boolean => this.#cluster.corruption !== undefined;
+      const toleratesCorruption = (): boolean => this.#cluster.toleratesFetchError();
       const history = this.#historyOf(partition);
       this.#consumers.push(new SimConsumer({ client, topic, partition, history, rack, toleratesCorruption, rereads }));
     }

@@ -6,6 +6,7 @@
 import {
   DiskError,
   MemoryDisk,
+  type DiskOperation,
   type Disk,
   type DiskFile,
   type FileStat,
@@ -13,13 +14,18 @@ import {
   type OpenMode,
   type Random,
 } from '@tidelog/core';
+import type { Owner } from '../scheduler.ts';
 
 export interface VolumeHost {
+  /** True if syncing a directory does not make the changes of other directories durable. */
+  readonly syncsPerDirectory?: boolean;
   /** Schedules the completion of a disk operation as an event of the process that started it. */
   defer(delayMs: Millis, completion: () => void): void;
   /** Blocks the process for the given time. */
   stall(ms: Millis): void;
   wall(): Millis;
+  /** Called before every disk operation of the process. */
+  onOperation(volume: Volume, operation: DiskOperation, path: string): void;
 }
 
 export interface VolumeFaults {
@@ -33,6 +39,8 @@ export interface VolumeFaults {
   delayMs: Millis;
   /** Matches files for which `replaceFile` is not durable. Mutations use it to simulate a missing fsync. */
   unsyncedReplacement: RegExp | undefined;
+  /** Called before every operation. It can end the process and throw, so that the operation never happens. */
+  beforeOperation: ((operation: DiskOperation, path: string) => void) | undefined;
 }
 
 const syncMs = 0.6;
@@ -47,6 +55,7 @@ export class Volume {
     slowness: 1,
     delayMs: 0,
     unsyncedReplacement: undefined,
+    beforeOperation: undefined,
   };
   readonly #random: Random;
   readonly #host: VolumeHost;
@@ -70,6 +79,7 @@ export class Volume {
 
   heal(): void {
     this.isFull = false;
+    this.faults.beforeOperation = undefined;
     Object.assign(this.faults, { failed: false, readError: false, syncError: false, slowness: 1, delayMs: 0 });
   }
 
@@ -82,10 +92,7 @@ export class Volume {
     }
   }
 
-  /**
-   * Makes all directory entries durable. Entries become durable in creation order, so it is enough to create and sync
-   * one new entry.
-   */
+  /** Makes all directory entries durable. Requires a disk without `syncsPerDirectory`. */
   writeBackNames(): void {
     this.withoutFaults(() => this.disk.replaceFile(`${this.mountPoint}/.formatted`, Buffer.alloc(0)));
   }
@@ -131,10 +138,15 @@ export class Volume {
     const disk = new MemoryDisk({
       defer: (completion) => this.#host.defer(this.#latency() + this.faults.delayMs, completion),
       wall: () => this.#host.wall(),
+      syncsPerDirectory: this.#host.syncsPerDirectory ?? false,
     });
     disk.makeDirectory(this.mountPoint);
+    // Replacing a file syncs its directory. The first call makes the mount point durable.
+    disk.replaceFile('/.formatted', Buffer.alloc(0));
     disk.replaceFile(`${this.mountPoint}/.formatted`, Buffer.alloc(0));
-    disk.fault = (operation) => {
+    disk.fault = (operation, path) => {
+      this.faults.beforeOperation?.(operation, path);
+      this.#host.onOperation(this, operation, path);
       if (this.faults.failed) return 'EIO';
       if (operation === 'read' && this.faults.readError && this.#random.next() < 0.3) return 'EIO';
       if (operation === 'sync' && this.faults.syncError) return 'EIO';
@@ -155,8 +167,10 @@ export class Volume {
 /** Presents a machine's volumes to one process incarnation as a single file system. Locks are released when it ends. */
 export class MountedDisk implements Disk {
   readonly #volumes: readonly Volume[];
+  readonly #owner: Owner;
 
-  constructor(volumes: readonly Volume[]) {
+  constructor(volumes: readonly Volume[], owner: Owner) {
+    this.#owner = owner;
     this.#volumes = volumes;
   }
 
@@ -224,6 +238,8 @@ export class MountedDisk implements Disk {
   }
 
   #volumeOf(path: string): Volume {
+    // A process that dies at a disk operation still runs to the end of its current event.
+    if (this.#owner.dead) throw new DiskError('EIO', path);
     for (const volume of this.#volumes) {
       if (path === volume.mountPoint || path.startsWith(`${volume.mountPoint}/`)) return volume;
     }

@@ -18,8 +18,9 @@ testDiskContract('simulated disk', () => {
     },
     stall: () => undefined,
     wall: () => 0,
+    onOperation: () => undefined,
   });
-  const disk = new MountedDisk([volume]);
+  const disk = new MountedDisk([volume], createOwner(1));
   disk.remove('/root/.formatted');
   return { disk, root: '/root' };
 });

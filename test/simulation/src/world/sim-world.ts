@@ -21,7 +21,7 @@ export function createSimWorld(options: SimWorldOptions): World {
     timers: new SimTimers(scheduler, owner, { random: random.fork(), drift: wall.drift }),
     random: random.fork(),
     clock: new SimClock(scheduler, owner, { wall, random: random.fork() }),
-    disk: new MountedDisk(volumes),
+    disk: new MountedDisk(volumes, owner),
     network: network.networkOf(host, owner),
   };
 }

@@ -1,11 +1,12 @@
 /**
  * Checks that committed offsets never move backward. An OffsetFetch must return an offset at least as high as any that
- * was acknowledged or fetched before the request was sent.
+ * was acknowledged or fetched before the request was sent. It never returns an offset whose commits were all rejected.
  *
  * There is one exception. A commit with an unknown outcome may still be in flight on an abandoned connection and
  * overwrite a later commit of the same member. Its lower offset is therefore accepted until a later owner of the
  * partition has fetched the offset. By then the member is fenced, and applying its commit is a violation.
  */
+import type { Exempt } from '../../oracle/exemptions.ts';
 import { Violation } from '../../violation.ts';
 
 export interface CommitAttempt {
@@ -24,15 +25,20 @@ export interface Read {
 interface PartitionOffsets {
   /** The highest offset that was acknowledged or read, or -1 if there is none. */
   floor: number;
-  highestSent: number;
+  /** For each offset that was sent, the number of its commits that were not rejected. */
+  readonly sent: Map<number, number>;
+  /** The offsets that OffsetFetch has returned. */
+  readonly fetched: Set<number>;
   readonly unknown: Set<CommitAttempt>;
 }
 
 export class CommittedOffsets {
   readonly #groupId: string;
+  readonly #exempt: Exempt;
   readonly #partitions = new Map<number, PartitionOffsets>();
 
-  constructor(groupId: string) {
+  constructor(groupId: string, exempt: Exempt) {
+    this.#exempt = exempt;
     this.#groupId = groupId;
   }
 
@@ -43,7 +49,7 @@ export class CommittedOffsets {
   onSent(attempt: CommitAttempt): void {
     const known = this.#of(attempt.partition);
     known.unknown.add(attempt);
-    known.highestSent = Math.max(known.highestSent, attempt.offset);
+    known.sent.set(attempt.offset, (known.sent.get(attempt.offset) ?? 0) + 1);
   }
 
   onAcknowledged(attempt: CommitAttempt): void {
@@ -54,7 +60,11 @@ export class CommittedOffsets {
 
   /** Records that the coordinator rejected the commit, so it can never take effect. */
   onRejected(attempt: CommitAttempt): void {
-    this.#of(attempt.partition).unknown.delete(attempt);
+    const { partition, offset } = attempt;
+    const known = this.#of(partition);
+    known.unknown.delete(attempt);
+    known.sent.set(offset, (known.sent.get(offset) ?? 0) - 1);
+    if (known.fetched.has(offset)) this.#checkSent(partition, offset);
   }
 
   unknownOf(partition: number): CommitAttempt[] {
@@ -71,21 +81,24 @@ export class CommittedOffsets {
     if (read.offset < lowest) {
       this.#fail('committed offset decreased', partition, `fetched offset ${read.offset} after ${read.floor}`);
     }
-    if (read.offset > known.highestSent) {
-      this.#fail(
-        'phantom commit',
-        partition,
-        `fetched offset ${read.offset}, but the highest commit sent is ${known.highestSent}`,
-      );
-    }
+    if (read.offset < read.floor) this.#exempt('late offset commit');
+    if (read.offset >= 0) this.#checkSent(partition, read.offset);
+    known.fetched.add(read.offset);
     for (const attempt of known.unknown) if (read.isOver(attempt)) known.unknown.delete(attempt);
     if (read.offset > known.floor || read.offset < read.floor) known.floor = read.offset;
+  }
+
+  #checkSent(partition: number, offset: number): void {
+    const commits = this.#of(partition).sent.get(offset);
+    if (commits === undefined)
+      this.#fail('phantom commit', partition, `fetched offset ${offset}, which was never sent`);
+    if (commits === 0) this.#fail('failed commit is visible', partition, `fetched the rejected offset ${offset}`);
   }
 
   #of(partition: number): PartitionOffsets {
     let known = this.#partitions.get(partition);
     if (known === undefined) {
-      this.#partitions.set(partition, (known = { floor: -1, highestSent: -1, unknown: new Set() }));
+      this.#partitions.set(partition, (known = { floor: -1, sent: new Map(), fetched: new Set(), unknown: new Set() }));
     }
     return known;
   }

@@ -96,3 +96,16 @@ test("a cooperative member's last commit may overwrite the next owner's commit i
   expect(() => history.onOffsetFetch(0, other.epoch)(4)).toThrow('fetched offset 4 after 9');
   expect(() => history.onOffsetFetch(0, other.epoch)(5)).not.toThrow();
 });
+
+test('a fetched offset must not come from a rejected commit, whichever response arrives first', () => {
+  const commit = () => {
+    const history = new GroupHistory('g', { now: () => 0, trace: () => undefined });
+    const respond = history.onCommit(newMember('former'), { partition: 0, offset: 5, since });
+    return { reject: () => respond(ErrorCode.ILLEGAL_GENERATION), fetch: () => history.onOffsetFetch(0, since)(5) };
+  };
+  const [first, second] = [commit(), commit()];
+  first.reject();
+  expect(first.fetch).toThrow('fetched the rejected offset 5');
+  second.fetch();
+  expect(second.reject).toThrow('fetched the rejected offset 5');
+});

@@ -4,6 +4,7 @@
  */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
+import type { Exempt } from '../../oracle/exemptions.ts';
 import { CommittedOffsets, type CommitAttempt } from './committed-offsets.ts';
 import { Delivery } from './delivery.ts';
 import { FencedMembers } from './fenced-members.ts';
@@ -29,6 +30,7 @@ export interface RequestInfo {
 export interface GroupHistoryOptions {
   readonly now: () => Millis;
   readonly trace: (what: string) => void;
+  readonly exempt?: Exempt;
   /** True if the members migrate between the classic and consumer protocols. */
   readonly isMixed?: boolean;
 }
@@ -43,15 +45,17 @@ export class GroupHistory {
   readonly #offsets: CommittedOffsets;
   readonly #fenced: FencedMembers;
   readonly #now: () => Millis;
+  readonly #exempt: Exempt;
   readonly #trace: (what: string) => void;
 
-  constructor(groupId: string, { now, trace, isMixed = false }: GroupHistoryOptions) {
+  constructor(groupId: string, { now, trace, exempt = () => undefined, isMixed = false }: GroupHistoryOptions) {
     this.groupId = groupId;
     this.#isMixed = isMixed;
     this.#now = now;
+    this.#exempt = exempt;
     this.#fenced = new FencedMembers(now);
-    this.#owners = new SingleOwner(now);
-    this.#offsets = new CommittedOffsets(groupId);
+    this.#owners = new SingleOwner(now, exempt);
+    this.#offsets = new CommittedOffsets(groupId, exempt);
     this.delivery = new Delivery(groupId);
     this.#trace = (what) => trace(`group ${groupId}: ${what}`);
   }
@@ -59,6 +63,7 @@ export class GroupHistory {
   /** Records that the coordinator accepted a request from the member. See `SingleOwner.onAlive` for `revokingSince`. */
   onAlive(member: GroupMember, { sentAt, wasCurrent }: RequestInfo, revokingSince = sentAt): void {
     if (wasCurrent) this.#owners.onAlive(member, sentAt, revokingSince);
+    else this.#exempt('stale coordinator');
   }
 
   /** Records a heartbeat that got no response. See `SingleOwner.onUnanswered`. */
@@ -144,6 +149,11 @@ export class GroupHistory {
       const isLate = this.#isMixed && sender.isClassic && this.#fenced.isAssignedAfter(partition, attempt.since);
       if (!isLate) this.#offsets.onAcknowledged(attempt);
     };
+  }
+
+  /** Counts an OffsetFetch response that is not checked because it came from a former coordinator. */
+  onStaleOffsets(): void {
+    this.#exempt('stale coordinator');
   }
 
   /** Returns the reason why the coordinator must reject the member, or undefined if the member is not fenced. */

@@ -7,6 +7,7 @@
  * the current member epoch. Partitions that such a heartbeat omits therefore count as revoked.
  */
 import type { Millis } from '@tidelog/core';
+import type { Exempt } from '../../oracle/exemptions.ts';
 import { Violation } from '../../violation.ts';
 import { rebalanceTimeoutMs, sessionTimeoutMs } from '../group-settings.ts';
 import { nameOfMember, type GroupMember } from './group-member.ts';
@@ -38,9 +39,11 @@ interface Lease {
 
 export class SingleOwner {
   readonly #now: () => Millis;
+  readonly #exempt: Exempt;
   readonly #leases = new Map<GroupMember, Lease>();
 
-  constructor(now: () => Millis) {
+  constructor(now: () => Millis, exempt: Exempt = () => undefined) {
+    this.#exempt = exempt;
     this.#now = now;
   }
 
@@ -96,7 +99,10 @@ export class SingleOwner {
     for (const [other, theirs] of this.#leases) {
       if (other === member || theirs.until <= now) continue;
       for (const partition of partitions) {
-        if (!this.#isLeased(theirs, partition)) continue;
+        if (!this.#isLeased(theirs, partition)) {
+          if (theirs.partitions.has(partition)) this.#exempt('delayed heartbeat');
+          continue;
+        }
         throw new Violation(
           'partition has two owners',
           `group ${member.groupId}: partition ${partition} is assigned to ${nameOfMember(member)} while ` +

@@ -18,7 +18,8 @@ interface Decided {
   readonly value: string;
 }
 
-export async function checkTransactions(cluster: SimCluster, history: TransactionHistory): Promise<void> {
+/** Returns the names of the committed transactions. */
+export async function checkTransactions(cluster: SimCluster, history: TransactionHistory): Promise<Set<string>> {
   const committed = new Map<string, Set<string>>();
   for (const topic of [ledgerTopic, copiesTopic]) {
     for (let partition = 0; partition < ledgerPartitions; partition++) {
@@ -35,6 +36,7 @@ export async function checkTransactions(cluster: SimCluster, history: Transactio
   }
   checkAtomicity(history, committed);
   checkCopies(history);
+  return new Set(committed.keys());
 }
 
 /** Returns the partition's committed records in offset order. Throws a violation if a transaction is still open. */
@@ -86,6 +88,8 @@ function checkAtomicity(history: TransactionHistory, committed: ReadonlyMap<stri
     const values = committed.get(name);
     if (values === undefined && (outcome !== 'committed' || records.size === 0)) continue;
     if (values === undefined) throw new Violation('committed transaction lost', name);
+    // A consumer may have read the records before the producer reported the failure.
+    if (outcome === 'failed') throw new Violation('failed commit is visible', `${name} is committed in the log`);
     const missing = [...records].find(([value]) => !values.has(value));
     if (missing === undefined) continue;
     const [value, partition] = missing;

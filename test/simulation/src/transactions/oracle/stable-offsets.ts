@@ -7,10 +7,10 @@ import type { Millis } from '@tidelog/core';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { offsetsTopic } from '../../groups/group-settings.ts';
 import { Violation } from '../../violation.ts';
-import { copiesTopic, ledgerTopic, maxBlockedMs } from '../transaction-settings.ts';
+import { copiesTopic, ledgerTopic, maxBlockedMs, tableTopic, windowTopic } from '../transaction-settings.ts';
 
 const pollIntervalMs: Millis = 500;
-const topics = new Set([ledgerTopic, copiesTopic, offsetsTopic]);
+const topics = new Set([ledgerTopic, copiesTopic, tableTopic, windowTopic, offsetsTopic]);
 
 export class StableOffsets {
   readonly #cluster: SimCluster;

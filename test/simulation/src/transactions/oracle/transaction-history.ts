@@ -80,6 +80,12 @@ export class TransactionHistory {
     if (transaction.isFenced) this.#failFenced(transaction);
   }
 
+  /** Records that the client reported the commit as definitely failed. No record of it may ever be visible. */
+  onCommitFailed(transaction: Transaction, message: string): void {
+    transaction.outcome = 'failed';
+    this.#cluster.trace(`the commit of ${transaction.name} failed: ${message}`);
+  }
+
   onAborted(transaction: Transaction): void {
     transaction.outcome = 'aborted';
     this.#cluster.trace(`${transaction.name} is aborted`);
@@ -91,14 +97,14 @@ export class TransactionHistory {
    */
   onFenced(incarnation: WriterIncarnation, message: string): void {
     const { transactionalId, committedAt } = incarnation;
-    // Accept the fencing if the producer's own InitProducerId request may have arrived late. The coordinator cannot
-    // distinguish that request from one sent by a new process.
-    const { lostInitAt } = incarnation.process;
-    if (lostInitAt !== undefined && committedAt <= lostInitAt + maxInFlightMs) return;
     const others = (this.#incarnations.get(transactionalId) ?? []).filter((other) => other !== incarnation);
-    const isLone = others.every(({ process }) => process.diedAt + maxInFlightMs < committedAt);
-    if (isLone)
-      this.#fail('producer fenced without a successor', `${transactionalId}.${incarnation.incarnation}: ${message}`);
+    if (others.some(({ process }) => process.diedAt + maxInFlightMs >= committedAt)) return;
+    // The coordinator cannot distinguish the producer's own delayed InitProducerId from that of a new process.
+    const { lostInitAt } = incarnation.process;
+    if (lostInitAt !== undefined && committedAt <= lostInitAt + maxInFlightMs) {
+      return this.#cluster.exempt('delayed InitProducerId');
+    }
+    this.#fail('producer fenced without a successor', `${transactionalId}.${incarnation.incarnation}: ${message}`);
   }
 
   /** Checks a record that a read_committed consumer received. */
@@ -159,6 +165,7 @@ export class TransactionHistory {
     const { outcome, incarnation, number } = transaction;
     if (outcome === 'open') this.#fail('open transaction read', what);
     if (outcome === 'aborted') this.#fail('aborted transaction read', what);
+    if (outcome === 'failed') this.#fail('failed commit is visible', what);
     if (transaction.isFenced) this.#failFenced(transaction);
     if (!this.#cluster.replication.isReplicated(topic, partition, offset)) {
       this.#fail('served before commit', `${what} is not fully replicated`);

@@ -2,10 +2,10 @@
 import type { Millis } from '@tidelog/core';
 
 /**
- * A transaction's state as its application knows it. `ending` means that the application has requested a commit and
- * does not know the outcome yet.
+ * A transaction's state as its application knows it. `ending` means that it requested a commit whose result is unknown,
+ * and `failed` that the commit was reported as failed.
  */
-export type Outcome = 'open' | 'ending' | 'committed' | 'aborted';
+export type Outcome = 'open' | 'ending' | 'committed' | 'aborted' | 'failed';
 
 /** One incarnation of a process that uses a transactional ID. */
 export interface WriterIncarnation {

@@ -1,0 +1,40 @@
+/**
+ * An exemption is a situation in which the oracle accepts an observation that would otherwise be a violation. Each use
+ * is counted and appears in the run's summary, so that an exemption cannot silently disable a check. For each one, a
+ * mutation shows that the check still detects a real bug (see `Mutation.despite`).
+ */
+export const exemptions = [
+  // An acknowledged record is missing below the boundary that `DeletedRecords` computed.
+  'deleted record',
+  // A replica that never stored a deleted batch appends its retry again or rejects it as out of order, as in Kafka.
+  'retry of a deleted batch',
+  // A segment that was deleted just before a power loss reappears without its leader epoch entries, as in Kafka.
+  'epoch of a deleted record',
+  // A deposed leader rejects a sequence number because it lacks batches that its successor acknowledged.
+  'sequence error from a deposed leader',
+  // The leader may be a node that is still starting, so the oracle counts replicas instead of checking the ISR.
+  'commit by a starting leader',
+  // A follower lacks committed records, but has left the ISR or has ended without the oracle seeing its log.
+  'follower outside the ISR',
+  // The operator elects a leader uncleanly for a partition that has no committed records.
+  'unclean election of an empty partition',
+  // A fetch fails with a non-retriable error while a replica is corrupt.
+  'fetch error during corruption',
+  // A process or a coordinator shard fails while a fault affects its node's disk.
+  'failure during a disk fault',
+  // A former coordinator, or one that is still loading, responds from stale state, as in Kafka.
+  'stale coordinator',
+  // A delayed offset commit overwrites a later one.
+  'late offset commit',
+  // A partition is reassigned because a delayed heartbeat of its owner may have released it.
+  'delayed heartbeat',
+  // A producer is fenced by its own delayed InitProducerId request.
+  'delayed InitProducerId',
+  // An offset or a tombstone expires too early or too late, by no more than the error of the nodes' wall clocks.
+  'expiry by a wrong clock',
+] as const;
+
+export type Exemption = (typeof exemptions)[number];
+
+/** Counts one use of an exemption. */
+export type Exempt = (exemption: Exemption) => void;

@@ -1,0 +1,50 @@
+/** Mutations in runs with retention, which show that the exemptions for deleted records do not hide real bugs. */
+import { PartitionLog, Producers } from '@tidelog/log';
+import { faultsNamed, wrap, type Mutation } from './mutating.ts';
+
+const settings: Mutation['settings'] = (picked) => ({
+  ...picked,
+  brokers: 3,
+  segmentMs: 2000,
+  retentionBytes: 10_000,
+});
+
+const retainsTooLittle: Mutation = {
+  name: 'retention keeps 10 % less than retention.bytes',
+  breaks: ['records deleted unexpectedly', 'committed record lost'],
+  despite: ['deleted record'],
+  faults: faultsNamed('kill'),
+  settings,
+  apply: () =>
+    wrap(PartitionLog.prototype, 'reconfigure', (original) => {
+      return function reconfigure(this: PartitionLog, config): void {
+        const { retentionBytes } = config;
+        original.call(this, retentionBytes > 0 ? { ...config, retentionBytes: retentionBytes * 0.9 } : config);
+      };
+    }),
+};
+
+const retriesNotRecognized: Mutation = {
+  name: 'the leader does not recognize a retried batch',
+  breaks: ['duplicate', 'acknowledged record lost'],
+  despite: ['retry of a deleted batch', 'sequence error from a deposed leader'],
+  faults: faultsNamed('lost responses', 'isolation'),
+  settings,
+  apply: () => wrap(Producers.prototype, 'duplicateOf', () => () => undefined),
+};
+
+const epochsDiscarded: Mutation = {
+  name: 'retention discards the leader epochs of the remaining records',
+  breaks: ['epoch checkpoint differs from batches'],
+  despite: ['epoch of a deleted record'],
+  faults: [],
+  settings,
+  apply: () =>
+    wrap(PartitionLog.prototype, 'epochAt', (original) => {
+      return function epochAt(this: PartitionLog, offset): number {
+        return this.logStartOffset > 0 ? -1 : original.call(this, offset);
+      };
+    }),
+};
+
+export const retentionMutations: readonly Mutation[] = [retainsTooLittle, retriesNotRecognized, epochsDiscarded];
