@@ -125,7 +125,8 @@ export class LogOffsets {
   }
 
   #describe(): string {
-    const committed = `start ${this.#start}, high watermark ${this.#highWatermark}`;
-    return `${committed}, end ${this.#end}, next ${this.#next}, recovery point ${this.#recoveryPoint}`;
+    const committed = `log start offset ${this.#start}, high watermark ${this.#highWatermark}`;
+    const tail = `log end offset ${this.#end}, next offset ${this.#next}`;
+    return `${committed}, ${tail}, recovery point ${this.#recoveryPoint}`;
   }
 }
