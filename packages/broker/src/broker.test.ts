@@ -16,7 +16,7 @@ test('a heartbeat reports a metadata offset only after that offset is fully appl
   const real = createNodeWorld();
   let clockStepMs = 0;
   let tookMs = 0;
-  // Each clock read advances the time, so that applying one metadata delta takes many time slices.
+  // Each clock read advances the time, so that the broker needs many event loop iterations to apply one metadata delta.
   const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + (tookMs += clockStepMs) };
   const world: World = { ...real, clock };
   standalone = await StandaloneBroker.start(world);

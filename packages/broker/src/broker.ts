@@ -1,6 +1,6 @@
 /**
  * The composition root of a broker: its replicas, coordinators, cluster membership and request handlers. The broker
- * applies metadata as a MetadataPublisher and changes it only by sending requests to the controller.
+ * receives metadata updates as a MetadataPublisher. To change metadata, it must send a request to the controller.
  */
 import {
   cleanerConfigOf,
@@ -50,7 +50,10 @@ export interface BrokerOptions {
   readonly clusterId: string;
   readonly config: BrokerConfig;
   readonly controller: ControllerChannel;
-  /** A separate controller connection for forwarded requests, which can block until their records are committed. */
+  /**
+   * A separate controller connection for forwarded requests. Such a request can block its connection until the
+   * controller has committed the resulting records.
+   */
   readonly forwardingController: ControllerChannel;
   readonly peers: PeerConnections;
   /** Returns the controller's wall clock, or undefined if it is not known yet. If absent, clocks are not compared. */

@@ -118,9 +118,7 @@ function parseAll(table: ConfigTable, texts: ReadonlyMap<string, string>, kind: 
   return out;
 }
 
-/**
- * Parses a value. A protective setting (a policy or a limit) that Tidelog does not enforce accepts only its default.
- */
+/** Parses a value. If the setting is a policy or limit that Tidelog does not enforce, only its default is accepted. */
 function enforcedValue(definition: ConfigDefinition, text: string): ConfigValue {
   const { name } = definition;
   const ignored = ignoredKey(name);

@@ -1,7 +1,7 @@
 /**
- * The Kafka settings that Tidelog ignores, with the reason for each. Setting one causes a warning. If it is a
- * protective setting (a policy or a limit), the node does not start. A test verifies that the code uses every key that
- * is not listed here.
+ * The Kafka settings that Tidelog ignores, with the reason for each. Setting an ignored key logs a warning. If the key
+ * is a protective setting (a policy or a limit), the node refuses to start instead. A test verifies that every key not
+ * listed here is used by the code.
  *
  * Remove keys from this list when you implement their feature.
  */

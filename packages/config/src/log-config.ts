@@ -1,6 +1,7 @@
 /**
- * Converts a topic's effective configuration to the `LogConfig` of packages/log. This package may not import that type,
- * so a mismatch shows up as a compile error in the caller.
+ * Converts a topic's effective configuration to the `LogConfig` of packages/log. This package must not depend on
+ * packages/log, so the return type is inferred, and a mismatch with `LogConfig` shows up as a compile error in the
+ * caller.
  */
 import { arrayMax, longMax } from './config-spec.ts';
 import type { ConfigDefinition, ConfigValue } from './config-definition.ts';
@@ -61,7 +62,10 @@ export function logConfigOf(effective: EffectiveConfigs) {
   };
 }
 
-/** The broker's limit while max.decompressed.message.bytes has Kafka's default, which stands for no limit there. */
+/**
+ * The limit that applies if max.decompressed.message.bytes is left at its default. In Kafka, that default means no
+ * limit.
+ */
 const defaultDecompressedBytes = 32 * 1024 * 1024;
 
 /** The broker's max.decompressed.message.bytes is a ceiling: a topic can lower the limit but cannot raise it. */

@@ -1,6 +1,6 @@
 /**
- * Holds responses until the records that they depend on are committed, and releases them in offset order. When
- * leadership is lost, all of them fail, because the outcome of their records is unknown.
+ * Holds responses until the records that they depend on are committed, and releases them in offset order. If leadership
+ * is lost, all held responses fail, because their records may never be committed.
  */
 interface Waiting {
   readonly offset: number;

@@ -136,8 +136,8 @@ export class Controller {
   }
 
   /**
-   * Returns the controller listener's handlers, except those for the Raft APIs. Pass those as `others`, so that
-   * forwarded requests such as DescribeQuorum and AddRaftVoter can reach them. They are not included in the result.
+   * Returns the controller listener's handlers, except those for the Raft APIs. The caller passes the Raft handlers as
+   * `others`, so that forwarded requests such as DescribeQuorum and AddRaftVoter can be dispatched to them.
    * `maxRequestElements` is socket.request.max.elements, which also applies to the request inside an envelope.
    */
   handlers(others: readonly BoundHandler[] = [], maxRequestElements?: number): readonly BoundHandler[] {
@@ -170,8 +170,9 @@ export class Controller {
   }
 
   /**
-   * Runs `decide`, appends its records as one atomic batch, and returns its response once they are committed. A
-   * decision without records still waits for earlier uncommitted records, because it may depend on them.
+   * Runs `decide`, appends the records that it returns as one atomic batch, and resolves with its response once they
+   * are committed. Even a response without records waits for all earlier records to commit, because it may be based on
+   * them.
    */
   write<Response>(
     decide: (context: DecisionContext) => Decision<Response>,
@@ -185,8 +186,8 @@ export class Controller {
 
   /**
    * If this node is the Raft leader but not yet active, returns a promise that resolves when it becomes active or loses
-   * leadership. Waiting for it avoids a NOT_CONTROLLER error and a retry for brokers that start together with the
-   * controller or reach a new leader immediately.
+   * leadership. Handlers wait for it so that a broker whose request arrives just after an election, as at cluster
+   * startup, does not get NOT_CONTROLLER and have to retry.
    */
   activation(): Promise<void> | undefined {
     const isPending = !this.isActive && this.#unsubscribe !== undefined && this.#quorum()?.role === 'leader';
@@ -215,8 +216,8 @@ export class Controller {
           )
         : reject(ErrorCode.NOT_CONTROLLER, this.#notController());
     }
-    // Make the periodic tasks recheck their deadlines. This is not part of `#append`, because the periodic tasks call
-    // that too and would then keep running without yielding to the event loop.
+    // Make the periodic tasks recheck their deadlines. This must not move into `#append`, because the periodic tasks
+    // also call `#append` and would then retrigger themselves without yielding to the event loop.
     if (records.length > 0) this.#periodic.submit({ kind: 'sessionsChanged' });
     if (!this.#state.hasUncommitted) return response;
     return this.#commits.wait(this.#lastAppended, response, () =>
@@ -301,7 +302,10 @@ export class Controller {
     return firstStepOf(this.#replay(batch));
   }
 
-  /** Decodes and applies a committed batch in steps. This node cannot become active before the last step. */
+  /**
+   * Decodes and applies a committed batch, yielding regularly so that the event loop is not blocked. This node cannot
+   * become active until the whole batch is applied.
+   */
   *#replay({ lastOffset, epoch, records }: CommittedBatch): Generator<void, void, undefined> {
     const decoded: AnyMetadataRecord[] = [];
     try {

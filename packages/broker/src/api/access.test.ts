@@ -130,8 +130,8 @@ test.each(cases)('%s v%i requires %s (as %s)', async (_, _version, _needs, princ
     // A denial must not reveal whether the resource exists.
     const other = (await send(access, principal, nothing)).replaceAll(nothing.name, orders.name);
     if (isById && first[1] === 'TOPIC') {
-      // As in Kafka, even an unauthorized client gets UNKNOWN_TOPIC_ID for an unknown ID. For a known ID, the response
-      // does not reveal the topic name.
+      // As in Kafka, even an unauthorized client gets UNKNOWN_TOPIC_ID for an unknown topic ID. If the topic exists,
+      // the response must not reveal its name.
       expect(other).toContain(`"errorCode":${ErrorCode.UNKNOWN_TOPIC_ID}`);
       expect(response).not.toContain(orders.name);
     } else expect(other.replaceAll(nothing.topicId, orders.topicId)).toBe(response);

@@ -3,7 +3,10 @@ import type { RequestContext } from '@tidelog/net';
 
 const itemsPerStep = 64;
 
-/** Like `Promise.all(items.map(serve))`, but starts the items of a long list in time slices. */
+/**
+ * Like `Promise.all(items.map(serve))`, but spreads the `serve` calls for a long list over several event loop
+ * iterations.
+ */
 export async function mapInSteps<Item, Result>(
   context: Pick<RequestContext, 'inSteps'>,
   items: readonly Item[],
@@ -14,7 +17,8 @@ export async function mapInSteps<Item, Result>(
   function* startAll(): Generator<void, void> {
     for (let at = 0; at < items.length; at += itemsPerStep) {
       const group = Promise.all(items.slice(at, at + itemsPerStep).map(serve));
-      // A failure is reported below. Until then, it must not count as an unhandled rejection.
+      // The promise is awaited below, which reports any failure. Attach a handler now so that an earlier failure does
+      // not count as an unhandled rejection.
       group.catch(() => undefined);
       groups.push(group);
       yield;

@@ -260,7 +260,8 @@ test('a commit that the log rejects is rolled back', async () => {
   await eventually(isrSize, 1);
   expect(await late).toBe('COORDINATOR_NOT_AVAILABLE');
   expect(await commit(coordinator, 3)).toBe('COORDINATOR_NOT_AVAILABLE');
-  // The commit of offset 2 is in the log and may still be replicated. OffsetFetch fails until the outcome is known.
+  // The record for the offset commit of 2 is in the log and may still be replicated, so OffsetFetch fails until the
+  // outcome is known.
   expect(await fetch(coordinator)).toBe('COORDINATOR_NOT_AVAILABLE');
   cluster.reconnect(2, 1);
   await eventually(() => fetch(coordinator), 2);

@@ -1,4 +1,4 @@
-/** Tests a coordinator shard that writes no records for a long time. */
+/** Tests a coordinator shard (the state of one internal topic partition) that writes no records for a long time. */
 import {
   defaultConsumerGroupTimings,
   defaultGroupConfig,

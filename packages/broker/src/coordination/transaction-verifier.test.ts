@@ -63,8 +63,8 @@ test.each([
   const { leader, admit } = await start();
   expect(await admit()).toBe('NONE');
   leader.commit(deleted, ...createdAgain);
-  // The request must fail with a retriable error. If the coordinator added the partition now, it would remove it again
-  // when it applies the old topic's deletion, and would never write the partition's marker.
+  // The request must fail with a retriable error. If the coordinator added the partition now, it would remove the
+  // partition again on applying the old topic's deletion, and so would never write a transaction marker to it.
   expect(await admit(verifyOnly)).toBe('COORDINATOR_NOT_AVAILABLE');
   coordinator.commit(deleted);
   expect(await admit(verifyOnly)).toBe('COORDINATOR_NOT_AVAILABLE');

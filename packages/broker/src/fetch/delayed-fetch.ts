@@ -1,7 +1,7 @@
 /**
- * A fetch that can wait for data, like Kafka's DelayedFetch. It reads its partitions once on arrival. If that yields
- * too little, it waits until a partition changes, its max wait expires, a newer request of its session arrives, or its
- * connection closes. All changes within one event loop iteration trigger a single read.
+ * A fetch that can wait for data, like Kafka's DelayedFetch. It reads its partitions once on arrival. If that read
+ * returns too little data, the fetch waits until a partition changes, the max wait time expires, a newer request of the
+ * same session arrives, or the connection closes. All changes within one event loop iteration trigger a single read.
  *
  *    reading ──enough──▶ done
  *       │  ▲

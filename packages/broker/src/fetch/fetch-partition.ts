@@ -68,8 +68,8 @@ export class FetchPartition implements ReplicaWatcher {
   move(position: FetchPosition): void {
     const { fetchOffset, currentLeaderEpoch } = this.position;
     const hasAdvanced = position.fetchOffset > fetchOffset && position.currentLeaderEpoch === currentLeaderEpoch;
-    // Resend the high watermark if a follower lists the partition with a new epoch or without a higher offset. Such a
-    // follower has reset its state for the partition, and needs the high watermark to know that it has caught up.
+    // If a follower lists the partition with a new epoch or without advancing its fetch offset, it has reset its state
+    // for the partition. Resend the high watermark, because the follower needs it to know when it has caught up.
     if (this.isFollowerFetch && !hasAdvanced) this.sentHighWatermark = -1;
     this.position = position;
     this.isUnreported = true;

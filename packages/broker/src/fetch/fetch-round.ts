@@ -1,6 +1,6 @@
 /**
- * One pass over the partitions of a fetch, in order and within its byte limits. The pass is synchronous while all data
- * is in memory. After a disk read, it continues asynchronously with the next partition.
+ * Reads each partition of a fetch once, in order and within the request's byte limits. Reading is synchronous as long
+ * as the data is in memory. If a partition needs a disk read, the remaining partitions are read after it completes.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { FetchPartition } from './fetch-partition.ts';
@@ -10,8 +10,8 @@ export interface RoundResult {
   readonly results: readonly PartitionResult[];
   readonly bytes: number;
   /**
-   * True if the fetch must complete now instead of waiting for more data: a partition has an error, a diverging epoch
-   * or a preferred read replica, or was read from disk.
+   * True if the fetch must complete now instead of waiting for more data. That is the case if a partition was read from
+   * disk, or if its result has an error, a diverging epoch or a preferred read replica.
    */
   readonly isUrgent: boolean;
 }

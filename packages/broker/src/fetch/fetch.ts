@@ -47,7 +47,8 @@ function handleFetch(
   request: FetchRequest,
   context: RequestContext,
 ): FetchResponse | Promise<FetchResponse> {
-  // Complete the waiting fetch even if this request closes the session: a closing consumer awaits both responses.
+  // Complete the waiting fetch even if this request closes the session, because a consumer that is shutting down waits
+  // for both responses.
   const waiting = deps.sessions.get(request.sessionId)?.waiting;
   waiting?.forceComplete();
   if (waiting === undefined || waiting.isFinished) return serve(deps, request, context);
@@ -80,14 +81,14 @@ function serve(
     deadlines: deps.replicas.deadlines,
     reader: new PartitionReader(deps, reader),
     candidates: () => (opened.kind === 'full' ? opened.partitions : opened.session.candidates()),
-    // Never wait for more than half of maxBytes. Reads end on a batch boundary, so a response may never get fuller than
-    // that.
+    // Cap minBytes at half of maxBytes. Reads end on a batch boundary, so a response may never reach a higher minimum,
+    // and the fetch would wait until it expires.
     minBytes: Math.min(request.minBytes, maxBytes / 2),
     maxBytes,
     reserve: (bytes) => context.reserveResponse(bytes),
     maxWaitMs: isEmpty(opened) ? 0 : request.maxWaitMs,
-    // Complete on a new high watermark only within a session. Without one, the broker does not know which high
-    // watermark it last sent, so every fetch would complete immediately.
+    // Complete the fetch on a high watermark change only if it has a session. Without a session, the broker does not
+    // know which high watermark it last sent, so every fetch would complete immediately.
     completesOnHighWatermark: params.wakesForHighWatermark && opened.session !== undefined,
     onDone: (result) => {
       response = finish(deps, opened, result, context);
@@ -121,7 +122,8 @@ function throttledResponse(
   const reader = readerOf(deps, request, context);
   const isFull = request.sessionEpoch === SessionEpoch.BEGIN || request.sessionEpoch === SessionEpoch.NONE;
   const params = paramsOf(request, { version: context.apiVersion, reader, deps, isUnauthorizedFollower: false });
-  // A full fetch may close a session but must not open one, because clients ignore a throttled empty response.
+  // A throttled full fetch may close a session but must not open one, because clients ignore the empty response and
+  // would never learn the session ID.
   const sessionEpoch = isFull ? SessionEpoch.NONE : request.sessionEpoch;
   const opened = openFetch(deps.sessions, { ...params, sessionEpoch }, deps.world.clock.monotonic(), () => {});
   if (opened.kind === 'rejected') return { errorCode: opened.errorCode, responses: [] };

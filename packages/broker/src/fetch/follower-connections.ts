@@ -1,10 +1,10 @@
 /**
- * Tracks the newest connection of each follower and rejects fetches that arrive on older ones.
+ * Tracks the newest connection of each follower and rejects fetches that arrive on older connections.
  *
  * A follower opens a new connection only after abandoning the previous one, but a delayed request may still arrive on
- * the old one. That request would move the follower's recorded progress backward, and an incremental fetch does not
- * repeat an unchanged offset (KIP-227). The replica would then stay out of the ISR until the next append, which never
- * comes while the ISR is below min.insync.replicas.
+ * the old connection. That request would move the follower's recorded offset backward. Later fetches would not correct
+ * it, because an incremental fetch omits unchanged offsets (KIP-227). The replica would then stay out of the ISR until
+ * the next append, and that append never comes if the ISR is below min.insync.replicas.
  */
 import { RejectedRequestError } from '@tidelog/net';
 
@@ -12,8 +12,8 @@ export class FollowerConnections {
   readonly #newest = new Map<number, number>();
 
   /**
-   * Throws, which closes the connection, if the follower has already fetched on a newer connection. If the follower is
-   * in fact still using this one, it reconnects.
+   * Throws if the follower has already fetched on a newer connection. The error closes this connection, so a follower
+   * that is in fact still using it will reconnect.
    */
   admit({ replicaId, connectionId }: { readonly replicaId: number; readonly connectionId: number }): void {
     const newest = this.#newest.get(replicaId) ?? -1;

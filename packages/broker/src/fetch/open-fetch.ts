@@ -33,8 +33,8 @@ export type OpenedFetch =
 const topicNameMaxLength = 249;
 
 /**
- * Returns true if the topic name exceeds the maximum length. The request contains the name only once, but the session
- * key of every partition would repeat it.
+ * Returns true if the topic name exceeds the maximum length. Such a name would amplify memory use, because the request
+ * contains it only once but the session repeats it in the key of every partition.
  */
 function isOverlong({ topic }: FetchPartitionId): boolean {
   return topic.length > topicNameMaxLength;
@@ -67,7 +67,7 @@ export function openFetch(cache: SessionCache, params: FetchParams, now: Millis,
 
 function continueSession(cache: SessionCache, params: FetchParams, now: Millis): OpenedFetch {
   const session = cache.get(params.sessionId);
-  // A consumer must not use a follower's session, because its reads are exempt from client quotas.
+  // A consumer must not use a follower's session, because reads in that session are exempt from client quotas.
   if (session === undefined || session.isFollower !== params.isFollower) {
     return { kind: 'rejected', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
   }

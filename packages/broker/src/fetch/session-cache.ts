@@ -10,7 +10,10 @@ import { FetchSession, type SessionOptions } from './fetch-session.ts';
 
 export const sessionEvictionMs: Millis = 120_000;
 
-/** Limits on cached partitions. They are necessary because clients can list partitions that do not exist. */
+/**
+ * Limits on the number of cached partitions. Clients can list partitions that do not exist, so without these limits a
+ * session could grow without bound.
+ */
 export interface SessionCacheLimits {
   readonly perSession: number;
   readonly total: number;

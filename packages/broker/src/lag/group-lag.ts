@@ -1,7 +1,7 @@
 /**
  * Computes consumer lag, in records and in time, for the groups that this broker coordinates. Each group has one
- * coordinator, so its lag is reported exactly once in the cluster. The lag is computed on demand, in small steps so
- * that the event loop is not blocked.
+ * coordinator, so its lag is reported exactly once in the cluster. The computation runs on demand and yields regularly
+ * so that it does not block the event loop.
  */
 import type { Group, GroupCore, GroupOffsets } from '@tidelog/coordinator';
 import type { Millis, TopicPartition } from '@tidelog/core';

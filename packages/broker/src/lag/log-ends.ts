@@ -1,7 +1,7 @@
 /**
- * Samples the high watermarks of consumed partitions and keeps their history for lag estimates. A local in-sync replica
- * provides the value directly. For other partitions, ListOffsets requests are batched per leader. Sampling happens only
- * on demand.
+ * Samples the high watermarks of consumed partitions on demand, and keeps their history for lag estimates. If this
+ * broker has an in-sync replica of a partition, it reads the high watermark locally. For all other partitions, it sends
+ * batched ListOffsets requests to their leaders.
  */
 import type { Millis, World } from '@tidelog/core';
 import type { PeerConnection, PeerConnections } from '@tidelog/net';
@@ -24,8 +24,8 @@ interface SampledPartition {
 }
 
 /**
- * The timeout of ListOffsets requests. It is short because a metrics scrape waits for them, even if a broker is
- * unresponsive.
+ * The timeout of ListOffsets requests. A metrics scrape waits for these requests, so the timeout is short to keep an
+ * unresponsive broker from stalling the scrape.
  */
 const requestTimeoutMs: Millis = 1000;
 const partitionsPerStep = 256;

@@ -1,7 +1,8 @@
 /**
- * The I/O shell around LifecycleCore, and the counterpart of Kafka's BrokerLifecycleManager. It sends registrations and
- * heartbeats to the active controller, feeds the responses to the core, and reports state changes to the broker. The
- * broker fails if its registration is rejected with a non-retriable error, such as a wrong cluster ID.
+ * Performs the I/O for the LifecycleCore state machine, and is the counterpart of Kafka's BrokerLifecycleManager. It
+ * sends registrations and heartbeats to the active controller, passes the responses to LifecycleCore, and reports state
+ * changes to the broker. The broker fails if its registration is rejected with a non-retriable error, such as a wrong
+ * cluster ID.
  */
 import { Driver, RateLimitedLog, type Logger, type Millis, type Timer, type Uuid, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -207,8 +208,9 @@ export class BrokerLifecycle {
 }
 
 /**
- * Returns the heartbeat timeout. A timeout closes the connection, which the controller treats as a broker failure. The
- * timeout is therefore as long as possible while leaving time for a second heartbeat within the session.
+ * Returns the heartbeat request timeout. A timeout closes the connection, and the controller treats a closed connection
+ * as a broker failure. The timeout is therefore as long as possible while still leaving time for a second heartbeat
+ * before the session expires.
  */
 function heartbeatTimeoutMs({ heartbeatIntervalMs, sessionTimeoutMs }: LifecycleTimings): Millis {
   return Math.max(heartbeatIntervalMs, sessionTimeoutMs / 2);

@@ -1,7 +1,7 @@
 /**
- * Transaction verification for a produce request (KIP-890). For each partition in which the request starts the
- * transaction, the leader checks with the coordinator first. The connection's next request waits for that check, so
- * that a producer's batches stay in order.
+ * Transaction verification for a produce request (KIP-890). Before the leader appends a transaction's first batch to a
+ * partition, it checks with the transaction coordinator. The connection's next request waits for that check, so that a
+ * producer's batches stay in order.
  */
 import { admissionError, type TransactionVerifier } from '@tidelog/coordinator';
 import type { VerificationGuard } from '@tidelog/log';

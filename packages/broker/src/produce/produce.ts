@@ -68,7 +68,7 @@ function handleProduce(
     const acknowledged = pending.wait(request.acks === -1 ? request.timeoutMs : Infinity);
     return acknowledged.then(() => respond(deps, topics, context));
   };
-  // Append in steps that yield to the event loop, because validating compressed batches can take a long time.
+  // Validating compressed batches can take a long time, so yield to the event loop between partitions when necessary.
   const topics = context.inSteps(appendAll(deps, { pending, request, context, produced: producedTopics(request) }));
   return topics instanceof Promise ? topics.then(finish) : finish(topics);
 }
@@ -80,7 +80,7 @@ interface ProduceState {
   readonly context: RequestContext;
 }
 
-/** Appends the request's batches in order, one partition per step. */
+/** Appends the request's batches in order, yielding between partitions. */
 function* appendAll(
   deps: ProduceDeps,
   state: ProduceState,
@@ -99,7 +99,7 @@ function* appendAll(
     for (const { index, records, header } of topic.batches) {
       const response = pending.add(index);
       if (error !== ErrorCode.NONE) reject(response, error);
-      // The topic may have been deleted between two steps, and its name may now belong to a new topic.
+      // The topic may have been deleted while this generator was paused, and its name may now belong to a new topic.
       else if (nameOf(deps, topic, context.apiVersion) === undefined) reject(response, ErrorCode.UNKNOWN_TOPIC_ID);
       else append(deps, { state, response, topic: name ?? '', records, header, decompressed, admission });
       if (response.errorCode !== ErrorCode.NONE) countFailure(deps, name ?? '', records, response.errorCode);
@@ -119,7 +119,7 @@ function* chargeQuota(
   for (;;) {
     const delayMs = quotas.admissionDelayMs('producer_byte_rate', context);
     if (delayMs === 0) break;
-    // Check again every second at the latest, to notice a raised quota or a closed connection.
+    // Wait at most one second before checking again, so that a raised quota or a closed connection is noticed.
     yield new Promise((resolve) => void replicas.deadlines.after(Math.min(delayMs, 1000), resolve));
     if (context.closed) return false;
   }
@@ -134,8 +134,8 @@ function admissionOf(deps: ProduceDeps, { request, produced, context }: ProduceS
     transactionalId: request.transactionalId,
     produced,
     apiVersion,
-    // Add only topics that the client may write to. The coordinator writes a marker to every partition in the
-    // transaction.
+    // Add a topic to the transaction only if the client may write to it, because the coordinator writes a marker to
+    // every partition in the transaction.
     nameOf: (topic) => {
       const name = nameOf(deps, topic, apiVersion);
       return name !== undefined && checkTopic(deps, name, context) === ErrorCode.NONE ? name : undefined;

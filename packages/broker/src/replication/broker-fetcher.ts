@@ -1,9 +1,10 @@
 /**
- * The I/O shell around a FetcherCore, and the counterpart of Kafka's ReplicaFetcherThread. It sends the core's fetch
- * requests to one leader over one connection, applies the responses to the local logs, and reports the results back to
- * the core.
+ * Performs the I/O for a FetcherCore state machine, and is the counterpart of Kafka's ReplicaFetcherThread. It sends
+ * fetch requests to one leader over one connection, applies the responses to the local logs, and reports the results
+ * back to FetcherCore.
  *
- * Effects are performed in order. An effect that is produced while others are being performed is queued after them.
+ * The commands that FetcherCore emits (effects) run in order. If running one effect produces another, the new effect
+ * goes to the end of the queue.
  */
 import type { Deadline, Deadlines, Logger, Millis, World } from '@tidelog/core';
 import type { PeerConnection } from '@tidelog/net';
@@ -150,8 +151,9 @@ export class BrokerFetcher {
     const brokerEpoch = this.#deps.brokerEpoch();
     if (brokerEpoch <= this.#brokerEpoch)
       return this.submit({ type: 'fetchCompleted', sequence, response: toSessionResponse(response) });
-    // The broker epoch has changed. The leader records it only for partitions that a request lists, and keeps a replica
-    // with a stale epoch out of the ISR. Restart the session so that the next request lists every partition.
+    // This broker's epoch has changed. The leader records the new epoch only for the partitions that a request lists,
+    // and it keeps replicas with a stale epoch out of the ISR. Restart the session so that the next request lists every
+    // partition.
     this.#brokerEpoch = brokerEpoch;
     this.submit({ type: 'fetchFailed', sequence, reason: 'this broker re-registered with a new broker epoch' });
   }

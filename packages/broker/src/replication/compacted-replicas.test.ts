@@ -1,4 +1,7 @@
-/** Tests that no replica keeps records whose tombstone or abort marker compaction has removed from the leader. */
+/**
+ * Tests that once compaction has removed a tombstone or an abort marker from the leader's log, no replica still holds
+ * the deleted or aborted records.
+ */
 import { Chunks, must, silentLogger } from '@tidelog/core';
 import { batchesOf, buildBatch, buildEndTxnMarker, ErrorCode, Fetch, recordsOf } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
@@ -53,7 +56,10 @@ function endTransaction({ committed }: { readonly committed: boolean }): Promise
   return append(buildEndTxnMarker({ ...producer, coordinatorEpoch: 0, committed, timestamp: Date.now() }));
 }
 
-/** Cleans four times, to empty an aborted batch, remove it, set its marker's delete horizon and remove the marker. */
+/**
+ * Runs the cleaner four times. The passes empty an aborted batch, remove that batch, set the delete horizon of its
+ * marker, and remove the marker.
+ */
 async function compact(...brokers: number[]): Promise<void> {
   for (let round = 0; round < 4; round++) {
     await put(['filler=x']);
@@ -138,8 +144,8 @@ test('a returning replica learns of a removed marker even if its transaction has
   for (const id of [1, 2, 3]) replicaOn(id).log?.incrementLogStartOffset(1, 'test');
   await whileBroker3IsDown(async () => {
     await endTransaction({ committed: false });
-    // Expire the producer, because the cleaner keeps its last marker until then. A producer expires only on the second
-    // check.
+    // Expire the producer, because the cleaner keeps a producer's last marker until the producer expires. Expiry takes
+    // two checks.
     for (let check = 0; check < 2; check++) replicaOn(1).log?.expireProducers(Infinity);
     await compact(1);
     expect(await contentOf(1)).toEqual([]);
@@ -180,7 +186,7 @@ test('a replica keeps its log if the leader compacted only records that the repl
   expect([await contentOf(3), refetches]).toEqual([['a=1', 'b=1'], 0]);
 });
 
-/** Adds broker 3 as a replica, and partitions it from broker 1 as soon as it has fetched the first batch. */
+/** Adds broker 3 as a replica, and disconnects it from broker 1 as soon as it has fetched the first batch. */
 async function copyFirstBatchToBroker3(): Promise<void> {
   cluster.beforeRequest = (from, api) => {
     if (from === 3 && api === Fetch && replicaOn(3).logEndOffset > 0) cluster.disconnect(3, 1);

@@ -1,10 +1,11 @@
 /**
  * Tracks replicas that are degraded because their disk is full or their log is corrupt, and reports them to the
- * controller immediately. The controller removes such a replica from the ISR, so that producers do not wait for it, and
- * elects another ISR member if it was the leader. The last ISR member stays and serves the data that it has.
+ * controller immediately. The controller removes such a replica from the ISR so that producers do not wait for it. If
+ * the replica was the leader, the controller elects another ISR member. If it is the last ISR member, it stays in the
+ * ISR and serves the data that it has.
  *
- * Once the replica has caught up again, it reports its real log directory, as it does at startup, and may rejoin the
- * ISR.
+ * A report replaces the replica's log directory ID with a reserved ID. Once the replica has caught up again, the broker
+ * reports the real directory ID, as it does at startup, and the replica may rejoin the ISR.
  *
  *    healthy ──write failure or CRC mismatch──▶ degraded ──reaches the high watermark──▶ healthy
  */
@@ -39,8 +40,8 @@ export class DegradedReplicas {
 
   /**
    * Handles a follower fetch that failed because the leader's log is corrupt. That follower can never catch up and join
-   * the ISR. If the follower is in the ELR, it has all committed records and should become the leader. Without that
-   * change, the partition could never commit records again.
+   * the ISR. If the follower is in the ELR, it has all committed records and should replace the leader, because
+   * otherwise the partition could never commit records again.
    */
   onFollowerStuck(replica: Replica, followerId: number, { topics }: MetadataImage): void {
     const isEligible = topics.partition(replica.topicId, replica.partition)?.elr.includes(followerId) === true;
@@ -97,9 +98,9 @@ export class DegradedReplicas {
   }
 
   /**
-   * Returns whether a replica may report its directory as soon as its log is open, which allows it to join the ISR. An
-   * empty replacement for a corrupt log must wait until it has caught up. The leader still has the corrupt replica's
-   * offsets, so it would add the empty replica to the ISR, from where it could be elected.
+   * Returns true if a replica may report its directory as soon as its log is open. That report allows it to join the
+   * ISR, so an empty replacement for a corrupt log must first catch up. Otherwise the leader, which still remembers the
+   * corrupt replica's offsets, would add the empty replica to the ISR and make it eligible for election.
    */
   mayJoin(replica: ReplicaIdentity): boolean {
     return !this.#replaced.has(keyOf(replica));

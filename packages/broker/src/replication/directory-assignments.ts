@@ -82,9 +82,9 @@ export class DirectoryAssignments {
 }
 
 /**
- * Returns true for the reserved directory IDs that mark a replica as degraded, full or lost. These reports are urgent:
- * until the controller has them, the replica may join the ISR and complete a reassignment that deletes healthy
- * replicas.
+ * Returns true for the reserved directory IDs that mark a replica as degraded, full or lost. Reporting such an ID is
+ * urgent. Until the controller receives it, the unhealthy replica may join the ISR and so complete a reassignment,
+ * which would delete healthy replicas.
  */
 export function isUnhealthyDirectoryId(directoryId: Uuid | undefined): boolean {
   return directoryId === DirectoryId.DEGRADED || directoryId === DirectoryId.FULL || directoryId === DirectoryId.LOST;

@@ -70,7 +70,7 @@ export function applyFetched(
   }
   if (!replica.hasDiskSpace) return { kind: 'diskFull' };
   // A fetch from the start of an empty log begins a full copy, unless a transaction is open. A transaction stays open
-  // after retention has deleted its records, so even an empty log could miss a marker.
+  // even after retention has deleted its records, so a follower with an empty log may still need its marker.
   followed.isFullCopy ||= followed.sentOffset <= followed.sentLogStartOffset && log.oldestOpenTransaction === undefined;
   if (hasGap && !followed.isFullCopy) {
     const done = log.truncateFullyAndStartAt(data.logStartOffset, { unless: () => followed.removed });
@@ -85,9 +85,9 @@ export function applyFetched(
 }
 
 /**
- * Returns true if a log that ends at the leader's log start offset may have diverged below it. The leader has dropped
- * the earlier epochs and cannot detect this. If the follower kept records that the leader never had, it would keep
- * their producer state, and their transactions would stay open.
+ * Returns true if the local log ends at the leader's log start offset and may have diverged below that offset. The
+ * leader cannot detect such a divergence, because it has deleted the earlier epochs. If the follower kept records that
+ * the leader never had, it would also keep their producer state, and their transactions would never end.
  */
 function mayHaveDiverged(log: PartitionLog, leaderEpoch: number, records: Chunks | undefined): boolean {
   if (log.highWatermark < log.nextOffset && log.latestEpoch < leaderEpoch) return true;

@@ -21,7 +21,7 @@ async function start(): Promise<void> {
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2, 3]] });
   await produce(cluster.broker(1), { topicId, values: ['a'], timeoutMs: 60_000 });
   await until(() => [2, 3].every((id) => replicaOn(id).highWatermark === 1), 'the high watermark to propagate');
-  // Keep the ISR as each test sets it.
+  // Take the controller down so that the ISR changes only when a test sets it.
   cluster.controller.isDown = true;
 }
 

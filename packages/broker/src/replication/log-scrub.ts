@@ -1,7 +1,7 @@
 /**
- * Verifies, once and in the background, the log data that existed at startup. Corruption in data that is never fetched
- * is thus detected early, while the other replicas are still intact. The scrub reads about 10 MiB/s, so a terabyte
- * takes about a day.
+ * Verifies in the background the log data that existed at startup, reading it once. This detects corruption in data
+ * that is never fetched, while the other replicas are still intact. The scrub reads about 10 MiB/s, so a terabyte takes
+ * about a day.
  */
 import type { Millis, Timer, World } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';

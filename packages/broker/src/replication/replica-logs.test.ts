@@ -32,7 +32,7 @@ async function open(options: { readonly unreadable?: boolean } = {}): Promise<Re
   const unreadableDirs = options.unreadable === true ? [{ path: `${root}/c`, error: 'EIO' }] : [];
   const config = { logDefaults: defaultLogConfig };
   store = await LogStore.open({ world, logger: silentLogger, logDirs, unreadableDirs, config });
-  // Use a new list for each open, so that late reports from a previous instance are ignored.
+  // Use a new list each time the store is opened, so that late reports from the previous store are ignored.
   const mine: string[] = [];
   reported = mine;
   const controller: ControllerChannel = {
@@ -181,7 +181,7 @@ test('a replica keeps its records if another directory has a -stray log with the
   await store?.close({ brokerEpoch: 1 });
   cpSync(`${root}/a`, `${root}/b`, { recursive: true });
   const logs = await open();
-  // Either directory may load first. The log from that directory is the one that ends up as the stray.
+  // Either directory may load first. The log in the directory that loaded first is the one that becomes the stray.
   const other = store?.get('events', 0)?.directoryId === first ? second : first;
   logs.setStraysAside(emptyMetadataImage);
   expect(openLog(logs, { directories: [other, DirectoryId.UNASSIGNED] })?.logEndOffset).toBe(2);

@@ -1,7 +1,7 @@
 /**
  * Manages the logs of this broker's replicas. It opens logs from their assigned directories, deletes removed logs, and
- * marks unassigned ones as strays. It never creates a new log while the old one may just be inaccessible, because
- * electing an empty replica loses committed records.
+ * marks unassigned logs as strays. It never creates a new log while the old one may just be inaccessible, because the
+ * empty replica could then be elected leader, which would lose committed records.
  *
  *    directory offline or unreadable         ─▶ no log; the replica stays offline
  *    no disk space or file descriptors       ─▶ no log yet; the caller retries

@@ -1,6 +1,7 @@
 /**
- * Kafka's ReplicaManager gauges, computed on scrape. A broker can have ten thousand replicas and a scrape spans several
- * event loop iterations, so one pass over the replicas is cached briefly and shared by all gauges.
+ * Kafka's ReplicaManager gauges, computed when metrics are scraped. A broker can have ten thousand replicas, so all
+ * gauges share the result of one pass over them. That result is cached briefly, because a scrape spans several event
+ * loop iterations.
  */
 import type { Metrics, Timers } from '@tidelog/core';
 import type { Replica } from './replica.ts';

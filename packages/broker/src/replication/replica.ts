@@ -1,10 +1,10 @@
 /**
- * One partition replica on this broker. It connects the log to the PartitionCore: it turns log events and requests into
- * inputs, and performs the resulting effects. The core decides whether and when an append is acknowledged, and the log
- * validates its contents.
+ * One partition replica on this broker. It connects the log to the PartitionCore state machine: it passes log events
+ * and requests to PartitionCore, and runs the commands (effects) that come back. PartitionCore decides whether and when
+ * an append is acknowledged, and the log validates the records.
  *
- * Effects are performed in order. An effect that is produced while others are being performed is queued after them, so
- * the effects of two steps never interleave.
+ * Effects run in order. If running one effect produces another, the new effect goes to the end of the queue, so the
+ * effects of two inputs never interleave.
  */
 import type { Chunks, Clock } from '@tidelog/core';
 import type { AppendOutcome, PartitionLog, ReadOutcome, VerificationGuard } from '@tidelog/log';
@@ -48,8 +48,9 @@ export interface ReplicaAppend {
 }
 
 /**
- * What changed on a replica: the log end offset (visible to followers), the high watermark (visible to consumers), or
- * any other state, such as its role, leader epoch or log start offset, or that it went offline or was closed.
+ * What changed on a replica. `logEnd` means new records for followers, and `highWatermark` means new records for
+ * consumers. `state` covers everything else, such as a new role, leader epoch or log start offset, going offline, or
+ * being closed.
  */
 export type ReplicaChange = 'logEnd' | 'highWatermark' | 'state';
 
@@ -90,8 +91,8 @@ export class Replica implements ReplicaIdentity {
   readonly #log: PartitionLog | undefined;
   readonly #host: ReplicaHost;
   /**
-   * The array is copied on every change, because a watcher may unregister during a notification. A Set would not pay
-   * off, because the watching fetches are short-lived.
+   * The array is replaced instead of modified, because a watcher may unregister while the array is being iterated. The
+   * watching fetches are short-lived, so a Set would not be faster.
    */
   #watchers: readonly ReplicaWatcher[] = [];
   readonly #gaps = new SequenceGaps();
@@ -181,9 +182,9 @@ export class Replica implements ReplicaIdentity {
   }
 
   /**
-   * True if the disk has enough free space for client records (log.min.free.space). A follower keeps accepting them
-   * somewhat longer than a leader, so that replicas stay in sync when all disks fill at the same rate. The remaining
-   * space is reserved for internal topics.
+   * True if the disk has enough free space for client records (log.min.free.space). The space below that limit is
+   * reserved for internal topics. A follower accepts records slightly longer than a leader does, so that replicas stay
+   * in sync when all disks fill at the same rate.
    */
   get hasDiskSpace(): boolean {
     const freeSpace = this.#log?.freeSpace ?? 'normal';
@@ -409,7 +410,8 @@ export class Replica implements ReplicaIdentity {
     this.#stop();
     this.log?.assignEpoch(leaderEpoch, epochStartOffset);
     this.#ledEpoch = leaderEpoch;
-    // With flush.before.ack, records that a crash left only in the page cache must be synced before they are acked.
+    // With flush.before.ack, sync any records that a process crash left only in the page cache, because they cannot be
+    // acknowledged until they are on disk.
     if (this.ackableEndOffset < this.logEndOffset) this.log?.sync();
     this.#host.onLeading(this);
   }

@@ -211,8 +211,8 @@ export class Replicas {
     topic: { readonly id: string; readonly name: string },
     partitions: Iterable<readonly [number, PartitionImage]>,
   ): void {
-    // The deferred tasks must use this image, not a later one. A later decrease of min.insync.replicas must not take
-    // effect before the changes that precede it in the metadata log, such as the election of another leader.
+    // Capture the current image for the deferred tasks. If they read a later image, a decrease of min.insync.replicas
+    // could take effect before changes that precede it in the metadata log, such as the election of another leader.
     const metadata = this.#image;
     let settings: TopicSettings | undefined;
     this.#work.addEach(partitions, ([partition, image]) => {

@@ -73,7 +73,8 @@ test('with flush.before.ack, an acknowledged record is synced on every replica',
 });
 
 /**
- * Crashes and restarts a broker with the partition leaderless. Its syncs block until the returned function is called.
+ * Crashes and restarts a broker while the partition has no leader. The broker's disk syncs block until the returned
+ * function is called.
  */
 async function crash(nodeId: number): Promise<() => void> {
   const before = await cluster.stopBroker(nodeId, { clean: false });
@@ -173,7 +174,7 @@ test('an ISR check of many partitions yields to the event loop between batches',
     replica.submit = ({ type }) => {
       if (type !== 'brokersChanged') return;
       notified.push(replica.partition);
-      // At 0.5 ms each, 200 replicas take much longer than one time slice.
+      // At 0.5 ms each, 200 replicas take far too long to be processed in one event loop iteration.
       for (const end = world.clock.monotonic() + 0.5; world.clock.monotonic() < end;);
     };
   }
@@ -266,7 +267,7 @@ test('a broker deletes its replica when the partition is reassigned or the topic
 test('a produce to a recreated topic is not appended to the replica of the deleted topic', async () => {
   await start({ brokers: 1 }, [[1]]);
   const { replicas, world } = cluster.broker(1);
-  // Each election takes longer than a time slice, so later metadata changes are deferred.
+  // Make each election slow enough that the broker defers later metadata changes to another event loop iteration.
   const onElected = (): void => {
     for (const end = world.clock.monotonic() + 12; world.clock.monotonic() < end;);
   };

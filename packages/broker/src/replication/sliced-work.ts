@@ -1,6 +1,7 @@
 /**
- * A FIFO work queue that runs in time slices, so that a metadata delta with thousands of partitions does not block the
- * event loop. The first slice runs synchronously and the rest in later iterations. New tasks run after all queued ones.
+ * A FIFO work queue that runs for only a short time in each event loop iteration, so that a metadata delta with
+ * thousands of partitions does not block the event loop. Work starts synchronously and continues in later iterations.
+ * New tasks run after all queued tasks.
  */
 import type { Millis, World } from '@tidelog/core';
 
@@ -8,7 +9,7 @@ const sliceMs: Millis = 10;
 
 export class SlicedWork {
   readonly #world: Pick<World, 'clock' | 'timers'>;
-  /** Each entry performs one step and returns true if it may have more. */
+  /** Each entry does one unit of work per call, and returns true if it needs to be called again. */
   #queue: (() => boolean)[] = [];
   #next = 0;
   #scheduled = false;
@@ -32,7 +33,10 @@ export class SlicedWork {
     });
   }
 
-  /** Runs queued work for one time slice, unless a slice is already scheduled. */
+  /**
+   * Runs queued work until the time budget for this event loop iteration is used up. Does nothing if a later run is
+   * already scheduled.
+   */
   run(): void {
     if (!this.#scheduled) this.#slice();
   }

@@ -75,8 +75,8 @@ test('a follower with a full disk leaves the ISR immediately and rejoins when sp
   await start(3, { minInsyncReplicas: 2 });
   await produce(cluster.broker(1), { topicId });
   cluster.broker(3).world.disk.writeFault = 'ENOSPC';
-  // The produce request times out after 10 s, so it cannot succeed merely because the ISR shrinks after
-  // replica.lag.time.max.ms (30 s).
+  // The produce timeout (10 s) is shorter than replica.lag.time.max.ms (30 s), so the request cannot succeed merely
+  // because the ISR shrinks on its own.
   expect((await produce(cluster.broker(1), { topicId, timeoutMs: 10_000 })).errorCode).toBe(ErrorCode.NONE);
   expect(isr()).toEqual([1, 2]);
   cluster.broker(3).world.disk.writeFault = undefined;
@@ -220,7 +220,8 @@ test('a leader that finds a corrupt record withholds it, resigns, and refetches 
   for (const value of ['first', 'second', 'third']) await produce(cluster.broker(1), { topicId, values: [value] });
   const stopped = await cluster.stopBroker(1);
   corrupt(stopped, 'second');
-  // The first fetch or the background scrub reports the corruption. Delay the handover until both fetches are done.
+  // Either the first fetch or the background scrub reports the corruption. Keep the controller down so that leadership
+  // does not move until both fetches are done.
   cluster.controller.isDown = true;
   const broker = await cluster.startBroker(1, stopped);
   expect(valuesIn((await fetch(broker, { topicId, offset: 0 })).records)).toEqual(['0:first']);

@@ -1,8 +1,8 @@
 /**
  * Checks this broker's wall clock against other nodes before time-based retention runs. The active controller publishes
  * its time in the metadata log. Other brokers are queried only after a clock jump, or if no earlier reading is stored.
- * The Kafka protocol has no request for the time, so brokers report it in DescribeConfigs, under a key that is returned
- * only when requested by name.
+ * The Kafka protocol has no request for the time, so brokers report it as a DescribeConfigs entry that is returned only
+ * when requested by name.
  */
 import { ConfigResourceType } from '@tidelog/config';
 import type { Millis } from '@tidelog/core';
@@ -16,8 +16,9 @@ export const wallClockKey = 'wall.clock.ms';
 const timeoutMs: Millis = 2000;
 
 /**
- * A controller's wall-clock time in milliseconds since the Unix epoch. With the source `previousController`, this node
- * is the active controller and `time` comes from its predecessor. It is 0 or less if there was no predecessor.
+ * A controller's wall-clock time in milliseconds since the Unix epoch. If the source is `previousController`, this node
+ * is the active controller and `time` comes from the controller before it. If there was no previous controller, `time`
+ * is 0 or less.
  */
 export type ControllerTime =
   | { readonly source: 'otherNode'; readonly nodeId: number; readonly time: Millis }

@@ -99,15 +99,19 @@ export class GroupRetention {
 
   #settingsOf(topic: string): WaitSettings | undefined {
     const { image } = this.#deps.replicas;
-    // Reread the settings when the metadata image changes. A shorter retention time takes effect even during a
-    // retention run, so a `retention.waits.for.groups` value that was set with it must take effect at the same time.
+    // Reread the settings whenever the metadata image changes. A shorter retention time applies even in the middle of a
+    // retention run. If `retention.waits.for.groups` was set in the same change, it must apply equally early, or
+    // unconsumed records would be deleted.
     if (image !== this.#image) this.#settings.clear();
     this.#image = image;
     if (!this.#settings.has(topic)) this.#settings.set(topic, this.#deps.settingsOf(image, topic));
     return this.#settings.get(topic);
   }
 
-  /** Returns, for each group that retention waits for, the partitions led by this broker, by topic. */
+  /**
+   * Maps each group in `retention.waits.for.groups` to the topics that list it, and each topic to the partitions that
+   * this broker leads.
+   */
   #readers(): Map<string, Map<string, number[]>> {
     const readers = new Map<string, Map<string, number[]>>();
     for (const { role, topic, partition } of this.#deps.replicas.all()) {

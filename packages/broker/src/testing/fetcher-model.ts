@@ -1,7 +1,7 @@
 /**
- * A deterministic model of one fetcher and its leader. It runs a real FetcherCore against logs that are reduced to
- * offsets and a leader that implements Kafka's fetch session rules. The seed is the only source of randomness. Every
- * request is checked against the fetcher's invariants when it is sent.
+ * A deterministic model of one fetcher and its leader, in which the seed is the only source of randomness. It runs a
+ * real FetcherCore. The simulated logs consist only of offsets, and the simulated leader follows Kafka's fetch session
+ * rules. Every request is checked against the fetcher's invariants when it is sent.
  */
 import { assert, must, SeededRandom } from '@tidelog/core';
 import { FetcherCore } from '../replication/core/fetcher-core.ts';

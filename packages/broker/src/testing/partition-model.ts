@@ -1,7 +1,7 @@
 /**
- * A deterministic model of one replicated partition. It runs real PartitionCores over in-memory logs, with a controller
- * that checks epochs and tracks eligible leader replicas (KIP-966). Metadata reaches each replica with a delay. The
- * seed is the only source of randomness.
+ * A deterministic model of one replicated partition, in which the seed is the only source of randomness. It runs real
+ * PartitionCores over in-memory logs. The simulated controller checks epochs and tracks eligible leader replicas
+ * (KIP-966), and its metadata reaches each replica with a delay.
  */
 import { must, SeededRandom } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -201,7 +201,10 @@ export class PartitionModel {
     this.#publish({ ...this.decided, minInsyncReplicas, eligible });
   }
 
-  /** Computes the ELR for a new ISR. Nothing commits below min.insync.replicas, so removed replicas stay eligible. */
+  /**
+   * Computes the ELR for a new ISR. No records can be committed while the ISR is below min.insync.replicas, so the
+   * replicas removed in that state still have all committed records and stay eligible.
+   */
   #changeIsr(isr: readonly number[]): Pick<ControllerState, 'isr' | 'eligible'> {
     if (isr.length >= this.decided.minInsyncReplicas) return { isr, eligible: [] };
     const before = new Set([...this.decided.eligible, ...this.decided.isr]);

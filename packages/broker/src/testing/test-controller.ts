@@ -89,8 +89,8 @@ export class TestController {
   }
 
   /**
-   * Removes a replica that is degraded or on a full disk from the ISR and from leadership, unless no other replica can
-   * lead.
+   * Removes a replica from the ISR and from leadership if it is degraded or its disk is full. The replica stays if no
+   * other replica can lead.
    */
   assignReplicasToDirs(request: RequestOf<typeof AssignReplicasToDirs>): unknown {
     for (const { id, topics } of request.directories) {

@@ -36,7 +36,7 @@ interface Pending {
 
 /**
  * Timeout of the CreateTopics request. It is much longer than any caller waits, because a timeout closes the controller
- * connection. Forwarded client requests on that connection would then fail and be executed a second time on retry.
+ * connection. Forwarded client requests share that connection, so they would fail, be retried, and run twice.
  */
 const timeoutMs: Millis = 30_000;
 /** Maximum number of topics in one CreateTopics request. */
@@ -63,7 +63,7 @@ export class TopicCreation {
     if (image().topics.get(spec.name) !== undefined) return Promise.resolve(ErrorCode.NONE);
     const pending = this.#pending.get(spec.name) ?? { waiters: new Set(), requestedAt: -Infinity };
     this.#pending.set(spec.name, pending);
-    // Repeat a request that is older than `waitMs`: the active controller may have changed.
+    // Resend a request that is older than `waitMs`, because the active controller may have changed.
     if (world.clock.monotonic() - pending.requestedAt >= waitMs) {
       pending.requestedAt = world.clock.monotonic();
       this.#queued.push(spec);
@@ -88,9 +88,9 @@ export class TopicCreation {
       };
       const timer = world.timers.after(waitMs, () => {
         waiters.delete(waiter);
-        // Drop the pending entry once it has no waiters, so that the next caller sends a new request. The topic might
-        // otherwise stay pending forever: if it is created and deleted within one metadata update, it never appears in
-        // the image.
+        // Drop the pending entry once it has no waiters, so that the next caller sends a new request. Otherwise a topic
+        // that is created and deleted within one metadata update would stay pending forever, because it never appears
+        // in the image.
         if (waiters.size === 0 && this.#pending.get(name)?.waiters === waiters) this.#pending.delete(name);
         resolve(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
       });

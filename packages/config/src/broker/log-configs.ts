@@ -1,6 +1,6 @@
 /**
  * Settings for partition logs and the log cleaner (Kafka: the server part of LogConfig, and CleanerConfig). Most of
- * them are defaults for topic settings; topic-configs.ts lists them as synonyms.
+ * them are defaults for topic settings, and topic-configs.ts lists them as synonyms of those topic settings.
  */
 import { boolean, className, double, doubleMax, int, list, long, longMax, string } from '../config-spec.ts';
 

@@ -32,8 +32,8 @@ export class Checks {
   readonly #errors = new Set<ConfigError>();
 
   /**
-   * Runs a check and returns a getter for its result. If the check failed, calling the getter from another check skips
-   * that other check.
+   * Runs a check and returns a getter for its result. If the check failed, any later check that calls the getter is
+   * skipped.
    */
   run<T>(check: () => T): () => T {
     try {

@@ -1,8 +1,8 @@
 /**
  * Typed access to a node's static settings. Reading an invalid value throws.
  *
- * An unknown key only causes a warning that suggests the closest known key, because other Kafka distributions and
- * Kubernetes set variables of their own. A Kafka key that Tidelog ignores also causes a warning.
+ * An unknown key is not an error, because other Kafka distributions and Kubernetes set variables of their own. It
+ * causes a warning that suggests the closest known key. A Kafka key that Tidelog ignores also causes a warning.
  */
 import type { ConfigValue } from '../config-definition.ts';
 import { brokerDefinition, configDefinitions } from '../config-tables.ts';

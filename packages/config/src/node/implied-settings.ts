@@ -1,7 +1,7 @@
 /**
- * Adds implied settings. `broker.id` is a legacy alias of `node.id`. A node without any cluster settings becomes a
- * single-node cluster, so that `tidelog server` works without configuration and a container needs only an advertised
- * address.
+ * Adds the settings that follow from others. `broker.id` sets `node.id`, of which it is a legacy alias. A node without
+ * any cluster settings is configured as a single-node cluster, so that `tidelog server` works without configuration and
+ * a container needs only an advertised address.
  */
 import { parse } from 'dot-properties';
 import type { Properties } from './properties.ts';

@@ -53,8 +53,8 @@ export interface KraftVersion {
 }
 
 /**
- * Handler options that start each request on arrival, so that a broker's heartbeats do not wait for the requests that
- * it has forwarded.
+ * Handler options that start each request as soon as it arrives, so that a broker's heartbeats do not queue behind the
+ * client requests that the broker has forwarded.
  */
 export const pipelined = { pipelined: true } as const;
 
@@ -66,9 +66,9 @@ export interface ClusterRequest {
 }
 
 /**
- * Runs a write operation if the client is authorized for `operation` on the cluster. Authorization is checked inside
- * the operation, because only the active controller is sure to have loaded all ACLs. A standby returns NOT_CONTROLLER
- * to every client.
+ * Runs a write operation if the client is authorized for `operation` on the cluster. Authorization is checked as part
+ * of the write, because only the active controller is certain to have loaded all ACLs. A standby controller returns
+ * NOT_CONTROLLER to every client.
  */
 export function writeFor<Response>(
   { deps, context, operation }: ClusterRequest,
@@ -92,8 +92,9 @@ export function authorizationFailure({ principal }: RequestContext, operation: O
 const maxChangesPerRequest = 10_000;
 
 /**
- * Runs a write operation that is authorized separately for each of `count` topics or resources. Any principal can send
- * such a request, and a decision cannot yield to the event loop, so too many are rejected before they are examined.
+ * Runs a write operation that is authorized separately for each of `count` topics or resources. If `count` exceeds the
+ * limit, the request is rejected before any item is examined. Otherwise even an unauthorized client could block the
+ * event loop with a huge request.
  */
 export function writeEach<Response>(
   { deps, count }: { readonly deps: ControllerDeps; readonly count: number },

@@ -1,6 +1,6 @@
 /**
- * Handles DeleteTopics v1-6. Each topic requires DELETE on the topic or on the cluster. The response reveals whether a
- * topic exists, or the name for a topic ID, only to clients that may describe the topic.
+ * Handles DeleteTopics v1-6. Each topic requires DELETE on the topic or on the cluster. Only a client that may describe
+ * a topic can learn from the response whether the topic exists or which name its ID has.
  */
 import { zeroUuid } from '@tidelog/core';
 import { handler } from '@tidelog/net';

@@ -47,9 +47,9 @@ const forwardable: ReadonlySet<string> = new Set([
   'RemoveRaftVoter',
 ]);
 /**
- * APIs whose response is returned even if this node has lost leadership, which happens when it removes itself as a
- * voter. The response is final, because the Raft layer responds only after the change commits. A retry on the next
- * controller could remove a voter that has been added again in the meantime.
+ * APIs whose response is passed on even if this node has lost leadership in the meantime, as it does when it removes
+ * itself as a voter. The response is still valid, because the Raft layer responds only after the change commits.
+ * Retrying on the next controller would be unsafe, because it could remove a voter that has since been added again.
  */
 const neverRetried: ReadonlySet<string> = new Set(['AddRaftVoter', 'RemoveRaftVoter']);
 const requestMinBytes = 8;
@@ -71,7 +71,8 @@ const envelope = handler(
     }
     const response = await open(deps, request, context);
     if (controller.activeEpoch === epoch || neverRetried.has(nameOf(request) ?? '')) return response;
-    // Leadership changed. NOT_CONTROLLER on the envelope makes the broker retry instead of failing the client.
+    // Leadership changed. Return NOT_CONTROLLER as the envelope's error, so that the broker retries instead of passing
+    // the error to the client.
     return rejected(ErrorCode.NOT_CONTROLLER);
   },
   pipelined,

@@ -1,7 +1,7 @@
 /**
  * Enforces the `controller_mutation_rate` quota on partition creation and deletion (KIP-599). A request over the quota
- * fails with THROTTLING_QUOTA_EXCEEDED if its version supports that error. Older requests succeed and are then
- * throttled.
+ * fails with THROTTLING_QUOTA_EXCEEDED if its version supports that error. With an older version, the request succeeds
+ * and the client is throttled afterward.
  */
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';

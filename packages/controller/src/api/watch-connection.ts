@@ -1,6 +1,5 @@
 /**
- * Detects that a broker's connection has closed. When a broker process is killed, its connection closes long before its
- * session expires.
+ * Detects that a broker's connection has closed. This reveals a killed broker process long before its session expires.
  */
 import type { RequestContext } from '@tidelog/net';
 import type { DecisionMaker } from './controller-deps.ts';

@@ -1,6 +1,7 @@
 /**
  * Applies config operations to one resource, validates the resulting dynamic config as a whole, and generates records
- * for the keys that changed. Rejects unknown resources and keys, invalid values, and list operations on other types.
+ * for the keys that changed. Rejects unknown resources, unknown keys and invalid values. Also rejects APPEND and
+ * SUBTRACT on a key that is not a list.
  */
 import {
   configDefinitions,

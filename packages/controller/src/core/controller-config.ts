@@ -11,14 +11,14 @@ export interface ControllerConfig {
   readonly brokerSessionTimeoutMs: Millis;
   /**
    * How long the controller waits for a broker to reconnect after its heartbeat connection closes. The broker is fenced
-   * after this time, or earlier if its session expires. A killed process is thus detected long before its session times
-   * out, whereas a live broker reconnects immediately. Infinity disables this check. Kafka has no such setting.
+   * after this time, or earlier if its session expires. A live broker reconnects immediately, so this detects a killed
+   * process long before its session times out. Infinity disables this check. Kafka has no such setting.
    */
   readonly brokerReconnectGraceMs: Millis;
   /**
    * How long a new active controller waits for a heartbeat from a broker that was unfenced before the failover. Brokers
-   * contact a new controller immediately, so one that does not has failed or cannot reach it. Kafka has no such setting
-   * and waits for a full session timeout.
+   * contact a new controller immediately, so a silent broker has either failed or cannot reach the controller. Kafka
+   * has no such setting and waits for a full session timeout.
    */
   readonly controllerFailoverGraceMs: Millis;
   /** default.replication.factor */

@@ -1,7 +1,7 @@
 /**
  * Checks for cordoned log directories (KIP-1066). A directory is cordoned by an operator or because its disk is nearly
- * full. It gets new replicas only if there are too few alternatives. A replica in it becomes leader only if no ISR
- * member in an uncordoned directory can.
+ * full. It gets new replicas only if there are too few other directories. A replica in a cordoned directory is elected
+ * leader only if no ISR member in an uncordoned directory is available.
  */
 import type { BrokerImage, PartitionImage } from '@tidelog/metadata';
 

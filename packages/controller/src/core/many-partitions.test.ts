@@ -1,6 +1,6 @@
 /**
- * Tests that decisions with very many records do not overflow the stack. That would happen if the records were spread
- * as call arguments.
+ * Tests that decisions with very many records do not overflow the stack, as they would with code like
+ * `push(...records)`.
  */
 import { ConfigResourceType } from '@tidelog/config';
 import { must, randomUuid } from '@tidelog/core';

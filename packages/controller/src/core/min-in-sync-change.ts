@@ -1,7 +1,7 @@
 /**
- * Updates partitions after min.insync.replicas changes. If an ISR now meets the minimum, it can commit records without
- * the eligible leader replicas, so the ELR is cleared (KIP-966). A reassignment that was waiting for a larger ISR may
- * complete.
+ * Updates partitions after min.insync.replicas changes. If an ISR now meets the minimum, the leader can commit records
+ * that the eligible leader replicas lack, so the ELR is cleared (KIP-966). A reassignment that was waiting for a larger
+ * ISR may also complete.
  */
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from './decision.ts';

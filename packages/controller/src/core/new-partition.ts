@@ -24,9 +24,9 @@ export function newPartitionRecord(context: DecisionContext, partition: NewParti
 }
 
 /**
- * Creates a replica placer for the registered brokers. A broker in controlled shutdown is treated as fenced. So is a
- * broker whose log directories are all cordoned, unless that is true of every broker. Fenced brokers get replicas only
- * if there are too few others.
+ * Creates a replica placer for the registered brokers. Fenced brokers get replicas only if there are too few other
+ * brokers. A broker in controlled shutdown counts as fenced. A broker whose log directories are all cordoned also
+ * counts as fenced, unless every broker is in that state.
  */
 export function placementOf({ image: { cluster }, random }: DecisionContext): Placement {
   const brokers = [...cluster.brokers.values()];

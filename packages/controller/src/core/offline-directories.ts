@@ -21,8 +21,8 @@ export function planDirectoriesOffline(
   for (const topic of topicsOf(context, context.index.topicsOn(brokerId))) {
     for (const [partitionId, partition] of topic.partitions) {
       const directory = partition.directories[partition.replicas.indexOf(brokerId)];
-      // Drop a replica that is marked as FULL from the ELR. It may have been in the failed directory, in which case it
-      // could be recreated empty.
+      // Remove a replica that is marked as FULL from the ELR. The mark hides its real directory, so it may have been in
+      // the failed directory and could be recreated empty.
       const unclean = directory === DirectoryId.FULL && partition.elr.includes(brokerId);
       const isCounted = partition.isr.includes(brokerId) || partition.leader === brokerId;
       if (!unclean && !(isCounted && directory !== undefined && offline.has(directory))) continue;

@@ -81,16 +81,17 @@ export function planPartitionChange(options: PartitionChangeOptions): PartitionC
   completeReassignment(next, options);
   updateElr(next, options);
   elect(next, options);
-  // If ELR is disabled, the last ISR member stays in the ISR while it is offline, because it is the only replica that
-  // may lead again. The exception is a replica that has lost its disk: `target.lastKnownElr` then lists the candidates
+  // If ELR is disabled, keep the last ISR member in the ISR while it is offline, because it is the only replica that
+  // may lead again. Do not keep it if it has lost its disk. In that case, `target.lastKnownElr` lists the candidates
   // for an unclean election.
   if (next.isr.length === 0 && !options.elrEnabled && target.lastKnownElr === undefined) next.isr = partition.isr;
   return recordOf(next, options);
 }
 
 /**
- * Completes a reassignment whose new replicas are in the ISR (KIP-455). A replica with all committed records is removed
- * only if min.insync.replicas others are in sync, since a single disk failure could otherwise lose records.
+ * Completes a reassignment whose new replicas are in the ISR (KIP-455). A replica that has all committed records is
+ * removed only if at least min.insync.replicas other replicas are in sync. Otherwise a single disk failure could lose
+ * records.
  */
 function completeReassignment(next: NextState, options: PartitionChangeOptions): void {
   if (next.adding.length === 0 && next.removing.length === 0) return;
@@ -113,7 +114,10 @@ function completeReassignment(next: NextState, options: PartitionChangeOptions):
   next.removing = [];
 }
 
-/** Updates the ELR: replicas that left while the ISR was below min.insync.replicas, unless they may have lost data. */
+/**
+ * Updates the ELR. It consists of the replicas that left the ISR while the ISR was below min.insync.replicas, excluding
+ * any that may have lost data.
+ */
 function updateElr(next: NextState, options: PartitionChangeOptions): void {
   const { partition, uncleanShutdown, elrEnabled } = options;
   if (!elrEnabled || meetsMinIsr(next, options)) {
@@ -186,8 +190,8 @@ function recordOf(next: NextState, options: PartitionChangeOptions): PartitionCh
   const change: Change = { type: 'partitionChange', topicId, partitionId };
   if (!sameMembers(next.isr, partition.isr)) change.isr = next.isr;
   if (next.leader !== partition.leader) change.leader = next.leader;
-  // A replica was removed. Set the unchanged leader anyway, because that bumps the leader epoch and so fences the
-  // removed replica's fetches.
+  // A replica was removed. Include the leader in the record even though it is unchanged, because that bumps the leader
+  // epoch, which fences the removed replica's fetches.
   else if (!partition.replicas.every((id) => next.replicas.includes(id))) change.leader = next.leader;
   if (!sameMembers(next.elr, partition.elr)) change.eligibleLeaderReplicas = next.elr;
   noteLastKnownLeader(change, next, options);

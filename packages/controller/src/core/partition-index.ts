@@ -1,9 +1,10 @@
 /**
- * Indexes that let the controller avoid scanning all partitions. For each broker, they track the topics that it hosts
- * and the number of partitions that it leads. They also track the topics with partitions that are offline, being
- * reassigned, not led by the preferred leader, or have an ELR. They are updated incrementally.
+ * Incrementally updated indexes that let the controller avoid scanning all partitions. For each broker, they track the
+ * topics that it hosts and the number of partitions that it leads. They also track which topics have a partition that
+ * is offline, is being reassigned, is not led by its preferred leader, or has an ELR.
  *
- * The indexes store topics rather than partitions, because a topic's partitions are few and already in the image.
+ * The indexes store topics rather than partitions, because it is cheap to scan one topic's partitions in the metadata
+ * image.
  */
 import type { Uuid } from '@tidelog/core';
 import type { MetadataChanges, MetadataImage, PartitionImage } from '@tidelog/metadata';

@@ -1,4 +1,7 @@
-/** The active controller's periodic decisions, which no request triggers. Their records may be split into batches. */
+/**
+ * The decisions that the active controller makes on a timer instead of in response to a request. Their records may be
+ * split into several batches.
+ */
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from './decision.ts';
 import { decideBalancePreferredLeaders } from './decisions/balance-preferred-leaders.ts';
@@ -15,7 +18,7 @@ export interface PeriodicDecision {
   readonly notice?: string | undefined;
 }
 
-/** Excludes fencing, which runs in its own loop because each broker's result depends on the previous one. */
+/** Excludes fencing, which has its own loop because brokers must be fenced one at a time. */
 type PeriodicTask = Exclude<PeriodicWork, 'fenceStaleBrokers'>;
 
 const decisions: Readonly<Record<PeriodicTask, (context: DecisionContext) => PeriodicDecision>> = {

@@ -2,8 +2,8 @@
  * Schedules the active controller's periodic tasks: fencing timed-out brokers, preferred leader balancing, elections
  * for offline partitions, replacing lost replicas and removing expired delegation tokens.
  *
- * A late tick means that this process stalled, for example in a long GC pause. The brokers' heartbeats are then still
- * unread in the socket buffers, so their sessions are extended.
+ * If the timer fires late, this process has stalled, for example in a long GC pause. Broker sessions are then extended,
+ * because their heartbeats may still be waiting unread in the socket buffers.
  */
 import type { Core, Millis } from '@tidelog/core';
 import type { BrokerSessions } from './broker-sessions.ts';

@@ -1,9 +1,10 @@
 /**
- * Plans the metadata changes of `tidelog quorum recover`. Without them, the brokers would leave each ISR in the order
- * in which they register again, and the last one would lead even if its disk is empty or outdated.
+ * Plans the metadata changes of `tidelog quorum recover`. Without these changes, each broker would be removed from the
+ * ISRs as it registers again. The last broker to register would then lead, even if its disk is empty or outdated.
  *
- * The recovered metadata may lack the last changes of the lost voters. The plan therefore also skips the leader epochs
- * and producer IDs that those changes may have used, because replicas on other disks can contain them.
+ * The recovered metadata may lack the last changes that the lost voters committed. The plan therefore also skips past
+ * any leader epochs and producer IDs that those changes may have allocated, because surviving replicas may already
+ * contain them.
  */
 import type { TopicPartition } from '@tidelog/core';
 import type { MetadataImage, MetadataRecord, PartitionImage } from '@tidelog/metadata';
@@ -19,7 +20,7 @@ export interface Recovery {
   readonly nodeId: number;
   /** The brokers whose replicas are lost. */
   readonly lostBrokers: readonly number[];
-  /** True if all nodes were restored from snapshots, of which this node has the most recent one. */
+  /** True if all nodes were restored from snapshots and this node has the most recent snapshot. */
   readonly isRestored: boolean;
 }
 

@@ -1,7 +1,7 @@
 /**
- * An in-memory stand-in for `RaftNode` whose elections and commits the test controls. It keeps the ordering guarantees
- * of `RaftNode` (whole batches, in order, with a leader change reported after all committed batches) but is not
- * durable.
+ * An in-memory stand-in for `RaftNode` in which the test controls elections and commits. It is not durable, but it
+ * keeps the ordering guarantees of `RaftNode`: listeners receive whole batches in order, and learn of a leader change
+ * only after all committed batches.
  */
 import { metadataTopicId } from '@tidelog/core';
 import {

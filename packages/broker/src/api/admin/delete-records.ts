@@ -45,8 +45,8 @@ async function handleDeleteRecords(
   });
   const topicResults = await Promise.all(topics);
   const hasDeleted = topicResults.some(({ partitions }) => partitions.some((one) => one.errorCode === ErrorCode.NONE));
-  // Checkpoint the log start offset, or a crash would restore the records. A full disk does not fail this call, because
-  // DeleteRecords is a way to free space.
+  // Checkpoint the log start offset, because otherwise the deleted records would reappear after a crash. The checkpoint
+  // call tolerates a full disk, because DeleteRecords is a way to free space.
   if (hasDeleted) await store.checkpoint();
   return { topics: topicResults };
 }
@@ -67,8 +67,8 @@ function deleteUpTo(
   const target = offset === -1 ? replica.highWatermark : offset;
   if (target < 0 || target > replica.highWatermark) return failed(partition, ErrorCode.OFFSET_OUT_OF_RANGE);
   log.incrementLogStartOffset(target, 'DeleteRecords');
-  // Notify PartitionCore even if the log start offset did not move. Retention may have advanced it earlier without the
-  // core knowing.
+  // Notify PartitionCore even if this request did not move the log start offset, because retention may have advanced
+  // the offset earlier without notifying PartitionCore.
   replica.onLogStartMoved();
   return new Promise((resolve) => {
     const waiter = new DeleteWaiter(partition, resolve, { deadlines, timeoutMs });

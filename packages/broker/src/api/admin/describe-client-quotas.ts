@@ -1,6 +1,6 @@
 /**
  * Handles DescribeClientQuotas v0-1 (KIP-546), which returns the quotas of the entities that match a filter. A filter
- * has at most one component per entity type. A strict filter matches only entities that have no additional types.
+ * has at most one component per entity type. A strict filter excludes an entity if it has a type that the filter omits.
  */
 import type { MetadataImage, QuotaEntity } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';

@@ -1,7 +1,7 @@
 /**
  * Handles DescribeDelegationToken v1-3 (KIP-48, KIP-373). A token is visible to its owner, requester and renewers, and
- * to principals with DESCRIBE on the token or DESCRIBE_TOKENS on its owner. The response includes the HMAC, which is
- * sufficient to authenticate with the token.
+ * to principals with DESCRIBE on the token or DESCRIBE_TOKENS on its owner. The response includes the token's HMAC, so
+ * any principal that can see a token can also authenticate with it.
  */
 import type { DelegationTokenImage, MetadataImage } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';
@@ -22,8 +22,8 @@ export const describeDelegationToken = handler(
   ({ image, authorizer, tokenSecret }: DescribeTokenDeps, { owners }, context) => {
     if (!mayHandleTokens(context)) return { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, tokens: [] };
     if (tokenSecret === undefined) return { errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED, tokens: [] };
-    // An empty owner list selects the caller's own tokens. Kafka's CLI sends an empty list with that intent, although a
-    // Kafka broker returns no tokens for it.
+    // Treat an empty owner list as a request for the caller's own tokens, because that is what Kafka's CLI means by it.
+    // A Kafka broker returns no tokens in this case.
     const requestedOwners = owners && new Set(owners.length === 0 ? [context.principal] : owners.map(principalOf));
     const isRequested = (token: DelegationTokenImage): boolean =>
       requestedOwners === null || holders(token).some((one) => requestedOwners.has(one));

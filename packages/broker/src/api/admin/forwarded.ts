@@ -123,7 +123,8 @@ function forwarded<A extends Api>(
     async ({ forwarding }: ForwardedDeps, request: RequestOf<A>, context) => {
       // The cast is safe: a decoded response has every field that the encoder needs.
       const response = (await forwarding.forward(api, request, context)) as (Reply<A> & Throttled) | undefined;
-      // The controller enforces the controller mutation quota, but this broker must mute the client's connection.
+      // The controller computes the throttle time for the controller mutation quota. The client is connected to this
+      // broker, so this broker must mute the connection for that time.
       context.throttle(response?.throttleTimeMs ?? 0);
       return response ?? failed(request);
     },

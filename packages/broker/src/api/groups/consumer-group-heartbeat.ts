@@ -34,7 +34,7 @@ export const consumerGroupHeartbeat = handler(
     const canDescribe = (topic: string): boolean =>
       authorizeTopic(authorizer, context, { operation: 'DESCRIBE', topic, purpose: 'filter' });
     const input = { type: 'consumerHeartbeat', request, apiVersion: context.apiVersion, canDescribe } as const;
-    // Generate a member ID only if the request has none. Generating a UUID takes as long as handling the rest of a
+    // Generate a member ID only if the request has none, because generating a UUID would double the cost of a
     // steady-state heartbeat.
     const uuid = request.memberId === '' ? coordinator.newUuid() : '';
     const response = coordinator.call<ConsumerHeartbeatResponse>(groupId, {

@@ -96,7 +96,7 @@ function resolveTopics(
   return { topics, rejected };
 }
 
-/** Removes the topics that the principal may not describe from a response for all topics. */
+/** Removes the topics on which the principal lacks DESCRIBE. Used when the request selects all of a group's topics. */
 function withoutHidden(
   { authorizer }: GroupDeps,
   response: FetchResponseGroup,

@@ -1,11 +1,11 @@
 /**
  * Handles FindCoordinator v0-6. It returns the leader of the internal topic partition that a group ID (key type 0) or
- * transactional ID (key type 1) hashes to. A missing internal topic is created, and the client retries on
- * COORDINATOR_NOT_AVAILABLE.
+ * transactional ID (key type 1) hashes to. If the internal topic does not exist, the handler creates it, and the client
+ * retries on COORDINATOR_NOT_AVAILABLE.
  *
- * If this broker is the coordinator and is still loading, the handler waits briefly and then returns
- * COORDINATOR_NOT_AVAILABLE. All clients retry that error, whereas some fail if their next request gets
- * COORDINATOR_LOAD_IN_PROGRESS.
+ * If this broker is the coordinator and is still loading after a brief wait, the handler returns
+ * COORDINATOR_NOT_AVAILABLE instead of this broker's address. All clients retry that error, whereas some clients fail
+ * if they reach the coordinator and get COORDINATOR_LOAD_IN_PROGRESS.
  */
 import { coordinatorPartition, type Millis, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -29,7 +29,7 @@ export interface FindCoordinatorDeps {
 export interface CoordinatorKind {
   /** The internal topic that stores the coordinator's state. */
   readonly topic: TopicSpec;
-  /** Returns true if this broker has loaded the given partition of that topic and is its coordinator. */
+  /** Returns true if this broker is the coordinator for the given partition of `topic` and has finished loading it. */
   readonly serves: (partition: number) => boolean;
 }
 

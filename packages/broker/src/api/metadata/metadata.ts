@@ -26,7 +26,10 @@ export interface MetadataDeps {
   readonly topicCreation: TopicCreation;
   /** Returns the spec with which to auto-create a topic, or undefined if it must not be auto-created. */
   readonly autoCreated: (name: string) => TopicSpec | undefined;
-  /** Picks a random broker index to report as the controller, as KRaft does. That broker forwards admin requests. */
+  /**
+   * Returns a random index below `count`, which selects the broker to report as the controller. As in KRaft, any broker
+   * will do, because every broker forwards admin requests to the real controller.
+   */
   readonly pick: (count: number) => number;
 }
 

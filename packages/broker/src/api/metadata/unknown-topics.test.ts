@@ -21,8 +21,8 @@ test('Produce and Fetch for unknown topics create no topic metrics and log no wa
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
   const broker = cluster.broker(1);
   const read = (name: string): unknown => broker.metrics.read(`kafka_server_brokertopicmetrics_${name}_total`);
-  // Scrape first. After a scrape, per-topic metrics are not removed until the topics change, so any that are created
-  // for an unknown topic would show up below.
+  // Scrape the metrics before sending the requests. Later scrapes remove stale per-topic series only if the set of
+  // topics has changed, so any series created for an unknown topic will still be visible below.
   expect(read('totalproducerequests')).toEqual([[{}, 0]]);
   const topicData = names.map((name) => ({ name, partitionData: [{ index: 0, records: batchOf(['x']) }] }));
   const produced = await broker.request(Produce, { acks: 1, timeoutMs: 5000, topicData }, byName);

@@ -1,7 +1,7 @@
 /**
  * Handles AddPartitionsToTxn v0-5. Up to v3, clients use it to add the partitions that they are about to write to. From
- * v4, only brokers send it, batching several transactions, either to add partitions or to verify that the client added
- * them (KIP-890).
+ * v4, only brokers send it, and one request can cover several transactions. A broker uses it either to add partitions
+ * or to verify that the client has added them (KIP-890).
  */
 import { handler, type RequestContext } from '@tidelog/net';
 import { AddPartitionsToTxn, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';

@@ -22,7 +22,8 @@ export const describeTransactions = handler(
         const found = await transactions.describe(transactionalId);
         if (typeof found === 'number') return failed(transactionalId, found);
         if (found === null) return failed(transactionalId, ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
-        // DESCRIBE on the transactional ID does not imply DESCRIBE on its topics, so filter them.
+        // DESCRIBE on the transactional ID does not imply DESCRIBE on the transaction's topics, so omit the topics that
+        // the principal may not describe.
         const isSeen = (topic: string): boolean =>
           authorizeTopic(authorizer, context, { operation: 'DESCRIBE', topic, purpose: 'filter' });
         const seen = [...found.partitions].filter(([topic]) => isSeen(topic));

@@ -23,8 +23,8 @@ export const initProducerId = handler(InitProducerId, [0, 5], handleInitProducer
 
 const fencedSince = 4;
 /**
- * How long to wait for the controller to allocate a block of producer IDs. The wait outlasts a controller failover but
- * stays below request.timeout.ms.
+ * How long to wait for the controller to allocate a block of producer IDs. This is longer than a controller failover
+ * but shorter than request.timeout.ms.
  */
 const maxWaitMs: Millis = 5000;
 

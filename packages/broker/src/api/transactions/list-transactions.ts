@@ -9,7 +9,9 @@ import type { TransactionDeps } from './transaction-deps.ts';
 
 /** The total time that one request may spend on matching its pattern. */
 const matchBudgetMs: Millis = 5000;
-/** The matching time after which the pattern's cache is freed, so that concurrent requests hold little memory. */
+/**
+ * After matching for this long, a request frees the pattern's cache, so that concurrent requests hold little memory.
+ */
 const trimAfterMs: Millis = 20;
 
 export const listTransactions = handler(
@@ -51,7 +53,10 @@ export const listTransactions = handler(
   { large: true },
 );
 
-/** Matches one transactional ID per step. Returns undefined if the pattern is too expensive for these IDs. */
+/**
+ * Matches the pattern against each transactional ID, yielding between IDs so that the event loop is not blocked.
+ * Returns undefined if an ID is too long for the pattern or matching exceeds the time budget.
+ */
 function* matchAll<T extends { readonly transactionalId: string }>(
   pattern: Pattern,
   candidates: readonly T[],

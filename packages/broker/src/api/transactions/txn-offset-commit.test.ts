@@ -96,7 +96,10 @@ async function join(knownAs = ''): Promise<Member> {
   return { memberId, generationIdOrMemberEpoch: generationId };
 }
 
-/** Subscribes the only member of a consumer protocol group, which gets its partitions in a new member epoch. */
+/**
+ * Sets the subscription of the only member of a consumer protocol group. The member receives its partitions in a new
+ * member epoch.
+ */
 async function subscribe(subscribedTopicNames: Topic[], before?: Member): Promise<Member> {
   const member = { groupId, memberId: 'm', memberEpoch: before?.generationIdOrMemberEpoch ?? 0 };
   const joining = before === undefined && { rebalanceTimeoutMs: 60_000, topicPartitions: [] };

@@ -1,7 +1,7 @@
 /**
  * Handles TxnOffsetCommit v0-6. The offsets take effect when the transaction commits. From v5, the broker adds the
- * group's offsets partition to the transaction. In older versions the client adds it and the broker verifies that
- * (KIP-890).
+ * group's offsets partition to the transaction. In older versions, the client adds the partition and the broker only
+ * verifies that it was added (KIP-890).
  */
 import { admissionError, commitFailure, offsetsTopic, type CommitResponse } from '@tidelog/coordinator';
 import type { Millis } from '@tidelog/core';
@@ -78,8 +78,8 @@ async function awaitCoordinator({ world, groups }: TransactionDeps, groupId: str
 }
 
 /**
- * Adds the offsets partition to the transaction, or verifies it, as for a transactional produce. Returns the
- * verification guard that the log requires for the append.
+ * Adds the offsets partition to the transaction or verifies that the client added it, in the same way as for a
+ * transactional Produce request. Returns the verification guard that the log requires for the append.
  */
 async function admit(
   { verifier, groups, replicas }: TransactionDeps,

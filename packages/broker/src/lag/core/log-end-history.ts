@@ -1,7 +1,7 @@
 /**
- * Estimates when each offset was written from periodic samples of the log's end offset. This gives consumer lag in
- * time. Between two samples with different offsets, the log is assumed to have grown linearly. Older samples are
- * thinned out, so a few dozen cover weeks.
+ * Estimates when each offset was written, so that consumer lag can be reported as a duration. The estimate is based on
+ * periodic samples of the log's end offset, and assumes that the log grew linearly between two samples. Older samples
+ * are thinned out, so a few dozen samples cover weeks.
  *
  *    end ▲                 ┌───── the newest plateau: samples with the same end offset
  *        │           . · ´
@@ -9,7 +9,7 @@
  *        │ · ´
  *        └──────────────────────▶ time
  *
- * Records from before the first sample are dated to that sample, so their age is a lower bound.
+ * A record written before the first sample gets the time of that sample, so its estimated age is a lower bound.
  */
 import type { Millis } from '@tidelog/core';
 

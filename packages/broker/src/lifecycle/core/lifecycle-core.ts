@@ -121,7 +121,8 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
         if (this.#state !== 'starting') this.#nextSendAt = now;
         return;
       case 'controllerLost':
-        // An in-flight request fails with the connection and is retried anyway.
+        // If a request is in flight, it fails with the connection and is retried, so there is no need to schedule
+        // another.
         if (this.#state !== 'starting' && !this.#inFlight) this.#nextSendAt = now;
         return;
       case 'shutdownRequested':
@@ -134,7 +135,8 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
   #onRegistered(brokerEpoch: number, now: Millis, out: LifecycleEffect[]): void {
     this.#inFlight = false;
     this.#brokerEpoch = brokerEpoch;
-    // Delay the first heartbeat until the image contains the registration. An earlier one cannot unfence the broker.
+    // Delay the first heartbeat until the metadata image contains the registration, because an earlier heartbeat cannot
+    // unfence the broker.
     this.#nextSendAt = this.#epochInImage === brokerEpoch ? now : Infinity;
     if (this.#state === 'registering') this.#become('fenced', `registered with epoch ${brokerEpoch}`, out);
   }
@@ -153,7 +155,8 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
   ): void {
     this.#inFlight = false;
     const settled = this.#state !== 'leaving' && isCaughtUp && !isFenced;
-    // Keep an earlier deadline: an event during this heartbeat may already have requested the next one.
+    // If the next heartbeat is already scheduled for an earlier time, keep that time. An event may have requested it
+    // while this heartbeat was in flight.
     const afterMs = settled ? this.#timings.heartbeatIntervalMs : this.#timings.retryMs;
     this.#nextSendAt = Math.min(this.#nextSendAt, now + afterMs);
     if (this.#state === 'leaving') {

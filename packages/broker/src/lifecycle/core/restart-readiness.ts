@@ -72,7 +72,10 @@ export interface LocalReplicas {
   readonly logEndOffset: (topic: string, partition: number) => number | undefined;
 }
 
-/** Returns the broker's out-of-sync replicas whose partition cannot afford to lose another ISR member. */
+/**
+ * Returns the broker's out-of-sync replicas whose partition would be below min.insync.replicas if it lost another ISR
+ * member.
+ */
 export function laggingReplicas({ topics }: MetadataImage, local: LocalReplicas): LaggingReplica[] {
   const lagging: LaggingReplica[] = [];
   for (const topic of topics) {

@@ -198,8 +198,8 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     // The leader responds to an empty request immediately, which would cause a busy loop. Send nothing; the next full
     // fetch closes the old session.
     if (this.#sessionSize === 0) return void (this.#sessionEpoch = 0);
-    // The request that creates a session must not wait at the leader: without a session ID, a second request could not
-    // complete it early.
+    // The request that creates a session must not wait for data at the leader. The follower has no session ID yet, so
+    // it could not send a second request to end that wait.
     const mayWait = !isFull || this.#sessionRejected;
     const { sessionId, sessionEpoch } = { sessionId: this.#sessionId, sessionEpoch: this.#sessionEpoch };
     if (!isFull) this.#sessionEpoch = nextSessionEpoch(sessionEpoch);
@@ -238,8 +238,8 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
   }
 
   /**
-   * Marks a request as completed and returns false if it belongs to an abandoned session. Its response is then ignored,
-   * but its completion may unblock the next request.
+   * Marks a request as completed. Returns false if the request belongs to an abandoned session, in which case the
+   * caller ignores the response. Even such a request may unblock the next one by completing.
    */
   #isCurrent(sequence: number, out: FetcherEffect<R, Data>[]): boolean {
     this.#inFlight--;

@@ -1,6 +1,6 @@
 /**
- * The inputs and effects of FetcherCore. An input reports an event, and an effect is a command for the shell. The shell
- * must perform effects in the order in which the core emits them.
+ * The inputs and effects of the FetcherCore state machine. An input reports an event, and an effect is a command for
+ * the caller, which performs the I/O. The caller must run effects in the order in which they are emitted.
  */
 import type { Millis } from '@tidelog/core';
 import type { FollowedPartition, FollowedReplica } from './followed-partition.ts';

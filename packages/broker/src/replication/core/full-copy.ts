@@ -4,7 +4,7 @@
  *
  * A follower cannot know what an offset gap in the fetched records contained. It therefore accepts a gap only during a
  * *full copy*, which starts from an empty log and stays within one leader epoch. At any other gap, it discards its log
- * and starts a full copy. The leader, for its part, keeps the tombstones and markers that a full copy has not reached.
+ * and starts a full copy. The leader keeps all tombstones and markers that a running full copy has not reached yet.
  *
  * The leader and the follower each apply the same rule to decide whether a full copy is in progress, so no additional
  * message is needed. The follower's view of the high watermark is never newer than the leader's, so the follower is the

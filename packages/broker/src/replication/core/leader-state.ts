@@ -7,10 +7,10 @@
  * - It never decreases.
  * - It does not advance while the committed ISR is smaller than min.insync.replicas.
  *
- * The leader takes both the committed ISR and min.insync.replicas only from the metadata log, in log order, and never
- * from an AlterPartition response. A replica that leaves the ISR stays eligible for election if the remaining ISR is
- * below the controller's current min.insync.replicas. A leader that applied the response before it had read an earlier
- * increase of min.insync.replicas would acknowledge records that this replica lacks.
+ * The leader takes both the committed ISR and min.insync.replicas from the metadata log, in log order, and never from
+ * an AlterPartition response. This matters when min.insync.replicas is raised just before the ISR shrinks below the new
+ * value. The controller then keeps the removed replica eligible for election. If the leader applied the smaller ISR
+ * while still using the old minimum, it would acknowledge records that the eligible replica lacks.
  */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';

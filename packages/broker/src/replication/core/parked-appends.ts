@@ -1,6 +1,6 @@
 /**
- * A queue of appends that wait for an offset to be reached, ordered by offset. Timed-out waiters are dropped when they
- * reach the head, so a stalled partition holds at most the requests of one timeout period.
+ * A queue of appends that wait for an offset to be reached, ordered by offset. Timed-out appends are dropped when they
+ * reach the head of the queue, so on a stalled partition the queue holds only the requests received within one timeout.
  */
 import type { AppendWaiter } from './partition-events.ts';
 

@@ -1,6 +1,6 @@
 /**
- * The inputs and effects of PartitionCore. An input reports an event, and an effect is a command for the shell. The
- * shell must perform effects in the order in which the core emits them.
+ * The inputs and effects of the PartitionCore state machine. An input reports an event, and an effect is a command for
+ * the caller, which performs the I/O. The caller must run effects in the order in which they are emitted.
  */
 import type { ErrorCode } from '@tidelog/protocol';
 
@@ -105,7 +105,7 @@ export interface AlterIsrResponse {
 }
 
 export type PartitionEffect =
-  /** The shell must record the epoch and its start offset in the leader epoch checkpoint before any append. */
+  /** The caller must record the epoch and its start offset in the leader epoch checkpoint before any append. */
   | { readonly type: 'becomeLeader'; readonly leaderEpoch: number; readonly epochStartOffset: number }
   | { readonly type: 'becomeFollower'; readonly leaderId: number; readonly leaderEpoch: number }
   | { readonly type: 'goOffline' }

@@ -1,7 +1,7 @@
 /**
  * Selects the replica that a consumer should read from, like Kafka's RackAwareReplicaSelector (KIP-392). The leader is
- * preferred if it is in the consumer's rack. Otherwise the most caught-up ISR member in that rack whose log contains
- * the fetch offset is selected. If there is none, the consumer stays on the leader.
+ * preferred if it is in the consumer's rack. Otherwise, the candidates are the ISR members in that rack that contain
+ * the fetch offset, and the most caught-up candidate wins. If there is no candidate, the consumer stays on the leader.
  */
 export interface ReadCandidate {
   readonly brokerId: number;

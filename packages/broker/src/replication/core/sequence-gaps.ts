@@ -4,8 +4,9 @@
  * An idempotent producer has up to five batches in flight. If one is rejected for a transient reason (disk full, too
  * few in-sync replicas) and the condition then clears, the following batches have a sequence gap.
  * OUT_OF_ORDER_SEQUENCE_NUMBER would be accurate, but librdkafka reacts by bumping its producer epoch for all
- * partitions. A batch that timed out on another partition but did reach the log is then appended again as a duplicate.
- * So the following batches get the same error as the rejected one, and the producer retries them in order.
+ * partitions. If a batch on another partition had timed out after reaching the log, its retry would then be appended as
+ * a duplicate. To avoid this, the following batches get the same error as the rejected batch, and the producer retries
+ * them in order.
  */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';

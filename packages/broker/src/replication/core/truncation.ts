@@ -1,7 +1,7 @@
 /**
  * Decides how a follower truncates its log when it has diverged from the leader (KIP-101, KIP-279, KIP-595) or its
- * fetch offset is out of range. The follower truncates to the point up to which leader epochs prove that both logs are
- * identical. It falls back to the high watermark only if the leader reports no epoch.
+ * fetch offset is out of range. The follower compares leader epochs and keeps only the prefix that both logs are known
+ * to share. It truncates to the high watermark only if the leader reports no epoch.
  */
 export interface EpochEnd {
   readonly epoch: number;

@@ -1,7 +1,7 @@
 /**
- * Finds the group with the lowest committed offset among those that retention waits for. A missing or unknown offset
- * counts as 0. A group that was deleted or whose offsets have expired therefore keeps the whole log from being deleted,
- * like a group that has not started yet.
+ * Finds the lowest committed offset among the groups in `retention.waits.for.groups`. A missing or unknown offset
+ * counts as 0. Retention therefore keeps the whole log if a group has not started yet, was deleted, or has expired
+ * offsets.
  */
 export interface GroupPosition {
   readonly groupId: string;

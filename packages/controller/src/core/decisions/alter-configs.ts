@@ -75,7 +75,8 @@ function decide(
 }
 
 /**
- * Returns the partition changes caused by a new min.insync.replicas: an ISR that is now large enough clears its ELR.
+ * Returns the partition changes caused by a new min.insync.replicas. A partition's ELR is cleared if its ISR now meets
+ * the minimum.
  */
 function consequences(context: DecisionContext, changes: readonly MetadataRecord[]): readonly MetadataRecord[] {
   const { TOPIC, BROKER } = ConfigResourceType;

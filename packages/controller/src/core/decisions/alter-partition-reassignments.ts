@@ -96,11 +96,11 @@ function cancelTarget(
   }
   const replicas = without(partition.replicas, addingReplicas);
   const isr = without(partition.isr, addingReplicas);
-  // If only out-of-sync replicas would remain, the cancellation requires that unclean leader election is enabled and
-  // that one of those replicas is active.
+  // If only out-of-sync replicas would remain, the reassignment can be canceled only if unclean leader election is
+  // enabled and one of those replicas is active.
   const mayLoseData =
     uncleanElectionEnabled(context, topic.name) && replicas.some((id) => context.image.cluster.isActive(id));
-  // The replicas with the most data are the ISR, then the ELR, then the last known leader (KIP-966).
+  // Prefer the replicas with the most data: the ISR, then the ELR, then the last known leader (KIP-966).
   const best = [partition.isr, partition.elr, partition.lastKnownElr].find((ids) => ids.length > 0);
   if (best?.every((id) => addingReplicas.includes(id)) === true && !mayLoseData) {
     const detail =

@@ -2,10 +2,10 @@
  * Applies AssignReplicasToDirs (KIP-858), with which a broker reports the log directory of each replica.
  *
  * - A replica in a failed directory leaves the ISR and loses leadership.
- * - So does a FULL or DEGRADED replica, unless it is the last ISR member and no ELR member can take over. It then keeps
- *   serving its existing data. A FULL replica stays in the ELR.
- * - A replica whose previous directory is no longer registered was recreated empty. It leaves the ELR even after a
- *   clean shutdown.
+ * - The same applies to a replica reported as FULL or DEGRADED. However, if it is the last ISR member and no ELR member
+ *   can take over, it keeps serving its existing data. A FULL replica stays in the ELR.
+ * - If a replica's previous directory is no longer registered, the replica must have been recreated empty. It therefore
+ *   leaves the ELR, even after a clean shutdown.
  */
 import type { Uuid } from '@tidelog/core';
 import {
@@ -72,8 +72,8 @@ function assign(context: DecisionContext, assignment: Assignment, records: Metad
   const registered = context.image.cluster.broker(brokerId)?.logDirs ?? [];
   const isOnline = isOnlineDirectory(directory, registered);
   const emptied = wasInGoneDirectory(context, partition, brokerId) ? brokerId : undefined;
-  // Determine whether the replica has lost its data. Data in an offline directory may be intact, and so may data on a
-  // full disk unless the replica was recreated empty. Any other reserved directory ID means data loss.
+  // Determine whether the replica has lost its data. A replica in an offline directory may be intact. So may a FULL
+  // replica, unless it was recreated empty. Any other reserved directory ID means that data was lost.
   const isLost = directory === DirectoryId.FULL ? emptied !== undefined : isReservedDirectory(directory);
   const planned = planChange(context, {
     topic,
@@ -99,9 +99,9 @@ function wasInGoneDirectory({ image }: DecisionContext, partition: PartitionImag
 }
 
 /**
- * Handles a last known leader whose disk was replaced with an empty one. If another replica still has its disk, that
- * replica has more data. The partition then stays offline until an unclean leader election, in which the other replica
- * is preferred.
+ * Handles a last known leader whose disk was replaced with an empty one. Any replica that still has its disk has more
+ * data, so if there is such a replica, the partition stays offline until an unclean leader election, which prefers that
+ * replica.
  */
 function lossOf(context: DecisionContext, partition: PartitionImage, brokerId: number): PartitionTarget {
   const hasItsDisk = (id: number): boolean => {

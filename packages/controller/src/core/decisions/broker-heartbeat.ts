@@ -8,10 +8,10 @@
  *              │ └───────────────────────────┘ │ wantShutDown, leads none               │ brokers have seen that
  *              └──────── wantShutDown ─────────┴──────────────▶ SHUTDOWN_NOW ◀──────────┘
  *
- * - SHUTDOWN_NOW is FENCED plus permission to stop. A broker leaves every ISR before it stops. A broker in thousands of
- *   ISRs leaves a limited number per heartbeat, so that the event loop is not blocked.
- * - A broker that timed out is caught up only when it has replayed its own fencing, because until then it may still act
- *   as leader. Kafka requires only the registration record.
+ * - SHUTDOWN_NOW is FENCED plus permission to stop. A broker leaves every ISR before it stops. Each heartbeat removes
+ *   it from a limited number of ISRs, so that thousands of partitions do not block the event loop.
+ * - A broker that was fenced after a timeout counts as caught up only when it has replayed the records that fenced it,
+ *   because until then it may still act as leader. Kafka requires it to replay only its registration record.
  * - A broker whose disk is nearly full stays in every ISR, but leads only if no other ISR member has free space.
  *
  * Rejects an unregistered broker and a stale broker epoch.
@@ -145,7 +145,10 @@ function transition(context: DecisionContext, broker: BrokerImage, next: BrokerS
   }
 }
 
-/** Moves leaders off cordoned directories. Runs on every heartbeat, since another replica may have become suitable. */
+/**
+ * Moves leadership away from replicas in cordoned directories. This runs on every heartbeat, because another replica
+ * may have become able to lead since the last one.
+ */
 function uncordonedLeaders(
   context: DecisionContext,
   broker: BrokerImage,

@@ -34,7 +34,7 @@ export function decideCreateTopics(
   const records: MetadataRecord[] = [];
   const topics: CreatableTopicResult[] = [];
   const seen = new Set<string>();
-  /** The topics created by this request, which are not in the image yet. */
+  /** The topics created so far by this request, which are not in the metadata image yet. */
   const created = new TopicCollisions();
   for (const topic of request.topics) {
     if (seen.has(topic.name)) continue;

@@ -19,10 +19,10 @@ export interface StaleBroker {
 const recordsAtOnce = 500;
 
 /**
- * Returns the next batch of records for the first unfenced broker whose session has expired. Each batch is computed
- * from the current partition state, so it takes changes since the previous batch into account. Only the last batch
- * fences the broker. Brokers are fenced one at a time, because the elections for one broker depend on the results for
- * the previous one.
+ * Returns the next batch of records that fence the first unfenced broker with an expired session. Each batch is
+ * computed from the current partition state, so it reflects any changes since the previous batch. Only the last batch
+ * marks the broker as fenced. Brokers are fenced one at a time, because fencing one broker changes which leaders can be
+ * elected for the next.
  */
 export function decideFenceStaleBroker(context: DecisionContext): StaleBroker | undefined {
   for (const brokerId of context.sessions.expired(context.now)) {

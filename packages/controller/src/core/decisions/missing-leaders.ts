@@ -1,6 +1,6 @@
 /**
- * Retries elections for partitions without a leader. A retry can succeed if unclean election has been enabled since the
- * leader was lost, or if a previous controller unfenced a broker but failed before it had written all resulting
+ * Retries elections for partitions without a leader. A retry can succeed in two cases: unclean election was enabled
+ * after the leader was lost, or a previous controller unfenced a broker and failed before writing all the resulting
  * elections.
  */
 import type { MetadataRecord } from '@tidelog/metadata';

@@ -1,4 +1,4 @@
-/** Creates, replays and deletes the classic groups of a shard. */
+/** Creates, replays and deletes the classic groups of one `__consumer_offsets` partition. */
 import { ErrorCode } from '@tidelog/protocol';
 import type { Requester } from '../../../runtime/core/step-context.ts';
 import type { GroupHost } from '../group-host.ts';
@@ -76,14 +76,15 @@ export class ClassicGroups {
     };
   }
 
-  /** Starts the members' session timers once the shard has finished loading. */
+  /** Starts the members' session timers once the coordinator has finished loading the group's partition. */
   loaded(group: ClassicGroup, ctx: GroupContext): void {
     for (const member of group.members.values()) this.#rebalance.armSession(group, member, ctx);
   }
 
   /**
-   * Marks a group as Dead and removes it from the shard. The caller writes the tombstone, if one is needed. The group's
-   * timers stay armed and fire without effect, so that a rollback restores the group unchanged.
+   * Marks a group as Dead and removes it from the coordinator's state. The caller writes the tombstone, if one is
+   * needed. The group's timers are not canceled, so that a rollback can restore the group unchanged. They have no
+   * effect while the group is Dead.
    */
   markDead(group: ClassicGroup): void {
     const { groups, timeline } = this.#host;

@@ -36,7 +36,7 @@ export interface JoinInput {
   readonly to: Requester;
 }
 
-/** The `ctx.settle()` token for the record that replaces a static member. */
+/** The token passed to `ctx.settle()` to be notified when the record that replaces a static member commits or fails. */
 export interface StaticReplaced {
   readonly type: 'staticReplaced';
   readonly group: ClassicGroup;
@@ -275,8 +275,8 @@ export function fitsStringLimits({ request, client }: JoinInput): boolean {
 }
 
 /**
- * Copies the protocols so that the group does not retain the request buffer. Drops duplicate names, because the group
- * counts the members that support each name.
+ * Copies the protocols so that the group does not retain the request buffer. Drops duplicate protocol names, because
+ * they would inflate the group's count of members that support each protocol.
  */
 export function copyProtocols(protocols: readonly ClassicProtocol[]): ClassicProtocol[] {
   const copies = new Map<string, ClassicProtocol>();

@@ -20,7 +20,7 @@ export type LeaveRequest = RequestOf<typeof LeaveGroup>;
 export type LeaveResponse = ResponseInputOf<typeof LeaveGroup>;
 type Leaving = LeaveRequest['members'][number];
 
-/** The `ctx.settle()` token for the record that stores the leader's assignment. */
+/** The token passed to `ctx.settle()` to be notified when the record with the leader's assignment commits or fails. */
 export interface AssignmentWritten {
   readonly type: 'assignmentWritten';
   readonly group: ClassicGroup;

@@ -1,7 +1,7 @@
 /**
- * Randomized test of the classic protocol. Dynamic and static consumers with eager rebalancing join, stall, crash,
- * return as zombies or with their instance ID, commit and leave. Meanwhile partitions are added, appends fail and the
- * coordinator fails over. The invariants are:
+ * Randomized test of the classic protocol with eager rebalancing. Dynamic and static consumers join, commit, stall,
+ * crash and leave. A crashed consumer may return as a zombie or restart with its instance ID. Meanwhile partitions are
+ * added, appends fail and the coordinator fails over. The invariants are:
  *
  *    after every step  committed offsets never decrease; a stable generation is never lost; fenced members cannot
  *                      commit; replaying the log reproduces the current state

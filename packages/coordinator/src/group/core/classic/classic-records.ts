@@ -41,7 +41,8 @@ export function subscribedTopicsOf(group: ClassicGroup): ReadonlySet<string> | u
   if (!group.usesConsumerProtocol || group.protocolName === null) return undefined;
   const topics = new Set<string>();
   for (const member of group.members.values()) {
-    // Parse as version 0, which has the topics. Some clients declare version 1 but omit its additional fields.
+    // Parse as version 0, which already includes the topics, because some clients declare version 1 but omit its
+    // additional fields.
     const subscription = readSubscription(metadataOf(member, group.protocolName), 0);
     if (subscription === undefined) return undefined;
     for (const topic of subscription.topics) topics.add(topic);
@@ -49,7 +50,10 @@ export function subscribedTopicsOf(group: ClassicGroup): ReadonlySet<string> | u
   return topics;
 }
 
-/** Limits a subscription or assignment. A request carries it as bytes, which the request's element limit ignores. */
+/**
+ * Limits the number of elements in a subscription or assignment. The request's own element limit does not cover them,
+ * because the request carries them as opaque bytes.
+ */
 export const embeddedLimits = { maxElements: 100_000 };
 
 /**

@@ -182,8 +182,8 @@ function validateMember(
 }
 
 /**
- * Returns true if the joining member shares a protocol with all other classic members. The group needs a common
- * protocol to be downgraded to a classic group later.
+ * Returns true if the joining member and all other classic members have a protocol in common. Without a common
+ * protocol, the group could not be downgraded to a classic group later.
  */
 function supports(group: ConsumerGroup, { memberId, protocols }: JoinInput['request']): boolean {
   const others = Array.from(group.members.values()).filter(

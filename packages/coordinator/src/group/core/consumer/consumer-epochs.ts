@@ -70,8 +70,8 @@ export class ConsumerEpochs {
 
   /**
    * Bumps the group epoch if `forceBump` is set or the subscribed topics' metadata changed. Regex subscriptions are
-   * refreshed only if `canDescribe` is given. The caller can supply it only while handling a heartbeat, because it
-   * checks that member's permissions.
+   * refreshed only if `canDescribe` is given. That filter checks one member's permissions, so it is available only
+   * while handling that member's heartbeat.
    */
   advanceGroup(group: ConsumerGroup, forceBump: boolean, ctx: GroupContext, canDescribe?: TopicFilter): void {
     if (!forceBump && !group.metadataIsStale) return;

@@ -18,7 +18,9 @@ import { joinEpoch, MemberState, newMember, type ConsumerMember, type MemberSubs
 
 export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable';
 
-/** A member's timers. They are not persisted, and are re-armed after the shard is loaded or rolled back. */
+/**
+ * A member's timers. They are not persisted, so they are restarted after the coordinator loads or rolls back its state.
+ */
 export interface MemberTimers {
   readonly session: SoftTimer<OnDue>;
   readonly rebalance: SoftTimer<OnDue>;

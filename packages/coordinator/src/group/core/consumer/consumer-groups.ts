@@ -1,4 +1,4 @@
-/** Creates, replays, describes and deletes the consumer groups (KIP-848) of a shard. */
+/** Creates, replays, describes and deletes the consumer groups (KIP-848) of one `__consumer_offsets` partition. */
 import { ErrorCode, type ConsumerGroupDescribe, type ResponseInputOf } from '@tidelog/protocol';
 import type { ClassicGroups } from '../classic/classic-groups.ts';
 import type { ClassicRebalance } from '../classic/classic-rebalance.ts';
@@ -61,8 +61,9 @@ export class ConsumerGroups {
   }
 
   /**
-   * Returns the consumer group for a heartbeat. A joining member creates the group or upgrades a classic one. A classic
-   * group without members is replaced even if it has a pending member ID, since that client can join the new group.
+   * Returns the consumer group for a heartbeat. A joining member creates the group or upgrades a classic group. A
+   * classic group without members is replaced even if it has issued a member ID to a client that has not joined yet,
+   * because that client can join the new group instead.
    */
   #groupFor({ request }: ConsumerHeartbeatInput, ctx: GroupContext): ConsumerGroup | undefined {
     const { groupId, memberEpoch } = request;
@@ -127,7 +128,10 @@ export class ConsumerGroups {
     this.#host.write({ type: 'groupEpoch', groupId, value: null }, ctx);
   }
 
-  /** Arms all members' timers after the shard is loaded or rolled back. Running session timers are not extended. */
+  /**
+   * Starts all members' timers after the coordinator loads or rolls back its state. Running session timers are not
+   * extended.
+   */
   armTimers(group: ConsumerGroup, ctx: GroupContext): void {
     for (const memberId of Array.from(group.timers.keys())) {
       if (!group.members.has(memberId)) this.members.cancelTimers(group, memberId);
