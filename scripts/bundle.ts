@@ -16,9 +16,10 @@ export const oldestNode = 'node22.15';
 export const nativeLibraries = ['@node-rs/crc32', 'lz4-napi', 'snappy'];
 
 /**
- * Loads Node's built-in modules with `process.getBuiltinModule`. An ES `import` evaluates every export of a built-in,
- * which loads unused modules and costs a tenth of a short command's run time. `require` cannot be used either, because
- * it would prevent users from bundling the library into an ES module.
+ * An esbuild plugin that loads Node's built-in modules with `process.getBuiltinModule`.
+ *
+ * An ES `import` is slower, because it evaluates every export of a built-in and so loads unused modules. That costs a
+ * tenth of a short command's run time. `require` would prevent users from bundling the library into an ES module.
  */
 export const builtins: Plugin = {
   name: 'builtins',
@@ -58,7 +59,8 @@ export async function bundleCommand(to: string): Promise<void> {
     },
     // These two globals are getters. Caching them avoids a call on every use.
     define: { Buffer: '__Buffer', performance: '__performance' },
-    // Identifiers are not minified, so keepNames is unnecessary. It would add an Object.defineProperty per closure.
+    // Leave keepNames off, because it would add an Object.defineProperty call per closure. Names are preserved anyway,
+    // since identifiers are not minified.
     keepNames: false,
     minifyWhitespace: true,
     minifySyntax: true,

@@ -1,7 +1,7 @@
 /**
  * Entry point of `npm run bench`. Runs the selected benchmarks and prints each result's median, spread and goal. Where
- * possible, a result is also given as a ratio to a baseline (a minimal program or another product) that is measured
- * alternately in the same run. `--help` lists the benchmarks.
+ * possible, it also prints the ratio to a baseline, such as a minimal program or another product, that was measured in
+ * the same run. `--help` lists the benchmarks.
  */
 import { readFlags } from '@tidelog/harness';
 import { authorization } from './benchmarks/acls.ts';

@@ -12,7 +12,10 @@ const all = (name: string): string =>
 const slowest = (phase: string, request: string): string =>
   `max(kafka_network_requestmetrics_${phase}timems{request="${request}",quantile="0.99"})`;
 
-/** Selects p99 latency, excluding the APIs that wait by design (long polls and rebalances). */
+/**
+ * A PromQL label selector for p99 latency. It excludes the APIs that are meant to wait, such as long polls and
+ * rebalances.
+ */
 const others = 'quantile="0.99",request!~"Fetch|.*Heartbeat|JoinGroup|SyncGroup"';
 
 export const dashboards: readonly Dashboard[] = [

@@ -4,9 +4,12 @@ import { exportedNames, loadModule, packagesDirectory, resolveExport, resolveNam
 import { docCommentOf, signatureOf } from './signatures.ts';
 
 export interface ApiReport {
-  /** The signatures of all exports, then those of the package's unexported types that they mention. */
+  /**
+   * The report's text. It lists the signatures of all exports, followed by the unexported types that those signatures
+   * mention.
+   */
   readonly text: string;
-  /** The exports and their public members, including inherited ones, that have no doc comment. */
+  /** The names of the exports and public members that have no doc comment. Inherited members are included. */
   readonly undocumented: readonly string[];
 }
 

@@ -1,4 +1,7 @@
-/** Reduces a declaration to its public signature: no comments, function bodies, private members or `@internal` ones. */
+/**
+ * Reduces a declaration to its public signature by removing comments, function bodies, and private or `@internal`
+ * members.
+ */
 import type { Node } from 'oxc-parser';
 import type { Declared, Module } from './modules.ts';
 
@@ -104,7 +107,10 @@ interface Range {
   readonly end: number;
 }
 
-/** Returns the part of a node that is implementation: a function body, or an initializer whose type is declared. */
+/**
+ * Returns the source range to leave out of a signature: a function body, or the initializer of a declaration that has
+ * an explicit type.
+ */
 function implementationOf(node: Node): Range | undefined {
   const after = ({ end }: Range): Range => ({ start: end, end: node.end });
   switch (node.type) {

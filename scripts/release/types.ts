@@ -1,6 +1,7 @@
 /**
- * Collects the type declarations of a published library: only the files that its entry point references. Users cannot
- * resolve the bundled workspace packages, so their declarations are copied too and imported by relative path.
+ * Collects the type declarations for a published library, including only the files reachable from its entry point.
+ * Users cannot resolve the workspace packages that are bundled into the library, so their declarations are copied too
+ * and imported by relative path.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Words and phrases that the project does not use, each with the standard term to write instead. Only unambiguous
- * entries belong here: a word that is correct in some sentences would force authors to work around the check.
+ * Words and phrases that the project does not use, each with the standard term to write instead. List a word only if it
+ * is always wrong. Otherwise authors would have to work around the check in sentences where the word is correct.
  */
 
 export interface GlossaryEntry {

@@ -6,7 +6,7 @@ import { parseSync } from 'oxc-parser';
 
 export interface FileMeasure {
   readonly path: string;
-  /** Lines without comments, so that documenting a file never takes it over the limit. */
+  /** The number of lines, excluding comments, so that adding documentation never pushes a file over the size limit. */
   readonly lines: number;
   readonly longestLine: number;
   readonly functions: readonly { readonly name: string; readonly lines: number }[];

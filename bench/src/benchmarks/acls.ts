@@ -12,8 +12,8 @@ import { resultOf } from '../support/result.ts';
 import { fastDeletion, runRound, type Contender } from '../support/time-slices.ts';
 
 /**
- * Allow access to resources without ACLs. The node's own requests also arrive as User:ANONYMOUS, and they need the
- * cluster resource, which has no ACLs in this benchmark.
+ * Allow access to resources that have no ACLs. Otherwise the node's own requests would be denied, because they arrive
+ * as User:ANONYMOUS and this benchmark creates no ACLs on the cluster resource.
  */
 const settings = {
   ...fastDeletion,

@@ -1,7 +1,7 @@
 /**
- * Measures appends to a single log, without a network or broker. The baseline does only the unavoidable work: it
- * verifies the CRC and writes the same bytes. The log and the baseline run alternately. Both append ten batches per
- * event loop iteration, as a busy connection would.
+ * Measures appends to a single log, without a network or broker. Runs of the log alternate with runs of a baseline,
+ * which only verifies the CRC and writes the same bytes to a file. Both append ten batches per event loop iteration, as
+ * they would for a busy connection.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

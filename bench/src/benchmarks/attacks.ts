@@ -1,6 +1,6 @@
 /**
- * Measures a producer's throughput while an attacker sends one small but expensive request per second. The baseline,
- * measured alternately, sends a harmless request of the same size instead.
+ * Measures a producer's throughput while an attacker sends one small but expensive request per second. For comparison,
+ * alternate runs replace that request with a harmless one of the same size.
  */
 import { connect, type Socket } from 'node:net';
 import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';

@@ -1,8 +1,9 @@
 /**
- * Compares @tidelog/client with other JavaScript clients. The clients run alternately against the same broker. Reports
- * records per second and CPU time per record; the CPU time does not depend on the machine's load. The lower bound on
- * the cost of consuming comes from a bare socket that converts the same responses to strings without validating or
- * parsing them.
+ * Compares @tidelog/client with other JavaScript clients, running them alternately against the same broker. Reports
+ * records per second, and also CPU time per record because that does not depend on the machine's load.
+ *
+ * To show a lower bound on the cost of consuming, the benchmark also measures a bare socket that converts the same
+ * responses to strings without validating or parsing them.
  */
 import { Kafka } from '@tidelog/client';
 import type { ConsumeJob } from '../programs/client-consume.ts';
@@ -17,8 +18,8 @@ const clients: readonly ClientName[] = ['tidelog', 'platformatic', 'kafkajs'];
 const partitions = 6;
 const inFlight = 100;
 /**
- * The workload sizes. `consumed` is the number of records to consume, chosen so that the fastest client needs half a
- * second. Shorter runs are too noisy.
+ * The workload sizes. `consumed` is the number of records to consume. It is chosen so that even the fastest client
+ * needs half a second, because shorter runs are too noisy.
  */
 const sizes = [
   { size: '100 B', valueBytes: 100, produced: 10_000, consumed: 300_000 },

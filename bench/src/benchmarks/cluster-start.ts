@@ -1,7 +1,7 @@
 /**
- * Measures the startup time of a three-broker cluster in two ways. For separate processes with formatted storage, the
- * time runs from spawning them until a record is replicated to all three. For an in-process cluster, it is the duration
- * of the `createCluster` call.
+ * Measures the startup time of a three-broker cluster in two ways. With separate processes and formatted storage, it
+ * measures from spawning the processes until a record is replicated to all three. With an in-process cluster, it
+ * measures the `createCluster` call.
  */
 import type { CreateClusterResult } from '../programs/create-cluster.ts';
 import type { Benchmark } from '../support/benchmark.ts';

@@ -1,7 +1,9 @@
 /**
- * Measures the codecs that are compiled from the message schemas: a MetadataResponse v12 with 50 topics of 3 partitions
- * and 3 replicas (compared with a handwritten decoder), a Produce request with 8 partitions, and a Fetch request with
- * 100 partitions.
+ * Measures the encoders and decoders that are compiled from the message schemas, using three messages:
+ *
+ *  - a MetadataResponse v12 with 50 topics of 3 partitions and 3 replicas, also compared with a handwritten decoder
+ *  - a Produce request with 8 partitions
+ *  - a Fetch request with 100 partitions
  */
 import { Chunks } from '@tidelog/core';
 import { Fetch, Metadata, Produce, type Message } from '@tidelog/protocol';

@@ -18,7 +18,8 @@ export const coldStart: Benchmark = {
     if ('missing' in kafka) skip(`cold start of Apache Kafka: ${kafka.missing}`);
     await using ours = await prepareBroker(tidelog);
     const own: number[] = [];
-    // Do not measure the first start. It fills V8's compile cache, which happens only once per installation.
+    // Do not measure the first start, because it fills V8's compile cache. Users pay that cost only once per
+    // installation.
     await startOnce(ours);
     if ('missing' in kafka) {
       for (let i = 0; i < rounds * 3; i++) own.push(await startOnce(ours));

@@ -11,7 +11,10 @@ import { quantileOf } from '../support/statistics.ts';
 import { waitUntilIdle } from '../support/wait-until-idle.ts';
 import { jobFor, started, warmUp } from './transactions.ts';
 
-/** The brokers alternate several times per round, so that background load affects both equally. */
+/**
+ * How many times per round the benchmark switches between the two brokers. Frequent switching makes background load
+ * affect both equally.
+ */
 const slicesPerRound = 5;
 const commitsPerSlice = { isTransactional: true, groups: 400, recordsPerGroup: 10, recordBytes: 100 };
 

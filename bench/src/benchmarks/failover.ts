@@ -96,8 +96,8 @@ class FailoverScenarios implements AsyncDisposable {
       await this.#cluster.node(leader).signal(signal);
       await producer.more(100);
       const waited = others.map((pid, i) => waitedMs(pid) - (waitedBefore[i] ?? 0));
-      // The CPU wait time is that of the main thread. Report it only for Tidelog, because a JVM's main thread does none
-      // of the broker's work.
+      // Report the time spent waiting for a CPU only for Tidelog. It is measured on the main thread, which does none of
+      // the broker's work in a JVM.
       const detail = `; the other nodes waited ${Math.round(Math.max(...waited))} ms for a CPU`;
       this.#report(gap, producer.longestGapSince(from), this.#cluster.node(1).runtime.name === 'tidelog' ? detail : '');
       this.#cluster.node(leader).spawn();
@@ -107,8 +107,8 @@ class FailoverScenarios implements AsyncDisposable {
   }
 
   /**
-   * Kills the active controller and measures the election time and the stalls of two producers: one whose partition has
-   * a replica on the controller's node, and one whose partition does not.
+   * Kills the active controller and measures how long the election takes. Also measures how long two producers stall.
+   * One writes to a partition with a replica on the killed node, and the other to a partition without one.
    */
   async failController(): Promise<void> {
     for (let i = 0; i < this.#times; i++) {
@@ -161,8 +161,8 @@ class FailoverScenarios implements AsyncDisposable {
   /** Creates a single-partition topic with replicas on `brokers`, the first of which is the preferred leader. */
   async #createTopic(name: string, brokers: readonly number[]): Promise<void> {
     await this.#kafka.admin.createTopics({ [name]: { assignment: [brokers] } }).catch((error: KafkaError) => {
-      // Accept TOPIC_ALREADY_EXISTS. A broker that had just started may have delayed the request until the client
-      // retried it on another broker, so that it was processed twice.
+      // Accept TOPIC_ALREADY_EXISTS, because the request may have been processed twice. A broker that has just started
+      // can delay the request until the client retries it on another broker.
       if (error.code !== 'TOPIC_ALREADY_EXISTS') throw error;
     });
   }

@@ -1,8 +1,10 @@
 /**
  * Measures the throughput of clients with a quota of 1 MB/s over ten seconds, and how much they slow down an
- * unthrottled producer. The unthrottled producer runs in short time slices, with and without the throttled clients.
- * Heavy writing slows down later writes regardless of other clients, so the two kinds of slice alternate in order and
- * follow equal idle times.
+ * unthrottled producer.
+ *
+ * The unthrottled producer runs for short periods (time slices), with and without the throttled clients. Heavy writing
+ * slows down whatever runs next, so to keep the comparison fair, the two cases alternate in running first and each
+ * follows the same idle time.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
@@ -88,7 +90,7 @@ class Clients {
    */
   async throttledRate(kind: LoadJob['kind'], forSeconds: number): Promise<number> {
     const requests = Math.ceil((forSeconds * bytesPerSecond) / 16_100);
-    // Use a new client ID, because a previous one may have unused quota.
+    // Use a new client ID, because an earlier ID may have accumulated unused quota, which would inflate the result.
     const named = { ...shape, clientId: `throttled-${this.#clientIds++}` };
     const job: LoadJob = { topic: 'throttled', inFlight: 16, requests, kind, port: this.#port, shape: named };
     const { bytes, seconds } = await this.#loads.throttled.run<LoadResult>(job);

@@ -1,11 +1,11 @@
 /**
  * Measures three nodes on one machine with replication factor 3, `min.insync.replicas=2` and acks=all. Runs Apache
- * Kafka's perf tools with the same options against Tidelog and Apache Kafka alternately, with a new topic for each run,
- * and measures end-to-end latency on the idle cluster.
+ * Kafka's perf tools with the same options against Tidelog and Apache Kafka alternately, with a new topic for each run.
+ * Also measures end-to-end latency on the idle cluster.
  *
- * On two cores, the consume result mostly measures the tool. Fetching 400 MB takes 1.3 s, of which its single consumer
- * thread computes for 1.0 s, waits 0.3 s for a CPU (the JIT compilers use the other core) and waits 0.06 s for the
- * brokers. The brokers use another 0.45 s of CPU time. Half of that is spent on two copies in the kernel, which Apache
+ * On two cores, consume throughput is limited mostly by the perf tool. Fetching 400 MB takes 1.3 s. The tool's single
+ * consumer thread computes for 1.0 s, waits 0.3 s for a CPU (the JIT compilers use the other core) and waits only 0.06
+ * s for the brokers. The brokers use 0.45 s of CPU time. Half of that goes to two copies in the kernel, which Apache
  * Kafka avoids with sendfile.
  */
 import { DeleteTopics } from '@tidelog/protocol';

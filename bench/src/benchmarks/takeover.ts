@@ -1,8 +1,9 @@
 /**
- * Measures how long the surviving brokers' event loops stall when the leader of 1,000 busy partitions is killed. The
- * surviving brokers then change their role for all partitions at once, while every client is waiting for them. The
- * stall is measured in CPU time, because wall time would include other processes on a machine with fewer cores than
- * processes.
+ * Measures how long the surviving brokers' event loops stall when the leader of 1,000 busy partitions is killed. This
+ * is a worst case, because the survivors must switch roles for all partitions at once while every client waits for
+ * them.
+ *
+ * The stall is measured in CPU time, because wall time would include waiting for a CPU on a machine with few cores.
  */
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

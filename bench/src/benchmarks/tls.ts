@@ -3,8 +3,14 @@
  *
  * With 16 KiB requests, TLS adds about 1,200 ms of CPU time per GiB produced. Even a Node.js server that only receives
  * the data spends 800 ms of that: 330 ms on AES, 210 ms on copies, and the rest on OpenSSL and on emitting one event
- * per 16 KiB TLS record. The following did not help: large read buffers (`onread`), concatenating a request's chunks,
- * reading less than 256 KiB per connection and event loop iteration, and a larger young generation.
+ * per 16 KiB TLS record.
+ *
+ * These optimizations were tried and did not help:
+ *
+ *  - large read buffers (`onread`)
+ *  - concatenating a request's chunks
+ *  - reading less than 256 KiB per connection in each event loop iteration
+ *  - a larger young generation
  */
 import { must, testCa, testNode } from '@tidelog/core';
 import { connectTo, firstAcknowledgedRecord } from '@tidelog/harness';
@@ -31,8 +37,8 @@ const settings = {
 };
 
 /**
- * Warm up for two rounds. Apache Kafka's JIT compiler is still active in the second round and would slow down the other
- * brokers.
+ * Warm up for two rounds, because Apache Kafka's JIT compiler is still active in the second round and would take CPU
+ * time from the other brokers.
  */
 const roundsToWarmUp = 2;
 

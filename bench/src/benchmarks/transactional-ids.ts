@@ -60,7 +60,8 @@ async function initialize(connection: Connection, transactionalId: string): Prom
 }
 
 /**
- * Returns true once the broker describes a sample of IDs large enough to cover every `__transaction_state` partition.
+ * Returns true once the broker can describe a sample of the transactional IDs. The sample is large enough to cover
+ * every `__transaction_state` partition.
  */
 async function isServed(connection: Connection): Promise<boolean> {
   const transactionalIds = Array.from({ length: 500 }, (_, i) => idOf((i * count) / 500));

@@ -1,10 +1,10 @@
 /**
- * Measures the overhead of transactions: 1,000 records per transaction, alternating with the same producer without
- * transactions.
+ * Measures the overhead of transactions with 1,000 records each, by comparing them with the same producer running
+ * without transactions.
  *
- * A transaction adds about 0.25 ms that cannot be overlapped with other work: 0.11 ms to wake the broker and then the
- * client for the commit, 0.06 ms to add the partitions, and the rest spread over both processes. Without a transaction,
- * 1,000 records of 100 B take 1.5 ms.
+ * Producing 1,000 records of 100 B takes 1.5 ms without a transaction. A transaction adds about 0.25 ms that cannot
+ * overlap with other work. Of that, 0.11 ms goes to waking the broker and then the client for the commit, 0.06 ms goes
+ * to adding the partitions, and the rest is spread over both processes.
  */
 import { connectTo, createTopics, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
 import type { TransactJob, TransactResult } from '../programs/transact.ts';
@@ -17,9 +17,9 @@ import { resultOf, type BenchmarkResult } from '../support/result.ts';
 const topic = 'transactions';
 const slicesPerRound = 20;
 /**
- * The workload of one time slice, for several record sizes: a commit takes constant time, so its relative cost depends
- * on the record size. Each slice takes about 100 ms. With slices of several seconds, the measured throughput ratio
- * varied between 0.4 and 1.
+ * The workload of one measurement, for each record size. Several sizes are measured because a commit takes constant
+ * time, so its relative cost depends on the record size. Each measurement takes only about 100 ms, because measurements
+ * of several seconds gave unstable throughput ratios (0.4 to 1).
  */
 const slices = [
   { name: '100 B', groups: 50, recordsPerGroup: 1000, recordBytes: 100 },

@@ -1,11 +1,12 @@
 /**
- * The baseline for the produce and fetch benchmarks: the least work that a Node.js server can do. For produce, it
- * receives the requests, verifies the CRC-32C of each batch, writes the batches to a file with one writev per received
- * chunk, and acknowledges them. For fetch, it reads the requested number of bytes from that file and sends them. It
- * knows the layout of the requests in advance and does not parse them.
+ * A minimal server that the produce and fetch benchmarks use as their baseline. It does only the work that no Node.js
+ * broker could avoid. For produce, it receives the requests, verifies the CRC-32C of each batch, writes the batches to
+ * a file with one writev per received chunk, and acknowledges them. For fetch, it reads the requested number of bytes
+ * from that file and sends them.
  *
- * It runs as a child process with the file as its argument and reports its port. A `BaselineJob` message describes the
- * requests on the following connections.
+ * It runs as a child process, takes the file path as its argument, and reports its port to the parent. It does not
+ * parse requests. Instead, the parent sends a `BaselineJob` message that describes the layout of the requests on
+ * subsequent connections.
  */
 import { closeSync, openSync, readSync, rmSync, writevSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
@@ -42,7 +43,8 @@ const server = createServer({ noDelay: true }, onConnection);
 server.listen(0, '127.0.0.1', () => process.send?.(server.address()));
 
 function receive(socket: Socket, { batchAt, batchBytes, frameBytes }: BaselineJob): void {
-  // Use a new file each time, as the broker uses new logs. Overwriting cached pages would be cheaper.
+  // Use a new file for each job, because the broker also gets new logs. Overwriting pages that are already cached would
+  // give the baseline an unfair advantage.
   rmSync(path, { force: true });
   const fd = openSync(path, 'wx');
   let position = 0;

@@ -1,8 +1,10 @@
 /**
  * Microbenchmark of the network layer's overhead per request. Sends small pipelined requests to two servers
- * alternately: Tidelog's listener, framing, dispatcher and handler, and a bare node:net server that returns the same
- * number of bytes. Each server runs in its own process. Compare the server CPU microseconds per request, because
- * requests per second depend on the machine's load.
+ * alternately, each in its own process. One uses Tidelog's listener, framing, dispatcher and handler. The other is a
+ * bare node:net server that returns the same number of bytes.
+ *
+ * When reading the results, compare the servers' CPU microseconds per request, because requests per second depend on
+ * the machine's load.
  *
  *    node --conditions=source bench/src/programs/net-echo.ts [rounds]
  */

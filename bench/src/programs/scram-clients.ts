@@ -23,7 +23,10 @@ export interface AuthenticationResult {
 
 const world = createNodeWorld();
 const tickMs = 10;
-/** Stay below the broker's limit of 1,000 unauthenticated connections per address, above which it closes the oldest. */
+/**
+ * Stay below the broker's limit of 1,000 unauthenticated connections per address. Above that limit, the broker closes
+ * the oldest connections.
+ */
 const maxInFlight = 500;
 
 process.on('message', (job: AuthenticationJob) => void run(job).then((result) => process.send?.(result)));

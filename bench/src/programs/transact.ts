@@ -1,6 +1,6 @@
 /**
- * Child process that runs one producer. Receives a `TransactJob` and returns a `TransactResult`. It sends records in
- * groups, and either wraps each group in a transaction or waits for its acknowledgments.
+ * Child process that runs one producer. Receives a `TransactJob` and returns a `TransactResult`. It sends a fixed
+ * number of records at a time, and then either commits them as a transaction or just waits for their acknowledgments.
  */
 import { Kafka, type Producer } from '@tidelog/client';
 import { serveJobs } from '../support/serve-jobs.ts';

@@ -37,7 +37,8 @@ export interface Measured {
 }
 
 /**
- * Summarizes the samples. The ratio is the median of the per-round ratios, so a slow period affects both sides equally.
+ * Summarizes the samples. The ratio to the baseline is computed per round and then the median is taken, so that a
+ * temporary slowdown of the machine cancels out.
  */
 export function resultOf({ part, name, unit, values, against, goals = [], quantile }: Measured): BenchmarkResult {
   const summarize = (of: readonly number[]): number =>

@@ -84,7 +84,8 @@ export class TestGroup implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    // Record a failure now, so that the errors of the in-flight requests are ignored when their connections close.
+    // Mark the group as failed before closing its connections, so that the resulting errors of in-flight requests are
+    // ignored.
     this.#failed ??= new Error('the group is disposed');
     this.stop();
     for (const connection of this.#connections) connection.close();

@@ -1,8 +1,10 @@
 /**
- * Runs one workload against several brokers in alternating time slices of less than a second. The slices are short
- * because a machine's speed varies by 20% from one second to the next, and in a VM the first access to a memory page is
- * several times slower than later ones. With slices of several seconds, the throughput ratio between the same two
- * brokers varied from 0.4 to 0.9.
+ * Runs one workload against several brokers, switching between them more than once per second. Each such period is a
+ * time slice.
+ *
+ * Short slices expose all brokers to the same conditions. A machine's speed varies by 20% from one second to the next,
+ * and in a VM the first access to a memory page is several times slower than later accesses. With slices of several
+ * seconds, the throughput ratio between the same two brokers varied from 0.4 to 0.9.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createTopics, logEndOffset, type NodeProcess } from '@tidelog/harness';

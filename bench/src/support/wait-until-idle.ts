@@ -3,8 +3,8 @@ import { flushPageCache } from './flush-page-cache.ts';
 
 const pollMs = 500;
 /**
- * The brokers count as idle when together they use less than this fraction of one CPU. Six idle brokers use about half
- * as much.
+ * The brokers count as idle when together they use less than this fraction of one CPU. For reference, six idle brokers
+ * use about 0.1.
  */
 const idleShare = 0.2;
 const maxPolls = 30;

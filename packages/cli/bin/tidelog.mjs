@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// Runs the bundled CLI, with V8's compile cache if a cache directory is writable. In a source checkout without a
-// bundle, it runs the sources, like `npm run tidelog`.
+// Runs the bundled CLI, using V8's compile cache if a cache directory is writable. If there is no bundle, as in a fresh
+// checkout, it runs the TypeScript sources instead, like `npm run tidelog`.
 import { existsSync } from 'node:fs';
 import module from 'node:module';
 import { homedir } from 'node:os';
@@ -17,8 +17,8 @@ if (existsSync(bundle)) {
   // Flush the compile cache while the process is running. Node otherwise writes it only on exit, so it would be lost if
   // the broker is killed.
   setTimeout(module.flushCompileCache, 10_000).unref();
-  // Exit immediately on these signals until the command installs its own handlers. A process that runs as PID 1 in a
-  // container ignores signals that it has no handler for.
+  // Exit immediately on these signals until the command installs its own handlers. Explicit handlers are needed because
+  // a process that runs as PID 1 in a container ignores unhandled signals.
   for (const [signal, code] of Object.entries({ SIGINT: 130, SIGTERM: 143 })) {
     process.on(signal, () => process.listenerCount(signal) === 1 && process.exit(code));
   }
@@ -37,8 +37,8 @@ function rejectOldNode() {
 }
 
 /**
- * Stops this process when its parent exits. A SIGTERM sent to npx kills the intermediate shell but never reaches this
- * process.
+ * Stops this process when its parent exits. This is needed because npx runs the command through a shell, and a SIGTERM
+ * sent to npx kills only that shell.
  */
 function stopWithNpm() {
   const parent = process.ppid;

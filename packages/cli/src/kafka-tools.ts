@@ -1,10 +1,10 @@
 /**
- * Accepts the names of Kafka's command-line tools: `tidelog kafka-topics --list` runs `tidelog topics list`. The
- * container image installs them where scripts and health checks expect them (/opt/kafka/bin/kafka-topics.sh,
- * /usr/bin/kafka-topics).
+ * Lets the CLI be called by the names of Kafka's command-line tools. For example, `tidelog kafka-topics --list` runs
+ * `tidelog topics list`. The container image installs these names at the paths that scripts and health checks expect
+ * (/opt/kafka/bin/kafka-topics.sh, /usr/bin/kafka-topics).
  *
- * Kafka's tools select the action with an option (`--list`) or with a word that may follow other options (`describe`).
- * The translation turns it into a leading subcommand. Most other options have the same names.
+ * Kafka's tools select the action with an option (`--list`) or with a word anywhere among the options (`describe`). The
+ * translation turns that action into a leading subcommand. Most other options need no translation.
  */
 import { clientConfigArguments } from './kafka-client-configs.ts';
 import { consumeArguments } from './kafka-console-consumer.ts';

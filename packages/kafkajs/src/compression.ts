@@ -22,7 +22,10 @@ function built(codec: Codec) {
   });
 }
 
-/** The codec registry that plugins such as kafkajs-snappy write to. All four codecs are built in and always used. */
+/**
+ * The codec registry that plugins such as kafkajs-snappy write to. It exists only for compatibility: the client ignores
+ * registered codecs and uses its four built-in ones.
+ */
 // oxlint-disable-next-line typescript/no-explicit-any
 export const CompressionCodecs: Record<Exclude<CompressionTypes, 0>, () => any> = {
   [CompressionTypes.GZIP]: built('gzip'),

@@ -10,8 +10,8 @@ import { clientLogger, type Logger } from './logger.ts';
 export type BrokersFunction = () => string[] | Promise<string[]>;
 
 /**
- * Retry settings. A failing handler is retried up to `retries` times. Requests are retried until a time limit instead,
- * which is the sum of the `retries` backoffs plus `requestTimeout`.
+ * Retry settings. A failing message handler is retried up to `retries` times. A failing request is retried until a time
+ * limit, however many attempts that takes. The limit is `requestTimeout` plus the total backoff of `retries` retries.
  */
 export interface RetryOptions {
   /**
@@ -99,7 +99,10 @@ const retryDefaults = { maxRetryTime: 30_000, initialRetryTime: 300, multiplier:
 /** The maximum delay that `setTimeout` supports. */
 const longestMs = 2 ** 31 - 1;
 
-/** Returns the sum of all backoffs that kafkajs would wait. The client limits retries by time, not by count. */
+/**
+ * Returns the total time that kafkajs would spend in backoff across all retries. It serves as a time limit, because the
+ * underlying client limits retries by time instead of by count.
+ */
 export function totalBackoffMs(retry: RetryOptions = {}): number {
   const { maxRetryTime, initialRetryTime, multiplier, retries } = retryOf(retry);
   let pause = initialRetryTime;

@@ -11,8 +11,9 @@ const lowest = 10_000;
 const highest = 32_000;
 
 /**
- * Returns `count` distinct ports that are currently free on 127.0.0.1, for a node that needs its port before it starts.
- * The ports are below the ephemeral range but are not reserved.
+ * Returns `count` distinct ports that are currently free on 127.0.0.1. Use it when a node's port must be known before
+ * the node starts. The ports are below the ephemeral range, but they are not reserved, so another process could still
+ * bind them.
  */
 export async function freePorts(count: number): Promise<number[]> {
   const ports = new Set<number>();

@@ -1,11 +1,13 @@
 /**
- * The real disk, as seen by a virtual process. When the process is killed, its locks are released, further operations
- * fail with EIO, and its files are closed. A file is closed only after its in-flight thread pool operations have
- * completed, because the descriptor may be reused. Data in the page cache survives: this emulates SIGKILL, not a power
- * failure.
+ * Wraps the real disk for a node that runs inside the test process (see virtual-process.ts). When the node is killed,
+ * its locks are released, further operations fail with EIO, and its files are closed. Data in the page cache survives,
+ * because this emulates SIGKILL and not a power failure.
  *
- * fsync is skipped. Killing an in-process node cannot lose written data, and on a slow disk fsync would dominate the
- * duration of a test.
+ * A file is closed only after its in-flight operations have completed. Otherwise they could act on another file that
+ * has reused the descriptor.
+ *
+ * fsync is skipped, because killing an in-process node cannot lose written data, and on a slow disk fsync would
+ * dominate the duration of a test.
  */
 import {
   DiskError,

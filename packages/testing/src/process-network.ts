@@ -1,7 +1,9 @@
 /**
- * The real network, as seen by a virtual process. Sockets close when the process is killed, stall while it is paused,
- * and buffer traffic while it is partitioned from the peer. The side that opened a connection buffers both directions,
- * because only that side can identify its peer, by the destination port.
+ * Wraps the real network for a node that runs inside the test process (see virtual-process.ts). The node's sockets
+ * close when it is killed, stall while it is paused, and buffer traffic while it is partitioned from the peer.
+ *
+ * During a partition, the side that opened the connection buffers both directions. Only that side can tell which node
+ * is its peer, because it knows the destination port.
  */
 import {
   NodeNetwork,

@@ -1,6 +1,6 @@
 /**
- * Creates a `World` that uses the real clock, disk and network. Its timers and I/O pause and stop together with the
- * given virtual process.
+ * Creates the `World` (clock, disk and network) of a node that runs inside the test process. It uses the real
+ * resources, but its timers and I/O pause and stop when the node is paused or killed.
  */
 import { NodeClock, NodeRandom, type World } from '@tidelog/core';
 import { ProcessDisk } from './process-disk.ts';

@@ -42,7 +42,8 @@ export function readArguments(args: readonly string[]): RunOptions | 'help' {
     help: { type: 'boolean', short: 'h', default: false },
   } as const;
   const { tokens } = parseArgs({ args: [...args], options, strict: false, tokens: true } as const);
-  // npx strips a "--" that directly follows the package name, so the first positional argument also starts the command.
+  // Treat the first positional argument as the start of the command even without "--", because npx strips a "--" that
+  // directly follows the package name.
   const first = tokens.find(({ kind }) => kind === 'positional' || kind === 'option-terminator');
   const end = first?.index ?? args.length;
   const { values } = parseArgs({ args: args.slice(0, end), options });

@@ -1,7 +1,7 @@
 /**
- * Emulates the run state of an operating system process for one incarnation of an in-process node. Every external event
- * (a timer, socket I/O, a completed disk operation) is dispatched through this class. Events run immediately while the
- * process is running, are queued while it is paused (SIGSTOP), and are dropped once it has been killed (SIGKILL).
+ * Emulates an operating system process for one run of an in-process node. Every external event, such as a timer, socket
+ * I/O or a completed disk operation, is dispatched through this class. Events run immediately while the process is
+ * running, are queued while it is paused (SIGSTOP), and are dropped once it has been killed (SIGKILL).
  *
  *    running ◀──pause, resume──▶ paused
  *       └──────── kill ────────────┴──▶ dead

@@ -1,6 +1,6 @@
 /**
- * Runs a source connector on two Kafka Connect workers with `exactly.once.source.support`. Every broker and worker is
- * killed, including all brokers at once. Each record must be written exactly once and in order.
+ * Runs a source connector on two Kafka Connect workers with `exactly.once.source.support`. The test kills each broker
+ * and each worker, and also kills all brokers at once. Each record must be written exactly once and in order.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -45,7 +45,10 @@ test('a Kafka Connect source writes exactly once despite broker and worker failu
   }
 });
 
-/** Waits until every partition has grown by more records than could have been in flight. */
+/**
+ * Waits until every partition has received new records. The required growth exceeds what could already have been in
+ * flight, so it proves that the connector is running.
+ */
 async function waitForProgress(kafka: Kafka): Promise<void> {
   const counts = async (): Promise<number[]> =>
     (await numbersIn(kafka, 'numbers', partitions)).map(({ length }) => length);

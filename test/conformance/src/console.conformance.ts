@@ -1,6 +1,6 @@
 /**
- * Tests the web console in a real browser by following a new user's first steps: a topic, a record and a group. Also
- * checks every page for accessibility with axe-core, and that record content is never interpreted as HTML.
+ * Tests the web console in a real browser by creating a topic, a record and a consumer group, as a new user would. Also
+ * checks every page for accessibility with axe-core, and checks that record content is never interpreted as HTML.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,6 +1,7 @@
 /**
  * Tests a broker process under file descriptor exhaustion, a full disk and bit corruption. No acknowledged record may
- * be lost, unaffected partitions must keep working, and the broker must recover from exhaustion without a restart.
+ * be lost, and unaffected partitions must keep working. Once file descriptors or disk space are available again, the
+ * broker must recover without a restart.
  */
 import { spawnSync } from 'node:child_process';
 import { closeSync, mkdirSync, mkdtempSync, openSync, readSync, rmSync, writeFileSync, writeSync } from 'node:fs';

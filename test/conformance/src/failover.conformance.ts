@@ -51,7 +51,7 @@ async function inSyncWith({ nodeId, port }: NodeProcess): Promise<boolean[]> {
   return (response?.topics[0]?.partitions ?? []).map(({ isrNodes }) => isrNodes.includes(nodeId));
 }
 
-/** Yields the bytes in four parts, waiting for the corresponding promise after each part. */
+/** Yields the bytes in four parts. After each part, waits for one of the given promises before it continues. */
 async function* inQuarters(
   bytes: Buffer,
   waits: readonly PromiseWithResolvers<void>[],
@@ -81,8 +81,8 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
     const args = ['-b', cluster.bootstrap, '-P', '-E', '-t', 'failover', ...safe, ...pace, '-v', '-v', '-v'];
     const ended = new AbortController();
     const killed = [1, 2, 3].map(() => Promise.withResolvers<void>());
-    // Release the input in quarters, one more after each of the first three kills. Records are then still being
-    // produced during those kills, however fast the machine is.
+    // Give kcat a quarter of the input at first, and another quarter after each of the first three kills. This ensures
+    // that kcat is still producing during those kills, however fast the machine is.
     const quarters = inQuarters(readFileSync(input), killed);
     const producing = runProgram({ program: 'kcat', args, input: quarters, stderr: stderrFile }).finally(() =>
       ended.abort(),
@@ -99,7 +99,7 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
       await sleep(500);
       node.spawn();
       await node.ready();
-      // A rolling restart continues once a node is ready, so the node must already be in every ISR.
+      // A node must be in every ISR by the time it reports ready, because a rolling restart then stops the next node.
       expect(await inSyncWith(node), 'the node is ready but not in the ISR').toEqual([true, true, true]);
     }
     await producing;

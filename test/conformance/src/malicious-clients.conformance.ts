@@ -1,6 +1,9 @@
 /**
- * Runs malicious clients against one broker process that also serves a canary client: garbage bytes, requests that are
- * truncated, never completed or have a wrong length, and clients that do not read their responses.
+ * Attacks one broker process with malicious clients, and checks that it keeps serving a well-behaved client (the
+ * canary).
+ *
+ * The malicious clients send garbage bytes, truncated requests, requests that never complete and requests with a wrong
+ * length prefix. Some send valid requests but never read the responses.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, SeededRandom } from '@tidelog/core';
@@ -12,9 +15,9 @@ import { pollOptions } from './support/timeouts.ts';
 
 let broker: AttackTarget;
 /**
- * Limit on the broker's peak memory growth. Unread responses may use 256 MiB plus one batch per client, the tail cache
- * holds part of the 96 MiB produced, and V8 collects garbage lazily. Buffering a full response for every client that
- * does not read would take 2,200 MiB.
+ * The limit on the broker's peak memory growth. It allows for unread responses (256 MiB plus one batch per client), for
+ * cached parts of the 96 MiB produced, and for uncollected garbage. A broker that buffered a full response for every
+ * stalled client would need 2,200 MiB and exceed the limit.
  */
 const growthMaxMebibytes = 1024;
 const random = new SeededRandom(20_261_121);

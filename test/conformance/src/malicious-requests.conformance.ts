@@ -1,7 +1,11 @@
 /**
- * Sends well-formed but malicious requests to one broker process that also serves a canary client: batches with invalid
- * header fields and a valid CRC, compression bombs, paths and terminal escape sequences in every string field of every
- * API, and impossible partition counts.
+ * Attacks one broker process with well-formed but malicious requests, and checks that it keeps serving a well-behaved
+ * client (the canary). The requests contain:
+ *
+ *  - batches with invalid header fields and a valid CRC
+ *  - compression bombs
+ *  - file paths and terminal escape sequences, in every string field of every API
+ *  - impossible partition counts
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, crc32c, must, SeededRandom } from '@tidelog/core';
@@ -44,7 +48,10 @@ afterEach(({ task }) => {
   console.log(`${task.name}: peak memory +${Math.round(broker.growthMebibytes())} MiB`);
 });
 
-/** The broker must decompress in pieces to stay within this limit: ten bombs of up to 512 MiB each arrive at once. */
+/**
+ * Ten compression bombs of up to 512 MiB each arrive at once, so the broker can stay within this limit only by
+ * decompressing incrementally.
+ */
 afterAll(() => broker?.verify({ growthMebibytes: 512 }));
 
 async function produce(client: RawClient, batch: Buffer): Promise<number> {

@@ -1,6 +1,6 @@
 /**
- * Scrapes a cluster with a real Prometheus. Every panel of Tidelog's dashboards must have data, as must the metric
- * names and public dashboards listed in docs/monitoring.md. Stopping a broker must fire exactly one alert.
+ * Scrapes a cluster with a real Prometheus. Every panel of Tidelog's dashboards must have data. So must the metrics and
+ * public dashboards that docs/monitoring.md lists. Stopping a broker must fire exactly one alert.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -113,8 +113,8 @@ describe.skipIf(typeof prometheus !== 'string')('Prometheus', () => {
     const missing: string[] = [];
     for (const [name, labels] of Object.entries(exporterNames)) {
       const samples = await watcher.query(name);
-      // Require only one sample to have all labels. Prometheus drops empty labels, such as the member label of a
-      // partition that no consumer is assigned.
+      // It is enough that one sample has all the labels, because Prometheus drops labels with empty values. For
+      // example, an unassigned partition has no member label.
       const isComplete = samples.some(({ metric }) => labels.every((label) => metric[label] !== undefined));
       if (!isComplete) missing.push(`${name}: ${JSON.stringify(samples[0]?.metric)}`);
     }

@@ -1,4 +1,7 @@
-/** Tests that a broker started through npm exits with npm, whose shell does not forward signals. */
+/**
+ * Tests that a broker started through npm exits when npm does. This needs special handling, because npm runs scripts in
+ * a shell that does not forward signals.
+ */
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';

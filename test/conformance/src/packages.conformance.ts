@@ -29,7 +29,8 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 function install(into: string, packages: readonly string[]): void {
   mkdirSync(into);
   writeFileSync(join(into, 'package.json'), '{"private":true}');
-  // Optional dependencies would come from the registry, and the packages must work without them.
+  // Omit optional dependencies, because they would be downloaded from the registry and the packages must work without
+  // them.
   const flags = ['--offline', '--omit=optional', '--no-audit', '--no-fund', '--no-package-lock'];
   runIn(into, 'npm', 'install', ...flags, ...packages);
   symlinkSync(join(root, 'node_modules/@types'), join(into, 'node_modules/@types'));

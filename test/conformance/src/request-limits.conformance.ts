@@ -1,6 +1,7 @@
 /**
- * Checks socket.request.max.elements for every array of every API. The cases come from the listeners'
- * handler tables, so a new API is covered automatically. request-limits.long.ts measures the cost of such requests.
+ * Checks that the broker enforces socket.request.max.elements for every array of every API. The test cases are
+ * generated from the APIs that the listeners advertise, so a new API is covered automatically. request-limits.long.ts
+ * measures the cost of requests at the limit.
  */
 import type { ProcessCluster } from '@tidelog/harness';
 import { DefaultPrincipalData, DescribeGroups, Envelope, ErrorCode, errorName, Produce } from '@tidelog/protocol';

@@ -1,6 +1,6 @@
 /**
- * Runs two instances of a Kafka Streams word count with `processing.guarantee=exactly_once_v2`. Every broker and
- * instance is killed, including all brokers at once. Every word must be counted exactly once.
+ * Runs two instances of a Kafka Streams word count with `processing.guarantee=exactly_once_v2`. The test kills each
+ * broker and each instance, and also kills all brokers at once. Every word must be counted exactly once.
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,6 +1,6 @@
 /**
- * Runs Apache Kafka's `kafka-transactions` against three broker processes. One transaction is open and healthy. Another
- * is hanging, as could happen before KIP-890: no coordinator knows about it.
+ * Runs Apache Kafka's `kafka-transactions` against three broker processes with two open transactions. One is healthy.
+ * The other is hanging, meaning that no coordinator knows about it, which could happen before KIP-890.
  */
 import { Kafka, routeTo } from '@tidelog/client';
 import { Chunks } from '@tidelog/core';
@@ -65,7 +65,8 @@ describe.skipIf(!hasKafka)('kafka-transactions', () => {
   test('list and describe show an open transaction, and find-hanging does not report it', async () => {
     const producer = kafka.producer({ transactionalId: 'alive', transactionTimeoutMs: 10 * minuteMs });
     await producer.transaction(async (transaction) => {
-      // The record is old enough to make find-hanging check the transaction with its coordinator.
+      // Backdate the record, because find-hanging checks a transaction with its coordinator only if the transaction is
+      // old.
       await transaction.send('healthy', { value: 'open', timestamp: Date.now() - 20 * minuteMs });
       const listed = await tool('list');
       expect(listed).toMatchObject([{ TransactionalId: 'alive', TransactionState: 'Ongoing' }]);
@@ -93,7 +94,7 @@ describe.skipIf(!hasKafka)('kafka-transactions', () => {
     await kafka.producer().send('stuck', { value: 'after' });
     expect(await committedIn('stuck')).toEqual(['before']);
     const hanging = [{ Topic: 'stuck', Partition: '0', ProducerId: '4711', ProducerEpoch: '3', StartOffset: '1' }];
-    // The tool must also find it on the two followers.
+    // The tool must find the hanging transaction on every replica, including the two followers.
     for (const { nodeId } of cluster.nodes) {
       expect(await tool('find-hanging', '--broker-id', String(nodeId))).toMatchObject(hanging);
     }

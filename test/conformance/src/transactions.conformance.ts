@@ -1,7 +1,7 @@
 /**
- * Tests transactions with third-party clients on three broker processes. The Java producer uses KIP-890, where brokers
- * add partitions implicitly and every transaction gets a new epoch. kafkajs uses the older protocol. Kafka's
- * kafka-transactions tool terminates a transaction that was left open.
+ * Tests transactions with third-party clients on three broker processes. The Java producer uses the KIP-890 protocol,
+ * in which brokers add partitions implicitly and every transaction gets a new epoch. kafkajs uses the older protocol.
+ * The tests also check that Kafka's kafka-transactions tool can terminate a transaction that was left open.
  */
 import { Kafka as Tidelog } from '@tidelog/client';
 import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';

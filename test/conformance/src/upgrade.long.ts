@@ -34,8 +34,8 @@ class Checkout implements Disposable {
 }
 
 /**
- * Returns true if the checkout knows `admin.listeners`. Versions from before the console reject that setting, and later
- * versions need it to disable the console's default port.
+ * Returns true if the checked-out version supports the `admin.listeners` setting. Versions without the web console
+ * reject the setting. Versions with the console need it, to keep the console from opening its default port.
  */
 function supportsAdminListeners(checkout: string): boolean {
   return spawnSync('git', ['-C', checkout, 'grep', '-qF', 'admin.listeners', '--', 'packages']).status === 0;

@@ -21,7 +21,7 @@ export class NodeProcess implements AsyncDisposable {
   readonly controllerPort: number;
   readonly httpPort: number;
   readonly directory: string;
-  /** What the next `spawn()` runs. An upgrade test replaces it between restarts. */
+  /** The commands that the next `spawn()` uses. An upgrade test replaces them between restarts. */
   runtime: Runtime;
   #settings: NodeSettings = {};
   #child: ChildProcess | undefined;
@@ -93,8 +93,9 @@ export class NodeProcess implements AsyncDisposable {
   }
 
   /**
-   * Waits until `/readyz` succeeds or, for Apache Kafka, until the client port accepts connections. Rejects with the
-   * end of the output if the process exits or the timeout expires. The default allows for a heavily loaded machine.
+   * Waits until `/readyz` succeeds or, for Apache Kafka, until the client port accepts connections. If the process
+   * exits or the timeout expires, rejects with an error that quotes the process's last output. The default timeout is
+   * long enough for a heavily loaded machine.
    */
   async ready(timeoutMs = 300_000): Promise<void> {
     const deadline = Date.now() + timeoutMs;

@@ -1,7 +1,11 @@
 /**
- * Locates the third-party tools that tests and benchmarks use, and installs those that are missing: kcat, Prometheus,
- * Java, Maven and Chromium from Debian, Apache Kafka from Maven Central, and librdkafka with its Python module from
- * PyPI. Maven and pip downloads are kept in the user's cache directory and shared by all clones.
+ * Locates the third-party tools that tests and benchmarks use, and installs any that are missing:
+ *
+ *  - from Debian: kcat, Prometheus, Java, Maven and Chromium
+ *  - from Maven Central: Apache Kafka
+ *  - from PyPI: librdkafka with its Python module
+ *
+ * Maven and pip downloads are kept in the user's cache directory, so all clones of the repository share them.
  *
  * Each `find` function returns `{ missing: reason }` if the tool cannot be installed. Tests that need the tool are then
  * skipped with that reason, or fail in CI.

@@ -17,7 +17,10 @@ import {
 } from '@tidelog/protocol';
 import type { TestCluster } from '@tidelog/testing';
 
-/** Opens a connection to a local port. It reconnects every 2 ms, so that backoff does not distort measurements. */
+/**
+ * Opens a connection to a local port. After a failure, the connection retries every 2 ms, so that reconnect backoff
+ * does not distort measurements.
+ */
 export function connectTo(port: number, security: ConnectionSecurity = {}): Connection {
   return new Connection({
     world: createNodeWorld(),

@@ -21,8 +21,8 @@ test('a wall clock jump is confirmed only after the clocks of all three nodes ha
   };
   for (const node of cluster.nodes) node.start();
   await cluster.runUntil(() => false, 10_000);
-  // Move two clocks forward at a time: first those of nodes 1 and 2, then those of nodes 2 and 3. Two agreeing clocks
-  // must not be enough to confirm the jump.
+  // Move two clocks forward at a time: first on nodes 1 and 2, then on nodes 2 and 3. The nodes must not accept the new
+  // time as correct until all three clocks agree.
   await jump([1, 2], weekMs);
   await jump([1], -weekMs);
   await jump([3], weekMs);

@@ -19,8 +19,8 @@ import {
 import { onceSeen, redefine, together, wrap, type Mutation } from './mutating.ts';
 
 /**
- * Returns the cluster settings for a run with a scripted fault. With them, segments roll and leaders and ISRs change
- * only when the script causes it.
+ * Returns the cluster settings for a run with a scripted fault. These settings ensure that only the script causes
+ * segment rolls, leader changes and ISR changes.
  */
 function staged({ overrides, ...own }: Partial<ClusterSettings> = {}): Mutation['settings'] {
   return (picked) => ({
@@ -51,8 +51,8 @@ const producersReadLate: Mutation = {
           this.clear();
         };
       }),
-      // Report the producer state as lost only to the first caller, which is the truncation. It starts reloading the
-      // state, but appends see no loss and do not wait for the reload.
+      // Return true only to the first caller, the truncation code, which then starts reloading the producer state.
+      // Appends get false, so they do not wait for the reload to finish.
       redefine(Producers.prototype, 'isLost', function isLost() {
         return emptied.delete(this);
       }),
@@ -81,8 +81,8 @@ const earlyIsrShrink: Mutation = {
 };
 
 /**
- * The new leader's epoch starts beyond its log end offset. No follower can reach that offset and join the ISR, and the
- * leader accepts no appends until one does.
+ * Makes a new leader's epoch start beyond its log end offset. The partition gets stuck, because followers must reach
+ * that offset to join the ISR, and the leader accepts no appends until a follower has joined.
  */
 const epochBeyondEnd: Mutation = {
   name: 'a leader epoch starts after appends that failed',
@@ -145,8 +145,8 @@ const truncationWithoutCheckpoint: Mutation = {
           return original.call(this, directory).catch(() => undefined);
         };
       }),
-      // Skip the producer snapshot. Otherwise syncing it after the truncation would also fail and take the log offline
-      // before the bug has any effect.
+      // Skip writing the producer snapshot. Otherwise the snapshot's fsync would fail too, which would take the log
+      // offline before the injected bug has any effect.
       wrap(LogSyncer.prototype, 'saveProducers', () => () => undefined),
     ),
 };

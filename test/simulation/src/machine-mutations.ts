@@ -1,4 +1,4 @@
-/** Mutations that are exposed by wrong clocks, corrupt files or topic reconfiguration. */
+/** Injected bugs (mutations) that show up only with wrong clocks, corrupt files or topic reconfiguration. */
 import { Replicas } from '@tidelog/broker';
 import { AgingTime, CheckedBytes, PartitionLog } from '@tidelog/log';
 import { largeChange } from './faults/churn-faults.ts';

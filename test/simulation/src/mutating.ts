@@ -1,4 +1,7 @@
-/** The `Mutation` type, and helpers that patch production classes and restore them afterward. */
+/**
+ * Defines `Mutation`, a bug that is injected on purpose to test the simulator, and the helpers that patch production
+ * classes and restore them afterward.
+ */
 import type { Replica } from '@tidelog/broker';
 import { assert } from '@tidelog/core';
 import type { ClusterSettings } from './cluster/settings.ts';

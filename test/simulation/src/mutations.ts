@@ -40,8 +40,8 @@ const minInsyncIgnored: Mutation = {
 };
 
 /**
- * Only the check of the replicas' logs detects this bug. With three ISR members, clients cannot observe it, because
- * each record is still on min.insync.replicas replicas.
+ * Only the direct inspection of the replicas' logs detects this bug. Clients cannot observe it with three ISR members,
+ * because each record still reaches min.insync.replicas replicas.
  */
 const followerIgnored: Mutation = {
   name: 'the high watermark does not wait for one of two in-sync followers',

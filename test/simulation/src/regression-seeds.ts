@@ -7,13 +7,16 @@ export interface RegressionSeed {
   /** How long faults are injected, in virtual seconds. */
   readonly faultSeconds: number;
   readonly found: string;
-  /** The optional features (keys of `withoutOptionalFeatures`) that the seed may choose. All others are disabled. */
+  /**
+   * The optional features (keys of `withoutOptionalFeatures`) that the run may enable. All other optional features are
+   * disabled.
+   */
   readonly with?: readonly string[];
 }
 
 export const regressionSeeds: readonly RegressionSeed[] = seeds;
 
-/** Returns the setting overrides that disable the optional features which the seed does not list. */
+/** Returns overrides that disable every optional feature not named in the regression entry's `with` list. */
 export function settingsOf({ with: kept = [] }: RegressionSeed): Partial<ClusterSettings> {
   return Object.fromEntries(Object.entries(withoutOptionalFeatures).filter(([name]) => !kept.includes(name)));
 }

@@ -66,7 +66,10 @@ const pollIntervalMs = 50;
 const startWithinMs = 60_000;
 const progressWithinMs = 120_000;
 const restWithinMs = 120_000;
-/** The time after which a client abandons a fetch whose response was lost. Until then its reported lag may be stale. */
+/**
+ * How long a client waits for a lost fetch response before it abandons the fetch. The lag that the client reports may
+ * be stale for this long.
+ */
 const lostFetchMs = 31_000;
 
 export async function runSeed(options: RunOptions): Promise<RunResult> {
@@ -177,8 +180,8 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   const allAcknowledged = (): boolean => workload.allAcknowledged() && groups.allAcknowledged();
   await must(cluster, 'every record sent is acknowledged', allAcknowledged, restWithinMs);
   await must(cluster, 'corrupt replicas are rebuilt', () => cluster.corruption === undefined, restWithinMs);
-  // Check for corruption again. A node that was still shutting down when fault injection ended may have a file
-  // corrupted afterward.
+  // Keep checking for corruption while waiting. If a node was still shutting down when fault injection ended, its
+  // pending corruption is applied only after it has stopped.
   const isRecovered = (): boolean => inSyncEverywhere(cluster) && cluster.corruption === undefined;
   await must(cluster, 'every replica is in sync', isRecovered, restWithinMs);
   await must(cluster, 'every controller is a voter', () => allControllersAreVoters(cluster), restWithinMs);

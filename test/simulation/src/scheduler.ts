@@ -9,7 +9,7 @@
  */
 import { DeadlineQueue, type DeadlineEntry, type Millis } from '@tidelog/core';
 
-/** The process incarnation that an event belongs to. Events of a dead owner never run. */
+/** The run of a simulated process that an event belongs to. Once the process has died, its events are dropped. */
 export interface Owner {
   readonly id: number;
   dead: boolean;
@@ -28,8 +28,8 @@ export interface SimEvent {
 export type ErrorSink = (error: unknown, owner: Owner | undefined) => void;
 
 /**
- * The number of `setImmediate` callbacks queued per real event loop iteration, each of which runs one simulated event.
- * They are batched because an iteration costs more than most simulated events.
+ * How many simulated events run in one iteration of the real event loop, each in its own `setImmediate` callback.
+ * Events are batched because an iteration costs more than most events do.
  */
 const eventsPerPass = 256;
 

@@ -1,4 +1,7 @@
-/** Tests determinism, replays the regression seeds and checks that the oracle detects each mutation. */
+/**
+ * Tests that runs are deterministic, replays the regression seeds, and checks that the invariants detect each
+ * deliberately injected bug (mutation).
+ */
 import { exemptions } from './oracle/exemptions.ts';
 import { expect, test } from 'vitest';
 import { withoutExtendedFeatures } from './cluster/settings.ts';
@@ -46,8 +49,9 @@ interface Found {
 }
 
 /**
- * Runs up to 25 seeds until one violates an invariant that the mutation lists. Seeds that violate another invariant
- * first are skipped. The limit is deliberate: a bug that 25 seeds do not expose is too rare for random runs to find.
+ * Runs seeds until one violates an invariant in the mutation's `breaks` list. A seed that violates a different
+ * invariant first does not count. The search stops after 25 seeds, because random runs would rarely find a bug that
+ * needs more.
  */
 async function firstFound(mutation: Mutation): Promise<Found> {
   const { firstDetectingSeed = 1 } = mutation;

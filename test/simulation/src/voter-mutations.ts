@@ -5,7 +5,7 @@ import { faultsNamed, wrap, type Mutation } from './mutating.ts';
 type Input = Parameters<RaftCore['step']>[0];
 
 interface VoterBug extends Pick<Mutation, 'name' | 'breaks'> {
-  /** Runs before each step of a leader. The returned function runs after the step. */
+  /** Runs before each call of `RaftCore.step` on a leader. The returned function runs after that call. */
   readonly around: (core: RaftCore, input: Input) => () => void;
 }
 
@@ -50,7 +50,10 @@ function latestOf(history: Histories): Histories['latest'] {
   return Reflect.get(Object.getPrototypeOf(history) as Histories, 'latest', history);
 }
 
-/** Counts the removed leader's progress instead of that of the slowest voter. */
+/**
+ * Makes a leader that is no longer a voter count itself toward the majority, by overwriting the slowest voter's end
+ * offset with its own.
+ */
 const removedLeaderCounts = voterMutation({
   name: 'a removed leader counts itself toward the majority',
   breaks: ['committed by a majority'],

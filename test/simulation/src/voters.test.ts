@@ -1,4 +1,7 @@
-/** Runs dynamic quorums with voter changes. The voter mutations show that these invariants can fail. */
+/**
+ * Runs dynamic quorums with voter changes. To prove that these checks can detect bugs, voter-mutations.ts injects some
+ * on purpose.
+ */
 import { expect, test } from 'vitest';
 import { withoutExtendedFeatures, type QuorumKind } from './cluster/settings.ts';
 import { voterFaults } from './faults/voter-faults.ts';

@@ -42,8 +42,8 @@ export async function showBrokers(kafka: Kafka, flags: CommonFlags): Promise<voi
 
 async function unregister(kafka: Kafka, flags: CommonFlags & { id: string }): Promise<void> {
   const brokerId = Number(flags.id);
-  // Remove the cordon that a drain left, so that a future broker with this ID can get replicas. Do this before
-  // unregistering, because only a registered broker can be configured.
+  // If a drain cordoned the broker, uncordon it, so that a future broker with this ID can receive replicas. Do this
+  // before unregistering, because only a registered broker can be configured.
   await cordonBrokers(kafka.admin, [brokerId], false);
   await kafka.admin.unregisterBroker(brokerId).catch((error: unknown) => {
     if (!(error instanceof KafkaError)) throw error;

@@ -16,8 +16,8 @@ test('every error in a large index is reported', async () => {
   });
   let reported = 0;
   console.error = () => void reported++;
-  // Write identical index entries, so that each is reported as a problem. There are more of them than can be passed as
-  // the arguments of one function call.
+  // Write many identical index entries, each of which is reported as a problem. The count exceeds the maximum number of
+  // function arguments, so code that spreads the problems into a call would fail.
   const entries = 600_000;
   const path = join(directory, `${'0'.repeat(20)}.index`);
   writeFileSync(path, Buffer.alloc(entries * 8, 1));

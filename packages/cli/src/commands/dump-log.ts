@@ -1,9 +1,9 @@
 /**
  * `tidelog dump-log`: the equivalent of kafka-dump-log, for files written by Tidelog or Apache Kafka. It is read-only
- * and needs no broker. Problems are printed to standard error and set the exit code to 1.
+ * and needs no broker. If it finds problems, it prints them to standard error and exits with code 1.
  *
- * Metadata records are decoded only in Tidelog's protobuf encoding. KIP-595 control records are the same in both
- * systems.
+ * It can decode Tidelog's metadata records (protobuf) but not Apache Kafka's. It decodes KIP-595 control records from
+ * both systems, because their format is the same.
  */
 import { basename, dirname } from 'node:path';
 import { createNodeWorld, type Disk } from '@tidelog/core';

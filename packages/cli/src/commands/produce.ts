@@ -125,9 +125,9 @@ async function stream(
 }
 
 /**
- * Handles Ctrl-C while reading from a pipe. Ctrl-C also stops the command that writes to the pipe, so this process
- * keeps producing until the pipe is empty. A second Ctrl-C exits immediately. Signals within 500 ms count as one,
- * because wrapper scripts forward a duplicate.
+ * Handles Ctrl-C while reading from a pipe. The first Ctrl-C also stops the command that writes to the pipe, so this
+ * process can keep producing until the pipe is empty. A second Ctrl-C exits immediately. Signals within 500 ms count as
+ * one, because wrapper scripts forward a duplicate of the signal.
  */
 function onInterrupt(): void {
   if (interruptedAt === undefined) console.error('Producing the remaining input. Press Ctrl-C again to exit now.');

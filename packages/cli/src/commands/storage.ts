@@ -81,8 +81,8 @@ async function format(flags: FormatFlags): Promise<void> {
   if (formatted.length === 0) writeBootstrapUsers(world.disk, metadataLogDir, users);
   const { identities, failed } = await formatNode({ world, config, clusterId: flags.clusterId, initialVoters }).finally(
     () => {
-      // Remove the bootstrap users if no directory could be formatted. They were written before formatting, so that a
-      // formatted node always has them.
+      // If no directory could be formatted, remove the bootstrap users again. They are written before formatting, so
+      // that a node is never formatted without them.
       if (users.length > 0 && !directories.some(isFormatted)) removeBootstrapUsers(world.disk, metadataLogDir);
     },
   );

@@ -67,8 +67,8 @@ export function addTransactions(program: Command): void {
 }
 
 /**
- * Adds the subcommands that query partitions instead of coordinators. A hanging transaction is visible only in its
- * partition.
+ * Adds the subcommands that query partition leaders instead of coordinators. They are needed for hanging transactions,
+ * which no coordinator knows about.
  */
 function addPartitionCommands(transactions: Command): void {
   withPartition(

@@ -24,8 +24,8 @@ export interface BrokerStart {
 }
 
 /**
- * Disable controlled shutdown. All brokers stop at once, so there would be no other broker to move leadership to and no
- * controller to move it.
+ * Disable controlled shutdown. All brokers stop at once, so no controller or broker would be left to take over
+ * leadership.
  */
 const togetherSettings = ['controlled.shutdown.enable=false'];
 
@@ -44,8 +44,8 @@ export class BrokerProcess {
     const directory = brokerDirectory(data, nodeId);
     const file = join(directory, 'server.properties');
     writeFileSync(file, settingsOf(start, directory));
-    // Use the `--option=value` form. port-holder.ts omits such arguments when it shows which process is using a port,
-    // which keeps that message short.
+    // Use the `--option=value` form, because port-holder.ts leaves such arguments out when it prints the command line
+    // of a process that holds a port. This keeps "port in use" messages short.
     const flags = [...togetherSettings, ...overrides].map((override) => `--override=${override}`);
     const args = [...process.execArgv, process.argv[1] ?? '', 'server', file, `--cluster-id=${clusterId}`, ...flags];
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit', 'ipc'], env: environment() });
@@ -66,8 +66,8 @@ export class BrokerProcess {
   }
 
   /**
-   * Writes the broker's log to a file and passes errors and warnings to `onLine`. Warnings during shutdown are not
-   * passed on: they are expected, because the other brokers are stopping too.
+   * Writes the broker's log to a file and passes errors and warnings to `onLine`. Warnings during shutdown are only
+   * written to the file, because they are expected while the other brokers stop too.
    */
   #readLog(file: string, onLine: (line: string) => void): void {
     const { stdout } = this.#child;

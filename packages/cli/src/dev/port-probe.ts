@@ -37,8 +37,8 @@ export function skippedPortMessages({ skipped }: PortPlan): string[] {
 }
 
 /**
- * Returns true if the port is free. Besides trying to listen on it, this tries to connect to it, because some systems
- * let two processes listen on the same port with different addresses.
+ * Returns true if the port can be bound and nothing accepts connections on it. Binding alone is not enough, because
+ * some systems let two processes listen on the same port with different addresses.
  */
 async function isFree(port: number): Promise<boolean> {
   return !(await acceptsConnections(port)) && (await canListen(port));

@@ -1,6 +1,7 @@
 /**
- * Drains brokers. It transfers leadership first, so that clients stop using the brokers immediately, and then reassigns
- * the replicas. Each round derives the remaining work from the cluster's state, so an interrupted drain can be resumed.
+ * Drains brokers by moving all their partitions to other brokers. It transfers leadership first, so that clients stop
+ * using the brokers immediately, and then reassigns the replicas. Each round derives the remaining work from the
+ * cluster's state, so an interrupted drain can be resumed.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { partitionName, partitionsByTopic, settle, type Kafka } from '@tidelog/client';
@@ -111,8 +112,8 @@ export class BrokerDrain {
   }
 
   /**
-   * Starts reassignments and forbids them to change the replication factor. A target that was computed from stale
-   * metadata could otherwise have one replica too few.
+   * Starts reassignments, and makes the controller reject any that would change the replication factor. Without that
+   * check, a target replica list computed from stale metadata could drop a replica.
    */
   async #alter(assignments: readonly Assignment[]): Promise<void> {
     const rejected = await alterReplicas(this.#kafka.admin, assignments, { mayResize: false });

@@ -1,10 +1,9 @@
 /**
- * Throttles the replication traffic of a drain (KIP-73) with the same settings as Kafka's reassignment tool: a
- * cluster-wide rate, and lists of throttled replicas in each topic's configuration. In-sync replicas are never
- * throttled.
+ * Throttles the replication traffic of a drain (KIP-73). Like Kafka's reassignment tool, it sets a cluster-wide rate
+ * and lists the throttled replicas in each topic's configuration. In-sync replicas are never throttled.
  *
- * The lists always include the drained broker for each throttled partition. A later run can therefore find and remove
- * the entries that an interrupted drain left.
+ * For each throttled partition, the lists also include the drained broker. This lets a later run recognize and remove
+ * the entries that an interrupted drain left behind.
  */
 import { partitionName, settle, type Admin, type ConfigUpdate } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
@@ -47,8 +46,8 @@ export async function throttleReassignments(
 }
 
 /**
- * Removes the throttles of reassignments away from the drained brokers. Partitions that are still `moving` belong to
- * another drain and stay throttled. The rate is removed only when no throttled replicas remain.
+ * Removes the throttles that were set for draining these brokers. Partitions in `moving` stay throttled, because
+ * another drain is still reassigning them. The cluster-wide rate is removed only when no throttled replicas remain.
  */
 export async function removeThrottles(
   admin: Admin,

@@ -46,8 +46,8 @@ export async function describe(kafka: Kafka, flags: DescribeFlags, names: readon
   const described = await kafka.admin.describeConsumerGroups(names);
   const groups = names.flatMap((name) => described[name] ?? []);
   if (flags.state === true) return await showState(kafka, groups, flags);
-  // Print a note for each group without members. Otherwise the user could not tell whether an empty table means that
-  // the coordinator did not respond.
+  // Print a note for each group without members. Otherwise the user might mistake an empty table for a coordinator that
+  // did not respond.
   for (const { groupId, members } of groups) {
     if (members.length === 0) console.error(`Consumer group '${groupId}' has no active members.`);
   }

@@ -23,7 +23,8 @@ export async function measureLatency(kafka: Kafka, options: LatencyOptions): Pro
   const run = `${process.pid}-${Date.now()}`;
   await using consumer = kafka.consumer({ topics: [topic], from: new Date() });
   const arriving = consumer[Symbol.asyncIterator]();
-  // End the iteration before closing the consumer, which otherwise waits for the current message to be processed.
+  // End the iteration before closing the consumer. Otherwise `close` would wait for the current message to be
+  // processed.
   await using _ = { [Symbol.asyncDispose]: async () => void (await arriving.return?.()) };
   const status = new StatusLine();
   const progress = new ProgressLine(status, records);

@@ -100,7 +100,7 @@ test('a lost majority of a static quorum is recovered from the surviving node', 
   await using cluster = await startCluster('static');
   cluster.kill(1);
   cluster.loseDisks(2, 3);
-  // The nodes of the test kit do not take the file lock that a real process holds.
+  // Nodes started by @tidelog/testing do not take the file lock that a real broker process holds.
   const { disk } = createNodeWorld();
   disk.lock(join(cluster.logDir(1), '.lock'));
   await expect(recover(cluster, 1)).rejects.toThrow('the node must be stopped');
@@ -232,7 +232,8 @@ test('after all metadata is lost, stray directories are adopted with their offse
   expect(strays().map(filesOf)).toEqual(before);
   await expect(adopt()).rejects.toThrow('already has records');
   await cluster.start(1);
-  // This producer receives the same ID as the first one did, and starts at the same sequence number.
+  // The new producer is given the first producer's ID again and starts at the same sequence number, so its record could
+  // be mistaken for a duplicate.
   await expectRecords(cluster, 'ab');
 });
 

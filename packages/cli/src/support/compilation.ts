@@ -2,10 +2,11 @@
 import { setFlagsFromString } from 'node:v8';
 
 /**
- * Makes V8 optimize functions after a tenth of the default number of calls. Request handling is spread across hundreds
- * of small functions, so with the default, warm-up takes minutes and repeats when leadership moves. With replication
- * factor 3, this setting costs about 7% more CPU time for the first 150 MB produced and saves 10 to 15% on the next
- * gigabyte.
+ * Makes V8 optimize a function after a tenth of the default number of calls.
+ *
+ * Request handling is spread across hundreds of small functions, so with the default, warm-up takes minutes and starts
+ * again when leadership moves. With replication factor 3, this setting costs about 7% more CPU time for the first 150
+ * MB produced and saves 10 to 15% on the next gigabyte.
  */
 export function optimizeSooner(): void {
   setFlagsFromString('--invocation-count-for-turbofan=300');

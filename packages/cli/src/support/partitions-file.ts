@@ -3,8 +3,8 @@
  *
  *    { "version": 1, "partitions": [{ "topic": "orders", "partition": 0, "replicas": [1, 2, 3] }] }
  *
- * An election file omits `replicas`, and a delete-records file has `offset` instead. Unknown fields are errors, because
- * an operation based on a misread file cannot be undone.
+ * An election file omits `replicas`, and a delete-records file has `offset` instead. Unknown fields are rejected,
+ * because ignoring a misspelled field could cause an operation that cannot be undone.
  */
 import { readFileSync } from 'node:fs';
 

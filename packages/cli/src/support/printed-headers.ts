@@ -1,9 +1,15 @@
-/** Limits the headers that are printed for one record. A compressed record of a kilobyte can have millions. */
+/**
+ * Limits how many headers are printed for one record, because a record that compresses to a kilobyte can contain
+ * millions of headers.
+ */
 import type { RecordHeader } from '@tidelog/protocol';
 
 const maxPrintedHeaders = 10_000;
 
-/** Returns the headers to print. If some are omitted, a final `tidelog.omitted.headers` header has their number. */
+/**
+ * Returns the headers to print. If some are omitted, appends a `tidelog.omitted.headers` header whose value is the
+ * number omitted.
+ */
 export function printedHeaders(headers: readonly RecordHeader[]): readonly RecordHeader[] {
   if (headers.length <= maxPrintedHeaders) return headers;
   const value = Buffer.from(String(headers.length - maxPrintedHeaders));

@@ -20,8 +20,8 @@ type Deserialize<T> = (bytes: Buffer | null, context: SerdeContext) => T | Promi
 type TextParser<T> = (text: string) => T;
 
 /**
- * Maps a serde's `deserialize` function to its fast-path parser. The key is the function and not the serde, so that a
- * copy of a serde with a different `deserialize` does not use the fast path.
+ * Maps a serde's `deserialize` function to a faster parser that takes a string instead of a Buffer. The map is keyed by
+ * the function, so a copy of a serde that overrides `deserialize` does not inherit the parser.
  */
 const textParsers = new WeakMap<object, TextParser<unknown>>();
 

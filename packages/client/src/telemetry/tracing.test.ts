@@ -67,7 +67,8 @@ test('failures are published to the tracing channels and still reach the applica
   produced.length = 0;
   await expect(producer.send('failing', { value: 'x', partition: -1 })).rejects.toThrow('has partitions 0 to');
   expect(produced.map(({ step }) => step)).toEqual(['start', 'error', 'end']);
-  // The invalid topic name fails asynchronously, and an enqueued record has no promise to reject.
+  // An invalid topic name fails asynchronously. `enqueue` returns no promise, so the trace must report the error
+  // instead.
   produced.length = 0;
   producer.enqueue('not a name', { value: 'x' });
   await expect(producer.flush()).rejects.toThrow('1 record was not delivered');

@@ -20,7 +20,8 @@ export interface AccessOptions {
 export type CallerOf = (request: FastifyRequest) => Caller;
 
 /**
- * Adds the checks to all routes of `api`. Matching URLs instead would be unsafe, because one route has many encodings.
+ * Adds the origin and credential checks to all routes of `api`. The checks are attached to routes instead of URL
+ * patterns, because a percent-encoded URL could reach a route without matching the pattern.
  */
 export function protect(api: FastifyInstance, options: AccessOptions): CallerOf {
   const { world, logger, authenticator, allowedHosts } = options;
@@ -41,11 +42,12 @@ export function protect(api: FastifyInstance, options: AccessOptions): CallerOf 
     if (rejection !== undefined) return reject({ reason: rejection.detail }, rejection);
     const caller = await authenticator.authenticate(headers.authorization);
     if ('principal' in caller) return void accepted.set(request, { caller, host });
-    // A Basic challenge would make browsers show their own dialog and then attach the password to every request.
+    // Send a Bearer challenge. A Basic challenge would make browsers show their own password dialog and then attach the
+    // password to every request.
     reply.header('www-authenticate', 'Bearer realm="tidelog"');
     return reject(caller, problemOfFailure(caller, authenticator.methods));
   });
-  // Unlike onResponse, onSend also runs if the client disconnects before the write completes.
+  // Use the onSend hook, because onResponse does not run if the client disconnects before its write request completes.
   api.addHook('onSend', (request, { statusCode: status }, _payload, done) => {
     const { method, url } = request;
     const source = accepted.get(request);

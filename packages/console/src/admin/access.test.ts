@@ -62,7 +62,7 @@ const table: readonly Route[] = [
   { route: 'POST /topics', url: '/topics', body: { name: 'orders' }, needs: ['CREATE', 'TOPIC'], status: 409 },
   { route: 'GET /topics/:topic', url: '/topics/orders', needs: ['DESCRIBE', 'TOPIC'] },
   { route: 'GET /groups/:group/history', url: '/groups/orders/history', needs: ['DESCRIBE', 'GROUP'] },
-  // Delete a topic that does not exist, so that the other cases keep theirs.
+  // Delete a topic that does not exist, so that the topic used by the other test cases is not removed.
   {
     route: 'DELETE /topics/:topic',
     url: '/topics/ordinary',

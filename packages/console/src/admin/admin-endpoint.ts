@@ -1,7 +1,7 @@
 /**
- * Serves the web console and the admin API on `admin.listeners`. They access the cluster as an ordinary client, so
- * every broker's console shows the same data. The endpoint opens once the broker is serving. If it cannot open, the
- * broker logs the reason and keeps running.
+ * Serves the web console and the admin API on `admin.listeners`. Both access the cluster as an ordinary Kafka client,
+ * so every broker's console shows the same data. The HTTP listener opens once the broker is serving. If the listener
+ * cannot be opened, the broker logs the reason and keeps running.
  */
 import type { Kafka } from '@tidelog/client';
 import { isLoopback, silentLogger, type Logger, type World } from '@tidelog/core';

@@ -15,7 +15,7 @@ export interface AuthenticationOptions {
   readonly token: { readonly value: string; readonly principal: string } | undefined;
   /** The SASL users of the broker's listeners, or undefined if no listener requires authentication. */
   readonly users: UserAuthenticator | undefined;
-  /** connection.failed.authentication.delay.ms */
+  /** How long to delay the response to a failed authentication (connection.failed.authentication.delay.ms). */
   readonly failedDelayMs: Millis;
 }
 
@@ -25,7 +25,7 @@ export interface Caller extends AuthenticatedUser {
 
 export interface Failure {
   readonly kind: 'missing' | 'invalid' | 'overloaded';
-  /** The reason for the log. The client does not receive it. */
+  /** Why authentication failed. The reason is logged but not sent to the client. */
   readonly reason: string;
   readonly user?: string;
 }
@@ -37,14 +37,14 @@ interface Session {
 
 const anonymous: Caller = { principal: 'User:ANONYMOUS', credential: 'none', isValid: () => true };
 const sessionLifetimeMs: Millis = 8 * 3_600_000;
-/** A further sign-in ends the principal's oldest session. */
+/** When a principal with this many sessions signs in again, its oldest session ends. */
 const maxSessionsPerPrincipal = 20;
 const maxQueuedPasswordChecks = 100;
 
 export class Authenticator {
   readonly #world: Pick<World, 'clock' | 'random' | 'timers'>;
   readonly #options: AuthenticationOptions;
-  /** By token, oldest first. */
+  /** The active sessions by token, oldest first. */
   readonly #sessions = new Map<string, Session>();
   #lastPasswordCheck: Promise<unknown> = Promise.resolve();
   #queuedPasswordChecks = 0;
@@ -121,11 +121,15 @@ export class Authenticator {
     return { kind: 'invalid', reason: verdict.rejected, user };
   }
 
-  /** Runs one password check at a time, because password salting shares the thread pool with disk I/O. */
+  /**
+   * Runs one password check at a time. Hashing a password uses the same thread pool as disk I/O, so concurrent checks
+   * could delay disk operations.
+   */
   #enqueue(check: () => Promise<UserVerdict>): Promise<UserVerdict> {
     this.#queuedPasswordChecks++;
     const verdict = this.#lastPasswordCheck.then(check).finally(() => this.#queuedPasswordChecks--);
-    // The caller handles a rejection. The next check only waits for this one.
+    // Ignore a rejection here, because the caller handles it. The next check only needs to know when this one has
+    // finished.
     this.#lastPasswordCheck = Promise.allSettled([verdict]).then(() => undefined);
     return verdict;
   }

@@ -21,7 +21,8 @@ test('rebalances of the last hour are reported even if the offset lookup by time
     brokers: servers.bootstrap,
     requestListener: {
       onCompleted: ({ api }) => {
-        // Repair the segment after two ListOffsets responses, so that the lookup by time fails and the fetch succeeds.
+        // Repair the segment after two ListOffsets responses, so that the lookup by time fails but the following fetch
+        // succeeds.
         if (api.name === ListOffsets.name && ++responses === 2) writeFileSync(segment, sound, { flag: 'r+' });
       },
     },

@@ -38,7 +38,8 @@ export class GroupEvents {
     this.#idleTimer?.cancel();
     this.#idleTimer = this.#kafka.cluster.world.timers.after(idleTimeoutMs, () => void this.close());
     this.#consumer ??= this.#follow();
-    // Retry on the next call. The topic does not exist until the first group is created.
+    // If the consumer fails to start, retry on the next call. This is expected in a new cluster, because
+    // `__consumer_offsets` does not exist until the first group is created.
     this.#consumer.catch(() => (this.#consumer = undefined));
     return this.#events;
   }

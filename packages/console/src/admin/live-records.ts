@@ -40,8 +40,8 @@ const heartbeatMs = 10_000;
 const maxLag = 2000;
 const newestRecords = 100;
 /**
- * The maximum number of records that a stream sends per millisecond. A person cannot read more, and the limit protects
- * the broker.
+ * The maximum number of records that a stream sends per millisecond. The limit protects the broker, and a person could
+ * not read records any faster.
  */
 const maxRecordsPerMs = 2;
 const chunkLength = 256 * 1024;

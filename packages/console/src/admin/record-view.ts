@@ -6,8 +6,8 @@ import type { Payload, RecordView } from '../api/records.ts';
 /** The maximum number of bytes returned of a key, value or header. */
 const shownBytes = 64 * 1024;
 /**
- * Matches control characters, which indicate binary data. They are rare in text, but common in binary formats whose
- * bytes happen to be valid UTF-8.
+ * Matches control characters. A payload that contains one is treated as binary even if it is valid UTF-8, because these
+ * characters are rare in text but common in binary formats.
  */
 // oxlint-disable-next-line no-control-regex
 const controlCharacters = /[\u0000-\u0008\u000e-\u001f]/;
@@ -28,7 +28,9 @@ export function recordView({ partition, offset, timestamp, key, value, headers }
   return { partition, offset, timestamp, key: payloadOf(key), value: payloadOf(value), headers: shown, ...omitted };
 }
 
-/** Returns the size of a record in bytes. For headers that are never shown, it counts only their minimum size. */
+/**
+ * Returns the size of a record in bytes. Headers beyond the first `maxShownHeaders` are counted at their minimum size.
+ */
 export function sizeOf({ key, value, headers }: Message): number {
   let size = (key?.length ?? 0) + (value?.length ?? 0) + 2 * headers.length;
   for (const header of headers.slice(0, maxShownHeaders)) size += header.key.length + (header.value?.length ?? 0);

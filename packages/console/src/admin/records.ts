@@ -1,7 +1,7 @@
 /**
- * Reads records for the console with an ordinary consumer that has no group. It can return one page of records, either
- * the newest ones or those from a given offset or time, with optional filters. It can also follow the topic for the
- * live stream.
+ * Reads records for the console, using an ordinary consumer without a group. A request can read one page of records,
+ * optionally filtered, either from the end of the topic or from a given offset or time. A request can also follow the
+ * topic to stream new records.
  */
 import { setImmediate } from 'node:timers/promises';
 import { KafkaError, partitionName, type Consumer, type Kafka, type Message } from '@tidelog/client';
@@ -68,7 +68,8 @@ async function search(kafka: Kafka, { topic, due, matches, limit, isNewest }: Se
   await using consumer = readFrom(kafka, topic, new Map(due.map((one) => [one.partition, one.from])), {
     stopAtEnd: true,
   });
-  // On timeout, return the records found so far. The remaining partitions may have no leader.
+  // On timeout, return the records found so far instead of failing, because a partition without a leader would
+  // otherwise block the whole page.
   const timer = setTimeout(() => {
     isTruncated = true;
     void consumer.close();
@@ -94,7 +95,8 @@ async function search(kafka: Kafka, { topic, due, matches, limit, isNewest }: Se
     isTruncated ||= shownBytes > pageBytes || bytes > maxBytesSearched;
     if (isTruncated || [...left.values()].every((count) => count === 0)) break;
     if (left.get(partition) === 0) consumer.seek(topic, partition, ends.get(partition) ?? 0);
-    // This runs in the broker, and buffered batches would otherwise be decompressed without yielding.
+    // Yield to the event loop. This code runs inside the broker, so decompressing all buffered batches without a pause
+    // would delay its other requests.
     await setImmediate();
   }
   clearTimeout(timer);

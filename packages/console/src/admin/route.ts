@@ -1,6 +1,6 @@
 /**
- * Declares a route's metadata: its OpenAPI description and the permission that the authorization hook checks.
- * Registering a route without it fails at startup.
+ * Declares a route's OpenAPI description and the permission that the route requires. Every route needs both, or the
+ * admin API fails at startup.
  */
 import type { Drains, Finding, GroupReader } from '@tidelog/operations';
 import type { AuthenticatedUser } from '@tidelog/security';

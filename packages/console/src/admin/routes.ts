@@ -53,7 +53,8 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
     traffic.close();
     await groupEvents.close();
   });
-  // Responses already have their schemas' types, so plain JSON serialization is sufficient.
+  // Handlers already return values that match the response schemas, so use JSON.stringify instead of Fastify's
+  // schema-based serializer.
   app.setSerializerCompiler(() => (response) => JSON.stringify(response));
   app.addHook('onRoute', ({ method, url, config }) => {
     if (config?.needs === undefined)

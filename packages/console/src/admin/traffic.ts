@@ -1,6 +1,7 @@
 /**
  * Estimates produce and consume throughput by sampling end offsets, log sizes and committed offsets every few seconds.
- * Sampling starts with the first request and stops some time after the last, so an unused console costs nothing.
+ * Sampling starts with the first API request and stops when requests have ceased for a while, so an unused console adds
+ * no load.
  */
 import { partitionName, type Cluster } from '@tidelog/client';
 import type { Timer, TopicPartition } from '@tidelog/core';
@@ -19,7 +20,7 @@ import { GroupSamples } from './core/group-samples.ts';
 const defaultIntervalMs = 5000;
 const maxSamples = 180;
 /**
- * The pause after a sample is at least this multiple of its duration, which limits the load on clusters with many
+ * After a sample, wait at least this many times as long as the sample took. This limits the load on clusters with many
  * partitions.
  */
 const pauseFactor = 20;
@@ -129,7 +130,7 @@ export class Traffic {
     const pauseMs = Math.max(this.#intervalMs, Math.min(maxPauseMs, pauseFactor * tookMs));
     this.#timer = undefined;
     if (this.#isClosed) return;
-    // Stop sampling once the time since the last API request exceeds the period that the history covers.
+    // Schedule another sample only if the last API request is more recent than the period that the history covers.
     if (Date.now() - this.#lastRequestAt < maxSamples * this.#intervalMs) {
       this.#timer = this.#cluster.world.timers.after(pauseMs, () => void this.#sampleAndReschedule());
       return;
@@ -141,7 +142,7 @@ export class Traffic {
   }
 
   async #sample(): Promise<void> {
-    // Produce throughput can still be measured if the groups cannot be read.
+    // Ignore a failure to read the consumer groups, because produce throughput can be measured without them.
     const groups = await readGroups(this.#reader, allVisible).catch(() => []);
     const { admin } = this.#reader.kafka;
     await this.#cluster.metadata.refreshAll();

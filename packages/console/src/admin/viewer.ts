@@ -1,6 +1,6 @@
 /**
- * Authorizes admin API requests. The broker sends the resulting Kafka requests with its own credentials, so the console
- * first checks the user's permissions with the same authorizer that applies to clients.
+ * Authorizes admin API requests. The console sends Kafka requests with the broker's own credentials, which would bypass
+ * the user's ACLs. It therefore first checks the user's permissions with the authorizer that applies to Kafka clients.
  */
 import {
   clusterResource,
@@ -41,9 +41,9 @@ export class Viewer implements Visibility {
   }
 
   /**
-   * Returns the event as this user may see it, or undefined if the user lacks DESCRIBE on its topic or group. For an
-   * event with neither, the cluster's permissions apply. The details of a configuration change are removed unless the
-   * user also has DESCRIBE_CONFIGS.
+   * Returns the event if the user has DESCRIBE permission on its topic or group, and undefined otherwise. An event
+   * without a topic or group requires DESCRIBE on the cluster. The details of a configuration change are removed unless
+   * the user also has DESCRIBE_CONFIGS.
    */
   redact(event: ClusterEvent): ClusterEvent | undefined {
     const { topic, group, kind } = event;

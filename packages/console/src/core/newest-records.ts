@@ -5,8 +5,8 @@ const maxRecords = 500;
 const maxCharacters = 16_000_000;
 
 /**
- * Merges new records with the displayed ones, and drops the oldest to stay within the limits. All three lists are
- * ordered newest first.
+ * Merges new records with the displayed records, and drops the oldest to stay within the limits. Both arguments and the
+ * result are ordered newest first.
  */
 export function newestOf(fresh: readonly RecordView[], old: readonly RecordView[]): readonly RecordView[] {
   const kept: RecordView[] = [];

@@ -43,7 +43,8 @@ function App(): JSX.Element {
     document.title = [name, title, 'Tidelog'].filter((part) => part !== undefined).join(' \u00b7 ');
   }, [section, name]);
   const { data, problem } = useResource<SessionView>(sessionPath, { everyMs: false });
-  // A refetch clears the error. Keep the sign-in page and its input until the refetch has a result.
+  // Remember the last error, because a refetch clears it. Otherwise the sign-in page would disappear during the refetch
+  // and lose what the user has typed.
   const last = useRef(problem);
   if (problem !== undefined || data !== undefined) last.current = problem;
   if (last.current?.status === 401) return <SignIn problem={last.current} />;

@@ -1,6 +1,6 @@
 /**
- * kafkajs's admin client, built on the `Admin` of `@tidelog/client`. The other files here implement its methods by
- * subject.
+ * Implements the kafkajs admin client on top of the `Admin` class of `@tidelog/client`. The methods for topics,
+ * offsets, groups, configs, ACLs and reassignments are in separate files in this folder.
  */
 import { ClientHandle } from '../client-handle.ts';
 import { Events, type Listen } from '../events.ts';

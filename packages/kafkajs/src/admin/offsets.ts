@@ -35,7 +35,7 @@ export interface OffsetAdmin {
   fetchTopicOffsetsByTimestamp(topic: string, timestamp?: number | string): Promise<SeekEntry[]>;
   /**
    * Returns a group's committed offsets, with -1 for partitions that have none. With `resolveOffsets`, it first commits
-   * the end offset for the partitions that have none.
+   * the end offset for those partitions.
    */
   fetchOffsets(request: { groupId: string; topics?: string[]; resolveOffsets?: boolean }): Promise<GroupOffsets[]>;
   /** Commits offsets for a group that has no members. -2 means the earliest offset and -1 the latest. */

@@ -7,8 +7,8 @@ import { toKafkaJSError, failureOf } from '../translate-error.ts';
 export type OpenClient = () => Promise<Kafka>;
 
 /**
- * Awaits an admin call and throws a broker's error directly as a `KafkaJSProtocolError`, without wrapping it. Use it
- * for the methods that behave this way in kafkajs.
+ * Awaits an admin call. If the broker returns an error, throws it as a plain `KafkaJSProtocolError` instead of wrapping
+ * it in another error. Use this for the admin methods that throw unwrapped errors in kafkajs.
  */
 export async function withProtocolErrors<T>(call: Promise<T>): Promise<T> {
   try {

@@ -60,7 +60,7 @@ const roundRobin: PartitionAssigner = ({ cluster }) => ({
     const counts = topics.map((topic) => [topic, cluster.findTopicPartitionMetadata(topic).length] as const);
     const inOrder = members.toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1));
     const subscribers = inOrder.map(({ memberId, memberMetadata }) => {
-      // Applications that call this assigner directly may omit the member metadata.
+      // Tolerate missing member metadata, because applications that call this assigner directly may omit it.
       const wanted = memberMetadata && AssignerProtocol.MemberMetadata.decode(memberMetadata)?.topics;
       return { memberId, topics: wanted ?? topics, instanceId: null, owned: new Map(), generationId: -1, rackId: null };
     });

@@ -83,8 +83,8 @@ export interface RecordMetadata {
 }
 
 /**
- * A record that always has an explicit timestamp. If the producer's `RecordMetadata` for the record has a different
- * timestamp, the topic uses LogAppendTime and that timestamp is the broker's append time.
+ * A record that always has an explicit timestamp, so that LogAppendTime topics can be detected. If the acknowledgment
+ * reports a different timestamp, that timestamp is the broker's append time.
  */
 export type WrittenRecord = PlainRecord & { readonly timestamp: number };
 

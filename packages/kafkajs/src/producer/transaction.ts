@@ -74,8 +74,8 @@ export async function openTransaction(producer: Producer, send: SendIn): Promise
       throw new KafkaJSNonRetriableError('This transaction was already committed or aborted: begin a new one');
     return await withKafkaJSErrors(run);
   };
-  // Track the pending sends, so that `commit` can wait for them. A send that is waiting for topic metadata has not
-  // reached the underlying client's transaction yet.
+  // Track the pending sends here, so that `commit` can wait for them. The underlying client's transaction cannot do
+  // that, because it does not know about a send that is still waiting for topic metadata.
   const sending = new Set<Promise<unknown>>();
   const sendBatch = (batch: ProducerBatch): Promise<RecordMetadata[]> =>
     whileActive(() => {

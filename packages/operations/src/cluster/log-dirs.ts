@@ -17,8 +17,8 @@ export interface BrokerDisk {
 
 const largestLogsShown = 5;
 /**
- * A cordoned directory counts as nearly full if its fraction of free space is below this. With more free space, it must
- * have been cordoned by an operator.
+ * A cordoned directory counts as nearly full if its fraction of free space is below this value. If it has more free
+ * space, it was cordoned by an operator and not because of low disk space.
  */
 const nearlyFullFraction = 0.1;
 const timeoutMs = 2000;
@@ -73,8 +73,8 @@ export async function readDirectories(admin: Admin): Promise<LogDirectory[]> {
 }
 
 async function describeAvailable(admin: Admin): Promise<[number, LogDirDescription[]][]> {
-  // List the brokers in a separate call with the default timeout. That call may need to retry for longer than the short
-  // DescribeLogDirs timeout.
+  // List the brokers in a separate call, so that it gets the default timeout. It may need to retry for longer than the
+  // short timeout of the DescribeLogDirs call allows.
   const brokers = (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId);
   const { results } = await settle(admin.describeLogDirs({ brokers, timeoutMs, retry: false }));
   return Object.entries(results).map(([nodeId, directories]) => [Number(nodeId), directories]);

@@ -1,6 +1,6 @@
 /**
- * Caches the timestamp of the first record that a group has not consumed, which gives the group's lag in time. The
- * record at an offset never changes, so each timestamp is fetched only once.
+ * Caches the timestamp of the first record that a group has not consumed. The age of that record is the group's time
+ * lag. The record at an offset never changes, so each timestamp is fetched only once.
  */
 import { partitionName, routeTo, type Cluster } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';

@@ -10,8 +10,8 @@ export interface ClusterSnapshot extends ReplicationState {
 }
 
 export async function readClusterSnapshot({ admin, cluster }: Kafka): Promise<ClusterSnapshot> {
-  // Read the reassignments before the metadata. A reassignment that completes between the two reads then appears to be
-  // in progress. In the opposite order, it would appear not to have started.
+  // Read the reassignments before the metadata. If a reassignment completes between the two reads, it then appears to
+  // be still in progress. With the opposite order, it would appear not to have started.
   const moves = await admin.listPartitionReassignments();
   await cluster.metadata.refreshAll();
   const { image } = cluster.metadata;

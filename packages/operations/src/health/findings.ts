@@ -10,7 +10,7 @@ export function clusterFindings(cluster: ClusterImage, interBrokerListenerName: 
   const byListener = new Map<string, { nodeId: number; host: string; port: number }[]>();
   for (const { id: nodeId, endpoints } of cluster.aliveBrokers()) {
     for (const { name, host, port } of endpoints.values()) {
-      // Clients never use a dedicated inter-broker listener.
+      // Skip a listener that is used only between brokers, because clients never connect to it.
       if (name === interBrokerListenerName && endpoints.size > 1) continue;
       const addresses = byListener.get(name) ?? [];
       byListener.set(name, [...addresses, { nodeId, host, port }]);

@@ -16,8 +16,8 @@ export const orNull = <S extends TSchema>(schema: S, options: { description?: st
   Type.Union([schema, Type.Null()], options);
 
 /**
- * A nullable string schema for requests. Use it instead of `orNull`, with which request validation would coerce null to
- * an empty string.
+ * A nullable string schema for requests. Do not use `orNull` in a request schema for strings, because validation would
+ * then coerce null to an empty string.
  */
 export const textOrNull = (description?: string) =>
   Type.Unsafe<string | null>({ type: ['string', 'null'], ...(description !== undefined && { description }) });

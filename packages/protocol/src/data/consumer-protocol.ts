@@ -1,7 +1,7 @@
 /**
- * The subscription and assignment that classic consumers exchange through the group coordinator as opaque bytes. An
- * int16 version precedes each. The broker decodes them only to check whether a group still subscribes to a topic, and
- * to convert a classic group to the `consumer` protocol.
+ * The subscription and assignment messages of the classic consumer protocol. Each is prefixed with an int16 version.
+ * The group coordinator normally passes them between consumers as opaque bytes. It decodes them only to check whether a
+ * group still subscribes to a topic, and to convert a classic group to the `consumer` protocol.
  */
 import { array, bytes, int32, string } from '../schema/field.ts';
 import { data } from '../schema/message.ts';

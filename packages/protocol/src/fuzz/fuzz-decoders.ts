@@ -1,6 +1,6 @@
 /**
- * Runs the decoder fuzzer in slices and yields to the event loop between them, because node:zlib frees its memory only
- * between event loop iterations. The fuzzer is loaded on demand, so that it adds nothing to a broker's startup time.
+ * Runs the decoder fuzzer, yielding to the event loop at intervals, because node:zlib frees its memory only between
+ * event loop iterations. The fuzzer is loaded on demand, so that it adds nothing to a broker's startup time.
  */
 import type { FuzzOptions, FuzzReport } from './fuzz-rounds.ts';
 

@@ -1,7 +1,9 @@
 /**
- * LZ4 compression. Frames are written by lz4-napi if it is installed, otherwise by lz4-frame-writer.ts. They are always
- * read by lz4-frame.ts on the calling thread, even in the async variant, because lz4-napi cannot limit its output size.
+ * LZ4 compression. Frames are compressed by lz4-napi if it is installed, and otherwise by lz4-frame-writer.ts.
  * Compression levels are not supported.
+ *
+ * Decompression always uses lz4-frame.ts, because lz4-napi cannot limit its output size. It therefore runs on the
+ * calling thread, even in the async variant.
  */
 import { nativeLibrary } from '@tidelog/core';
 import type * as lz4 from 'lz4-napi';

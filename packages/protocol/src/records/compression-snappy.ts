@@ -5,8 +5,10 @@
  *   82 'SNAPPY' 00 | version i32 = 1 | compatible i32 = 1 | { length i32 | block }*
  *
  * Each block starts with its uncompressed length. Snappy expands 3 bytes to at most 64, so a declared length above 22
- * times the block size is rejected before any allocation. A stream of many tiny blocks is rejected too, because each
- * block costs a call to the decompressor. Real clients write a block under 1 KiB only at the end of a flush.
+ * times the block size is impossible and is rejected before any allocation.
+ *
+ * A stream of many tiny blocks is rejected too, because each block costs a call to the decompressor. This does not
+ * affect real clients, which write a block under 1 KiB only at the end of a flush.
  */
 import { nativeLibrary } from '@tidelog/core';
 import type * as snappy from 'snappy';

@@ -1,7 +1,7 @@
 /**
- * zstd (RFC 8878) using node:zlib. The decompression window is limited to 128 MiB, the size that compression level 22
- * declares. The window uses physical memory only as it fills with output, so the output limit also bounds its memory
- * use.
+ * zstd (RFC 8878) using node:zlib. The decompression window is limited to 128 MiB, which is what compression level 22
+ * requires. A large window is harmless, because it takes physical memory only as output fills it, and the output size
+ * is limited.
  */
 import { promisify } from 'node:util';
 import { codecError, tooLarge } from './compression-errors.ts';

@@ -1,9 +1,10 @@
 /**
- * Decodes LZ4 frames (format 1.6) with independent or linked blocks and optional checksums and content size. It rejects
- * dictionaries, reserved bits, invalid checksums and trailing bytes.
+ * Decodes LZ4 frames (format 1.6). Blocks may be independent or linked, and checksums and the content size are
+ * optional. Dictionaries, reserved bits, invalid checksums and trailing bytes are rejected.
  *
- * lz4-napi is not used because it cannot limit its output and is slower: 0.2 GB/s on JSON, against 1 GB/s here. A first
- * pass over the tokens computes the exact output size, which is checked against the limit before allocation.
+ * A first pass over the tokens computes the exact output size, so the size limit is checked before any allocation.
+ * lz4-napi is not used, because it cannot limit its output and is slower (0.2 GB/s on JSON, versus 1 GB/s for this
+ * decoder).
  *
  *   magic | FLG BD [content size u64] [dictionary id u32] HC | { size u32 | block | [checksum] }* | 0 u32 | [checksum]
  *   block  { token: literals 4 bits, match 4 bits | [more literals] | literals | offset u16 | [more match] }*
@@ -177,7 +178,7 @@ function repeat(out: Buffer, to: number, distance: number, length: number): numb
       return stop;
     }
     if (distance >= nativeCopy) {
-      // Each copy extends the source, so the length of the next copy can double.
+      // Each copy doubles the length of the repeated pattern, so the next copy can be twice as long.
       for (let run = distance; at < stop; run += run) {
         const n = Math.min(run, stop - at);
         out.copyWithin(at, from, from + n);

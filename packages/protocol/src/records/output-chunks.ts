@@ -1,11 +1,11 @@
 /**
- * Chooses the output `chunkSize` for node:zlib. A chunk close to the output size avoids both concatenating many small
- * chunks and retaining the unused part of a large one.
+ * Chooses the output `chunkSize` for node:zlib, aiming for the size of the whole output. Smaller chunks would have to
+ * be concatenated, and a larger chunk would retain unused memory.
  */
 const minChunk = 64;
 /**
- * The minimum chunk size for decompression. A peer can declare too small an output size, which would otherwise cause
- * many tiny chunks that each have overhead.
+ * The minimum chunk size for decompression. Without a minimum, a peer could declare a tiny output size and make zlib
+ * allocate many tiny chunks.
  */
 const minDecompressionChunk = 16 * 1024;
 const maxChunk = 1024 * 1024;

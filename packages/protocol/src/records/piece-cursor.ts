@@ -1,6 +1,8 @@
 /**
- * A forward-only cursor over the buffers (pieces) of a `Chunks`. Slicing n batches or records from p pieces costs O(n +
- * p) rather than O(n * p), so a peer that sends one byte per packet cannot cause quadratic work.
+ * A forward-only cursor over the buffers that make up a `Chunks` value. Each buffer is called a piece.
+ *
+ * Because the cursor keeps its position, slicing n batches or records from p pieces costs O(n + p) instead of O(n * p).
+ * A peer that sends one byte per packet therefore cannot cause quadratic work.
  */
 import { assert, Chunks } from '@tidelog/core';
 

@@ -81,7 +81,7 @@ export function walkRecords(bytes: Chunks, start: number, walk: RecordWalk): voi
     walk.failure = `${cursor.left} unexpected bytes after the last of ${walk.recordCount} declared records`;
 }
 
-/** Scans one record that spans a piece boundary and returns its size. */
+/** Scans one record that is split across input buffers, and returns its size. */
 function walkAcross(cursor: PieceCursor, walk: RecordWalk): number {
   const head = cursor.peek(5);
   const position: VarintCursor = { at: 0 };
@@ -161,7 +161,7 @@ function walkRun(bytes: Buffer, start: number, end: number, walk: RecordWalk): n
 
 /**
  * Scans one record with full validation and returns the position after it. Returns `start` if the record is invalid
- * (see `walk.failure`) or continues past `end`, possibly into the next piece.
+ * (see `walk.failure`) or continues past `end`, possibly into the next input buffer.
  */
 function walkRecord(bytes: Buffer, start: number, end: number, walk: RecordWalk): number {
   walk.at = start;

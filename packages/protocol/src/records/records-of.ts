@@ -125,7 +125,10 @@ export class BatchRecord implements Record {
 }
 
 const noHeaders: readonly RecordHeader[] = [];
-/** An empty header takes two bytes in a record, and almost nothing once compressed, but 250 bytes as objects. */
+/**
+ * Above this count, headers are decoded on access to limit memory use. An empty header takes two bytes in a record, and
+ * almost nothing once compressed, but 250 bytes when decoded into objects.
+ */
 const maxEagerHeaders = 1024;
 
 /** Reads the headers of one record by index. Reading them in ascending order takes constant time for each. */

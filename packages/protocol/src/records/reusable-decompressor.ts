@@ -9,8 +9,8 @@ import type { Zlib } from 'node:zlib';
 import { corrupt, tooLarge } from './compression-errors.ts';
 
 /**
- * The size of the largest output buffer that is kept for reuse. It is just above the decompression limit that applies
- * with the default maximum batch size.
+ * The size of the largest output buffer that is kept for reuse. It is slightly larger than the decompression limit
+ * under the default maximum batch size, so default configurations always reuse the buffer.
  */
 const maxRetainedBytes = 33 * 1024 * 1024;
 let memory: Buffer = Buffer.allocUnsafeSlow(64 * 1024);
@@ -35,7 +35,10 @@ export interface ReusableDecompressorOptions {
   readonly open: () => Zlib;
   /** The flush flag that marks the end of the input. */
   readonly finish: number;
-  /** Rejects trailing bytes after the frame. The handle ignores them, but other decoders of the format fail on them. */
+  /**
+   * If true, trailing bytes after the frame are an error. The zlib handle would ignore them, but other decoders of the
+   * format reject them.
+   */
   readonly rejectsTrailingBytes?: boolean;
 }
 

@@ -2,8 +2,8 @@
  * Validates the header of a produced batch before its records are read. Sequence numbers and the allowed codecs are
  * checked elsewhere.
  *
- * The caller must verify the CRC after `validateClientFrame` and before `validateClientHeader`. A batch that was
- * corrupted in transit then fails with CORRUPT_MESSAGE, which clients retry.
+ * The caller must verify the CRC after `validateClientFrame` and before `validateClientHeader`. This order ensures that
+ * a batch corrupted in transit fails with CORRUPT_MESSAGE, which clients retry.
  */
 import { ErrorCode } from '../errors.ts';
 import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
@@ -16,7 +16,7 @@ export interface BatchError {
 export interface HeaderLimits {
   /** The number of bytes that the client sent for the partition, including the batch header. */
   readonly available: number;
-  /** max.message.bytes. */
+  /** The maximum size of a batch in bytes (max.message.bytes). */
   readonly maxMessageBytes: number;
 }
 

@@ -78,8 +78,8 @@ export function validateRecords(batch: Chunks, header: BatchHeader, options: Val
     payload = recordsPayload(batch, header, allowed, decompressShared);
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    // Charge the budget with the maximum that this batch was allowed, because decompression may have produced that many
-    // bytes before it failed.
+    // Decompression failed, so its output size is unknown. Charge the request's budget with the maximum that this batch
+    // was allowed to produce.
     decompressed.bytes += allowed;
     const isBudgetExhausted = error.code === ErrorCode.INVALID_RECORD && allowed < maxBytes;
     return isBudgetExhausted

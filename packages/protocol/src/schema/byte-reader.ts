@@ -1,12 +1,12 @@
 /**
- * Reads primitive values from a list of buffers. A value within one piece is read in place. A value that spans pieces
- * is copied first, which is slower but rare.
+ * Reads primitive values from a list of buffers, each of which is called a piece. A value that lies within one piece is
+ * read in place. A value that spans pieces is copied first, which is slower but rare.
  *
  *   pieces   [ header, topics ... | ... more records ]      `bytes` is the current piece, `at` the position in it
  *
- * An int64 is read as a number and saturates at ±(2^53 - 1) instead of failing. Clients do send larger values, such as
- * Long.MAX_VALUE for "no limit", or nanoseconds in place of milliseconds. Offsets, epochs and producer IDs never get
- * that large. The writer converts the saturated values back to Long.MAX_VALUE and Long.MIN_VALUE.
+ * An int64 is read as a number and is clamped to ±(2^53 - 1). Larger values are not an error, because clients do send
+ * them, for example Long.MAX_VALUE for "no limit" or nanoseconds in place of milliseconds. Offsets, epochs and producer
+ * IDs never get that large. The writer converts the clamped values back to Long.MAX_VALUE and Long.MIN_VALUE.
  */
 import { Chunks, uuidFromBytes, zeroUuid, type Uuid } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
@@ -16,9 +16,9 @@ const twoTo32 = 0x1_0000_0000;
 export class ByteReader {
   #bytes: Buffer;
   #at: number;
-  /** The end of the readable range in the current piece. */
+  /** The end of the readable range in the current buffer. */
   #end: number;
-  /** The absolute position of the start of the current piece. */
+  /** The position at which the current buffer starts, counted from the start of the whole input. */
   #base = 0;
   #piece = 0;
   readonly #pieces: readonly Buffer[];
@@ -131,7 +131,7 @@ export class ByteReader {
     return out;
   }
 
-  /** Returns the next `length` bytes as one buffer. They are copied only if they span pieces. */
+  /** Returns the next `length` bytes as one buffer. They are copied only if they span several input buffers. */
   take(length: number): Buffer {
     const at = this.#at;
     if (at + length > this.#end) return this.#gather(length);
@@ -162,7 +162,7 @@ export class ByteReader {
     return Chunks.from(pieces);
   }
 
-  /** Copies bytes that span several pieces into one buffer. */
+  /** Copies bytes that span several input buffers into one buffer. */
   #gather(length: number): Buffer {
     if (length > this.remaining) throw this.tooShort(length);
     const out = Buffer.allocUnsafe(length);
@@ -182,7 +182,7 @@ export class ByteReader {
     while (this.#at >= this.#end && this.#nextPiece());
   }
 
-  /** Advances to the next piece without changing the absolute position. Returns false if there is none. */
+  /** Advances to the next input buffer without changing the absolute position. Returns false if there is none. */
   #nextPiece(): boolean {
     const next = this.#pieces[this.#piece + 1];
     if (next === undefined || this.position >= this.#limit) return false;

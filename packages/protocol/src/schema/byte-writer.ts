@@ -14,13 +14,16 @@ import { ErrorCode, ProtocolError } from '../errors.ts';
 import { maxStringBytes } from './reader.ts';
 
 const slabBytes = 32 * 1024;
-/** A slab with less free space than this is replaced. */
+/** The output buffer is replaced when it has fewer free bytes than this. */
 const minFreeBytes = 512;
-/** Byte arrays smaller than this are copied, which is cheaper than an extra piece in a vectored write. */
+/**
+ * Byte arrays smaller than this are copied into the output buffer, because that is cheaper than passing one more buffer
+ * to writev.
+ */
 const spliceBytes = 1024;
 /**
- * When the slab is full, its unfinished output is normally copied into a larger slab. Output of at least this size
- * becomes a separate buffer instead, because copying it would be too slow.
+ * When the output buffer is full, the bytes written so far are normally copied into a larger buffer. From this size on,
+ * copying would be too slow, so they are emitted as a separate chunk instead.
  */
 const runBytes = 256 * 1024;
 const twoTo32 = 0x1_0000_0000;
@@ -33,8 +36,8 @@ export class ByteWriter {
   #pieces: Buffer[] = [];
   #pieceBytes = 0;
   /**
-   * The number of tagged fields that are being written. Their size prefixes are filled in later, so their bytes must
-   * stay in one contiguous range of the slab.
+   * The number of tagged fields that have been started but not finished. Their size prefixes are filled in at the end,
+   * so their bytes must stay contiguous in the output buffer.
    */
   #openTags = 0;
 

@@ -20,7 +20,10 @@ export type Struct = Record<string, unknown>;
 
 const lengthPrefixed: ReadonlySet<string> = new Set(['string', 'bytes', 'records']);
 
-/** Returns the name of the Reader and Writer method for a scalar, or for the length of an array. */
+/**
+ * Returns the name of the Reader and Writer method that handles this scalar. For an array, returns the method that
+ * handles its length.
+ */
 export function methodOf(value: ValuePlan): string {
   if (value.kind === 'array') return prefixed(value, 'Count');
   if (!lengthPrefixed.has(value.kind)) return value.kind;

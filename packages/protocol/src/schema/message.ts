@@ -17,9 +17,11 @@ import { steppedEncoder } from './stepped-encoder.ts';
 import { releaseWriter, acquireWriter } from './writer.ts';
 
 /**
- * The memory budget for decoding a request, in heap bytes per input byte. By the estimates in plan.ts, valid requests
- * need at most 5 heap bytes per input byte and valid responses at most 9, while a malicious message of empty structs
- * needs 40. Requests are untrusted, so they get a lower budget than messages from a peer or from disk.
+ * The memory budget for decoding a request, in heap bytes per input byte. Requests are untrusted, so they get a lower
+ * budget than messages from a peer or from disk.
+ *
+ * By the estimates in plan.ts, a valid request needs at most 5 heap bytes per input byte and a valid response at most
+ * 9. A malicious message made of empty structs needs 40.
  */
 export const requestMemoryPerByte = 8;
 const trustedMemoryPerByte = 16;
@@ -81,8 +83,8 @@ export class Message<Value = unknown, Input = unknown> {
   }
 
   /**
-   * Encodes a value incrementally, one array element per step, so that the caller can yield to the event loop. Each
-   * step yields the number of bytes written so far.
+   * Returns a generator that encodes one array element each time it is advanced, so that the caller can yield to the
+   * event loop in between. The generator yields the number of bytes written so far.
    */
   *encodeInSteps(value: Input, version: number): Generator<number, Chunks> {
     const encode = (this.#stepped[version] ??= steppedEncoder(this.#plan(version).root));

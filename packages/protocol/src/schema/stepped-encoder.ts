@@ -1,6 +1,7 @@
 /**
- * An incremental encoder for messages with arrays long enough to block the event loop. It yields after each element of
- * an array of structs. Structs without such arrays are written in one step by the regular codec.
+ * An incremental encoder for messages whose arrays are so long that encoding them at once would block the event loop.
+ * It is a generator that yields after each element of an array of structs. A struct without such arrays is written all
+ * at once by the regular codec.
  */
 import { closureCodec, fieldWriter, tagsWriter, type Write } from './closure-codec.ts';
 import { defaultOf, methodOf, rejectStruct, type Struct, type SteppedEncode } from './codec.ts';
@@ -8,7 +9,7 @@ import { codeGenerationAllowed, compiledCodec } from './compiled-codec.ts';
 import type { FieldPlan, StructPlan, ValuePlan } from './plan.ts';
 import type { Writer } from './writer.ts';
 
-/** Encodes one field. For an array of structs it returns a generator with one step per element. */
+/** Encodes one field. For an array of structs, returns a generator that yields after each element. */
 type EncodeField = (writer: Writer, struct: Struct) => Generator<void, void> | void;
 
 export function steppedEncoder(struct: StructPlan): SteppedEncode {

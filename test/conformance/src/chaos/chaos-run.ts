@@ -1,6 +1,7 @@
 /**
- * One chaos run. Three broker processes under load suffer a seeded sequence of faults, each followed by recovery. The
- * run ends with a final read and a clean shutdown, and checks the recorded history for anomalies.
+ * One chaos run. It injects a seeded sequence of faults into three broker processes under load, and waits for recovery
+ * after each fault. It then reads the whole topic, shuts the brokers down cleanly and checks the recorded history for
+ * anomalies.
  */
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,8 +44,8 @@ export interface ChaosResult {
 
 const topic = 'chaos';
 /**
- * The time limit for recovering from a fault. Recovery normally takes three seconds, but much longer on an overloaded
- * machine, and only a permanent stall should fail the run.
+ * The time limit for recovering from a fault. Recovery normally takes three seconds. The limit is much higher so that
+ * only a permanent stall fails the run, even on an overloaded machine.
  */
 const recoverWithinMs = 60_000;
 /** Minimum number of faults per run, even if a slow machine exceeds the requested duration. */

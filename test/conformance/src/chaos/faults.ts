@@ -41,8 +41,8 @@ const killMajority: Fault = async ({ cluster, random, log }) => {
 };
 
 /**
- * Pauses a node with SIGSTOP, either briefly or for longer than its session, so that it is fenced and resumes as a
- * zombie.
+ * Pauses a node with SIGSTOP. Some pauses are brief. Others outlast the broker's session, so the controller fences the
+ * broker and it resumes as a zombie.
  */
 const pause: Fault = async ({ cluster, random, log }) => {
   const node = anyNode(random);

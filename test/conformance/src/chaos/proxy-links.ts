@@ -1,7 +1,7 @@
 /**
- * Connects brokers on localhost through proxies. A proxy identifies the connecting node by the client ID of its first
- * request (`node-<id>-...` or `broker-<id>-...`), so each pair and direction can be blocked separately. Blocked data
- * stays in the proxy's sockets until the partition heals.
+ * Connects brokers on localhost through proxies that can block traffic. A proxy identifies the connecting node by the
+ * client ID of its first request (`node-<id>-...` or `broker-<id>-...`), so it can block each pair of nodes and each
+ * direction separately. Blocked data stays in the proxy's sockets until the partition heals.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { NodeAddress, NodeSettings } from '@tidelog/config';

@@ -1,7 +1,7 @@
 /**
- * Generates valid but extreme requests for every API: arrays at the element limit, duplicate and distinct names, the
- * longest strings, boundary numbers, expensive regexes and compression bombs. A request depends only on the seed and
- * its number.
+ * Generates valid but extreme requests for every API. They contain arrays at the element limit, duplicate or distinct
+ * names, maximum-length strings, boundary numbers, expensive regexes or compression bombs. Each request is determined
+ * by the seed and its sequence number, so it can be replayed.
  */
 import { Chunks, must, SeededRandom, uuidFromBytes } from '@tidelog/core';
 import {
@@ -34,7 +34,10 @@ export interface ExtremeContext {
   readonly topicIds: ReadonlyMap<string, string>;
 }
 
-/** A super user can legitimately break or fill the cluster with these APIs, so only the other users send them. */
+/**
+ * Only unprivileged users send these APIs, because a super user could legitimately use them to break or fill the
+ * cluster.
+ */
 const notForAdmin = /^(UnregisterBroker|\w+RaftVoter|UpdateFeatures|\w+Acls|AlterUserScram\w+|DeleteTopics)$/;
 /** These APIs are chosen more often, because their requests have the most ways to be expensive. */
 const frequent = /^(Produce|JoinGroup|ConsumerGroupHeartbeat|ListTransactions)$/;
@@ -64,9 +67,11 @@ export function extremeRequest(context: ExtremeContext, seed: number, number: nu
   const user = pick<User>(random, ['guest', 'tenant', 'tenant', mayBeAdmin ? 'admin' : 'tenant']);
   const textBytes = pick(random, [0, 0, 0, 120, 249, 32_000]);
   const isBulky = /^(Produce|JoinGroup|SyncGroup|SaslAuthenticate|Envelope)$/.test(api.name) && random.below(3) > 0;
-  // Leave some of the limit for strings, of which an element can have several.
+  // Use fewer array elements when strings are long, because long strings also count toward the element limit and an
+  // element can contain several.
   const most = Math.floor((maxElements - 2000) / (1 + pick(random, [1, 3]) * (textBytes >> 7)));
-  // The controller rejects more than 10,000 changes early, so a request just below that can cost more.
+  // Sometimes use 9,900 elements. The controller rejects a request with more than 10,000 changes before doing any work,
+  // so a slightly smaller request can be more expensive.
   const elements = isBulky ? 4 : Math.min(most, pick(random, [most, most, most, 9900]));
   const lengths = lengthsOf(arrayPaths(api, version), elements, random);
   const scalars = scalarsOf({ context, random, textBytes, isBulky });
@@ -82,7 +87,10 @@ function pick<T>(random: SeededRandom, values: readonly T[]): T {
   return values[random.below(values.length)] as T;
 }
 
-/** Fills one array, shares the elements between it and the enclosing one, or shares them among all arrays. */
+/**
+ * Distributes `elements` over a request's arrays in one of three ways: all in one array, split between one array and
+ * its outermost enclosing array, or spread over all arrays.
+ */
 function lengthsOf(paths: readonly string[], elements: number, random: SeededRandom): Map<string, number> {
   if (paths.length === 0) return new Map();
   const path = pick(random, paths);
@@ -135,7 +143,8 @@ const plausibleValues: readonly (readonly [name: RegExp, values: readonly unknow
 ];
 
 function plausible(name: string, field: Field, { random, context, isBulky }: ScalarOptions): Generate | undefined {
-  // The cluster must not fill up with topics or throttle the fuzzer.
+  // Always set validateOnly, so that the requests cannot fill the cluster with topics or set quotas that throttle the
+  // fuzzer.
   if (name === 'validateOnly') return () => true;
   if (!isBulky && random.below(10) === 0) return undefined;
   const { nullable, nullableSince } = field.options;

@@ -1,4 +1,7 @@
-/** A broker with a 512 MiB heap, SASL and ACLs, for measuring what one authenticated user can cost it. */
+/**
+ * A broker with a 512 MiB heap, SASL and ACLs. The fuzzer uses it to measure how much CPU time and memory one
+ * authenticated user can make a broker spend.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '@tidelog/core';
 import type { NodeProcess, ProcessCluster } from '@tidelog/harness';
@@ -27,7 +30,7 @@ export const maxIterationMs = 250;
 /** The default of socket.request.max.elements. */
 export const maxElements = 100_000;
 
-/** The topics that exist, with the most expensive settings that their owner can choose. */
+/** The topics to create on the broker. Each has the most expensive configuration that a topic owner can choose. */
 export const topicConfigs: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   plain: {},
   gzip: { 'compression.type': 'gzip', 'compression.gzip.level': '9' },
@@ -92,7 +95,8 @@ export class ExtremeTarget implements AsyncDisposable {
 
   /** Returns what has gone wrong since the previous call: an exit, a long event loop iteration or a logged bug. */
   async check(): Promise<string[]> {
-    // The probe reports an iteration after it ends, so let the broker run a few more.
+    // broker-probe.ts reports an event loop iteration only after it has ended, so make the broker run a few more
+    // iterations before reading its log.
     const client = await this.connect('guest');
     await sleep(15);
     const response = await client.request(ApiVersions, 0, {});

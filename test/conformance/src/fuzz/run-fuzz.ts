@@ -20,7 +20,7 @@ import { SocketWalks } from './socket-walks.ts';
 export interface FuzzRun {
   readonly seed: number;
   readonly durationMs: number;
-  /** If set, only the socket walk with this number is replayed (see socket-walks.ts). */
+  /** If set, replays only the random request sequence (walk) with this number. See socket-walks.ts. */
   readonly walk?: number;
   readonly onProgress?: (line: string) => void;
 }
@@ -29,15 +29,18 @@ export interface FuzzRunReport {
   readonly text: string;
   readonly failures: readonly string[];
   /**
-   * The number of the socket walk from which to search for the failure, or undefined if nothing failed. Walks run
-   * concurrently in groups, and this is the first walk of the last group.
+   * The number of the first request sequence (walk) that may have caused the failure, or undefined if nothing failed.
+   * Walks run concurrently in groups, so any walk of the last group could be the cause.
    */
   readonly failedWalk: number | undefined;
 }
 
 const decoderSlice = 1000;
 const walksAtOnce = 16;
-/** Limit on the growth of retained memory after the warm-up, during which the codecs of all versions are compiled. */
+/**
+ * The limit on the growth of retained memory. Growth is measured from the end of the warm-up, by which time the codecs
+ * for all API versions have been compiled.
+ */
 const growthMaxMebibytes = 64;
 /**
  * Limit on the growth of resident memory. It is higher than the limit on retained memory, because the server lets V8's

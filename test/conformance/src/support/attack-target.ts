@@ -72,7 +72,8 @@ export class AttackTarget {
     expect(report.rounds).toBeGreaterThan(0);
     expect(lines).toEqual([]);
     expect(unexpected).toEqual([]);
-    // Garbage collection and the work per iteration depend on the machine's load, so CI skips these checks.
+    // Run the memory and event loop checks only with --all. Their results depend on the machine's load, so they would
+    // be flaky in CI.
     if (!isAll) return;
     expect(growth).toBeLessThan(growthMebibytes);
     expect(iterationMs).toBeLessThan(iterationMaxMs);

@@ -60,7 +60,10 @@ export function longestIterationMs(output: string, since: number): number {
   );
 }
 
-/** Files that a broker creates itself. A `.next` suffix appears while it replaces one atomically. */
+/**
+ * Matches the files that a broker is expected to create. The `.next` suffix marks the temporary copy that exists while
+ * a file is replaced atomically.
+ */
 const ownFiles = [
   /^__cluster_metadata-0$/,
   /^(meta|bootstrap)\.(properties|checkpoint)(\.next)?$/,
@@ -70,7 +73,8 @@ const ownFiles = [
 const logDirectory = /^[a-zA-Z0-9._-]{1,249}-\d+(\.[a-zA-Z0-9_-]+-(delete|future))?$/;
 
 /**
- * Returns unexpected entries in the data directory and its parent, which indicate path traversal through a topic name.
+ * Returns unexpected entries in the data directory and in its parent. Such an entry suggests that a malicious topic
+ * name caused a path traversal.
  */
 export function unexpectedFiles(node: NodeProcess): string[] {
   const data = readdirSync(node.dataDirectory, { withFileTypes: true });

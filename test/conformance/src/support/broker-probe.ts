@@ -1,13 +1,15 @@
 /**
- * Preloaded into a broker with `node --import`. Logs every event loop iteration that uses a lot of CPU time and, on
- * SIGUSR2, the memory retained after a full garbage collection. Unlike wall time and resident memory, these values do
- * not depend on the machine's load or on V8's lazy collection.
+ * Preloaded into a broker with `node --import`. Logs every event loop iteration that uses a lot of CPU time. On
+ * SIGUSR2, it also logs the memory retained after a full garbage collection.
+ *
+ * Tests use these two measurements because wall time varies with the machine's load, and resident memory varies with
+ * the timing of garbage collection.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 const everyMs = 10;
-/** Reporting threshold, well below the limits that the tests enforce. */
+/** Event loop iterations that use more CPU time than this are logged. The tests' own limits are much higher. */
 const longMs = 50;
 let last = process.threadCpuUsage();
 

@@ -1,7 +1,10 @@
 /**
- * The canary: a well-behaved client that runs alongside malicious ones, in its own process so that they cannot slow it
- * down. It produces numbered records with acks=all and reads each one back until its standard input closes. It prints
- * one line after the first successful round, and finally a JSON report with round counts, latencies and failures.
+ * The canary is a well-behaved client that checks that the broker still works while malicious clients attack it. It
+ * runs in its own process, so that the malicious clients cannot slow it down.
+ *
+ * In each round, the canary produces a numbered record with acks=all and reads it back. It prints one line after the
+ * first successful round. When its standard input closes, it stops and prints a JSON report of round counts, latencies
+ * and failures.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, createNodeWorld, silentLogger } from '@tidelog/core';
@@ -35,8 +38,8 @@ const work = { stopping: false };
 let topicId = '';
 let next = 0;
 /**
- * The deadline for retrying the first Produce request. A leader that is still creating many partitions may reject that
- * request.
+ * The first Produce request is retried until this deadline, because a leader that is still creating many partitions may
+ * reject it.
  */
 let startsUntil = performance.now() + waitTimeoutMs;
 

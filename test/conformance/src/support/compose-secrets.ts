@@ -9,7 +9,7 @@ import { join } from 'node:path';
 
 const password = 'confluent';
 
-/** Creates every secret file that the environments refer to, and returns the directory to mount. */
+/** Creates every secret file named in the services' environment variables, and returns the directory to mount. */
 export function createSecrets(environments: readonly Readonly<Record<string, string>>[]): string {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-secrets-'));
   const at = (name: string): string => join(directory, name);

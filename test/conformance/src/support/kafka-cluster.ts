@@ -15,8 +15,8 @@ export function startKafka(brokers: number, settings: NodeSettings = {}): Promis
   return ProcessCluster.start({
     brokers,
     runtime: apacheKafka(['-Xmx512m', '-cp', classPath]),
-    // Raise the registration timeout. On a loaded machine the default of one minute can expire, and the broker then
-    // exits silently.
+    // Raise the registration timeout, because the default of one minute can expire on a loaded machine. Kafka then
+    // exits without logging an error.
     settings: { ...replicationSettings(brokers), 'initial.broker.registration.timeout.ms': waitTimeoutMs, ...settings },
   });
 }

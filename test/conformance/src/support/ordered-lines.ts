@@ -28,7 +28,7 @@ export class OrderedDigest {
     return this.#next;
   }
 
-  /** Adds a record. Ignores one that was already added, as happens after a rebalance. */
+  /** Adds a record to the digest. Ignores a record that was already added, because a rebalance can deliver it twice. */
   add(offset: number, value: Buffer | null): void {
     if (offset < this.#next) return;
     if (offset !== this.#next) throw new Error(`received offset ${offset}, expected ${this.#next}`);

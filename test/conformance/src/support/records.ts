@@ -1,4 +1,7 @@
-/** Generates seeded, numbered lines as test input. They compress like real data and reveal reordering. */
+/**
+ * Generates numbered lines of text from a seed, as test input. The lines compress like real data, and their numbers
+ * reveal any reordering.
+ */
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { SeededRandom } from '@tidelog/core';

@@ -9,7 +9,7 @@ export interface ServedApi {
   readonly maxVersion: number;
 }
 
-/** Returns the handler table of the listener that the client is connected to. */
+/** Returns the APIs and versions that the client's listener advertises in its ApiVersions response. */
 export async function servedApis(client: RawClient): Promise<ServedApi[]> {
   const response = await client.request(ApiVersions, 3, { clientSoftwareName: 'test', clientSoftwareVersion: '1' });
   return must(response).apiKeys.map(({ apiKey, minVersion, maxVersion }) => {
@@ -38,7 +38,10 @@ export function arrayPaths(api: Api, version: number): string[] {
   return pathsIn(api.request.declaration.fields, '');
 }
 
-/** Returns lengths that total `elements`: one for each array that encloses `path`, and the rest for `path` itself. */
+/**
+ * Returns the array lengths for a request with `elements` array elements in total. Each array that encloses `path` gets
+ * one element, and the array at `path` gets the rest.
+ */
 export function filling(paths: readonly string[], path: string, elements: number): Map<string, number> {
   const outer = paths.filter((other) => path.startsWith(`${other}.`));
   return new Map([...outer.map((other) => [other, 1] as const), [path, elements - outer.length]]);
@@ -66,7 +69,10 @@ export function shapedRequest(api: Api, version: number, { lengths, scalars = pl
   return structBuilder(api.request.declaration.fields, '')(0);
 }
 
-/** Values that name nothing that exists, so that a request gets an immediate response and changes nothing. */
+/**
+ * Generates field values that refer to no existing resource, so that the request returns immediately and changes
+ * nothing.
+ */
 export const plainScalars: Scalars = (name, { kind }, index) => {
   if (name === 'acks') return 1;
   switch (kind) {

@@ -1,8 +1,8 @@
 /**
- * Timeout for conditions that normally hold quickly. It only has to detect hangs, and a loaded machine can be ten times
- * slower than an idle one.
+ * The timeout for conditions that normally become true quickly. It is generous because it only has to detect hangs, and
+ * a loaded machine can be ten times slower than an idle one.
  */
 export const waitTimeoutMs = 300_000;
 
-/** Options for `expect.poll` with that timeout. */
+/** Options that make `expect.poll` wait for up to `waitTimeoutMs`. */
 export const pollOptions = { timeout: waitTimeoutMs, interval: 50 } as const;

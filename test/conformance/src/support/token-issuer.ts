@@ -1,5 +1,6 @@
 /**
- * A minimal OAuth identity provider. It signs tokens and serves them (client credentials grant) and its keys over HTTP.
+ * A minimal OAuth identity provider. Over HTTP, it issues signed tokens for the client credentials grant and serves its
+ * public key.
  */
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { createServer } from 'node:http';

@@ -1,6 +1,6 @@
 /**
- * The part of a simulated cluster that the invariant checks (oracle/) and the limits on data loss
- * (faults/loss-budget.ts) can read.
+ * The view of a simulated cluster that is available to the invariant checks (oracle/) and to the rules that limit data
+ * loss faults (faults/loss-budget.ts).
  */
 import type { DeletedRecords } from '../oracle/deleted-records.ts';
 import type { Exempt } from '../oracle/exemptions.ts';
@@ -8,7 +8,7 @@ import type { Scheduler } from '../scheduler.ts';
 import type { ClusterSettings } from './settings.ts';
 import type { SimNode } from './sim-node.ts';
 
-/** A bit flip in a replica's files that has not been repaired yet. Fetches may encounter it. */
+/** An unrepaired bit flip in a replica's files. A fetch may read the corrupt data. */
 export interface Corruption {
   readonly node: SimNode;
   readonly directory: string;

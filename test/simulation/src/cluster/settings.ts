@@ -31,7 +31,7 @@ export interface ClusterSettings {
   readonly partitions: number;
   /** The replication factor of the workloads' topics. */
   readonly replicationFactor: number;
-  /** The min.insync.replicas that the workloads' topics are created with. The oracle relies on this value. */
+  /** The min.insync.replicas that the workloads' topics are created with. The invariant checks rely on this value. */
   readonly minInsyncReplicas: number;
   readonly flushBeforeAck: boolean;
   readonly segmentBytes: number;
@@ -128,7 +128,10 @@ export const withoutExtendedFeatures = {
   ...defaultReplication,
 } as const;
 
-/** Settings that disable every optional feature. Regression seeds and mutations start from these. */
+/**
+ * Settings that disable every optional feature. Regression seeds and mutation tests use them as a baseline and enable
+ * only the features that they need.
+ */
 export const withoutOptionalFeatures = {
   groups: [],
   quorum: 'static',

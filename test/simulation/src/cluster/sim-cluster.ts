@@ -35,8 +35,8 @@ export interface SimClusterOptions {
 
 const clusterId = 'c2ltdWxhdGlvbi1jbHVzdA';
 /**
- * The range of the simulated clock drift rates. Good oscillators drift by parts per million, and bad ones by parts per
- * thousand.
+ * The width of the range of simulated clock rates, which is centered on 1. Good oscillators drift by parts per million
+ * and bad ones by parts per thousand.
  */
 const driftRange = 0.002;
 
@@ -174,8 +174,9 @@ export class SimCluster {
   }
 
   /**
-   * Reports a failed coordinator shard as a violation, unless a disk fault explains the failure. This needs its own
-   * check, because the broker reloads the shard and clients might never notice the bug.
+   * Reports a violation when a coordinator's state machine for one partition (a shard) fails without a disk fault to
+   * explain it. The other checks could miss such a bug, because the broker reloads the partition and clients may never
+   * see an error.
    */
   #onBrokenShard({ node: id, fields }: Omit<LogLine, 'time'>): void {
     const node = this.nodes.find((each) => each.id === id);

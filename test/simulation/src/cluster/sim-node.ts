@@ -1,7 +1,8 @@
 /**
- * A simulated machine that runs one Tidelog process with unmodified production code. Each incarnation of the process
- * gets its own `World`. The node can be started, stopped cleanly, killed, powered off, paused and resumed. A simulated
- * supervisor restarts the process after a fatal error or a failed start.
+ * A simulated machine that runs one Tidelog process with unmodified production code. Each run of the process (an
+ * incarnation) gets its own `World`, the interface through which it does all I/O. The node can be started, stopped
+ * cleanly, killed, powered off, paused and resumed. A simulated supervisor restarts the process after a fatal error or
+ * a failed start.
  *
  *   down ─start─▶ starting ─▶ up ─stop─▶ stopping ─▶ down
  *                    └──── kill, power loss, fatal ────▶ down
@@ -258,7 +259,7 @@ export class SimNode {
   #onFatal(owner: Owner, error: Error): void {
     if (owner !== this.#owner || this.state === 'down') return;
     const { host } = this.#options;
-    // The process exits in a later event, so the rest of the current event still runs.
+    // Schedule the exit as a separate simulator event, so that the rest of the current event still runs.
     host.scheduler.after(0, undefined, 'exit', () => {
       if (owner !== this.#owner) return;
       this.kill();

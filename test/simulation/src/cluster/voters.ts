@@ -1,4 +1,7 @@
-/** Compares the actual voters of the quorum with the expected ones: every controller with its current directory ID. */
+/**
+ * Checks whether the metadata quorum has the expected voters. Every controller should be a voter, under its current
+ * directory ID.
+ */
 import type { Uuid } from '@tidelog/core';
 import type { ClusterState } from './cluster-state.ts';
 import type { SimNode } from './sim-node.ts';

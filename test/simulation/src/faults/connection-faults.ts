@@ -1,7 +1,9 @@
 /**
- * Faults of individual connections and of the links between clients and brokers. TCP never duplicates or reorders data
- * within a connection, but a server can still see duplicate and late requests: the sender abandons a connection with
- * bytes in flight and retries on a new one, and the old request arrives after the retry.
+ * Faults that affect individual connections, or the links between clients and brokers.
+ *
+ * TCP never duplicates or reorders data within a connection, but a server can still receive duplicate and late
+ * requests. This happens when a sender abandons a connection with a request in flight and retries on a new connection.
+ * The original request can then arrive after the retry.
  */
 import { partitionTemporarily } from './network-faults.ts';
 import { duration, pick, type Fault, type FaultContext } from './fault.ts';
@@ -27,7 +29,10 @@ function anyProcess(context: FaultContext): Process | undefined {
   return node?.owner === undefined ? undefined : { host: node.hostName, owner: node.owner };
 }
 
-/** Delays the data on some of a process's connections. The process abandons some of them and retries on new ones. */
+/**
+ * Delays the data on some of a process's connections. The process abandons some of the delayed connections and retries
+ * its requests on new connections.
+ */
 const delayedRequests: Fault = {
   name: 'delayed requests',
   inject(context) {
@@ -37,7 +42,7 @@ const delayedRequests: Fault = {
     if (process === undefined) return false;
     const share = random.next();
     const sockets = network.socketsOf(process.owner).filter(() => random.next() < share);
-    // Hold the connections long enough that the process sends a request on most of them.
+    // Make the delay long enough that the process sends a request on most of the delayed connections.
     const ms = 1000 + longestHoldMs * random.next() ** 2;
     note(`outgoing data on ${sockets.length} connections of ${process.host} is delayed for ${Math.round(ms)} ms`);
     network.hold(sockets);

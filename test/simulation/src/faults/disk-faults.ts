@@ -26,7 +26,8 @@ export function someDataVolume({ random }: FaultContext, node: SimNode | undefin
 }
 
 /**
- * Ends the fault after a random time and restarts the node, because a failed log directory stays offline until then.
+ * Ends the fault after a random time. Also restarts the node, because a failed log directory stays offline until the
+ * broker restarts.
  */
 function restartAfterFault({ later, random }: FaultContext, node: SimNode, repair: () => void): void {
   node.activeDiskFaults++;
@@ -67,8 +68,8 @@ const readError: Fault = {
 };
 
 /**
- * Fills a disk temporarily. The broker must survive and recover without a restart once space is free. Only a broker
- * that started with the full disk is restarted, because it could not open its logs.
+ * Fills a disk temporarily. The broker must survive, and must recover without a restart once space is free. The
+ * simulator restarts the broker only if it started while the disk was full, because it then could not open its logs.
  */
 const diskFull: Fault = {
   name: 'disk full',
@@ -113,8 +114,9 @@ const replacedDisk: Fault = {
 };
 
 /**
- * Flips a bit in a segment during a power loss. A broker that detects the corruption takes the replica offline. Whether
- * or not it does, the operator later deletes the replica's files so that the broker replicates them again.
+ * Flips a bit in a segment during a power loss. If the broker detects the corruption, it takes the replica offline. In
+ * either case, the simulated operator later deletes the replica's files so that the broker replicates the partition
+ * again.
  */
 const bitFlip: Fault = {
   name: 'bit flip',

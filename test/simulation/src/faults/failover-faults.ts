@@ -1,6 +1,6 @@
 /**
- * Scripted faults around a leader change, in which a second failure occurs while a replica is still handling the first.
- * Unless stated otherwise, they require two replicas, one log directory and a separate metadata volume.
+ * Scripted faults around a leader change. In each script, a second failure occurs while a replica is still handling the
+ * first. Unless stated otherwise, the scripts require two replicas, one log directory and a separate metadata volume.
  */
 import { must } from '@tidelog/core';
 import { dataVolume, loadTopic } from '../cluster/settings.ts';
@@ -59,8 +59,8 @@ export const fullDiskOfNewLeader: Fault = stagedFault('full disk on a new leader
 });
 
 /**
- * Makes the follower lead briefly, so that it must then truncate the records of its own epoch and replace them with
- * records of an older epoch. It loses power right after that.
+ * Makes the follower the leader for a short time. When it becomes a follower again, it must truncate the records that
+ * it wrote and replace them with records of an older epoch. The script cuts its power right after that.
  */
 export const powerLossAfterTruncation: Fault = stagedFault('power loss after truncation', function* steps(stage) {
   const follower = followerOf(stage);
@@ -80,8 +80,8 @@ export const powerLossAfterTruncation: Fault = stagedFault('power loss after tru
 });
 
 /**
- * Makes fsync fail while synced records are truncated and replaced by unsynced ones, and then cuts the power. At that
- * point, every change has reached the disk except the truncation of the segment.
+ * Makes fsync fail while a replica truncates synced records and replaces them with unsynced records, and then cuts the
+ * power. The truncation of the segment is the only change that has not reached the disk at that point.
  */
 export const syncErrorDuringTruncation: Fault = stagedFault('sync error during truncation', function* steps(stage) {
   const { leader, held, admin } = stage;
@@ -125,7 +125,9 @@ export const shortenedSegment: Fault = stagedFault('shortened segment', function
   yield 5000;
 });
 
-/** Makes the follower lag while it stays in the ISR. Its last fetch response contained uncommitted records. */
+/**
+ * Makes the follower lag while it stays in the ISR. The follower is left with uncommitted records from its last fetch.
+ */
 function* makeFollowerLag(stage: Stage): Steps {
   const follower = followerOf(stage);
   stage.held.add(follower);
@@ -133,7 +135,10 @@ function* makeFollowerLag(stage: Stage): Steps {
   yield () => endOf(stage.leader) > endOf(follower);
 }
 
-/** Elects the follower and blocks the former leader's fetches, so that it does not learn the diverging offset yet. */
+/**
+ * Elects the follower. Blocks the former leader's fetches, so that the former leader does not yet learn where its log
+ * diverges.
+ */
 function* depose(stage: Stage): Steps {
   stage.held.add(stage.leader);
   yield* elect(stage, followerOf(stage));

@@ -19,7 +19,8 @@ export interface FaultContext {
 export interface Fault {
   readonly name: string;
   /**
-   * Injects the fault, or returns false if that is not possible now. A lasting fault schedules its end with `later`.
+   * Injects the fault, or returns false if it cannot be injected now. A fault that has a duration must schedule its own
+   * end with `context.later`.
    */
   inject(context: FaultContext): boolean;
 }

@@ -1,7 +1,9 @@
 /**
- * Faults that make the last in-sync replica lose data while an eligible leader replica has all committed records
- * (KIP-966). Only that replica may become leader, however long it takes to return. These faults require the
- * per-partition loss budget (partition-losses.ts), which tracks the eligible replicas.
+ * Faults that make the last in-sync replica lose data while an eligible leader replica (ELR, KIP-966) still has all
+ * committed records. The controller must wait for the eligible replica and elect it, however long it is down.
+ *
+ * These faults run only when data loss is limited per partition (partition-losses.ts), because only that mode tracks
+ * the eligible replicas.
  */
 import type { Millis } from '@tidelog/core';
 import { loadTopic } from '../cluster/settings.ts';

@@ -1,22 +1,25 @@
 /**
- * The loss budget decides which faults may overlap, so that the simulator injects only what the configuration is
- * designed to survive.
+ * The loss budget limits which faults may overlap. Without it, the simulator could destroy more data than the cluster's
+ * configuration is designed to survive, and then report the loss as a bug.
  *
  * With acks=all and min.insync.replicas=2, one replica at a time may lose acknowledged data. With
- * min.insync.replicas=1, no replica may: if a follower restarts before the loss is detected, the affected replica is
- * the only ISR member and becomes leader again.
+ * min.insync.replicas=1, no replica may lose any. If a follower restarted before the loss was detected, the affected
+ * replica would be the only ISR member and would become leader again.
  *
  * With flush.before.ack=true, unsynced data is never acknowledged, so any node may lose power at any time. With
  * flush.before.ack=false, a power loss counts as data loss. A replaced disk and a bit flip always count as data loss.
  * While a replica recovers from a loss, no other process may shut down uncleanly, because the controller must assume
  * that this process lost data too (KIP-966).
  *
- * The budget is tracked per partition (partition-losses.ts) or, in some seeds, for the whole cluster. In the second
- * case a loss is allowed only while all replicas are in sync.
+ * Some seeds track the budget per partition (partition-losses.ts). The others track it for the whole cluster, and allow
+ * a loss only while all replicas are in sync.
  *
- * The quorum survives the loss of a minority of its voters. In a dynamic quorum, a voter may lose its disk only while
- * all controllers are voters with their current directory IDs, so that at most one of three is lost. No RemoveRaftVoter
- * request for a live voter may be in flight either: if it arrived late, it would leave two voters, one of them lost.
+ * The metadata quorum survives the loss of a minority of its voters. In a dynamic quorum, a voter may therefore lose
+ * its disk only if both of these conditions hold:
+ *
+ *  - All controllers are voters under their current directory IDs, so at most one of three voters is lost.
+ *  - No RemoveRaftVoter request for a live voter is in flight. If such a request arrived after the disk loss, only two
+ *    voters would remain, and one of them would have no data.
  */
 import type { Replica } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
@@ -46,8 +49,8 @@ export class LossBudget {
 
   get isRepairing(): boolean {
     if (this.#partitions !== undefined) return this.#partitions.isRepairing;
-    // Treat an active disk fault as an unrepaired loss. Such a fault may not lose data until it ends, and until then
-    // all replicas can appear to be in sync.
+    // Treat an active disk fault as unrepaired data loss, even if all replicas appear to be in sync, because some disk
+    // faults destroy data only when they end.
     const affectedNode = this.#affectedNode;
     const hasDiskFault =
       affectedNode === undefined ||
@@ -65,8 +68,8 @@ export class LossBudget {
   }
 
   /**
-   * Returns true if the node may lose its unsynced data. If that counts as data loss, it is recorded, which blocks
-   * other losses until the node has recovered.
+   * Returns true if the node may lose its unsynced data. If the cluster's settings make this a loss of acknowledged
+   * data, the method also records the loss, so that no other loss is allowed until the node has recovered.
    */
   mayLoseUnsynced(node: SimNode): boolean {
     return this.#cluster.settings.flushBeforeAck ? this.mayDie(node) : this.mayLose(node);
@@ -84,9 +87,10 @@ export class LossBudget {
   }
 
   /**
-   * Returns true if a file of the replica may be corrupted, and records that as a data loss. It may not if a
-   * reassignment is removing all other replicas. Corruption is detected only on read, so the corrupt replica could
-   * complete that reassignment and become the only one.
+   * Returns true if the simulator may corrupt a file of the replica, and records the corruption as data loss.
+   *
+   * Returns false while a reassignment is removing all other replicas. A broker detects corruption only when it reads
+   * the data, so the reassignment could complete and leave the corrupt replica as the only copy.
    */
   mayCorrupt(node: SimNode, { topicId, partition }: Replica): boolean {
     const placed = node.node?.broker?.broker.replicas.image.topics.partition(topicId, partition);
@@ -99,7 +103,8 @@ export class LossBudget {
     const { settings, scheduler } = this.#cluster;
     if (!node.isVoter) return true;
     if (this.#partitions?.mayLoseVoter(node) === false) return false;
-    // A static voter rejoins safely with an empty disk, so this counts as an ordinary loss (see fresh-voter.ts).
+    // A voter in a static quorum can rejoin safely with an empty disk (see fresh-voter.ts), so no additional
+    // restriction applies.
     if (settings.quorum === 'static') return true;
     return allControllersAreVoters(this.#cluster) && scheduler.now - this.#lastRemoval > requestLifetimeMs;
   }

@@ -9,14 +9,20 @@ import { duration, healthyNode, pick, type Fault, type FaultContext } from './fa
 const graceMs = 20_000;
 const dayMs = 86_400_000;
 /**
- * The position of the first byte in a batch whose corruption can be detected. The earlier fields are assigned by the
- * broker and not covered by the CRC.
+ * The byte position in a batch from which corruption is detectable. The fields before it are assigned by the broker and
+ * are not covered by the CRC.
  */
 const firstCheckedByte = 16;
-/** The longest delay per clock read. It exceeds the time slice after which background work yields to the event loop. */
+/**
+ * The longest delay that one clock read can add. It is longer than background work may run without yielding to the
+ * event loop, so a single clock read can force a yield.
+ */
 const maxClockReadMs = 40;
 
-/** Makes every clock read take virtual time, so that time-sliced work yields at every opportunity. */
+/**
+ * Makes every clock read consume virtual time. Background work reads the clock to decide when to yield to the event
+ * loop, so it then yields at every opportunity.
+ */
 const cpuStarvation: Fault = {
   name: 'CPU starvation',
   inject(context) {
@@ -49,8 +55,8 @@ const wrongDate: Fault = {
 };
 
 /**
- * Corrupts a segment after a clean shutdown, when no recovery scan runs. Once a fetch or the scrubber detects the
- * corruption, the broker must replicate the partition again without operator help.
+ * Corrupts a segment after a clean shutdown, so that the broker does not scan the log when it restarts. Once a fetch or
+ * the background scrubber detects the corruption, the broker must replicate the partition again without operator help.
  */
 const corruptionAtRest: Fault = {
   name: 'corruption at rest',
@@ -58,8 +64,8 @@ const corruptionAtRest: Fault = {
     const { cluster, random, later, note, budget } = context;
     const node = healthyNode(context);
     const replica = pick(random, [...(node?.node?.broker?.broker.replicas.all() ?? [])]);
-    // Allow only one corruption at a time. A node whose supervisor is disabled may be shutting down for an earlier
-    // injection of this fault, and will be corrupted once it has stopped.
+    // Allow only one corruption at a time. An unsupervised node also counts, because an earlier injection of this fault
+    // may be waiting for that node to stop before corrupting its files.
     const isInProgress = cluster.corruption !== undefined || cluster.nodes.some(({ supervised }) => !supervised);
     if (node === undefined || replica === undefined || isInProgress || !budget.mayCorrupt(node, replica)) return false;
     note(`node ${node.id} stops, and a segment of ${replica.topic}-${replica.partition} will be corrupted`);
@@ -93,8 +99,9 @@ function corrupt({ cluster, random, note }: FaultContext, node: SimNode, name: s
   const position = batch.position + firstCheckedByte + random.below(batch.header.sizeInBytes - firstCheckedByte);
   disk.flipBit(path, { position, bit: random.below(8) });
   note(`a bit flips at position ${position} of ${path} on node ${node.id}`);
-  // Detect the repair by comparing the whole batch. A rebuilt replica has files with the same names, and in a compacted
-  // log another batch at the same position could match the single flipped byte by chance.
+  // Compare the whole batch to detect the repair. File names would not work, because a rebuilt replica uses the same
+  // names. The flipped byte alone would not work either, because in a compacted log a different batch could have the
+  // same byte at that position.
   const batchIn = (content: Buffer): Buffer =>
     content.subarray(batch.position, batch.position + batch.header.sizeInBytes);
   const corrupted = batchIn(read());

@@ -1,6 +1,7 @@
 /**
- * Chooses a run's faults, injects them at random times and heals them at the end. Each seed enables a random subset of
- * the faults with its own rate (swarm testing), so that rare combinations dominate some seeds.
+ * Chooses a run's faults, injects them at random times and heals them at the end. Each seed enables only a random
+ * subset of the faults and chooses its own fault rate (swarm testing). Combinations of faults that would otherwise be
+ * rare are therefore frequent in some seeds.
  */
 import type { SeededRandom } from '@tidelog/core';
 import type { ClusterSettings } from '../cluster/settings.ts';
@@ -123,8 +124,8 @@ export class Nemesis {
 function chooseFaults(random: SeededRandom, { quorum, dataVolumes, lossesByPartition }: ClusterSettings): Fault[] {
   const share = 0.15 + 0.6 * random.next();
   const isChosen = (): boolean => random.next() < share;
-  // Draw random numbers only for the faults that apply to this run's settings, so that adding an optional fault does
-  // not change the random sequence of other seeds.
+  // Draw random numbers only for the faults that this run's settings enable. Otherwise, adding an optional fault would
+  // change the random sequence of seeds that do not use it.
   return [
     ...baseFaults.filter(isChosen),
     ...(quorum === 'static' ? [] : voterFaults.filter(() => random.next() < 0.8)),

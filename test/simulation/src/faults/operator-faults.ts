@@ -1,7 +1,10 @@
 /**
- * Operator actions under load: topic configuration changes and DeleteRecords. They preserve the assumptions of the
- * invariant checks. min.insync.replicas never drops below its initial value, and flush.before.ack is toggled only in
- * runs that already count the loss of unsynced data as data loss.
+ * Faults in which a simulated operator changes topic configuration or sends DeleteRecords while the cluster is under
+ * load.
+ *
+ * Two restrictions prevent false invariant violations. min.insync.replicas never drops below its initial value.
+ * flush.before.ack is toggled only in runs that start with it disabled, because only those runs expect a power loss to
+ * destroy acknowledged records.
  */
 import { bulkSegmentBytes } from '../cluster/settings.ts';
 import { pick, type Fault, type FaultContext } from './fault.ts';

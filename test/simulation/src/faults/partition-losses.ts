@@ -1,18 +1,21 @@
 /**
- * The per-partition loss budget. With min.insync.replicas=2, a partition survives data loss on one fully replicated
- * replica even while the others lag, hang, are partitioned or are out of the ISR (KIP-966).
+ * Decides, for each partition, whether a fault may destroy a replica's data (see loss-budget.ts). With
+ * min.insync.replicas=2, a partition survives data loss on one fully replicated replica even while the other replicas
+ * lag, hang, are partitioned or are out of the ISR (KIP-966).
  *
  * A replica is *suspect* from its unclean shutdown or data loss until it rejoins the ISR with a newer broker epoch.
- * Until then, the controller has removed it from the ISR and ELR or is about to. A partition's *candidates* are the
- * replicas that could become leader: the ISR, replicas about to join it, the ELR and the last known leader.
+ * During that time, the controller has removed it from the ISR and the eligible leader replicas (ELR), or is about to.
+ * A partition's *candidates* are the replicas that could become leader: the ISR, replicas about to join the ISR, the
+ * ELR and the last known leader.
  *
  *  - A replica may lose data if no other candidate is suspect and another ISR or ELR member has all committed records.
- *    With min.insync.replicas=1 it never may, because that member could leave the ISR before the loss is detected.
- *  - A process may be killed if no other candidate has lost data. It keeps its data, but the controller must assume a
- *    loss, and elects the last known leader when the ELR is empty.
+ *    With min.insync.replicas=1, no replica may lose data, because that other member could leave the ISR before the
+ *    loss is detected.
+ *  - A process may be killed only if no other candidate has lost data. The killed process keeps its data, but the
+ *    controller must assume that it did not, and elects the last known leader when the ELR is empty.
  *
- * A lasting disk fault may lose data only when it ends, so the node counts as a candidate throughout. Only one voter at
- * a time may lose its metadata log.
+ * Some disk faults destroy data only when they end, so a node counts as a candidate for as long as it has a disk fault.
+ * Only one voter at a time may lose its metadata log.
  */
 import type { ObservedCluster, PartitionView } from '../oracle/partition-views.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
@@ -33,7 +36,7 @@ export class PartitionLosses {
     this.#cluster = cluster;
   }
 
-  /** True if a replica has lost data and could still be mistaken for a complete one. */
+  /** True if a replica has lost data and the controller could still treat it as having all committed records. */
   get isRepairing(): boolean {
     this.#cluster.views.poll();
     const { nodes } = this.#cluster;
@@ -66,13 +69,14 @@ export class PartitionLosses {
       if (!holders.some((other) => this.#cluster.views.holdsAll(other, view))) return false;
     }
     const { incarnation, id } = node;
-    // A node that is not restarted has recovered once it is in the ISR, whatever its broker epoch.
+    // If the fault does not restart the node, store epoch -1, so that the node counts as recovered as soon as it is in
+    // the ISR with any broker epoch.
     this.#losses.set(id, { incarnation, epoch: restarts ? this.#cluster.views.brokerEpoch(id) : -1 });
     return true;
   }
 
   /**
-   * Returns true if the voter may lose its metadata log and quorum state. It may only if every other voter has
+   * Returns true if the voter may lose its metadata log and quorum state. This requires that every other voter has
    * recovered from its last data loss.
    */
   mayLoseVoter(voter: SimNode): boolean {

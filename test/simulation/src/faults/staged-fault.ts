@@ -1,5 +1,5 @@
 /**
- * A staged fault is a scripted sequence of steps that reaches a state which random faults rarely produce. It starts
+ * A staged fault is a script that drives the cluster into a state that random faults rarely produce. The script starts
  * while all replicas are in sync. It ignores the limits on overlapping data loss (loss-budget.ts), so it must be the
  * only fault in its run. Random seeds never choose staged faults.
  */
@@ -11,7 +11,8 @@ import type { Fault, FaultContext } from './fault.ts';
 import { inSyncEverywhere } from './loss-budget.ts';
 
 /**
- * A script that yields a delay or a condition to wait for. It is aborted if a condition does not become true in time.
+ * A fault script, written as a generator. Each yielded value is a delay or a condition to wait for. The script is
+ * aborted if a condition does not become true in time.
  */
 export type Steps = Generator<Millis | (() => boolean), void, void>;
 
@@ -25,8 +26,8 @@ export interface Stage extends FaultContext {
 
 const pollIntervalMs: Millis = 5;
 /**
- * The network latency between nodes during a script. It is high enough that no round trip completes between two checks
- * of the script's wait condition.
+ * The network latency between nodes while a script runs. It is longer than the polling interval, so that the script
+ * sees each state before the next round trip changes it.
  */
 const latencyMs: Millis = 2 * pollIntervalMs;
 const timeoutMs: Millis = 10_000;

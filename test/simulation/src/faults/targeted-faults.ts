@@ -1,6 +1,6 @@
 /**
- * Faults that wait for a critical moment: they kill a leader that is the only ISR member or was just elected, or power
- * off a voter during an election. Each fault polls for its moment for a limited time.
+ * Faults that strike at a critical moment. They kill a leader that is the only ISR member, kill a newly elected leader,
+ * or power off a voter during an election. Each fault polls the cluster for a limited time until its moment comes.
  */
 import type { Millis } from '@tidelog/core';
 import type { SimNode } from '../cluster/sim-node.ts';

@@ -33,8 +33,8 @@ const coordinatorMove: Fault = {
 };
 
 /**
- * Triggers a preferred leader election. Otherwise the old leader could stay, and no consumer would read the new
- * replica.
+ * Triggers a preferred leader election. Otherwise the old leader could keep its leadership, and no consumer would read
+ * from the new replica.
  */
 function electSoon({ admin, random, later }: FaultContext): void {
   later(duration(random, 10_000), () => admin.electPreferred());

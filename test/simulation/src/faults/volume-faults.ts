@@ -1,10 +1,14 @@
-/** One of several log directories fails, and the broker continues with the others (KIP-112, KIP-858). */
+/**
+ * A fault in which one of a broker's log directories fails. The broker must keep running with the remaining directories
+ * (KIP-112, KIP-858).
+ */
 import { someDataVolume } from './disk-faults.ts';
 import { duration, healthyNode, type Fault } from './fault.ts';
 
 /**
- * Fails all I/O on a volume until the operator repairs or replaces it and restarts the broker. The process may exit
- * only if the volume holds the metadata log. If it restarts in the meantime, it must start with the remaining volumes.
+ * Fails all I/O on a volume until the operator repairs or replaces the volume and restarts the broker. The broker may
+ * exit only if the volume holds the metadata log. If the broker restarts before the repair, it must start with the
+ * remaining volumes.
  */
 const failedVolume: Fault = {
   name: 'failed volume',

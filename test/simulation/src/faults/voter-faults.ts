@@ -1,7 +1,8 @@
 /**
- * Voter changes during faults (KIP-853): removing one or two healthy voters, possibly the leader, and replacing a
- * controller's disk, after which it is no longer a voter. The operator (workload/voter-operator.ts) or
- * controller.quorum.auto.join.enable adds them back.
+ * Faults that change the voters of the metadata quorum (KIP-853). One fault removes one or two healthy voters, possibly
+ * including the leader. The other replaces a controller's disk, so that the controller is no longer a voter. Afterward,
+ * the simulated operator (workload/voter-operator.ts) or controller.quorum.auto.join.enable adds the missing voters
+ * back.
  */
 import type { SimNode } from '../cluster/sim-node.ts';
 import { quorumLeader, allControllersAreVoters } from '../cluster/voters.ts';
@@ -43,8 +44,8 @@ const replacedVoterDisk: Fault = {
     if (!(losesReplicas ? budget.mayLose(node) : budget.mayDie(node))) return false;
     const volume = node.metadataVolume;
     note(`${volume.mountPoint} of voter ${node.id} is replaced by an empty disk`);
-    // Cut the power only if the node may lose replicas anyway. A power loss could also destroy new replicas on other
-    // volumes, whose directory entries are not synced yet.
+    // Cut the power only if the node is allowed to lose replicas anyway, and otherwise just kill it. A power loss could
+    // destroy new replicas on the other volumes, because their directory entries may not be synced yet.
     if (losesReplicas) node.losePower(1);
     else node.kill();
     volume.replace();

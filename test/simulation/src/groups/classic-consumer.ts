@@ -113,8 +113,8 @@ export class ClassicConsumer extends GroupConsumer {
     this.#assignedCount = undefined;
     if (leader !== memberId) return new Map();
     const count = this.client.partitionsOf(sharedTopic);
-    // With skipAssignment, the leader does not know the partition count that the current assignment was computed for.
-    // Record 0, which forces another rebalance.
+    // With skipAssignment, this leader cannot tell how many partitions the current assignment covers. Store 0, which
+    // never matches the topic's partition count and so forces another rebalance.
     this.#assignedCount = skipAssignment ? 0 : count;
     if (skipAssignment) return new Map();
     const claims = members.map((each) => claimOf(each.memberId, each.metadata));
@@ -149,8 +149,8 @@ export class ClassicConsumer extends GroupConsumer {
     const reply = await this.link.call(Heartbeat, request, { channel: 'group' });
     if (reply === undefined) return await this.#pause();
     if (reply.response.errorCode !== ErrorCode.NONE) return await this.#onError(reply.response.errorCode);
-    // Ignore the success of a heartbeat if the coordinator was still loading. As in Kafka, it then accepts every
-    // heartbeat (seed 12011031).
+    // Do not count a successful heartbeat as proof of membership if the coordinator was still loading. As in Kafka, a
+    // loading coordinator accepts every heartbeat (seed 12011031).
     const wasCurrent = reply.wasCurrent && reply.wasLoaded;
     if (fencedBy !== undefined && wasCurrent)
       history.failFenced(member, 'sent a heartbeat that was accepted', fencedBy);

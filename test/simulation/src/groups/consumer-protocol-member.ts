@@ -19,7 +19,7 @@ export class ConsumerProtocolMember extends GroupConsumer {
   #sendsFullHeartbeat = true;
   /** The owned partitions in the last heartbeat that succeeded, joined by commas. */
   #reported = '';
-  /** The send time of the first heartbeat since the last successful one. */
+  /** The send time of the oldest heartbeat that followed the last successful heartbeat. */
   #unansweredSince: Millis | undefined;
 
   override get isSettled(): boolean {
@@ -82,9 +82,10 @@ export class ConsumerProtocolMember extends GroupConsumer {
 
   /**
    * Applies the assignment in a heartbeat response. Returns true if the assignment changed, in which case the next
-   * heartbeat is due immediately. If partitions are revoked within the current member epoch, their offsets are
-   * committed first. If the epoch has advanced, they are dropped without a commit, because they may already have
-   * another owner.
+   * heartbeat is due immediately.
+   *
+   * If the member epoch is unchanged, the member commits the offsets of revoked partitions first. If the epoch has
+   * advanced, it drops those partitions without committing, because they may already have another owner.
    */
   async #applyAssignment(
     reply: Reply<HeartbeatResponse>,

@@ -42,8 +42,8 @@ export class CoordinatorLink {
   }
 
   /**
-   * Sends a request. Returns undefined if no coordinator is available or it does not respond; the request may have been
-   * processed.
+   * Sends a request to the coordinator. Returns undefined if no coordinator is available or no response arrives. Even
+   * then, the coordinator may have processed the request.
    */
   async call<A extends Api>(
     api: A,

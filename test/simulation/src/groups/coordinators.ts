@@ -1,7 +1,7 @@
 /**
- * Determines a group's actual coordinator from the newest leader epoch in any node's metadata. As in Kafka, a
- * partitioned former coordinator still serves heartbeats and offset fetches from its stale state. The oracle must
- * ignore those responses.
+ * Determines a group's actual coordinator from the newest leader epoch in any node's metadata. The invariant checks
+ * need this to ignore responses from a former coordinator. As in Kafka, a former coordinator behind a network partition
+ * still serves heartbeats and offset fetches from its stale state.
  */
 import { coordinatorPartition } from '@tidelog/core';
 import type { SimCluster } from '../cluster/sim-cluster.ts';

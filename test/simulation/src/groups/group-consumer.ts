@@ -67,7 +67,8 @@ export abstract class GroupConsumer {
   }
 
   /**
-   * Records that the coordinator accepted a request from this member. See `SingleOwner.onAlive` for `revokingSince`.
+   * Records that the coordinator accepted a request from this member. `revokingSince` is the earliest time at which the
+   * coordinator can have requested a revocation that is still pending.
    */
   protected onAccepted(reply: Reply<unknown>, revokingSince: Millis = reply.sentAt): void {
     this.acceptedAt = reply.sentAt;

@@ -1,4 +1,7 @@
-/** Mutations of the group coordinator, with the invariants that each one violates. */
+/**
+ * Bugs that are injected into the group coordinator on purpose (mutations). Each lists the invariants that should
+ * detect it.
+ */
 import { GroupCore, StepContext, type GroupInput } from '@tidelog/coordinator';
 import { ErrorCode } from '@tidelog/protocol';
 import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
@@ -30,8 +33,8 @@ function changeInput(change: (core: GroupCore, input: GroupInput) => GroupInput 
 const notLoaded = groupMutation({
   name: 'a coordinator serves requests without loading its state',
   firstDetectingSeed: 2,
-  // The buggy coordinator may also assign all partitions to a joining member while the members that it has forgotten
-  // still own them.
+  // A second owner is possible too. The buggy coordinator forgets members that still own partitions, so it may assign
+  // those partitions to a joining member.
   breaks: ['committed offset decreased', 'fenced member accepted', 'partition has two owners'],
   kind: 'eager',
   apply: () => wrap(GroupCore.prototype, 'load', () => () => undefined),
@@ -121,8 +124,8 @@ const newPartitionsIgnored = groupMutation({
   name: 'the coordinator ignores new partitions',
   breaks: ['liveness'],
   kind: 'consumer',
-  // Use a fault that causes no failovers. A new coordinator reads the latest metadata when it loads, which would hide
-  // the bug.
+  // Use a fault that causes no coordinator failover. A failover would hide the bug, because a new coordinator reads the
+  // latest metadata when it loads.
   under: ['clock jump'],
   apply: () => changeInput((_, input) => (input.type === 'metadataChanged' ? undefined : input)),
 });

@@ -1,7 +1,9 @@
 /**
  * Chooses a seed's consumer groups and the brokers' group settings. Sessions are short, so that members expire and
- * rejoin many times per run. The rebalance timeout exceeds the session timeout, so a live session acts as a lease on
- * the member's partitions unless the member is late to revoke some.
+ * rejoin many times per run.
+ *
+ * The rebalance timeout is longer than the session timeout. A member therefore keeps its partitions for as long as its
+ * session is alive, unless it takes too long to revoke partitions.
  */
 import type { Millis, SeededRandom } from '@tidelog/core';
 

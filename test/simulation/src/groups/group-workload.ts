@@ -184,8 +184,8 @@ export class GroupWorkload {
 
   #grow(): void {
     const count = this.#partitions() + 1;
-    // Skip this step if the count is implausibly low. The count comes from the nodes' metadata, so that happens while
-    // no node is up.
+    // Do nothing unless the new count exceeds the initial partition count. The current count comes from the running
+    // nodes' metadata, so it is too low while all nodes are down.
     if (this.#isGrowing || count <= firstPartitions || count > maxPartitions) return;
     this.#isGrowing = true;
     this.#cluster.note(`the topic "${sharedTopic}" grows to ${count} partitions`);

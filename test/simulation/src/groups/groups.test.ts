@@ -1,4 +1,7 @@
-/** Runs consumer groups under faults. The group mutations show that these invariants can fail. */
+/**
+ * Runs consumer groups under faults. To prove that these checks can detect bugs, group-mutations.ts injects some on
+ * purpose.
+ */
 import { expect, test } from 'vitest';
 import { withoutExtendedFeatures } from '../cluster/settings.ts';
 import { runSeed } from '../run-seed.ts';

@@ -1,6 +1,7 @@
 /**
- * Fetches a group member's assigned partitions from their committed offsets and commits its position periodically. It
- * continues for as long as the member believes that it owns them, even if it has been fenced.
+ * Fetches a group member's assigned partitions, starting at their committed offsets, and commits its position
+ * periodically. The reader continues for as long as the member believes that it owns the partitions, even if the
+ * coordinator has fenced the member.
  *
  *   assigned ─▶ committed offset fetched ─▶ fetch, deliver, commit ─▶ revoked
  */
@@ -179,7 +180,7 @@ export class PartitionReader {
     let isGood = fetched.length > 0 || response?.errorCode === ErrorCode.NONE;
     for (const one of fetched) {
       const owned = wanted.find(({ partition }) => partition === one.partitionIndex);
-      // The partition may have been revoked, or revoked and reassigned, during the fetch.
+      // Skip the partition if it was revoked while the fetch was in flight, even if it has been assigned again since.
       if (owned === undefined || this.#owned.get(owned.partition) !== owned) continue;
       if (!this.#deliver(owned, one)) isGood = false;
     }

@@ -1,8 +1,10 @@
 /**
- * One consumer group with a few slots for consumer processes, and the client faults that affect them. A process can
- * crash (and return as a zombie that commits with its old identity), pause, stop heartbeating, leave, be partitioned
- * from a broker, or be duplicated with the same instance ID. A mixed group also does rolling migrations between the
- * protocols, some of which stop halfway.
+ * Simulates one consumer group and injects faults into its consumers. The group has a few slots, each of which runs one
+ * consumer process after another.
+ *
+ * A process can crash, pause, stop heartbeating, leave, be partitioned from a broker, or be duplicated with the same
+ * instance ID. A crashed process may return as a zombie that commits with its old member ID. A mixed group also does
+ * rolling migrations between the two protocols, and some of those migrations stop halfway.
  */
 import type { Millis, SeededRandom } from '@tidelog/core';
 import { OffsetCommit } from '@tidelog/protocol';
@@ -48,7 +50,7 @@ export class SimGroup {
   readonly #options: SimGroupOptions;
   readonly #slots: Slot[];
   readonly #meanMs: number;
-  /** The rebalance protocol of a mixed group's classic members, which must all use the same one. */
+  /** The rebalance protocol (eager or cooperative) that all classic members of a mixed group share. */
   readonly #classicKind: MemberKind;
   #injectsFaults = true;
   #healedAt: Millis = Infinity;
@@ -99,8 +101,8 @@ export class SimGroup {
   }
 
   /**
-   * Returns true if every partition has a settled owner and the coordinator lists no members besides the running
-   * consumers. The session of such a member could still expire and cause a rebalance.
+   * Returns true if every partition has a settled owner and the coordinator lists only the running consumers as
+   * members. Any other member would cause a rebalance when its session expires.
    */
   isQuiescent(partitions: number): boolean {
     const consumers = this.#slots.flatMap(({ consumer }) => consumer ?? []);
@@ -272,8 +274,8 @@ export class SimGroup {
   }
 
   /**
-   * Runs the callback after a random delay. The callback must be harmless if the run has stopped injecting faults by
-   * then.
+   * Runs the callback after a random delay. The callback runs even if fault injection has ended by then, so it must be
+   * safe to call after the faults have healed.
    */
   #later(run: () => void): void {
     const { cluster, random } = this.#options;

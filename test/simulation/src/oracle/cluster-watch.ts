@@ -100,8 +100,8 @@ export class ClusterWatch {
     if (leaderEpoch < known) {
       this.#fail('epoch forgotten', `node ${node.id} went back from quorum epoch ${known} to ${leaderEpoch}`);
     }
-    // Allow for a busy node. Under CPU starvation, an event loop iteration may take seconds, and a new epoch is
-    // persisted only in the next iteration.
+    // Do not record the epoch of a busy node, because it may not be on disk yet. A node persists a new epoch in its
+    // next event loop iteration, which may be seconds away under CPU starvation.
     const isBusy = (node.owner?.busyUntil ?? 0) > this.#cluster.scheduler.now;
     if (!isBusy) this.#quorumEpochs.set(replica, leaderEpoch);
     // A node with a full disk cannot persist its new epoch, and does not act on that epoch until it has.

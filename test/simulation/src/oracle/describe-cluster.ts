@@ -36,7 +36,7 @@ function eligibleOf(partition: PartitionImage | undefined): string {
   return `, ELR ${partition.elr.join(',')}, last known ELR ${partition.lastKnownElr.join(',')}`;
 }
 
-/** Describes the replicas that are assigned to a log directory that their broker has not registered. */
+/** Describes each replica whose assigned log directory is missing from its broker's registration. */
 function lostOf(image: MetadataImage | undefined, partition: PartitionImage | undefined): string {
   const lost = partition?.replicas.flatMap((id, i) => {
     const directory = partition.directories[i] ?? DirectoryId.UNASSIGNED;

@@ -70,7 +70,8 @@ export async function* batchesIn(cluster: SimCluster, replica: Replica, node: nu
       }
       if (!verifyCrc(bytes, 0, header)) throw new Violation('replica corrupt', `${where} at ${header.baseOffset}`);
       const epoch = replica.log?.epochAt(header.lastOffset);
-      // As in Kafka, segments deleted just before a power loss may reappear without their leader epoch entries.
+      // Allow deleted records to have no leader epoch entry. As in Kafka, a segment that was deleted just before a
+      // power loss may reappear without its entries.
       const isForgotten = epoch === -1 && header.lastOffset < deletedEnd;
       if (isForgotten) cluster.exempt('epoch of a deleted record');
       else if (epoch !== header.partitionLeaderEpoch) {
@@ -100,7 +101,7 @@ async function settled<T>(cluster: SimCluster, promise: Promise<T>): Promise<T> 
 
 function compare(name: string, one: ReplicaContent, other: ReplicaContent): void {
   const end = Math.max(...one.records.keys(), ...other.records.keys()) + 1;
-  // Replicas may have different log start offsets.
+  // Start at the higher of the two log start offsets, because replicas may have deleted different amounts.
   for (let offset = Math.max(one.startOffset, other.startOffset); offset < end; offset++) {
     const a = one.records.get(offset);
     const b = other.records.get(offset);

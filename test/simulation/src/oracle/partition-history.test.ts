@@ -1,4 +1,6 @@
-/** Tests when the oracle accepts that a record may have been deleted. The mutations test its other checks. */
+/**
+ * Tests when `PartitionHistory` accepts that a record may have been deleted. The mutation tests cover its other checks.
+ */
 import { SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { pickSettings } from '../cluster/settings.ts';

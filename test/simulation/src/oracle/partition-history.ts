@@ -46,9 +46,10 @@ export class PartitionHistory {
   }
 
   /**
-   * Returns true if an idempotent producer's record may have been deleted. If no client has seen the record's offset,
-   * the check uses the lowest offset that it could have: the first one after the producer's earlier records that is not
-   * known to hold another record (seed 24002490).
+   * Returns true if an idempotent producer's record may have been deleted.
+   *
+   * If no client has seen the record's offset, the check assumes the lowest possible one. That is the first offset
+   * after the producer's earlier records that is not known to hold another record (seed 24002490).
    */
   mayBeDeleted(value: string): boolean {
     return (this.#offsetOf.get(value) ?? this.#firstPossibleOffset(value)) < this.deletedEnd;

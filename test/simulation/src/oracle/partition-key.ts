@@ -1,4 +1,7 @@
-/** Caches each replica's key for the oracle's maps, because all replicas are polled frequently. */
+/**
+ * Caches the string key under which the invariant checks store each replica's state. Rebuilding the key on every poll
+ * would be slow.
+ */
 import type { Replica } from '@tidelog/broker';
 
 const keys = new WeakMap<Replica, string>();

@@ -1,6 +1,7 @@
 /**
- * Tracks the newest state of each partition that any node can have acted on, from all nodes' metadata images and from
- * the AlterPartition responses that leaders received. Also counts elections of eligible leader replicas (KIP-966).
+ * Tracks the newest state of each partition that any node may have acted on. The state comes from the nodes' metadata
+ * images and from the AlterPartition responses that leaders received. This module also counts elections of eligible
+ * leader replicas (KIP-966).
  */
 import type { Replica } from '@tidelog/broker';
 import { hasDirectory, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
@@ -60,9 +61,9 @@ export class PartitionViews {
   }
 
   /**
-   * Returns the partitions that have no committed records and need an unclean election, because their last leader lost
-   * its disk. The limits on data loss cannot prevent this state if a partition is created on dead brokers that are not
-   * fenced yet (seed 25002620).
+   * Returns the partitions that need an unclean election because their last leader lost its disk before any record was
+   * committed. This can happen despite the limits on data loss, when a partition is created on brokers that are dead
+   * but not fenced yet (seed 25002620).
    */
   emptyWithoutLeader(): { readonly topic: string; readonly partitions: number[] }[] {
     return [...this.all()].flatMap(({ topicId, partition, isr, elr, lastKnown }) => {

@@ -1,13 +1,19 @@
 /**
- * Verifies commits against the replicas' logs instead of trusting the leader. Whenever a leader's high watermark
- * reaches a new maximum, every member of its maximal ISR (KIP-497) must have the records. If flush.before.ack is set,
- * they must be on stable storage. The ISR must also have at least min.insync.replicas members (KIP-966). Records may be
- * served, or acknowledged with acks=all, only below a verified high watermark.
+ * Verifies each high watermark against the replicas' logs instead of trusting the leader. Whenever a leader's high
+ * watermark reaches a new maximum, these conditions must hold:
  *
- * The check uses the leader's view of the ISR, which is safe even if the controller has changed the ISR since. The
- * controller can only have shrunk the ISR, added a replica that this leader proposed, or elected another ISR member,
- * and all those replicas had the records. For each follower, the check uses the log of the process incarnation that
- * sent the fetch. If that incarnation has ended, it uses the log end offset at its exit.
+ *  - Every member of the leader's maximal ISR (KIP-497) has the records.
+ *  - With flush.before.ack, the records are on stable storage.
+ *  - The ISR has at least min.insync.replicas members (KIP-966).
+ *
+ * Records may be served, or acknowledged with acks=all, only below a verified high watermark.
+ *
+ * The check uses the leader's view of the ISR, even though the controller may have changed the ISR since. This is safe
+ * because the controller can only shrink the ISR, add a replica that this leader proposed, or elect another ISR member.
+ * In each case, the resulting members had the records.
+ *
+ * A follower may have restarted since its last fetch. The check then uses the log end offset that the follower had when
+ * its previous process exited.
  */
 import type { Replica } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
@@ -24,11 +30,11 @@ interface Replication {
   committedEnd: number;
   /** The last observed log end offset on each node, by node ID. Entries are kept while a node is down. */
   readonly ends: Map<number, number>;
-  /** The highest offset that min.insync.replicas replicas have had at the same time. */
+  /** The highest offset that at least min.insync.replicas replicas had reached at the same time. */
   replicatedEnd: number;
   /**
-   * The last time at which the partition's leader may have been a node that was still starting up. The simulator cannot
-   * inspect a node until its startup completes, so it may have missed high watermark advances at that time.
+   * The last time at which the partition may have been led by a node that was still starting up. The simulator cannot
+   * inspect such a node, so it may have missed advances of the high watermark.
    */
   hiddenAt: Millis;
 }
@@ -40,14 +46,17 @@ export class ReplicationWatch {
   readonly #cluster: ObservedCluster;
   readonly #partitions = new Map<string, Replication>();
   readonly #watched = new WeakSet<Replica>();
-  /** The final log end offset of each ended incarnation, keyed by partition, node ID and broker epoch. */
+  /** The log end offset that each replica had when its process exited, keyed by partition, node ID and broker epoch. */
   readonly #lastEnds = new Map<string, number>();
 
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;
   }
 
-  /** Starts tracking a partition. Call it before the first record, so that no node's final log end offset is missed. */
+  /**
+   * Starts tracking a partition. Call this before the first record is produced, so that the log end offset is recorded
+   * whenever a node exits.
+   */
   watch(topic: string, partition: number): void {
     this.#of(topic, partition);
   }
@@ -92,8 +101,8 @@ export class ReplicationWatch {
 
   #watchReplica(id: number, replica: Replica | undefined): void {
     if (replica === undefined) return;
-    // Check the current high watermark without checking the ISR size. It advanced before this call, and the ISR at that
-    // time is unknown.
+    // Skip the ISR size check for the current high watermark. It advanced before this call, so the ISR at that time is
+    // unknown.
     this.#onHighWatermark(id, replica, { rises: false });
     if (this.#watched.has(replica)) return;
     this.#watched.add(replica);
@@ -145,8 +154,8 @@ export class ReplicationWatch {
   }
 
   /**
-   * Returns true if the controller has removed the replica from the ISR and the leader does not know that yet. Such a
-   * replica may have discarded a corrupt log since.
+   * Returns true if the controller has removed the replica from the ISR but the leader does not know that yet. The
+   * caller must not expect such a replica to have the records, because it may have discarded a corrupt log.
    */
   #isOut(id: number, replica: Replica): boolean {
     const { views } = this.#cluster;
@@ -162,15 +171,19 @@ export class ReplicationWatch {
     return image?.partitionEpoch === partitionEpoch ? image.isr : undefined;
   }
 
-  /** Returns the end offset of the follower incarnation with this broker epoch, or Infinity if it is unknown. */
+  /**
+   * Returns the log end offset of the follower process that had this broker epoch, or Infinity if the offset is
+   * unknown.
+   */
   #endOf(id: number, replica: Replica, brokerEpoch: number): number {
     const replicas = this.#cluster.nodes[id - 1]?.node?.broker?.broker.replicas;
     const known = this.#lastEnds.get(keyOf(replica, id, brokerEpoch));
     if (replicas?.image.cluster.brokerEpoch(id) !== brokerEpoch) return known ?? Infinity;
     const follower = replicas.getById(replica.topicId, replica.partition);
     if (follower === undefined) return known ?? Infinity;
-    // If the follower is already in a later leader epoch, use its log end offset. Truncating for the new leader lowers
-    // its recovery point below the offset that was synced at the time of the fetch (seed 25000505).
+    // If the follower is already in a later leader epoch, use its log end offset instead of its synced offset.
+    // Truncating for the new leader lowers the recovery point, so it no longer shows how much was synced at the time of
+    // the fetch (seed 25000505).
     return follower.core.leaderEpoch > replica.core.leaderEpoch ? follower.logEndOffset : this.#promisedEndOf(follower);
   }
 
@@ -198,8 +211,9 @@ export class ReplicationWatch {
       onEnd(leader, Math.max(ends.get(leader) ?? 0, replica.logEndOffset));
     }
     if (nodes.some(({ state }) => state === 'starting')) {
-      // The leader may be unknown because a node that is starting up is the active controller. It may have elected a
-      // leader that no other node knows of yet (seed 25002064).
+      // Also assume an unobserved leader if no running node leads the metadata quorum. A node that is still starting up
+      // may be the active controller, and may have elected a partition leader that no other node knows of yet (seed
+      // 25002064).
       if (leader < 0 || quorumLeader(this.#cluster) === undefined) known.hiddenAt = scheduler.now;
     }
     const news = [...seen].filter(([id, end]) => ends.get(id) !== end);

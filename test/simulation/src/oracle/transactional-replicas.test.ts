@@ -1,5 +1,6 @@
 /**
- * Shows that the replica comparison can fail, by making followers differ from their leader in ways that no client sees.
+ * Checks that the final replica comparison detects differences. Each test makes a follower differ from its leader in a
+ * way that no client can observe.
  */
 import type { Replica } from '@tidelog/broker';
 import { expect, test } from 'vitest';

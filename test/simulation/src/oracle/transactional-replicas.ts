@@ -1,10 +1,10 @@
 /**
- * A final check for partitions with transactions: whichever replica became leader, a read_committed consumer or a
- * loading coordinator would read the same records.
+ * The final check for partitions with transactions. It verifies that a read_committed consumer or a loading coordinator
+ * would read the same records from every replica.
  *
- * Coordinators keep writing and each replica compacts independently. The check therefore covers only offsets below one
- * sample of the last stable offset, and in a compacted partition only the last value of each key must be on all
- * replicas.
+ * Coordinators keep writing during the check, so it samples the last stable offset once and compares only the records
+ * below that offset. Replicas compact independently, so in a compacted partition only the last value of each key must
+ * be on all replicas.
  */
 import type { Replica } from '@tidelog/broker';
 import { must } from '@tidelog/core';
@@ -87,7 +87,8 @@ async function servedBy(cluster: SimCluster, { node, replica }: Held): Promise<S
     } else if (header.isTransactional && from < lastStableOffset) {
       open.set(producerId, [...(open.get(producerId) ?? []), { offset: from, isAborted }]);
     }
-    // Compaction drops an aborted transaction from the index together with its last record.
+    // Do not compare the aborted transactions of a compacted log, because compaction removes a transaction from the
+    // index when it removes the transaction's last record.
     const ranges = isCompactedTopic(replica.topic) ? '' : `, aborted ${JSON.stringify(aborted)}`;
     for (const record of records) {
       const [key = '', value] = [record.key, record.value].map((part) => part?.toString('hex'));
@@ -119,8 +120,9 @@ function wholeViews(contents: Contents, end: number): View[] {
 }
 
 /**
- * Returns two sets of values to compare across the replicas of a compacted partition: the records below `end` that all
- * replicas still have, and each key's last value. Keys that were written again at or after `end` are excluded.
+ * Returns two views to compare across the replicas of a compacted partition. The first holds the records below `end`
+ * that every replica still has. The second holds each key's last value, omitting keys that were written again at or
+ * after `end`.
  */
 function compactedViews(contents: Contents, end: number): View[] {
   const logs = [...contents.values()];

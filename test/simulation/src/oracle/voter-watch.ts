@@ -31,8 +31,8 @@ export class VoterWatch {
   }
 
   /**
-   * Checks the node's voter sets after every commit. Polling could miss one, because the log discards superseded voter
-   * sets.
+   * Checks the node's voter sets after every commit. Polling could miss a voter set, because the log discards it once
+   * it is superseded.
    */
   onUp(node: SimNode): void {
     if (this.#cluster.settings.quorum === 'static') return;

@@ -1,6 +1,6 @@
 /**
- * A simulated application process that uses `@tidelog/client`. It can be paused, resumed and killed, with or without
- * its host.
+ * A simulated application process that uses `@tidelog/client`. It can be paused, resumed and killed. Its host can also
+ * fail with it.
  */
 import { Kafka, type Assignment, type Consumer, type ConsumerOptions, type RequestEvent } from '@tidelog/client';
 import type { Logger, Millis, SeededRandom } from '@tidelog/core';

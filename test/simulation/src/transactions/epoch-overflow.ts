@@ -1,6 +1,7 @@
 /**
- * Starts transactional IDs at producer epochs close to the maximum, to test the switch to a new producer ID under
- * faults. Writes their state directly to __transaction_state and restarts the brokers, so that they load it.
+ * Tests the switch to a new producer ID when the producer epoch overflows. To start transactional IDs near the maximum
+ * epoch, this module writes their state directly to __transaction_state. It then restarts the brokers, so that they
+ * load that state.
  */
 import { routeTo } from '@tidelog/client';
 import { TransactionsCore } from '@tidelog/coordinator';

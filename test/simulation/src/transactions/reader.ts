@@ -1,6 +1,6 @@
 /**
- * The read_committed applications: standalone readers of all partitions, and a group of auditors that processes each
- * record.
+ * Applications that consume with read_committed. Readers consume all partitions without a group. Auditors are members
+ * of a consumer group and must process every record at least once.
  */
 import type { ByPartition, Consumer } from '@tidelog/client';
 import type { Application } from './application.ts';
@@ -41,8 +41,8 @@ export async function audit(
 }
 
 /**
- * Polls and checks the auditor group's committed offsets. The check also holds for stale offsets from a former
- * coordinator.
+ * Polls the auditor group's committed offsets and checks that every record below them was processed. A former
+ * coordinator may return stale offsets, but the check holds for those too.
  */
 export async function inspect(application: Application, history: TransactionHistory): Promise<void> {
   const { admin } = application.kafka;

@@ -1,6 +1,7 @@
 /**
- * Runs successive incarnations of one application and injects client faults. A process can crash, be paused, be
- * partitioned from a broker, or be presumed dead and replaced and then return as a zombie.
+ * Keeps one application running by starting a new process whenever the last one ends, and injects faults into those
+ * processes. A process can crash, be paused or be partitioned from a broker. It can also be replaced while it is still
+ * alive, which makes it a zombie.
  */
 import type { Millis, SeededRandom } from '@tidelog/core';
 import { KafkaError } from '@tidelog/client';
@@ -128,8 +129,8 @@ export class Slot {
   }
 
   /**
-   * Runs the callback after a random delay. The callback must be harmless if the run has stopped injecting faults by
-   * then.
+   * Runs the callback after a random delay. The callback runs even if fault injection has ended by then, so it must be
+   * safe to call after the faults have healed.
    */
   #later(run: () => void): void {
     const { cluster, random } = this.#options;

@@ -1,6 +1,6 @@
 /**
- * Transaction mutations: bugs that Apache Kafka has had, named with their issue numbers, and a few others. Other
- * Kafka bugs are covered by unit tests, which also cite the issue numbers.
+ * Transaction bugs that are injected on purpose (mutations). One is a few others. The others are past bugs of Apache
+ * Kafka and are named with their issue numbers. Unit tests cover further Kafka bugs and also cite the issue numbers.
  */
 import { Replicas } from '@tidelog/broker';
 import { Consumer } from '@tidelog/client';

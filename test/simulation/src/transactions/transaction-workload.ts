@@ -1,7 +1,10 @@
 /**
- * The transactional workload, which uses `@tidelog/client`. Writers produce to several partitions per transaction,
- * copiers consume, transform and produce, auditors process each record in a group, and readers consume all committed
- * records.
+ * The transactional workload, which uses `@tidelog/client`. It runs four kinds of applications:
+ *
+ *  - Writers produce to several partitions per transaction.
+ *  - Copiers run an exactly-once consume-transform-produce loop.
+ *  - Auditors process each record as members of a consumer group.
+ *  - Readers consume all committed records.
  */
 import type { Consumer } from '@tidelog/client';
 import type { SeededRandom } from '@tidelog/core';

@@ -1,4 +1,7 @@
-/** Runs transactional clients under faults. The transaction mutations show that these invariants can fail. */
+/**
+ * Runs transactional clients under faults. To prove that these checks can detect bugs, transaction-mutations.ts injects
+ * some on purpose.
+ */
 import { expect, test } from 'vitest';
 import { withoutOptionalFeatures, withoutExtendedFeatures } from '../cluster/settings.ts';
 import { transactionFaults } from '../faults/transaction-faults.ts';

@@ -76,7 +76,10 @@ export class Admin {
     });
   }
 
-  /** Sends one DeleteRecords request to the leader and ignores the result. The oracle checks the replicas instead. */
+  /**
+   * Sends one DeleteRecords request to the leader. The response is ignored, because the invariant checks inspect the
+   * replicas directly.
+   */
   deleteRecords(
     nodeId: number,
     { topic, partition, offset }: { topic: string; partition: number; offset: number },

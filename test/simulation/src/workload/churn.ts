@@ -1,7 +1,7 @@
 /**
- * Deletes, recreates and expands a topic while producers write to it. A record that is acknowledged for a topic ID must
- * stay at its offset in that topic until the topic is deleted. As in Kafka, a record produced by topic name may end up
- * in either incarnation.
+ * Deletes, recreates and expands a topic while producers write to it. If a record was produced by topic ID and
+ * acknowledged, it must stay at its offset until that topic is deleted. As in Kafka, a record produced by topic name
+ * may end up in either the old or the recreated topic.
  */
 import { Chunks, type Millis } from '@tidelog/core';
 import { buildBatch, CreatePartitions, ErrorCode, errorName, isRetriable, Produce } from '@tidelog/protocol';
@@ -65,7 +65,7 @@ export class Churn {
     return { ...settings, partitions: firstPartitions };
   }
 
-  /** Stops producing and recreating. The last incarnation of the topic remains. */
+  /** Stops producing and stops recreating the topic. The most recently created topic is not deleted. */
   stop(): void {
     this.#isOver = true;
   }
@@ -75,7 +75,7 @@ export class Churn {
     return this.#busy === 0;
   }
 
-  /** Checks that the last incarnation of the topic contains all of its acknowledged records. */
+  /** Checks that the most recently created topic contains all of its acknowledged records. */
   async check(): Promise<void> {
     const { cluster } = this.#options;
     for (const node of cluster.nodes) {

@@ -1,6 +1,6 @@
 /**
  * A minimal protocol client, shared by the simulator's producers, consumers and admin client. It manages connections
- * and caches partition leaders, and never goes back to an older leader epoch (KIP-320).
+ * and caches partition leaders. It ignores metadata with an older leader epoch than the cached one (KIP-320).
  */
 import { silentLogger, type Millis, type SeededRandom, type World } from '@tidelog/core';
 import { Connection, NetworkError } from '@tidelog/net';

@@ -48,8 +48,8 @@ export class SimConsumer {
   readonly #options: SimConsumerOptions;
   #position = 0;
   /**
-   * The highest position that the consumer has reached. After seeking back, it returns to this position once it has
-   * made `#fetchesBack` more fetches.
+   * The highest position that the consumer has reached. After seeking back, the consumer makes `#fetchesBack` fetches
+   * and then jumps forward to this position.
    */
   #frontier = 0;
   #fetchesBack = 0;
@@ -138,8 +138,8 @@ export class SimConsumer {
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && this.#readReplica !== undefined) return false;
     const { deletedEnd } = this.#options.history;
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && this.#position < deletedEnd) {
-      // Skip deleted records only up to this leader's log start offset. The broker may be a former leader that never
-      // had the later records that its successor deleted.
+      // Skip deleted records only up to this broker's log start offset. The broker may be a former leader, whose log
+      // can end before the offset up to which the new leader deleted.
       this.#position = Math.min(deletedEnd, Math.max(this.#position, fetched.logStartOffset));
       return false;
     }

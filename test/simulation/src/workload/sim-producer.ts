@@ -50,8 +50,8 @@ type PartitionResponse = ResponseOf<typeof Produce>['responses'][number]['partit
 
 const maxWaiting = 30;
 /**
- * The broker deduplicates only a producer's last five batches. The producer therefore sends at most five batches,
- * counted from the oldest unacknowledged one.
+ * The broker remembers only a producer's last five batches for deduplication. The producer therefore keeps at most five
+ * batches outstanding, counting from the oldest unacknowledged batch.
  */
 const rememberedBatches = 5;
 const retryMs: Millis = 40;
@@ -135,9 +135,9 @@ export class SimProducer {
 
   #pump(): void {
     const { maxInFlight, idempotent } = this.#options;
-    // Keep only one batch in flight until the first is acknowledged. As in Kafka, a partition accepts any sequence
-    // number from an unknown producer, so if the first batch failed and the second succeeded, the first could never be
-    // appended.
+    // Keep only one batch in flight until the first batch is acknowledged. As in Kafka, a partition accepts any
+    // sequence number from an unknown producer. If the first batch failed and the second succeeded, the broker would
+    // reject every retry of the first as out of order.
     const max = idempotent && this.acknowledgedBatches > 0 ? maxInFlight : 1;
     if (this.#recovering) return;
     const first = this.#queue[0]?.number ?? 0;

@@ -1,7 +1,8 @@
 /**
- * The operator of a dynamic quorum, who keeps every controller a voter. Polls DescribeQuorum and makes one change at a
- * time (KIP-853): removes a voter whose disk was replaced, or adds a controller that is not a voter. Upgrades
- * kraft.version first if necessary. Reads directory IDs from the nodes' disks, like `tidelog storage info`.
+ * Simulates an operator that keeps every controller in the voter set of a dynamic quorum (KIP-853). The operator polls
+ * DescribeQuorum and makes one change at a time. It either removes a voter whose disk was replaced or adds a controller
+ * that is not a voter. If necessary, it upgrades kraft.version first. It reads directory IDs from the nodes' disks, as
+ * `tidelog storage info` does.
  */
 import type { Millis } from '@tidelog/core';
 import { AddRaftVoter, DescribeQuorum, ErrorCode, RemoveRaftVoter, UpdateFeatures } from '@tidelog/protocol';

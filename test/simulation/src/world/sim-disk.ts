@@ -1,7 +1,7 @@
 /**
- * The disks of one simulated machine. Each volume is an in-memory disk with its own faults and mount point, and
- * outlives the process. The seed determines the latency of asynchronous operations. A slow volume also blocks the
- * process in synchronous writes, as a full page cache does.
+ * The disks of one simulated machine. Each volume is an in-memory disk with its own faults and mount point, and keeps
+ * its data across process restarts. The seed determines the latency of asynchronous operations. On a slow volume,
+ * synchronous writes also block the process, as they do when a real page cache is full.
  */
 import {
   DiskError,
@@ -164,7 +164,9 @@ export class Volume {
   }
 }
 
-/** Presents a machine's volumes to one process incarnation as a single file system. Locks are released when it ends. */
+/**
+ * Presents a machine's volumes to one process as a single file system. File locks are released when the process ends.
+ */
 export class MountedDisk implements Disk {
   readonly #volumes: readonly Volume[];
   readonly #owner: Owner;

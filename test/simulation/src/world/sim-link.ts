@@ -1,6 +1,6 @@
 /**
- * One direction of the network link between two hosts. Packets stay in order within a connection, as in TCP, but not
- * across connections. While the link is partitioned, packets wait, as if retransmitted, and arrive after it heals.
+ * One direction of the network link between two hosts. As in TCP, packets stay in order within a connection but not
+ * across connections. Packets sent during a network partition arrive after it heals, which models TCP retransmission.
  */
 import type { Millis, Random } from '@tidelog/core';
 

@@ -1,7 +1,9 @@
 /**
- * The simulated network: links, listening ports and connection setup. A connection can be established only if both
- * directions work. A host's kernel accepts connections for a paused process and rejects them if no process listens. A
- * host that is powered off does not respond.
+ * The simulated network: links, listening ports and connection setup. A connection can be established only if the link
+ * works in both directions.
+ *
+ * Hosts behave like a real kernel. They accept connections even while the listening process is paused, and reject
+ * connections to a port without a listener. A host that is powered off does not respond.
  */
 import { assert, type SeededRandom } from '@tidelog/core';
 import type { ConnectOptions, ListeningSocket, ListenOptions, Millis, Network, Socket } from '@tidelog/core';

@@ -1,7 +1,7 @@
 /**
  * One end of a simulated TCP connection. The host buffers incoming data even while the process is paused, and the
- * process reads it in separate events. Data for a dead process is answered with a reset, or ignored while its host is
- * down.
+ * process reads the data later. If the process is dead, the host responds to data with a reset. If the host is down
+ * too, nothing responds.
  *
  *   connecting ─▶ open ─▶ (peer's FIN received) ─▶ closed
  */

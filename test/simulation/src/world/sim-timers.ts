@@ -1,10 +1,11 @@
 /**
- * The clocks and timers of one process incarnation, modeled on Node.js. Delays are whole milliseconds, at least 1 ms,
- * and timers fire slightly late. The wall clock is skewed and can jump; the monotonic clock only drifts.
+ * The clocks and timers of one simulated process, modeled on Node.js. Delays are whole milliseconds, at least 1 ms, and
+ * timers fire slightly late. The wall clock is skewed and can jump, whereas the monotonic clock only drifts.
  *
- * Callbacks for the end of an event loop iteration run together, with no microtasks between them. Callbacks that they
- * add directly run in the same iteration, up to a limit. Unlike in Node.js, callbacks that their promises add run in a
- * later iteration, so other events may interleave.
+ * Callbacks that are scheduled for the end of an event loop iteration run together, with no microtasks between them. If
+ * such a callback schedules another synchronously, the new callback runs in the same iteration, up to a limit. If it
+ * does so from a promise continuation, the new callback runs in a later iteration, so other events may run first. This
+ * last case differs from Node.js.
  */
 import { maxPassesPerTurn, TurnCallbacks } from '@tidelog/core';
 import type { Clock, Millis, Random, Timer, Timers } from '@tidelog/core';

@@ -1,7 +1,7 @@
 /**
- * Determines how many brokers `tidelog dev` starts. If the data directory already has a cluster, its number of brokers
- * must be kept. With fewer brokers, the quorum may have no majority and partitions may have no leader. Additional
- * brokers would not be members of the quorum.
+ * Determines how many brokers `tidelog dev` starts. If the data directory already has a cluster, the number of brokers
+ * cannot change. With fewer brokers, the quorum could lose its majority and partitions could lose their leaders. With
+ * more, the additional brokers would not be members of the quorum.
  */
 
 export interface LayoutInput {

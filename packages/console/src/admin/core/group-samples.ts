@@ -15,8 +15,8 @@ interface Sample {
 }
 
 /**
- * Limits the total number of entries in all samples. In each sample, every group counts as one entry, and so does every
- * topic of a group.
+ * The maximum number of entries in all samples together. A sample has one entry per group and one more for each topic
+ * that the group consumes.
  */
 const maxEntries = 100_000;
 

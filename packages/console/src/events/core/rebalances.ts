@@ -1,6 +1,7 @@
 /**
- * Turns group coordinator records of either protocol into rebalance events that name the members that joined or left.
- * If a group's earlier state is unknown, the event may have no reason.
+ * Converts the group coordinator's log records into rebalance events, for both classic and KIP-848 groups. Each event
+ * names the members that joined or left. If the group's earlier state is unknown, the event may not say what caused the
+ * rebalance.
  */
 import type { GroupRecord } from '@tidelog/coordinator';
 import type { ClusterEvent } from '../../api/events.ts';

@@ -1,4 +1,7 @@
-/** Switches between the light and dark theme. Choosing the system's theme removes the stored override. */
+/**
+ * Switches between the light and dark theme. If the new theme matches the operating system's, the stored preference is
+ * removed, so that the page follows the system again.
+ */
 import { Moon, Sun } from 'lucide-preact';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';

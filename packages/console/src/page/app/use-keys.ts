@@ -8,7 +8,7 @@ interface KeyActions {
   readonly help: () => void;
 }
 
-/** The time allowed between `g` and the key of a section. */
+/** How long the user has to press the second key of a navigation shortcut that starts with `g`. */
 const chordTimeoutMs = 1500;
 
 export function useKeys({ search, help }: KeyActions): void {

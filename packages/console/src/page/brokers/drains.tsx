@@ -9,7 +9,7 @@ import { fetchJson, pathOf } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
 import { useResource } from '../data/use-resource.ts';
 
-/** Shows all drains, or only that of the broker with the ID `of`. */
+/** Shows the drain of the broker whose ID is `of`, or all drains if `of` is omitted. */
 export function Drains({ of }: { of?: string }): JSX.Element | null {
   const { data = [] } = useResource<DrainView[]>('/drains', { everyMs: 2000 });
   const shown = data.filter(({ nodeId }) => of === undefined || of === String(nodeId));

@@ -19,8 +19,8 @@ export function DebouncedInput({ type, label, value, onChange }: DebouncedInputP
     const timer = window.setTimeout(() => onChange(typed), pauseMs);
     return () => window.clearTimeout(timer);
   }, [typed]);
-  // Pass the attributes as an untyped object, because Preact's types accept each input type on its own but not a union
-  // of them.
+  // Pass the attributes as an untyped object, because Preact's typings reject a `type` attribute that is a union of
+  // several input types.
   const kind: object = { type, ...(type === 'number' && { min: 0 }), ...(type === 'datetime-local' && { step: 1 }) };
   return (
     <input

@@ -138,8 +138,8 @@ function ChangeSetting({ setting, path, option, onDone }: SettingsProps & { sett
     return <p class="change quiet">This key is read-only. Set it in server.properties and restart the broker.</p>;
   }
   const field = { 'aria-label': name, value: text, class: 'mono', autofocus: true } as const;
-  // Pass the attribute as an untyped object, because Preact's types accept each input type on its own but not a union
-  // of them.
+  // Pass the attribute as an untyped object, because Preact's typings reject a `type` attribute that is a union of
+  // several input types.
   const kind: object = { type: isSensitive ? 'password' : 'text' };
   return (
     <form class="change" onSubmit={submit}>

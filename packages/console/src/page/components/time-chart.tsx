@@ -10,7 +10,10 @@ interface TimeChartProps {
   /** The values of each series, by series name. */
   readonly lines: Readonly<Record<string, readonly number[]>>;
   readonly format: (value: number) => string;
-  /** The allowed increments of the y-axis, if they are not decimal. */
+  /**
+   * The allowed distances between y-axis ticks, for example round durations. By default, uPlot picks round
+   * base-10 numbers.
+   */
   readonly steps?: readonly number[] | undefined;
 }
 
@@ -79,7 +82,8 @@ function optionsFor(
         size: 64,
         space: 32,
         ...(steps && { incrs: [...steps] }),
-        // Hide repeated labels, such as those of the fractional ticks between 0 B and 1 B.
+        // Hide a label that repeats the previous label. For example, fractional ticks between 0 B and 1 B round to the
+        // same text.
         values: (_, ticks) => ticks.map(format).map((text, i, all) => (text === all[i - 1] ? '' : text)),
       },
     ],
@@ -94,7 +98,10 @@ function clockText(seconds: number): string {
   return new Date(seconds * 1000).toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' });
 }
 
-/** Resolves a CSS color variable. Canvas does not support light-dark(), so let the browser compute it on an element. */
+/**
+ * Returns the computed value of a CSS color variable. A canvas does not understand light-dark(), so the browser must
+ * first resolve the color on a DOM element.
+ */
 function resolved(element: HTMLElement, name: string): string {
   element.style.outlineColor = `var(${name})`;
   return getComputedStyle(element).outlineColor;

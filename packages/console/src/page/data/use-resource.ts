@@ -20,7 +20,9 @@ export interface ResourceOptions {
   readonly keepsOld?: boolean;
 }
 
-/** The polling interval is at least this multiple of the request's duration, which limits the load on the broker. */
+/**
+ * Between polls, wait at least this many times as long as the last request took. This limits the load on the broker.
+ */
 const pauseFactor = 20;
 /**
  * The maximum polling interval. Without it, one request that was slow because a broker was briefly unavailable would

@@ -90,7 +90,10 @@ function LagHistory({ groupId }: { groupId: string }): JSX.Element | null {
   );
 }
 
-/** Axis increments in seconds, minutes, hours and days, spaced closely enough that one always fits. */
+/**
+ * The allowed distances between y-axis ticks of the time lag chart, in round seconds, minutes, hours and days. They are
+ * close enough together that one of them fits any range.
+ */
 const roundSeconds = [1, 2, 5, 10, 20, 30];
 const lagSteps = [
   ...roundSeconds,
@@ -150,7 +153,10 @@ function Offsets({ offsets, members }: OffsetsProps): JSX.Element {
   );
 }
 
-/** Returns the member's client ID, followed by the end of its member ID if other members have the same client ID. */
+/**
+ * Returns the member's client ID. If other members have the same client ID, appends the last characters of the member
+ * ID to distinguish them.
+ */
 function nameOf({ clientId, memberId }: GroupMemberView, all: readonly GroupMemberView[]): string {
   const isOnly = all.filter((one) => one.clientId === clientId).length === 1;
   return isOnly ? clientId : `${clientId} \u2026${memberId.slice(-4)}`;

@@ -25,7 +25,7 @@ export function verdictOn(cluster: ClusterView, now: number): Verdict {
         : `Restart the ${down.length === 1 ? 'broker' : 'brokers'}. Replicas catch up automatically.`;
     return { tone, text: `${text}${because}.`, advice };
   }
-  // No advice is needed here, because the findings include the fix for a full disk.
+  // Give no advice for a full disk, because the health findings on the same page already include the fix.
   const full = brokers.find(({ disk }) => disk?.isNearlyFull === true);
   if (full !== undefined) {
     return { tone: 'warn', text: `${text}, but the disk of broker ${full.nodeId} is nearly full.` };

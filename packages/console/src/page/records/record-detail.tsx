@@ -75,8 +75,8 @@ function Part({ name, payload }: { name: string; payload: Payload | null }): JSX
 }
 
 /**
- * Returns true if the API truncated the payload. For binary data, the size computed from the base64 length can be up to
- * two bytes too high because of padding.
+ * Returns true if the API truncated the payload. For binary data, the comparison allows for base64 padding, which can
+ * make the computed size up to two bytes too high.
  */
 function isTruncated(payload: Payload): boolean {
   if ('text' in payload) return new TextEncoder().encode(payload.text).length < payload.size;

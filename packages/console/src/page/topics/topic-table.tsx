@@ -1,6 +1,6 @@
 /**
- * The topics table. To scale to ten thousand topics, it renders only the visible rows and replaces the others with two
- * spacer rows.
+ * The topics table. To scale to ten thousand topics, it renders only the visible rows. Two empty spacer rows take up
+ * the height of the rows above and below.
  */
 import { useWindowVirtualizer } from '@tanstack/react-virtual';
 import type { TopicSummary } from '@tidelog/operations/views';

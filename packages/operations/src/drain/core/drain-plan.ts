@@ -34,8 +34,8 @@ export interface DrainState {
   readonly brokers: readonly DrainBroker[];
   readonly drained: ReadonlySet<number>;
   /**
-   * If true, a reassignment in progress whose target broker is unavailable gets a new target. Set it only at the start
-   * of a drain, because a broker that disappears later is probably just restarting.
+   * If true, picks a new target for any reassignment in progress whose target broker is unavailable. Set this only at
+   * the start of a drain, because a broker that disappears later is probably just restarting.
    */
   readonly redirect: boolean;
 }
@@ -123,8 +123,8 @@ function chooseNewReplicas(kept: readonly number[], count: number, loads: Loads)
 const rackOf = ({ id, rack }: Pick<DrainBroker, 'id' | 'rack'>): string | number => rack ?? id;
 
 /**
- * Returns the replica list with the preferred leader first. A new replica becomes the preferred leader if its broker
- * leads at least two partitions fewer than the current preferred leader does.
+ * Returns the replica list with the preferred leader first. To balance leadership, a new replica becomes the preferred
+ * leader if its broker leads at least two fewer partitions than the current preferred leader.
  */
 function leaderFirst(kept: readonly number[], added: readonly Load[], loads: Loads): number[] {
   const first = loads.get(kept[0] ?? -1);

@@ -48,8 +48,7 @@ test.each<[string, ProbeResult, string]>([
   expect(found).toContain(said);
   expect(found).toContain('Set advertised.listeners of broker 1 (KAFKA_ADVERTISED_LISTENERS in a container)');
   expect(found).toContain('such as kafka.example:9092');
-  // The other two findings report that the internal topics' replication factors exceed the number of brokers, which is
-  // one.
+  // The other two findings are about the internal topics, whose replication factor is too high for a single broker.
   expect(others).toHaveLength(2);
 });
 

@@ -127,7 +127,8 @@ function connectRemedy(probe: ProbeResult): string {
 }
 
 /**
- * Returns the fix for the most common mistake with containers: an advertised address that only the brokers can reach.
+ * Returns the fix for an advertised address that only the brokers can reach. This is the most common mistake when
+ * brokers run in containers.
  */
 function advertisedListenersRemedy({ id, address }: ExaminedBroker, bootstrap: readonly BootstrapServer[]): string {
   const reached = bootstrap.find(({ probe }) => probe.kind === 'ok')?.address;

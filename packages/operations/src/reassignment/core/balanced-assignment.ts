@@ -2,8 +2,9 @@
  * Proposes an assignment for `reassign generate`. It spreads replicas evenly over the given brokers and keeps each
  * partition's replication factor.
  *
- * Each leader goes to the broker with the fewest leaders. Each follower goes to a rack that the partition does not use
- * yet, and then to the broker with the fewest replicas. Ties keep the current placement, which minimizes data movement.
+ * Each leader is placed on the broker with the fewest leaders. For each follower, the algorithm prefers a rack that the
+ * partition does not use yet, and among those brokers picks the one with the fewest replicas. Ties keep the current
+ * placement, which minimizes data movement.
  */
 
 export interface Broker {

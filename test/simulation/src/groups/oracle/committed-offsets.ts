@@ -2,9 +2,9 @@
  * Checks that committed offsets never move backward. An OffsetFetch must return an offset at least as high as any that
  * was acknowledged or fetched before the request was sent. It never returns an offset whose commits were all rejected.
  *
- * There is one exception. A commit with an unknown outcome may still be in flight on an abandoned connection and
- * overwrite a later commit of the same member. Its lower offset is therefore accepted until a later owner of the
- * partition has fetched the offset. By then the member is fenced, and applying its commit is a violation.
+ * A lower offset is accepted in one case. A commit that got no response may still be in flight on an abandoned
+ * connection, and may overwrite a later commit of the same member. The check allows this until the partition's next
+ * owner has fetched the committed offset. By then the old member is fenced, so applying its commit is a violation.
  */
 import type { Exempt } from '../../oracle/exemptions.ts';
 import { Violation } from '../../violation.ts';

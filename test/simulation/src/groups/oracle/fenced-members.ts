@@ -1,12 +1,14 @@
 /**
- * Checks that fenced members cannot commit. With the classic protocol, a member is fenced for a partition once a later
- * generation has received its assignment. In KIP-848 and mixed groups, it is fenced once the partition was assigned in
- * a later epoch. A member is fenced permanently once the coordinator's log records that it left or was replaced by a
- * static member.
+ * Checks that the coordinator rejects offset commits from fenced members.
+ *
+ *  - With the classic protocol, a member is fenced for a partition once a later generation has received its assignment.
+ *  - In KIP-848 and mixed groups, a member is fenced for a partition once that partition is assigned in a later epoch.
+ *  - A member is fenced permanently once the coordinator's log records that it left or was replaced by a static member.
  *
  * A cooperative member learns which partitions to revoke when it receives its new generation, and commits their offsets
- * once more in that generation. In a mixed group, another member may already own them in a later epoch. The generation
- * stays valid until the member rejoins or its rebalance timeout expires.
+ * once more in that generation. In a mixed group, another member may already own those partitions in a later epoch. The
+ * commit is still allowed, because the generation stays valid until the member rejoins or its rebalance timeout
+ * expires.
  */
 import type { Millis } from '@tidelog/core';
 import { Violation } from '../../violation.ts';
@@ -45,8 +47,9 @@ export class FencedMembers {
   }
 
   /**
-   * Records when a member joined a mixed group. An empty group restarts its epochs when the next member uses the other
-   * protocol, so assignments from before the join cannot fence the member.
+   * Records when a member joined a mixed group. Assignments from before that time cannot fence the member, because
+   * their epochs may not be comparable. An empty group restarts its epochs when the next member uses the other
+   * protocol.
    */
   onJoined({ memberId }: GroupMember, now: Millis): void {
     this.#joinedAt.set(memberId, now);
@@ -57,9 +60,9 @@ export class FencedMembers {
   }
 
   /**
-   * Records that a static member's new member ID is in the coordinator's log. The previous member with that instance ID
-   * is certainly fenced only if it had received its join response before the new member sent its request. If the two
-   * joins were concurrent, either may win.
+   * Records that a static member's new member ID is in the coordinator's log. The old member with the same instance ID
+   * counts as fenced only if its join completed before the new member sent its request. If the two joins overlapped,
+   * the coordinator may have kept either member.
    */
   onStatic(
     { instanceId, memberId }: GroupMember,

@@ -1,4 +1,7 @@
-/** Tests when the oracle considers a member fenced. The group mutations test the oracle against a cluster. */
+/**
+ * Tests when the invariant checks consider a member fenced. group-mutations.ts exercises the same checks against a
+ * running cluster.
+ */
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { GroupHistory, type RequestInfo } from './group-history.ts';
@@ -58,8 +61,9 @@ test("a static member's partitions may be reassigned once its replacement has se
 });
 
 /**
- * Sets up a classic member that joins at `joinedAt` and commits at `commitsAt`. At time 20, its partition is assigned
- * to a consumer protocol member in a later epoch. The returned function acknowledges the commit.
+ * Sets up a classic member that joins at `joinedAt` and commits at `commitsAt`. At time 20, the member's partition is
+ * assigned in a later epoch to a member that uses the consumer protocol. Call the returned function to acknowledge the
+ * commit.
  */
 function commitsInMixedGroup({ joinedAt, commitsAt = 60_000 }: { joinedAt: number; commitsAt?: number }): () => void {
   let now = joinedAt;

@@ -60,7 +60,10 @@ export class GroupHistory {
     this.#trace = (what) => trace(`group ${groupId}: ${what}`);
   }
 
-  /** Records that the coordinator accepted a request from the member. See `SingleOwner.onAlive` for `revokingSince`. */
+  /**
+   * Records that the coordinator accepted a request from the member. `revokingSince` is the earliest time at which the
+   * coordinator can have requested a revocation that is still pending.
+   */
   onAlive(member: GroupMember, { sentAt, wasCurrent }: RequestInfo, revokingSince = sentAt): void {
     if (wasCurrent) this.#owners.onAlive(member, sentAt, revokingSince);
     else this.#exempt('stale coordinator');
@@ -74,11 +77,11 @@ export class GroupHistory {
   /**
    * Records that a classic member sends JoinGroup.
    *
-   * In a mixed group, the member counts as owning no partitions until it receives its assignment. Partitions that a
-   * classic rebalance took from it become free as soon as a consumer protocol member joins.
+   * In a mixed group, the member counts as owning no partitions until it receives its assignment. The reason is that
+   * partitions taken from it by a classic rebalance become free as soon as a consumer protocol member joins.
    *
-   * If the member is static and has no member ID yet, its predecessor stops counting as an owner now. The coordinator
-   * may admit the new member and reassign the predecessor's partitions before the response arrives.
+   * If the member is static and has no member ID yet, the previous member with its instance ID stops counting as an
+   * owner now, because the coordinator may reassign that member's partitions before the JoinGroup response arrives.
    */
   onJoining(member: GroupMember): void {
     if (member.instanceId !== null && member.memberId === '') this.#owners.onSucceeded(member);
@@ -97,8 +100,9 @@ export class GroupHistory {
   }
 
   /**
-   * Records that the member's join is in the coordinator's log. Until then, a new coordinator may know only the
-   * member's predecessor, because a classic group loses an unfinished rebalance on failover, as in Kafka.
+   * Records that the coordinator has written the member's join to its log. Before that, a failover can lose the join,
+   * because a classic group does not persist an unfinished rebalance (as in Kafka). The new coordinator would then know
+   * only the member's predecessor.
    */
   onWritten(member: GroupMember, { sentAt, wasCurrent }: RequestInfo): void {
     if (member.instanceId !== null && wasCurrent) this.#fenced.onStatic(member, { sentAt, acceptedAt: this.#now() });
@@ -126,7 +130,8 @@ export class GroupHistory {
 
   onLeft(member: GroupMember): void {
     this.#owners.onGone(member);
-    // Leaving does not fence a classic member with certainty. Only the next generation does.
+    // A classic member that leaves is not necessarily fenced until the next generation starts, so mark only KIP-848
+    // members as fenced here.
     if (!member.isClassic) this.#fenced.onLeft(member);
   }
 
@@ -173,8 +178,8 @@ export class GroupHistory {
   }
 
   /**
-   * Returns a predicate that is true for the unresolved commits whose senders are fenced. Comparing epochs would not
-   * work for this, because a mixed group restarts its epochs.
+   * Returns a predicate that tests whether an unresolved commit was sent by a member that is now fenced. The predicate
+   * cannot simply compare epochs, because a mixed group restarts its epochs.
    */
   #overIn(partition: number): (attempt: CommitAttempt) => boolean {
     const over = this.#offsets.unknownOf(partition).filter((attempt) => {

@@ -1,4 +1,4 @@
-/** The oracle's identity for one incarnation of a consumer process. */
+/** Identifies one run of a consumer process in the invariant checks. */
 export interface GroupMember {
   readonly groupId: string;
   /** The process name, for messages. */

@@ -1,4 +1,7 @@
-/** Tests how long a member's lease on its partitions lasts. The group mutations test the oracle against a cluster. */
+/**
+ * Tests how long a member counts as the owner of its partitions. group-mutations.ts exercises the same check against a
+ * running cluster.
+ */
 import { expect, test } from 'vitest';
 import { rebalanceTimeoutMs, sessionTimeoutMs } from '../group-settings.ts';
 import type { GroupMember } from './group-member.ts';

@@ -3,8 +3,9 @@
  * session timeout has passed since its last accepted request. A member that must revoke partitions loses its lease
  * after the rebalance timeout, even if its session is alive.
  *
- * The coordinator cannot distinguish a delayed heartbeat from a new one if the heartbeat is a join (KAFKA-19233) or has
- * the current member epoch. Partitions that such a heartbeat omits therefore count as revoked.
+ * A heartbeat that got no response may reach the coordinator late. If it is a join (KAFKA-19233) or has the current
+ * member epoch, the coordinator treats it as new. The check therefore counts any partition missing from such a
+ * heartbeat as revoked.
  */
 import type { Millis } from '@tidelog/core';
 import type { Exempt } from '../../oracle/exemptions.ts';
@@ -20,8 +21,8 @@ const leaseMs: Millis = sessionTimeoutMs * 0.95;
 const revocationMs: Millis = rebalanceTimeoutMs * 0.95;
 
 /**
- * The longest time that a request can be in flight: on a delayed connection, across a partition, then in a paused
- * broker.
+ * The longest time that a request can be in flight. In the worst case, it is held up by a delayed connection, then by a
+ * network partition, and then by a paused broker.
  */
 const maxInFlightMs: Millis = 60_000;
 
@@ -86,7 +87,10 @@ export class SingleOwner {
     this.#leases.delete(member);
   }
 
-  /** Removes the leases of a static member's predecessors, which are fenced as soon as the member is admitted. */
+  /**
+   * Removes the leases of earlier members with the same instance ID, because they are fenced as soon as the coordinator
+   * admits this member.
+   */
   onSucceeded({ instanceId, memberId }: GroupMember): void {
     for (const other of this.#leases.keys()) {
       if (other.instanceId === instanceId && other.memberId !== memberId) this.#leases.delete(other);

@@ -92,8 +92,8 @@ export class TransactionHistory {
   }
 
   /**
-   * Checks that another process with the same transactional ID can have fenced this producer. That process must be
-   * alive, or have died so recently that its request may have arrived late.
+   * Checks that this producer was fenced for a reason. Another process with the same transactional ID must be alive, or
+   * must have died so recently that one of its requests could still have been in flight.
    */
   onFenced(incarnation: WriterIncarnation, message: string): void {
     const { transactionalId, committedAt } = incarnation;
@@ -209,7 +209,10 @@ export class TransactionHistory {
   }
 }
 
-/** Returns true if `one` started after `other` had obtained the transactional ID, and then obtained the ID itself. */
+/**
+ * Returns true if `one` certainly took over the transactional ID from `other`. This requires that `one` started after
+ * `other` had obtained the ID, and that `one` has since obtained the ID too.
+ */
 function isSuccessor(one: WriterIncarnation, other: WriterIncarnation): boolean {
   return one.establishedAt !== undefined && one.startedAt > (other.establishedAt ?? Infinity);
 }

@@ -1,4 +1,4 @@
-/** The oracle's record of a transaction and of the process that runs it. */
+/** The state that the invariant checks keep for each transaction and for the process that runs it. */
 import type { Millis } from '@tidelog/core';
 
 /**
