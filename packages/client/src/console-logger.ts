@@ -1,6 +1,6 @@
 /**
- * The default logger. It prints each warning as one line on the console. It omits errors, because the application
- * already receives them as rejections.
+ * The default logger. It prints each warning as one line on the console. It does not print errors, because the
+ * application already receives them as rejected promises.
  */
 import { inspect } from 'node:util';
 import { silentLogger, type LogFields, type Logger } from '@tidelog/core';
@@ -20,7 +20,8 @@ function textOf(value: unknown): string {
   try {
     return JSON.stringify(value);
   } catch {
-    // A handler can throw values that JSON cannot represent, such as a bigint or a circular object.
+    // Fall back to `inspect`, because a handler can throw values that JSON cannot represent, such as a bigint or a
+    // circular object.
     return inspect(value, { breakLength: Infinity, compact: true, depth: 1 });
   }
 }

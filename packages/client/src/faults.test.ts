@@ -1,6 +1,6 @@
 /**
- * Tests the client with wrong or missing broker responses and with deleted topics. Records may be delayed but must
- * arrive exactly once.
+ * Tests the client with wrong or missing broker responses, and with topics that are deleted while in use. Records may
+ * be delayed but must arrive exactly once.
  */
 import { connect } from 'node:net';
 import { createNodeWorld, silentLogger, type OpenStream } from '@tidelog/core';

@@ -15,7 +15,10 @@ const modules = {
 };
 const readme = readFileSync(join(import.meta.dirname, '../README.md'), 'utf8');
 
-/** Returns a channel that unsubscribes after this test, so that later tests do not get the example's headers. */
+/**
+ * Returns a diagnostics channel whose subscribers are removed after this test, so that the example does not add headers
+ * to the records of later tests.
+ */
 function channelForThisTest(name: string): object {
   const channel = tracingChannel(name);
   const subscribe = (subscribers: TracingChannelSubscribers<object>): void => {

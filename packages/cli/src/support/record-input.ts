@@ -108,7 +108,7 @@ function needsSerializing(part: unknown): boolean {
 /** `JSON.rawJSON` exists in Node.js but not yet in TypeScript's type definitions. */
 const json = JSON as JSON & { rawJSON: (text: string) => unknown };
 
-/** Preserves the source text of numbers, because a double would round a 64-bit ID. */
+/** Preserves the source text of numbers, because converting a 64-bit ID to a JavaScript number would round it. */
 function numberAsWritten(_name: string, value: unknown, context?: { readonly source: string }): unknown {
   return typeof value === 'number' && context !== undefined ? json.rawJSON(context.source) : value;
 }

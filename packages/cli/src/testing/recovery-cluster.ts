@@ -1,6 +1,6 @@
 /**
- * A test fixture for docs/disaster-recovery.md: up to three combined nodes in this process, whose disks, addresses and
- * configuration files can change between starts.
+ * A test fixture for the procedures in docs/disaster-recovery.md. It runs up to three combined nodes in this process.
+ * Tests can change a node's disk, address and configuration file between starts.
  */
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -120,7 +120,7 @@ export class RecoveryCluster implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.kill(...this.#nodes.keys());
-    // In-flight thread pool operations may still create files.
+    // Yield before deleting the directory, because in-flight thread pool operations may still create files in it.
     await new Promise((done) => void setImmediate(done));
     rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
   }

@@ -42,8 +42,8 @@ export async function transactionsOf(kafka: Kafka, producerIds: readonly number[
 }
 
 /**
- * Throws if a transaction coordinator is offline. That coordinator's transactions would wrongly appear to hang,
- * although it may still commit them.
+ * Throws if a transaction coordinator is offline. Otherwise that coordinator's transactions would be reported as
+ * hanging, even though it may still commit them.
  */
 async function checkCoordinators({ cluster: { metadata } }: Kafka): Promise<void> {
   await metadata.refresh([stateTopic]);

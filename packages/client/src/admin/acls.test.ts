@@ -49,8 +49,8 @@ test('deleteAcls fails if the broker cannot delete a matching ACL', async () => 
   const entry = { resourceType: 2, resourceName: 'orders', patternType: 3, host: '*', operation: 3, permissionType: 3 };
   const failure = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null };
   const matchingAcls = [{ ...entry, principal: 'User:bob', ...failure }];
-  // Use a fake broker that fails to delete one matching ACL. Only a broker whose authorizer has external storage
-  // returns such an error.
+  // Use a fake broker that fails to delete one matching ACL, because a real broker returns this error only if its
+  // authorizer uses external storage.
   const reject = handler(DeleteAcls, [1, 3], () => ({
     filterResults: [{ errorCode: 0, errorMessage: null, matchingAcls }],
   }));

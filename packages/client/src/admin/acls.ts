@@ -128,7 +128,7 @@ interface WireAcl {
   readonly permissionType: number;
 }
 
-/** Converts protocol codes to names. A code that this client does not know is returned as its number in a string. */
+/** Converts an ACL's protocol codes to names. An unknown code is converted to a string of its digits. */
 function aclOf(acl: WireAcl): Acl {
   const nameOf = <W extends string>(codes: Readonly<Record<W, number>>, code: number): W =>
     aclCodeName(codes, code) ?? (String(code) as W);

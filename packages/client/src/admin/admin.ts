@@ -1,4 +1,7 @@
-/** The admin client. The operations are implemented in the other files of this directory, by subject. */
+/**
+ * The admin client. Its methods delegate to the other files in this directory, such as topics.ts, groups.ts and
+ * acls.ts.
+ */
 import type { TopicPartition } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Topic } from '../cluster/core/cluster-image.ts';

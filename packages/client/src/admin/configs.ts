@@ -226,7 +226,7 @@ function nameOf(resource: ConfigResource): string {
 
 /**
  * Returns the broker to send a resource's request to. A request about one broker goes to that broker, because no other
- * knows its static configuration and log levels.
+ * broker knows its static configuration and log levels.
  */
 function targetOf(resource: ConfigResource): RequestTarget {
   const [, name] = partsOf(resource);

@@ -63,8 +63,8 @@ async function requestFinalizedFeatures(
     if (response.finalizedFeaturesEpoch >= 0 || response.supportedFeatures.length === 0) return response;
     deadline.recordFailure(new Error('the broker has not loaded the cluster metadata yet'));
     if (!(await deadline.backOff())) throw deadline.timedOut('Describing the features');
-    // Steer the retry to a broker that has loaded the metadata. `connect` waits for a response that lists the brokers,
-    // which only such a broker returns, and the next request goes to the broker that responded last.
+    // Call `connect` so that the retry goes to a broker that has loaded the metadata. `connect` waits until such a
+    // broker responds with the broker list, and the client sends its next request to the broker that responded last.
     await cluster.connect({ ...options, timeoutMs: deadline.remainingMs });
   }
 }

@@ -34,7 +34,10 @@ export interface OffsetAndMetadata {
   readonly metadata: string | null;
 }
 
-/** By topic name: an offset to look up for all partitions of the topic, or explicit offsets by partition number. */
+/**
+ * The offsets to commit, by topic name. Each value is either a position to look up in all partitions, such as
+ * `'earliest'`, or explicit offsets by partition number.
+ */
 export type NewOffsets = Readonly<Record<string, OffsetSpec | Readonly<Record<number, number>>>>;
 
 export async function listConsumerGroupOffsets(

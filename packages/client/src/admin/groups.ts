@@ -238,7 +238,7 @@ function fromClassicGroup(group: ClassicGroupDescription): ConsumerGroupDescript
 
 /**
  * Decodes a classic member's assignment, which is empty until the member's first SyncGroup. A malformed assignment is
- * treated as empty: clients write these bytes, and one faulty client must not fail the description of the other groups.
+ * treated as empty, so that one faulty client cannot make the whole describe operation fail.
  */
 function decodeAssignment(bytes: Buffer): PartitionsByTopic {
   try {

@@ -27,8 +27,7 @@ export interface AdminOptions {
 }
 
 /**
- * Options for `cluster.request` that disable retries on error codes, so that the caller receives the response with its
- * error codes.
+ * Options for `cluster.request` that return a response with error codes to the caller instead of retrying the request.
  */
 export const acceptErrorCodes = { retryOn: (): boolean => false };
 
@@ -90,7 +89,10 @@ export interface ItemResponse<T> {
   readonly result: T;
 }
 
-/** Results and errors by item name. These are maps because `__proto__` is a valid topic or group name. */
+/**
+ * Results and errors by item name. Maps are used instead of plain objects, because `__proto__` is a valid topic or
+ * group name.
+ */
 export interface Outcome<T> {
   readonly results: Map<string, T>;
   readonly failures: Map<string, KafkaError>;
@@ -107,8 +109,8 @@ export interface Batch<Item, T> {
 }
 
 /**
- * Runs an operation on a batch of items until every item has a result or a final error. An unreachable broker fails
- * only its own items.
+ * Runs an operation on a batch of items until every item has a result or a final error. If a broker is unreachable,
+ * only the items routed to it fail.
  * @throws {KafkaError} if a request that any broker could serve fails, which means that the whole cluster is
  *   unavailable.
  */
@@ -200,8 +202,8 @@ class Attempt<Item, T> {
 
   #fail(item: Item, error: KafkaError, { retry }: { readonly retry: boolean }): void {
     this.#outcome.failures.set(this.#batch.nameOf(item), error);
-    // Invalidate the cached leader, which may be stale and have caused the failure. Coordinators need no invalidation,
-    // because every attempt looks them up again.
+    // Invalidate the cached leader, because a stale leader may have caused the failure. Coordinators need no
+    // invalidation, because every attempt looks them up again.
     const target = this.#batch.targetOf(item);
     if (target.kind === 'leader') this.#cluster.invalidate(target);
     if (retry) this.#retriable.push(item);
@@ -231,7 +233,10 @@ export const asRecord = <T>(results: Map<string, T>): Record<string, T> => Objec
 export const asList = <T>(results: Map<string, T>): T[] => [...results.values()];
 export const asVoid = (): void => undefined;
 
-/** Returns the timeout to put in a request. It is shorter than the client's, so that the broker responds in time. */
+/**
+ * Returns the timeout to send in a request. It is shorter than the client's own timeout, so that the broker responds
+ * before the client stops waiting.
+ */
 export function brokerTimeout({ timeoutMs = 30_000 }: AdminOptions): number {
   return Math.min(30_000, Math.max(1, Math.floor(timeoutMs * 0.9)));
 }

@@ -21,7 +21,10 @@ import {
  */
 export type OffsetSpec = 'earliest' | 'latest' | 'max-timestamp' | Date;
 
-/** By topic name: one spec for all partitions of the topic, or a spec for each of the listed partitions. */
+/**
+ * The offsets to look up, by topic name. Each value is either one `OffsetSpec` for all partitions or an `OffsetSpec`
+ * per partition number.
+ */
 export type OffsetSpecs = Readonly<Record<string, OffsetSpec | Readonly<Record<number, OffsetSpec>>>>;
 
 /** Options for `Admin.listOffsets`. */
@@ -32,8 +35,8 @@ export interface ListOffsetsOptions extends AdminOptions {
    */
   readonly readCommitted?: boolean | undefined;
   /**
-   * What to return for a date after the last record: the `latest` offset if `true`, or -1, as in the protocol, if
-   * `false`.
+   * Selects the result for a date after the last record. If `true`, the result is the `latest` offset. If `false`, it
+   * is -1, as in the Kafka protocol.
    * @defaultValue `true`
    */
   readonly fallBackToLatest?: boolean | undefined;

@@ -10,7 +10,8 @@ async function secondsOf(run: () => Promise<unknown>): Promise<number> {
 }
 
 test('clients that exceed their quotas are throttled but lose no records or requests', async () => {
-  // Rates are averaged over all windows, so use few windows to make the test's short bursts exceed the quota.
+  // Use few quota windows. The broker averages rates over all windows, so with the default number, the test's short
+  // bursts would stay below the quota.
   const settings = { 'controller.quota.window.num': 1, 'quota.window.num': 2 };
   await using cluster = await createCluster({ brokers: 1, settings });
   const clients = ['writer', 'reader', 'maker'].map((clientId) => new Kafka({ brokers: cluster.bootstrap, clientId }));

@@ -113,8 +113,8 @@ export async function expireDelegationToken(
   const request = { hmac: Buffer.from(hmac, 'base64'), expiryTimePeriodMs: periodMs };
   const response = await cluster.request(routeTo.controller, ExpireDelegationToken, request, options);
   throwIfError('Cannot expire the delegation token', response.errorCode);
-  // Return null for a token that is removed immediately. Apache Kafka reports an expiry time in that case, but other
-  // brokers do not.
+  // Return null for a token that is removed immediately, because not all brokers report an expiry time in that case.
+  // Apache Kafka does.
   return periodMs < 0 ? null : new Date(response.expiryTimestampMs);
 }
 

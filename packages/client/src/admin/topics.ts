@@ -185,7 +185,8 @@ async function awaitPropagation(
       if (names.every((name) => isApplied(metadata.image.topics.get(name), name))) return;
       deadline.recordFailure(undefined);
     } catch (error) {
-      // The change is committed, so a failed metadata request must not fail the operation.
+      // Do not fail the operation if the metadata request fails, because the controller has already committed the
+      // change.
       deadline.recordFailure(error);
     }
     if (!(await deadline.backOff())) return;

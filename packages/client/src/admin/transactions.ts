@@ -181,7 +181,7 @@ export async function abortTransaction(
   const marker = {
     producerId,
     producerEpoch,
-    // Send 0 instead of -1. DescribeProducers reports a coordinator epoch of -1 if the partition has never had a marker
+    // Replace a coordinator epoch of -1 with 0. DescribeProducers reports -1 if the partition has never had a marker
     // from this producer.
     coordinatorEpoch: Math.max(0, spec.coordinatorEpoch),
     transactionResult: false,

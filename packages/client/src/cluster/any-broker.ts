@@ -1,8 +1,10 @@
 /**
- * Sends a request to whichever broker responds. It tries the broker that responded last, then the other known brokers,
- * then the bootstrap addresses. The client therefore recovers when all broker addresses have changed (KIP-899). A
- * read-only request is hedged: if a broker accepts the connection but does not respond, the request is also sent to the
- * next broker.
+ * Sends a request that any broker can serve. It tries the broker that responded last, then the other known brokers, and
+ * finally the bootstrap addresses. The bootstrap fallback lets the client recover when all broker addresses have
+ * changed (KIP-899).
+ *
+ * Read-only requests are hedged: if a broker accepts the connection but does not respond, the request is also sent to
+ * the next broker.
  */
 import type { Logger, Millis, World } from '@tidelog/core';
 import { NetworkError, type Endpoint, type NetworkErrorCode } from '@tidelog/net';
@@ -21,7 +23,10 @@ export interface AnyBrokerRequestOptions {
 }
 
 const hedgeMs: Millis = 1000;
-/** How long the cluster must be unreachable before one warning is logged. A quick restart logs nothing. */
+/**
+ * How long the cluster must be unreachable before the client logs a warning. The delay avoids warnings during a quick
+ * restart.
+ */
 const warnAfterMs: Millis = 5000;
 
 export class AnyBroker {

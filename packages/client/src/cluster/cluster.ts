@@ -119,9 +119,10 @@ export interface TopicMetadataOptions {
 
 const defaults = { timeoutMs: 60_000, requestTimeoutMs: 30_000, metadataMaxAgeMs: 300_000 };
 /**
- * A topic counts as missing only after `unknownTopicMs` have passed and `unknownTopicResponses` Metadata responses have
- * lacked it, because a new topic takes a moment to reach all brokers. A time limit alone would be unreliable: the
- * machine may be busy, and a broker that is auto-creating the topic takes 2 s per response.
+ * A topic is reported as missing only after `unknownTopicMs` have passed and `unknownTopicResponses` Metadata responses
+ * have omitted it. The wait is needed because a new topic takes a moment to reach all brokers. Responses are counted
+ * too, because few may arrive in that time if the machine is busy or the broker is auto-creating the topic (2 s per
+ * response).
  */
 const unknownTopicMs: Millis = 5000;
 const unknownTopicResponses = 8;

@@ -1,7 +1,9 @@
 /**
- * The client's connections, one per broker address and purpose. They are opened on demand and reopened after a failure.
- * Responses arrive in request order, so long-polling requests (Fetch, JoinGroup) use a separate purpose and thus their
- * own connection. Otherwise they would delay heartbeats.
+ * The client's connections, which are opened on demand and reopened after a failure. There is one connection per broker
+ * address and purpose (see `ConnectionPurpose`).
+ *
+ * Long-polling requests such as Fetch and JoinGroup get their own connections. A broker responds in request order, so
+ * on a shared connection they would delay heartbeats.
  */
 import type { Logger, Millis, World } from '@tidelog/core';
 import { Connections, type Connection, type ConnectionSecurity, type Endpoint, type ExpectedPeers } from '@tidelog/net';

@@ -5,7 +5,7 @@ import { ClusterImage, type Topic } from './core/cluster-image.ts';
 
 export interface MetadataCacheOptions {
   readonly world: World;
-  /** metadata.max.age.ms */
+  /** The interval between periodic refreshes, in milliseconds (metadata.max.age.ms). */
   readonly maxAgeMs: Millis;
   readonly send: (request: RequestInputOf<typeof Metadata>) => Promise<ResponseOf<typeof Metadata>>;
 }
@@ -34,7 +34,10 @@ export class MetadataCache {
   readonly image: ClusterImage = new ClusterImage();
   readonly #options: MetadataCacheOptions;
   readonly #listeners = new Set<() => void>();
-  /** Topics accessed since the last periodic refresh. The next periodic refresh evicts all others. */
+  /**
+   * The topics accessed since the last periodic refresh. The next periodic refresh evicts all other topics from the
+   * cache.
+   */
   readonly #used = new Set<string>();
   /** Topics whose cached leaders are stale. `undefined` stands for the broker list and the controller. */
   readonly #stale = new Set<string | undefined>();

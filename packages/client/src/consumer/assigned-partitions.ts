@@ -111,8 +111,8 @@ export class AssignedPartitions {
    */
   take(maxRecords: number, isFree: (buffer: PartitionBuffer) => boolean = () => true): RecordLease | undefined {
     const buffers = this.#order;
-    // Loop once more than there are partitions, so that the current partition can continue past its limit if no other
-    // partition has records.
+    // Use one more iteration than there are partitions, so that the loop comes back to the current partition. If no
+    // other partition has records, it may then exceed `maxConsecutiveRecords`.
     for (let tried = 0; tried <= buffers.length; tried++) {
       const buffer = buffers[this.#current % buffers.length];
       if (buffer !== undefined && this.#consecutive < maxConsecutiveRecords && buffer.isReadable && isFree(buffer)) {

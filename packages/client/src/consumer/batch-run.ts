@@ -1,4 +1,7 @@
-/** Implements `Consumer.runBatches`: one batch at a time per partition, several partitions concurrently. */
+/**
+ * Implements `Consumer.runBatches`. Each partition's batches are processed one at a time, and several partitions can be
+ * processed concurrently.
+ */
 import type { Cluster } from '../cluster/cluster.ts';
 import { callHandler } from '../telemetry/tracing.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';

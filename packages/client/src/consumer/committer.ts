@@ -23,8 +23,9 @@ export interface Committed {
 }
 
 /**
- * The interval at which a consumer without group membership recommits unchanged offsets. This keeps them from expiring:
- * a group without members loses its offsets offsets.retention.minutes (default 7 days) after their last commit.
+ * The interval at which a consumer that has not joined its group recommits unchanged offsets, to keep them from
+ * expiring. If a group has no members, the broker deletes each offset once offsets.retention.minutes (default 7 days)
+ * have passed since its last commit.
  */
 const repeatMs: Millis = 600_000;
 
@@ -38,9 +39,11 @@ export class Committer {
   }
 
   /**
-   * Commits the processed offsets that have changed. After a seek, an offset may move backward. A consumer without
-   * group membership also recommits unchanged offsets periodically. Resolves with the first partition error, if any;
-   * the partition's next owner then reprocesses the uncommitted messages.
+   * Commits the processed offsets that have changed, including offsets that a seek has moved backward. A consumer that
+   * has not joined its group also recommits unchanged offsets periodically.
+   *
+   * Resolves with the first partition error, if any. After an error, the partition's next owner reprocesses the
+   * uncommitted messages.
    */
   commit(buffers: readonly PartitionBuffer[]): Promise<KafkaError | undefined> {
     const run = (): Promise<KafkaError | undefined> => {
@@ -62,9 +65,9 @@ export class Committer {
     for (const { buffer, offset } of offsets) buffer.commits.onRequested(offset);
     const { member, has } = this.#options;
     const former = member();
-    // If a partition was lost while this commit was queued, send the member epoch from when the commit was requested,
-    // so that the coordinator rejects it. The member may have rejoined since, and under its new epoch the coordinator
-    // would accept the stale offset.
+    // If a partition was lost while this commit was queued, the coordinator must reject the commit. In that case, send
+    // the member epoch from when the commit was requested. The member may have rejoined since, and with its new epoch
+    // the coordinator would accept the stale offset.
     const run = (): Promise<KafkaError | undefined> =>
       this.#commit(offsets, offsets.every(({ buffer }) => has(buffer)) ? member() : former);
     const result = this.#running.then(run, run);

@@ -55,7 +55,7 @@ export class ConsumerRuntime {
   readonly #handlersTimedOut = Promise.withResolvers<void>();
   /**
    * The buffer of a partition that was lost while a transaction was processing its records. Later revocations wait for
-   * that transaction to end, because the coordinator may still accept its offset commit.
+   * that transaction to end, because the coordinator may still accept the transaction's offset commit.
    */
   #transacting: PartitionBuffer | undefined;
   #timers: Timer[] = [];
@@ -304,8 +304,8 @@ export class ConsumerRuntime {
     const busy = [...buffers, this.#transacting].flatMap((buffer) => buffer?.idle() ?? []);
     await Promise.race([Promise.all(busy), this.#handlersTimedOut.promise]);
     if (this.groupId === undefined) return;
-    // Skip the callback and the commit if all these partitions were lost during the wait. Any that have been assigned
-    // again since then have new buffers.
+    // Skip the callback and the commit if all these partitions were lost during the wait. A partition that was lost and
+    // then assigned again also counts as lost here, because it has a new buffer.
     if (!buffers.some((buffer) => this.buffers.has(buffer))) return;
     await this.#options.onRevoked?.(partitions);
     await this.#commitQuietly(buffers);
@@ -342,7 +342,7 @@ export class ConsumerRuntime {
 
   #fail(error: unknown): void {
     if (this.#state === 'closed') return;
-    // If the client was closed, stop without an error. This also applies to a consumer that was created while the
+    // If the client was closed, stop without reporting an error. This also covers a consumer that was created while the
     // client was closing.
     if (this.#cluster.isClosed) return this.#finish();
     this.#failure ??= error;

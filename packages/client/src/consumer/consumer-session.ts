@@ -68,8 +68,8 @@ export class ConsumerSession implements Session {
   }
 
   /**
-   * Refreshes metadata to resolve the topic IDs in an assignment. The coordinator may know a new topic before other
-   * brokers do, and the cache of an idle member may have evicted the topic.
+   * Refreshes metadata to resolve the topic IDs in an assignment. An ID can be unknown because the coordinator learned
+   * of a new topic before the other brokers did, or because this member was idle and its cache evicted the topic.
    */
   #resolveTopicIds(): void {
     if (this.#isResolving) return;

@@ -211,7 +211,7 @@ test('sends the next fetch before delivering the first message of a response', a
   for await (const _ of kafka.consumer({ topics: ['ahead'] })) {
     if (++handled === 500) break;
   }
-  // Two fetches: the one that returned the first messages, and the prefetch.
+  // Expect two fetches. The first returned the initial messages, and the second is a prefetch.
   expect(fetchedAfter.filter((count) => count === 0)).toHaveLength(2);
 });
 

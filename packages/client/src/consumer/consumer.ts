@@ -165,8 +165,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   }
 
   /**
-   * Yields the buffered records, one `RecordLease` at a time. Records that are still unprocessed when the caller
-   * resumes or exits the generator are redelivered.
+   * Yields the buffered records a few at a time, each group wrapped in a `RecordLease` that tracks which of them are
+   * processed. Records that are still unprocessed when the caller resumes or exits the generator are redelivered.
    */
   async *#read(options: BatchOptions, commits: CommitSource): AsyncGenerator<RecordLease, void, undefined> {
     this.#take(commits);
@@ -253,9 +253,9 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       await transaction.commitOffsets(groupId, [position], this.#runtime.groupMetadata);
     };
     if (buffer.commits.hasUncommittedSeek) {
-      // After a seek, commit the new position in its own transaction first. If this batch's transaction then fails, the
-      // consumer uses the committed offset to find out whether it succeeded, and an offset from before the seek could
-      // be mistaken for a successful commit.
+      // After a seek, first commit the new position in a separate transaction. If the batch's transaction later ends
+      // with an unknown outcome, the consumer reads the committed offset to learn whether it succeeded. An offset left
+      // over from before the seek could be mistaken for a successful commit.
       await producer.transaction((transaction) => commitAt(lease.from, transaction));
       if (!lease.isStale) buffer.commits.onSeekCommitted();
     }
@@ -267,13 +267,14 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
         mayHaveCommitted = true;
       });
     } catch (error) {
-      // The commit may have succeeded. Only the group's committed offset shows whether to redeliver the batch.
+      // If the commit may have succeeded, reload the position from the group's committed offset. The batch is then
+      // redelivered only if the commit failed.
       if (mayHaveCommitted && !buffer.commits.hasUncommittedSeek) this.#runtime.reloadPosition(buffer);
       throw error;
     } finally {
-      // If the partition was lost and assigned again while the offset commit was in flight, reload its position. Its
-      // new buffer may have loaded the offset from before the commit. The coordinator can still accept that commit,
-      // because it may have treated this member as the owner throughout (simulation seed 25002263).
+      // Reload the position if the partition was lost and assigned again while the offset commit was in flight, because
+      // the new buffer may have loaded the offset from before the commit. The commit can succeed despite the loss,
+      // since the coordinator may have treated this member as the owner throughout (simulation seed 25002263).
       const again = this.#runtime.buffers.get(topic, partition) ?? buffer;
       const isSameTopic = this.#cluster.metadata.image.topics.get(topic)?.topicId === topicId;
       const unprocessed = isSameTopic ? lease.from : undefined;

@@ -16,8 +16,8 @@ import type { MemberIdentity, MembershipEffect } from './core/membership.ts';
 export interface SessionHost extends MemberIdentity {
   readonly cluster: Cluster;
   /**
-   * The connection purpose that gives this member a dedicated connection. It needs one because a pending JoinGroup
-   * blocks all later responses on the same connection.
+   * The name of this member's dedicated connection to the coordinator. The connection is not shared, because a pending
+   * JoinGroup blocks all later responses on it.
    */
   readonly purpose: string;
   readonly rebalanceTimeoutMs: Millis;
@@ -56,8 +56,8 @@ export class CoordinatorChannel {
   readonly #host: SessionHost;
   #request = new AbortController();
   /**
-   * A counter that identifies the current revocation. If the partitions are lost while a revocation is in progress, the
-   * completion of that revocation is not reported to the state machine.
+   * A counter that identifies the current revocation. It is used to ignore the completion of a revocation whose
+   * partitions were lost while it was in progress.
    */
   #revocation = 0;
 

@@ -3,7 +3,10 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { Producer } from '../producer/producer.ts';
 import type { Message } from './message.ts';
 
-/** Further headers are not copied. A compressed record can have more than fit in memory as objects. */
+/**
+ * The maximum number of headers copied to the dead-letter record. The limit is needed because a compressed record can
+ * contain more headers than would fit in memory once decoded.
+ */
 const maxCopiedHeaders = 100_000;
 
 export class DeadLetters {

@@ -15,7 +15,10 @@ import type { FetchedPartition, PartitionBuffer } from './partition-buffer.ts';
 export interface FetcherOptions {
   readonly cluster: Cluster;
   readonly buffers: AssignedPartitions;
-  /** The name of this consumer's dedicated fetch connections. A long poll would block other requests. */
+  /**
+   * The name of this consumer's dedicated fetch connections. They are not shared, because a long poll would block other
+   * requests.
+   */
   readonly purpose: string;
   readonly isReadCommitted: boolean;
   readonly rackId: string;
@@ -35,13 +38,16 @@ type Request = RequestInputOf<typeof Fetch>;
 
 const fetchMaxBytes = 16 * 1024 * 1024;
 /**
- * The maximum fetch wait while the buffer of some partition is full. That partition will need more data soon, so its
- * next fetch must not be delayed by a long poll for idle partitions.
+ * The maximum fetch wait while any partition's buffer is full. Such a partition is left out of the current fetch but
+ * will need more data soon, so a long poll for the idle partitions must not delay the next fetch.
  */
 const shortWaitMs: Millis = 50;
 const backoffMs: Millis = 100;
 const corruptTries = 3;
-/** The time limit for closing a fetch session. Brokers can evict an unused session after two minutes anyway. */
+/**
+ * The time limit for closing a fetch session. A failure is harmless, because brokers can evict an unused session after
+ * two minutes.
+ */
 const leaveTimeoutMs: Millis = 1000;
 
 export class Fetcher {
@@ -192,10 +198,11 @@ export class Fetcher {
       }
     }
     const now = cluster.world.clock.monotonic();
-    // Record the response for every partition of the session, because one that the response omits is up to date. The
-    // call has no effect on partitions that are backing off after an error.
+    // Record the response for every partition in the session, including those that the response omits, because an
+    // omitted partition is simply up to date. The call has no effect on partitions that are backing off after an error.
     for (const buffer of buffers) buffer.fetch.onResponse(now);
-    // Wake handlers only after the next fetch is sent. Handlers that never await I/O would otherwise delay it.
+    // Wake the handlers only after the next fetch is sent. Otherwise handlers that never await I/O would block the
+    // event loop and delay that fetch.
     cluster.world.timers.endOfTurn(() => this.#options.buffers.filled.wake());
   }
 
@@ -212,10 +219,11 @@ export class Fetcher {
     const hasFullBuffer = all.all.some(
       (buffer) => buffer.isReadable && buffer.bufferedBytes >= this.#partitionMaxBytes,
     );
-    // The first fetch of a partition returns immediately, so that its end offset is known even if it has no records.
+    // Do not let the broker wait on a partition's first fetch, so that the consumer learns the end offset immediately
+    // even if there are no records.
     const isNew = buffers.some(({ fetch }) => fetch.endOffset === undefined);
-    // Request at most half of the free buffer space, leaving the rest for fetches from other brokers. A broker returns
-    // at least one batch regardless of the limit.
+    // Request at most half of the free buffer space, leaving the rest for fetches from other brokers. A small limit
+    // cannot stall the consumer, because a broker always returns at least one batch.
     const freeBytes = (maxBufferedBytes - all.bufferedBytes - this.#requestedBytes) / 2;
     return {
       ...session,

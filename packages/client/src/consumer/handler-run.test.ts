@@ -124,7 +124,7 @@ test.each(['resume', 'close'])(
     await using kafka = new Kafka(cluster.bootstrap);
     await kafka.admin.createTopics({ orders: { partitions: 2 } });
     const producer = kafka.producer();
-    // More than the 1,000 messages that may be queued by key.
+    // Use more messages than the limit of 1,000 that may wait for an earlier message with the same key.
     const offsets = Array.from({ length: 1100 }, (_, i) => i);
     await producer.send(
       'orders',

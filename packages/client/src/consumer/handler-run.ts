@@ -53,7 +53,10 @@ export type MessageHandler<M> = (message: M) => unknown;
 type AnyHandler = MessageHandler<never>;
 
 const backoff = { baseMs: 100, maxMs: 10_000 };
-/** The maximum number of messages queued while an earlier message with the same key is running. Bounds memory. */
+/**
+ * The maximum number of messages that may wait for an earlier message with the same key to finish. The limit bounds
+ * memory use.
+ */
 const maxWaiting = 1000;
 
 export class HandlerRun {
@@ -63,8 +66,8 @@ export class HandlerRun {
   readonly #options: RunOptions;
   readonly #lanes = new Map<string, RecordLease[]>();
   /**
-   * The keys of the lanes (see `#laneOf`) whose partition is paused. Their queued messages do not count toward
-   * `maxWaiting`, so that other partitions can continue.
+   * Identifies the per-key message queues (lanes, see `#laneOf`) that belong to paused partitions. Their messages do
+   * not count toward `maxWaiting`, so that a paused partition cannot block the others.
    */
   readonly #paused = new Set<string>();
   readonly #loop: RunLoop;
@@ -159,7 +162,10 @@ export class HandlerRun {
     this.#loop.onEnded();
   }
 
-  /** Starts the next queued message of a lane, dropping those made stale by a rebalance or seek. */
+  /**
+   * Starts the next message that is waiting for this partition or key. Drops any waiting messages that a rebalance or
+   * seek has made stale.
+   */
   #startWaiting(lane: string | undefined): boolean {
     if (lane === undefined) return false;
     const waiting = this.#lanes.get(lane) ?? [];

@@ -15,8 +15,8 @@ export interface MessageBatch<M> extends Iterable<M> {
 }
 
 /**
- * Deserializes the leased records. A record that cannot be deserialized is passed to `onInvalid`. Without that
- * callback, the function rejects with INVALID_RECORD.
+ * Deserializes the records of a `RecordLease`. A record that cannot be deserialized is passed to `onInvalid`. Without
+ * that callback, the function rejects with INVALID_RECORD.
  */
 export async function messagesOf(
   { buffer, records }: RecordLease,

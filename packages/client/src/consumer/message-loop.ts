@@ -1,6 +1,6 @@
 /**
- * The consumer's message iterator. It is handwritten because, for small messages, an async generator costs as much as
- * all other processing. This version allocates one promise per buffered message.
+ * The consumer's message iterator. It implements the iterator protocol by hand, because with small messages an async
+ * generator would double the CPU cost. This implementation allocates only one promise per buffered message.
  */
 import type { BatchRecord } from '@tidelog/protocol';
 import { bytesOf, messageOf, type Message, type InvalidMessageHandler } from './message.ts';
@@ -14,7 +14,10 @@ export interface MessageLoopOptions {
 }
 
 export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIterator<M, void, undefined> {
-  /** The source of leases. Records still unprocessed when the next lease is requested are redelivered. */
+  /**
+   * Yields the buffered records a few at a time. Any that are still unprocessed when the next group is requested are
+   * redelivered.
+   */
   readonly #leases: AsyncGenerator<RecordLease, void, undefined>;
   readonly #isEnded: () => boolean;
   readonly #onInvalid: InvalidMessageHandler | undefined;

@@ -1,11 +1,12 @@
 /**
- * One assigned partition: its fetch position, the records that are fetched but not delivered, and how far it is
- * processed. All state is private and changes only through the methods here and those of `fetch` and `commits`.
+ * The state of one assigned partition: its fetch position, the records that are fetched but not yet delivered, and how
+ * far they have been processed. The state changes only through the methods of this class and of its `fetch` and
+ * `commits` members.
  *
- * Invariants, asserted per fetch response or when the buffer runs empty, but never per record:
+ * These invariants are asserted after each fetch response and when the buffer runs empty, but not for every record:
  *
  *   committable ≤ next offset to deliver ≤ position
- *   bufferedBytes is 0 exactly if no batch is buffered
+ *   bufferedBytes is 0 if and only if no batch is buffered
  *   without a position, nothing is buffered and nothing is committable
  */
 import { assert, Chunks, type Millis, type Uuid } from '@tidelog/core';
@@ -37,7 +38,10 @@ export type FetchedPartition = ResponseOf<typeof Fetch>['responses'][number]['pa
  * `maxBufferedBytes`, so they need their own limit.
  */
 const maxLeaseBytes = 1024 * 1024;
-/** Limits the memory of a lease after decompression and decoding, which can be thousands of times its fetched size. */
+/**
+ * The maximum decoded size of the records that a handler takes at once. The limit on fetched bytes is not enough,
+ * because decompression and decoding can make records thousands of times larger.
+ */
 const maxDecompressedLeaseBytes = 16 * 1024 * 1024;
 
 type OneOrMore<T> = [T, ...T[]];
@@ -48,8 +52,8 @@ interface BufferedBatch extends Pick<BatchSlice, 'header' | 'bytes'> {
   /** The bytes that are released when the batch has been read. */
   heldBytes: number;
   /**
-   * The total number of bytes that the consumer had fetched when this batch arrived. It is used to detect a partition
-   * that is consumed much more slowly than the others.
+   * The total number of bytes that the consumer had fetched, across all partitions, when this batch arrived. Comparing
+   * it with the current total shows whether this partition is consumed much more slowly than the others.
    */
   readonly fetchedAt: number;
 }
@@ -76,7 +80,7 @@ export class PartitionBuffer {
   #cursor: RecordCursor | undefined;
   /** The offset after the last batch that was fully read or skipped. */
   #readTo = 0;
-  /** The number of leases that handlers hold, including leases from before a seek. */
+  /** The number of `RecordLease` objects that handlers still hold, including those taken before a seek. */
   #activeLeases = 0;
   #idle: PromiseWithResolvers<void> | undefined;
   readonly topic: TypedTopic<unknown, unknown>;
@@ -188,8 +192,8 @@ export class PartitionBuffer {
   }
 
   /**
-   * Records the leader from the metadata cache. Returns false if its epoch is older than that of records already
-   * fetched, which means that the metadata is stale and that broker may lack those records.
+   * Records the leader from the metadata cache. Returns false if the leader's epoch is older than that of records
+   * already fetched. In that case the metadata is stale, and the broker that it names may lack those records.
    */
   updateLeader({ leaderEpoch }: { readonly leaderEpoch: number }, topicId: Uuid | undefined): boolean {
     if (this.#topicId !== undefined && this.#topicId !== topicId) {
@@ -212,10 +216,11 @@ export class PartitionBuffer {
   }
 
   /**
-   * Buffers the batches fetched from `position` and advances it. Throws CORRUPT_MESSAGE for a checksum mismatch.
+   * Buffers the batches fetched from `position` and advances the position. Throws CORRUPT_MESSAGE for a checksum
+   * mismatch.
    *
-   * Batches share memory with their whole fetch response. If this partition is consumed much more slowly than others,
-   * a few of its bytes could retain far more than `maxBufferedBytes`, so its batches are then copied.
+   * If this partition is consumed much more slowly than the others, its batches are copied. A batch otherwise keeps its
+   * whole fetch response in memory, so a few small batches could retain far more than `maxBufferedBytes`.
    */
   accept(
     { records, abortedTransactions }: Pick<FetchedPartition, 'records' | 'abortedTransactions'>,
@@ -241,7 +246,8 @@ export class PartitionBuffer {
       this.#positionEpoch = header.partitionLeaderEpoch;
     }
     if (last === undefined) return;
-    // Apache Kafka may end a response with a partial batch. It is fetched again, but its bytes are retained until then.
+    // Apache Kafka may end a response with a partial batch, which the consumer fetches again later. Count its bytes
+    // anyway, because they stay in memory with the rest of the response.
     last.heldBytes += restBytes;
     this.#bufferedBytes += restBytes;
     assertOrder(this.#progress, this.#position);
@@ -276,7 +282,7 @@ export class PartitionBuffer {
     return lease;
   }
 
-  /** Returns true if leases taken under this progress are still valid: no seek, rewind or revocation has followed. */
+  /** Returns true if no seek, rewind or revocation has happened since records were delivered with this `Progress`. */
   isCurrent(progress: Progress): boolean {
     return this.#progress === progress && !this.#isRevoked;
   }
@@ -320,8 +326,8 @@ export class PartitionBuffer {
 }
 
 /**
- * The records that one handler is currently processing. After a seek, finishing the lease no longer affects the
- * committable offset.
+ * A group of records that one handler is currently processing. The handler ends the lease with `finish` or `abandon`.
+ * After a seek, finishing the lease no longer affects the committable offset.
  */
 export class RecordLease implements OffsetRange {
   readonly buffer: PartitionBuffer;

@@ -52,9 +52,8 @@ export class Positions {
   /** Partitions whose offset was out of range. Their committed offset is ignored. */
   readonly #reset = new WeakSet<PartitionBuffer>();
   /**
-   * For each partition whose position is being reloaded from the group, its first unprocessed offset. The reloaded
-   * position never goes below this offset. Without that bound, a group with no committed offset would cause an offset
-   * reset.
+   * The first unprocessed offset of each partition whose position is being reloaded from the group's committed offset.
+   * It is a lower bound for the new position, which prevents an offset reset if the group has no committed offset.
    */
   readonly #readAt = new WeakMap<PartitionBuffer, number>();
   /**
@@ -62,8 +61,8 @@ export class Positions {
    */
   readonly #offsetsByTopicId = new WeakMap<PartitionBuffer, Map<Uuid, number>>();
   /**
-   * The first topic ID seen for each topic name. It reveals a recreated topic even if its partitions arrive in a new
-   * assignment.
+   * The first topic ID seen for each topic name. Comparing against it detects a recreated topic even after a rebalance
+   * has replaced the partitions' buffers.
    */
   readonly #firstIds = new Map<string, Uuid>();
   /** Partitions whose position was cleared during the current lookup. The lookup's results do not apply to them. */
@@ -163,7 +162,8 @@ export class Positions {
     if (found.errorCode !== ErrorCode.NONE)
       throw brokerError(`Cannot validate the fetch position of ${buffer.name}`, found.errorCode);
     const isShorter = found.endOffset >= 0 && found.endOffset < position;
-    // The new position depends on what the running handlers finish. Validate again once they are done.
+    // If the log was truncated, wait for the running handlers and then validate again, because the new position depends
+    // on which records they finish.
     const idle = isShorter ? buffer.idle() : undefined;
     if (idle !== undefined) return await idle;
     buffer.fetch.onValidated(currentLeaderEpoch);
@@ -237,7 +237,8 @@ export class Positions {
     await metadata.ensureFresh(byTopic.keys());
     const topics = Array.from(byTopic, ([name, of]) => {
       const topicId = metadata.image.topics.get(name)?.topicId;
-      // Report the metadata error here. Without a topic ID, the coordinator would only report an unknown topic.
+      // Throw the topic's metadata error here. Without a topic ID, the OffsetFetch request would fail with a less
+      // informative "unknown topic" error.
       throwIfFinal(`Cannot find topic ${name}`, metadata.image.errorOf(name));
       return { name, topicId, partitionIndexes: of.map(({ partition }) => partition) };
     });
@@ -252,7 +253,8 @@ export class Positions {
     );
     const group = response.groups?.[0] ?? response;
     const found = new Map<PartitionBuffer, Offset>();
-    // The member epoch changed meanwhile. Retry with the new epoch; this must never trigger an offset reset.
+    // If the member epoch changed while the request was in flight, retry with the new epoch. Treating this as "no
+    // committed offset" would wrongly reset the position.
     const isStale = group.errorCode === ErrorCode.STALE_MEMBER_EPOCH || group.errorCode === ErrorCode.UNKNOWN_MEMBER_ID;
     if (isStale) return found;
     if (group.errorCode !== ErrorCode.NONE)
@@ -261,7 +263,7 @@ export class Positions {
       const topic = name === '' ? metadata.image.nameOf(topicId) : name;
       for (const { partitionIndex, errorCode, committedOffset, committedLeaderEpoch, metadata: note } of partitions) {
         const buffer = buffers.find((one) => one.topic.name === topic && one.partition === partitionIndex);
-        // The topic was deleted and recreated.
+        // UNKNOWN_TOPIC_ID means that the topic was deleted and recreated, so refresh its metadata.
         if (buffer !== undefined && errorCode === ErrorCode.UNKNOWN_TOPIC_ID) metadata.invalidate(buffer.topic.name);
         throwIfFinal(`Cannot fetch the committed offset of ${topic}-${partitionIndex} for group ${groupId}`, errorCode);
         if (buffer === undefined || errorCode !== ErrorCode.NONE) continue;

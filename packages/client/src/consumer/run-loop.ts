@@ -34,8 +34,8 @@ export class RunLoop {
   }
 
   /**
-   * Records a handler failure; the run rejects with the first one. Failures on revoked or lost partitions are only
-   * logged, because the new owner reprocesses those messages.
+   * Records a handler failure. The run rejects with the first failure. A failure on a revoked or lost partition is only
+   * logged, because the partition's new owner reprocesses those messages.
    */
   fail(error: unknown, { buffer }: RecordLease): void {
     const { runtime, logger } = this.#options;

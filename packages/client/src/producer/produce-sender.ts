@@ -1,7 +1,7 @@
 /**
- * Sends the batches that the accumulator selects: obtains a producer ID, sends Produce requests, and completes or
- * retries the batches. It consults the accumulator at the end of each event loop iteration in which something changed,
- * and when a linger, backoff or delivery timer fires.
+ * Sends the batches that the accumulator selects. The sender obtains a producer ID, sends Produce requests, and
+ * completes or retries the batches. It checks for sendable batches at the end of any event loop iteration that changed
+ * the producer's state, and whenever a linger, backoff or delivery timer fires.
  */
 import { Chunks, zeroUuid, type Millis, type Timer } from '@tidelog/core';
 import {

@@ -54,8 +54,8 @@ export class Producer implements AsyncDisposable {
   readonly #stopListening: () => void;
   readonly #transactions: TransactionManager | undefined;
   /**
-   * The transaction phase. A transactional producer accepts records only in `working`, so that no record ends up in the
-   * next transaction.
+   * The phase of the current transaction. A transactional producer accepts records only in the `working` phase, so that
+   * a late record cannot end up in the next transaction.
    */
   #transaction: 'none' | 'beginning' | 'working' | 'ending' = 'none';
   #spaceAvailable: PromiseWithResolvers<void> | undefined;
@@ -200,8 +200,8 @@ export class Producer implements AsyncDisposable {
 
   /** Resolves when the buffer has space for more records. */
   async ready(): Promise<void> {
-    // Records that are waiting for metadata or a serializer also count toward the buffer. Sending batches does not free
-    // that space, so if batches use at most half of the buffer, wait for those records instead.
+    // If batches use at most half of the buffer, the rest is taken by records that are waiting for metadata or a
+    // serializer. Sending batches would not free that space, so wait for those records instead.
     while (this.#accumulator.isFull)
       await (this.#accumulator.isHalfEmpty ? this.#untilAppended() : this.#untilSpaceAvailable());
   }
@@ -214,8 +214,8 @@ export class Producer implements AsyncDisposable {
    *   first failure.
    */
   async flush(): Promise<void> {
-    // Read the number of reported failures before waiting, because a concurrent flush may report the same failures
-    // first.
+    // Read the number of reported failures before waiting. Otherwise this flush could miss failures that a concurrent
+    // flush reports in the meantime.
     const { reported } = this.#lost;
     this.#accumulator.flushing++;
     try {
@@ -280,8 +280,9 @@ export class Producer implements AsyncDisposable {
 
   /**
    * Sends one record. If `onFailed` is given, it receives any failure and the caller may ignore the returned promise.
-   * `onFailed` is attached to the promise only on failure, because creating an extra promise would add about 10% to the
-   * cost of every record.
+   *
+   * `onFailed` is attached to the promise only once the send has failed. Attaching it in advance would create a second
+   * promise, which adds about 10% to the cost of every record.
    */
   #sendOne<Topic extends AnyTopic>(
     topic: Topic,

@@ -60,7 +60,7 @@ export function serialize(topic: AnyTopic, part: SerdeContext['part'], value: un
   if (typeof topic === 'string') return plainBytes(part, value);
   if (topic[part] === string && typeof value === 'string') return value;
   const bytes = topic[part].serialize(value ?? null, { topic: topic.name, part });
-  // Validate the serde's output, because the default serde passes through whatever a JavaScript caller provides.
+  // Validate the serde's output, because the default serde passes through whatever value a JavaScript caller provides.
   return bytes instanceof Promise ? bytes.then((later) => plainBytes(part, later)) : plainBytes(part, bytes);
 }
 

@@ -17,7 +17,10 @@ export interface ProducerSettings extends AccumulatorSettings {
 }
 
 const codecs: readonly Codec[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
-/** A broker remembers the last five batches per producer. With more in flight it could miss a duplicate. */
+/**
+ * The maximum number of in-flight requests for an idempotent producer. A broker remembers only the last five batches
+ * per producer, so with more in flight it could fail to detect a duplicate.
+ */
 const maxIdempotentInFlight = 5;
 
 /** Returns the validated settings. Throws INVALID_ARGUMENT for an invalid option. */

@@ -103,7 +103,8 @@ export class TopicAppender {
   /** Reloads the topic's partitions from the metadata cache. */
   refresh(): void {
     const topic = this.#options.cluster.metadata.topic(this.#name);
-    // Keep the partitions of a deleted topic. It may be recreated, and until then it counts as leaderless.
+    // If the topic was deleted, keep its partition queues, because the topic may be recreated. Until then, its
+    // partitions count as having no leader.
     if (topic === undefined || topic === this.#topic) return;
     this.#topic = topic;
     const led = topic.partitions.filter(({ leaderId }) => leaderId >= 0);
@@ -122,7 +123,8 @@ export class TopicAppender {
       this.#append({ ...record, key, value }, record.partition, receipt);
       return;
     }
-    // Suppress unhandled rejections. A serializer's failure is reported when its record reaches the front.
+    // Suppress unhandled rejections. A serializer's failure is reported later, when its record reaches the front of the
+    // queue.
     for (const part of [key, value]) if (part instanceof Promise) part.catch(() => undefined);
     const size = recordOverhead + sizeOf(key) + sizeOf(value);
     this.#options.accumulator.waitingBytes += size;
@@ -184,8 +186,8 @@ export class TopicAppender {
   }
 
   /**
-   * Waits for buffer space. The timeout starts when the record was accepted, so that the waits of queued records do not
-   * add up.
+   * Waits for buffer space. The timeout is measured from when the record was accepted, so that time spent behind
+   * earlier records in the queue counts toward it.
    */
   async #untilSpaceFor({ acceptedAt }: Waiting): Promise<void> {
     const { waitForSpace, deliveryTimeoutMs } = this.#options;

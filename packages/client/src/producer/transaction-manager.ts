@@ -1,13 +1,14 @@
 /**
- * Manages a producer's transactional ID: obtains the producer ID and epoch and ends each transaction. Every EndTxn
+ * Manages a producer's transactional ID. It obtains the producer ID and epoch, and ends each transaction. Every EndTxn
  * response supplies a new epoch for the next transaction (KIP-890).
  *
- * If EndTxn gets no response, the next transaction begins by sending an abort under the old epoch. This resolves the
- * earlier transaction whether or not it had committed. If the producer was fenced meanwhile, the abort reveals that,
- * and the producer does not reclaim the transactional ID. All requests are safe to repeat, even to a new coordinator
- * that knows only what is in its log.
+ * If EndTxn gets no response, the next transaction begins by sending an abort under the old epoch. The coordinator's
+ * response to that abort shows whether the earlier transaction had committed. It also shows whether the producer was
+ * fenced in the meantime, in which case the producer must not reclaim the transactional ID. All requests are safe to
+ * repeat, even after a coordinator failover.
  *
- * Older clusters reuse one epoch across transactions and require explicit partition registration (`TransactionScope`).
+ * Clusters below transaction.version 2 reuse one epoch across transactions and require the producer to register each
+ * partition explicitly (see `TransactionScope`).
  */
 import { must, type Millis, type TopicPartition } from '@tidelog/core';
 import { EndTxn, ErrorCode, InitProducerId, TxnOffsetCommit } from '@tidelog/protocol';
@@ -46,7 +47,7 @@ export interface ConsumerGroupMetadata {
 export interface TransactionManagerOptions {
   readonly cluster: Cluster;
   readonly transactionalId: string;
-  /** transaction.timeout.ms */
+  /** The time in milliseconds after which the coordinator aborts an open transaction (transaction.timeout.ms). */
   readonly timeoutMs: Millis;
 }
 
@@ -197,7 +198,8 @@ export class TransactionManager {
     offsets: readonly OffsetToCommit[],
     member?: ConsumerGroupMetadata,
   ): Promise<void> {
-    // Do not mark the transaction as used: the coordinator cannot commit a transaction that never started.
+    // If there are no offsets, return without marking the transaction as used. Otherwise the producer would send EndTxn
+    // for a transaction that the coordinator never started, which would fail.
     if (offsets.length === 0) return;
     this.isUsed = true;
     const { producerId, epoch: producerEpoch } = await this.begin();

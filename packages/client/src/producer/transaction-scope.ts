@@ -1,7 +1,7 @@
 /**
- * Registers a transaction's partitions and groups with the coordinator before the producer writes to them. Clusters
- * below transaction.version 2, including Apache Kafka before 4.0, require this and write markers only to the registered
- * partitions.
+ * Registers a transaction's partitions and groups with the coordinator before the producer writes to them. This is
+ * required by clusters below transaction.version 2, including Apache Kafka before 4.0, because they write commit and
+ * abort markers only to registered partitions.
  */
 import { AddOffsetsToTxn, AddPartitionsToTxn, ErrorCode, isRetriable } from '@tidelog/protocol';
 import type { TopicPartition } from '../../../core/src/topic-partition.ts';

@@ -8,7 +8,9 @@ import { topic } from '../serde/topic.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
-/** Longer than the test timeout, so a passing test cannot have relied on a request timing out. */
+/**
+ * Use a request timeout longer than the test timeout, so that the test cannot pass merely because a request timed out.
+ */
 const requestTimeoutMs = 600_000;
 const orders = topic('orders', { value: string });
 
@@ -42,8 +44,8 @@ async function start({ stateReplicas }: { readonly stateReplicas: number }) {
 }
 
 test('a transaction marker is redirected when an unresponsive leader is fenced (seed 25000028)', async () => {
-  // Use one replica for `__transaction_state`. With more, the commit itself would wait until the unresponsive broker is
-  // fenced, so no marker would be in flight at that point.
+  // Use one replica for `__transaction_state`. With more replicas, the commit would itself wait until the unresponsive
+  // broker is fenced, and the test needs the markers to be sent before that.
   await using world = await start({ stateReplicas: 1 });
   const { servers, producer, completed, coordinator, leader, third } = world;
   await producer.transaction(async (transaction) => {

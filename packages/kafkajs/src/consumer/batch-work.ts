@@ -40,13 +40,13 @@ export interface EachBatchPayload {
   /** Returns the offsets that are resolved but not yet committed. */
   uncommittedOffsets: () => Offsets;
   /**
-   * Returns false once the consumer is stopping. If the handler has received `false`, only the offsets that it passed
-   * to `resolveOffset` count as processed, even with `eachBatchAutoResolve`.
+   * Returns false once the consumer is stopping. After this function has returned false, only the offsets passed to
+   * `resolveOffset` count as processed, even with `eachBatchAutoResolve`.
    */
   isRunning: () => boolean;
   /**
-   * Returns true after a seek or revocation of the partition. If the handler has received `true`, only the offsets that
-   * it passed to `resolveOffset` count as processed, even with `eachBatchAutoResolve`.
+   * Returns true after a seek or revocation of the partition. After this function has returned true, only the offsets
+   * passed to `resolveOffset` count as processed, even with `eachBatchAutoResolve`.
    */
   isStale: () => boolean;
 }

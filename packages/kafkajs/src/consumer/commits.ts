@@ -25,7 +25,7 @@ export class Commits {
     if (this.#config.autoCommit !== false && this.#isDue) this.soon();
   }
 
-  /** Starts a commit in the background. If one is in flight, another follows it. */
+  /** Starts a commit in the background. If a commit is already in flight, the new one starts after it. */
   soon(): void {
     if (this.#config.autoCommit === false) return;
     if (this.#state !== 'idle') {

@@ -40,7 +40,10 @@ export class GroupRun {
   readonly #options: GroupRunOptions;
   readonly #stopping = new AbortController();
   readonly #seeks = new Map<string, number>();
-  /** The number of seeks per partition. Lets an offset lookup detect that a later seek superseded it. */
+  /**
+   * The number of seeks per partition. A seek that has to look up its offset uses the count to detect that a later seek
+   * has superseded it.
+   */
   readonly #seekCounts = new Map<string, number>();
   #consumer: ClientConsumer | undefined;
   #commits: Commits | undefined;
@@ -53,7 +56,7 @@ export class GroupRun {
 
   /** Called when the member has received its assignment. */
   onJoined(): void {
-    // Defer, because the client applies the assignment later in this event loop iteration.
+    // Resolve in the next event loop iteration, because the underlying client has not applied the assignment yet.
     setImmediate(this.#joined.resolve);
   }
 

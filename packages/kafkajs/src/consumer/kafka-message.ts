@@ -58,7 +58,10 @@ function textOf(timestamp: number): string {
   return lastText;
 }
 
-/** A compressed record can have more headers than fit in memory as objects. */
+/**
+ * The maximum number of headers that are converted. The limit is needed because a compressed record can contain more
+ * headers than would fit in memory once decoded.
+ */
 const maxHeaders = 100_000;
 
 /** Converts the first 100,000 headers to an object. A repeated name maps to an array of values. */

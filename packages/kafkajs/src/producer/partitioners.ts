@@ -59,8 +59,9 @@ function bytesOf(key: unknown): Buffer {
 }
 
 /**
- * The murmur2 variant of kafkajs 1.x. Products are rounded as doubles before truncation to 32 bits, and trailing bytes
- * are mixed in twice. Existing topics depend on this key distribution, so do not fix it.
+ * The murmur2 variant of kafkajs 1.x. It differs from real murmur2 in two ways: multiplications lose precision before
+ * they are truncated to 32 bits, and trailing bytes are mixed in twice. Do not fix this, because existing topics depend
+ * on the resulting key distribution.
  */
 function legacyMurmur2(data: Buffer): number {
   const { length } = data;

@@ -67,7 +67,10 @@ export interface ProducerConfig {
 /** Sends one topic's records through a client producer or transaction. */
 type SendAll = (topic: string, records: ReturnType<typeof recordOf>[]) => Promise<ClientRecordMetadata[]>;
 
-/** Effectively no limit: kafkajs leaves it to the broker to reject oversized records. */
+/**
+ * A request size limit that is high enough never to apply, because kafkajs leaves it to the broker to reject oversized
+ * records.
+ */
 const maxRequestBytes = 100 * 1024 * 1024;
 
 /**
@@ -91,7 +94,10 @@ export class Producer {
   readonly #partition: ReturnType<ICustomPartitioner>;
   readonly #metadata = new WeakMap<Topic, PartitionMetadata[]>();
   readonly #producers = new Map<string, ClientProducer>();
-  /** The metadata lookups in flight by topic. Concurrent sends share one, which preserves their order. */
+  /**
+   * The metadata lookups in flight, by topic. Concurrent sends to a topic share one lookup, so that they resume in
+   * their original order.
+   */
   readonly #lookups = new Map<string, Promise<Topic>>();
   #kafka: Kafka | undefined;
   #isDisconnecting = false;
@@ -188,7 +194,10 @@ export class Producer {
     });
   };
 
-  /** Implements `send` and `sendBatch`. Neither calls the other, so tracing wrappers see each call once. */
+  /**
+   * Implements `send` and `sendBatch`. Neither public method calls the other, so that tracing libraries that wrap both
+   * do not record a send twice.
+   */
   async #send(batch: ProducerBatch): Promise<RecordMetadata[]> {
     const { acks = -1, compression = 0 } = batch;
     if (this.isIdempotent() && acks !== -1) {

@@ -45,14 +45,15 @@ export function frameOf(before: Snapshot, now: Snapshot): Frame {
   const seconds = Math.max(1, now.at - before.at) / 1000;
   const topicsThen = new Map(before.topics.map((topic) => [topic.name, topic]));
   const groupsThen = new Map(before.groups.map((group) => [group.groupId, group]));
-  // Retention and topic recreation make the totals shrink, which must not appear as negative throughput.
+  // Clamp the growth at 0. Retention and topic recreation make the totals shrink, which would otherwise appear as
+  // negative throughput.
   const grown = (value: number, then: number): number => Math.max(0, value - then) / seconds;
   return {
     topics: now.topics
       .map((topic) => {
         const seen = topicsThen.get(topic.name);
-        // Report no throughput for this interval if a partition has become available again. Its whole end offset is
-        // added to the sum, which would look like a burst of records.
+        // Report no throughput for this interval if a partition has become available again. Otherwise its entire end
+        // offset would be counted as newly produced records.
         const then = seen === undefined || seen.unavailable > topic.unavailable ? topic : seen;
         const recordsPerSecond = grown(topic.end, then.end);
         return { ...topic, recordsPerSecond, bytesPerSecond: grown(topic.bytes, then.bytes) };

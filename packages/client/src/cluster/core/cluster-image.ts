@@ -65,9 +65,9 @@ interface TopicResponse {
 }
 
 /**
- * The latest known cluster metadata. Leader epochs never decrease (KIP-320): brokers learn of an election at different
- * times, and a lagging broker must not send the client back to the old leader. A recreated topic has a new topic ID,
- * which resets its epochs.
+ * The latest known cluster metadata. Updates with an older leader epoch are ignored (KIP-320), so that a broker with
+ * stale metadata cannot send the client back to a former leader. Epochs start over when a topic is recreated with a new
+ * topic ID.
  */
 export class ClusterImage {
   #clusterId: string | null = null;
@@ -186,8 +186,8 @@ export class ClusterImage {
       })
       .toSorted((one, other) => one.partition - other.partition);
     if (before !== undefined && before.topicId !== topicId) this.#names.delete(before.topicId);
-    // Keep the known partitions that the response lacks. Partitions are never removed from a topic, so such a response
-    // is stale.
+    // Keep any known partitions that are missing from the response. Partitions are never removed from a topic, so a
+    // response with fewer partitions must be stale.
     this.#topics.set(name, { name, topicId, isInternal, partitions: [...fresh, ...known.slice(fresh.length)] });
     this.#names.set(topicId, name);
     this.#errors.delete(name);

@@ -101,8 +101,8 @@ export class ClassicMember {
   #generationId = noGeneration;
   #owned: Assignment = emptyAssignment;
   /**
-   * The partitions that the member reported as owned in its last JoinGroup request. No other member gets them in that
-   * generation.
+   * The partitions that the member reported as owned in its last JoinGroup request. The leader assigns them to no other
+   * member in that generation.
    */
   #claimed: Assignment = emptyAssignment;
   /** The previous assignment, which the sticky assignor sends as user data. */
@@ -303,8 +303,9 @@ export class ClassicMember {
     const moved = without(this.#owned, assigned);
     const given = without(assigned, this.#owned);
     this.#owned = assignmentOf([...pairsOf(this.#owned), ...pairsOf(assigned)]);
-    // If the member claimed partitions in JoinGroup that it was not assigned, rejoin without claiming them, so that
-    // other members can get them. This includes partitions that it has lost since.
+    // If the member claimed partitions in JoinGroup that were not assigned to it, rejoin without those claims, so that
+    // other members can get the partitions. Do this even if the member has lost the partitions since, because the
+    // leader still saw the claims.
     if (sizeOf(without(this.#claimed, assigned)) > 0) this.#mustJoin = true;
     if (sizeOf(moved) > 0) this.#revoke(moved, out);
     if (sizeOf(given) > 0) out.push({ kind: 'own', partitions: given });

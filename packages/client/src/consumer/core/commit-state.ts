@@ -24,8 +24,8 @@ export class CommitState {
   }
 
   /**
-   * Returns the offset to commit next. This is `processed`, unless the application has successfully committed a higher
-   * offset, which must not be undone.
+   * Returns the offset to commit next. This is normally `processed`. If the application has explicitly committed a
+   * higher offset, that offset is returned instead, so that the next commit does not move backward.
    */
   next(processed: number): number {
     return Math.max(processed, Math.min(this.#requested, this.#offset));

@@ -5,7 +5,8 @@
  *   none ──full fetch──▶ epoch 1 ──▶ 2 ──▶ … ──▶ 2³¹-1 ──▶ 1        any failure ──▶ none
  *
  * A session is tied to its ID, not to a connection. It allows one request at a time: call `next`, then `onResponse` or
- * `failed`. A broker whose session cache is full returns ID 0, and the next fetch is a full fetch again.
+ * `failed`. If the broker's session cache is full, the broker returns session ID 0, so the next fetch is a full fetch
+ * again.
  */
 import type { Uuid } from '@tidelog/core';
 import { ErrorCode, nextSessionEpoch, SessionEpoch } from '@tidelog/protocol';

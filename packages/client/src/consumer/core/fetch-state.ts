@@ -35,8 +35,8 @@ export class FetchState {
   }
 
   /**
-   * The sequence number of the last fetch that returned records for this partition. The partition with the lowest
-   * number comes first in the next request.
+   * The sequence number of the last fetch that returned records for this partition. For fairness, the partition with
+   * the lowest number is listed first in the next request.
    */
   get lastServed(): number {
     return this.#lastServed;

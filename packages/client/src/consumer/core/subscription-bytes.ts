@@ -77,7 +77,8 @@ export function decodeSubscription(bytes: Buffer, usesStickyUserData = false): S
       const share = usesStickyUserData ? decodeUserData(userData) : { owned: fromWire(ownedPartitions), generationId };
       return { topics, rackId, ...share };
     } catch (error) {
-      // Retry as version 0: kafkajs assigners write their own version number before version 0 fields.
+      // Retry decoding as version 0, because kafkajs assigners put their own version number in front of a version 0
+      // message.
       if (!(error instanceof ProtocolError)) throw error;
     }
   }

@@ -1,7 +1,9 @@
 /**
- * Filters aborted batches from one partition's fetch response for a read_committed consumer. The response lists the
- * overlapping aborted transactions by producer ID and first offset. Each of them ends at its abort marker, after which
- * the same producer may write a transaction that commits. Every response has its own list, so no state carries over.
+ * Filters aborted batches from one partition's fetch response for a read_committed consumer.
+ *
+ * The response lists the aborted transactions in the fetched range by producer ID and first offset. The filter hides
+ * that producer's batches from the first offset up to the abort marker, because later batches may belong to a committed
+ * transaction. Every response has its own list, so no state is kept between responses.
  */
 import type { BatchHeader } from '@tidelog/protocol';
 

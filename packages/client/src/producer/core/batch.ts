@@ -66,7 +66,7 @@ export class Batch {
   readonly createdAt: Millis;
   /** The compression codec. The batch is sent uncompressed if compression does not shrink it. */
   readonly codec: Codec;
-  /** The batch's position in its partition's order. The parts of a split batch share it. */
+  /** The batch's position among the batches of its partition. If the batch is split, all parts keep this position. */
   ordinal = 0;
   /** The base sequence number, assigned on the first send. -1 before that and for non-idempotent producers. */
   sequence = -1;

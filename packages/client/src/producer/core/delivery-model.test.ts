@@ -1,7 +1,7 @@
 /**
- * A model test of the accumulator with fixed seeds. A simulated log checks sequences, epochs and the last five batches
- * as Kafka does, while requests and responses are lost and leaders move. Every record must be in the log exactly once,
- * in the order in which it was accepted.
+ * A model-based test of the accumulator, with fixed seeds. It sends batches to a simulated log while losing requests
+ * and responses and moving leaders. Like Kafka, the log checks sequence numbers and epochs and deduplicates the last
+ * five batches. Every record must end up in the log exactly once, in the order in which it was accepted.
  */
 import { SeededRandom } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';

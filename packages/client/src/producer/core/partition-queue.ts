@@ -8,10 +8,10 @@
  *
  * Brokers use sequence numbers to detect duplicates and gaps (KIP-98). A batch keeps its sequence number across
  * retries, because the broker may have appended it and only the response was lost. Sequences restart under a new epoch
- * only if the broker rejects the oldest batch as out of sequence, which proves that it was never appended.
+ * only if the broker rejects the oldest batch as out of sequence, which proves that the batch was never appended.
  *
- * A broker with no state for a producer accepts any sequence number. The first batch is therefore sent alone: if it
- * were rejected, for example as too large, the second batch would overtake it.
+ * The first batch is sent alone, because a broker with no state for the producer accepts any sequence number. If the
+ * first batch were rejected, for example as too large, a second batch in flight would be appended ahead of it.
  */
 import { assert, type Millis } from '@tidelog/core';
 import type { Batch, ProducerIdAndEpoch } from './batch.ts';
@@ -25,7 +25,10 @@ export type RetryMode =
 
 const maxSequence = 0x8000_0000;
 const maxEpoch = 32_766;
-/** How long a broker is assumed to keep producer state. Well below producer.id.expiration.ms (default one day). */
+/**
+ * How long the client assumes that a broker remembers this producer's sequence numbers. For safety, the value is well
+ * below producer.id.expiration.ms (default one day).
+ */
 const knownForMs: Millis = 600_000;
 /** The maximum initial buffer size of a batch, in bytes. It is capped because the batch may stay small. */
 const expectedBytesMax = 64 * 1024;
@@ -146,8 +149,8 @@ export class PartitionQueue {
   }
 
   /**
-   * Returns true if no earlier batch of this partition is in flight or waiting for a retry. If one is, it explains an
-   * out-of-order sequence error for this batch.
+   * Returns true if no earlier batch of this partition is in flight or waiting for a retry. While there is an earlier
+   * batch, an out-of-order sequence error for this batch is expected.
    */
   isNext(batch: Batch): boolean {
     return this.#returned.length === 0 && this.#inFlight[0] === batch;

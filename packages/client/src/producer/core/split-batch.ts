@@ -1,6 +1,6 @@
 /**
- * Splits a batch that the broker rejected as too large. It splits the batch in half because the client does not know
- * the topic's max.message.bytes.
+ * Splits a batch that the broker rejected as too large. The client does not know the topic's max.message.bytes, so it
+ * simply splits the batch in half.
  */
 import { Chunks } from '@tidelog/core';
 import { recordsOf } from '@tidelog/protocol';

@@ -86,7 +86,10 @@ export class AssignmentBuilder {
   }
 }
 
-/** Sorts members as Java's assignors do (static members first, then by ID), so that any leader gets the same result. */
+/**
+ * Sorts members as Java's assignors do, with static members first and then by ID, so that the assignment does not
+ * depend on which client is the group leader.
+ */
 export function inOrder(subscribers: readonly MemberSubscription[]): MemberSubscription[] {
   return [...subscribers].sort((a, b) => {
     if (a.instanceId !== null && b.instanceId !== null) return compare(a.instanceId, b.instanceId);

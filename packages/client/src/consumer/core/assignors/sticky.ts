@@ -65,7 +65,10 @@ function keyOf(topic: string, partition: number): string {
   return `${topic}\0${partition}`;
 }
 
-/** Computes a sticky assignment: keeps current owners, gives the rest to the least loaded members, then balances. */
+/**
+ * Computes a sticky assignment. It keeps partitions with their current owners, gives the remaining partitions to the
+ * least loaded members, and then moves partitions until the assignment is balanced.
+ */
 class StickyTarget {
   readonly #pairs = new Map<string, Pair[]>();
   readonly #eligibleByTopic = new Map<string, string[]>();
