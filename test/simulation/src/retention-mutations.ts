@@ -1,4 +1,7 @@
-/** Mutations in runs with retention, which show that the exemptions for deleted records do not hide real bugs. */
+/**
+ * Bugs that are injected on purpose (mutations) into runs with retention. They show that the invariant checks still
+ * detect real bugs even though they allow deleted records to be missing.
+ */
 import { PartitionLog, Producers } from '@tidelog/log';
 import { faultsNamed, wrap, type Mutation } from './mutating.ts';
 

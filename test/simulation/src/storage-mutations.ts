@@ -1,4 +1,7 @@
-/** Mutations that are exposed by compaction, expiry, lost derived files and crashes between disk operations. */
+/**
+ * Injected bugs (mutations) that show up only with compaction, expiry, missing index files or crashes between disk
+ * operations.
+ */
 import { FetcherCore } from '@tidelog/broker';
 import { GroupCore } from '@tidelog/coordinator';
 import { LogState } from '@tidelog/log';
@@ -87,7 +90,10 @@ const offsetsExpireEarly: Mutation = {
     }),
 };
 
-/** This is harmless if syncing any directory makes the changes of all directories durable. */
+/**
+ * Needs `syncsPerDirectory`, because the bug is harmless on a disk where syncing one directory makes all directories
+ * durable.
+ */
 const wrongDirectorySynced: Mutation = {
   name: "the log syncs its directory's parent instead of its directory",
   breaks: [
@@ -107,7 +113,10 @@ const wrongDirectorySynced: Mutation = {
     }),
 };
 
-/** The swap is synchronous, so only a crash between two disk operations leaves `.swap` files behind. */
+/**
+ * Needs a crash between two disk operations. Compaction swaps segments synchronously, so no other fault leaves `.swap`
+ * files behind.
+ */
 const swapNotCompleted: Mutation = {
   name: 'startup ignores the .swap files of an interrupted compaction',
   breaks: ['committed record lost', 'records deleted unexpectedly', 'replicas differ'],

@@ -2,8 +2,8 @@ import { format } from 'node:util';
 import { escapeLinesForTerminals } from '@tidelog/core';
 
 /**
- * Makes the console escape control characters. Any message can contain a name that a client chose, such as a group ID
- * in a broker's error message, so this applies to all output instead of to individual values.
+ * Makes `console` output escape control characters. The escaping applies to all output, because any message can contain
+ * a name that a client chose, such as a group ID in a broker's error message.
  */
 export function escapeConsoleOutput(): void {
   for (const method of ['log', 'warn', 'error'] as const) {

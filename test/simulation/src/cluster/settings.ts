@@ -73,11 +73,14 @@ export interface ClusterSettings {
   /** Makes the transactions also write to a compacted topic and to a topic with retention. Requires transactions. */
   readonly cleanedTopics: boolean;
   /**
-   * Expires producer IDs, committed offsets, and the tombstones and markers of the internal topics within seconds.
-   * Brokers then cannot deduplicate late retries, so producers that are not transactional are not idempotent either.
+   * Expires producer IDs, committed offsets, and the internal topics' tombstones and markers within seconds. Brokers
+   * then cannot deduplicate late retries, so non-transactional producers run without idempotence.
    */
   readonly expiry: boolean;
-  /** Enables lost, truncated, corrupt and stale indexes, producer snapshots and checkpoint files. */
+  /**
+   * Enables faults that delete, truncate, corrupt or roll back the files that a broker can rebuild (indexes, producer
+   * snapshots and checkpoints).
+   */
   readonly derivedFileFaults: boolean;
   /** Enables kills and power losses immediately before a disk operation. */
   readonly crashPoints: boolean;
@@ -108,7 +111,8 @@ export function isCompactedTopic(topic: string): boolean {
 export function retentionOf(topic: string, { retentionBytes, machineFaults }: ClusterSettings): Retention {
   if (isCompactedTopic(topic)) return { bytes: -1, ms: -1 };
   if (topic === windowTopic) return { bytes: windowBytes, ms: -1 };
-  // No record reaches an age of one day during a run, so a wrong clock on one node must not delete any.
+  // With machine faults, set retention.ms to one day. No record gets that old during a run, so any deletion by time
+  // shows that a node trusted a wrong clock.
   return { bytes: topic === loadTopic ? retentionBytes : -1, ms: machineFaults ? 86_400_000 : -1 };
 }
 

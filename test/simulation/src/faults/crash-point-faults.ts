@@ -1,13 +1,17 @@
 /**
- * Kills a process or cuts its power immediately before one of its disk operations. Other faults strike only between two
- * events, so they never interrupt a synchronous sequence of writes, renames and syncs.
+ * Faults that kill a process or cut its power immediately before one of its disk operations. They can interrupt a
+ * synchronous sequence of writes, renames and syncs. Other faults cannot, because they strike only between simulator
+ * events.
  */
 import { DiskError, type DiskOperation, type Millis } from '@tidelog/core';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { healthyNode, pick, restartLater, type Fault, type FaultContext } from './fault.ts';
 import { keepProbability } from './process-faults.ts';
 
-/** The files whose next modification starts the countdown. Otherwise nearly every crash would hit a plain append. */
+/**
+ * File patterns that start the countdown to a crash when a matching file is modified. Without them, nearly every crash
+ * would hit a plain append.
+ */
 const triggers = [
   /./,
   /\.cleaned$/,
@@ -40,7 +44,7 @@ const crashDuringShutdown: Fault = {
     const node = healthyNode(context);
     if (node === undefined || !context.budget.mayDie(node)) return false;
     context.note(`node ${node.id} shuts down`);
-    // Logs write their producer snapshots when they close.
+    // Trigger on snapshot files, because logs write their producer snapshots when they close.
     arm(context, node, { trigger: /\.snapshot/, operations: Math.floor(200 * context.random.next() ** 2) });
     node.supervised = false;
     node.stop(graceMs, () => restartLater(context, node, 2000));
@@ -87,7 +91,8 @@ function arm(context: FaultContext, node: SimNode, { trigger, operations }: Cras
 /** Returns false if the loss budget does not allow a crash. */
 function crash(context: FaultContext, node: SimNode, operation: string): boolean {
   const { budget, cluster, random, note } = context;
-  // The budget cannot account for data loss on a starting node, because it cannot inspect its replicas.
+  // Cut a starting node's power only with flush.before.ack. Otherwise the power loss could destroy acknowledged data,
+  // which the loss budget cannot track because it cannot inspect a starting node's replicas.
   const mayLosePower = node.state !== 'starting' || cluster.settings.flushBeforeAck;
   if (random.next() < 0.6 && mayLosePower && budget.mayLoseUnsynced(node)) {
     const kept = keepProbability(context);

@@ -1,6 +1,6 @@
 /**
- * Deletes, truncates or corrupts a stopped broker's derived files, or replaces them by older copies. These files are
- * caches, so the broker must rebuild them, and the fault does not count as data loss.
+ * Faults that delete, truncate, corrupt or roll back a stopped broker's indexes, producer snapshots and checkpoints.
+ * The broker must be able to rebuild these derived files, so the faults do not count as data loss.
  */
 import type { Millis } from '@tidelog/core';
 import type { SimNode } from '../cluster/sim-node.ts';
@@ -37,7 +37,7 @@ function derivedFileFault(name: string, change: Change): Fault {
         if (!cluster.upNodes.includes(node) || node.isPaused || !budget.mayDie(node)) return;
         note(`node ${node.id} stops for the fault "${name}"`);
         node.supervised = false;
-        // Without a grace period, the process is killed.
+        // Sometimes use a grace period of 0, which kills the process instead of stopping it cleanly.
         node.stop(random.next() < 0.75 ? graceMs : 0, onDown);
       });
       return true;
@@ -45,7 +45,10 @@ function derivedFileFault(name: string, change: Change): Fault {
   };
 }
 
-/** A broker cannot rebuild the derived files of a corrupt segment. */
+/**
+ * Returns true if the node has no disk fault or corruption. This is required because a broker cannot rebuild the
+ * derived files of a corrupt segment.
+ */
 function hasWorkingDisks({ cluster }: FaultContext, node: SimNode): boolean {
   const hasFault = node.activeDiskFaults > 0 || node.hasFullVolume || node.hasFailedVolume;
   return !hasFault && cluster.corruption?.node !== node;
@@ -61,7 +64,8 @@ function changeFiles(
   const share = random.next() < 0.5 ? 1 : random.next();
   for (const { volume, path, content } of derivedFilesOf(node)) {
     if (!selection.test(path) || random.next() >= share) continue;
-    // After an unclean shutdown, the broker cannot distinguish an older offset checkpoint from the latest one.
+    // Roll back an offset checkpoint only after a clean shutdown. After an unclean one, the broker could not tell that
+    // the checkpoint is stale.
     const mayBeStale = node.stoppedCleanly || !path.endsWith('offset-checkpoint');
     const changed = change(context, content, mayBeStale ? older.get(path) : undefined);
     if (changed?.equals(content) === true) continue;

@@ -1,6 +1,7 @@
 /**
- * Commits one offset each for a series of groups without members, most of them with a short retention time, and keeps
- * fetching them. An offset must stay until it expires, must expire eventually, and must never reappear.
+ * Tests offset expiry. It commits one offset for each of a series of groups without members, usually with a short
+ * retention time, and then keeps fetching the offsets. An offset must remain until its retention time has passed, must
+ * expire eventually, and must never reappear.
  */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode, OffsetCommit, OffsetFetch } from '@tidelog/protocol';
@@ -24,7 +25,10 @@ interface Commit {
 const shortRetentionMs: Millis = 6000;
 const longRetentionMs: Millis = 86_400_000;
 const intervalMs: Millis = 300;
-/** The last OffsetCommit version with a retention time. offsets.retention.minutes cannot be shorter than a minute. */
+/**
+ * The last OffsetCommit version that lets the client set a retention time. The workload needs it because
+ * offsets.retention.minutes cannot be shorter than a minute.
+ */
 const retentionTimeVersion = 4;
 const channel = 'expiring';
 
@@ -78,7 +82,10 @@ export class ExpiringOffsets {
     return false;
   }
 
-  /** Never retries, because a delayed first attempt could legitimately restore an expired offset. */
+  /**
+   * Commits an offset for a new group. The request is never retried, because a delayed first attempt could then
+   * legitimately restore an expired offset.
+   */
   async #commit(): Promise<void> {
     const client = this.#client;
     const offset = this.#groups++;

@@ -1,8 +1,14 @@
-/** Tracks how wrong the nodes' wall clocks have been. The oracle uses this as the tolerance for expiry times. */
+/**
+ * Tracks how far the nodes' wall clocks have been from the correct time. The invariant checks use this error as their
+ * tolerance for expiry times.
+ */
 import type { Millis } from '@tidelog/core';
 import type { ClusterState } from '../cluster/cluster-state.ts';
 
-/** The tolerance above which expiry times cannot be checked within a run. Only clock faults exceed it. */
+/**
+ * If the clock error exceeds this value, a run is too short to check expiry times. Only injected clock faults cause
+ * such a large error.
+ */
 const maxToleranceMs: Millis = 10_000;
 
 export class ClockWatch {

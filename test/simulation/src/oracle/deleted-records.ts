@@ -2,9 +2,9 @@
  * Computes the offset below which each partition's records may be deleted. Those records may be missing on any replica,
  * even if the deletion was never acknowledged. No other record may be missing.
  *
- * The boundary does not depend on anything that the broker reports about retention. It is the maximum of the operator's
- * DeleteRecords requests and of what the topic's retention settings allow for the segment files on a replica's disk.
- * The files are evaluated whenever the broker is about to remove or rename a segment.
+ * The computation does not trust what the broker reports about retention. Instead, whenever a broker is about to remove
+ * or rename a segment, this class applies the topic's retention settings to the segment files on that broker's disk.
+ * The boundary is the higher of that result and the offsets in the operator's DeleteRecords requests.
  */
 import { Chunks, type Millis } from '@tidelog/core';
 import { batchesOf, ProtocolError, type BatchHeader } from '@tidelog/protocol';
@@ -53,7 +53,8 @@ export class DeletedRecords {
     if (directory === undefined || topic === undefined) return;
     const retention = retentionOf(topic, this.#run.settings);
     if (retention.bytes < 0 && retention.ms < 0) return;
-    // Retention must not delete uncommitted records. The replicas of a starting node cannot be inspected.
+    // Cap the boundary at the high watermark, because retention must not delete uncommitted records. No cap applies on
+    // a starting node, whose replicas cannot be inspected.
     const highWatermark = node?.broker?.broker.replicas.get(topic, Number(partition))?.highWatermark ?? Infinity;
     const end = retentionBoundary(this.#segmentsIn(volume, directory), retention);
     this.allowBelow(`${topic}-${partition}`, Math.min(end, highWatermark));

@@ -1,12 +1,13 @@
 /**
- * An exemption is a situation in which the oracle accepts an observation that would otherwise be a violation. Each use
- * is counted and appears in the run's summary, so that an exemption cannot silently disable a check. For each one, a
- * mutation shows that the check still detects a real bug (see `Mutation.despite`).
+ * An exemption is a situation in which the invariant checks accept an observation that would otherwise be a violation.
+ * Each use is counted in the run's summary, so that an exemption cannot silently disable a check. Every exemption also
+ * has a mutation test, which shows that the check still detects a real bug (see `Mutation.despite`).
  */
 export const exemptions = [
   // An acknowledged record is missing below the boundary that `DeletedRecords` computed.
   'deleted record',
-  // A replica that never stored a deleted batch appends its retry again or rejects it as out of order, as in Kafka.
+  // A producer retries a batch that has since been deleted. As in Kafka, a replica that never stored the batch appends
+  // it again or rejects it as out of order.
   'retry of a deleted batch',
   // A segment that was deleted just before a power loss reappears without its leader epoch entries, as in Kafka.
   'epoch of a deleted record',
@@ -14,7 +15,8 @@ export const exemptions = [
   'sequence error from a deposed leader',
   // The leader may be a node that is still starting, so the oracle counts replicas instead of checking the ISR.
   'commit by a starting leader',
-  // A follower lacks committed records, but has left the ISR or has ended without the oracle seeing its log.
+  // A follower lacks committed records, but it has left the ISR, or its process ended before the simulator could
+  // inspect its log.
   'follower outside the ISR',
   // The operator elects a leader uncleanly for a partition that has no committed records.
   'unclean election of an empty partition',

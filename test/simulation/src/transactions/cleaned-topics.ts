@@ -72,7 +72,7 @@ export class CleanedTopics {
       const log = pick(client.random, this.#logs);
       if (log !== undefined) await this.#scan(log, 1 + client.random.below(client.brokers));
     }
-    // A resurrected key counts only if two consecutive scans return it.
+    // Scan each topic twice, because a deleted key is reported as reappeared only if two consecutive scans return it.
     for (const log of [...this.#logs, ...this.#logs]) {
       for (const node of this.#cluster.nodes) {
         const hasReplica = (): boolean => node.node?.broker?.broker.replicas.get(log.topic, 0) !== undefined;

@@ -129,7 +129,10 @@ export class OldProducer implements TransactionalProducer {
     this.#sequences.set(key, baseSequence + batch.length);
   }
 
-  /** Only a rejected first attempt proves that the commit failed. Any other error becomes COMMIT_UNKNOWN. */
+  /**
+   * Commits the transaction. Only a non-retriable error on the first attempt proves that the commit failed, so any
+   * other Kafka error is reported as COMMIT_UNKNOWN.
+   */
   async #commit(): Promise<void> {
     let isRetried = false;
     await this.#end(true, () => (isRetried = true)).catch((error: unknown) => {

@@ -94,7 +94,7 @@ async function fill(
 ): Promise<void> {
   const { random } = application;
   const count = 1 + random.below(maxRecords);
-  // Open transactions block compaction, so runs with cleaned topics have fewer long ones.
+  // Keep fewer transactions open for long in runs that test compaction, because open transactions block it.
   const waits = random.next() < (cleanedTopics === undefined ? 0.3 : 0.08);
   const sent = cleanedTopics?.write(writing, transaction, random) ?? [];
   for (let i = 0; i < count; i++) {

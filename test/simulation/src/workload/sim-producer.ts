@@ -200,15 +200,16 @@ export class SimProducer {
     // A sequence error is expected for a batch that follows a failed one.
     if (isOutOfOrder ? batch !== this.#queue[0] : isRetriable(errorCode)) return true;
     const { name, topic, partition, history } = this.#options;
-    // Retry if the error came from a former leader, which lacks the batches that its successor acknowledged (seed
-    // 25002770). If records were really lost, the retry fails too.
+    // Retry if the error came from a former leader, because it lacks the batches that the new leader acknowledged (seed
+    // 25002770). This cannot hide a real loss of records, since the retry would then fail too.
     const { nodeId, topicId } = must(batch.sentTo);
     if (isOutOfOrder && history.isDeposed(nodeId, topicId)) {
       history.exempt('sequence error from a deposed leader');
       return true;
     }
-    // As in Kafka, a replica created after the batch was deleted cannot recognize the retry as a duplicate. It rejects
-    // the retry if it has a later batch of this producer.
+    // Tolerate the error if the batch may have been written and then deleted. As in Kafka, a replica created after the
+    // deletion cannot recognize the retry as a duplicate, so it rejects the retry if it has a later batch of this
+    // producer.
     const isOvertaken = batch.number < this.#highestSent;
     if (isOutOfOrder && isOvertaken && batch.values.some((value) => history.mayBeDeleted(value))) {
       history.exempt('retry of a deleted batch');

@@ -26,7 +26,7 @@ export type RetryMode =
 const maxSequence = 0x8000_0000;
 const maxEpoch = 32_766;
 /**
- * How long the client assumes that a broker remembers this producer's sequence numbers. For safety, the value is well
+ * How long the client assumes that a broker remembers this producer's sequence numbers. For safety, the value is far
  * below producer.id.expiration.ms (default one day).
  */
 const knownForMs: Millis = 600_000;

@@ -73,7 +73,8 @@ export class CleanedLog {
         if (expected?.key === key && expected.value === value) continue;
         this.#fail('aborted transaction read', scan, `returned ${key}=${value} at ${offset}, which is not committed`);
       }
-      // A cleaning can remove a value and its tombstone between two fetches of one scan, but only once.
+      // Report a deleted key only if two consecutive scans return it. A single scan can legitimately see a value
+      // without its tombstone, because compaction can remove both between two of the scan's fetches.
       const resurrected = this.#checkMissing(scan, required);
       const key = [...resurrected].find((each) => resurrectedOn.get(scan.node)?.has(each) === true);
       if (key !== undefined) this.#fail('deleted key reappeared', scan, `returned ${key} without its tombstone`);
