@@ -1,6 +1,6 @@
 /**
  * The Kafka settings that Tidelog ignores, with the reason for each. Setting an ignored key logs a warning. If the key
- * is a protective setting (a policy or a limit), the node refuses to start instead. A test verifies that every key not
+ * is a protective setting (a policy or a limit), the node fails to start instead. A test verifies that every key not
  * listed here is used by the code.
  *
  * Remove keys from this list when you implement their feature.

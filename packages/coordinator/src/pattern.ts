@@ -1,6 +1,6 @@
 /**
- * Compiles every regex that a client supplies. RE2 matches in time proportional to the pattern's size times the text's
- * length, so limits on both bound a single match. Callers bound the number of matches per event loop iteration.
+ * Compiles client-supplied regexes with RE2. The time for one match is proportional to the pattern size times the text
+ * length, so both are limited. Callers must limit the number of matches per event loop iteration.
  */
 import { RE2JS } from 're2js';
 import { maxPatternCost, patternCost } from './group/core/consumer/pattern-size.ts';
@@ -9,7 +9,7 @@ const maxLength = 4096;
 const maxTopicNameLength = 249;
 
 export interface Pattern {
-  /** The length of the longest text that may be matched. It is never less than that of a topic name. */
+  /** The maximum length of a text that may be matched. It is always at least the maximum length of a topic name. */
   readonly maxTextLength: number;
   /** Returns true if the pattern matches the whole text. */
   matches(text: string): boolean;

@@ -2,7 +2,7 @@ import { assert } from './assert.ts';
 
 /**
  * A byte sequence stored as a list of buffers ("pieces"), as they were read from a socket or a disk. The hot path never
- * concatenates them: slices share memory, and vectored writes and CRC-32C operate on the list.
+ * concatenates the buffers, because `slice` shares their memory, and vectored writes and CRC-32C both accept a list.
  *
  *   pieces  [ 64 KiB ][ 64 KiB ][ 12 KiB ]      byteLength = 140 KiB
  *   slice        └──────────────┘

@@ -1,7 +1,7 @@
 /**
- * Multiplexes many deadlines onto one timer. A deadline that is canceled before it expires costs two heap operations
- * and usually no timer call. The timer is re-armed only for an earlier deadline. If the deadline that it was armed for
- * has been canceled, the timer fires without effect.
+ * Multiplexes many deadlines onto one timer, so that a deadline that is canceled before it expires costs two heap
+ * operations and usually no timer call. The timer is rescheduled only when an earlier deadline is added. If the
+ * earliest deadline is canceled, the timer still fires and does nothing.
  */
 import { DeadlineQueue, type DeadlineEntry } from './deadline-queue.ts';
 import type { Millis, Timer, World } from './world.ts';
@@ -38,8 +38,8 @@ export class Deadlines {
   }
 
   /**
-   * Cancels a deadline. Canceling the last one also cancels the timer, which would otherwise keep an idle process
-   * alive, unless `keepTimerUntilClose` is set.
+   * Cancels a deadline. Canceling the last deadline also cancels the timer, so that the timer does not keep an idle
+   * process alive. With `keepTimerUntilClose`, the timer keeps running.
    */
   cancel(deadline: Deadline | undefined): void {
     if (deadline === undefined) return;

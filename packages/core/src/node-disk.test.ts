@@ -21,7 +21,8 @@ test('lock() fails while another process holds the lock and succeeds after it ex
   expect(other()).toBe('false');
 });
 
-// No read can show whether data was synced. Linux rejects a sync of /dev/null or /proc, which proves the system call.
+// Reading a file cannot show whether it was synced. Instead, sync /dev/null and /proc, which Linux rejects with EINVAL.
+// That error proves that the system call was made.
 test.skipIf(process.platform !== 'linux')('every kind of sync reaches the kernel and reports its error', async () => {
   const disk = new NodeDisk();
   const rejected = { name: 'DiskError', cause: { code: 'EINVAL' } };

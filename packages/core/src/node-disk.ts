@@ -2,8 +2,9 @@
  * The `Disk` implementation for Node.js. It maps operating system errors to `DiskError`, retries short writes until
  * they complete or fail, and replaces small files atomically and durably. It never retries a failed fsync.
  *
- * Synchronous calls block the event loop on purpose: a buffered write of a few KiB takes a few microseconds there and
- * about fifty in the thread pool. Callers that observe slow calls switch to the asynchronous ones.
+ * The synchronous calls block the event loop on purpose, because a buffered write of a few KiB takes a few microseconds
+ * when made directly and about fifty through the thread pool. Callers switch to the asynchronous calls if they find
+ * that the disk is slow.
  */
 import * as fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';

@@ -36,8 +36,8 @@ test('a listener does not busy-loop without file descriptors and accepts again o
   await until(() => reports.length >= from + 3);
   const full = reports.slice(from);
   expect(full.every(({ open = 0 }) => open < 60)).toBe(true);
-  // A busy loop would use all the CPU time in every interval. Check the least busy interval, because JIT compilation
-  // can fill a single one on a slow machine.
+  // A busy loop would use all the CPU time in every interval, so check the least busy interval. On a slow machine, JIT
+  // compilation alone can fill one of the others.
   expect(Math.min(...full.map(({ busyMs = 0 }) => busyMs))).toBeLessThan(100);
   for (const client of clients) client.destroy();
   await until(() => reports.at(-1)?.open === 0);

@@ -34,7 +34,7 @@ const gatheredBytes = 65_536;
 /**
  * The maximum number of bytes to read from a TLS client per event loop iteration, once a complete request has arrived.
  * A client at its in-flight limit cannot continue until it gets responses. Limiting the reads lets the broker respond
- * earlier, so the client can encrypt its next requests while the broker handles the remaining ones.
+ * earlier, so the client can encrypt new requests while the broker is still handling the earlier ones.
  */
 const maxTlsBytesPerIteration = 262_144;
 
@@ -120,9 +120,9 @@ export class NodeNetwork implements Network {
 }
 
 /**
- * Returns the arguments for `server.listen()`, binding an IPv4 address directly if this Node.js version supports it.
- * Given a host, Node.js would resolve it and compile a regular expression for IPv6 addresses. Those two steps take a
- * tenth of the startup time of the first broker in a process.
+ * Returns the arguments for `server.listen()`. If this Node.js version supports it, an IPv4 address is bound directly
+ * instead of being passed as a host name. For a host name, Node.js runs a lookup and compiles a regular expression for
+ * IPv6 addresses, which together take a tenth of the startup time of the first broker in a process.
  */
 function listenArguments({ host, port }: ListenOptions): NetListenOptions {
   const { BoundSocket } = net as { readonly BoundSocket?: typeof net.BoundSocket };
@@ -161,9 +161,9 @@ function copyOf(bytes: Buffer): Buffer {
 }
 
 /**
- * Makes the stream emit incoming data directly while it is flowing and has nothing buffered. Normally a stream
- * schedules another read in a separate tick after each chunk (every 16 KiB with TLS), which is unnecessary because a
- * socket keeps reading anyway.
+ * Makes the stream emit incoming data directly while it is flowing and has nothing buffered. This skips the extra tick
+ * in which a stream normally schedules its next read after each chunk (every 16 KiB with TLS). That tick is unnecessary
+ * because a socket keeps reading anyway.
  */
 function bypassReadBuffer(stream: Stream): Stream {
   const push = stream.push.bind(stream);

@@ -2,9 +2,9 @@
  * The clock, timers and random number generator for Node.js.
  *
  * `endOfTurn` callbacks run in the event loop's check phase, after all I/O events of the poll phase have been handled.
- * Callbacks that they add, directly or through promises that they settle, run in later passes of the same phase. For
- * example, a log write in the first pass lets the waiting responses be sent in the second, without another poll in
- * between.
+ * If a callback adds more callbacks, directly or by settling a promise, those run in a later pass of the same check
+ * phase. For example, the first pass writes to the log and the second pass sends the responses that waited for that
+ * write, without polling for I/O in between.
  */
 import { randomBytes, randomFillSync } from 'node:crypto';
 import type { Random } from './random.ts';

@@ -1,6 +1,7 @@
 /**
- * Server-side TLS for connections that have already been accepted. It passes them to a Node.js TLS server that does not
- * listen itself. That server works on the socket handles, so there is no JavaScript stream between TLS and TCP.
+ * Server-side TLS for connections that have already been accepted. Each connection is handed to a Node.js TLS server
+ * that has no listening socket of its own. That server works directly on the socket handle, so there is no JavaScript
+ * stream between TLS and TCP.
  *
  * The TLS options are read for each connection. Changed options apply to new connections and do not affect open ones.
  */

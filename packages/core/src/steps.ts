@@ -1,6 +1,6 @@
 /**
- * A long task split into steps so that it does not block the event loop. Each `next()` call runs one step, and the
- * caller can yield between steps.
+ * An iterator that splits a long task into short steps so that the task does not block the event loop. Each `next()`
+ * call runs one step, and the caller can yield to the event loop between calls.
  */
 export type Steps = Iterator<void, void>;
 

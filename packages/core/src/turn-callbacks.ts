@@ -1,6 +1,6 @@
 /**
- * The callbacks to run at the end of an event loop iteration. They run in passes: a callback added during one pass runs
- * in the next. The number of passes per iteration is limited so that socket I/O is never starved.
+ * The callbacks to run at the end of an event loop iteration. They run in passes, and a callback added during one pass
+ * runs in the next pass. The number of passes per iteration is limited so that socket I/O is never starved.
  */
 export const maxPassesPerTurn = 8;
 

@@ -1,7 +1,7 @@
 /**
  * Measures a per-second rate over a sliding set of time windows, like Kafka's `Rate` with a `SampledStat`. The newest
- * window is partial. Idle windows count, so a burst after an idle period can stay within a quota. Time before the first
- * sample does not count, so a new client has no burst allowance.
+ * window is partial. Idle windows are included in the average, so a burst after an idle period can stay within a quota.
+ * Time before the first sample is not included, so a new client has no burst allowance.
  */
 import type { Millis } from './world.ts';
 

@@ -71,7 +71,10 @@ export interface Disk {
   /** Removes a directory recursively. */
   removeDirectory(path: string): void;
   removeDirectoryAsync(path: string): Promise<void>;
-  /** Reads a whole regular file. Fails for a pipe or device, which could block forever, and beyond `maxBytes`. */
+  /**
+   * Reads a whole regular file. Fails if the file is larger than `maxBytes`. Also fails for a pipe or device, because
+   * reading one could block forever.
+   */
   readFile(path: string, maxBytes?: number): Buffer;
   /** Replaces a file atomically and durably: writes and syncs a temporary file, renames it, and syncs the directory. */
   replaceFile(path: string, content: Uint8Array, options?: ReplaceOptions): void;
@@ -177,8 +180,8 @@ export interface SocketHandlers {
    */
   receiveBuffer?(): Buffer | undefined;
   /**
-   * Returns true if a received request is waiting for its response. Only then does the network defer further reads to
-   * the next event loop iteration, so that the response is sent sooner.
+   * Returns true if a received request is waiting for its response. In that case, the network may defer further reads
+   * to the next event loop iteration so that the response is sent sooner.
    */
   hasPendingResponse?(): boolean;
   /** Called when the peer has closed its sending side. The peer may still receive data. */

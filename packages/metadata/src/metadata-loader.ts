@@ -1,7 +1,7 @@
 /**
- * Builds images from the committed metadata log and passes them to publishers. It has the shape of a Raft listener but
- * does not import the raft package. Each batch is applied atomically, and a metadata transaction is published only when
- * it ends (KIP-868).
+ * Builds images from the committed metadata log and passes them to publishers. It implements the methods of a Raft
+ * listener without importing the raft package. Each batch is applied atomically, and a metadata transaction is
+ * published only when it ends (KIP-868).
  *
  *   catching up ── high watermark reached ──> publishing ── a record requires a newer version ──> halted
  *
@@ -132,8 +132,8 @@ export class MetadataLoader {
   }
 
   /**
-   * Replays a batch. For a large batch, it returns the remaining steps, which the caller must run before it delivers
-   * the next batch.
+   * Replays a batch. For a large batch, it does only the first part of the work and returns a `Steps` iterator for the
+   * rest. The caller must run that iterator to completion before it delivers the next batch.
    */
   onCommitted(batch: CommittedMetadata): Steps | undefined {
     return this.#halted === undefined ? firstStepOf(this.#replay(batch)) : undefined;
@@ -178,8 +178,8 @@ export class MetadataLoader {
   }
 
   /**
-   * Writes a snapshot when Raft requests one. It does so even if the image is empty, because Raft sends no further
-   * request until this one is answered.
+   * Writes a snapshot when Raft requests one. It does so even if the image is empty, because Raft does not request
+   * another snapshot until this one is written.
    */
   onSnapshotDue(): void {
     if (this.#halted === undefined) this.#options.writeSnapshot?.(this.#image);

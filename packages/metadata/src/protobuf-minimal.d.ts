@@ -1,5 +1,5 @@
-// Types for the single-file build of protobufjs/minimal. It loads in a third of the time, and it omits the optional
-// `long` package, so 64-bit integers decode as numbers.
+// Types for the single-file build of protobufjs/minimal, which loads in a third of the time of the regular build. It
+// omits the optional `long` package, so 64-bit integers decode as numbers.
 declare module 'protobufjs/dist/minimal/protobuf.min.js' {
   import type { Reader, Writer } from 'protobufjs';
   export type { Reader, Writer };

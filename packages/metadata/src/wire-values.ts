@@ -53,8 +53,9 @@ export function enumCheck(name: string, values: readonly number[]): (value: numb
   };
 }
 
-// Consecutive records repeat the same few UUIDs, such as one topic ID and three directory IDs for 10,000 partitions.
-// Two small caches convert each UUID once, and let the decoded partitions share one string.
+// Consecutive records repeat the same few UUIDs. For example, 10,000 partitions may share one topic ID and three
+// directory IDs. Two small caches ensure that each UUID is converted only once and that the decoded partitions share
+// one string.
 const uuidLength = 16;
 const uuidCacheSize = 256;
 const bytesByUuid = new Map<Uuid, Buffer>();

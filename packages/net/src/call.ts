@@ -44,8 +44,8 @@ export interface CallOwner {
   /** Calls `callback` once when the connection closes, or immediately if it is already closed. */
   onDisconnect(callback: () => void): void;
   /**
-   * Called when a call completes, or when it finishes the ordered work that later calls wait for. The response of a
-   * completed call may still have to wait for earlier responses.
+   * Called when a call completes, or when it finishes the part of its work that must precede later requests. The
+   * response of a completed call may still have to wait for earlier responses.
    */
   onCallAdvanced(): void;
   /** Called when the request cannot be decoded, the handler throws, or the response cannot be encoded. */
@@ -56,7 +56,7 @@ export interface CallOwner {
 export interface ApiRoute {
   readonly handler: BoundHandler;
   readonly meter: ApiMeter;
-  /** Runs long work in time slices. */
+  /** Spreads long work over several event loop iterations. */
   readonly slices: TimeSlicer;
   readonly largeRequests: LargeRequests;
   readonly clock: Clock;
@@ -291,7 +291,8 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     const response = this.throttleMs > 0 ? { ...(reply as object), throttleTimeMs: Math.ceil(this.throttleMs) } : reply;
     let body: Chunks | Promise<Chunks>;
     try {
-      // A response with records has already reserved its memory, and its records are not copied.
+      // Skip incremental encoding for a response that has already reserved its memory. Such a response consists mostly
+      // of records, which encoding does not copy.
       const isLarge = large || (this.#isLarge && this.#reservedBytes === 0);
       body = isLarge
         ? this.#route.slices.run(this.#encodeInSteps(response))
@@ -368,7 +369,10 @@ function exceedsElementLimit(error: unknown): error is ProtocolError {
   return error instanceof ProtocolError && error.code === ErrorCode.MESSAGE_TOO_LARGE;
 }
 
-/** The connection is closed, because an error response would have to list every element. */
+/**
+ * Builds the error for a request with too many elements. It closes the connection, because an error response would have
+ * to list every element.
+ */
 function tooManyElements({ detail }: ProtocolError): RejectedRequestError {
   return new RejectedRequestError(
     'elements',

@@ -28,7 +28,7 @@ export interface ClientThrottle {
   recordConnection(remoteAddress: string, maxDelayMs: Millis): Millis;
 }
 
-/** Measures the event loop time that one request uses, including work that runs in later time slices. */
+/** Measures the event loop time that one request uses, including work that runs in later event loop iterations. */
 export class RequestCost {
   readonly #clientThrottle: ClientThrottle;
   readonly #clock: Clock;

@@ -29,7 +29,7 @@ export interface RejectedConnection {
 export type Admission = { readonly kind: 'admitted'; readonly delayMs: Millis } | RejectedConnection;
 
 /**
- * The longest delay for a new connection. After a longer one, clients time out and reconnect while their old
+ * The maximum delay for a new connection. With a longer delay, clients would time out and reconnect while their old
  * connections are still queued.
  */
 export const maxConnectionDelayMs: Millis = 10_000;

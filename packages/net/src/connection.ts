@@ -5,9 +5,9 @@
  *
  *    idle ─send─▶ backing off ─▶ connecting ─▶ ready ─▶ (broken or idle timeout) ─▶ idle
  *
- * A request timeout closes the TCP connection. Responses arrive in order, so all later requests are stuck too, and a
- * timeout is the only way to detect a dead network path. If a connection attempt fails, the queued requests are
- * rejected instead of being kept for the next attempt.
+ * A request timeout closes the TCP connection, for two reasons. Responses arrive in order, so all later requests are
+ * stuck too. A timeout is also the only way to detect a dead network path. If a connection attempt fails, the queued
+ * requests are rejected instead of being kept for the next attempt.
  */
 import { Deadlines, type Deadline, type Logger, type Millis, type World } from '@tidelog/core';
 import { Vote, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
@@ -35,8 +35,8 @@ export interface ConnectionOptions {
   readonly maxResponseBytes?: number;
   /**
    * Reads large responses directly into buffers of up to 1 MiB, which saves copies if the caller consumes them
-   * immediately. Do not enable it for data that is retained, such as a log's tail cache: a small slice keeps the whole
-   * buffer alive.
+   * immediately. Do not enable it if the caller retains the data, as a log's tail cache does, because retaining even a
+   * few bytes keeps the whole buffer alive.
    */
   readonly contiguousResponses?: boolean | undefined;
   readonly expected?: ExpectedPeers | undefined;

@@ -137,7 +137,7 @@ test('a large frame read into the receive buffer consists of large pieces, howev
     frames.map(() => true),
   );
   expect(bodies).toEqual([]);
-  // A frame may have up to two pieces that arrived together with its length prefix, plus one piece per MiB.
+  // A frame may consist of up to two buffers that arrived together with its length prefix, plus one buffer per MiB.
   for (const frame of frames) {
     expect(frame.pieces.length).toBeLessThanOrEqual(2 + Math.ceil(frame.byteLength / 1_048_576));
   }

@@ -146,8 +146,8 @@ test('a frame that arrives below the minimum rate closes its connection, and a f
   const slow = started.connect();
   const steady = started.connect();
   const big = requestFrame(Heartbeat, 0, { groupId: `now${'x'.repeat(20_000)}`, generationId: 0, memberId: '' }, 3);
-  // Each 500-byte piece extends the steady client's deadline by 500 ms, so a pause of the test process cannot make it
-  // time out.
+  // Every 500 bytes that the steady client sends extend its deadline by 500 ms, so a pause of the test process cannot
+  // make it time out.
   for (let i = 0; i < 40 && !slow.closed; i++) {
     slow.send(big.subarray(i, i + 1));
     steady.send(big.subarray(i * 500, i * 500 + 500));

@@ -1,16 +1,22 @@
 /**
- * Schedules requests with many elements. The element limit bounds the cost of one request; this queue bounds the cost
- * of many that arrive together. It starts them in arrival order, and only while the running ones have fewer elements
- * in total than the limit of a single request. A waiting request holds only its frame. Each event loop iteration either
- * decodes one request or calls one handler.
+ * Schedules requests with many elements. socket.request.max.elements bounds the cost of one request, and this queue
+ * bounds the cost of many requests that arrive together. Requests start in arrival order, and only while the running
+ * requests together have fewer elements than that limit. A waiting request is not decoded yet, so it holds only its
+ * frame. Each event loop iteration either decodes one request or calls one handler.
  */
 import type { Millis, World } from '@tidelog/core';
 
 /** The default of socket.request.max.elements. */
 export const defaultMaxRequestElements = 100_000;
-/** A request with more elements is large. A smaller one takes a few milliseconds at most and is never queued. */
+/**
+ * A request with more elements than this counts as large. A smaller request takes at most a few milliseconds, so it is
+ * never queued.
+ */
 export const smallRequestElements = 5000;
-/** How long a running request counts toward the total. This keeps a long poll from blocking the queue. */
+/**
+ * The maximum time for which a running request's elements count toward the limit, so that a long poll cannot block the
+ * queue.
+ */
 const maxHoldMs: Millis = 1000;
 
 export interface LargeRequest {

@@ -1,7 +1,7 @@
 /**
  * The limits of a listener. A field that corresponds to a Kafka setting names its key; the others are specific to
- * Tidelog. Limits apply per listener, except that listeners with the same NetworkBudgets share queuedMaxRequestBytes,
- * unreadResponsesMaxBytes and partialFramesMaxBytes.
+ * Tidelog. Most limits apply per listener. queuedMaxRequestBytes, unreadResponsesMaxBytes and partialFramesMaxBytes
+ * apply to all listeners that share a NetworkBudgets.
  */
 import type { Millis } from '@tidelog/core';
 import type { ConnectionLimits } from './connection-limiter.ts';
@@ -35,8 +35,8 @@ export interface NetworkLimits extends ConnectionLimits {
   readonly partialFrameTimeoutMs: Millis;
   readonly partialFrameMinBytesPerSecond: number;
   /**
-   * Like partialFramesMaxBytes, for unauthenticated connections. They have their own limit so that they cannot cause
-   * authenticated connections to be closed.
+   * Like partialFramesMaxBytes, for unauthenticated connections. The limit is separate so that unauthenticated clients
+   * cannot get authenticated connections closed by exceeding it.
    */
   readonly unauthenticatedFramesMaxBytes: number;
   /** Maximum number of connections that are still authenticating (TLS or SASL). Above it, the oldest is closed. */

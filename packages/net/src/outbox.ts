@@ -30,7 +30,7 @@ export class Outbox implements Flushable {
   readonly #options: OutboxOptions;
   #pieces: Buffer[] = [];
   #bytes = 0;
-  /** The callbacks to run once the queued pieces have been sent. `flush` moves them to `#pendingWrites`. */
+  /** The callbacks to run once the queued buffers have been sent. `flush` moves them to `#pendingWrites`. */
   #onSent: (() => void)[] = [];
   #pendingWrites: PendingWrite[] = [];
   /** Cumulative number of bytes that the socket had to buffer because it could not send them immediately. */
@@ -54,7 +54,10 @@ export class Outbox implements Flushable {
     return this.#stalled || this.#bytes >= this.#options.maxUnreadBytes;
   }
 
-  /** Queues pieces. The callbacks run once the kernel has taken them, and never if the connection closes first. */
+  /**
+   * Queues buffers for sending. The callbacks run once the kernel has accepted the buffers. They never run if the
+   * connection closes first.
+   */
   push(pieces: readonly Buffer[], onSent: readonly (() => void)[] = []): void {
     for (const callback of onSent) this.#onSent.push(callback);
     for (const piece of pieces) {
@@ -96,8 +99,8 @@ export class Outbox implements Flushable {
 
   /**
    * Runs the callbacks of completed writes. This cannot wait for a drain event, because a client that pipelines
-   * requests may never let the socket buffer empty. No callbacks run after a close: the socket then reports an empty
-   * buffer, but the kernel may still be reading that memory.
+   * requests may never let the socket buffer empty. No callbacks run after a close, because a closed socket reports an
+   * empty buffer even though the kernel may still be reading that memory.
    */
   #notifySent(): void {
     if (this.#pendingWrites.length === 0 || this.#isClosed) return;

@@ -46,8 +46,9 @@ export interface RequestContext {
    */
   reserveResponse(bytes: number): number;
   /**
-   * Runs long work in time slices, yielding to the event loop between them. No later request on this connection starts
-   * until the work is done, even a pipelined one, so the steps may do work that must happen in request order.
+   * Runs the `steps` iterator to completion, yielding to the event loop whenever it has run for a few milliseconds. No
+   * later request on this connection starts until it is done, not even a pipelined request, so it may do work that must
+   * happen in request order.
    */
   inSteps<Result>(steps: StepsTo<Result>): Result | Promise<Result>;
   /**

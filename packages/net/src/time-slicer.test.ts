@@ -11,7 +11,9 @@ afterEach(async () => {
   for (const listener of running.splice(0)) await listener.stop({ graceMs: 0 });
 });
 
-/** A manual clock. Each step of work advances it by 2 ms, which is half a time slice. */
+/**
+ * A manual clock. Each step of work advances it by 2 ms, which is half of the time allowed per event loop iteration.
+ */
 let now = 0;
 const manual = { ...world, clock: { monotonic: () => now, wall: () => now } };
 
@@ -62,7 +64,7 @@ test('work resumes as soon as its promise resolves, without waiting for a timer'
   expect(await slices.run(waiting())).toBe('done');
 });
 
-/** Busy-waits for longer than one time slice. */
+/** Busy-waits for longer than the time allowed per event loop iteration. */
 function takeTime(): void {
   const end = world.clock.monotonic() + 5;
   while (world.clock.monotonic() < end);
@@ -71,7 +73,10 @@ function takeTime(): void {
 const brokerCount = 60;
 const built: number[] = [];
 
-/** A handler with a large response: 30 KB per broker entry, and each entry takes a full time slice to build. */
+/**
+ * A handler with a large response. Each broker entry is 30 KB, and building it uses up the time allowed for one event
+ * loop iteration.
+ */
 const large = handler(
   Metadata,
   [12, 12],

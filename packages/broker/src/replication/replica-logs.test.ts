@@ -181,7 +181,7 @@ test('a replica keeps its records if another directory has a -stray log with the
   await store?.close({ brokerEpoch: 1 });
   cpSync(`${root}/a`, `${root}/b`, { recursive: true });
   const logs = await open();
-  // Either directory may load first. The log in the directory that loaded first is the one that becomes the stray.
+  // Either directory may load first. The log from the directory that loaded first becomes the stray.
   const other = store?.get('events', 0)?.directoryId === first ? second : first;
   logs.setStraysAside(emptyMetadataImage);
   expect(openLog(logs, { directories: [other, DirectoryId.UNASSIGNED] })?.logEndOffset).toBe(2);

@@ -1,7 +1,8 @@
 /**
- * This broker's group coordinator. It runs a shard for each partition of __consumer_offsets that the broker leads,
- * routes requests to the shards and passes metadata changes to them. If a shard is on another broker or still loading,
- * the response contains the corresponding error code.
+ * This broker's group coordinator. For each `__consumer_offsets` partition that the broker leads, it runs a state
+ * machine (a shard) that holds the partition's groups. It routes requests and metadata changes to the shards. If a
+ * group's shard is on another broker or still loading, the request gets NOT_COORDINATOR or
+ * COORDINATOR_LOAD_IN_PROGRESS.
  */
 import { effectiveGroupConfig } from '@tidelog/config';
 import type { Logger, Metrics, World } from '@tidelog/core';

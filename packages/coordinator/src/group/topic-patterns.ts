@@ -3,7 +3,7 @@
  * re-evaluate it on every topic change, so recently used regexes are kept in an LRU cache with their matches. After a
  * change, only the new topics are matched.
  *
- * One heartbeat may spend 20 ms on matching. If that is not enough, the next heartbeat continues where it stopped.
+ * One heartbeat may spend up to 20 ms on matching. If that is not enough, the next heartbeat resumes the work.
  */
 import type { Clock, Millis } from '@tidelog/core';
 import { compilePattern, type Pattern } from '../pattern.ts';
@@ -20,7 +20,10 @@ interface CachedPattern {
 /** The maximum number of cached regexes. It is small because each entry can refer to every topic. */
 const maxCachedPatterns = 32;
 const budgetMs: Millis = 20;
-/** The work per heartbeat that is done regardless of the clock, as a share of the most expensive single match. */
+/**
+ * The minimum matching work per heartbeat, so that matching makes progress even if the time budget is already used up.
+ * The unit is the cost of matching the longest allowed text.
+ */
 const guaranteedWork = 0.1;
 
 export class Re2TopicPatterns implements TopicPatterns {

@@ -1,7 +1,8 @@
 /**
- * Manages the shards of one coordinator on this broker, like Kafka's `CoordinatorRuntime`. It loads a shard when the
- * broker becomes leader of a partition of the coordinator's topic, and unloads it when the broker resigns. It routes
- * each request to the shard for its key and is independent of the coordinator type.
+ * Manages the shards of one coordinator on this broker, like Kafka's `CoordinatorRuntime`. A shard is the in-memory
+ * state of one partition of the coordinator's internal topic. The runtime loads a shard when the broker becomes the
+ * partition's leader, unloads it when the broker resigns, and routes each request to the shard for its key. The group
+ * and transaction coordinators both use this class.
  */
 import { coordinatorPartition, Deadlines, type Logger, type World } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -148,7 +149,7 @@ export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>>
     });
     this.#shards.set(partition, shard);
     this.#toLoad.push(shard);
-    // The replica reports its election in the middle of its role change, so defer reading the log.
+    // This runs while the replica is still in the middle of becoming leader, so defer reading the log.
     world.timers.endOfTurn(() => this.#loadNext());
   }
 

@@ -1,7 +1,8 @@
 /**
- * Replays a partition of a coordinator's topic into a shard's state machine. It yields every few milliseconds so that a
- * large log does not block the event loop. Transaction markers that are appended during the load are replayed too. The
- * last loaded records can be above the high watermark, so `ShardWriter` delays responses until they are committed.
+ * Replays a partition of a coordinator's topic into its state machine. The loader yields every few milliseconds so that
+ * a large log does not block the event loop. Transaction markers that are appended during the load are replayed too.
+ * The last loaded records can be above the high watermark, so `ShardWriter` delays responses until those records are
+ * committed.
  */
 import type { World } from '@tidelog/core';
 import type { ReadOutcome } from '@tidelog/log';

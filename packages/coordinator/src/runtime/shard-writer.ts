@@ -16,12 +16,12 @@ import type { TransactionalProducer } from './core/step-context.ts';
 import type { Timeline } from './core/timeline.ts';
 import type { LocalReplica, LocalReplicaWatcher } from './local-replicas.ts';
 
-/** The result of one state machine step: the records to append and the waiters to notify when they commit. */
+/** The result of handling one input: the records to append, and the waiters to notify when those records commit. */
 export interface Decision {
   readonly records: readonly EncodedRecord[];
   readonly producer: TransactionalProducer | undefined;
   readonly waiters: readonly DecisionWaiter[];
-  /** The timeline position before the step's changes. `to` is the position after them. */
+  /** The undo log position before the input was handled. `to` is the position afterward. */
   readonly from: number;
   readonly to: number;
   /** True if the records have no waiters and can be delayed until the next append. */
@@ -74,7 +74,7 @@ export class ShardWriter {
     this.#deps = deps;
   }
 
-  /** Returns true if each record fits in a batch. One step's records can span several batches. */
+  /** Returns true if each record on its own fits in a batch. The records need not all fit in the same batch. */
   fitsBatchLimit(records: readonly EncodedRecord[]): boolean {
     const limit = this.#batchLimit;
     return records.every((record) => maxSizeOfRecord(record) <= limit);
@@ -101,7 +101,7 @@ export class ShardWriter {
     this.#watchers.push(watcher);
   }
 
-  /** True if no write is pending or in flight, so a step without records can respond immediately. */
+  /** True if no write is pending or in flight, so a request that writes no records can get its response immediately. */
   get isIdle(): boolean {
     return this.#pending.length === 0 && this.#inFlight.length === 0;
   }
@@ -113,8 +113,8 @@ export class ShardWriter {
       return;
     }
     this.#pending.push(decision);
-    // Flush a transactional write immediately. The log may reject its producer, and the rollback must not affect later
-    // writes by other clients.
+    // Append a transactional write immediately instead of batching it. The log may reject its producer, and the
+    // resulting rollback would also undo any later writes by other clients.
     if (decision.producer !== undefined) this.flush();
     else if (decision.mayWait) this.#flushLater();
     else this.#flushAtEndOfTurn();
@@ -291,7 +291,10 @@ export class ShardWriter {
   }
 }
 
-/** Returns the end index of the next batch: at least one write, and as many of the same producer as fit in `limit`. */
+/**
+ * Returns the exclusive end index of the writes for the next batch. A batch takes consecutive writes of the same
+ * producer up to `limit`, and always at least one write.
+ */
 function endOfBatch(decisions: readonly Decision[], from: number, limit: number): number {
   let size = 0;
   let at = from;

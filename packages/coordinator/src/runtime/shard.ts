@@ -118,8 +118,8 @@ export class Shard<Input, Rec> {
   }
 
   /**
-   * Applies an input for a record that is already in the log. Pending writes are flushed first, so that rolling one of
-   * them back cannot undo this input. Later responses wait until the record is committed.
+   * Applies an input for a record that is already in the log. Pending writes are flushed first, because rolling back an
+   * earlier write would also undo this input. Later responses wait until the record is committed.
    */
   submitLogged(input: Input): void {
     this.#writer.flush();
@@ -174,15 +174,17 @@ export class Shard<Input, Rec> {
       const to = this.core.timeline.position;
       return this.#writer.add({ records, producer, waiters, from, to, mayWait: mayWait && waiters.length === 0 });
     }
-    // A record is too large. Reject this step now, before it is batched with others that would fail with it.
+    // A record is too large. Reject this input's records now, because otherwise they would be batched with other
+    // requests' records and make those fail too.
     this.core.timeline.revertTo(from);
     this.#run((late) => this.core.reverted(late));
     for (const waiter of waiters) waiter.settle(ErrorCode.MESSAGE_TOO_LARGE);
   }
 
   /**
-   * Handles an exception from the state machine by reloading the shard, since its state is now unknown. Also fails the
-   * requests that this step had responded to, because the state machine no longer tracks them.
+   * Handles an exception from the state machine by reloading the shard, because its state is now unknown. Also fails
+   * the requests whose responses were queued just before the exception, because the state machine no longer tracks them
+   * and they would otherwise hang.
    */
   #onUnexpectedError(cause: unknown, { effects }: StepContext<Rec>, request: ShardRequest | undefined): void {
     const { topic, partition } = this.#deps.replica;
@@ -216,8 +218,8 @@ export class Shard<Input, Rec> {
     this.#timer = timers.after(Math.max(0, at - clock.monotonic()), () => {
       this.#timerAt = Infinity;
       this.#run((ctx) => this.core.tick(ctx));
-      // A state change that writes no records is never followed by a commit. Discard its undo entries here, or they
-      // would keep deleted state in memory.
+      // Undo entries are normally discarded when records commit, but this change wrote no records. Discard them now,
+      // because they would otherwise keep deleted state in memory.
       if (this.#writer.isIdle) this.core.timeline.commitTo(this.core.timeline.position);
     });
   }

@@ -2,8 +2,8 @@
  * Base class for randomized tests of one group under either protocol. It picks weighted random actions, replays the log
  * into a second `GroupCore`, and tracks the committed offsets.
  *
- * A consumer starts at the committed offset and commits only higher ones. If the coordinator accepts a commit that does
- * not advance the offset, it must therefore have allowed two consumers to commit to the same partition.
+ * Each consumer starts at the committed offset and commits only higher offsets. So if the coordinator accepts a commit
+ * that does not advance the offset, two consumers must have been allowed to commit to the same partition.
  */
 import { assert, SeededRandom } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';

@@ -71,12 +71,12 @@ export class MarkerWriter {
   }
 
   /**
-   * Reroutes markers when a broker is fenced or restarts. A crashed host does not reset its connections, so its markers
-   * would otherwise wait for `request.timeout.ms`.
+   * Reroutes markers when a broker is fenced or restarts. A crashed host does not reset its connections, so the markers
+   * sent to it would otherwise wait for `request.timeout.ms`.
    *
-   * In-flight markers from before transaction version 2 (KIP-890) are not rerouted, because the abandoned copy could
-   * still arrive and end the producer's next transaction. Instead, the writer sends an ApiVersions request as a probe,
-   * which makes a restarted host reset the connection.
+   * Before transaction version 2 (KIP-890), in-flight markers cannot be rerouted safely, because the original could
+   * still arrive and end the producer's next transaction. For those markers, the writer instead sends an ApiVersions
+   * request on the connection, which makes a restarted host reset it.
    */
   onBrokerChanged(brokerId: number): void {
     const outbox = this.#outboxes.get(brokerId);
@@ -95,8 +95,8 @@ export class MarkerWriter {
   }
 
   /**
-   * Sends the markers of the queued transactions. It first waits for two passes of end-of-iteration callbacks, so that
-   * the EndTxn responses are sent before the markers.
+   * Sends the markers of the queued transactions. It first yields twice to the callbacks at the end of the event loop
+   * iteration, so that the EndTxn responses are sent before the markers.
    */
   async #writeAfterResponses(): Promise<void> {
     const { timers } = this.#deps.world;

@@ -31,21 +31,22 @@ export class PartitionMarkers {
     const { producerId, producerEpoch, coordinatorEpoch, transactionResult: committed } = marker;
     const timestamp = this.#deps.world.clock.wall();
     const batch = buildEndTxnMarker({ producerId, producerEpoch, coordinatorEpoch, committed, timestamp });
-    // Copy the batch for each log, which overwrites its offset and possibly its timestamp in place.
+    // Give each log its own copy of the batch, because a log overwrites the batch's offset, and possibly its timestamp,
+    // in place.
     return partitions.map((partition) => this.#append(marker, partition, Buffer.from(batch)));
   }
 
   async #append(marker: TransactionMarker, { topic, partition }: TopicPartition, batch: Buffer): Promise<ErrorCode> {
     const { replicas, groups, timeoutMs } = this.#deps;
     const isOffsets = topic === offsetsTopic;
-    // Reject the marker while the group coordinator's shard is loading, because the shard has not replayed all the
+    // Reject the marker while the group coordinator is loading this partition, because it has not yet replayed all the
     // offsets that the marker applies to.
     if (isOffsets && !groups.serves(partition)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     const { producerId, transactionResult: isCommit, transactionVersion } = marker;
     const append = { topic, partition, records: Chunks.of(batch), timeoutMs, transactionVersion };
     const { outcome, committed } = replicas.appendAndCommit(append);
-    // Apply the marker to the group coordinator now, in log order, rather than when it commits. By the time a duplicate
-    // marker commits, the producer's next transaction may already have pending offsets.
+    // Apply the marker to the group coordinator now, in log order, instead of when the marker commits. By then the
+    // producer's next transaction may have pending offsets, and a duplicate marker would wrongly end that transaction.
     if (outcome.kind !== 'rejected' && isOffsets) groups.transactionEnded(partition, { producerId, isCommit });
     return await committed;
   }

@@ -1,6 +1,7 @@
 /**
- * This broker's transaction coordinator. It runs a shard for each partition of __transaction_state that the broker
- * leads, supplies the shards with producer IDs and writes their transaction markers.
+ * This broker's transaction coordinator. For each `__transaction_state` partition that the broker leads, it runs a
+ * state machine (a shard) that holds the partition's transactions. It supplies the shards with producer IDs and writes
+ * their transaction markers.
  */
 import type { Logger, Metrics, Millis, World } from '@tidelog/core';
 import type { PeerConnections } from '@tidelog/net';

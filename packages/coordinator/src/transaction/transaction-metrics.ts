@@ -1,7 +1,7 @@
 /**
- * Metrics for open transactions and for the producers that block the last stable offset. Partitions know only producer
- * IDs, not transactional IDs, so both kinds of series have a `producer_id` label. Only the oldest few transactions are
- * reported individually.
+ * Metrics for open transactions and for the producers that block the last stable offset. Both kinds of series have a
+ * `producer_id` label so that they can be joined, because a partition does not know its producers' transactional IDs.
+ * Only the oldest few transactions are reported individually.
  */
 import type { Clock, Labels, Metrics, Millis } from '@tidelog/core';
 import type { LocalReplica } from '../runtime/local-replicas.ts';

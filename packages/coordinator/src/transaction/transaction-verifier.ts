@@ -111,9 +111,9 @@ export class TransactionVerifier {
   }
 
   /**
-   * Returns true if the coordinator's metadata contains all of these topic IDs. Transactions identify topics by name
-   * only. A coordinator that still has a deleted topic of the same name would add the partition, then apply the
-   * deletion and write no marker.
+   * Returns true if the coordinator's metadata contains all of these topic IDs. The check is needed because
+   * transactions identify topics only by name. If the coordinator still had a deleted topic of the same name, it would
+   * add the partition, drop it on applying the deletion, and never write its marker.
    */
   async #knowsTopics({ connection, knownTopicIds }: Peer, topicIds: readonly Uuid[]): Promise<boolean> {
     const { image, timeoutMs } = this.#deps;

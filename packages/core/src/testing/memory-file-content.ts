@@ -21,10 +21,7 @@ export class MemoryFileContent {
   #size = 0;
   #durableSize = 0;
   #changes: Change[] = [];
-  /**
-   * The number of changes that precede those in `#changes`. Each of these earlier changes was either synced or lost in
-   * a crash.
-   */
+  /** The number of changes that are no longer in `#changes` because they were synced or lost in a crash. */
   #settledChanges = 0;
   modifiedMs = 0;
 

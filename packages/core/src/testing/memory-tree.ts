@@ -1,6 +1,7 @@
 /**
- * The directory tree of the in-memory disk, with file contents as leaves. Each directory has visible and durable
- * entries. A change is visible immediately, and is kept as a value so that it can be made durable later.
+ * The directory tree of the in-memory disk, with file contents as leaves. Each directory has a visible and a durable
+ * set of entries. A change updates the visible entries immediately, and is recorded as a `NameChange` so that a later
+ * sync can apply it to the durable entries.
  */
 import { DiskError } from '../world.ts';
 import type { MemoryFileContent } from './memory-file-content.ts';

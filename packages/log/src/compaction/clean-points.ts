@@ -1,7 +1,7 @@
 /**
  * Maintains the `cleaner-offset-checkpoint` file, which records the offset up to which each log is compacted. An entry
  * must never be too high, or the cleaner would remove a tombstone but keep the older record that the tombstone deletes.
- * The file is therefore written immediately when an offset decreases, a log is deleted or a cleaning ends.
+ * The file is therefore written immediately whenever an offset decreases, a log is deleted or a compaction ends.
  */
 import type { Disk } from '@tidelog/core';
 import { encodeOffsets, type CheckpointEntry } from '../core/checkpoint-text.ts';

@@ -1,6 +1,7 @@
 /**
- * The state that all steps of one cleaning share: the log, the throttler, the byte counters and the abort conditions.
- * Aborting is always safe. Completed swaps remain, and the next cleaning resumes from the cleaner checkpoint.
+ * The state shared by all phases of one cleaning (one compaction of one log): the log, the throttler, the byte counters
+ * and the abort conditions. Aborting is always safe, because segments that were already replaced stay valid and the
+ * next cleaning resumes from the cleaner checkpoint.
  */
 import type { LogState } from '../partition/log-state.ts';
 import type { Segment } from '../segment/segment.ts';

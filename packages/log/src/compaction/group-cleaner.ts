@@ -1,7 +1,7 @@
 /**
- * The second pass of a cleaning: rewrites a group of adjacent segments into one. A batch that keeps all its records is
- * copied, and one that loses some is rebuilt. A batch that loses all is dropped, unless an empty batch is needed to
- * preserve a producer's last sequence or the group's last offset.
+ * The second pass of a compaction, which rewrites a group of adjacent segments into one. A batch is copied if it keeps
+ * all its records, rebuilt if it keeps some, and dropped if it keeps none. An empty batch is kept if it is needed to
+ * preserve a producer's last sequence number or the group's last offset.
  */
 import { Chunks } from '@tidelog/core';
 import type { BatchHeader } from '@tidelog/protocol';
@@ -159,13 +159,14 @@ export class GroupCleaner {
   }
 
   /**
-   * Returns the time with which to compare the batch's delete horizon. For a batch that a follower still needs, it
-   * returns -Infinity, so that the batch does not expire.
+   * Returns the time to compare with the batch's delete horizon. Returns -Infinity if a follower still needs the batch,
+   * so that the batch does not expire.
    */
   #expiryTimeOf(header: BatchHeader): number {
     if (header.lastOffset >= this.#run.expiryEndOffset) return -Infinity;
     const { wallNow, jumps } = this.#source;
-    // The base timestamp holds the horizon, which was set delete.retention.ms before that time.
+    // The batch's base timestamp is its delete horizon. Subtracting delete.retention.ms gives the time at which the
+    // horizon was set, and clock jumps since then do not count.
     return wallNow - leadSince(jumps, header.baseTimestamp - this.#run.state.config.deleteRetentionMs);
   }
 

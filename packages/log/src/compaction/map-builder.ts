@@ -30,7 +30,8 @@ export class MapBuilder {
     this.#run = run;
     this.#plan = plan;
     this.#segments = segments;
-    // Skip transactions that end before the dirty section. Their markers are not read, so they would seem open.
+    // Skip transactions that end before the dirty section. This pass does not read their markers, so they would appear
+    // to be still open.
     const ending = aborted.filter(({ lastOffset }) => lastOffset >= plan.firstDirtyOffset);
     this.#transactions = new CleanedTransactions(ending);
     this.#map = new KeyMap({

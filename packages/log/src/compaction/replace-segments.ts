@@ -16,7 +16,8 @@ import type { Segment } from '../segment/segment.ts';
 
 /** Throws DiskError. An error in step 2 or 3 also takes the log offline. */
 export async function replaceSegments(state: LogState, old: readonly Segment[], fresh: Segment): Promise<void> {
-  // Replay from these snapshots would miss the markers that this cleaning removes, and leave their transactions open.
+  // Remove the producer snapshots below the end of the replaced segments. Replaying the log from such a snapshot would
+  // miss the markers that this cleaning removes, so their transactions would stay open.
   const { nextOffset } = must(old.at(-1)).indexes;
   removeSnapshots(state, (offset) => offset < nextOffset);
   prepareSwap(state, fresh);

@@ -2,8 +2,8 @@
  * Reads the batches of a segment for the cleaner, asynchronously and one buffer at a time. An inactive segment must end
  * with a complete batch, so a partial batch is corruption.
  *
- * Every CRC is verified, for two reasons. A corrupt record must not cause other records to be dropped. And the
- * cleaner's output counts as verified, so neither reads nor the background scrub check it again.
+ * Every CRC is verified, for two reasons. First, a corrupt record must not cause other records to be dropped. Second,
+ * the cleaner's output counts as verified, so neither reads nor the background scrub check it again.
  */
 import { Chunks } from '@tidelog/core';
 import { readBatchHeader, verifyCrc, type BatchHeader } from '@tidelog/protocol';

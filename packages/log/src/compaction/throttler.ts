@@ -1,6 +1,6 @@
 /**
- * Limits the cleaner's CPU and disk usage. The cleaner works in time slices and yields to the event loop between them,
- * and it sleeps when it exceeds the I/O rate. `stop` ends any sleep.
+ * Limits the cleaner's CPU and disk usage. The cleaner yields to the event loop every few milliseconds, and sleeps when
+ * it exceeds the I/O rate limit. `stop` ends any sleep.
  */
 import type { Timer, World } from '@tidelog/core';
 
@@ -14,7 +14,7 @@ export class Throttler {
   /** The I/O rate limit, or Infinity for no limit. */
   #bytesPerSecond: number;
   #sliceEnd = 0;
-  /** The time from which the bytes processed so far no longer exceed the rate limit. */
+  /** The time at which the rate limit will have caught up with the bytes processed so far. */
   #throttledUntil = 0;
   #currentSleep: { readonly timer: Timer; readonly resolve: () => void } | undefined;
   /** True while sleeping because of the rate limit. */
@@ -38,17 +38,17 @@ export class Throttler {
     return this.#stopped;
   }
 
-  /** Starts a new time slice. Call it after the event loop has run. */
+  /** Resets the time that the cleaner may run before yielding. Call it after the event loop has run. */
   startSlice(): void {
     this.#sliceEnd = this.#world.clock.monotonic() + sliceMs;
   }
 
-  /** True if the time slice has ended and the caller should call `pause`. */
+  /** True if the cleaner has run for `sliceMs` without yielding, so the caller should call `pause`. */
   get shouldYield(): boolean {
     return this.#world.clock.monotonic() >= this.#sliceEnd;
   }
 
-  /** Yields to the event loop and starts a new time slice. */
+  /** Yields to the event loop, after which the cleaner may run for another `sliceMs`. */
   async pause(): Promise<void> {
     await this.sleep(0);
     this.startSlice();

@@ -59,9 +59,10 @@ export function reject(error: ErrorCode, detail: string, recordErrors = noRecord
 }
 
 /**
- * Recompression runs on the event loop, and its cost depends on settings that a topic's owner chooses. These limits on
- * the decompressed size keep it short: any compression level, at most the default level, and the fastest level.
- * A larger batch keeps the producer's codec.
+ * Recompression blocks the event loop, and a topic's owner can configure a slow codec and level. To bound the time,
+ * these three limits cap the level by the batch's decompressed size. Up to the first limit, any level is allowed. Up to
+ * the second, the level is at most the codec's default. Up to the third, the fastest level is used. A larger batch
+ * keeps the producer's codec.
  */
 const maxBytesAtAnyLevel = 64 * 1024;
 const maxBytesAtDefaultLevel = 1024 * 1024;
@@ -136,7 +137,8 @@ function recompressed(batch: CheckedBatch, config: LogConfig): CheckedBatch {
   if (config.compressionType === 'producer' || header.isControl) return batch;
   const codec: Codec = config.compressionType === 'uncompressed' ? 'none' : config.compressionType;
   if (header.codec === codec) return batch;
-  // The records are copied as bytes. As objects, they could take a hundred times their size.
+  // Copy the records as bytes instead of decoding them, because as objects they could take a hundred times as much
+  // memory.
   const payload = recordsPayload(records, header, maxStoredPayloadBytes(config));
   if (codec !== 'none' && payload.length > maxRecompressedBytes) return batch;
   const compressed = compress(codec, payload, levelFor(codec, payload.length, config.compressionLevel));

@@ -1,19 +1,28 @@
 /**
- * Detects forward jumps of the wall clock of more than an hour. The new value may be wrong, and deletion is
- * irreversible, so older data does not age by the jump; see clock-jumps.ts. The aging time is the wall clock minus all
- * pending jumps. A long downtime is indistinguishable from a jump. A process without a checkpoint uses its wall clock
- * until another node reports an earlier time.
+ * Detects forward jumps of the wall clock of more than an hour. The new time may be wrong and deletion is irreversible,
+ * so a pending jump does not count toward the age of existing data (see clock-jumps.ts). The aging time is the wall
+ * clock minus all pending jumps. A long downtime also counts as a jump, because the two cannot be told apart. A process
+ * without a checkpointed time uses its wall clock until another node reports an earlier time.
  *
  *   wall clock over an hour ahead ─▶ pending ─▶ clock set back, clock confirmed or protection expired ─▶ removed
  */
 import type { Millis } from '@tidelog/core';
 import { leadSince, type ClockJump, type ClockJumps } from './clock-jumps.ts';
 
-/** The jump threshold. It tolerates daylight saving and manual adjustments, and is below typical retention times. */
+/**
+ * The smallest clock change that counts as a jump. It is large enough to tolerate daylight saving and manual
+ * adjustments, and smaller than typical retention times.
+ */
 const jumpMs = 3_600_000;
-/** A jump is pending for as long as its own size, but at most this long. Downtime does not count. */
+/**
+ * The maximum time that a jump stays pending. A smaller jump stays pending for its own size, for example two hours for
+ * a two-hour jump. Downtime does not count toward this time.
+ */
 const protectionMaxMs = 7 * 86_400_000;
-/** Limits the pending jumps of a node that only ever runs briefly. The oldest jump is accepted first. */
+/**
+ * The maximum number of pending jumps. Beyond it, the oldest jump is accepted. Without a limit, a node that runs only
+ * briefly between long downtimes would keep accumulating jumps.
+ */
 const pendingJumpsMax = 32;
 
 export interface AgingCheckpoint {
@@ -87,12 +96,15 @@ export class AgingTime {
   }
 }
 
-/** Returns the running time until one of the jumps is accepted without a confirmation. */
+/** Returns how much longer the process must run until the given jump is accepted without a confirmation. */
 export function remainingMs({ at, leadMs }: ClockJump, jumps: ClockJumps, wall: Millis): Millis {
   return Math.min(leadMs, protectionMaxMs) - (wall - at - leadSince(jumps, at));
 }
 
-/** Returns jumps that add up to `lead`. A large increase is a new jump, and other changes apply to the latest one. */
+/**
+ * Returns `jumps`, adjusted so that their sizes add up to `lead`. An increase above the jump threshold adds a new jump.
+ * Any other change resizes the latest jump.
+ */
 function withLead(jumps: ClockJumps, lead: Millis, wall: Millis): ClockJumps {
   const change = lead - leadSince(jumps, -Infinity);
   if (change > jumpMs) return [...jumps, { at: wall, leadMs: change }];
@@ -101,6 +113,7 @@ function withLead(jumps: ClockJumps, lead: Millis, wall: Millis): ClockJumps {
   const earlier = jumps.slice(0, -1);
   const leadMs = last.leadMs + change;
   if (leadMs <= jumpMs) return withLead(earlier, lead, wall);
-  // After a partial correction, the wall clock would otherwise be earlier than the jump.
+  // If the clock was set partly back, move the jump's detection time back too. Otherwise that time would be in the
+  // future.
   return [...earlier, { at: change < -jumpMs ? last.at + change : last.at, leadMs }];
 }

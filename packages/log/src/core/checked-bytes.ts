@@ -1,8 +1,8 @@
 /**
  * Tracks which bytes of a segment have verified CRCs. Data that this process wrote was verified on append. Data that
  * was already in the file may have been corrupted on disk, even after a clean shutdown, so it is verified on first
- * read. Reads are sequential, so it is enough to track two verified ranges (=): the one at the start of the file, and
- * the most recently read range after it.
+ * read. Reads are sequential, so it is enough to track two verified ranges, shown as `=` below. One begins at the start
+ * of the file, and the other is the most recently read range.
  *
  *   0 ======= front ------- from ======= to ------- found | written by this process
  */

@@ -12,8 +12,8 @@ export interface CheckpointEntry extends TopicPartition {
 }
 
 /**
- * Starts the last entry of an offset checkpoint, which holds the CRC-32C of the other entries. No topic can have this
- * name, so Kafka reads it as an entry for an unknown partition and ignores it.
+ * The prefix of an offset checkpoint's last entry, which holds the CRC-32C of the other entries. No topic can have this
+ * name, so Kafka reads the line as an entry for an unknown partition and ignores it.
  */
 const checksumPrefix = '#crc32c 0 ';
 
@@ -80,7 +80,10 @@ export function decodePartitionMetadata(text: string): string | undefined {
 export interface CleanShutdown {
   /** -1 if the marker has none. */
   readonly brokerEpoch: number;
-  /** The CRC-32C of each offset checkpoint by file name, which reveals an older copy. It is specific to Tidelog. */
+  /**
+   * The CRC-32C of each offset checkpoint, by file name. Startup uses it to detect that a checkpoint was replaced with
+   * an older copy. Kafka does not write this field.
+   */
   readonly checksums: Readonly<Record<string, number>>;
 }
 

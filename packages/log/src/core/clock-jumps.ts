@@ -14,12 +14,14 @@ export interface ClockJump {
 export type ClockJumps = readonly ClockJump[];
 
 /**
- * A timestamp this long before a jump was detected still counts as after the jump. That covers the delay of the
- * detection and the clock skew of producers. It must be far below the size of the smallest jump.
+ * A timestamp up to this long before a jump was detected still counts as after the jump. The margin allows for late
+ * detection and for the clock skew of producers. It must be far below the size of the smallest jump.
  */
 const detectionDelayMs = 600_000;
 
-/** Returns the total size of the jumps after a timestamp. Its age is the wall clock minus the timestamp minus this. */
+/**
+ * Returns the total size of the jumps that occurred after a timestamp. Subtract it when computing the timestamp's age.
+ */
 export function leadSince(jumps: ClockJumps, timestamp: Millis): Millis {
   let total = 0;
   for (const jump of jumps) if (isBefore(timestamp, jump)) total += jump.leadMs;
@@ -27,12 +29,13 @@ export function leadSince(jumps: ClockJumps, timestamp: Millis): Millis {
 }
 
 /**
- * Returns the timestamp to compare with the wall clock, for a segment that was last written at `writtenAt`. -1, which
- * means no timestamp, is unchanged.
+ * Returns `timestamp` adjusted for clock jumps, so that retention can compare it with the wall clock. `writtenAt` is
+ * the time of the segment's last write. -1 (no timestamp) is returned unchanged.
  *
  * If the wall clock is wrong, producers with a correct clock keep sending timestamps from before the jump. Those
- * records are protected too, but their age is at least the time since `writtenAt`. Likewise, a segment from before a
- * jump is at least as old as the jump. Retention deletes in order, so it would otherwise delay newer segments.
+ * timestamps are adjusted too, but never beyond `writtenAt`. Likewise, a segment written before a jump never appears
+ * newer than that jump. Without these caps, the segment would delay the deletion of newer segments, because retention
+ * deletes in order.
  */
 export function agingTimestamp(jumps: ClockJumps, timestamp: Millis, writtenAt: Millis): Millis {
   if (timestamp < 0) return timestamp;

@@ -77,7 +77,7 @@ export class LogOffsets {
     this.#check();
   }
 
-  /** Lowers the recovery point to the offset before a truncation. */
+  /** Lowers the recovery point to at most `offset`, in preparation for a truncation. */
   unsynced(offset: number): void {
     this.#recoveryPoint = Math.min(this.#recoveryPoint, offset);
   }

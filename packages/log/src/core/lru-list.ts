@@ -1,6 +1,7 @@
 /**
- * An intrusive least-recently-used list for caches on the append path. It allocates nothing. Deleting and reinserting
- * Map or Set entries instead makes V8 keep allocating tables that survive the young generation.
+ * An intrusive least-recently-used list for caches on the append path. It allocates nothing. The usual alternative,
+ * deleting and reinserting Map or Set entries, makes V8 keep allocating hash tables that survive into the old
+ * generation.
  *
  *   oldest ◀─▶ ... ◀─▶ newest
  */

@@ -1,10 +1,10 @@
 /**
- * Validates batches of idempotent and transactional producers. The checks run in this order: duplicates (by the
- * caller), producer epoch, transaction verification (KIP-890), sequence number. An unknown or expired producer may
- * start with any sequence number.
+ * Validates batches of idempotent and transactional producers. The caller first checks for duplicates. This module then
+ * checks the producer epoch, the transaction verification (KIP-890) and the sequence number, in that order. An unknown
+ * or expired producer may start with any sequence number.
  *
- * The log never returns UNKNOWN_PRODUCER_ID. It also never returns DUPLICATE_SEQUENCE_NUMBER, which clients treat as an
- * acknowledgment: a sequence number below the last one may belong to a batch that was rejected and never stored.
+ * The log never returns UNKNOWN_PRODUCER_ID. It also never returns DUPLICATE_SEQUENCE_NUMBER, because clients treat
+ * that error as an acknowledgment, and a batch with an old sequence number may have been rejected and never stored.
  */
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
 import type { VerificationGuard } from './outcomes.ts';

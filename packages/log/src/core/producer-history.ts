@@ -8,8 +8,8 @@
 import type { ProducerEntry } from './producer-entry.ts';
 
 /**
- * The maximum number of changes that a log keeps for batches that are already written. The limit is needed because the
- * high watermark, which normally discards them, may stall for days.
+ * The maximum number of undo entries that a log keeps for batches that are already written. Entries are normally
+ * discarded as the high watermark advances, but the high watermark may stall for days.
  */
 const writtenMax = 10_000;
 

@@ -25,8 +25,8 @@ import {
 } from './producer-entry.ts';
 
 /**
- * The maximum number of pending verifications. They could otherwise grow without limit: clients can send any producer
- * ID, and if the coordinator rejects a verification, no batch follows that would clear it.
+ * The maximum number of pending verifications. Without a limit they could grow forever, because clients can send any
+ * producer ID, and a verification that the coordinator rejects is never cleared by a batch.
  */
 const verificationsMax = 10_000;
 
@@ -259,9 +259,9 @@ export class Producers {
   }
 
   /**
-   * Clears the verification state of the transaction that a marker ends. If every transaction bumps the producer epoch
-   * (KIP-890), the marker carries the epoch of the next transaction, whose verification state must be kept. When a
-   * retried marker arrives, the state may even belong to a later transaction than that.
+   * Clears the verification state of the transaction that a marker ends, but keeps the state of any later transaction.
+   * If every transaction bumps the producer epoch (KIP-890), the marker already carries the epoch of the next
+   * transaction. A retried marker may arrive when the producer is even further ahead.
    */
   #endVerification({ producerId, producerEpoch }: BatchHeader): void {
     const verification = this.#verifications.get(producerId);

@@ -1,8 +1,8 @@
 /**
  * Decides which segments retention deletes. It deletes only whole segments that are below the high watermark, oldest
  * first. Segments below the log start offset are always deleted. The time and size limits apply if cleanup.policy
- * includes delete. The plan may include the active segment, in which case the caller rolls first. A retention hold
- * keeps unread segments, up to a size limit.
+ * includes delete. If the active segment is to be deleted, the caller must roll a new segment first. A `RetentionHold`
+ * keeps the segments that consumers have not read yet, up to a size limit.
  */
 import type { LogConfig } from './log-config.ts';
 

@@ -1,7 +1,8 @@
 /**
- * The `<base>.summary` file, which is specific to Tidelog. Kafka's index formats have no checksum, and a segment
- * without aborts has no `.txnindex`, so a lost or outdated index looks like a valid one. The summary records what the
- * indexes must contain for a segment of a given size, and the facts that startup would otherwise read from the batches.
+ * The `<base>.summary` file, which is specific to Tidelog. It records what the indexes must contain for a segment of a
+ * given size. Without it, a lost or outdated index would look valid, because Kafka's index formats have no checksum and
+ * a segment without aborted transactions has no `.txnindex`. It also stores values that startup would otherwise have to
+ * read from the batches.
  *
  *   line 1: CRC-32C of line 2, in decimal      line 2: SegmentSummary and a version, as JSON
  */

@@ -68,7 +68,7 @@ test('a chunk is not prefetched if the consumer has already requested it', async
     if (operation === 'read') reads++;
     return undefined;
   };
-  // Each chunk is released after the next one was read, so only the last release triggers a prefetch.
+  // Each chunk is released only after the next chunk has been read, so only the last release triggers a prefetch.
   for (const outcome of outcomes) if (outcome.kind === 'data') outcome.release?.();
   await readAt(3 * batchesInARead);
   expect(reads).toBe(1);

@@ -4,8 +4,8 @@
  * be promoted to the old generation, and every 64 MiB would trigger a full garbage collection. Large appends are not
  * copied, because the copy would cost more than those collections.
  *
- * The small appends of a log share blocks, whose size grows with the log's traffic. A separate buffer per append would
- * cost a kilobyte of objects, which V8 copies twice before promoting them.
+ * The small appends of a log share memory blocks, and a busier log gets larger blocks. A separate buffer per append
+ * would cost a kilobyte of objects, which V8 copies twice before promoting them.
  *
  * A block is reused only if all its readers have released it. Otherwise the garbage collector frees it.
  */
@@ -101,7 +101,7 @@ function copyInto(block: Block, memory: Buffer, records: Chunks): Block {
   return block;
 }
 
-/** Returns the total size of the ArrayBuffers that back the pieces. */
+/** Returns the total size of the ArrayBuffers that the given buffers keep alive. */
 function backingBytes({ pieces }: Chunks): number {
   let bytes = 0;
   for (const buffer of new Set(pieces.map((piece) => piece.buffer))) bytes += buffer.byteLength;

@@ -14,8 +14,8 @@ const shareFree = 1 / 8;
 const blocksPerLogMin = 8;
 
 /**
- * The cache limit for a log with large appends. These are not copied, so they survive V8's young generation and are
- * freed only by a full garbage collection.
+ * The lower cache limit for a log with large appends. Large appends are cached without copying, so their buffers reach
+ * V8's old generation and are freed only by a full garbage collection.
  */
 const largeAppendsMaxBytes = 4 * 1024 * 1024;
 

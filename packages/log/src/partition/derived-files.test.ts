@@ -1,4 +1,7 @@
-/** Tests that a lost, truncated, stale or corrupt derived file is detected, logged and never changes a result. */
+/**
+ * Tests files that are derived from a log's batches, such as indexes. If one is lost, truncated, stale or corrupt, the
+ * log must detect and report that, and still return the same results.
+ */
 import { Chunks, SeededRandom, type MemoryDisk } from '@tidelog/core';
 import { buildBatch, buildEndTxnMarker } from '@tidelog/protocol';
 import { describe, expect, test } from 'vitest';
@@ -64,7 +67,7 @@ async function observe({ fixture, model }: Scenario, log: PartitionLog): Promise
     byTime,
     newest: await world.run(log.maxTimestamp()),
     epochs: committed.map(({ offset }) => log.epochAt(offset)).join(''),
-    // Compaction can lower the timestamp of a producer's last batch.
+    // Ignore the producers' timestamps, because compaction can lower the timestamp of a producer's last batch.
     producers: log
       .activeProducers()
       .map((one) => ({ ...one, lastTimestamp: 0 }))

@@ -83,7 +83,7 @@ async function rebuildIndexes(state: LogState, segment: Segment, producers: Prod
   if (problem !== undefined) throw corruptLogError(segment.path, end, problem);
   segment.replaceIndexes(indexes);
   state.context.stats.indexRebuilds++;
-  // The files are neither synced nor required: if they are lost, the next startup rebuilds them again.
+  // Do not sync the files, and tolerate a failure to write them, because the next startup can rebuild them again.
   unlessExhausted(() => segment.saveIndexes());
 }
 

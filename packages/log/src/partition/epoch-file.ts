@@ -56,7 +56,7 @@ export class EpochFile {
     if (this.#state.closed) return false;
     this.writeIfChanged();
     if (!this.#unsynced) return false;
-    // Clear the flag first, because the file may be written again during the sync.
+    // Clear the flag before syncing, so that a write during the sync can set it again.
     this.#unsynced = false;
     const { handles } = this.#state.context;
     try {

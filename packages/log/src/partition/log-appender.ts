@@ -156,8 +156,8 @@ export class LogAppender {
     const state = this.#state;
     const fresh = state.newSegment(firstOffset);
     removeSegments(state, state.segments.all, 0);
-    // If the recovery point is inside the batch, write the batch atomically. A crash could otherwise leave the log
-    // ending below its recovery point, which recovery reports as corruption.
+    // If the recovery point is inside the batch, write the batch atomically. Otherwise a crash could leave a log that
+    // ends below its recovery point, and recovery would report that as corruption.
     if (state.offsets.recoveryPoint > firstOffset) {
       state.context.world.disk.replaceFile(fresh.path, records.slice(0, sizeInBytes).toBuffer());
     }

@@ -1,7 +1,7 @@
 /**
- * Compares a transactional log with a model while faults last and overlap. Unlike in log-model.test.ts, the disk stays
- * full across steps and restarts, the process can die at any disk operation, and nothing is flushed after a truncation
- * or a crash. A failure reports its seed and its last steps.
+ * Compares a transactional log with a model under long-lasting and overlapping faults. Unlike in log-model.test.ts, the
+ * disk stays full across operations and restarts, the process can die at any disk operation, and nothing is flushed
+ * after a truncation or a crash. A failure reports its seed and its last operations.
  */
 import { Chunks, DiskError, modelSeeds, must, SeededRandom } from '@tidelog/core';
 import { batchesOf, buildBatch, buildEndTxnMarker, type BatchHeader } from '@tidelog/protocol';
@@ -65,7 +65,10 @@ class Run {
   #serial = 0;
   #isDead = false;
   #hasDeletedOnFullDisk = false;
-  /** True after a restart that may have lost a snapshot which retention did not wait for (docs/design/storage.md). */
+  /**
+   * True if a restart may have lost a producer snapshot. That can happen on a full disk, where retention deletes
+   * segments without waiting for the snapshot (docs/design/storage.md).
+   */
   #mayForgetProducers = false;
 
   readonly #steps: Readonly<Record<string, () => unknown>> = {
@@ -186,7 +189,10 @@ class Run {
     } else if (!this.#isDead && !this.#isFull) throw new Error(`unexpected append outcome ${JSON.stringify(outcome)}`);
   }
 
-  /** The model's only exemption: a producer without records left, after retention ran on a full disk and a restart. */
+  /**
+   * Returns true if the log is allowed to have forgotten this producer. That is the case only if the producer has no
+   * records left, and the log was restarted after retention ran on a full disk.
+   */
   #mayHaveForgotten(id: number): boolean {
     const isReadable = ({ endOffset, marker }: Batch): boolean =>
       marker === undefined && endOffset > this.#log.logStartOffset;
@@ -260,8 +266,9 @@ class Run {
   }
 
   /**
-   * Checks that the recovered log is a prefix of one history and has every durable batch. Returns false, which ends the
-   * run, if the log is empty and its start offset is above the durable records, so that its history is unknown.
+   * Checks that the recovered log is a prefix of one of the known histories and has every durable batch. If the log is
+   * empty and starts above the durable records, its history cannot be identified. The method then returns false, which
+   * ends the run.
    */
   async #adoptRecoveredHistory(): Promise<boolean> {
     const { logStartOffset, logEndOffset, highWatermark } = this.#log;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 
 test.each([
-  // Regression test for seed 12011500: the segment was deleted between two file reads, and the read wrongly skipped
+  // Regression test for seed 12011500. The segment was deleted between two file reads, and the read wrongly skipped
   // ahead to the first remaining records.
   { what: 'a small read', maxBytes: 100 },
   { what: 'a large read', maxBytes: 100_000 },

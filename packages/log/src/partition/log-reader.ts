@@ -17,7 +17,7 @@ import type { LogState } from './log-state.ts';
 const slackBytes = 8 * 1024;
 /**
  * A read of this size or more first reads a small chunk to locate the requested batch. The index usually points at the
- * previous batch, which may be as large as the whole read.
+ * previous batch, which could otherwise take up the whole read.
  */
 const probeThresholdBytes = 256 * 1024;
 
@@ -100,7 +100,10 @@ class SegmentRead {
   #ahead: AheadRead | undefined;
   /** The pooled buffer of the latest file read. */
   #pooled: Buffer | undefined;
-  /** True if the start position came from the index and must be verified, so that corruption cannot skip records. */
+  /**
+   * True if the start position came from the index. Such a position must be verified, so that a corrupt index cannot
+   * make the read skip records.
+   */
   #mustPrecede = false;
 
   constructor(state: LogState, segment: Segment, options: ReadOptions) {

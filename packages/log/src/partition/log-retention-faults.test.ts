@@ -37,8 +37,8 @@ test('a producer snapshot that failed on a full disk is saved once space is avai
   expect(fixture.put(await fixture.kill(), ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
 });
 
-// The second case, in which the retry is appended again, is a known limitation. On a full disk, retention cannot wait
-// for the producer snapshot, or it would never free any space.
+// The second case documents a known limitation: the producer's retry is appended as a duplicate. On a full disk,
+// retention cannot wait for the producer snapshot to be written, because it would then never free any space.
 test.each([
   { killedAfterMs: 62_000, repetition: 'duplicate' },
   { killedAfterMs: 59_000, repetition: 'accepted' },

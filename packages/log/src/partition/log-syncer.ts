@@ -179,7 +179,8 @@ export class LogSyncer {
     try {
       await this.#state.context.world.disk.syncDirectory(path);
     } catch (error) {
-      // EMFILE means that the directory could not be opened, so no fsync was attempted.
+      // Treat every error except EMFILE as a failed fsync. EMFILE means that the directory could not be opened, so no
+      // fsync was attempted.
       if (!(error instanceof DiskError) || error.code !== 'EMFILE') this.#syncFailed = true;
       throw error;
     }
@@ -219,8 +220,8 @@ export class LogSyncer {
 
   /**
    * Retries a producer snapshot that could not be written. Retention does not wait for the snapshot, because the disk
-   * may be full until retention frees space. Once the segments are deleted, the snapshot may be the only record of
-   * their producers.
+   * may stay full until retention frees space. The retry matters because, once the segments are deleted, the snapshot
+   * may be the only record of their producers.
    */
   #saveLater(offset: number, producers: readonly ProducerEntry[]): void {
     const state = this.#state;
@@ -261,7 +262,9 @@ export class LogSyncer {
     }
   }
 
-  /** Writes and syncs the indexes and the summary of a sealed segment, so that no crash makes startup rebuild them. */
+  /**
+   * Writes and syncs the indexes and the summary of a sealed segment, so that they need not be rebuilt after a crash.
+   */
   async #syncIndexes(segment: Segment): Promise<void> {
     const { world } = this.#state.context;
     segment.saveIndexes();

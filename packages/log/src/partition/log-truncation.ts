@@ -76,8 +76,7 @@ export class LogTruncation {
 
   /**
    * Returns the base offset of the segment that will be truncated. That offset becomes the recovery point, so that
-   * recovery scans the segment. The truncated data may reappear after a power failure, and recovery detects it only in
-   * segments that it scans.
+   * recovery scans the segment. The scan is needed to detect truncated data that reappears after a power failure.
    */
   #newLastSegmentBase(offset: number): number {
     const { segments, offsets } = this.#state;

@@ -27,7 +27,7 @@ interface Run {
   readonly pieces: Buffer[];
   readonly appends: Accepted[];
   bytes: number;
-  /** The producer state at the segment's base offset, if this run is the first in a newly rolled segment. */
+  /** The producer state at the segment's base offset, if this is the first write to a newly rolled segment. */
   readonly producers: readonly ProducerEntry[] | undefined;
 }
 
@@ -93,8 +93,8 @@ export class LogWriter implements DeferredTask {
       const position = segment.sizeInBytes - bytes;
       const producers = this.#nextProducers;
       this.#nextProducers = undefined;
-      // Create the arrays with their first elements. Most runs have only one append, and V8 would allocate 17 slots on
-      // the first push to an empty array.
+      // Initialize the arrays with their first elements instead of pushing. Most writes have only one append, and V8
+      // would allocate 17 slots on the first push to an empty array.
       this.#runs.push({ segment, position, pieces: [...pieces], appends: [append], bytes, producers });
     }
     this.#pendingBytes += bytes;
@@ -158,7 +158,7 @@ export class LogWriter implements DeferredTask {
     const { context, directory } = this.#state;
     const { clock } = context.world;
     while (this.#runs.length > 0) {
-      // Dequeue the run first, so that appends accepted during the write start a new one.
+      // Dequeue these appends before writing them, so that appends accepted in the meantime go into a separate write.
       const run = must(this.#runs.shift());
       const start = clock.monotonic();
       try {
@@ -228,8 +228,8 @@ export class LogWriter implements DeferredTask {
     // Do not touch the files of a closed log, because its paths may now belong to another log.
     if (state.closed) return Promise.resolve();
     const truncatedBytes = revertToWritten(state);
-    // Sync the rollback only if it removed at least one whole batch. A partial batch is harmless if it reappears, and
-    // every write attempt on a full disk leaves one.
+    // Sync the rollback only if it removed at least one whole batch. A partial batch is harmless if it reappears after
+    // a crash, and syncing for it would be costly because every failed write on a full disk leaves a partial batch.
     const heldABatch = truncatedBytes >= must(run.appends[0]?.batches[0]).sizeInBytes;
     const synced = heldABatch && state.offline === undefined ? this.#syncTrim(run) : Promise.resolve();
     // The rollback keeps a newly rolled segment. Restore the pending producer state, so that the segment's first
@@ -286,9 +286,9 @@ function revertToWritten(state: LogState): number {
 }
 
 /**
- * Resets an empty log after its first batch, which started below the log start offset, failed to write. The empty
- * segment must be removed, because recovery would consider an empty segment below the recovery point corrupt. A log
- * without segments simply starts at the checkpointed offset.
+ * Resets an empty log after it failed to write a first batch that began below the log start offset. The empty segment
+ * must be removed, because recovery would consider an empty segment below the recovery point corrupt. A log without
+ * segments simply starts at the checkpointed offset.
  */
 function beginAtEnd(state: LogState): void {
   const { offsets, context } = state;

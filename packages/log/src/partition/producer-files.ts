@@ -45,8 +45,9 @@ export interface ProducersAt {
 }
 
 /**
- * Loads the latest valid snapshot at or below the offset, or returns `fallback` if that is later. Batches below the log
- * start offset are replayed too if they are still on disk, because their producers may still retry them.
+ * Loads the latest valid snapshot at or below the offset, or returns `fallback` if `fallback` is more recent. The
+ * snapshot may be below the log start offset. The batches in between are then replayed if they are still on disk,
+ * because their producers may still retry them.
  */
 function loadSnapshot(state: LogState, offset: number, fallback: ProducersAt): ProducersAt {
   for (const snapshot of snapshotOffsets(state)) {

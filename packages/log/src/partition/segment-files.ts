@@ -11,8 +11,8 @@ export function removeSegments(state: LogState, segments: readonly Segment[], de
   const toRemove: string[] = [];
   for (const segment of segments) {
     segment.close();
-    // Rename the .log file first. After a crash in this loop, startup simply removes indexes that have no .log file,
-    // whereas it would have to rebuild the missing indexes of a .log file.
+    // Rename the .log file first. If the process crashes in this loop, startup then only has to remove orphaned
+    // indexes. In the opposite order, it would have to rebuild the missing indexes.
     for (const path of segment.paths()) {
       if (renameIfExists(state, path, `${path}${suffixes.deleted}`)) toRemove.push(`${path}${suffixes.deleted}`);
     }

@@ -53,9 +53,9 @@ export class FileHandles {
   }
 
   /**
-   * Like `once`, for an asynchronous operation. Use it for all files except .log files, because only those are evicted
-   * from the cache when their segment is removed. A stale cached handle would sync a removed file instead of a new file
-   * with the same name.
+   * Like `once`, for an asynchronous operation. Use it for all files except .log files, because removing a segment
+   * evicts only its .log file from the cache. A cached handle of any other file would go stale, and would sync the
+   * removed file instead of a new file with the same name.
    */
   async useOnce(path: string, operation: (file: DiskFile) => Promise<void>): Promise<void> {
     const file = this.#openFile(path, 'write');

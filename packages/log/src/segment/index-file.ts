@@ -45,7 +45,7 @@ export class IndexFile {
   #inFile: number;
   /** The CRC of the entries in the file. */
   #crc: number;
-  /** True if the file may be missing or contain stale entries. The next spill creates or truncates it. */
+  /** True if the file may be missing or contain stale entries. The next write creates or truncates it. */
   #isFileStale: boolean;
   #tail: Buffer = noBytes;
   #tailCount = 0;
@@ -64,7 +64,7 @@ export class IndexFile {
     return this.#inFile + this.#tailCount;
   }
 
-  /** The checksum of the entries that have been spilled. */
+  /** The checksum of the entries that have been written to the file. */
   get checksum(): FileChecksum {
     return { size: this.#inFile * this.entryBytes, crc: this.#crc };
   }

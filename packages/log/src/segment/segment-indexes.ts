@@ -1,8 +1,8 @@
 /**
- * The state that a segment's batch headers determine: the offset index, the time index, the largest timestamp and the
- * leader epochs. Index entries are added per batch, as in Kafka 4.3. Once more than index.interval.bytes follow the
- * last entry, the offset index gets the batch's last offset and position, and the time index gets the largest timestamp
- * so far and its offset.
+ * The state that is derived from a segment's batch headers: the offset index, the time index, the largest timestamp and
+ * the leader epochs. As in Kafka 4.3, index entries are added per batch, whenever more than index.interval.bytes have
+ * been written since the last entry. The offset index then gets the batch's last offset and position. The time index
+ * gets the largest timestamp so far and its offset.
  */
 import type { AdmittedBatch } from '../core/admission.ts';
 import { suffixes } from '../core/segment-names.ts';

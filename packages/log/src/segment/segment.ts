@@ -159,7 +159,8 @@ export class Segment {
     const { baseOffset, writtenBytes: sizeInBytes } = this;
     this.#indexes.indexNewest();
     const summary = { baseOffset, sizeInBytes, ...this.#indexes.spill(), txnIndex: this.transactions.spill() };
-    // Startup needs no summary for an empty segment, and must not accept indexes that are incomplete.
+    // Skip the summary for an empty segment, which needs none, and during a rebuild, because startup would then accept
+    // the incomplete indexes.
     if (sizeInBytes === 0 || this.isRebuilding) return;
     const content = encodeSummary(summary);
     this.#handles.once(this.pathOf(suffixes.summary), 'write', (file) => {

@@ -1,6 +1,7 @@
 /**
  * The `.txnindex` file of one segment. It is created at the first abort. All entries stay in memory in their encoded
- * form, so a fetch never reads the file. A new entry is visible immediately and is written by the next spill.
+ * form, so a fetch never reads the file. A new entry is visible immediately and is written to the file by the next
+ * `spill` call.
  */
 import { crc32c } from '@tidelog/core';
 import type { FileChecksum } from '../core/segment-summary.ts';
@@ -27,7 +28,7 @@ export class TransactionIndexFile {
   #inFile = 0;
   /** The CRC of the entries that are in the file. */
   #crc = 0;
-  /** True if the file may contain stale entries, which the next spill truncates. */
+  /** True if the file may contain stale entries, which the next `spill` call truncates. */
   #isFileStale: boolean;
 
   /** The index starts empty. If the file exists, it is replaced unless `load` is called. */
@@ -70,7 +71,8 @@ export class TransactionIndexFile {
   spill(): FileChecksum {
     if (this.#size > this.#inFile || this.#isFileStale) {
       const added = this.#bytes.subarray(this.#inFile, this.#size);
-      // A failed write may leave entries that must be removed after a truncation.
+      // Mark the file as stale while writing. A failed write may leave entries behind, and they would be wrong if the
+      // log were then truncated.
       this.#isFileStale = true;
       this.#handles.once(this.#path(), 'write', (file) => {
         if (added.length > 0) file.write([added], this.#inFile);

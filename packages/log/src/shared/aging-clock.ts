@@ -47,7 +47,7 @@ export class AgingClock {
     return this.leadSince(-Infinity);
   }
 
-  /** The running time until all pending jumps are accepted without a confirmation. */
+  /** How much longer the process must run until all pending jumps are accepted without a confirmation. */
   get remainingMs(): Millis {
     const { wallNow, jumps } = this.read();
     return Math.max(0, ...jumps.map((jump) => remainingMs(jump, jumps, wallNow)));
@@ -64,8 +64,8 @@ export class AgingClock {
   }
 
   /**
-   * The state to write to the checkpoint, or undefined while this machine's wall clock is its only source. After a clock
-   * jump the time is always checkpointed, because the next process could not detect the jump otherwise.
+   * The state to write to the checkpoint, or undefined while the time is based only on this machine's wall clock. After
+   * a clock jump the time is always checkpointed, because otherwise the next process could not detect the jump.
    */
   get checkpoint(): AgingCheckpoint | undefined {
     const { wallNow, jumps } = this.read();

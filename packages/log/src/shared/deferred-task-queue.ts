@@ -1,7 +1,7 @@
 /**
- * Runs the tasks of all logs at the end of the current event loop iteration. Tasks that do not fit in one time slice
- * continue in later iterations, ahead of newer tasks. This matters after a broker fails, when a thousand logs may each
- * write a leader epoch checkpoint with their first batch.
+ * Runs the tasks of all logs at the end of the current event loop iteration. If they take too long, the remaining tasks
+ * run in later iterations, ahead of newer tasks. This keeps the event loop responsive after a broker fails, when a
+ * thousand logs may each write a leader epoch checkpoint with their first batch.
  */
 import type { Millis, World } from '@tidelog/core';
 
@@ -10,7 +10,7 @@ export interface DeferredTask {
 }
 
 const sliceMs: Millis = 10;
-/** The number of tasks to run before checking whether the time slice has ended. */
+/** The number of tasks to run before checking whether it is time to yield to the event loop. */
 const tasksPerClockCheck = 32;
 
 export class DeferredTaskQueue {

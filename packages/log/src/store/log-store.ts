@@ -110,8 +110,9 @@ export class LogStore {
     // Read the clock once to set the baseline for detecting jumps.
     const hasJumped = store.aging.leadMs > 0;
     for (const [index, health] of store.logDirs.all.entries()) {
-      // Create the files now, so that their absence at a later startup always means that they were lost. Save a jump
-      // now, so that records written from here on still count as newer than the jump after a crash.
+      // Create any missing checkpoint files now, so that a later startup can treat a missing file as lost. Also
+      // checkpoint a clock jump now, so that after a crash the records written from here on still count as newer than
+      // the jump.
       const facts = found[index];
       if (facts !== undefined && (facts.lacksCheckpoints || hasJumped)) store.#checkpoints.writeNow(health);
     }
@@ -175,8 +176,8 @@ export class LogStore {
 
   /**
    * Resolves a log that exists in several directories. This happens when a log is recreated while its directory is
-   * offline, and only the controller knows which copy is the replica. Keeps the copy in `directoryId`, or else the open
-   * one. Marks the others as stray and returns their new paths.
+   * offline, and only the controller knows which copy is the replica. Keeps the copy in `directoryId` if there is one,
+   * and otherwise the copy that is open. Marks the other copies as stray and returns their new paths.
    */
   async resolveDuplicates(topic: string, partition: number, directoryId: Uuid): Promise<readonly string[]> {
     const name = partitionDirectoryName({ topic, partition });

@@ -34,13 +34,16 @@ export interface GroupCoreOptions {
   readonly config: GroupConfig;
   readonly timingsOf: GroupHost['timingsOf'];
   readonly patterns: TopicPatterns;
-  /** Returns the latest metadata image. Called when the shard is created and again when it has loaded. */
+  /**
+   * Returns the latest metadata image. Called when the state machine is created, and again after it has replayed the
+   * log.
+   */
   readonly image: () => MetadataImage;
   /** Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Defaults to 0. */
   readonly clockLeadMs?: GroupHost['clockLeadMs'];
 }
 
-/** The pause between two slices of an offset expiration pass. Each slice runs for a few milliseconds. */
+/** The pause between two parts of an offset expiration pass. Each part blocks the event loop for a few milliseconds. */
 const nextSliceMs = 1;
 /** The delay of the first offset expiration pass after loading, so that reconnecting clients are served first. */
 const firstExpiryMs = 5000;
@@ -195,7 +198,8 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
       if (group.kind === 'classic') this.#classic.loaded(group, ctx);
       else this.#consumer.armTimers(group, ctx);
     }
-    // Check for expired offsets soon, because topics may have been deleted while this shard had no coordinator.
+    // Run offset expiration soon, because it also removes the offsets of topics that were deleted while these groups
+    // had no coordinator.
     const delayMs = Math.min(firstExpiryMs, this.#config.offsetsRetentionCheckIntervalMs);
     this.#timers.arm(this.#expiryTimer, ctx.now + delayMs);
   }
@@ -279,7 +283,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     this.#consumer.onMetadata(input.changedTopics);
   }
 
-  /** Runs one slice of offset expiration and schedules the next slice or pass. */
+  /** Runs the next part of an offset expiration pass, then schedules either the following part or the next pass. */
   #expire(ctx: GroupContext): void {
     const isOver = this.#expiry.advance(ctx);
     const delayMs = isOver ? this.#config.offsetsRetentionCheckIntervalMs : nextSliceMs;

@@ -27,8 +27,9 @@ export interface TopicPatterns {
   /** Returns true if the pattern is valid RE2 syntax and within the size limit. */
   isValid(pattern: string): boolean;
   /**
-   * Returns the matching topic names in sorted order. An invalid pattern matches nothing. Calls with the same `step`
-   * share one time budget. If it runs out, the result is undefined, and a call in a later step continues the work.
+   * Returns the matching topic names in sorted order. An invalid pattern matches nothing. `step` identifies the input
+   * that the coordinator is handling, and all calls for that input share one time budget. If the budget runs out, the
+   * result is undefined, and a call for a later input resumes the matching.
    */
   match(pattern: string, topics: TopicNames, step: object): readonly string[] | undefined;
 }

@@ -53,7 +53,7 @@ export interface ConsumerHeartbeatInput {
   readonly apiVersion: number;
   readonly client: ClientIdentity;
   /**
-   * Returns true if the member is authorized to describe the topic. The member's subscription regex matches only such
+   * Returns true if the member is authorized to describe the topic. The member's subscription regex ignores all other
    * topics.
    */
   readonly canDescribe: TopicFilter;

@@ -84,8 +84,8 @@ class History extends RandomGroupHistory<TestConsumer> {
   }
 
   /**
-   * Sends a heartbeat while appends are blocked. If the response has to wait for an append, it is lost, whether or not
-   * that append succeeds.
+   * Sends a heartbeat while appends are blocked. If the response depends on a blocked append, the consumer never
+   * receives it, even if the append later succeeds.
    */
   protected override sendNextWhileBlocked({ name }: TestConsumer): void {
     if (this.group.heartbeat(name) === 'pending') this.#lostResponses.add(name);
@@ -128,9 +128,9 @@ class History extends RandomGroupHistory<TestConsumer> {
   }
 
   /**
-   * Delivers a delayed commit once its member has a newer epoch and no longer owns the partition, and expects a
-   * rejection. The epoch must differ because, as in Kafka, a member may commit any partition at its current epoch, and
-   * it keeps that epoch while it has partitions to revoke.
+   * Delivers a delayed commit and expects it to be rejected. Delivery waits until the member no longer owns the
+   * partition and has a newer epoch. The newer epoch is required because, as in Kafka, a member may commit any
+   * partition at its current epoch, and its epoch does not change while it still has partitions to revoke.
    */
   #deliverLate(): void {
     const group = this.harness.core.groups.get(groupId);

@@ -1,4 +1,4 @@
-/** The step context and timer callback types of the group coordinator. */
+/** The group coordinator's types for timer callbacks and for the context in which it handles an input. */
 import type { StepContext } from '../../runtime/core/step-context.ts';
 import type { GroupRecord } from './group-records.ts';
 

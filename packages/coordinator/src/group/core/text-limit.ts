@@ -1,7 +1,7 @@
 /**
  * Length checks for request strings that the coordinator later writes to the log or sends to other clients. Most such
- * fields hold at most 32,767 bytes. Invalid UTF-8 grows when it is decoded and re-encoded, so a string that fit in the
- * request can exceed the limit. Such strings are rejected before any state changes.
+ * fields hold at most 32,767 bytes. A string that fit in the request can still exceed that limit, because invalid UTF-8
+ * grows when it is decoded and re-encoded. Such strings are rejected before any state changes.
  */
 const maxTextBytes = 0x7fff;
 /** A member ID is the client ID or instance ID followed by a dash and a 36-character UUID. */

@@ -1,6 +1,6 @@
 /**
- * The context of one step of a shard's state machine. It provides the time and collects the step's effects, which the
- * shard then performs in order:
+ * The context in which a coordinator's state machine handles one input (a step). It provides the current time and
+ * collects the resulting commands, which the runtime then runs in order:
  *
  *    append    writes a record. The records of one step are appended atomically. `appendLater` lets a record
  *              wait a few milliseconds for the next append, which saves a write

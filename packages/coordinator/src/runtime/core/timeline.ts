@@ -1,7 +1,8 @@
 /**
- * An undo log for a shard's in-memory state. A change is visible to later requests immediately. If its append is
- * rejected, it and all later changes are rolled back. If it commits, its undo entry is discarded. One timeline covers
- * all maps of a shard, so the cost of a commit does not depend on the number of groups.
+ * An undo log for the in-memory state of one coordinator partition. A change is visible to later requests immediately.
+ * If the log rejects the change's record, that change and all later changes are rolled back. If the record commits, the
+ * undo entry is discarded. All maps of the partition share one timeline, so the cost of a commit does not depend on the
+ * number of groups.
  *
  *    position   0 ────── committed ────── a ────── b ────── now          revertTo(a) undoes [a, now)
  */

@@ -31,9 +31,9 @@ export interface Transaction {
   readonly producerId: number;
   readonly producerEpoch: number;
   /**
-   * The producer ID with which a client may retry if it missed the response that carried its current ID and epoch.
-   * After the producer was given a new ID, this is the old ID. After an epoch bump on behalf of that client, it is the
-   * current ID. It is -1 if there was no bump, or if the bump fenced the client.
+   * The producer ID that a client may use in a retry if it missed the response with its current ID and epoch. This is
+   * the old ID if the client was assigned a new ID, and the current ID if only its epoch was bumped. It is -1 if the
+   * epoch was not bumped, or was bumped to fence the client.
    */
   readonly previousProducerId: number;
   /** The producer ID to switch to once the markers are written, or -1 if the ID does not change. */

@@ -30,7 +30,7 @@ class TransactionHarness {
   isReplaced = false;
   readonly log: TransactionRecord[] = [];
   readonly markers: string[] = [];
-  /** The responses that were sent in a later step than their request. */
+  /** The responses that were deferred instead of being sent while their request was handled. */
   readonly late: string[] = [];
   readonly #endings: (() => void)[] = [];
   #core = this.#make();

@@ -81,8 +81,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   /** The deferred requests by transactional ID, in deadline order. */
   readonly #deferred = new Map<string, DeferredRequests>();
   /**
-   * Transactions whose markers are in flight. They are tracked so that no marker is sent twice: for a client before
-   * transaction version 2, a duplicate marker could end its next transaction.
+   * Transactions whose markers are in flight. They are tracked so that no marker is sent twice, because before
+   * transaction version 2 a duplicate marker could end the producer's next transaction.
    */
   readonly #markersInFlight = new WeakSet<Transaction>();
   #abortAt: Millis = Infinity;
@@ -224,8 +224,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     const known = this.transactions.get(transactionalId);
     const reject = (errorCode: ErrorCode): void => this.#confirm(input, errorCode, ctx);
     if (known === undefined) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-    // Defer the request before validating the producer ID and epoch. A producer that already has the ID and epoch for
-    // its next transaction must wait for the markers instead of being fenced.
+    // Defer the request before validating the producer ID and epoch. The producer may already be using the ID and epoch
+    // of its next transaction, so validating now would fence it instead of letting it wait for the markers.
     if (isPrepared(known)) return this.#defer(input, ctx);
     if (known.producerId !== input.producerId) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
     if (!holdsEpoch(known, input)) return reject(ErrorCode.PRODUCER_FENCED);
@@ -303,9 +303,9 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   }
 
   /**
-   * Rewrites the transaction's current state and responds only after that record commits, which proves that this broker
-   * is still the coordinator. A response from a stale coordinator could make the producer fail fatally, treat a
-   * committed transaction as aborted, or write to a completed transaction.
+   * Writes the transaction's unchanged state to the log again, and responds only after that record commits. The commit
+   * proves that this broker is still the coordinator. A response from a stale coordinator could make the producer fail
+   * fatally, treat a committed transaction as aborted, or write to a completed transaction.
    */
   #confirm(
     { to, transactionalId }: InitInput | AddPartitionsInput | EndInput,
@@ -343,8 +343,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   }
 
   #complete(transactionalId: string, ending: Transaction, ctx: TransactionContext): void {
-    // Ignore the completion of markers that were requested by a previous coordinator or before this shard was reloaded.
-    // This shard writes the markers again itself.
+    // Ignore the completion if the markers were requested by a previous coordinator or before the state was reloaded.
+    // This state machine writes those markers again and waits for its own completion.
     if (this.transactions.get(transactionalId) !== ending) return;
     const isRotated = ending.nextProducerId >= 0;
     const next: Transaction = {

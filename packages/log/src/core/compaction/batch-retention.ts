@@ -1,6 +1,7 @@
 /**
- * Decides whether the cleaner retains a batch (KIP-98, KIP-534), based on transactions, delete horizons, producer state
- * and the end of the segment group. RecordFilter decides about individual records.
+ * Decides whether the cleaner retains a batch (KIP-98, KIP-534). The decision depends on the batch's transaction, its
+ * delete horizon, the producer state, and whether it is the last batch of the segments being merged. RecordFilter
+ * decides about individual records.
  */
 import type { BatchHeader } from '@tidelog/protocol';
 import type { ProducerEntry } from '../producer-entry.ts';

@@ -16,8 +16,8 @@ export interface GroupLimits {
 
 const int32Max = 0x7fff_ffff;
 /**
- * The maximum number of segments in a group. It is limited because replacing the group renames all of its files
- * synchronously.
+ * The maximum number of segments in a group. Replacing a group renames all of its files synchronously, so a larger
+ * group would block the event loop.
  */
 const segmentsPerGroup = 64;
 

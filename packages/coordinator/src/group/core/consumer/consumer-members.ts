@@ -29,8 +29,8 @@ export class ConsumerMembers {
     this.#erase(group, memberId, ctx);
     this.#epochs.dropRegexes(group, ctx);
     this.#epochs.advanceGroup(group, true, ctx);
-    // If the group is now empty, compute a new target assignment to update the assignment timestamp. Offset retention
-    // for an empty group starts at that timestamp.
+    // If the group is now empty, compute a new target assignment, because that updates the assignment timestamp. The
+    // retention period of an empty group's offsets is measured from that timestamp.
     if (group.isEmpty) this.#epochs.advanceTarget(group, ctx);
   }
 

@@ -22,7 +22,10 @@ export interface EmbeddedSubscription {
   readonly owned: readonly TopicPartitions[];
 }
 
-/** Limits the metadata of all protocols of one member together, because each of them is parsed. */
+/**
+ * The limit on the combined metadata of all of a member's protocols. It applies to the total because the metadata of
+ * every protocol is parsed.
+ */
 const maxMetadataBytes = 2 * 1024 * 1024;
 
 /**

@@ -72,8 +72,9 @@ export class Migration {
 
   /**
    * Returns the metadata hash for an upgraded group. If the classic group was rebalancing or its assignment is out of
-   * date, returns 0, which makes the next heartbeat bump the group epoch. Nothing else would trigger a new assignment:
-   * replacing a static member does not bump the epoch, and there is no longer a group leader that watches the topics.
+   * date, returns 0 so that the next heartbeat bumps the group epoch. Otherwise the group might never get a new
+   * assignment, because replacing a static member does not bump the epoch, and there is no longer a group leader to
+   * notice topic changes.
    */
   #hashOfAssigned(group: ClassicGroup, members: readonly Upgraded[]): number {
     if (group.state !== 'Stable') return 0;

@@ -1,7 +1,8 @@
 /**
- * Estimates the cost of compiling a regex and of matching one character with it. Nested repetitions multiply, and the
- * compiler expands a case-insensitive range one code point at a time, so a short pattern can take seconds to compile.
- * The estimate takes one pass over the pattern and runs before compilation. Its unit is one literal character.
+ * Estimates the cost of compiling a regex and of matching one character with it, in units of one literal character.
+ * Even a short pattern can take seconds to compile, because nested repetitions multiply and the compiler expands a
+ * case-insensitive range one code point at a time. The estimate therefore runs before compilation, in one pass over the
+ * pattern.
  */
 
 /** A pattern of this cost takes up to about 50 ms to compile and 100 ms to match against the longest topic name. */
@@ -18,9 +19,13 @@ const flags = String.raw`\(\?[a-zA-Z-]*\)`;
 const repeat = String.raw`\{(\d+)(,\d*)?\}`;
 const tokens = new RegExp([quoted, escape, characterClass, flags, String.raw`\(\?:?`, repeat, '.'].join('|'), 'gsu');
 
-/** Returns the estimated cost of a pattern. It is meaningless for an invalid one, which the parser rejects early. */
+/**
+ * Returns the estimated cost of a pattern. The estimate is meaningless for an invalid pattern, but that is harmless
+ * because the parser rejects such a pattern early.
+ */
 export function patternCost(pattern: string): number {
-  // In a character class, this can be the end of a range or the start of a named class. Do not guess where it ends.
+  // In a character class, `-[:` is ambiguous: the `[` can end a range or start a named class. Reject the pattern
+  // instead of guessing where the class ends.
   if (pattern.includes('-[:')) return Infinity;
   return expandedSize(pattern) + classCost(pattern);
 }
@@ -41,7 +46,8 @@ function expandedSize(pattern: string): number {
       last = sum + 1;
       sum = last + (outer.pop() ?? 0);
     } else if (token.startsWith('(')) {
-      // Flags such as `(?i)` are not an expression, so a repetition after them applies to the previous one.
+      // Flags such as `(?i)` are not an expression, so a repetition that follows them applies to the expression before
+      // the flags.
       if (token.endsWith(')')) continue;
       outer.push(sum);
       sum = last = 0;

@@ -1,9 +1,11 @@
 /**
- * Deletes expired offsets. Retention starts when the group becomes empty. For simple groups, and for topics that a
- * stable group does not subscribe to, it starts at the commit time. Offsets of deleted topics are also removed, in case
- * this shard missed the deletion. A group with pending transactional offsets is skipped.
+ * Deletes expired offsets. The retention period normally starts when the group becomes empty. It starts at the commit
+ * time instead if the group only stores offsets, or if the group is stable and does not subscribe to the topic. Offsets
+ * of deleted topics are also removed, in case the coordinator missed the deletion. A group with pending transactional
+ * offsets is skipped.
  *
- * Each pass over all groups runs in slices, so that a million offsets do not block the event loop.
+ * Each pass over all groups is spread over several event loop iterations, so that a million offsets do not block the
+ * event loop.
  */
 import { zeroUuid } from '@tidelog/core';
 import type { Group, GroupHost } from '../group-host.ts';
@@ -12,7 +14,7 @@ import type { GroupContext } from '../group-timers.ts';
 
 type ExpiresFrom = (topic: string, offset: CommittedOffset) => number | undefined;
 
-/** The number of offsets to check in one slice. Checking this many takes a few milliseconds. */
+/** The number of offsets to check before yielding to the event loop. Checking this many takes a few milliseconds. */
 const offsetsPerSlice = 2000;
 
 /** Returns a function that gives the start of an offset's retention period, or undefined if it has not started. */
@@ -46,7 +48,10 @@ export class OffsetExpiry {
     this.#onPassed = onPassed;
   }
 
-  /** Runs one slice, starting a new pass if none is in progress. Returns true when the pass is complete. */
+  /**
+   * Checks the next `offsetsPerSlice` offsets, starting a new pass if none is in progress. Returns true when the pass
+   * is complete.
+   */
   advance(ctx: GroupContext): boolean {
     const { groups, offsets } = this.#host;
     const left = (this.#groups ??= [

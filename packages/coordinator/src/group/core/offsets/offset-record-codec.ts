@@ -1,6 +1,7 @@
 /**
- * A hand-written decoder for offset commit records (types 0 and 1), because a new coordinator may have to load a
- * million of them before it can serve requests. A name that repeats in consecutive records is decoded only once.
+ * A decoder for offset commit records (types 0 and 1). It is hand-written for speed, because a new coordinator may have
+ * to load a million such records before it can serve requests. A name that repeats in consecutive records is decoded
+ * only once.
  *
  *    key    type i16 = 0|1 | group i16+bytes | topic i16+bytes | partition i32
  *    value  version i16 | offset i64 | leaderEpoch i32 (v3) | metadata | commitTimestamp i64 | expireTimestamp i64 (v1)

@@ -63,7 +63,8 @@ export class OffsetRequests {
     const error = commitError(group, input);
     if (error !== ErrorCode.NONE) return ctx.replyNow(input.to, commitFailure(input.topics, error));
     if (group?.kind === 'classic') this.#onCommitted(group, input.memberId, ctx);
-    // Keep only the last entry per partition. A duplicate takes 14 bytes in a request but up to 32 KiB as a record.
+    // Keep only the last entry per partition. Otherwise duplicates would amplify the request, because each takes 14
+    // bytes in the request but up to 32 KiB as a log record.
     const records = new Map<string, OffsetRecord>();
     const topics = input.topics.map((topic) => ({
       name: topic.name,

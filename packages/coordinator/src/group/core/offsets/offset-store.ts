@@ -1,6 +1,6 @@
 /**
- * Stores the committed offsets of all groups in a shard, and the pending offsets of open transactions. Offsets are
- * immutable values in nested maps. A million of them take tens of megabytes.
+ * Stores the committed offsets of all groups in one `__consumer_offsets` partition, and the pending offsets of open
+ * transactions. Offsets are immutable values in nested maps. A million of them take tens of megabytes.
  */
 import type { Timeline } from '../../../runtime/core/timeline.ts';
 import type { CommittedOffset, OffsetRecord } from '../group-records.ts';
@@ -48,7 +48,7 @@ export class OffsetStore {
     return false;
   }
 
-  /** Returns the number of offsets that the group has committed, including those replayed while the shard loaded. */
+  /** Returns the number of offsets that the group has committed, including commits replayed from the log. */
   commitsOf(groupId: string): number {
     return this.#commits.get(groupId) ?? 0;
   }
@@ -112,8 +112,8 @@ export class OffsetStore {
   }
 
   /**
-   * Stores or deletes a committed offset. It also drops the partition's pending transactional offsets that precede it
-   * in the log, so that they cannot overwrite it when their transactions commit later.
+   * Stores or deletes a committed offset. Also drops any pending transactional offsets that were written for the
+   * partition earlier in the log. Otherwise they would overwrite this newer offset when their transactions commit.
    */
   #put({ groupId, topic, partition, value }: Omit<OffsetRecord, 'type'>, order: number): void {
     for (const groups of this.#pending.values()) {

@@ -231,8 +231,8 @@ test('transactional offsets are unstable while the transaction is open and visib
   commitOffset(groups, { ...simple, offset: 8, producer });
   groups.submit({ type: 'transactionEnded', producerId: 7, isCommit: false });
   expect(groups.core.offsets.isUnstable('s', 't', 0)).toBe(false);
-  // A later non-transactional commit takes precedence even if the transaction ends after it. Compaction would also keep
-  // only the later record.
+  // A later non-transactional commit takes precedence, even if the transaction commits afterward. This matches
+  // compaction, which would keep only the later record.
   commitOffset(groups, { ...simple, offset: 8, producer });
   commitOffset(groups, { ...simple, offset: 20 });
   groups.submit({ type: 'transactionEnded', producerId: 7, isCommit: true });
