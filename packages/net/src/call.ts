@@ -291,8 +291,8 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     const response = this.throttleMs > 0 ? { ...(reply as object), throttleTimeMs: Math.ceil(this.throttleMs) } : reply;
     let body: Chunks | Promise<Chunks>;
     try {
-      // Skip incremental encoding for a response that has already reserved its memory. Such a response consists mostly
-      // of records, which encoding does not copy.
+      // The response to a large request is encoded incrementally, unless it has already reserved its memory. In that
+      // case it consists mostly of records, which encoding does not copy.
       const isLarge = large || (this.#isLarge && this.#reservedBytes === 0);
       body = isLarge
         ? this.#route.slices.run(this.#encodeInSteps(response))

@@ -1,7 +1,8 @@
 /**
- * Runs long request work cooperatively in time slices. New work gets its first slice immediately, so short work
- * completes synchronously. Unfinished work joins a round-robin queue, which runs one slice per event loop iteration.
- * However many large requests are in flight, other clients are served after a few milliseconds.
+ * Spreads long request work over several event loop iterations, in time slices of a few milliseconds. New work runs for
+ * one slice immediately, so short work completes synchronously. Unfinished work joins a round-robin queue, which runs
+ * one slice per event loop iteration. Other clients therefore wait only a few milliseconds, no matter how many large
+ * requests are in flight.
  */
 import type { Millis, World } from '@tidelog/core';
 
@@ -9,7 +10,8 @@ const sliceMs: Millis = 4;
 const longIterationMs: Millis = 50;
 
 /**
- * Work split into steps, ending with a result. A yielded promise is awaited before the next step and must not reject.
+ * An iterator that does one short step of a long task per `next()` call and returns the task's result. If it yields a
+ * promise, that promise is awaited before the next step and must not reject.
  */
 export type StepsTo<Result> = Iterator<unknown, Result, undefined>;
 
@@ -51,8 +53,8 @@ export class TimeSlicer {
   }
 
   /**
-   * Records the time that a handler ran. Returns true if slow handlers have occupied this event loop iteration for so
-   * long that the connection's next request must wait for a later one.
+   * Records how long a handler ran. Returns true if slow handlers have used up the time for this event loop iteration,
+   * so that the connection's next request must wait for a later iteration.
    */
   mustYield(startedAt: Millis, returnedAt: Millis): boolean {
     if (returnedAt - startedAt < 1) return false;
@@ -63,7 +65,7 @@ export class TimeSlicer {
     return returnedAt - this.#busySince > longIterationMs;
   }
 
-  /** Resumes work as soon as `wait` resolves. Like new work, it gets a slice immediately instead of being queued. */
+  /** Resumes work as soon as `wait` resolves. Like new work, it runs immediately instead of being queued. */
   async #resumeAfter(wait: Promise<unknown>, unfinished: Unfinished): Promise<void> {
     await wait;
     this.#resume(unfinished);

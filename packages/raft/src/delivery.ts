@@ -3,8 +3,9 @@
  * A listener that is new or behind the log start offset first receives the latest snapshot. Batches that this node
  * appended as the leader are delivered from memory.
  *
- * Delivery yields to the event loop after each time slice, because delivering 10,000 records to two listeners takes
- * about 100 ms. If a listener processes a batch in steps, the batch counts as delivered after the last step.
+ * Delivery yields to the event loop every few milliseconds, because delivering 10,000 records to two listeners takes
+ * about 100 ms. If a listener returns a `Steps` iterator for a batch, the batch counts as delivered only when that
+ * iterator is done.
  *
  * A listener learns that this node is the leader only after it has received all records up to that epoch's LeaderChange
  * record. Any other leader change is reported immediately.
@@ -39,7 +40,7 @@ interface Subscription {
   isEnded: boolean;
   /** Batches that were read from the log but not yet delivered. */
   batches: ReadBatches | undefined;
-  /** The steps that the listener still has to run for the last delivered batch, which ends before `nextOffset`. */
+  /** The iterator with the listener's unfinished work for the last delivered batch, which ends before `nextOffset`. */
   steps: Steps | undefined;
   /** A leader change that has not been reported yet, because earlier batches must be delivered first. */
   pending: (LeaderChange & { readonly epochStartOffset: number }) | undefined;
@@ -56,7 +57,7 @@ export class Delivery {
   /** Batches that this node appended and that some listener has not yet received, by base offset. */
   readonly #recent = new Map<number, CommittedBatch>();
   #leader: (LeaderChange & { readonly epochStartOffset: number }) | undefined;
-  /** The timer for the next time slice. No batches are delivered while it is set. */
+  /** The timer that resumes delivery after yielding to the event loop. No batches are delivered while it is set. */
   #later: Timer | undefined;
 
   constructor(options: DeliveryOptions) {
@@ -100,7 +101,7 @@ export class Delivery {
     for (const { listener } of this.#subscriptions) listener.onSnapshotDue?.(due);
   }
 
-  /** Delivers committed batches to all listeners until they have caught up or the time slice ends. */
+  /** Delivers committed batches to all listeners until they have caught up or it is time to yield to the event loop. */
   pump(): void {
     const until = this.#sliceEnd();
     for (const subscription of this.#subscriptions) this.#pump(subscription, until);
@@ -206,7 +207,8 @@ export class Delivery {
   }
 
   #deliverNext(subscription: Subscription, { from, rest }: ReadBatches): 'done' | 'again' {
-    // A for-of loop would close the iterator on the early return, dropping the remaining batches.
+    // Call `next()` explicitly, because a for-of loop would close the iterator on an early return and so drop the
+    // remaining batches.
     for (let next = rest.next(); next.done !== true; next = rest.next()) {
       const { header, bytes } = next.value;
       if (header.lastOffset < subscription.nextOffset) continue;

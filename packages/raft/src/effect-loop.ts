@@ -1,10 +1,11 @@
 /**
- * Drives the Raft core. It applies each input immediately, performs the resulting effects in order at the end of the
- * event loop iteration, and sets a timer for the core's next deadline.
+ * Drives the Raft state machine. It applies each input immediately, runs the resulting I/O commands (effects) in order
+ * at the end of the event loop iteration, and sets a timer for the state machine's next deadline.
  *
  *   step(input) ──▶ core ──▶ [ queued effects ] ── end of iteration ──▶ perform in order
  *
- * Unlike the Driver in @tidelog/core it steps synchronously, because `append` must return the assigned offsets.
+ * The Driver in @tidelog/core queues inputs instead, which does not work here because `append` must return the assigned
+ * offsets synchronously.
  *
  * An asynchronous effect, such as a truncation, blocks the effects after it, so that no message is sent before the
  * state that it depends on is persisted. An effect that fails for lack of disk space or file descriptors also blocks

@@ -1,9 +1,9 @@
 /**
  * Verifies, once after startup, that the log on disk has the same history as the leader's log.
  *
- * Raft treats two records with the same offset and epoch as identical. That fails if the other voters lost their disks
- * or were restored from a backup, because they then reuse epochs. Before its first real Fetch, the node therefore reads
- * its last committed batch from the leader and compares the bytes.
+ * Raft assumes that two records with the same offset and epoch are identical. That assumption fails if the other voters
+ * lost their disks or were restored from a backup, because they then reuse epochs. Before it starts replicating, the
+ * node therefore fetches its own last committed batch from the leader and compares the bytes.
  */
 import type { PartitionLog } from '@tidelog/log';
 import { ErrorCode } from '@tidelog/protocol';
@@ -34,7 +34,8 @@ export async function withHistoryCheck({ log, committedOffset, send, onConflict 
     const response = await send(to, probeFor(own, to, request));
     if (response.kind !== 'fetch' || response.error !== ErrorCode.NONE) return response;
     const [leaders] = response.batches;
-    // A leader with a later epoch at this offset, or without the offset, is left to the core's truncation check.
+    // Compare only if the leader has this offset in the same or an earlier epoch. Normal log truncation detects the
+    // other cases.
     if (leaders !== undefined && leaders.epoch <= own.epoch && !bytesOf(leaders).equals(bytesOf(own))) {
       const detail = `the leader has a different record at offset ${own.lastOffset} (epoch ${own.epoch})`;
       onConflict(detail);
@@ -48,7 +49,8 @@ export async function withHistoryCheck({ log, committedOffset, send, onConflict 
 }
 
 function probeFor({ lastOffset, epoch }: LogBatch, to: PeerAddress, request: FetchRequest): FetchRequest {
-  // With the leader's own ID, the leader serves uncommitted records too but does not count an acknowledgment.
+  // Fetch with the leader's own ID. The leader then serves uncommitted records too, but does not treat the request as
+  // an acknowledgment from this node.
   const replica = { ...request.replica, id: to.nodeId };
   return { ...request, replica, fetchOffset: lastOffset, lastFetchedEpoch: epoch, maxBytes: 1, maxWaitMs: 0 };
 }

@@ -2,8 +2,9 @@
  * The quorum configuration: `controller.quorum.*` and the snapshot and retention settings of `metadata.*`. Times are in
  * milliseconds, and the defaults match Kafka's QuorumConfig and MetadataLogConfig.
  *
- * `controller.quorum.append.linger.ms` is not used. Appends are batched per event loop iteration, so lingering would
- * only add latency (25 ms per step of a cold start) without improving batching under load.
+ * `controller.quorum.append.linger.ms` is not used, because appends are already batched per event loop iteration.
+ * Lingering would not improve batching under load, and would add 25 ms to each of the sequential commits of a cold
+ * start.
  */
 import type { CoreConfig } from './core/member.ts';
 

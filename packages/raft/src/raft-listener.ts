@@ -12,8 +12,10 @@ export interface RaftListener {
    * Called for each committed batch. A batch written by `append` is never split. A control batch arrives without
    * records, so that the listener can track the offset.
    *
-   * The listener can return slow work as steps. They all run before the next callback, except that a loss of leadership
-   * is reported immediately.
+   * To avoid blocking the event loop on a large batch, the listener can return a `Steps` iterator that does the
+   * remaining work. The Raft node runs that iterator across several event loop iterations. Until it is done, the
+   * listener receives no further batch or snapshot, and is not notified that this node has become the leader. Other
+   * leader changes and `onSnapshotDue` calls are not delayed.
    */
   onCommitted(batch: CommittedBatch): Steps | void;
   /** Called with a snapshot of the state before `snapshot.offset`. It replaces everything delivered so far. */

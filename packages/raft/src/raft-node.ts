@@ -1,7 +1,7 @@
 /**
- * A member of the metadata quorum, either a voter or an observer. This is the shell around the pure Raft core: it
- * connects the core to the log, the `quorum-state` file, snapshots and the transport, and delivers committed batches to
- * listeners.
+ * A member of the metadata quorum, either a voter or an observer. It performs the I/O for the RaftCore state machine:
+ * it connects RaftCore to the log, the `quorum-state` file, snapshots and the transport, and delivers committed batches
+ * to listeners.
  */
 import { assert, noMetrics, type Chunks, type DiskError } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -282,7 +282,8 @@ export class RaftNode {
     request: Extract<ServedRequest, { kind: K }>,
     listenerName: string,
   ): Promise<ResponseTo<K>> {
-    // Peers send requests as soon as the listener is open, which can be seconds before the log is loaded.
+    // Wait until the node has started. Peers send requests as soon as the port is open, which can be seconds before the
+    // log is loaded.
     if (this.#running === undefined) return this.#started.promise.then(() => this.#serve(request, listenerName));
     const { loop } = this.#running;
     if (this.#isStopped) return Promise.reject(new Error('the Raft node has shut down'));

@@ -69,9 +69,9 @@ export class SnapshotManager {
   }
 
   /**
-   * Writes a snapshot. Returns false if one is already being written, or if this one is not newer than the latest. The
-   * second case occurs while a listener is still replaying the log after a restart. That listener is asked for a
-   * snapshot again later.
+   * Writes a snapshot. Returns false if another snapshot is being written, or if this snapshot is not newer than the
+   * latest. The second case occurs while a listener is still replaying the log after a restart, and that listener is
+   * asked for a snapshot again later.
    */
   async create(id: OffsetAndEpoch, records: Iterable<Buffer>): Promise<boolean> {
     const { core, snapshots, step, logger, world } = this.#options;

@@ -41,9 +41,9 @@ export function securityProtocolsOf(
   const wouldBeExposed = (name: string): boolean =>
     isSecured && listeners.some(({ listenerName, host }) => listenerName === name && !isLoopback(host));
   for (const name of names) {
-    // As in Kafka, an unmapped controller listener defaults to PLAINTEXT if the map is not set. The exception is a
-    // non-loopback controller listener on a node with secured listeners, because access to a controller gives full
-    // control of the cluster.
+    // As in Kafka, an unmapped controller listener defaults to PLAINTEXT if the map is not set. That default does not
+    // apply if the controller listener is on a non-loopback address and the node has secured listeners, because
+    // unsecured access to a controller gives full control of the cluster.
     const isPlaintext = !reader.isSet(key) && controllerNames.includes(name) && !wouldBeExposed(name);
     if (!map.has(name) && isPlaintext) map.set(name, 'PLAINTEXT');
     if (!map.has(name)) throw new ConfigError(key, `${key} has no protocol for the listener ${name}`);

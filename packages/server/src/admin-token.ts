@@ -28,7 +28,7 @@ export function loadAdminToken({ disk, random }: World, logger: Logger, config: 
     disk.replaceFile(path, Buffer.from(`${token}\n`), { isPrivate: true });
     const { host, port, isSecure } = adminListener;
     const name = ['', '0.0.0.0', '::'].includes(host) ? 'localhost' : host.includes(':') ? `[${host}]` : host;
-    // Browsers do not send the fragment, so the token does not reach the access log of a proxy.
+    // Put the token in the URL fragment, which browsers do not send, so that it does not reach a proxy's access log.
     const link = `${isSecure ? 'https' : 'http'}://${name}:${port}/#token=${token}`;
     logger.info({ path }, `generated an admin token. Sign in to the console at ${link} (logged only once)`);
     return token;

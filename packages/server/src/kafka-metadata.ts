@@ -1,6 +1,7 @@
 /**
  * Detects a metadata log written by Apache Kafka. The file layout is the same as Tidelog's, but the record encoding
- * differs. Without this check, a node would fail only after it had opened and modified all the logs.
+ * differs. Without this check, a node started on Kafka's data would fail only after it had opened and modified all the
+ * logs.
  */
 import { Chunks, type Disk } from '@tidelog/core';
 import { batchesOf, recordsOf } from '@tidelog/protocol';

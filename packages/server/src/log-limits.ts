@@ -15,7 +15,7 @@ export function limitedMessage(message: string): string {
 export function limitedFields(fields: LogFields): LogFields {
   let remaining = maxFieldsLength;
   const limited = (value: unknown, depth: number): unknown => {
-    // Charge every value, so that a long list of numbers is limited too.
+    // Count every value toward the size limit, so that a long list of numbers is truncated too.
     remaining -= 8;
     if (typeof value === 'string') {
       remaining -= Math.min(value.length, maxValueLength);
@@ -45,7 +45,7 @@ export function limitedFields(fields: LogFields): LogFields {
   return limited(fields, 0) as LogFields;
 }
 
-/** Copies an error with its class, which determines how it is logged. */
+/** Copies an error and keeps its class, because the class determines how the error is logged. */
 function errorWith(error: Error, properties: object, cause: unknown): Error {
   const hidden = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true });
   return Object.create(Object.getPrototypeOf(error) as object, {

@@ -52,7 +52,7 @@ export function createLogger({ level: first, base, isText = false }: LoggingOpti
   const open = async (): Promise<void> => {
     const { pino } = (await import('pino')).default;
     const { err } = pino.stdSerializers;
-    // Lines are filtered in `log`, where the level can change at runtime, so pino accepts all of them.
+    // Let pino accept every level, because `log` already filters the lines by a level that can change at runtime.
     const options = { level: 'debug', base, timestamp: false, messageKey: 'message', serializers: { err } };
     const output = pino.destination({ sync: true });
     const logger = pino(options, { write: (line) => void output.write(`${escapeForTerminals(line.trimEnd())}\n`) });

@@ -210,8 +210,8 @@ async function assemble(
 }
 
 /**
- * Creates the authorizer and adds it as the first metadata publisher. New ACLs then take effect before the topics that
- * were created after them become visible.
+ * Creates the authorizer and adds it as the first metadata publisher. That way, if an ACL is created before a topic,
+ * the ACL is in effect by the time the topic becomes visible.
  */
 function authorizerOf({ world, logger }: NodeOptions, { authorizer }: NodeConfig, loader: MetadataLoader): Authorizer {
   if (authorizer === undefined) return allowAll;
@@ -227,9 +227,9 @@ function writeSnapshot(raft: RaftNode, image: MetadataImage, logger: Logger): vo
 }
 
 /**
- * Returns true if this controller should bootstrap a new cluster: its storage is empty and it has no quorum to join. If
- * a cluster ID is configured, the node may have lost its disk, so bootstrapping must be requested explicitly with
- * `tidelog storage format --standalone`.
+ * Returns true if this controller should bootstrap a new cluster: its storage is empty and it has no quorum to join.
+ * Returns false if a cluster ID is configured, because the node may then have lost its disk. In that case the operator
+ * must bootstrap explicitly with `tidelog storage format --standalone`.
  */
 function shouldBootstrapCluster(options: NodeOptions, config: NodeConfig): boolean {
   return (

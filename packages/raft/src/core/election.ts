@@ -38,8 +38,8 @@ function decideVote(member: Member, request: VoteRequest): VoteResponse {
   const rejected = (reason: string): void =>
     member.recordRejectedVote({ candidate: request.candidate.id, voter: member.local.id, reason });
   if (request.epoch < member.epoch) return rejection(ErrorCode.FENCED_LEADER_EPOCH);
-  // A candidate has bumped its epoch, so that epoch must exceed the last epoch in its log. For a pre-vote the two may
-  // be equal.
+  // A candidate has already bumped its epoch, so the requested epoch must exceed the last epoch in its log. A pre-vote
+  // does not bump the epoch, so the two may be equal.
   const epochsFit = request.preVote ? request.lastEpoch <= request.epoch : request.lastEpoch < request.epoch;
   if (!epochsFit || request.candidate.id < 0 || request.lastOffset < 0) return rejection(ErrorCode.INVALID_REQUEST);
   if (request.epoch > member.epoch) becomeUnattached(member, { epoch: request.epoch });
@@ -134,8 +134,8 @@ function decide(member: Member, role: Prospective | Candidate): boolean {
     else becomeLeader(member);
     return true;
   }
-  // Only a lost pre-vote ends early. A candidate that has lost still waits for its deadline, because immediate retries
-  // could split the vote indefinitely.
+  // End early only after a lost pre-vote. A candidate that has lost a real vote still waits for its deadline, because
+  // immediate retries could split the vote indefinitely.
   const lost = role.role === 'prospective' && count(role.votes.rejected) > Math.max(0, voters.size - needed);
   if (!lost && member.now < role.electionDeadline) return false;
   member.lostElections++;

@@ -1,7 +1,7 @@
 /**
  * Leader resignation (KIP-595). A leader that resigns or shuts down sends EndQuorumEpoch to the voters. The most
- * up-to-date voter starts an election immediately, and the others follow at increasing delays in case it fails. A
- * graceful shutdown completes once every voter has acknowledged the request or is unreachable.
+ * up-to-date voter starts an election immediately. The others start theirs after increasing delays, in case that
+ * election fails. A graceful shutdown completes once every voter has acknowledged the request or is unreachable.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import { learnLeader } from './election.ts';
@@ -35,7 +35,10 @@ function acceptEnd(member: Member, { leaderId, epoch, preferredCandidates }: End
   return ErrorCode.NONE;
 }
 
-/** Returns when a successor starts its election: immediately for rank 0, otherwise after an exponential backoff. */
+/**
+ * Returns the time at which a successor starts its election: immediately for rank 0, and after an exponential backoff
+ * for the other ranks.
+ */
 function successionTime({ now, config, random }: Member, rank: number): number {
   if (rank === 0) return now;
   const maxMs = config.electionBackoffMaxMs;
@@ -56,8 +59,8 @@ export function pollResigned(member: Member, role: Resigned): void {
     member.send(peer, { kind: 'endQuorumEpoch', leaderId: member.local.id, epoch, preferredCandidates, endpoints });
   }
   if (member.shutdownDeadline !== undefined) return;
-  // A leader that was removed from the voter set receives no BeginQuorumEpoch from its successor. It starts leader
-  // discovery once enough voters have acknowledged its resignation.
+  // A leader that was removed from the voter set receives no BeginQuorumEpoch from its successor. It must therefore
+  // discover the new leader itself, which it starts doing once enough voters have acknowledged its resignation.
   const { size, majority } = member.log.voters;
   const isAcknowledged = !canRunForElection(member) && role.unacknowledged.size <= size - majority;
   if (member.now < role.electionDeadline && !isAcknowledged) return;
@@ -78,7 +81,8 @@ export function onEndQuorumEpochResponse(
 ): void {
   if (learnLeader(member, response)) return;
   const { role } = member;
-  // Any response counts as an acknowledgment. After an error (fenced, or not a voter) a retry would not help.
+  // Treat any response as an acknowledgment. An error means that this node is fenced or the peer is not a voter, so a
+  // retry would fail too.
   if (role.role === 'resigned') role.unacknowledged.delete(call.to.nodeId);
 }
 

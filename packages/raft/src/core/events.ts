@@ -1,9 +1,10 @@
 /**
- * The inputs (named in the past tense) and effects (named as imperatives) of the Raft core.
+ * The inputs and effects of the Raft state machine. An input reports an event and is named in the past tense. An effect
+ * is an I/O command for the caller and is named as an imperative.
  *
- * The shell must perform effects in order. An effect that persists state (`persistQuorumState`, `append`, `truncate`,
- * `restartLog`) precedes every effect that depends on it. An append is durable only once the shell reports `appended`,
- * and the core waits for that input wherever safety requires it.
+ * The caller must run effects in order, because an effect that persists state (`persistQuorumState`, `append`,
+ * `truncate`, `restartLog`) precedes every effect that depends on it. An append is durable only once the caller reports
+ * `appended`, and the state machine waits for that input wherever safety requires it.
  */
 import type { OffsetAndEpoch } from './epoch-cache.ts';
 import type { LogBatch } from './log-batch.ts';
@@ -17,7 +18,10 @@ export interface QuorumState {
   readonly leaderId: number;
   readonly leaderEpoch: number;
   readonly voted: ReplicaKey | undefined;
-  /** True if this static voter may count the provisional votes of fresh voters. See fresh-voter.ts. */
+  /**
+   * True if no other voter can have a committed record that this static voter lacks. It may then count the provisional
+   * votes of voters with empty disks. See fresh-voter.ts.
+   */
   readonly isAuthoritative: boolean;
 }
 
@@ -26,7 +30,10 @@ export type RaftInput =
   | { readonly kind: 'tick' }
   /** Starts a graceful shutdown. A leader resigns first. */
   | { readonly kind: 'shutdownRequested' }
-  /** The controller asked the leader to resign. Appends are not inputs: `RaftCore.propose` returns their offsets. */
+  /**
+   * The controller asked the leader to resign. There is no corresponding input for appends, which call
+   * `RaftCore.propose` directly to get their offsets.
+   */
   | { readonly kind: 'resigned'; readonly epoch: number; readonly reason: string }
   | { readonly kind: 'kraftVersionProposed'; readonly epoch: number; readonly version: number }
   /** Records before `endOffset` are readable from the log but may not be synced yet. */
@@ -70,7 +77,7 @@ export type RaftEffect =
       readonly isLeader: boolean;
       readonly epochStartOffset: number;
     }
-  /** Creates or reopens the partial file of a snapshot. The shell responds with `snapshotPartOpened`. */
+  /** Creates or reopens the partial file of a snapshot. The caller responds with a `snapshotPartOpened` input. */
   | { readonly kind: 'openSnapshotPart'; readonly id: OffsetAndEpoch }
   | {
       readonly kind: 'writeSnapshotPart';

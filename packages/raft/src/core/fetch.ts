@@ -1,7 +1,7 @@
 /**
  * Handles Fetch and FetchSnapshot requests on the leader. Both voters and observers fetch, but only voters advance the
- * high watermark. A Fetch with nothing to return is delayed until new records arrive, the high watermark exceeds the
- * one that the replica reported (KIP-1166), or its maximum wait time elapses.
+ * high watermark. A Fetch with nothing to return is delayed until new records arrive, the leader's high watermark
+ * passes the replica's (KIP-1166), or the request's maximum wait time elapses.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './epoch-cache.ts';

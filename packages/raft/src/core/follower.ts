@@ -2,8 +2,8 @@
  * The follower role. A follower sends its next Fetch once the previously fetched records are synced, and truncates its
  * log where it has diverged from the leader's (KIP-595, KIP-320).
  *
- * It treats the leader as lost immediately if the leader says so, after a few failed fetches if the leader is
- * unreachable, and after `controller.quorum.fetch.timeout.ms` otherwise.
+ * The follower considers the leader lost as soon as the leader reports that it no longer leads, a few fetches in a row
+ * fail, or no fetch succeeds within `controller.quorum.fetch.timeout.ms`.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import { learnLeader } from './election.ts';
@@ -28,7 +28,8 @@ export function pollUnattached(member: Member, role: Unattached): void {
     becomeProspective(member);
     return;
   }
-  // Fetch only from a fully synced log: the peer may be the leader, which treats the fetch offset as durable.
+  // Fetch only when the log is fully synced, because the peer may be the leader and would treat the fetch offset as
+  // durable.
   if (member.inFlight.has('fetch') || member.log.syncedOffset < member.log.endOffset) return;
   const peer = member.anyPeer();
   if (peer !== undefined) member.send(peer, fetchRequest(member));

@@ -1,19 +1,22 @@
 /**
- * Keeps voters that may have lost their disks from electing a leader that lacks committed records. A fresh voter has no
- * `quorum-state` file, because it is new or its disk was replaced. It cannot tell which, so there are three rules:
+ * Keeps voters that may have lost their disks from electing a leader that lacks committed records. A *fresh* voter is
+ * one without a `quorum-state` file. It cannot tell whether it is new or its disk was replaced, so three rules apply:
  *
- * 1. A candidate with an empty log needs the votes of all voters. A voter that has records rejects it, so a new cluster
- *    forms only if no voter has any. `controller.quorum.majority.bootstrap.enable` lowers this to a majority.
- * 2. A fresh voter gives a candidate that has records only a provisional vote. It may have acknowledged records that
- *    the candidate lacks, so the candidate must not count the vote. The voter stops being fresh, and writes its first
- *    `quorum-state`, once its log has reached a high watermark that a leader committed in that leader's own epoch.
- * 3. An authoritative candidate does count provisional votes, because no other voter can have a committed record that
+ * 1. A candidate with an empty log needs the votes of all voters. A voter that has records rejects such a candidate, so
+ *    a new cluster forms only if all logs are empty. `controller.quorum.majority.bootstrap.enable` lowers the
+ *    requirement to a majority.
+ * 2. If the candidate has records, a fresh voter gives it only a *provisional* vote, which the candidate must not
+ *    count. The reason is that the voter may have acknowledged records that the candidate lacks. The voter stops being
+ *    fresh, and writes its first `quorum-state`, once its log has reached a high watermark that a leader established in
+ *    its own epoch.
+ * 3. An *authoritative* candidate does count provisional votes, because no other voter can have a committed record that
  *    it lacks. A voter is authoritative if it was the only voter before the static quorum grew, or if an operator chose
- *    it with `tidelog quorum recover`. It stays so until a majority has caught up.
+ *    it with `tidelog quorum recover`. It remains authoritative until a majority has caught up.
  *
  * On the wire, a provisional vote is a rejection with the error REPLICA_NOT_AVAILABLE.
  *
- * Safety assumes that replacing a disk takes longer than the node's in-flight messages and the check-quorum timeout.
+ * These rules are safe only if replacing a disk takes longer than both the check-quorum timeout and the delivery of the
+ * node's in-flight messages.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { Member } from './member.ts';
@@ -28,7 +31,10 @@ export function votesNeeded({ isFreshVoter, log, config }: Member): number {
   return isFreshVoter ? Infinity : log.voters.majority;
 }
 
-/** Ends the special status of a follower that has caught up. The caller must ensure that the whole log is synced. */
+/**
+ * Stops treating a follower as fresh or authoritative once it has caught up. The caller must ensure that the whole log
+ * is synced.
+ */
 export function participateOnceCaughtUp(member: Member, role: Follower): void {
   const { log } = member;
   const { epoch, leaderHighWatermark, hasUpdatedVoter } = role;
@@ -36,14 +42,17 @@ export function participateOnceCaughtUp(member: Member, role: Follower): void {
   if (!member.isVoter && log.endOffset > 0) member.hasParticipated = true;
   if (leaderHighWatermark <= 0 || leaderHighWatermark > log.endOffset) return;
   if (log.epochs.epochAt(leaderHighWatermark - 1) !== epoch) return;
-  // While a static quorum grows, a leader with the old voter set commits records without this voter. The leader accepts
-  // UpdateRaftVoter only from its own voters.
+  // While a static quorum grows, a leader with the old voter set commits records without this voter. So wait until the
+  // leader has accepted this node's UpdateRaftVoter request, which proves that the node is in the leader's voter set.
   if (log.kraftVersion === 0 && !hasUpdatedVoter) return;
   member.hasParticipated = true;
   member.isAuthoritative = false;
 }
 
-/** Ends the leader's authority once a majority has caught up, so that an ordinary election can succeed. */
+/**
+ * Stops treating the leader as authoritative once a majority has caught up, because an ordinary election can then
+ * succeed.
+ */
 export function onVoterFetch(member: Member, leader: Leader, { replica, highWatermark }: FetchRequest): void {
   const { log } = member;
   if (!member.isAuthoritative || !log.voters.has(replica)) return;

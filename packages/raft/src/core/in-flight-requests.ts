@@ -1,7 +1,7 @@
 /**
  * Tracks in-flight requests. At most one request of each kind is in flight per peer. Each request has a timeout, and a
- * failure is followed by a backoff. A state transition clears all of this, so responses to requests from an earlier
- * state are ignored.
+ * failure is followed by a backoff. A state transition clears all requests and backoffs, so responses to requests from
+ * an earlier state are ignored.
  */
 import type { PeerAddress } from './replica-key.ts';
 import type { SentRequest } from './messages.ts';

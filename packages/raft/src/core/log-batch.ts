@@ -1,6 +1,6 @@
 /**
- * The core's view of a record batch: its offsets, its epoch and the control records that Raft itself reads. The core
- * passes the payload to the shell without inspecting it.
+ * The Raft state machine's view of a record batch: its offsets, its epoch and the control records that Raft itself
+ * reads. The state machine passes the payload on to the log without inspecting it.
  */
 import type { Chunks } from '@tidelog/core';
 import type { ReplicaKey } from './replica-key.ts';
@@ -16,9 +16,9 @@ export interface LogBatch {
 }
 
 export type BatchPayload =
-  /** The shell encodes the batch from `controls`. */
+  /** The batch must be encoded from `controls` before it is written. */
   | { readonly kind: 'controls' }
-  /** The shell encodes the batch from these record values. */
+  /** The batch must be encoded from these record values before it is written. */
   | { readonly kind: 'values'; readonly values: readonly Buffer[] }
   /** The batch is already encoded, as fetched from the leader. */
   | { readonly kind: 'encoded'; readonly bytes: Chunks };

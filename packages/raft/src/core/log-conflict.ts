@@ -1,14 +1,14 @@
 /**
- * Detects that the leader's log contradicts records that this member knows to be committed. Raft rules this out, so it
- * means that disks were emptied or restored, or that the quorum was recovered from another node. Only an operator can
- * decide which log is right. The member therefore stops before it changes its own.
+ * Detects that the leader's log contradicts records that this member knows to be committed. That cannot happen in
+ * normal Raft operation, so disks must have been emptied or restored, or the quorum was recovered from another node.
+ * Only an operator can decide which log is right, so the member stops without changing its log.
  */
 import type { OffsetAndEpoch } from './epoch-cache.ts';
 import type { Member } from './member.ts';
 
 /**
- * `tidelog quorum recover` raises the epoch by at least twice this amount. Ordinary elections never open such a gap
- * between two replicas, so the gap shows that a recovery happened in between.
+ * `tidelog quorum recover` raises the epoch by at least twice this amount. Ordinary elections never put two replicas
+ * this many epochs apart, so such a gap shows that a recovery has happened.
  */
 export const recoveryEpochGap = 100_000;
 
@@ -25,7 +25,7 @@ export function stopIfTruncationConflicts(member: Member, endOffset: number): bo
 export function stopIfSnapshotConflicts(member: Member, id: OffsetAndEpoch): boolean {
   const { committedOffset, epochs, lastEpoch } = member.log;
   if (committedOffset === 0) return false;
-  // The leader sends a snapshot only if it has deleted the part of its log that the logs could be compared in.
+  // Judge by the snapshot's offset and epoch, because the leader has deleted the records that could be compared.
   const isOlder = id.offset < committedOffset || id.epoch < epochs.epochAt(committedOffset - 1);
   if (!isOlder && id.epoch - lastEpoch < recoveryEpochGap) return false;
   const lacks = isOlder ? 'lacks' : 'follows a quorum recovery and may lack';

@@ -1,5 +1,6 @@
 /**
- * The core's view of the log: its offsets, epochs, voter sets and snapshots. The shell holds the records themselves.
+ * The Raft state machine's view of the log: its offsets, epochs, voter sets and snapshots, but not the records
+ * themselves.
  *
  *   startOffset ◀──── epochs ────▶ highWatermark ≤ syncedOffset ≤ readableOffset ≤ endOffset
  *                                  (on a leader)    (synced)       (written)        (accepted)
@@ -12,7 +13,7 @@ import { History, VoterSet, type At } from './voter-set.ts';
 /** The ID of the bootstrap snapshot that formatting writes. It is never transferred to another replica. */
 export const bootstrapSnapshot: OffsetAndEpoch = { offset: 0, epoch: 0 };
 
-/** The state of the log that the shell loaded at startup. */
+/** The state of the log as loaded from disk at startup. */
 export interface InitialLog {
   readonly startOffset: number;
   readonly endOffset: number;

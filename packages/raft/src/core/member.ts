@@ -61,7 +61,10 @@ export interface CoreOptions {
   readonly seed: number;
 }
 
-/** The result of the last request to a peer. `text` completes a sentence whose subject is the peer. */
+/**
+ * The result of the last request to a peer. `text` follows the peer's name in a log message, for example "is
+ * reachable".
+ */
 export interface PeerStatus {
   readonly kind: 'reachable' | 'unreachable' | 'fresh';
   readonly text: string;
@@ -164,7 +167,7 @@ export class Member {
     this.#out = out;
   }
 
-  /** Ends a step: persists the quorum state if it changed, and announces any leader change. */
+  /** Called after each input is handled. Persists the quorum state if it changed, and announces any leader change. */
   end(): void {
     this.#persist();
     this.#announce();

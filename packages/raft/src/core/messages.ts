@@ -1,6 +1,6 @@
 /**
- * The Raft requests and responses as the core sees them, for a single partition and without wire versions. The shell
- * validates the cluster ID and topic, and converts to and from the wire format (see ../rpc).
+ * The Raft requests and responses as the state machine sees them, for a single partition and without wire versions. The
+ * I/O layer validates the cluster ID and topic, and converts to and from the wire format (see ../rpc).
  */
 import type { ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './epoch-cache.ts';
@@ -179,10 +179,10 @@ export type SentResponse =
   | ApiVersionsResponse;
 
 /**
- * A response that the core instructs the shell to send. It refers to data by position, and the shell reads the data
- * when it sends the response:
+ * A response that the state machine emits for the I/O layer to send. It refers to data by position, and the I/O layer
+ * reads that data when it sends the response:
  *
- * - For Fetch, the records in the `read` range. They were readable when the core built the response.
+ * - For Fetch, the records in the `read` range. They were readable when the response was built.
  * - For FetchSnapshot, up to `maxBytes` of the snapshot, starting at `position`.
  */
 export type OutboundResponse =

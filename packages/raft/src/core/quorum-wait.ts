@@ -29,7 +29,8 @@ export function onPeerResponded(member: Member, peer: PeerAddress, { kind, error
   } else if (!routineErrors.has(error)) {
     setStatus(member, peer, { kind: 'reachable', text: `responds with ${errorName(error)}` });
   } else if (kind === 'vote' || member.peerStatuses.get(addressOf(peer))?.kind !== 'fresh') {
-    // Only a Vote response shows whether a voter is still fresh.
+    // Only a Vote response shows whether a voter with a new disk has caught up, so other responses must not clear the
+    // `fresh` status.
     setStatus(member, peer, { kind: 'reachable', text: 'is reachable' });
   }
 }

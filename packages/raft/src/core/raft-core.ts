@@ -3,8 +3,8 @@
  * voters (KIP-853). This class only dispatches inputs to the handlers in this directory. The states are defined in
  * states.ts and transitions.ts, and the inputs and effects in events.ts.
  *
- * Every step checks timeouts before it handles its input. A leader that was paused past its check-quorum deadline
- * therefore resigns before it serves any request.
+ * Timeouts are checked before each input is handled. A leader that was paused past its check-quorum deadline therefore
+ * resigns before it serves any request.
  */
 import { assert, unreachable, type Core } from '@tidelog/core';
 import { handleDescribeQuorum } from './describe.ts';
@@ -47,7 +47,7 @@ import {
 } from './voter-change.ts';
 import { onVoterChangeResponse } from './voter-update.ts';
 
-/** The limit on state transitions in one step. Exceeding it indicates a transition loop. */
+/** The maximum number of state transitions that one input may cause. Exceeding it indicates a transition loop. */
 const maxTransitions = 10;
 
 export class RaftCore implements Core<RaftInput, RaftEffect> {
@@ -121,8 +121,8 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
     const member = this.#member;
     if (member.isShutDown) return Infinity;
     const deadlines = [...roleDeadlines(member), member.shutdownDeadline ?? Infinity, member.inFlight.nextDeadline()];
-    // Ignore deadlines in the past. The last step has already acted on them, so any that remain need another input
-    // rather than a tick.
+    // Ignore deadlines in the past. They were already checked while handling the last input, so another tick would
+    // change nothing and would cause a busy loop.
     return Math.min(...deadlines.map((deadline) => (deadline > member.now ? deadline : Infinity)));
   }
 

@@ -1,6 +1,6 @@
 /**
  * Fetches a snapshot from the leader in chunks into a partial file (KIP-630). An interrupted transfer resumes where it
- * stopped. The snapshot takes effect only after the shell has verified the whole file, and the log then restarts at the
+ * stopped. The snapshot takes effect only after the whole file has been verified, and the log then restarts at the
  * snapshot's end offset.
  */
 import { assert } from '@tidelog/core';
@@ -77,7 +77,8 @@ export function onFetchSnapshotResponse(member: Member, call: InFlightRequest, r
   transfer.position += bytes.length;
   if (transfer.position < size) return;
   transfer.installing = true;
-  // Suspend the fetch timeout during verification, whose duration says nothing about the leader's health.
+  // Suspend the fetch timeout while the file is verified, because a slow verification does not mean that the leader has
+  // failed.
   role.fetchDeadline = Infinity;
   member.emit({ kind: 'installSnapshot', id: transfer.id, size });
 }

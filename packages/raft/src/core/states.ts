@@ -45,7 +45,7 @@ export interface SnapshotTransfer {
   readonly id: OffsetAndEpoch;
   /** The next byte position to fetch, or -1 until the partial file is open. */
   position: number;
-  /** True while the shell verifies the completely fetched file. */
+  /** True while the completely fetched file is being verified. */
   installing: boolean;
 }
 
@@ -86,7 +86,10 @@ export interface Leader {
   /** The voters that have fetched since `checkQuorumDeadline` was last reset. */
   readonly fetchedVoters: Set<number>;
   checkQuorumDeadline: number;
-  /** The voters that have reported the current high watermark. Only an authoritative leader tracks them. */
+  /**
+   * The voters that have reported the current high watermark. Tracked only while the leader is authoritative (see
+   * fresh-voter.ts).
+   */
   readonly caughtUpVoters: Set<number>;
   readonly delayedFetches: DelayedFetch[];
   voterChange: VoterChange | undefined;

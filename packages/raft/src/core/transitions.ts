@@ -12,7 +12,8 @@
  *   Resigned    ── election timeout ───────────────▶ Prospective
  *   any state   ── higher epoch ───────────────────▶ Unattached, or Follower if the leader is known
  *
- * An observer is always Unattached or Follower, except that a leader removed from the voter set is briefly Resigned.
+ * An observer is normally Unattached or Follower. A leader that becomes an observer by being removed from the voter set
+ * passes through Resigned first.
  */
 import { assert } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';

@@ -2,8 +2,8 @@
  * Handles voter changes on the leader (KIP-853). Only one change is in progress at a time, and its VotersRecord takes
  * effect as soon as it is appended.
  *
- * A new voter must be reachable, support the current kraft.version and have caught up as an observer. Otherwise the
- * larger majority could stall while waiting for it.
+ * A new voter must be reachable, support the current kraft.version and have caught up as an observer. Adding a voter
+ * can raise the size of the majority, so commits could otherwise stall while waiting for the new voter.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import { checkLeaderRequest } from './fetch.ts';

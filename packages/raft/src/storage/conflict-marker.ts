@@ -1,6 +1,7 @@
 /**
- * The `log-conflict` file, which keeps a controller from starting after it found a conflict with the leader's log. The
- * controller has adopted that leader's epoch, so together with other such voters it could otherwise depose the leader.
+ * The `log-conflict` file, which keeps a controller from starting after it found a conflict with the leader's log. By
+ * then the controller has adopted the leader's epoch. If it restarted, it and other conflicting voters could elect one
+ * of themselves and depose the leader.
  */
 import type { Disk } from '@tidelog/core';
 

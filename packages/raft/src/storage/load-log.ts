@@ -62,7 +62,7 @@ export async function loadLog({ log, snapshots, configuredVoters, committedOffse
   const initial: InitialLog = {
     startOffset: log.logStartOffset,
     endOffset: log.logEndOffset,
-    // The log's checkpointed high watermark covers directories that have no `committed-offset` file yet.
+    // Also use the log's checkpointed high watermark, in case the directory has no `committed-offset` file yet.
     committedOffset: Math.min(Math.max(committedOffset, log.highWatermark, latest?.offset ?? 0), log.logEndOffset),
     baseEpoch: base?.epoch ?? 0,
     epochs: epochsOf(log),

@@ -1,6 +1,7 @@
 /**
- * Adapts a PartitionLog for the Raft core. It encodes batches, reports when they are written and synced, and drops
- * appends that were queued before a write failure and no longer follow the log end.
+ * Adapts a PartitionLog for the Raft state machine. It encodes batches and reports when they are written and synced.
+ * After a write failure, it drops the appends that were already queued, because their offsets no longer follow the log
+ * end offset.
  */
 import { assert, type World } from '@tidelog/core';
 import type { PartitionLog, ReadOutcome } from '@tidelog/log';

@@ -2,8 +2,8 @@
  * Reads and writes the `quorum-state` file, which holds the epoch, leader and vote in Kafka's JSON format. The file is
  * replaced atomically and synced before the node sends any message that depends on it.
  *
- * Version 0 (kraft.version 0) lists the voters. Version 1 has the directory ID of the voted candidate instead.
- * An authoritative voter lists only itself, as the sole voter of a quorum does.
+ * Version 0 (kraft.version 0) lists the voters. Version 1 has the directory ID of the voted candidate instead. An
+ * authoritative voter (see fresh-voter.ts) lists only itself, as the sole voter of a quorum does.
  */
 import { DiskError, isUuid, zeroUuid, type Disk } from '@tidelog/core';
 import type { QuorumState } from '../core/events.ts';

@@ -36,7 +36,7 @@ export async function recoverMetadataLog({ world, log, local, voters, records }:
   const { initial } = await loadLog({ log, snapshots, configuredVoters: VoterSet.none, committedOffset: 0 });
   const stateFile = new QuorumStateFile(disk, log.path, local.id);
   const known = Math.max(stateFile.read()?.leaderEpoch ?? 0, log.latestEpoch, initial.baseEpoch);
-  // The random part keeps two recoveries from the same log out of each other's epochs.
+  // Add a random amount, so that two separate recoveries from the same log are unlikely to use the same epochs.
   const epoch = known + 2 * recoveryEpochGap + world.random.below(recoveryEpochGap);
   const append = (count: number, controls: ControlRecord[], payload: BatchPayload): void => {
     const baseOffset = log.nextOffset;

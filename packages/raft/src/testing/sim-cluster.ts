@@ -25,7 +25,7 @@ export interface SimNetwork {
   maxSyncMs: number;
 }
 
-/** A deliberate bug in the simulated shell, used to test that the invariant checkers detect it. */
+/** A deliberate bug in a simulated member's I/O handling, used to test that the invariant checkers detect it. */
 export type SimMutation =
   /** The quorum state is not persisted, so a restart loses the vote. */
   | 'votesNotPersisted'

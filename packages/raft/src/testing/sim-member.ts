@@ -83,8 +83,8 @@ export class SimMember {
   }
 
   /**
-   * Replaces the disk with an empty one. With a new directory ID, a member of a dynamic quorum becomes a new replica
-   * that is not a voter. With its old one, it is formatted as it was at first.
+   * Replaces the disk with an empty one. If `directoryId` is new, a member of a dynamic quorum becomes a new replica
+   * that is not a voter. If it is the old ID, the disk is formatted as it was originally.
    */
   replaceDisk(directoryId: string): void {
     const isSameReplica = directoryId === this.key.directoryId;

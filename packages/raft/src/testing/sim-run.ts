@@ -123,7 +123,8 @@ function replaceDisk(cluster: SimCluster, member: SimMember): void {
     if (!others.every(({ quorumState }) => quorumState !== undefined)) return;
     cluster.crash(member.id);
     member.replaceDisk(member.key.directoryId);
-    // The delay outlasts the member's in-flight messages and any leader that depended on it for a majority.
+    // Delay the restart until the member's in-flight messages have been delivered, and any leader that depended on the
+    // member for its majority has resigned.
     member.startsAt = cluster.now + diskReplacementMs;
     return;
   }

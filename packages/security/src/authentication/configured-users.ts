@@ -53,8 +53,8 @@ export class ConfiguredUsers {
     const entry = this.#entries.get(`${listener.toLowerCase()}.KafkaServer`) ?? this.#entries.get('KafkaServer');
     const fromFile = entry?.find((login) => login.module === module);
     if (fromFile !== undefined && !this.#reader.isSet(own)) return fromFile;
-    // Kafka accepts only the key prefixed with listener and mechanism. The shorter keys are accepted here too, because
-    // they are unambiguous on a node with one listener or one mechanism.
+    // Kafka accepts only the key that is prefixed with both the listener and the mechanism. Keys without those prefixes
+    // are accepted here too, because they are unambiguous on a node with one listener or one mechanism.
     const key = this.#reader.saslKeyFor({ listener, mechanism }, jaasConfig);
     const text = this.#reader.texts.get(key);
     if (text === undefined) return undefined;
@@ -123,8 +123,8 @@ export function jaasKey(listener: string, mechanism: SaslMechanism): string {
 }
 
 /**
- * Rejects passwords that anyone could guess. A placeholder remains if it is in a file, where config providers do not
- * apply, or if its provider is unknown.
+ * Rejects passwords that anyone could guess, such as an unresolved config provider placeholder. A placeholder stays
+ * unresolved if its provider is unknown, or if it is in a JAAS or users file, where providers do not apply.
  */
 function checkPassword(key: string, name: string, password: string): void {
   if (password === '') throw new ConfigError(key, `${key}: ${name} is empty. Set a password or remove the entry`);

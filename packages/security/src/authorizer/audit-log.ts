@@ -36,7 +36,7 @@ export class AuditLog {
     const { principal, host, operation, resource, isAllowed } = event;
     this.#log.write({
       level: isAllowed ? 'debug' : 'info',
-      // Allowed operations have their own budget, so that they cannot displace denials at the debug level.
+      // Rate-limit allowed operations separately, so that at the debug level they cannot push denials out of the log.
       client: `${principal} ${host}${isAllowed ? ' (allowed)' : ''}`,
       key: `${operation} ${resource}`,
       fields: { ...event },

@@ -116,10 +116,11 @@ export class ClientQuotas implements MetadataPublisher {
 
   /**
    * Returns how long the client must wait before the broker transfers more records for it, or 0 if it need not wait.
-   * Muting affects only one connection, so this limits a client that reconnects or uses many connections.
+   * Muting affects only one connection, so this delay is what limits a client that reconnects or uses many connections.
    *
-   * A client may be one quota window ahead. The delay ends half a window before the throttle time does, so that a
-   * waiting connection is served before the connection that was served last.
+   * A client may exceed its quota by one quota window's worth of bytes. The delay ends half a window before the
+   * throttle time does. A connection that is already waiting therefore goes before the connection that was just served
+   * and is still muted.
    */
   admissionDelayMs(kind: 'producer_byte_rate' | 'consumer_byte_rate', request: QuotaRequest): Millis {
     const throttleMs = this.throttleMs(kind, request);

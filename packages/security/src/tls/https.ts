@@ -48,9 +48,9 @@ function renewCertificates(server: Server, { options }: ListenerTls): void {
 }
 
 /**
- * Limits the number of open connections. At the limit, a new connection evicts the longest idle one or, if none is
- * idle, the one with the oldest last response. Rejecting new connections instead would let idle ones lock out the
- * liveness probe.
+ * Limits the number of open connections. At the limit, a new connection evicts the connection that has been idle
+ * longest. If none is idle, it evicts the connection whose last response is oldest. Rejecting new connections instead
+ * would let idle connections lock out the liveness probe.
  */
 function limitConnections(server: FastifyInstance['server']): void {
   // The open connections, longest idle first. They are keyed by address because, with TLS, a request and its connection

@@ -33,7 +33,10 @@ export class UnreadResponses {
     );
   }
 
-  /** Applies the limits to `app`. Call it before adding routes or hooks. A stream counts with its Content-Length. */
+  /**
+   * Applies the limits to `app`. Call it before adding routes or hooks. The size of a streamed response is taken from
+   * its Content-Length.
+   */
   limit(app: FastifyInstance, listener: 'http' | 'admin'): void {
     // The sizes of the responses in flight on each connection. Connections are ordered by their oldest response.
     const inFlight = new Map<Socket, Map<ServerResponse, number>>();
@@ -54,13 +57,15 @@ export class UnreadResponses {
       if (responses.size >= maxPipelinedRequests) {
         close(socket, 'pipelining', `the client pipelined more than ${maxPipelinedRequests} requests`);
       }
-      // The parser still delivers the requests that it has buffered. Drop them without running their handlers.
+      // After the connection closes, the HTTP parser still delivers the requests that it has buffered. Drop them
+      // without running their handlers.
       if (socket.destroyed) {
         reply.hijack();
         return;
       }
       inFlight.set(socket, responses.set(reply.raw, 0));
-      // A pipelined response that has not started emits no event when its connection closes.
+      // Release on the socket's close event, because a pipelined response that has not started emits no event of its
+      // own when the connection closes.
       if (!tracked.has(socket)) tracked.add(socket.once('close', () => release(socket)));
       reply.raw.once('close', () => {
         if (inFlight.get(socket) !== responses) return;

@@ -173,7 +173,7 @@ const wildcardHosts = ['0.0.0.0', '::'];
 /**
  * Returns the advertised address of every listener: its entry in `advertised.listeners`, or else its bind address. An
  * empty host stands for this machine's host name. A controller listener that is bound to all interfaces advertises that
- * host name, whereas such a broker listener must be listed in `advertised.listeners`.
+ * host name. A broker listener that is bound to all interfaces must be listed in `advertised.listeners`.
  */
 function advertisedOf(
   reader: ConfigReader,
@@ -204,8 +204,8 @@ function advertisedOf(
 
 /**
  * Selects the inter-broker listener. It is `inter.broker.listener.name` if that is set, or else the listener whose name
- * equals `security.inter.broker.protocol`. If there is no such listener and the protocol is PLAINTEXT, the first broker
- * listener is used. For any other protocol, the first listener with that protocol is used.
+ * equals `security.inter.broker.protocol`. If no listener has that name, the fallback is the first broker listener for
+ * PLAINTEXT, and the first listener with a matching protocol for any other protocol.
  */
 function interBrokerListener(
   reader: ConfigReader,

@@ -29,8 +29,8 @@ interface InFlightRequest {
 
 const pollIntervalMs = 20;
 /**
- * How long to keep waiting for responses from a former controller, in case it is still alive. It responds to all
- * pending requests when it resigns, and such a response may be final, for example after it removed itself from the
+ * How long to keep waiting for responses from a former controller. If it is still alive, it responds to all pending
+ * requests when it resigns. Some of those responses report success, for example to the request that removed it from the
  * voter set.
  */
 const formerControllerGraceMs = 1000;

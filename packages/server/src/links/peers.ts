@@ -21,8 +21,8 @@ export interface PeersOptions {
 }
 
 /**
- * The response size limit between nodes is the largest possible frame. With a lower limit, a node would reject a larger
- * response and then request it again forever.
+ * The response size limit between nodes, set to the largest possible frame. With a lower limit, a node could reject a
+ * large response and request it again forever.
  */
 export const maxResponseBytes = 0x7fffffff;
 

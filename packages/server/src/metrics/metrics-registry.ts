@@ -23,8 +23,8 @@ export interface MetricFamily {
 }
 
 /**
- * A generator that yields a metric family, a promise that the caller must await, or undefined at a point where the
- * caller may yield to the event loop.
+ * A generator of metric families. It can also yield a promise, which the caller must await, or undefined, which lets
+ * the caller return to the event loop.
  */
 export type Collection<Result = void> = Generator<MetricFamily | Promise<unknown> | undefined, Result, undefined>;
 

@@ -37,7 +37,8 @@ export async function withOfflineLogs<T>(
     }
     return await action(store);
   } finally {
-    // Keep the broker epoch, so that the controller still knows whether the node was shut down cleanly.
+    // Write back the previous broker epoch, so that at the next startup the controller can still tell whether the
+    // broker had shut down cleanly.
     await store.close({ brokerEpoch: store.previousBrokerEpoch });
   }
 }

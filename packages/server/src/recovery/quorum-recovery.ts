@@ -24,7 +24,7 @@ export interface KeptVoter {
 export interface QuorumRecoveryOptions extends OfflineNode {
   /** The other voters that still have their disks. The rest count as lost, unless `isRestored` is set. */
   readonly keptVoters: readonly KeptVoter[];
-  /** True if all nodes were restored from snapshots, of which this node has the most recent one. */
+  /** True if all nodes were restored from snapshots and this node has the most recent snapshot. */
   readonly isRestored: boolean;
 }
 
@@ -32,7 +32,7 @@ export interface QuorumRecoveryPlan extends RecoveryPlan {
   /** The log before the recovery. */
   readonly log: MetadataLogSummary;
   readonly topicCount: number;
-  /** The former voters that count as lost, together with their partition replicas. */
+  /** The former voters that count as lost. Their partition replicas count as lost too. */
   readonly lostVoters: readonly number[];
   /** The new voter set of a dynamic quorum. Undefined for a static quorum. */
   readonly voters: readonly QuorumVoter[] | undefined;
@@ -99,7 +99,10 @@ export async function recoverQuorum(options: QuorumRecoveryOptions): Promise<Quo
   });
 }
 
-/** A static quorum's configuration may already have been reduced to this node, so the log is consulted too. */
+/**
+ * Returns the IDs of the voters before the recovery. It also checks the log, because the operator may already have
+ * removed the other voters from a static quorum's configuration.
+ */
 function formerVoterIds({ config: { quorum } }: OfflineNode, log: MetadataLogSummary): number[] {
   if (log.kraftVersion > 0) return log.voters.map(({ id }) => id);
   const configured = quorum.kind === 'static' ? quorum.voters.map(({ nodeId }) => nodeId) : [];

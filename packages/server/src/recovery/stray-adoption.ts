@@ -1,9 +1,10 @@
 /**
  * Copies the records of a `-stray` directory into an empty partition of a stopped broker, with their original offsets.
  *
- * The stray log may come from another topic or from lost metadata, so the copy cannot keep two header fields. Leader
- * epochs become 0, because the new partition's epoch is lower than theirs. Producer IDs move to a range that is never
- * allocated, because a new producer with the same ID would have its records taken for duplicates.
+ * The stray log may come from another topic or from lost metadata, so two batch header fields are rewritten. Leader
+ * epochs become 0, because the original epochs may exceed the new partition's epoch. Producer IDs move to a range that
+ * is never allocated, because otherwise a new producer could get the same ID and have its records treated as
+ * duplicates.
  */
 import { Chunks, silentLogger, type Disk, type TopicPartition, type World } from '@tidelog/core';
 import { dumpSegment, parseStrayDirectory, type PartitionLog } from '@tidelog/log';
@@ -59,7 +60,8 @@ export async function adoptStray(node: OfflineNode, path: string, target: TopicP
     const assigned = readImage(world.disk, silentLogger, { directory: metadataDirOf(config) }).topics.get(topic);
     const replicas = assigned?.partitions.get(partition)?.replicas ?? [];
     const log = store.get(topic, partition);
-    // Another replica could be elected with its empty log, and this one would then truncate the adopted records.
+    // Require that this is the only replica. Otherwise another replica could be elected with its empty log, and this
+    // replica would then truncate the adopted records.
     if (log === undefined || log.topicId !== assigned?.id || replicas.length !== 1 || replicas[0] !== config.nodeId) {
       throw new StorageError(
         `partition ${topic}-${partition} must exist and have broker ${config.nodeId} as its only replica: start the ` +
@@ -110,7 +112,8 @@ async function copy(world: World, segments: readonly string[], log: PartitionLog
     unflushed = 0;
   }
   await flush();
-  // No coordinator knows these transactions, so they would block read_committed consumers permanently.
+  // Abort the open transactions. No coordinator knows them, so they would otherwise block read_committed consumers
+  // permanently.
   const open = log.activeProducers().filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
   for (const producer of open) {
     const position = { baseOffset: log.nextOffset, partitionLeaderEpoch: 0, timestamp: wallNow };

@@ -26,7 +26,8 @@ export function startConsole(
   const isWildcard = ['', '0.0.0.0', '::'].includes(host);
   const authentication = {
     token: adminToken === undefined ? undefined : { value: adminToken, principal: reader.string('admin.principal') },
-    // One authenticating listener is enough: the others may be reachable only from a trusted network.
+    // The console requires authentication if any broker listener does, because the unauthenticated listeners may be
+    // reachable only from a trusted network.
     users: parts.security.usersOf(config.brokerListeners.map(({ listenerName }) => listenerName)),
     failedDelayMs: reader.number('connection.failed.authentication.delay.ms'),
   };

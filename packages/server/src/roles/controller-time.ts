@@ -2,8 +2,8 @@
  * Derives a reference time from the metadata log, which a broker uses to check its own wall clock.
  *
  * If another node is the active controller, its latest record carries an independent clock reading. If this node is the
- * active controller, only records from before its election can be used. They give a lower bound on the current time,
- * and this node may have written them itself.
+ * active controller, its new records carry its own clock, so only records from before its election are used. Those are
+ * weaker evidence, because they give only a lower bound on the current time and this node may have written them too.
  */
 import type { ControllerTime } from '@tidelog/broker';
 import type { MetadataLoader } from '@tidelog/metadata';

@@ -23,7 +23,8 @@ export function createQuorumMember(
   const log = metadataLog(store, directoryId);
   const metadataDir = `${config.metadataLogDir}/${metadataTopic}-0`;
   try {
-    // The log and its snapshots contain SCRAM credentials and dynamic passwords.
+    // Restrict the directory to its owner, because the log and its snapshots contain SCRAM credentials and dynamic
+    // passwords.
     world.disk.makePrivate(metadataDir);
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;

@@ -30,7 +30,10 @@ export function voterChangeSafety(): Invariant {
   };
 }
 
-/** Counts the voters of `a` that are not in `b`. Gaining a directory ID in a kraft.version upgrade is not a change. */
+/**
+ * Counts the voters of `a` that are not in `b`. A voter that gained a directory ID in a kraft.version upgrade counts as
+ * the same voter.
+ */
 function difference(a: VoterSet, b: VoterSet): number {
   return a.voters.filter((voter) => !b.voters.some((other) => mayBeReplica(other, voter))).length;
 }

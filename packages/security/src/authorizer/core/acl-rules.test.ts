@@ -195,7 +195,7 @@ test.each(modelSeeds(12))('decisions match the reference model as ACLs are added
         const { isAllowed } = rules.decide(who, operation, { type: 'TOPIC', name });
         if (isAllowed !== byModel(name)) wrong.push(`${operation} ${name}`);
       }
-      // These names cover all cases: each pattern name, with and without a suffix that no ACL mentions.
+      // Trying each name from the ACLs, with and without a suffix that no ACL mentions, covers every way to match.
       const isAny = ['', ...names].some((name) => byModel(name) || byModel(`${name}~`));
       if (rules.decideAny(who, operation, 'TOPIC') !== isAny) wrong.push(`${operation} on any`);
     }

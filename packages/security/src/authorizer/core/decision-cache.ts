@@ -10,8 +10,8 @@ import type { AclImage } from '@tidelog/metadata';
  */
 const maxDecisions = 10_000;
 /**
- * Decisions for longer resource names are not cached. This is the maximum length of a topic name, whereas group and
- * transactional IDs can reach 32 KiB.
+ * Decisions for longer resource names are not cached, to bound the cache's memory. The limit covers all topic names,
+ * but group and transactional IDs can reach 32 KiB.
  */
 const nameMaxLength = 249;
 

@@ -1,6 +1,6 @@
 /**
- * A token bucket rate limiter. Its state is a single timestamp, `paidUntil`: the time from which the usage recorded so
- * far no longer exceeds the rate. The client is throttled until then.
+ * A token bucket rate limiter. Its state is a single timestamp, `paidUntil`, at which the allowed rate will have caught
+ * up with the usage recorded so far. The client is throttled until then.
  *
  *   now - burstMs ◀── unused credit ──▶ now ◀── throttled ──▶ now + maxThrottleMs
  */

@@ -63,8 +63,8 @@ function partName({ content }: Element): string {
 }
 
 /**
- * Decodes a string in the encoding that its tag specifies. Returns undefined for other types and for invalid content,
- * which are written in hex so that they cannot equal the name of another principal.
+ * Decodes a string in the encoding that its tag specifies. Returns undefined for other types and for invalid content.
+ * The caller then writes the value in hex, so that it cannot be mistaken for the name of another principal.
  */
 function textOf({ tag, content }: Element): string | undefined {
   const encoding = encodings[tag];
