@@ -221,7 +221,9 @@ function paramsOf(
   const usesTopicIds = version >= topicIdsSince;
   const partitions: RequestedPartition[] = [];
   for (const topic of request.topics) {
-    for (const position of topic.partitions) partitions.push({ ...nameOf(topic, position.partition), position });
+    const { topic: name, topicId } = nameOf(topic, 0);
+    for (const position of topic.partitions)
+      partitions.push({ topic: name, topicId, partition: position.partition, position });
   }
   const forgotten: FetchPartitionId[] = [];
   for (const topic of request.forgottenTopicsData) {

@@ -8,7 +8,7 @@
 import type { Millis } from '@tidelog/core';
 import { ErrorCode, SessionEpoch } from '@tidelog/protocol';
 import { FetchPartition, type FetchOwner } from './fetch-partition.ts';
-import { keyOf, type FetchPartitionId, type FetchSession, type RequestedPartition } from './fetch-session.ts';
+import type { FetchPartitionId, FetchSession, RequestedPartition } from './fetch-session.ts';
 import type { SessionCache } from './session-cache.ts';
 
 export interface FetchParams {
@@ -60,9 +60,23 @@ export function openFetch(cache: SessionCache, params: FetchParams, now: Millis,
     return { kind: 'full', partitions: session.all(), session };
   }
   const owner: FetchOwner = { isFollower, wakesForHighWatermark: false, onDirty: () => undefined, wake };
-  const distinct = new Map(partitions.map((requested) => [keyOf(requested), requested])).values();
-  const single = Array.from(distinct, (requested) => new FetchPartition(requested, requested.position, owner));
+  const single = distinct(partitions).map((requested) => new FetchPartition(requested, requested.position, owner));
   return { kind: 'full', partitions: single, session: undefined };
+}
+
+/** Keeps the last entry of each partition, in the position of its first. It builds no string key per partition. */
+function distinct(partitions: readonly RequestedPartition[]): RequestedPartition[] {
+  const kept: RequestedPartition[] = [];
+  const indexesByTopic = new Map<string, Map<number, number>>();
+  for (const requested of partitions) {
+    const topic = requested.topicId === '' ? requested.topic : requested.topicId;
+    let indexes = indexesByTopic.get(topic);
+    if (indexes === undefined) indexesByTopic.set(topic, (indexes = new Map<number, number>()));
+    const index = indexes.get(requested.partition) ?? kept.length;
+    indexes.set(requested.partition, index);
+    kept[index] = requested;
+  }
+  return kept;
 }
 
 function continueSession(cache: SessionCache, params: FetchParams, now: Millis): OpenedFetch {

@@ -1,7 +1,9 @@
 /** Handles WriteTxnMarkers v1-2 from remote coordinators: appends commit or abort markers to locally led partitions. */
+import { must } from '@tidelog/core';
 import { handler } from '@tidelog/net';
 import { ErrorCode, WriteTxnMarkers, type RequestOf } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';
+import { mapInSteps } from '../map-in-steps.ts';
 import type { TransactionDeps } from './transaction-deps.ts';
 
 type Marker = RequestOf<typeof WriteTxnMarkers>['markers'][number];
@@ -13,18 +15,17 @@ export const writeTxnMarkers = handler(WriteTxnMarkers, [1, 2], async (deps: Tra
     deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource);
   if (isAllowed) context.exemptFromQuotas();
   const write = async (marker: Marker, { name: topic, partitionIndexes }: Marker['topics'][number]) => {
-    const targets = partitionIndexes.map((partition) => ({ topic, partition }));
-    const errors = isAllowed ? await Promise.all(deps.markers.write(marker, targets)) : targets.map(() => rejected);
-    const partitions = errors.map((errorCode, at) => ({ partitionIndex: partitionIndexes[at] ?? -1, errorCode }));
+    const partitions = await mapInSteps(context, partitionIndexes, async (partition) => {
+      const errorCode = isAllowed ? await must(deps.markers.write(marker, [{ topic, partition }])[0]) : rejected;
+      return { partitionIndex: partition, errorCode };
+    });
     return { name: topic, partitions };
   };
   return {
-    markers: await Promise.all(
-      markers.map(async (marker) => ({
-        producerId: marker.producerId,
-        topics: await Promise.all(marker.topics.map((topic) => write(marker, topic))),
-      })),
-    ),
+    markers: await mapInSteps(context, markers, async (marker) => ({
+      producerId: marker.producerId,
+      topics: await mapInSteps(context, marker.topics, (topic) => write(marker, topic)),
+    })),
   };
 });
 
