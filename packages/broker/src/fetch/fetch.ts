@@ -38,6 +38,8 @@ export const fetch = handler(Fetch, [4, 18], handleFetch, { pipelined: true });
 
 /** A consumer with a quota gets at most this fraction (1/n) of its per-second byte rate in one response. */
 const fetchesPerSecond = 4;
+/** A consumer's session is closed if more of its partitions are not on this broker, because any name can fill it. */
+const maxUnknownPartitionsPerSession = 100;
 const topicIdsSince = 13;
 const followerReadsSince = 11;
 const replicaStateSince = 15;
@@ -154,6 +156,7 @@ function finish(
 ): FetchResponse {
   const { replicas, sessions, metrics, quotas } = deps;
   let readBytes = 0;
+  let unknownPartitions = 0;
   const response = buildFetchResponse(results, {
     version: context.apiVersion,
     listenerName: context.listenerName,
@@ -163,6 +166,7 @@ function finish(
   });
   for (const { partition, records, errorCode, release } of results) {
     if (release !== undefined) context.onSent(release);
+    if (partition.replica === undefined && !partition.isFollowerFetch) unknownPartitions++;
     if (partition.topic === '' || partition.replica === undefined) continue;
     const counts = metrics.of(partition.topic);
     if (partition.isFollowerFetch && records.byteLength > 0) {
@@ -175,8 +179,10 @@ function finish(
   }
   if (readBytes > 0) context.throttle(quotas.charge('consumer_byte_rate', context, readBytes));
   release(opened);
-  if (opened.kind !== 'incremental' || opened.session.size > 0) return response;
-  sessions.remove(opened.session);
+  const { session } = opened;
+  if (session === undefined || (session.size > 0 && unknownPartitions <= maxUnknownPartitionsPerSession))
+    return response;
+  sessions.remove(session);
   return { ...response, sessionId: 0 };
 }
 
