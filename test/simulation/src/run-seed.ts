@@ -8,6 +8,7 @@ import { SeededRandom } from '@tidelog/core';
 import { pickSettings, withoutOptionalFeatures, type ClusterSettings } from './cluster/settings.ts';
 import { SimCluster, type LogLine } from './cluster/sim-cluster.ts';
 import { allControllersAreVoters } from './cluster/voters.ts';
+import { dedicatedControllerFaults, emptyVoterFaults } from './faults/controller-faults.ts';
 import { crashPointFaults } from './faults/crash-point-faults.ts';
 import { derivedFileFaults } from './faults/derived-file-faults.ts';
 import type { Fault } from './faults/fault.ts';
@@ -100,6 +101,10 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   addNemesis(settings.expiry || (settings.cleanedTopics && transactions.isPresent), outageFaults);
   addNemesis(settings.derivedFileFaults, derivedFileFaults);
   addNemesis(settings.crashPoints, crashPointFaults);
+  addNemesis(cluster.allNodes.length > cluster.nodes.length, dedicatedControllerFaults);
+  if (settings.emptyVoters && faults === undefined) {
+    nemeses.push(new Nemesis({ cluster, random: random.fork(), admin, faults: emptyVoterFaults }));
+  }
   const undo = options.mutation?.apply(cluster);
   const onRejection = (error: unknown): void => cluster.fail(error, cluster.scheduler.current);
   process.on('unhandledRejection', onRejection);
@@ -155,7 +160,7 @@ function startWatches(cluster: SimCluster): void {
 
 async function phases({ cluster, workload, groups, transactions, nemeses, faultMs }: Parts): Promise<void> {
   startWatches(cluster);
-  for (const node of cluster.nodes) node.start();
+  for (const node of cluster.allNodes) node.start();
   await must(cluster, 'the cluster starts and creates the topics', workload.createTopics(), startWithinMs);
   await must(cluster, "the consumer groups' topics are created", groups.createTopics(), startWithinMs);
   await must(cluster, 'the transactional topics are created', transactions.createTopics(), startWithinMs);
@@ -169,7 +174,7 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   groups.heal();
   transactions.heal();
   repeat(cluster, () => {
-    for (const node of cluster.nodes) node.start();
+    for (const node of cluster.allNodes) node.start();
     const isElecting = workload.admin.electUnclean(cluster.views.emptyWithoutLeader());
     if (isElecting) cluster.exempt('unclean election of an empty partition');
   });

@@ -1,4 +1,4 @@
-/** Mutations of voter changes in the metadata quorum. They wrap `RaftCore.step` on every node. */
+/** Mutations of elections and voter changes in the metadata quorum. They wrap `RaftCore.step` on every node. */
 import { RaftCore } from '@tidelog/raft';
 import { faultsNamed, wrap, type Mutation } from './mutating.ts';
 
@@ -67,4 +67,21 @@ const removedLeaderCounts = voterMutation({
   },
 });
 
-export const voterMutations: readonly Mutation[] = [changeNotAwaited, removedLeaderCounts];
+/** Makes a candidate with an empty log win with a majority of the votes, as in plain Raft. */
+const emptyMajorityElects: Mutation = {
+  name: 'two empty voters elect each other',
+  breaks: ['metadata log differs', 'election safety'],
+  faults: faultsNamed('several empty voters'),
+  settings: (settings) => ({ ...settings, brokers: 3, dedicatedControllers: true }),
+  apply: () =>
+    wrap(RaftCore.prototype, 'step', (original) => {
+      return function step(this: RaftCore, input, now, out): void {
+        const { voters, endOffset } = this.log;
+        if (endOffset === 0) Object.defineProperty(voters, 'size', { value: voters.majority, configurable: true });
+        original.call(this, input, now, out);
+        Reflect.deleteProperty(voters, 'size');
+      };
+    }),
+};
+
+export const voterMutations: readonly Mutation[] = [changeNotAwaited, removedLeaderCounts, emptyMajorityElects];

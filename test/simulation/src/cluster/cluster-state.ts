@@ -23,6 +23,7 @@ export interface ClusterState {
   readonly scheduler: Scheduler;
   readonly settings: ClusterSettings;
   readonly nodes: readonly SimNode[];
+  readonly allNodes: readonly SimNode[];
   readonly upNodes: readonly SimNode[];
   readonly deletedRecords: DeletedRecords;
   readonly corruption: Corruption | undefined;

@@ -26,7 +26,7 @@ import {
 export type QuorumKind = 'static' | 'dynamic' | 'auto-join' | 'upgraded';
 
 export interface ClusterSettings {
-  /** The number of brokers. The first three are also controllers. */
+  /** The number of brokers. The first three are also controllers, unless the controllers are dedicated. */
   readonly brokers: number;
   readonly partitions: number;
   /** The replication factor of the workloads' topics. */
@@ -86,6 +86,10 @@ export interface ClusterSettings {
   readonly crashPoints: boolean;
   /** True if syncing a directory does not make the changes of other directories durable. */
   readonly syncsPerDirectory: boolean;
+  /** True if three additional nodes are the controllers. Applies only to a static quorum. */
+  readonly dedicatedControllers: boolean;
+  /** Enables the loss of two voters' metadata disks, followed by a quorum recovery. */
+  readonly emptyVoters: boolean;
 }
 
 /** The minimum segment size in runs with the bulk producer, whose batches must fit into one segment. */
@@ -126,6 +130,8 @@ export const withoutExtendedFeatures = {
   derivedFileFaults: false,
   crashPoints: false,
   syncsPerDirectory: false,
+  dedicatedControllers: false,
+  emptyVoters: false,
   churn: false,
   bulk: false,
   retentionBytes: -1,
@@ -171,6 +177,7 @@ export const withAllFeatures = {
   derivedFileFaults: true,
   crashPoints: true,
   syncsPerDirectory: true,
+  emptyVoters: true,
   ...defaultReplication,
 } satisfies Partial<ClusterSettings>;
 
@@ -179,10 +186,18 @@ export const loadTopic = 'load';
 export const metadataVolume = '/meta';
 export const dataVolume = '/data';
 const secondDataVolume = '/data2';
-export const controllers = 3;
-export const controllerIds: readonly number[] = Array.from({ length: controllers }, (_, i) => i + 1);
 export const controllerListener = 'CONTROLLER';
 export const controllerPort = 9093;
+
+/** Returns the IDs of the nodes that are only controllers. */
+export function dedicatedControllerIdsOf({ dedicatedControllers, quorum }: ClusterSettings): number[] {
+  return dedicatedControllers && quorum === 'static' ? [11, 12, 13] : [];
+}
+
+function controllerIdsOf(settings: ClusterSettings): number[] {
+  const dedicated = dedicatedControllerIdsOf(settings);
+  return dedicated.length > 0 ? dedicated : [1, 2, 3];
+}
 
 export function pickSettings(random: SeededRandom): ClusterSettings {
   const oneOf = <T>(...values: readonly [T, ...T[]]): T => values[random.below(values.length)] ?? values[0];
@@ -224,6 +239,8 @@ export function pickSettings(random: SeededRandom): ClusterSettings {
     derivedFileFaults: random.next() < 0.5,
     crashPoints: random.next() < 0.5,
     syncsPerDirectory: random.next() < 0.6,
+    dedicatedControllers: random.next() < 0.3,
+    emptyVoters: random.next() < 0.5,
   };
 }
 
@@ -244,13 +261,18 @@ const expiryProperties = {
 };
 
 export function propertiesOf(nodeId: number, settings: ClusterSettings): Properties {
-  const isController = nodeId <= controllers;
+  const isBroker = nodeId <= settings.brokers;
+  const isController = controllerIdsOf(settings).includes(nodeId);
+  const roles = [
+    ...(isBroker ? [{ name: 'broker', listener: `PLAINTEXT://n${nodeId}:9092` }] : []),
+    ...(isController ? [{ name: 'controller', listener: `CONTROLLER://n${nodeId}:${controllerPort}` }] : []),
+  ];
   const hasRetention = settings.machineFaults || settings.retentionBytes >= 0 || settings.cleanedTopics;
   const texts = {
-    'process.roles': isController ? 'broker,controller' : 'broker',
+    'process.roles': roles.map(({ name }) => name).join(','),
     'node.id': String(nodeId),
     ...quorumProperties(settings),
-    listeners: `PLAINTEXT://n${nodeId}:9092${isController ? `,CONTROLLER://n${nodeId}:${controllerPort}` : ''}`,
+    listeners: roles.map(({ listener }) => listener).join(','),
     'controller.listener.names': controllerListener,
     'log.dirs': dataVolumesOf(settings).join(','),
     ...(settings.separateMetadataVolume && { 'metadata.log.dir': metadataVolume }),
@@ -275,7 +297,9 @@ export function propertiesOf(nodeId: number, settings: ClusterSettings): Propert
   return new Map(Object.entries(texts));
 }
 
-function quorumProperties({ quorum }: ClusterSettings): Readonly<Record<string, string>> {
+function quorumProperties(settings: ClusterSettings): Readonly<Record<string, string>> {
+  const { quorum } = settings;
+  const controllerIds = controllerIdsOf(settings);
   const servers = controllerIds.map((id) => `n${id}:${controllerPort}`);
   if (quorum === 'static' || quorum === 'upgraded') {
     return { 'controller.quorum.voters': servers.map((server, i) => `${controllerIds[i]}@${server}`).join(',') };
@@ -288,15 +312,17 @@ function quorumProperties({ quorum }: ClusterSettings): Readonly<Record<string, 
 
 /** Returns the initial voters that each node of a new cluster is formatted with, as by `tidelog storage format`. */
 export function initialVotersOf(
-  { quorum }: ClusterSettings,
+  settings: ClusterSettings,
   random: SeededRandom,
 ): (nodeId: number) => InitialVoters | undefined {
+  const { quorum } = settings;
+  const controllerIds = controllerIdsOf(settings);
   if (quorum === 'static' || quorum === 'upgraded') return () => undefined;
   if (quorum === 'auto-join') return (nodeId) => ({ kind: nodeId === 1 ? 'standalone' : 'none' });
   const voters = controllerIds.map((nodeId) => {
     return { nodeId, host: `n${nodeId}`, port: controllerPort, directoryId: randomUuid(random) };
   });
-  return (nodeId) => (nodeId <= controllers ? { kind: 'initialControllers', voters } : { kind: 'none' });
+  return (nodeId) => (controllerIds.includes(nodeId) ? { kind: 'initialControllers', voters } : { kind: 'none' });
 }
 
 function dataVolumesOf({ dataVolumes }: ClusterSettings): string[] {

@@ -15,7 +15,13 @@ import { Scheduler, type Owner } from '../scheduler.ts';
 import { Violation } from '../violation.ts';
 import { SimNetwork } from '../world/sim-network.ts';
 import type { Corruption } from './cluster-state.ts';
-import { initialVotersOf, mountPointsOf, propertiesOf, type ClusterSettings } from './settings.ts';
+import {
+  dedicatedControllerIdsOf,
+  initialVotersOf,
+  mountPointsOf,
+  propertiesOf,
+  type ClusterSettings,
+} from './settings.ts';
 import { SimNode, type NodeHost } from './sim-node.ts';
 
 export interface LogLine {
@@ -44,7 +50,10 @@ export class SimCluster {
   readonly scheduler = new Scheduler();
   readonly settings: ClusterSettings;
   readonly network: SimNetwork;
+  /** The brokers. */
   readonly nodes: readonly SimNode[];
+  /** The brokers and the dedicated controllers. */
+  readonly allNodes: readonly SimNode[];
   readonly replication: ReplicationWatch = new ReplicationWatch(this);
   readonly views: PartitionViews = new PartitionViews(this);
   readonly clocks: ClockWatch = new ClockWatch(this);
@@ -87,11 +96,12 @@ export class SimCluster {
       },
     };
     const initialVoters = initialVotersOf(settings, random);
-    this.nodes = Array.from({ length: settings.brokers }, (_, i) => {
+    const brokerIds = Array.from({ length: settings.brokers }, (_, i) => i + 1);
+    this.allNodes = [...brokerIds, ...dedicatedControllerIdsOf(settings)].map((id) => {
       return new SimNode({
-        id: i + 1,
-        texts: propertiesOf(i + 1, settings),
-        initialVoters: initialVoters(i + 1),
+        id,
+        texts: propertiesOf(id, settings),
+        initialVoters: initialVoters(id),
         mountPoints: mountPointsOf(settings),
         syncsPerDirectory: settings.syncsPerDirectory,
         random: random.fork(),
@@ -99,6 +109,7 @@ export class SimCluster {
         host,
       });
     });
+    this.nodes = this.allNodes.slice(0, settings.brokers);
   }
 
   /** The first invariant violation or unexpected error, if any. */

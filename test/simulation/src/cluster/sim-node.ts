@@ -16,6 +16,7 @@ import {
   readIdentity,
   TidelogNode,
   type InitialVoters,
+  type NodeConfig,
   type ServerLogger,
 } from '@tidelog/server';
 import { createOwner, type Owner, type Scheduler } from '../scheduler.ts';
@@ -23,7 +24,7 @@ import { Volume, type VolumeHost } from '../world/sim-disk.ts';
 import type { SimNetwork } from '../world/sim-network.ts';
 import { epochMs, type WallClock } from '../world/sim-timers.ts';
 import { createSimWorld } from '../world/sim-world.ts';
-import { controllers, metadataVolume } from './settings.ts';
+import { metadataVolume } from './settings.ts';
 
 export type NodeState = 'down' | 'starting' | 'up' | 'stopping';
 
@@ -71,6 +72,8 @@ export class SimNode {
   supervised = true;
   /** True if the process started with a full disk. Logs that it could not open stay offline until the next restart. */
   startedFull = false;
+  /** An offline command that runs before each start of the process, until it has succeeded once. */
+  beforeStart: ((world: World, config: NodeConfig) => Promise<unknown>) | undefined;
   readonly #options: SimNodeOptions;
   readonly #random: SeededRandom;
   #owner: Owner | undefined;
@@ -111,7 +114,7 @@ export class SimNode {
   }
 
   get isVoter(): boolean {
-    return this.id <= controllers;
+    return this.#options.texts.get('process.roles')?.includes('controller') === true;
   }
 
   /** The volume that holds the metadata log, the quorum state and the voter's directory ID. */
@@ -185,6 +188,10 @@ export class SimNode {
     const { clusterId } = host;
     if (this.incarnation === 1 && initialVoters !== undefined) {
       await formatNode({ world, config: nodeConfigOf(texts), clusterId, initialVoters });
+    }
+    if (this.beforeStart !== undefined) {
+      await this.beforeStart(world, nodeConfigOf(texts));
+      if (!owner.dead) this.beforeStart = undefined;
     }
     return await TidelogNode.start({
       world,

@@ -26,6 +26,6 @@ export function allControllersAreVoters({ nodes, settings }: ClusterState): bool
 }
 
 /** Returns a running node that considers itself the quorum leader. */
-export function quorumLeader({ upNodes }: ClusterState): SimNode | undefined {
-  return upNodes.find(({ node }) => node?.raft.state().role === 'leader');
+export function quorumLeader({ allNodes }: ClusterState): SimNode | undefined {
+  return allNodes.find(({ state, node }) => state === 'up' && node?.raft.state().role === 'leader');
 }

@@ -9,6 +9,7 @@ import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { Admin } from '../workload/admin.ts';
 import { clusterFaults } from './cluster-faults.ts';
 import { connectionFaults } from './connection-faults.ts';
+import { dedicatedControllerFaults, emptyVoterFaults } from './controller-faults.ts';
 import { crashPointFaults } from './crash-point-faults.ts';
 import { derivedFileFaults } from './derived-file-faults.ts';
 import { diskFaults, repairCorruption } from './disk-faults.ts';
@@ -43,6 +44,8 @@ export const allFaults: readonly Fault[] = [
   ...outageFaults,
   ...derivedFileFaults,
   ...crashPointFaults,
+  ...dedicatedControllerFaults,
+  ...emptyVoterFaults,
 ];
 
 export interface NemesisOptions {
@@ -94,7 +97,7 @@ export class Nemesis {
     this.stop();
     const { cluster } = this.#context;
     cluster.network.heal();
-    for (const node of cluster.nodes) {
+    for (const node of cluster.allNodes) {
       const hadDiskFault = node.activeDiskFaults > 0 || node.startedFull || node.hasFailedVolume;
       for (const volume of node.volumes) volume.heal();
       node.supervised = true;

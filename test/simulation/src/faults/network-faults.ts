@@ -9,7 +9,7 @@ interface Cut {
 const maxPartitionMs = 25_000;
 
 function hostsOf({ cluster }: FaultContext): string[] {
-  return cluster.nodes.map(({ hostName }) => hostName);
+  return cluster.allNodes.map(({ hostName }) => hostName);
 }
 
 export function partitionTemporarily(context: FaultContext, cuts: readonly Cut[], what: string): boolean {

@@ -81,7 +81,7 @@ export class ClusterWatch {
 
   poll(): void {
     this.polls++;
-    for (const node of this.#cluster.nodes) {
+    for (const node of this.#cluster.allNodes) {
       if (node.node === undefined) continue;
       this.#checkQuorum(node);
       for (const replica of node.node.broker?.broker.replicas.all() ?? []) {

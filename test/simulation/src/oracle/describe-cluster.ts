@@ -5,7 +5,7 @@ import type { ClusterState } from '../cluster/cluster-state.ts';
 
 export function describeCluster(cluster: ClusterState): string {
   const lines: string[] = [];
-  for (const node of cluster.nodes) {
+  for (const node of cluster.allNodes) {
     const running = node.node;
     if (running === undefined) {
       lines.push(`node ${node.id}: ${node.state}`);
