@@ -65,8 +65,7 @@ async function stageLibrary(
     banner: { js: nodeVersionCheck(name) },
     // Disable native library lookup, because the user's project may contain incompatible versions.
     define: { 'import.meta.url': '"file:///"' },
-    minifyWhitespace: true,
-    minifySyntax: true,
+    // The libraries are not minified, because Node prints the source line of an uncaught error.
     legalComments: 'eof',
     logLevel: 'warning',
   });

@@ -25,3 +25,14 @@ test('a deleted topic stops counting toward the per-topic metrics limit but stay
   topicMetrics.of('late').bytesIn += 1;
   expect([shown('t7'), shown('late'), shown()]).toEqual([undefined, 1, 1002]);
 });
+
+test('a topic that is deleted and recreated between two scrapes starts with new counters', () => {
+  const controller = new TestController();
+  const topicMetrics = new TopicMetrics(readableMetrics(), () => controller.image);
+  const [oldId, newId] = ['1'.padStart(21, 'T').concat('Q'), '2'.padStart(21, 'T').concat('Q')] as const;
+  controller.createTopic({ name: 'orders', topicId: oldId, replicas: [[1]] });
+  topicMetrics.of('orders').bytesIn += 100;
+  controller.commit({ type: 'removeTopic', topicId: oldId });
+  controller.createTopic({ name: 'orders', topicId: newId, replicas: [[1]] });
+  expect(topicMetrics.of('orders').bytesIn).toBe(0);
+});

@@ -4,7 +4,7 @@
  * At most `maxTopics` topics get their own series, so a client that creates topics cannot grow the metrics without
  * limit. Further topics count only in the total. Deleting a tracked topic frees its series for another topic.
  */
-import type { Labels, Metrics } from '@tidelog/core';
+import type { Labels, Metrics, Uuid } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 
 const maxTopics = 1000;
@@ -29,10 +29,33 @@ export class TopicCounts {
 
 type CounterName = keyof TopicCounts;
 
+const help: Readonly<Record<CounterName, string>> = {
+  messagesIn: 'Records appended by producers.',
+  bytesIn: 'Bytes of record batches appended by producers.',
+  bytesOut: 'Bytes of record batches sent to consumers.',
+  bytesRejected: 'Bytes of produced record batches that the broker rejected.',
+  totalProduceRequests: 'Produce requests, counted once per partition.',
+  totalFetchRequests: 'Consumer fetch requests, counted once per partition.',
+  failedProduceRequests: 'Produce requests that failed, counted once per partition.',
+  failedFetchRequests: 'Fetch requests that failed, counted once per partition.',
+  replicationBytesIn: 'Bytes of record batches fetched from leaders.',
+  replicationBytesOut: 'Bytes of record batches sent to followers.',
+  invalidMessageCrcRecords: 'Produced record batches that were rejected because of an invalid CRC.',
+  produceMessageConversions: 'Produced records converted to another message format. Always 0.',
+  fetchMessageConversions: 'Fetched records converted to another message format. Always 0.',
+};
+
+interface TrackedTopic {
+  /** Distinguishes a recreated topic from the deleted topic of the same name. */
+  readonly id: Uuid | undefined;
+  readonly labels: Labels;
+  readonly counts: TopicCounts;
+}
+
 const names = Object.keys(new TopicCounts()) as CounterName[];
 
 export class TopicMetrics {
-  readonly #topics = new Map<string, { readonly labels: Labels; readonly counts: TopicCounts }>();
+  readonly #topics = new Map<string, TrackedTopic>();
   /** Combined counts of deleted topics and of topics beyond `maxTopics`. */
   readonly #others = new TopicCounts();
   readonly #image: () => MetadataImage;
@@ -44,7 +67,7 @@ export class TopicMetrics {
     for (const name of names) {
       const options = {
         name: `kafka_server_brokertopicmetrics_${name.toLowerCase()}_total`,
-        help: `Kafka's BrokerTopicMetrics ${name}.`,
+        help: help[name],
         labels: ['topic'],
       };
       metrics.counterOf(options, () => this.#read(name));
@@ -53,12 +76,12 @@ export class TopicMetrics {
 
   /** Returns the counters of a topic. Do not cache the result, because the topic may be deleted. */
   of(topic: string): TopicCounts {
+    this.#forgetDeleted();
     const known = this.#topics.get(topic);
     if (known !== undefined) return known.counts;
-    if (this.#topics.size >= maxTopics) this.#forgetDeleted();
     if (this.#topics.size >= maxTopics) return this.#others;
     const counts = new TopicCounts();
-    this.#topics.set(topic, { labels: { topic }, counts });
+    this.#topics.set(topic, { id: this.#image().topics.get(topic)?.id, labels: { topic }, counts });
     return counts;
   }
 
@@ -82,8 +105,8 @@ export class TopicMetrics {
     const { topics } = this.#image();
     if (topics === this.#searched) return;
     this.#searched = topics;
-    for (const [topic, { counts }] of this.#topics) {
-      if (topics.get(topic) !== undefined) continue;
+    for (const [topic, { id, counts }] of this.#topics) {
+      if (id !== undefined && topics.get(topic)?.id === id) continue;
       this.#topics.delete(topic);
       for (const name of names) this.#others[name] += counts[name];
     }

@@ -1,5 +1,5 @@
 /** The client's error type, and conversions from broker error codes and network errors. */
-import { errorName, isRetriable, ProtocolError, ErrorCode, type ErrorName } from '@tidelog/protocol';
+import { EncodeError, errorName, isRetriable, ProtocolError, ErrorCode, type ErrorName } from '@tidelog/protocol';
 import { NetworkError } from '@tidelog/net';
 
 /** Error codes that the client raises itself. Brokers never return them. */
@@ -45,8 +45,8 @@ export interface KafkaErrorOptions {
  * ```
  */
 export class KafkaError extends Error {
-  /** Always `'KafkaError'`. */
-  override readonly name = 'KafkaError';
+  /** The name of the error's class. */
+  override readonly name: string = 'KafkaError';
   /** Kafka's name for the error, or one of the client's own codes. */
   readonly code: KafkaErrorCode;
   /** True if the same operation may succeed later. The client has already used up its own retries. */
@@ -93,6 +93,9 @@ export function throwIfError(what: string, errorCode: number, message?: string |
 
 /** Converts network and protocol errors to KafkaError. Other errors indicate a bug and are returned unchanged. */
 export function asKafkaError(error: unknown): unknown {
+  if (error instanceof EncodeError) {
+    return new KafkaError('INVALID_ARGUMENT', `Invalid argument for ${error.detail}`, { cause: error });
+  }
   if (error instanceof ProtocolError) {
     return new KafkaError(nameOf(error.code), error.message, { cause: error, retriable: false });
   }
@@ -186,6 +189,7 @@ const advice = {
   INVALID_RECORD: 'The record failed broker validation; for example, a compacted topic requires a key',
   INVALID_TIMESTAMP: "The record timestamp is too far from the broker's time: check both clocks",
   NON_EMPTY_GROUP: "Stop the group's consumers first",
+  GROUP_SUBSCRIBED_TO_TOPIC: "Stop the group's consumers, or unsubscribe them from the topic first",
   THROTTLING_QUOTA_EXCEEDED: 'Lower the request rate, or raise the quota',
   POLICY_VIOLATION: 'The request violates a policy configured on the cluster',
   DELEGATION_TOKEN_AUTH_DISABLED: 'Set delegation.token.secret.key on the brokers and controllers',

@@ -209,3 +209,6 @@ export class ProtocolError extends Error {
     this.detail = detail;
   }
 }
+
+/** Thrown when a message holds a value that its wire type cannot represent. */
+export class EncodeError extends ProtocolError {}

@@ -8,7 +8,7 @@ export {
   authorizedBits,
   type AclOperation,
 } from './acl-codes.ts';
-export { ErrorCode, errorName, isRetriable, ProtocolError, type ErrorName } from './errors.ts';
+export { EncodeError, ErrorCode, errorName, isRetriable, ProtocolError, type ErrorName } from './errors.ts';
 export {
   api,
   type Api,

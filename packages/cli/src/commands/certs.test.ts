@@ -25,12 +25,12 @@ test(
     };
     try {
       await run('--host', 'kafka.example');
-      const authority = new X509Certificate(read('authority.pem'));
+      const authority = new X509Certificate(read('ca.pem'));
       const node = new X509Certificate(read('node.pem'));
       expect(node.checkHost('kafka.example')).toBe('kafka.example');
       expect(node.checkIP('127.0.0.1')).toBe('127.0.0.1');
       await run('--user', 'alice');
-      expect(read('authority.pem')).toBe(authority.toString());
+      expect(read('ca.pem')).toBe(authority.toString());
       const { ca, cert } = await tlsOfProperties(collectProperties({ file: read('alice.properties') }), readFileSync);
       expect(ca).toEqual([authority.toString()]);
       const alice = new X509Certificate(cert as string);
@@ -44,13 +44,10 @@ test(
   timeoutMs,
 );
 
-test.each(['authority', 'Node', 'server'])(
-  '--user %s is rejected because it would overwrite another file',
-  async (user) => {
-    const directory = mkdtempSync(join(tmpdir(), 'tidelog-certs-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
-    await expect(runCommand(addCerts, 'certs', 'dev', directory, '--user', user)).rejects.toThrow(
-      'choose a different name',
-    );
-  },
-);
+test.each(['ca', 'Node', 'server'])('--user %s is rejected because it would overwrite another file', async (user) => {
+  const directory = mkdtempSync(join(tmpdir(), 'tidelog-certs-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  await expect(runCommand(addCerts, 'certs', 'dev', directory, '--user', user)).rejects.toThrow(
+    'choose a different name',
+  );
+});

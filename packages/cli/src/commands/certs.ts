@@ -34,7 +34,7 @@ const organization = 'tidelog dev';
 async function createCertificates(to: string, { host, user, days }: DevFlags): Promise<void> {
   if (!/^[\w.-]+$/.test(user))
     throw new Error(`invalid --user "${user}": only letters, digits, "_", "." and "-" are allowed`);
-  if (/^(authority|node|server)$/i.test(user)) {
+  if (/^(ca|node|server)$/i.test(user)) {
     throw new Error(`--user ${user} would overwrite a CA or node file: choose a different name`);
   }
   const directory = resolve(to);
@@ -45,13 +45,13 @@ async function createCertificates(to: string, { host, user, days }: DevFlags): P
     writeFileSync(join(directory, name), texts.join(''), { mode: 0o600 });
   };
   const read = (name: string): string => readFileSync(join(directory, name), 'utf8');
-  const isNew = !existsSync(join(directory, 'authority.key'));
+  const isNew = !existsSync(join(directory, 'ca.key'));
   const authority = isNew
     ? await createCertificateAuthority({ ...common, commonName: 'development CA' })
-    : { cert: read('authority.pem'), key: read('authority.key') };
+    : { cert: read('ca.pem'), key: read('ca.key') };
   if (isNew) {
-    write('authority.pem', authority.cert);
-    write('authority.key', authority.key);
+    write('ca.pem', authority.cert);
+    write('ca.key', authority.key);
   }
   if (isNew || host.length > 0) {
     const hosts = ['localhost', '127.0.0.1', '::1', ...host];
@@ -68,7 +68,7 @@ async function createCertificates(to: string, { host, user, days }: DevFlags): P
   tidelog server ${to}/server.properties
   tidelog produce hello "hello, world" --command-config ${to}/${user}.properties
 
-For local development only: the CA key ${to}/authority.key can issue a certificate for any user.`);
+For local development only: the CA key ${to}/ca.key can issue a certificate for any user.`);
 }
 
 function serverProperties(directory: string): string {
@@ -83,6 +83,6 @@ function storeProperties(directory: string, own: string): string {
   return `ssl.keystore.type=PEM
 ssl.keystore.location=${directory}/${own}
 ssl.truststore.type=PEM
-ssl.truststore.location=${directory}/authority.pem
+ssl.truststore.location=${directory}/ca.pem
 `;
 }

@@ -14,6 +14,10 @@ test('configs accepts a topic as a positional argument, and an unknown topic is 
   await runCommand(addConfigs, 'configs', 'alter', 'orders', '--add-config', 'retention.ms=1000', ...at);
   await runCommand(addConfigs, 'configs', 'describe', 'orders', '--json', ...at);
   expect(log.mock.lastCall?.[0]).toContain('"retention.ms"');
+  const deleteKey = (...args: string[]) => runCommand(addConfigs, 'configs', 'alter', ...args, ...at);
+  await expect(deleteKey('orders', '--delete-config', 'nope')).rejects.toThrow('invalid --delete-config "nope"');
+  await deleteKey('orders', '--delete-config', 'retention.ms,segment.ms');
+  await deleteKey('--entity-type', 'brokers', '--entity-default', '--delete-config', 'log.retention.ms');
   const misspelt = runCommand(addTopics, 'topics', 'describe', 'ordres', ...at);
   await expect(misspelt).rejects.toThrow('topic ordres does not exist; run "tidelog topics list"');
 });

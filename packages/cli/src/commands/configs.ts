@@ -1,5 +1,5 @@
 /** `tidelog configs`: the equivalent of kafka-configs for topics, brokers, groups and client metrics subscriptions. */
-import type { ConfigResource, ConfigSource, Kafka } from '@tidelog/client';
+import { settle, type ConfigResource, type ConfigSource, type Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
 import { noRetry } from '../support/admin.ts';
 import {
@@ -135,14 +135,34 @@ function brokerId(text: string): number {
   return Number(text);
 }
 
-async function alter({ admin }: Kafka, flags: AlterFlags): Promise<void> {
+async function alter(kafka: Kafka, flags: AlterFlags): Promise<void> {
+  const deleted = flags.deleteConfig.flatMap((names) => names.split(',')).map((name) => name.trim());
   const changes = [
     ...keyValues(flags.addConfig, '--add-config').map(({ name, value }) => [name, value] as const),
-    ...flags.deleteConfig.flatMap((names) => names.split(',')).map((name) => [name, null] as const),
+    ...deleted.map((name) => [name, null] as const),
   ];
   if (changes.length === 0) throw new Error('nothing to change: specify --add-config or --delete-config');
-  await admin.alterConfig(resourceOf(flags), uniqueKeys(changes), { viaAnyBroker: true, ...noRetry });
+  const resource = resourceOf(flags);
+  if (deleted.length > 0) await checkKeysExist(kafka, resource, deleted);
+  await kafka.admin.alterConfig(resource, uniqueKeys(changes), { viaAnyBroker: true, ...noRetry });
   printDone('Configuration updated.', flags);
+}
+
+/**
+ * Rejects misspelled keys, whose deletion the broker would accept. The check is skipped if the configuration cannot be
+ * described, for example because the broker is down, so that it never prevents a valid change.
+ */
+async function checkKeysExist({ admin }: Kafka, resource: ConfigResource, keys: readonly string[]): Promise<void> {
+  // The cluster-wide default lists only the keys that are set, so look up broker keys in the table as well.
+  const { brokerDefinition } = await import('@tidelog/config');
+  const unchecked = keys.filter((key) => !('broker' in resource) || brokerDefinition(key) === undefined);
+  if (unchecked.length === 0) return;
+  const [described] = (await settle(admin.describeConfigs([resource], noRetry))).results;
+  const unknown = described && unchecked.find((key) => !Object.hasOwn(described.entries, key));
+  if (unknown === undefined) return;
+  throw new Error(
+    `invalid --delete-config "${unknown}": no such key; run "tidelog configs describe" to see the overrides`,
+  );
 }
 
 function uniqueKeys<T>(entries: readonly (readonly [string, T])[]): Record<string, T> {

@@ -4,6 +4,7 @@ import { escapeForTerminals } from '@tidelog/core';
 import { readOffsets } from '@tidelog/operations';
 import { Option, type Command } from 'commander';
 import { collect, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { parseDate } from '../support/dates.ts';
 import { LineOutput } from '../support/line-output.ts';
 import { formatPrinter, jsonLine, visible } from '../support/record-format.ts';
 
@@ -146,7 +147,7 @@ function startAt(text: string): StartPosition {
   if (text === 'earliest' || text === 'latest') return text;
   const [, count, unit = ''] = /^(\d+)([smhd])$/.exec(text) ?? [];
   if (count !== undefined) return { lastMs: Number(count) * (unitMs[unit] ?? 0) };
-  const time = new Date(text);
+  const time = new Date(parseDate(text));
   if (!Number.isNaN(time.getTime())) return time;
   throw new Error(
     `invalid --from "${text}": expected earliest, latest, a timestamp such as 2026-12-24T18:00Z, an age such as ` +

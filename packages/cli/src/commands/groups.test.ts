@@ -1,8 +1,9 @@
 import { Kafka } from '@tidelog/client';
 import { createCluster, type TestCluster } from '@tidelog/testing';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
 import { addGroups } from './groups.ts';
+import { addOffsets } from './offsets.ts';
 
 let cluster: TestCluster;
 let kafka: Kafka;
@@ -44,4 +45,31 @@ test("no group's offsets are reset if the reset is invalid for another group", a
 test('delete-offsets without a topic is an error', async () => {
   await kafka.admin.alterConsumerGroupOffsets('kept', { orders: 'earliest' });
   await expect(run('delete-offsets --group kept')).rejects.toThrow('specify a topic');
+});
+
+test('delete-offsets accepts the group as an argument', async () => {
+  await kafka.admin.alterConsumerGroupOffsets('positional', { orders: 'earliest' });
+  await run('delete-offsets positional --topic orders');
+  expect(await kafka.admin.committedOffsets('positional')).toEqual({});
+});
+
+test.each([
+  ['typo --all-topics --to-earliest', 'GROUP_ID_NOT_FOUND'],
+  ['early --topic orders --to-datetime 2026-02-31T00:00:00', 'invalid --to-datetime'],
+])('reset-offsets %s fails', async (line, message) => {
+  await expect(run(`reset-offsets ${line} --execute`)).rejects.toThrow(message);
+});
+
+test.each([
+  [addGroups, 'groups describe described nope', /described +orders +0/],
+  [addOffsets, 'offsets orders nope', /orders:0:3/],
+])('an unknown name does not suppress the other results: %#', async (add, line, result) => {
+  await kafka.admin.alterConsumerGroupOffsets('described', { orders: 'earliest' });
+  using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  using error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  onTestFinished(() => void (process.exitCode = undefined));
+  await runCommand(add, ...line.split(' '), '--bootstrap-server', cluster.bootstrap);
+  expect(log.mock.calls.join('\n')).toMatch(result);
+  expect(error.mock.calls.join('\n')).toContain('nope');
+  expect(process.exitCode).toBe(1);
 });

@@ -4,7 +4,14 @@ import type { Command } from 'commander';
 import { describe, type DescribeFlags } from '../groups/describe-groups.ts';
 import { reset, type ResetFlags } from '../groups/reset-offsets.ts';
 import { partitionsOf } from '../groups/topic-specs.ts';
-import { collect, wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import {
+  collect,
+  oneName,
+  wholeNumber,
+  withClient,
+  withCommonOptions,
+  type CommonFlags,
+} from '../support/common-options.ts';
 import { printJson, printNames, printNone, printTable } from '../support/output.ts';
 
 interface ListFlags extends CommonFlags {
@@ -18,7 +25,7 @@ interface GroupFlags extends CommonFlags {
 }
 
 interface DeleteOffsetsFlags extends CommonFlags {
-  readonly group: string;
+  readonly group?: string;
   readonly topic: string[];
 }
 
@@ -43,10 +50,14 @@ export function addGroups(program: Command): void {
       .command('delete-offsets')
       .description('delete committed offsets of topics that the group no longer consumes'),
   )
-    .requiredOption('--group <name>', 'group ID')
+    .argument('[group]', 'group ID')
+    .option('--group <name>', 'group ID (alternative to the argument)')
     .requiredOption('--topic <name[:0,1,...]>', 'topic, optionally with partitions (repeatable)', collect, [])
-    .addHelpText('after', examples('groups delete-offsets --group billing --topic orders:0,1'))
-    .action((flags: DeleteOffsetsFlags) => withClient(flags, (kafka) => removeOffsets(kafka, flags)));
+    .addHelpText('after', examples('groups delete-offsets billing --topic orders:0,1'))
+    .action((name: string | undefined, flags: DeleteOffsetsFlags) => {
+      const group = oneName('--group', name, flags.group);
+      return withClient(flags, (kafka) => removeOffsets(kafka, group, flags));
+    });
 }
 
 function addDescribe(groups: Command): void {
@@ -135,10 +146,10 @@ async function remove(kafka: Kafka, flags: GroupFlags, names: readonly string[])
   await report(flags, { names, deleted, done: (name) => `Deleted group ${name}.` });
 }
 
-async function removeOffsets(kafka: Kafka, flags: DeleteOffsetsFlags): Promise<void> {
+async function removeOffsets(kafka: Kafka, group: string, flags: DeleteOffsetsFlags): Promise<void> {
   if (flags.topic.length === 0) throw new Error('specify a topic with --topic <name>');
   const partitions = await partitionsOf(kafka, flags.topic);
-  const deleted = kafka.admin.deleteConsumerGroupOffsets(flags.group, partitionsByTopic(partitions));
+  const deleted = kafka.admin.deleteConsumerGroupOffsets(group, partitionsByTopic(partitions));
   await report(flags, {
     names: partitions.map(partitionName),
     deleted,

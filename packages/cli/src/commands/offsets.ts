@@ -2,10 +2,11 @@
 import { nestPartitions, settle, type OffsetSpec } from '@tidelog/client';
 import { dateOf } from '@tidelog/operations';
 import type { Command } from 'commander';
-import { partitionsOf } from '../groups/topic-specs.ts';
+import { findPartitions } from '../groups/topic-specs.ts';
 import { noRetry } from '../support/admin.ts';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
-import { printJson } from '../support/output.ts';
+import { parseDate } from '../support/dates.ts';
+import { printFailures, printJson } from '../support/output.ts';
 
 interface OffsetsFlags extends CommonFlags {
   readonly topic: readonly string[];
@@ -41,19 +42,20 @@ async function show(names: readonly string[], flags: OffsetsFlags): Promise<void
       await kafka.cluster.metadata.refreshAll();
       named.push(...[...kafka.cluster.metadata.image.topics.keys()].toSorted());
     }
-    const all = await partitionsOf(kafka, named);
+    const { partitions: all, errors } = await findPartitions(kafka, named);
+    printFailures(errors);
     const partitions = all.filter(({ partition }) => wanted === undefined || wanted.includes(String(partition)));
     if (all.length > 0 && partitions.length === 0) throw new Error(`partition ${flags.partitions} does not exist`);
     const specs = nestPartitions(partitions, () => spec);
     const { results } = await settle(kafka.admin.listOffsets(specs, { fallBackToLatest: false, ...noRetry }));
     const rows = partitions.map((one) => ({ ...one, offset: results[one.topic]?.[one.partition] }));
+    if (rows.some(({ offset }) => offset === undefined)) process.exitCode = 1;
     if (flags.json === true) return printJson(rows.map((row) => ({ ...row, offset: row.offset ?? null })));
     for (const { topic, partition, offset } of rows) {
       // A negative offset means that no record is at or after the timestamp, and is printed as empty.
       if (offset === undefined) console.error(`${topic}:${partition} has no available leader`);
       else console.log(`${topic}:${partition}:${offset < 0 ? '' : offset}`);
     }
-    if (rows.some(({ offset }) => offset === undefined)) process.exitCode = 1;
   });
 }
 
@@ -73,7 +75,9 @@ const namedSpecs = new Map<string, OffsetSpec>([
 function specOf(text: string): OffsetSpec {
   const named = namedSpecs.get(text);
   if (named !== undefined) return named;
-  const timestamp = /^-?\d+$/.test(text) ? Number(text) : new Date(text).getTime();
+  const timestamp = /^-?\d+$/.test(text) ? Number(text) : parseDate(text);
   if (timestamp >= 0) return dateOf(timestamp);
-  throw new Error(`invalid --time "${text}": expected latest, earliest, max-timestamp, a date or a timestamp in ms`);
+  throw new Error(
+    `invalid --time "${text}": expected latest, earliest, max-timestamp, a valid ISO 8601 date or a timestamp in ms`,
+  );
 }

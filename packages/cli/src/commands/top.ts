@@ -102,10 +102,11 @@ const topicColumns = [
 const groupColumns = [
   { title: 'GROUP', value: ({ groupId }: GroupRow) => groupId },
   { title: 'STATE', value: ({ state }: GroupRow) => state },
-  { title: 'LAG', value: ({ lag }: GroupRow) => number(lag), right: true },
+  { title: 'LAG', value: ({ lag }: GroupRow) => (lag === undefined ? 'unknown' : number(lag)), right: true },
   {
     title: 'LAG/S',
-    value: ({ lagPerSecond }: GroupRow) => `${lagPerSecond > 0 ? '+' : ''}${number(lagPerSecond)}`,
+    value: ({ lagPerSecond }: GroupRow) =>
+      lagPerSecond === undefined ? '-' : `${lagPerSecond > 0 ? '+' : ''}${number(lagPerSecond)}`,
     right: true,
   },
 ];

@@ -1,5 +1,6 @@
 /** `tidelog groups describe`: prints the offsets and lag, the members, or the state of consumer groups. */
 import {
+  settle,
   topicPartitions,
   type ConsumerGroupDescription,
   type Coordinator,
@@ -9,7 +10,7 @@ import {
 import type { TopicPartition } from '@tidelog/core';
 import { readConsumerLag } from '@tidelog/operations';
 import type { CommonFlags } from '../support/common-options.ts';
-import { printJson, printTable } from '../support/output.ts';
+import { printFailures, printJson, printTable } from '../support/output.ts';
 
 export interface DescribeFlags extends CommonFlags {
   readonly offsets?: boolean;
@@ -43,8 +44,11 @@ interface StateRow extends Omit<ConsumerGroupDescription, 'members'> {
 export async function describe(kafka: Kafka, flags: DescribeFlags, names: readonly string[]): Promise<void> {
   const views = [flags.offsets, flags.members, flags.state].filter((view) => view === true);
   if (views.length > 1) throw new Error('specify only one of --offsets, --members and --state');
-  const described = await kafka.admin.describeConsumerGroups(names);
-  const groups = names.flatMap((name) => described[name] ?? []);
+  const { results, failures } = await settle(kafka.admin.describeConsumerGroups(names));
+  const groups = names.flatMap((name) => (Object.hasOwn(results, name) ? (results[name] ?? []) : []));
+  const errors = Object.values(failures);
+  printFailures(errors);
+  if (groups.length === 0 && errors.length > 0) return;
   if (flags.state === true) return await showState(kafka, groups, flags);
   // Print a note for each group without members. Otherwise the user might mistake an empty table for a coordinator that
   // did not respond.
@@ -59,7 +63,10 @@ export async function describe(kafka: Kafka, flags: DescribeFlags, names: readon
  * Returns one row per group and partition, for the partitions that have a committed offset or are assigned to a member.
  */
 async function offsetRows({ admin }: Kafka, groups: readonly ConsumerGroupDescription[]): Promise<OffsetRow[]> {
-  const committed = await admin.listConsumerGroupOffsets(groups.map(({ groupId }) => groupId));
+  const { results: committed, failures } = await settle(
+    admin.listConsumerGroupOffsets(groups.map(({ groupId }) => groupId)),
+  );
+  printFailures(Object.values(failures));
   const positions = groups.map(({ groupId, members }) => ({ members, offsets: committed[groupId] }));
   const lags = await readConsumerLag(admin, positions);
   return groups.flatMap(({ groupId: group }, index) =>

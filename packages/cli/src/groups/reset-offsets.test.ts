@@ -24,5 +24,5 @@ test('timeMs parses a time without a zone as UTC and rejects invalid times', () 
 test('topicSpec parses a topic name with an optional list of partitions', () => {
   expect(topicSpec('orders')).toEqual({ topic: 'orders', partitions: undefined });
   expect(topicSpec('orders.eu:0,12')).toEqual({ topic: 'orders.eu', partitions: [0, 12] });
-  for (const text of ['', 'orders:', 'orders:a', 'or ders']) expect(() => topicSpec(text)).toThrow('invalid --topic');
+  for (const text of ['', 'orders:', 'orders:a', 'or ders']) expect(() => topicSpec(text)).toThrow('invalid topic');
 });

@@ -1,4 +1,5 @@
 /** Parses timestamps and ISO 8601 durations in the formats that `kafka-consumer-groups` accepts. */
+import { parseDate } from '../support/dates.ts';
 
 const time = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(:\d{2}(\.\d{1,3})?)?(Z|[+-]\d{2}:?\d{2})?$/;
 const duration = /^(-)?P(?:(\d+)D)?(?:T(?=\d)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/;
@@ -7,9 +8,9 @@ const duration = /^(-)?P(?:(\d+)D)?(?:T(?=\d)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\
 export function timeMs(text: string): number {
   const match = time.exec(text);
   const zone = match?.[3];
-  const parsed = match === null ? NaN : Date.parse(zone === undefined ? `${text}Z` : text);
+  const parsed = match === null ? NaN : parseDate(zone === undefined ? `${text}Z` : text);
   if (Number.isNaN(parsed))
-    throw new Error(`invalid --to-datetime "${text}": expected a time such as 2026-11-29T12:00:00.000`);
+    throw new Error(`invalid --to-datetime "${text}": expected a valid time such as 2026-11-29T12:00:00.000`);
   return parsed;
 }
 

@@ -12,22 +12,38 @@ export interface TopicSpec {
 
 export function topicSpec(text: string): TopicSpec {
   const match = /^([A-Za-z0-9._-]+)(?::(\d+(?:,\d+)*))?$/.exec(text);
-  if (match === null)
-    throw new Error(`invalid --topic "${text}": expected <name> or <name>:<partition>,<partition>,...`);
+  if (match === null) throw new Error(`invalid topic "${text}": expected <name> or <name>:<partition>,<partition>,...`);
   return { topic: match[1] ?? '', partitions: match[2]?.split(',').map(Number) };
 }
 
 /** Expands topic arguments to a list of partitions. Throws if a topic or partition does not exist. */
-export async function partitionsOf({ cluster }: Kafka, texts: readonly string[]): Promise<TopicPartition[]> {
+export async function partitionsOf(kafka: Kafka, texts: readonly string[]): Promise<TopicPartition[]> {
+  const { partitions, errors } = await findPartitions(kafka, texts);
+  if (errors[0] !== undefined) throw errors[0];
+  return partitions;
+}
+
+/** Expands topic arguments to the partitions that exist, and an error for each topic or partition that does not. */
+export async function findPartitions(
+  { cluster }: Kafka,
+  texts: readonly string[],
+): Promise<{ partitions: TopicPartition[]; errors: Error[] }> {
   const specs = texts.map(topicSpec);
   await cluster.metadata.refresh(specs.map(({ topic }) => topic));
-  return specs.flatMap(({ topic, partitions }) => {
-    const known = cluster.metadata.topic(topic);
-    if (known === undefined) throw new Error(`topic ${topic} does not exist`);
-    const existing = known.partitions.map(({ partition }) => partition);
-    const missing = partitions?.find((partition) => !existing.includes(partition));
-    if (missing !== undefined)
-      throw new Error(`partition ${missing} of topic ${topic} does not exist: expected 0 to ${existing.length - 1}`);
-    return (partitions ?? existing).map((partition) => ({ topic, partition }));
+  const errors: Error[] = [];
+  const found = specs.flatMap(({ topic, partitions }) => {
+    const existing = cluster.metadata.topic(topic)?.partitions.map(({ partition }) => partition);
+    if (existing === undefined) {
+      errors.push(new Error(`topic ${topic} does not exist`));
+      return [];
+    }
+    return (partitions ?? existing).flatMap((partition) => {
+      if (partition < existing.length) return [{ topic, partition }];
+      errors.push(
+        new Error(`partition ${partition} of topic ${topic} does not exist: expected 0 to ${existing.length - 1}`),
+      );
+      return [];
+    });
   });
+  return { partitions: found, errors };
 }

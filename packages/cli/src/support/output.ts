@@ -55,6 +55,12 @@ export function printNone(text: string): void {
   if (process.stdout.isTTY) console.log(text);
 }
 
+/** Reports the items of a command that failed on stderr, and makes the command exit with 1 if there are any. */
+export function printFailures(errors: readonly Error[]): void {
+  for (const { message } of errors) console.error(`tidelog: ${message}`);
+  if (errors.length > 0) process.exitCode = 1;
+}
+
 /** Prints the confirmation of a command that has no other result. */
 export function printDone(text: string, { json }: { readonly json?: boolean }): void {
   if (json === true) printJson({ done: text });

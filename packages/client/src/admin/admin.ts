@@ -56,6 +56,7 @@ export class Admin {
    *
    * @throws {ItemsFailedError} `TOPIC_ALREADY_EXISTS`, `INVALID_TOPIC_EXCEPTION`, `INVALID_PARTITIONS`,
    * `INVALID_REPLICATION_FACTOR`, `INVALID_REPLICA_ASSIGNMENT` or `INVALID_CONFIG`, by topic.
+   * @throws {KafkaError} `INVALID_ARGUMENT` if a count or a broker ID is not an integer. Nothing is created then.
    * @example
    * ```ts
    * await admin.createTopics({ orders: { partitions: 12, config: { 'cleanup.policy': 'compact' } } });
@@ -125,6 +126,7 @@ export class Admin {
    * Looks up offsets by position or by time, for whole topics or for single partitions.
    *
    * @throws {ItemsFailedError} `UNKNOWN_TOPIC_OR_PARTITION` or `LEADER_NOT_AVAILABLE`, by topic or partition.
+   * @throws {KafkaError} `INVALID_ARGUMENT` for an unknown offset spec or an invalid date.
    * @example
    * ```ts
    * await admin.listOffsets({ orders: 'latest', payments: { 0: new Date('2026-01-01') } });
@@ -423,6 +425,7 @@ export class Admin {
    * Commits offsets for a group that has no members, and returns the offsets that were committed.
    *
    * @throws {ItemsFailedError} `NON_EMPTY_GROUP` or `UNKNOWN_TOPIC_OR_PARTITION`, by partition.
+   * @throws {KafkaError} `INVALID_ARGUMENT` if an offset is negative or not an integer. Nothing is committed then.
    * @throws {KafkaError} the errors of {@link listOffsets} if an offset cannot be looked up. Nothing is committed then.
    * @example
    * ```ts

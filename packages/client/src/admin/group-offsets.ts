@@ -4,6 +4,7 @@ import { ErrorCode, OffsetCommit, OffsetDelete, OffsetFetch } from '@tidelog/pro
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';
 import { throwIfError } from '../kafka-error.ts';
+import { checkedPartitions, invalidArgument, isOffset } from './arguments.ts';
 import {
   asRecord,
   asVoid,
@@ -14,9 +15,10 @@ import {
   type AdminOptions,
   type ItemResponse,
 } from './items.ts';
-import { isOffsetSpec, listOffsets, type OffsetSpec } from './offsets.ts';
+import { checkOffsetSpec, isOffsetSpec, listOffsets, type OffsetSpec } from './offsets.ts';
 import {
   asNested,
+  flattenPartitions,
   groupByTopic,
   nestPartitions,
   partitionName,
@@ -25,6 +27,7 @@ import {
   type ByPartition,
   type PartitionsByTopic,
 } from './partitions.ts';
+import { missingPartitionAdvice } from './routing.ts';
 
 /** A group's committed position in one partition. */
 export interface OffsetAndMetadata {
@@ -100,9 +103,9 @@ export async function alterConsumerGroupOffsets(
   { groupId, offsets }: { readonly groupId: string; readonly offsets: NewOffsets },
   options: AdminOptions,
 ): Promise<ByPartition<number>> {
-  const specs = Object.entries(offsets).filter((entry): entry is [string, OffsetSpec] => isOffsetSpec(entry[1]));
-  const found = await listOffsets(cluster, Object.fromEntries(specs), options).catch(throwFirstFailure);
-  const resolved = { ...offsets, ...found } as ByPartition<number>;
+  const action = `Cannot alter the offset of group ${groupId} for`;
+  checkNewOffsets(action, offsets);
+  const resolved = await resolveOffsets(cluster, offsets, options);
   const topics = await Promise.all(
     Object.entries(resolved).map(async ([name, partitions]) => ({
       name,
@@ -121,9 +124,43 @@ export async function alterConsumerGroupOffsets(
     // Report UNKNOWN_MEMBER_ID as NON_EMPTY_GROUP. The coordinator returns it when a non-member commits offsets for a
     // group that has members.
     errorCode: errorCode === ErrorCode.UNKNOWN_MEMBER_ID ? ErrorCode.NON_EMPTY_GROUP : errorCode,
+    advice: missingPartitionAdvice(cluster, errorCode, result),
     result: { ...result, value: resolved[result.topic]?.[result.partition] ?? -1 },
   }));
-  return unwrap(outcomeOf(`Cannot alter the offset of group ${groupId} for`, responses), asNested);
+  return unwrap(outcomeOf(action, responses), asNested);
+}
+
+/** Rejects negative offsets too. The coordinator would store them, and consumers treat them as no committed offset. */
+function checkNewOffsets(action: string, offsets: NewOffsets): void {
+  for (const [topic, ofTopic] of Object.entries(offsets)) {
+    if (isOffsetSpec(ofTopic)) {
+      checkOffsetSpec(`${action} ${topic}`, ofTopic);
+      continue;
+    }
+    const invalid = checkedPartitions(action, { [topic]: ofTopic }).find(({ value }) => !isOffset(value));
+    if (invalid === undefined) continue;
+    const argument = { action: `${action} ${partitionName(invalid)}`, name: 'offset', value: invalid.value };
+    throw invalidArgument(argument, "an integer of at least 0, or 'earliest' or 'latest' for the whole topic");
+  }
+}
+
+/** Replaces each offset spec with the offsets that it refers to. */
+async function resolveOffsets(
+  cluster: Cluster,
+  offsets: NewOffsets,
+  options: AdminOptions,
+): Promise<ByPartition<number>> {
+  const specs = Object.entries(offsets).filter((entry): entry is [string, OffsetSpec] => isOffsetSpec(entry[1]));
+  const found = flattenPartitions(
+    await listOffsets(cluster, Object.fromEntries(specs), options).catch(throwFirstFailure),
+  );
+  // An empty partition has no record with the highest timestamp, so its lookup returns -1. Use its start instead.
+  const empty = nestPartitions(
+    found.filter(({ value }) => value < 0),
+    (): OffsetSpec => 'earliest',
+  );
+  const starts = flattenPartitions(await listOffsets(cluster, empty, options).catch(throwFirstFailure));
+  return { ...offsets, ...nestPartitions([...found, ...starts], ({ value }) => value) } as ByPartition<number>;
 }
 
 export async function deleteConsumerGroupOffsets(
@@ -134,6 +171,8 @@ export async function deleteConsumerGroupOffsets(
   const topics = groupByTopic(topicPartitions(partitions), ({ partition }) => ({ partitionIndex: partition }));
   const response = await cluster.request(routeTo.groupCoordinator(groupId), OffsetDelete, { groupId, topics }, options);
   throwIfError(`Cannot delete offsets of group ${groupId}`, response.errorCode);
-  const responses = partitionResponses(response.topics, asVoid);
+  const responses = partitionResponses(response.topics, asVoid).map((one) => {
+    return { ...one, advice: missingPartitionAdvice(cluster, one.errorCode, one.result) };
+  });
   unwrap(outcomeOf(`Cannot delete the offset of group ${groupId} for`, responses), asVoid);
 }

@@ -2,7 +2,7 @@
  * Runs an admin operation on many items (topics, partitions, groups, brokers). It sends one request per broker, retries
  * only the items that failed with a transient error, and keeps a result or an error for every item.
  */
-import { ErrorCode } from '@tidelog/protocol';
+import { ErrorCode, errorName } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { isTransient } from '../cluster/core/error-codes.ts';
 import type { RequestTarget } from '../cluster/target.ts';
@@ -36,6 +36,8 @@ export const acceptErrorCodes = { retryOn: (): boolean => false };
  * settle} to get typed access to the results of the items that succeeded.
  */
 export class ItemsFailedError extends KafkaError {
+  /** Always `'ItemsFailedError'`. */
+  override readonly name: string = 'ItemsFailedError';
   /**
    * The error of each failed item, keyed by the item's name: a topic name, a partition name such as `orders-0`, a group
    * ID or a broker ID.
@@ -86,7 +88,16 @@ export interface ItemResponse<T> {
   readonly name: string;
   readonly errorCode: number;
   readonly errorMessage?: string | null | undefined;
+  /** A suggested fix that replaces the general one for the error code. */
+  readonly advice?: string | undefined;
   readonly result: T;
+}
+
+type ItemError = Pick<ItemResponse<unknown>, 'errorCode' | 'errorMessage' | 'advice'>;
+
+function itemError(what: string, { errorCode, errorMessage, advice }: ItemError): KafkaError {
+  const error = brokerError(what, errorCode, errorMessage);
+  return advice === undefined ? error : new KafkaError(error.code, `${what}: ${errorName(errorCode)}. ${advice}`);
 }
 
 /**
@@ -194,10 +205,10 @@ class Attempt<Item, T> {
     }
   }
 
-  #onError(item: Item, { errorCode, errorMessage }: Pick<ItemResponse<T>, 'errorCode' | 'errorMessage'>): void {
+  #onError(item: Item, response: ItemError): void {
     const { action, nameOf } = this.#batch;
-    const error = brokerError(`${action} ${nameOf(item)}`, errorCode, errorMessage);
-    this.#fail(item, error, { retry: isTransient(errorCode) });
+    const error = itemError(`${action} ${nameOf(item)}`, response);
+    this.#fail(item, error, { retry: isTransient(response.errorCode) });
   }
 
   #fail(item: Item, error: KafkaError, { retry }: { readonly retry: boolean }): void {
@@ -213,9 +224,9 @@ class Attempt<Item, T> {
 /** Sorts the items of a final response into results and errors. */
 export function outcomeOf<T>(action: string, responses: readonly ItemResponse<T>[]): Outcome<T> {
   const outcome: Outcome<T> = { results: new Map(), failures: new Map() };
-  for (const { name, errorCode, errorMessage, result } of responses) {
-    if (errorCode === ErrorCode.NONE) outcome.results.set(name, result);
-    else outcome.failures.set(name, brokerError(`${action} ${name}`, errorCode, errorMessage));
+  for (const { name, result, ...error } of responses) {
+    if (error.errorCode === ErrorCode.NONE) outcome.results.set(name, result);
+    else outcome.failures.set(name, itemError(`${action} ${name}`, error));
   }
   return outcome;
 }

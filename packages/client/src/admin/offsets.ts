@@ -1,12 +1,12 @@
 /** Log offsets: looks them up (ListOffsets) and advances the log start offset (DeleteRecords). */
-import { DeleteRecords, ListOffsets } from '@tidelog/protocol';
+import { DeleteRecords, ErrorCode, ListOffsets } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { RequestTarget } from '../cluster/target.ts';
 import { KafkaError } from '../kafka-error.ts';
+import { checkedPartitions, invalidArgument, isOffset } from './arguments.ts';
 import { brokerTimeout, runBatch, unwrap, type AdminOptions } from './items.ts';
 import {
   asNested,
-  flattenPartitions,
   groupByTopic,
   leaderOf,
   partitionName,
@@ -46,6 +46,16 @@ const timestamps = { latest: -1, earliest: -2, 'max-timestamp': -3 } as const;
 
 export const isOffsetSpec = (value: unknown): value is OffsetSpec => typeof value === 'string' || value instanceof Date;
 
+const listAction = 'Cannot list the offsets of';
+
+/** `action` starts the error message and names the topic or partition. */
+export function checkOffsetSpec(action: string, value: unknown): void {
+  const isDate = value instanceof Date && !Number.isNaN(value.getTime());
+  if (isDate || (typeof value === 'string' && Object.hasOwn(timestamps, value))) return;
+  const expected = "'earliest', 'latest', 'max-timestamp' or a valid Date";
+  throw invalidArgument({ action, name: 'offset spec', value }, expected);
+}
+
 export async function listOffsets(
   cluster: Cluster,
   specs: OffsetSpecs,
@@ -72,7 +82,7 @@ export async function listOffsets(
       return found.errorCode === 0 && found.result.value < 0 ? (endByName.get(found.name) ?? found) : found;
     });
   };
-  const batch = { action: 'Cannot list the offsets of', items: partitions, nameOf: partitionName, targetOf: leaderOf };
+  const batch = { action: listAction, items: partitions, nameOf: partitionName, targetOf: leaderOf };
   const { results, failures } = await runBatch(cluster, { ...batch, send }, options);
   return unwrap({ results, failures: new Map([...unknownTopics, ...failures]) }, asNested);
 }
@@ -81,7 +91,12 @@ export async function listOffsets(
 async function expandTopics(cluster: Cluster, specs: OffsetSpecs, options: AdminOptions) {
   const unknownTopics = new Map<string, KafkaError>();
   const topics = Object.entries(specs).map(async ([topic, value]): Promise<PartitionValue<OffsetSpec>[]> => {
-    if (!isOffsetSpec(value)) return flattenPartitions({ [topic]: value });
+    if (typeof value === 'object' && !isOffsetSpec(value)) {
+      const listed = checkedPartitions(listAction, { [topic]: value });
+      for (const one of listed) checkOffsetSpec(`${listAction} ${partitionName(one)}`, one.value);
+      return listed;
+    }
+    checkOffsetSpec(`${listAction} ${topic}`, value);
     try {
       const { partitions } = await cluster.topicMetadata(topic, options);
       return partitions.map(({ partition }) => ({ topic, partition, value }));
@@ -99,13 +114,14 @@ export async function deleteRecords(
   before: ByPartition<number>,
   options: AdminOptions,
 ): Promise<ByPartition<number>> {
-  const items = flattenPartitions(before);
+  const action = 'Cannot delete records of';
+  const items = checkedPartitions(action, before);
   // Reject negative offsets. DeleteRecords treats -1 as the high watermark, so it would delete all records. A caller
   // can pass -1 by accident, because it is also the offset reported for a group that has not committed.
-  const invalid = items.find(({ value }) => !(value >= 0));
+  const invalid = items.find(({ value }) => value !== Infinity && !isOffset(value));
   if (invalid !== undefined) {
-    const text = `Cannot delete records of ${partitionName(invalid)} before ${invalid.value}`;
-    throw new KafkaError('INVALID_ARGUMENT', `${text}: expected an offset of at least 0, or Infinity`);
+    const argument = { action: `${action} ${partitionName(invalid)}`, name: 'offset', value: invalid.value };
+    throw invalidArgument(argument, 'an integer of at least 0, or Infinity');
   }
   const send = async (leader: RequestTarget, partitions: PartitionValue<number>[], attempt: AdminOptions) => {
     const topics = groupByTopic(partitions, ({ partition: partitionIndex, value }) => {
@@ -113,8 +129,19 @@ export async function deleteRecords(
     });
     const request = { topics, timeoutMs: brokerTimeout(attempt) };
     const response = await cluster.request(leader, DeleteRecords, request, attempt);
-    return partitionResponses(response.topics, ({ lowWatermark }) => lowWatermark);
+    return partitionResponses(response.topics, ({ lowWatermark }) => lowWatermark).map((one) => {
+      return { ...one, advice: deletionAdvice(one.errorCode, before[one.result.topic]?.[one.result.partition]) };
+    });
   };
-  const batch = { action: 'Cannot delete records of', items, nameOf: partitionName, targetOf: leaderOf, send };
+  const batch = { action, items, nameOf: partitionName, targetOf: leaderOf, send };
   return unwrap(await runBatch(cluster, batch, options), asNested);
+}
+
+/** DeleteRecords responses have no error message, so the client explains the errors that are specific to this API. */
+function deletionAdvice(errorCode: number, offset: number | undefined): string | undefined {
+  if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+    return `Offset ${offset} is above the high watermark: use at most the partition's latest offset (tidelog offsets)`;
+  }
+  if (errorCode !== ErrorCode.POLICY_VIOLATION) return undefined;
+  return "The topic's cleanup.policy must include delete: for a compacted topic, set cleanup.policy=compact,delete";
 }

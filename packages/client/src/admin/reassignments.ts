@@ -3,11 +3,12 @@ import { AlterPartitionReassignments, ListPartitionReassignments } from '@tidelo
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
 import { throwIfError } from '../kafka-error.ts';
+import { checkBrokerIds, checkedPartitions } from './arguments.ts';
 import { asVoid, brokerTimeout, outcomeOf, unwrap, type AdminOptions } from './items.ts';
 import {
-  flattenPartitions,
   groupByTopic,
   nestPartitions,
+  partitionName,
   partitionResponses,
   type ByPartition,
   type PartitionsByTopic,
@@ -49,7 +50,9 @@ export async function alterPartitionReassignments(
   reassignments: NewPartitionReassignments,
   { allowReplicationFactorChange = true, ...options }: AlterPartitionReassignmentsOptions,
 ): Promise<void> {
-  const topics = groupByTopic(flattenPartitions(reassignments), ({ partition, value }) => {
+  const topics = groupByTopic(checkedPartitions('Cannot reassign', reassignments), ({ topic, partition, value }) => {
+    const action = `Cannot reassign partition ${partitionName({ topic, partition })}`;
+    if (value !== null) checkBrokerIds({ action, name: 'replicas', value });
     return { partitionIndex: partition, replicas: value === null ? null : [...value] };
   });
   const request = { topics, allowReplicationFactorChange, timeoutMs: brokerTimeout(options) };

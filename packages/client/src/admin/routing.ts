@@ -1,4 +1,5 @@
 /** Finds the brokers for many request targets at once, with one Metadata or FindCoordinator request for all of them. */
+import type { TopicPartition } from '@tidelog/core';
 import { ErrorCode, FindCoordinator } from '@tidelog/protocol';
 import type { Cluster, RequestOptions } from '../cluster/cluster.ts';
 import { routeTo, type CoordinatorType, type RequestTarget } from '../cluster/target.ts';
@@ -6,7 +7,9 @@ import { routeTo, type CoordinatorType, type RequestTarget } from '../cluster/ta
 type LookupOptions = Pick<RequestOptions, 'timeoutMs' | 'signal' | 'retry'>;
 
 /** The broker to send a request to, or the error that explains why none is available. */
-type Route = RequestTarget | { readonly errorCode: number; readonly errorMessage?: string | null };
+type Route =
+  | RequestTarget
+  | { readonly errorCode: number; readonly errorMessage?: string | null; readonly advice?: string | undefined };
 
 /**
  * Looks up the leaders and coordinators among `targets`. Returns a function that maps each of them to its broker and
@@ -41,8 +44,22 @@ export async function resolveTargets(
     if (leader !== undefined) return routeTo.broker(leader.nodeId);
     const exists = image.topics.get(topic)?.partitions[partition] !== undefined;
     const errorCode = exists ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    return { errorCode: image.errorOf(topic) ?? errorCode };
+    const topicError = image.errorOf(topic);
+    if (topicError !== undefined) return { errorCode: topicError };
+    return { errorCode, advice: missingPartitionAdvice(cluster, errorCode, target) };
   };
+}
+
+/** Explains `UNKNOWN_TOPIC_OR_PARTITION` if the cached metadata shows that only the partition is missing. */
+export function missingPartitionAdvice(
+  { metadata }: Cluster,
+  errorCode: number,
+  { topic, partition }: TopicPartition,
+): string | undefined {
+  const partitions = metadata.image.topics.get(topic)?.partitions;
+  if (errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || partitions === undefined) return undefined;
+  if (partitions[partition] !== undefined) return undefined;
+  return `Topic ${topic} has no partition ${partition}: expected 0 to ${partitions.length - 1}`;
 }
 
 async function findCoordinators(

@@ -12,6 +12,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { ClusterImage, type Partition, type Topic } from '../cluster/core/cluster-image.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
+import { checkBrokerIds, checkCount, invalidArgument, maxInt16, maxInt32 } from './arguments.ts';
 import {
   acceptErrorCodes,
   asRecord,
@@ -101,6 +102,12 @@ function controllerBatch<T>(
   return { action, items, nameOf: String, targetOf: () => routeTo.controller, send };
 }
 
+function checkAssignment(action: string, assignment: unknown): void {
+  const argument = { action, name: 'assignment', value: assignment };
+  if (!Array.isArray(assignment)) throw invalidArgument(argument, 'an array with the broker IDs of each partition');
+  for (const [index, value] of assignment.entries()) checkBrokerIds({ action, name: `assignment[${index}]`, value });
+}
+
 export async function createTopics(
   cluster: Cluster,
   topics: Readonly<Record<string, NewTopic>>,
@@ -108,6 +115,10 @@ export async function createTopics(
 ): Promise<Record<string, CreatedTopic>> {
   const requestOf = (name: string) => {
     const { partitions = -1, replicationFactor = -1, assignment = [], config = {} } = topics[name] ?? {};
+    const action = `Cannot create topic ${name}`;
+    checkCount({ action, name: 'partitions', value: partitions }, maxInt32);
+    checkCount({ action, name: 'replicationFactor', value: replicationFactor }, maxInt16);
+    checkAssignment(action, assignment);
     const isAssigned = assignment.length > 0;
     return {
       name,
@@ -151,7 +162,10 @@ export async function createPartitions(
 ): Promise<void> {
   const requestOf = (name: string) => {
     const value = wanted[name] ?? 0;
-    const { count, assignment } = typeof value === 'number' ? { count: value, assignment: undefined } : value;
+    const { count, assignment } = typeof value === 'object' ? value : { count: value, assignment: undefined };
+    const action = `Cannot add partitions to topic ${name}`;
+    checkCount({ action, name: 'count', value: count }, maxInt32);
+    checkAssignment(action, assignment ?? []);
     return { name, count, assignments: assignment?.map((ids) => ({ brokerIds: [...ids] })) ?? null };
   };
   const all = Object.keys(wanted);

@@ -143,7 +143,9 @@ export class Traffic {
 
   async #sample(): Promise<void> {
     // Ignore a failure to read the consumer groups, because produce throughput can be measured without them.
-    const groups = await readGroups(this.#reader, allVisible).catch(() => []);
+    const listed = await readGroups(this.#reader, allVisible).catch(() => []);
+    // Skip a group whose offsets could not be read. Its empty list of topics would be charted as no lag.
+    const groups = listed.filter(({ lag, topics }) => lag !== undefined || topics.length > 0);
     const { admin } = this.#reader.kafka;
     await this.#cluster.metadata.refreshAll();
     const partitions = [...this.#cluster.metadata.image.topics.values()].flatMap(partitionsOfTopic);

@@ -137,7 +137,9 @@ async function commitOffsets(kafka: Kafka, { groupId, topic, partitions }: Offse
     named.set(special, await offsetsAt(kafka, topic, special === earliest ? 'earliest' : 'latest'));
   }
   const offsets = partitions.map(({ partition, offset }) => {
-    return [partition, named.get(Number(offset))?.get(partition) ?? Number(offset)];
+    const resolved = named.get(Number(offset));
+    // A partition that the lookup did not return does not exist. Send offset 0, so that the coordinator reports that.
+    return [partition, resolved === undefined ? Number(offset) : (resolved.get(partition) ?? 0)];
   });
   try {
     await kafka.admin.alterConsumerGroupOffsets(groupId, { [topic]: Object.fromEntries(offsets) });

@@ -10,7 +10,7 @@ export interface GroupReader {
   readonly times: RecordTimestampCache;
 }
 
-/** Returns all visible groups, sorted by time lag with the highest first. */
+/** Returns all visible groups, sorted by time lag with the highest first. Unknown lag counts as the highest. */
 export async function readGroups(
   { kafka: { admin }, times }: GroupReader,
   visibility: Visibility,
@@ -23,9 +23,20 @@ export async function readGroups(
   return groups
     .map(({ groupId, type, state }, index) => {
       const offsets = (lags[index] ?? []).map((one) => offsetView(one, times));
-      return { groupId, type: type.toLowerCase(), state, ...totalsOf(offsets) };
+      // Without a response from the coordinator, the group's offsets are unknown, and so is its lag.
+      const totals = Object.hasOwn(results, groupId) ? totalsOf(offsets) : { topics: [] };
+      return { groupId, type: type.toLowerCase(), state, ...totals };
     })
-    .toSorted((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0) || b.lag - a.lag || (a.groupId < b.groupId ? -1 : 1));
+    .toSorted(byLag);
+}
+
+function byLag(a: GroupSummary, b: GroupSummary): number {
+  return (
+    Number(b.lag === undefined) - Number(a.lag === undefined) ||
+    (b.lagMs ?? 0) - (a.lagMs ?? 0) ||
+    (b.lag ?? 0) - (a.lag ?? 0) ||
+    (a.groupId < b.groupId ? -1 : 1)
+  );
 }
 
 /** @throws {KafkaError} `GROUP_ID_NOT_FOUND` if the group does not exist. */
@@ -70,11 +81,18 @@ function totalsOf(offsets: readonly GroupOffset[]): Pick<GroupSummary, 'lag' | '
     ([name, partitions]) => ({
       name,
       committed: sumOf(partitions.map(({ committed }) => committed)),
-      lag: sumOf(partitions.map(({ lag }) => lag)),
-      lagMs: maxOf(partitions.map(({ lagMs }) => lagMs)),
+      ...combinedLag(partitions),
     }),
   );
-  return { lag: sumOf(topics.map(({ lag }) => lag)), lagMs: maxOf(topics.map(({ lagMs }) => lagMs)), topics };
+  return { ...combinedLag(withCommit), topics };
+}
+
+/** The combined lag is unknown if the lag of any partition is, because a partial sum would hide a backlog. */
+function combinedLag(partitions: readonly GroupOffset[]): Pick<GroupSummary, 'lag' | 'lagMs'> {
+  if (partitions.some(({ lag }) => lag === undefined)) return {};
+  const lagging = partitions.filter(({ lag }) => lag !== 0);
+  if (lagging.length === 0) return { lag: 0, lagMs: 0 };
+  return { lag: sumOf(lagging.map(({ lag }) => lag)), lagMs: maxOf(lagging.map(({ lagMs }) => lagMs)) };
 }
 
 function sumOf(values: readonly (number | undefined)[]): number {

@@ -21,14 +21,17 @@ export interface ResetRequest {
 
 /**
  * Returns the new offsets by group ID without committing them.
- * @throws {KafkaError} `INVALID_REQUEST` for a shift without a committed offset, or the error of a failed offset
- * lookup.
+ * @throws {KafkaError} `INVALID_REQUEST` for a shift without a committed offset, `GROUP_ID_NOT_FOUND` if all
+ * topics of a group that does not exist are selected, or the error of a failed offset lookup.
  */
 export async function planOffsetReset(admin: Admin, request: ResetRequest): Promise<Map<string, OffsetChange[]>> {
   const { groupIds, target } = request;
   const committed = await admin.listConsumerGroupOffsets(groupIds);
   const partitionsOf = (groupId: string): readonly TopicPartition[] =>
     request.partitions ?? flattenPartitions(committed[groupId] ?? {});
+  // OffsetFetch reports no error for an unknown group, so describe the groups that have nothing to reset. A reset of
+  // explicit partitions may create its group, as in Kafka.
+  await admin.describeConsumerGroups(groupIds.filter((groupId) => partitionsOf(groupId).length === 0));
   const all = groupIds.flatMap(partitionsOf);
   const list = (spec: OffsetSpec) =>
     admin.listOffsets(

@@ -3,8 +3,13 @@ import { Type } from 'typebox';
 import { count, oneOf, orNull, time, type Shape } from './shape.ts';
 
 const lagFields = {
-  lag: count('The consumer lag: the number of records between the committed offset and the end offset'),
-  lagMs: Type.Optional(count('The age of the oldest unconsumed record in milliseconds')),
+  lag: Type.Optional(
+    count(
+      'The consumer lag: the number of records between the committed offset and the end offset. Absent if it is ' +
+        'unknown, for example because a partition is offline',
+    ),
+  ),
+  lagMs: Type.Optional(count('The age of the oldest unconsumed record in milliseconds. Absent if it is unknown')),
 };
 
 const committed = count('The sum of the committed offsets of all partitions');
@@ -38,8 +43,7 @@ const GroupOffset = Type.Object({
   partition: count(),
   committed: Type.Optional(count('The committed offset. Absent before the first commit')),
   end: Type.Optional(count()),
-  lag: Type.Optional(lagFields.lag),
-  lagMs: lagFields.lagMs,
+  ...lagFields,
   memberId: Type.Optional(Type.String({ description: 'The member that the partition is assigned to' })),
 });
 export type GroupOffset = Shape<typeof GroupOffset>;

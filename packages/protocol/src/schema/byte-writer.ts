@@ -10,7 +10,7 @@
  * Long.MIN_VALUE.
  */
 import { Chunks, writeUuid, type Uuid } from '@tidelog/core';
-import { ErrorCode, ProtocolError } from '../errors.ts';
+import { EncodeError, ErrorCode } from '../errors.ts';
 import { maxStringBytes } from './reader.ts';
 
 const slabBytes = 32 * 1024;
@@ -259,7 +259,8 @@ export class ByteWriter {
 }
 
 /** Creates the error for a value that the expected wire type cannot represent. */
-export function cannotEncode(type: string, value: unknown): ProtocolError {
-  const shown = typeof value === 'object' ? Object.prototype.toString.call(value) : JSON.stringify(value);
-  return new ProtocolError(ErrorCode.INVALID_REQUEST, `cannot encode ${shown} as ${type}`);
+export function cannotEncode(type: string, value: unknown): EncodeError {
+  const primitive = (): string => (typeof value === 'string' ? JSON.stringify(value) : String(value));
+  const shown = typeof value === 'object' && value !== null ? Object.prototype.toString.call(value) : primitive();
+  return new EncodeError(ErrorCode.INVALID_REQUEST, `cannot encode ${shown} as ${type}`);
 }

@@ -3,6 +3,7 @@
  * each field type, and default values.
  */
 import { ErrorCode, ProtocolError } from '../errors.ts';
+import { cannotEncode } from './byte-writer.ts';
 import type { FieldPlan, StructPlan, ValuePlan } from './plan.ts';
 import type { Reader } from './reader.ts';
 import type { Writer } from './writer.ts';
@@ -67,5 +68,5 @@ export function reject(name: string): never {
 
 /** Throws the error for a value that should be a struct but is not an object. */
 export function rejectStruct(value: unknown): never {
-  throw new ProtocolError(ErrorCode.INVALID_REQUEST, `cannot encode ${String(value)} as a struct`);
+  throw cannotEncode('a struct', value);
 }

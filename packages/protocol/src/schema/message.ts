@@ -6,7 +6,7 @@
  * ignored. `decodePrefix` returns where those bytes start.
  */
 import type { Chunks } from '@tidelog/core';
-import { ErrorCode, ProtocolError } from '../errors.ts';
+import { EncodeError, ErrorCode, ProtocolError } from '../errors.ts';
 import { closureCodec } from './closure-codec.ts';
 import type { Codec, SteppedEncode } from './codec.ts';
 import { codeGenerationAllowed, compiledCodec } from './compiled-codec.ts';
@@ -141,7 +141,8 @@ export class Message<Value = unknown, Input = unknown> {
 
   #withContext(cause: unknown, version: number): unknown {
     if (!(cause instanceof ProtocolError)) return cause;
-    return new ProtocolError(cause.code, `${this.name} v${version}: ${cause.detail}`, { cause });
+    const Class = cause instanceof EncodeError ? EncodeError : ProtocolError;
+    return new Class(cause.code, `${this.name} v${version}: ${cause.detail}`, { cause });
   }
 }
 

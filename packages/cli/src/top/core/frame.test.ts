@@ -34,3 +34,16 @@ test('a partition that becomes available again does not cause a throughput spike
   const frame = frameOf({ at: 0, topics, groups: [] }, snapshot(1000, { orders: 500 }, {}));
   expect(frame.topics).toMatchObject([{ recordsPerSecond: 0, bytesPerSecond: 0 }]);
 });
+
+test('a group with unknown lag is listed first and has no lag trend', () => {
+  const at = (time: number, lag: number | undefined) => ({
+    at: time,
+    topics: [],
+    groups: [
+      { groupId: 'known', state: 'Stable', lag: 5 },
+      { groupId: 'offline', state: 'Stable', lag },
+    ],
+  });
+  expect(frameOf(at(0, 9), at(1000, undefined)).groups[0]).toMatchObject({ lag: undefined, lagPerSecond: undefined });
+  expect(frameOf(at(0, undefined), at(1000, 9)).groups[0]).toMatchObject({ lag: 9, lagPerSecond: undefined });
+});

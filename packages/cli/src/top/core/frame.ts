@@ -22,7 +22,8 @@ export interface TopicState {
 export interface GroupState {
   readonly groupId: string;
   readonly state: string;
-  readonly lag: number;
+  /** Undefined if the lag is unknown, for example because a partition is offline. */
+  readonly lag: number | undefined;
 }
 
 export interface TopicRow extends TopicState {
@@ -31,8 +32,8 @@ export interface TopicRow extends TopicState {
 }
 
 export interface GroupRow extends GroupState {
-  /** Positive if the lag is growing, and negative if the group is catching up. */
-  readonly lagPerSecond: number;
+  /** Positive if the lag is growing, and negative if the group is catching up. Undefined if either lag is unknown. */
+  readonly lagPerSecond: number | undefined;
 }
 
 export interface Frame {
@@ -62,8 +63,9 @@ export function frameOf(before: Snapshot, now: Snapshot): Frame {
     groups: now.groups
       .map((group) => {
         const then = groupsThen.get(group.groupId) ?? group;
+        if (group.lag === undefined || then.lag === undefined) return { ...group, lagPerSecond: undefined };
         return { ...group, lagPerSecond: (group.lag - then.lag) / seconds };
       })
-      .toSorted((a, b) => b.lag - a.lag || (a.groupId < b.groupId ? -1 : 1)),
+      .toSorted((a, b) => (b.lag ?? Infinity) - (a.lag ?? Infinity) || (a.groupId < b.groupId ? -1 : 1)),
   };
 }

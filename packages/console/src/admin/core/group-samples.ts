@@ -55,15 +55,18 @@ export class GroupSamples {
     this.#samples = [];
   }
 
-  /** Returns a group's lag history, counting only the topics that the viewer may describe. */
+  /**
+   * Returns a group's lag history, counting only the topics that the viewer may describe. Samples in which the lag was
+   * unknown are omitted.
+   */
   historyOf(groupId: string, viewer: Visibility): GroupHistory {
     const seen = this.#samples.flatMap(({ time, groups }) => {
       const topics = groups.get(groupId)?.filter(({ name }) => viewer.canDescribe('TOPIC', name));
-      return topics === undefined ? [] : [{ time, topics }];
+      return topics === undefined || topics.some(({ lag }) => lag === undefined) ? [] : [{ time, topics }];
     });
     return {
       times: seen.map(({ time }) => time),
-      lag: seen.map(({ topics }) => topics.reduce((sum, { lag }) => sum + lag, 0)),
+      lag: seen.map(({ topics }) => topics.reduce((sum, { lag = 0 }) => sum + lag, 0)),
       lagMs: seen.map(({ topics }) => topics.reduce((most, { lagMs = 0 }) => Math.max(most, lagMs), 0)),
     };
   }

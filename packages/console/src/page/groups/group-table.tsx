@@ -33,7 +33,7 @@ export function GroupTable({ groups }: { groups: readonly GroupSummary[] }): JSX
               <td class="number">
                 <LagText lag={lag} lagMs={lagMs} />
               </td>
-              <td class="number">{countText(lag)}</td>
+              <td class="number">{lag === undefined ? <span class="quiet">unknown</span> : countText(lag)}</td>
               <td class="wide quiet cut">{topics.map(({ name }) => name).join(', ')}</td>
             </tr>
           ))}

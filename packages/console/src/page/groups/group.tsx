@@ -66,6 +66,7 @@ export function Group({ groupId }: { groupId: string }): JSX.Element {
 function verdictOn({ lag, lagMs, members, offsets }: GroupView): string {
   const isRead = members.length > 0 ? '' : ' The group has no active members.';
   if (offsets.length === 0) return `No committed offsets.${isRead}`;
+  if (lag === undefined) return `Consumer lag is unknown, because a partition is unavailable.${isRead}`;
   if (lag === 0) return `No consumer lag.${isRead}`;
   const since = lagMs === undefined ? '' : ` (${durationText(lagMs)})`;
   return `Consumer lag: ${countOf(lag, 'record')}${since}.${isRead}`;
@@ -138,7 +139,7 @@ function Offsets({ offsets, members }: OffsetsProps): JSX.Element {
             <td class="lag">
               <span>
                 <progress max={most} value={lag ?? 0} aria-label={`${topic}-${partition}`} />
-                {countText(lag ?? 0)}
+                {lag === undefined ? '-' : countText(lag)}
               </span>
             </td>
             <td class="number wide mono">{committed}</td>

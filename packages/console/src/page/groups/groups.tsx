@@ -37,9 +37,12 @@ export function Groups(): JSX.Element {
 }
 
 /** Summarizes the lag of all groups in one sentence. The groups must be sorted with the highest lag first. */
-function verdictOn([first, ...others]: readonly GroupSummary[]): string {
-  if (first === undefined || first.lag === 0) return 'No group has consumer lag.';
-  const othersWithLag = others.filter(({ lag }) => lag > 0).length;
+function verdictOn(groups: readonly GroupSummary[]): string {
+  const unknown = groups.filter(({ lag }) => lag === undefined).length;
+  if (unknown > 0) return `The lag of ${countOf(unknown, 'group')} is unknown, because a partition is unavailable.`;
+  const [first, ...others] = groups;
+  if (first?.lag === undefined || first.lag === 0) return 'No group has consumer lag.';
+  const othersWithLag = others.filter(({ lag }) => lag !== 0).length;
   const lag = first.lagMs === undefined ? countOf(first.lag, 'record') : durationText(first.lagMs);
   const total = othersWithLag === 0 ? '' : ` ${countOf(othersWithLag + 1, 'group')} have lag.`;
   return `Highest consumer lag: ${first.groupId} (${lag}).${total}`;

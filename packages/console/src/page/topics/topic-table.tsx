@@ -16,7 +16,7 @@ export interface TopicRow {
   readonly topic: TopicSummary;
   /** Records produced per second in each sample, oldest first. */
   readonly recent: readonly number[];
-  /** The highest time lag of any group, or undefined if no group consumes the topic. */
+  /** The highest time lag of any group: `Infinity` if one is unknown, or undefined if no group consumes the topic. */
   readonly lagMs: number | undefined;
 }
 
@@ -92,8 +92,14 @@ const Row = memo(({ row: { topic, recent, lagMs }, index }: { row: TopicRow; ind
         <span>{rateText(recent.at(-1) ?? 0)}</span>
       </td>
       <td class="number medium">
-        {lagMs === undefined ? <span class="quiet">no groups</span> : lagMs === 0 ? 'no lag' : durationText(lagMs)}
+        <TopicLag lagMs={lagMs} />
       </td>
     </tr>
   );
 });
+
+function TopicLag({ lagMs }: Pick<TopicRow, 'lagMs'>): JSX.Element {
+  if (lagMs === undefined) return <span class="quiet">no groups</span>;
+  if (lagMs === Infinity) return <span class="quiet">unknown</span>;
+  return <>{lagMs === 0 ? 'no lag' : durationText(lagMs)}</>;
+}

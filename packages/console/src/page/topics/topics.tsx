@@ -63,8 +63,8 @@ function rowsOf(
 ): readonly TopicRow[] {
   const recent = new Map(traffic?.topics.map((one) => [one.name, one.recent]));
   const lags = new Map<string, number>();
-  for (const { name, lagMs } of groups.flatMap((group) => group.topics)) {
-    if (lagMs !== undefined) lags.set(name, Math.max(lagMs, lags.get(name) ?? 0));
+  for (const { name, lagMs = Infinity } of groups.flatMap((group) => group.topics)) {
+    lags.set(name, Math.max(lagMs, lags.get(name) ?? 0));
   }
   return topics.map((topic) => ({ topic, recent: recent.get(topic.name) ?? [], lagMs: lags.get(topic.name) }));
 }
