@@ -1,5 +1,6 @@
 /** `tidelog configs`: the equivalent of kafka-configs for topics, brokers, groups and client metrics subscriptions. */
-import { settle, type ConfigResource, type ConfigSource, type Kafka } from '@tidelog/client';
+import { readFileSync } from 'node:fs';
+import { settle, type ConfigResource, type ConfigSource, type Kafka, type ResourceConfig } from '@tidelog/client';
 import type { Command } from 'commander';
 import { noRetry } from '../support/admin.ts';
 import {
@@ -10,7 +11,7 @@ import {
   withCommonOptions,
   type CommonFlags,
 } from '../support/common-options.ts';
-import { printDone, printJson, printTable } from '../support/output.ts';
+import { printDone, printFailures, printJson, printTable } from '../support/output.ts';
 
 interface EntityFlags extends CommonFlags {
   readonly entityType?: string;
@@ -24,6 +25,7 @@ interface EntityFlags extends CommonFlags {
 
 interface AlterFlags extends EntityFlags {
   readonly addConfig: string[];
+  readonly addConfigFile?: string;
   readonly deleteConfig: string[];
 }
 
@@ -53,12 +55,13 @@ export function addConfigs(program: Command): void {
   withEntity(configs.command('describe').description('show configuration overrides, or all settings with --all'))
     .option('--all', 'include settings that have their default value')
     .addHelpText('after', '\nExample:\n  tidelog configs describe orders --all')
-    .action((name: string | undefined, flags: EntityFlags & { all?: boolean }) => {
+    .action((name: string | undefined, flags: DescribeFlags) => {
       const named = withTopicOf(name, flags);
       return withClient(flags, (kafka) => describe(kafka, named));
     });
   withEntity(configs.command('alter').description('set or delete configuration overrides'))
     .option('--add-config <key=value,...>', 'settings to add or update (repeatable)', collect, [])
+    .option('--add-config-file <file>', 'properties file with settings to add or update')
     .option('--delete-config <key,...>', 'settings to reset to their defaults (repeatable)', collect, [])
     .addHelpText(
       'after',
@@ -82,7 +85,7 @@ function withEntity(command: Command): Command {
     .option('--broker-logger <id>', 'broker ID, for its log levels')
     .option('--group <name>', 'group ID')
     .option('--entity-type <type>', `entity type, as in kafka-configs: ${Object.keys(resourcesByType).join(', ')}`)
-    .option('--entity-name <name>', 'entity name or broker ID, with --entity-type')
+    .option('--entity-name <name>', 'entity name or broker ID, with --entity-type (describe: all entities by default)')
     .option('--entity-default', 'with --entity-type brokers, select the default for all brokers');
 }
 
@@ -112,15 +115,49 @@ function resourceOf(flags: EntityFlags): ConfigResource {
   return toResource(resourceName);
 }
 
-async function describe(kafka: Kafka, flags: EntityFlags & { all?: boolean }): Promise<void> {
+type DescribeFlags = EntityFlags & { readonly all?: boolean };
+
+async function describe(kafka: Kafka, flags: DescribeFlags): Promise<void> {
+  const { entityType, entityName, entityDefault, topic, broker, brokerLogger, group } = flags;
+  const isUnnamed = [entityName, entityDefault, topic, broker, brokerLogger, group].every((one) => one === undefined);
+  if (entityType !== undefined && isUnnamed) return await describeAll(kafka, entityType, flags);
   const resource = resourceOf(flags);
   const entries = await kafka.admin.describeConfig(resource, { includeDocumentation: true, ...noRetry });
+  const shown = shownEntries({ resource, entries }, flags);
+  if (flags.json === true) printJson(shown);
+  else printEntries(shown);
+}
+
+/** Describes every entity of a type. */
+async function describeAll({ admin }: Kafka, entityType: string, flags: DescribeFlags): Promise<void> {
+  const [kind = ''] = Object.keys(resourceOf({ ...flags, entityType, entityName: '0' }));
+  const resources =
+    kind === 'topic'
+      ? (await admin.listTopics({ internal: true, ...noRetry })).map((topic) => ({ topic }))
+      : (await admin.listConfigResources(noRetry)).filter((resource) => kind in resource);
+  const { results, failures } = await settle(
+    admin.describeConfigs(resources, { includeDocumentation: true, ...noRetry }),
+  );
+  printFailures(Object.values(failures));
+  const entities = results.map((config) => {
+    return { name: String(Object.values(config.resource)[0] ?? '<default>'), configs: shownEntries(config, flags) };
+  });
+  if (flags.json === true) return printJson(entities);
+  for (const { name, configs } of entities) {
+    console.log(`\n${name}`);
+    printEntries(configs);
+  }
+}
+
+function shownEntries({ resource, entries }: ResourceConfig, flags: DescribeFlags) {
   const isDefault = (source: ConfigSource): boolean =>
     source === 'DEFAULT_CONFIG' || (source === 'STATIC_BROKER_CONFIG' && !('broker' in resource));
-  const shown = Object.entries(entries)
+  return Object.entries(entries)
     .map(([name, entry]) => ({ name, ...entry }))
     .filter(({ source }) => flags.all === true || !isDefault(source));
-  if (flags.json === true) return printJson(shown);
+}
+
+function printEntries(shown: ReturnType<typeof shownEntries>): void {
   if (shown.length === 0) return console.log('No overrides are set. Use --all to include the defaults.');
   printTable(shown, [
     { title: 'KEY', value: ({ name }) => name },
@@ -139,9 +176,11 @@ async function alter(kafka: Kafka, flags: AlterFlags): Promise<void> {
   const deleted = flags.deleteConfig.flatMap((names) => names.split(',')).map((name) => name.trim());
   const changes = [
     ...keyValues(flags.addConfig, '--add-config').map(({ name, value }) => [name, value] as const),
+    ...(await propertiesIn(flags.addConfigFile)),
     ...deleted.map((name) => [name, null] as const),
   ];
-  if (changes.length === 0) throw new Error('nothing to change: specify --add-config or --delete-config');
+  if (changes.length === 0)
+    throw new Error('nothing to change: specify --add-config, --add-config-file or --delete-config');
   const resource = resourceOf(flags);
   if (deleted.length > 0) await checkKeysExist(kafka, resource, deleted);
   await kafka.admin.alterConfig(resource, uniqueKeys(changes), { viaAnyBroker: true, ...noRetry });
@@ -163,6 +202,12 @@ async function checkKeysExist({ admin }: Kafka, resource: ConfigResource, keys: 
   throw new Error(
     `invalid --delete-config "${unknown}": no such key; run "tidelog configs describe" to see the overrides`,
   );
+}
+
+async function propertiesIn(file: string | undefined): Promise<(readonly [string, string])[]> {
+  if (file === undefined) return [];
+  const { collectProperties } = await import('@tidelog/config');
+  return [...collectProperties({ file: readFileSync(file, 'utf8') })];
 }
 
 function uniqueKeys<T>(entries: readonly (readonly [string, T])[]): Record<string, T> {

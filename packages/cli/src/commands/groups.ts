@@ -1,6 +1,6 @@
 /** `tidelog groups`: the equivalent of kafka-consumer-groups, for both the classic and the consumer protocol. */
 import { partitionName, partitionsByTopic, settle, type Kafka } from '@tidelog/client';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { describe, type DescribeFlags } from '../groups/describe-groups.ts';
 import { reset, type ResetFlags } from '../groups/reset-offsets.ts';
 import { partitionsOf } from '../groups/topic-specs.ts';
@@ -83,6 +83,19 @@ function addReset(groups: Command): void {
     .option('--shift-by <n>', 'shift the committed offset by n, which may be negative', wholeNumber)
     .option('--to-datetime <time>', 'reset to a time, such as 2026-11-29T12:00:00.000 (UTC by default)')
     .option('--by-duration <duration>', 'reset to an ISO 8601 duration before now, such as PT2H30M or P1D')
+    .addOption(
+      new Option('--from-file <file>', 'reset to the offsets in a CSV file, as written by --export').conflicts([
+        'topic',
+        'toEarliest',
+        'toLatest',
+        'toCurrent',
+        'toOffset',
+        'shiftBy',
+        'toDatetime',
+        'byDuration',
+      ]),
+    )
+    .option('--export', 'print the new offsets as CSV')
     .option('--dry-run', 'print the new offsets without committing them (default)')
     .option('--execute', 'commit the new offsets')
     .addHelpText(
@@ -90,6 +103,8 @@ function addReset(groups: Command): void {
       examples(
         'groups reset-offsets billing --topic orders --to-earliest',
         'groups reset-offsets billing --topic orders:0,1 --shift-by -100 --execute',
+        'groups reset-offsets billing --all-topics --to-current --export > offsets.csv',
+        'groups reset-offsets billing --from-file offsets.csv --execute',
         'groups reset-offsets --all-groups --all-topics --by-duration PT1H --execute',
       ),
     )

@@ -1,5 +1,6 @@
 /** `tidelog offsets`: prints the earliest, latest or timestamp-based offsets of partitions, like kafka-get-offsets. */
-import { nestPartitions, settle, type OffsetSpec } from '@tidelog/client';
+import { nestPartitions, settle, type Kafka, type OffsetSpec } from '@tidelog/client';
+import type { TopicPartition } from '@tidelog/core';
 import { dateOf } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { findPartitions } from '../groups/topic-specs.ts';
@@ -7,10 +8,13 @@ import { noRetry } from '../support/admin.ts';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { parseDate } from '../support/dates.ts';
 import { printFailures, printJson } from '../support/output.ts';
+import { isTopicPattern, partitionMatcher, topicMatcher } from '../support/topic-patterns.ts';
 
 interface OffsetsFlags extends CommonFlags {
   readonly topic: readonly string[];
   readonly partitions?: string;
+  readonly topicPartitions?: string;
+  readonly excludeInternalTopics?: boolean;
   readonly time: string;
 }
 
@@ -26,8 +30,15 @@ export function addOffsets(program: Command): void {
     .description('print the latest, earliest or timestamp-based offsets of partitions')
     .argument('[topics...]', 'topics or partitions, such as orders or orders:0,1 (default: all topics)');
   withCommonOptions(command)
-    .option('--topic <name>', 'topic name (repeatable; alternative to the arguments)', collect, [])
+    .option(
+      '--topic <name>',
+      'topic name or regular expression (repeatable; alternative to the arguments)',
+      collect,
+      [],
+    )
     .option('--partitions <0,1,...>', 'include only these partitions of each topic')
+    .option('--topic-partitions <a:0,b:1-3,...>', 'topic patterns with a partition or a range, whose end is excluded')
+    .option('--exclude-internal-topics', 'omit internal topics such as __consumer_offsets')
     .option('--time <when>', 'latest, earliest, max-timestamp, a date, or a Unix timestamp in ms', 'latest')
     .addHelpText('after', examples)
     .action(show);
@@ -35,17 +46,8 @@ export function addOffsets(program: Command): void {
 
 async function show(names: readonly string[], flags: OffsetsFlags): Promise<void> {
   const spec = specOf(flags.time);
-  const wanted = flags.partitions?.split(',').map((text) => text.trim());
   await withClient(flags, async (kafka) => {
-    const named = [...names, ...flags.topic];
-    if (named.length === 0) {
-      await kafka.cluster.metadata.refreshAll();
-      named.push(...[...kafka.cluster.metadata.image.topics.keys()].toSorted());
-    }
-    const { partitions: all, errors } = await findPartitions(kafka, named);
-    printFailures(errors);
-    const partitions = all.filter(({ partition }) => wanted === undefined || wanted.includes(String(partition)));
-    if (all.length > 0 && partitions.length === 0) throw new Error(`partition ${flags.partitions} does not exist`);
+    const partitions = await selectPartitions(kafka, [...names, ...flags.topic], flags);
     const specs = nestPartitions(partitions, () => spec);
     const { results } = await settle(kafka.admin.listOffsets(specs, { fallBackToLatest: false, ...noRetry }));
     const rows = partitions.map((one) => ({ ...one, offset: results[one.topic]?.[one.partition] }));
@@ -57,6 +59,37 @@ async function show(names: readonly string[], flags: OffsetsFlags): Promise<void
       else console.log(`${topic}:${partition}:${offset < 0 ? '' : offset}`);
     }
   });
+}
+
+/** Returns the selected partitions that exist, and reports the names that select nothing. */
+async function selectPartitions(
+  kafka: Kafka,
+  named: readonly string[],
+  flags: OffsetsFlags,
+): Promise<TopicPartition[]> {
+  const { topicPartitions: rules, partitions: numbers } = flags;
+  if (rules !== undefined && (named.length > 0 || numbers !== undefined)) {
+    throw new Error('--topic-partitions cannot be combined with topics or --partitions');
+  }
+  const isPattern = (text: string): boolean => !text.includes(':') && isTopicPattern(text);
+  const needsList = named.length === 0 || named.some(isPattern);
+  const existing = needsList ? await kafka.admin.listTopics({ internal: flags.excludeInternalTopics !== true }) : [];
+  const expanded = named.flatMap((text) => {
+    const found = isPattern(text) ? existing.filter(topicMatcher(text)) : [text];
+    if (found.length === 0) printFailures([new Error(`no topic matches "${text}"`)]);
+    return found;
+  });
+  const { partitions: all, errors } = await findPartitions(kafka, named.length === 0 ? existing : expanded);
+  printFailures(errors);
+  if (rules !== undefined) {
+    const matching = all.filter(partitionMatcher(rules));
+    if (matching.length === 0) throw new Error(`no partition matches --topic-partitions "${rules}"`);
+    return matching;
+  }
+  const wanted = numbers?.split(',').map((text) => text.trim());
+  const partitions = all.filter(({ partition }) => wanted === undefined || wanted.includes(String(partition)));
+  if (all.length > 0 && partitions.length === 0) throw new Error(`partition ${numbers} does not exist`);
+  return partitions;
 }
 
 /**

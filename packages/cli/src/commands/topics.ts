@@ -1,5 +1,5 @@
 /** `tidelog topics`: creates, lists, describes, alters and deletes topics, like kafka-topics. */
-import { KafkaError, settle, type Kafka, type TopicDescription } from '@tidelog/client';
+import { KafkaError, settle, type Admin, type Kafka, type TopicDescription } from '@tidelog/client';
 import { Option, type Command } from 'commander';
 import { noRetry } from '../support/admin.ts';
 import {
@@ -11,7 +11,8 @@ import {
   withCommonOptions,
   type CommonFlags,
 } from '../support/common-options.ts';
-import { printDone, printJson, printNames, printNone, printTable } from '../support/output.ts';
+import { printDone, printFailures, printJson, printNames, printNone, printTable } from '../support/output.ts';
+import { isTopicPattern, matchingTopics, topicMatcher } from '../support/topic-patterns.ts';
 
 interface TopicFlags extends CommonFlags {
   readonly topic?: string;
@@ -25,7 +26,12 @@ interface CreateFlags extends TopicFlags {
   readonly ifNotExists?: boolean;
 }
 
-interface DescribeFlags extends TopicFlags {
+interface ListFlags extends TopicFlags {
+  readonly excludeInternal?: boolean;
+}
+
+interface DescribeFlags extends ListFlags {
+  readonly topicId?: string;
   readonly underReplicatedPartitions?: boolean;
   readonly unavailablePartitions?: boolean;
 }
@@ -54,10 +60,13 @@ export function addTopics(program: Command): void {
       const topic = oneName('--topic', name, flags.topic);
       return withClient(flags, (kafka) => create(kafka, topic, flags));
     });
-  withCommonOptions(topics.command('list').description('list all topics')).action((flags: CommonFlags) =>
-    withClient(flags, (kafka) => list(kafka, flags)),
-  );
+  withCommonOptions(topics.command('list').description('list all topics'))
+    .option('--topic <pattern>', 'list only the topics that match a regular expression')
+    .option('--exclude-internal', 'omit internal topics such as __consumer_offsets')
+    .action((flags: ListFlags) => withClient(flags, (kafka) => list(kafka, flags)));
   withTopic(topics.command('describe').description('show the leaders, replicas and configuration of one or all topics'))
+    .option('--topic-id <id>', 'describe the topic with this ID')
+    .option('--exclude-internal', 'omit internal topics such as __consumer_offsets')
     .option('--under-replicated-partitions', 'show only under-replicated partitions')
     .option('--unavailable-partitions', 'show only partitions without a leader')
     .action((name: string | undefined, flags: DescribeFlags) => {
@@ -80,9 +89,10 @@ export function addTopics(program: Command): void {
 }
 
 function withTopic(command: Command): Command {
+  const description = command.name() === 'create' ? 'topic name' : 'topic name or regular expression';
   return withCommonOptions(command)
-    .argument('[topic]', 'topic name')
-    .option('--topic <name>', 'topic name (alternative to the argument)');
+    .argument('[topic]', description)
+    .option('--topic <name>', `${description} (alternative to the argument)`);
 }
 
 /** Creates a numeric option that defaults to -1, which makes the cluster use its setting `key`. */
@@ -112,14 +122,18 @@ async function create({ admin }: Kafka, name: string, flags: CreateFlags): Promi
   console.log(`Created topic ${name}: ${partitions}, replication factor ${replicationFactor}.`);
 }
 
-async function list({ admin }: Kafka, flags: CommonFlags): Promise<void> {
-  const names = await admin.listTopics({ internal: true, ...noRetry });
+async function list({ admin }: Kafka, flags: ListFlags): Promise<void> {
+  const all = await admin.listTopics({ internal: flags.excludeInternal !== true, ...noRetry });
+  const names = flags.topic === undefined ? all : all.filter(topicMatcher(flags.topic));
   if (flags.json === true) printJson(names);
   else printNames(names, 'There are no topics.');
 }
 
 async function describe(kafka: Kafka, topicName: string | undefined, flags: DescribeFlags): Promise<void> {
-  const topics = await describeAll(kafka, topicName);
+  const topics = (await describeAll(kafka, topicName)).filter(({ topicId, isInternal }) => {
+    return (flags.topicId ?? topicId) === topicId && !(isInternal && flags.excludeInternal === true);
+  });
+  if (flags.topicId !== undefined && topics.length === 0) throw new Error(`no topic has the ID ${flags.topicId}`);
   const wanted = (partition: Partition): boolean => {
     if (flags.underReplicatedPartitions === true) return partition.inSyncReplicas.length < partition.replicas.length;
     return flags.unavailablePartitions === true ? partition.leaderId < 0 : true;
@@ -155,9 +169,15 @@ function printPartitions(partitions: readonly Partition[]): void {
   ]);
 }
 
+/** Expands a regular expression to the matching topics, and returns a topic name unchanged. */
+async function namesOf(admin: Admin, text: string, options: { readonly internal: boolean }): Promise<string[]> {
+  return isTopicPattern(text) ? matchingTopics(text, await admin.listTopics(options)) : [text];
+}
+
 async function describeAll({ admin }: Kafka, name: string | undefined): Promise<TopicDescription[]> {
+  const names = name === undefined ? [] : await namesOf(admin, name, { internal: true });
   try {
-    return Object.values(await admin.describeTopicPartitions(name === undefined ? [] : [name], noRetry));
+    return Object.values(await admin.describeTopicPartitions(names, noRetry));
   } catch (error) {
     if (!(error instanceof KafkaError) || error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
     throw new Error(`topic ${name} does not exist; run "tidelog topics list" to see all topics`, { cause: error });
@@ -180,13 +200,31 @@ async function configsOf(
   );
 }
 
-async function addPartitions(kafka: Kafka, name: string, flags: TopicFlags & { partitions: string }): Promise<void> {
+async function addPartitions(
+  { admin }: Kafka,
+  text: string,
+  flags: TopicFlags & { partitions: string },
+): Promise<void> {
   const count = Number(flags.partitions);
-  await kafka.admin.createPartitions({ [name]: count });
-  printDone(`Topic ${name} now has ${count} partitions.`, flags);
+  const names = await namesOf(admin, text, { internal: false });
+  const changed = await changedTopics(
+    names,
+    admin.createPartitions(Object.fromEntries(names.map((name) => [name, count]))),
+  );
+  printDone(changed.map((name) => `Topic ${name} now has ${count} partitions.`).join('\n'), flags);
 }
 
-async function remove(kafka: Kafka, name: string, flags: TopicFlags): Promise<void> {
-  await kafka.admin.deleteTopics([name]);
-  printDone(`Deleted topic ${name}.`, flags);
+async function remove({ admin }: Kafka, text: string, flags: TopicFlags): Promise<void> {
+  const names = await namesOf(admin, text, { internal: false });
+  const deleted = await changedTopics(names, admin.deleteTopics(names));
+  printDone(deleted.map((name) => `Deleted topic ${name}.`).join('\n'), flags);
+}
+
+/** Returns the topics for which a change succeeded and reports the others. Throws if it failed for all of them. */
+async function changedTopics(names: readonly string[], change: Promise<void>): Promise<string[]> {
+  const { failures } = await settle(change);
+  const changed = names.filter((name) => !Object.hasOwn(failures, name));
+  if (changed.length === 0) await change;
+  printFailures(Object.values(failures));
+  return changed;
 }

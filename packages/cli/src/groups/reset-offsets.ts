@@ -2,11 +2,13 @@
  * `tidelog groups reset-offsets`: computes and prints the new offset of each partition, and commits it with --execute.
  * The coordinator accepts these commits only while the group has no members.
  */
+import { readFileSync } from 'node:fs';
 import { partitionName, settle, type Kafka } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
 import { commitOffsetReset, planOffsetReset, type ResetTarget } from '@tidelog/operations';
 import type { CommonFlags } from '../support/common-options.ts';
-import { printJson, printTable } from '../support/output.ts';
+import { printFailures, printJson, printTable } from '../support/output.ts';
+import { csvLine, parseOffsetsCsv } from './offsets-csv.ts';
 import { durationMs, timeMs } from './reset-times.ts';
 import { partitionsOf } from './topic-specs.ts';
 
@@ -20,6 +22,8 @@ export interface ResetFlags extends CommonFlags {
   readonly shiftBy?: string;
   readonly toDatetime?: string;
   readonly byDuration?: string;
+  readonly fromFile?: string;
+  readonly export?: boolean;
   readonly dryRun?: boolean;
   readonly execute?: boolean;
 }
@@ -32,12 +36,12 @@ interface ResetRow extends TopicPartition {
 }
 
 export async function reset(kafka: Kafka, flags: ResetFlags, names: readonly string[]): Promise<void> {
-  const target = targetOf(flags, Date.now());
-  if ((flags.allTopics === true) === flags.topic.length > 0) throw new Error('specify either --topic or --all-topics');
   if (flags.execute === true && flags.dryRun === true) throw new Error('specify only one of --execute and --dry-run');
-  const partitions = flags.allTopics === true ? undefined : await partitionsOf(kafka, flags.topic);
+  if (flags.export === true && flags.json === true) throw new Error('specify only one of --export and --json');
   // Plan all groups first, so that an invalid reset is rejected before any offset is committed.
-  const plans = await planOffsetReset(kafka.admin, { groupIds: names, target, partitions });
+  const plans = await (flags.fromFile === undefined
+    ? planFromOptions(kafka, flags, names)
+    : planFromFile(kafka, flags.fromFile, names));
   const rows: ResetRow[] = [];
   for (const [group, plan] of plans) {
     const result = flags.execute === true ? await settle(commitOffsetReset(kafka.admin, group, plan)) : undefined;
@@ -46,8 +50,43 @@ export async function reset(kafka: Kafka, flags: ResetFlags, names: readonly str
       rows.push({ group, topic, partition, newOffset, error });
     }
   }
-  print(rows, flags);
+  if (flags.export === true) printCsv(rows, names);
+  else print(rows, flags);
   if (rows.some(({ error }) => typeof error === 'string')) process.exitCode = 1;
+}
+
+type Plans = Awaited<ReturnType<typeof planOffsetReset>>;
+
+async function planFromOptions(kafka: Kafka, flags: ResetFlags, groupIds: readonly string[]): Promise<Plans> {
+  const target = targetOf(flags, Date.now());
+  if ((flags.allTopics === true) === flags.topic.length > 0) throw new Error('specify either --topic or --all-topics');
+  const partitions = flags.allTopics === true ? undefined : await partitionsOf(kafka, flags.topic);
+  return await planOffsetReset(kafka.admin, { groupIds, target, partitions });
+}
+
+/** Plans the offsets in a CSV file. Like `--to-offset`, it clamps each of them to the available range. */
+async function planFromFile({ admin }: Kafka, path: string, groupIds: readonly string[]): Promise<Plans> {
+  const lines = parseOffsetsCsv(readFileSync(path, 'utf8'), path);
+  if (groupIds.length > 1 && lines.some(({ group }) => group === undefined)) {
+    throw new Error(`${path}: to reset several groups, every line must be group,topic,partition,offset`);
+  }
+  const plans: Plans = new Map();
+  for (const groupId of groupIds) {
+    const own = lines.filter(({ group = groupId }) => group === groupId);
+    if (own.length === 0) {
+      printFailures([new Error(`${path} has no offsets for group ${groupId}`)]);
+      continue;
+    }
+    const wanted = new Map(own.map((line) => [partitionName(line), line]));
+    const request = { groupIds: [groupId], target: { kind: 'earliest' }, partitions: [...wanted.values()] } as const;
+    const toStart = (await planOffsetReset(admin, request)).get(groupId) ?? [];
+    const plan = toStart.map((change) => {
+      const offset = wanted.get(partitionName(change))?.offset ?? change.after;
+      return { ...change, after: Math.min(change.end, Math.max(change.after, offset)) };
+    });
+    plans.set(groupId, plan);
+  }
+  return plans;
 }
 
 /** Returns the reset target that the options select. Throws unless they select exactly one. */
@@ -62,10 +101,18 @@ export function targetOf(flags: Partial<ResetFlags>, now: number): ResetTarget {
   if (flags.byDuration !== undefined) targets.push({ kind: 'time', timestamp: now - durationMs(flags.byDuration) });
   const [target] = targets;
   if (target === undefined || targets.length > 1) {
-    const all = '--to-earliest, --to-latest, --to-current, --to-offset, --shift-by, --to-datetime, --by-duration';
+    const all =
+      '--to-earliest, --to-latest, --to-current, --to-offset, --shift-by, --to-datetime, --by-duration, --from-file';
     throw new Error(`specify exactly one of ${all}`);
   }
   return target;
+}
+
+function printCsv(rows: readonly ResetRow[], groupIds: readonly string[]): void {
+  for (const { group, error, newOffset: offset, ...topicPartition } of rows) {
+    if (typeof error === 'string') printFailures([new Error(error)]);
+    else console.log(csvLine({ group: groupIds.length > 1 ? group : undefined, ...topicPartition, offset }));
+  }
 }
 
 function print(rows: readonly ResetRow[], flags: ResetFlags): void {
