@@ -133,6 +133,16 @@ test('a producer expires when it is idle, not when its record timestamps are old
   expect(producers.size).toBe(0);
 });
 
+test('a verification in flight outlasts a short producer.id.expiration.ms', () => {
+  const producers = new Producers();
+  const batch = { producerId, producerEpoch: 0, baseSequence: 0, supportsEpochBump: true, wallNow: 0 };
+  const guard = producers.startVerification(batch);
+  producers.expire(30_000, 3000);
+  expect(errorOf(producers, data(0), guard)).toBe(ErrorCode.NONE);
+  producers.expire(86_400_000, 3000);
+  expect(errorOf(producers, data(0), guard)).toBe(ErrorCode.INVALID_TXN_STATE);
+});
+
 test('only the most recently used pending verifications are kept', () => {
   const producers = new Producers();
   const start = (id: number): VerificationGuard | undefined =>

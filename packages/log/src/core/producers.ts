@@ -29,6 +29,11 @@ import {
  * producer ID, and a verification that the coordinator rejects is never cleared by a batch.
  */
 const verificationsMax = 10_000;
+/**
+ * The minimum age at which a pending verification expires. A short producer.id.expiration.ms must not remove one while
+ * its request is in flight, because the producer would get the fatal error INVALID_TXN_STATE.
+ */
+const verificationMinAgeMs = 86_400_000;
 
 export interface OpenTransaction {
   readonly producerId: number;
@@ -207,17 +212,17 @@ export class Producers {
    * since the previous call is kept, even if its record timestamps are older than that.
    */
   expire(wallNow: number, expirationMs: number, jumps: ClockJumps = []): void {
-    const hasExpired = (timestamp: number): boolean =>
-      wallNow - timestamp - leadSince(jumps, timestamp) >= expirationMs;
+    const ageOf = (timestamp: number): number => wallNow - timestamp - leadSince(jumps, timestamp);
     const before = this.#expiryCandidates;
     this.#expiryCandidates = new Set();
     for (const entry of this.#entries.values()) {
-      if (entry.currentTxnFirstOffset >= 0 || !hasExpired(entry.lastTimestamp)) continue;
+      if (entry.currentTxnFirstOffset >= 0 || ageOf(entry.lastTimestamp) < expirationMs) continue;
       if (before.has(entry)) this.#entries.delete(entry.producerId);
       else this.#expiryCandidates.add(entry);
     }
     for (const [producerId, verification] of this.#verifications) {
-      if (hasExpired(verification.startedAt)) this.#verifications.delete(producerId);
+      const hasExpired = ageOf(verification.startedAt) >= Math.max(expirationMs, verificationMinAgeMs);
+      if (hasExpired) this.#verifications.delete(producerId);
     }
   }
 
