@@ -3,6 +3,7 @@ import type { GroupCoordinatorConfig, TransactionCoordinatorConfig } from '@tide
 import type { Millis } from '@tidelog/core';
 import type { TokenSecret } from '@tidelog/security/sasl';
 import type { LifecycleTimings } from './lifecycle/core/lifecycle-core.ts';
+import type { ProducerEvictionConfig } from './produce/producer-eviction.ts';
 import type { ReplicationConfig } from './replication/replication-deps.ts';
 import type { InternalTopicConfig } from './topics/coordinator-topics.ts';
 
@@ -23,6 +24,7 @@ export interface BrokerConfig {
   readonly maxRequestPartitions: number;
   /** fetch.max.bytes */
   readonly fetchMaxBytes: number;
+  readonly producerEviction: ProducerEvictionConfig;
   /** max.incremental.fetch.session.cache.slots */
   readonly fetchSessionSlots: number;
   /** log.retention.check.interval.ms */

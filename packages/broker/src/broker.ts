@@ -32,6 +32,7 @@ import { GroupLags } from './lag/group-lag.ts';
 import { BrokerLifecycle, type BrokerIdentity } from './lifecycle/broker-lifecycle.ts';
 import type { LifecycleState } from './lifecycle/core/lifecycle-core.ts';
 import { laggingReplicas, RestartReadiness, type LaggingReplica } from './lifecycle/core/restart-readiness.ts';
+import { ProducerEviction } from './produce/producer-eviction.ts';
 import { Replicas } from './replication/replicas.ts';
 import type { TopicSettings } from './replication/replication-deps.ts';
 import type { ReplicationRates } from './replication/replication-quotas.ts';
@@ -76,6 +77,7 @@ export class Broker {
   readonly lags: GroupLags;
   readonly #retention: GroupRetention;
   readonly #producerIds: ProducerIds;
+  readonly #eviction: ProducerEviction;
   readonly #verifier: TransactionVerifier;
   readonly #markers: PartitionMarkers;
   readonly #options: BrokerOptions;
@@ -124,6 +126,7 @@ export class Broker {
     const settingsOf = (image: MetadataImage, topic: string): WaitSettings | undefined => this.#waitsOf(image, topic);
     this.#retention = new GroupRetention({ logger, metrics, store, replicas, peers, settingsOf });
     const brokerEpoch = (): number => this.#lifecycle?.brokerEpoch ?? -1;
+    this.#eviction = new ProducerEviction({ ...options, config: config.producerEviction, replicas: this.replicas });
     this.#producerIds = new ProducerIds({ world, logger, controller, nodeId, brokerEpoch });
     const producerIds = this.#producerIds;
     const timeoutMs = transactions.requestTimeoutMs;
@@ -201,6 +204,7 @@ export class Broker {
     this.#lifecycle.start();
     this.#every('check retention', config.retentionCheckIntervalMs, () => this.#checkRetention());
     this.#every('write checkpoints', config.checkpointIntervalMs, () => store.checkpoint());
+    this.#every('evict producers', config.producerEviction.idleMs, () => this.#eviction.run());
     this.#every('expire producers', config.producerIdExpirationCheckIntervalMs, () => store.expireProducers());
   }
 

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
+import { limitConfigs } from './broker/limit-configs.ts';
 import { brokerDefinition, configDefinitions, type ConfigTable } from './config-tables.ts';
 import { nearestKey } from './nearest-key.ts';
 
@@ -14,6 +15,7 @@ if (!existsSync(file)) {
 
 /** Tidelog's own keys, which Kafka does not have. */
 const own = new Set([
+  ...Object.keys(limitConfigs),
   'flush.before.ack',
   'log.flush.before.ack',
   'retention.waits.for.groups',

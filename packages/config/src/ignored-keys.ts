@@ -22,13 +22,13 @@ interface Reason {
 
 const reasons: readonly Reason[] = [
   {
+    why: 'Java plugins are not supported, so this restriction would not be enforced. Use the topic.policy.* settings',
+    keys: ['alter.config.policy.class.name', 'create.topic.policy.class.name'],
+    protects: true,
+  },
+  {
     why: 'Java plugins are not supported, so this restriction would not be enforced',
-    keys: [
-      'alter.config.policy.class.name',
-      'create.topic.policy.class.name',
-      'client.quota.callback.class',
-      'ssl.engine.factory.class',
-    ],
+    keys: ['client.quota.callback.class', 'ssl.engine.factory.class'],
     protects: true,
   },
   {

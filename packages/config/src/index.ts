@@ -49,3 +49,4 @@ export {
 export { collectProperties, type Properties } from './node/properties.ts';
 export { rejectUnenforcedSetting } from './node/unenforced-settings.ts';
 export { isSecretKey } from './secret-keys.ts';
+export { allowedConfigsKey, parseTopicConfigRules, type TopicConfigRule } from './topic-config-rules.ts';

@@ -13,6 +13,7 @@ export interface ControllerCounters {
   readonly newActiveControllers: Counter;
   readonly timedOutBrokerHeartbeats: Counter;
   readonly leaderElections: Counter;
+  readonly rejectedTokens: Counter;
   readonly uncleanLeaderElections: Counter;
 }
 
@@ -39,7 +40,15 @@ export function publishMetrics(metrics: Metrics, { state, isActive }: Source): C
   gauge('lastcommittedrecordoffset', 'Offset of the last committed metadata record', () => state.committed.offset);
   const elections = (name: string, help: string): Counter =>
     metrics.counter({ name: `kafka_controller_controllerstats_${name}`, help });
+  metrics.gaugeOf(
+    { name: 'tidelog_state_delegation_tokens_used_entries', help: 'Number of delegation tokens' },
+    () => state.image.delegationTokens.size,
+  );
   return {
+    rejectedTokens: metrics.counter({
+      name: 'tidelog_state_delegation_tokens_rejected_total',
+      help: 'Number of delegation tokens rejected because of a limit',
+    }),
     leaderElections: elections('leaderelectionrateandtimems_count', 'Number of partition leader elections'),
     uncleanLeaderElections: elections('uncleanleaderelections_total', 'Number of unclean leader elections'),
     newActiveControllers: counter('newactivecontrollerscount', 'Number of active controller changes'),

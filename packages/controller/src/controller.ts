@@ -142,6 +142,7 @@ export class Controller {
    */
   handlers(others: readonly BoundHandler[] = [], maxRequestElements?: number): readonly BoundHandler[] {
     const { world, logger, metrics = noMetrics, nodeId, clusterId, raft, authorizer, quotas, config } = this.#options;
+    const log = new RateLimitedLog(world, logger);
     const own = controllerHandlers({
       controller: this,
       authorizer,
@@ -150,6 +151,10 @@ export class Controller {
       nodeId,
       clusterId,
       logger,
+      onTokenLimit: (principal, reason) => {
+        this.#counters.rejectedTokens.add();
+        log.write('warn', 'tokenLimit', { principal }, `rejected a delegation token: ${reason}`);
+      },
       quorum: () => this.#quorum(),
       kraftVersion: {
         reject: (version) => raft.rejectKraftVersion({ epoch: this.#activeEpoch ?? -1, version }),
@@ -165,7 +170,6 @@ export class Controller {
       listenerKind: 'controller',
       maxRequestElements,
     });
-    const log = new RateLimitedLog(world, logger);
     return [...own, envelopeHandler({ controller: this, authorizer, dispatcher, log, clock: world.clock })];
   }
 

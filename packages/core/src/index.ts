@@ -10,6 +10,7 @@ export { isLoopback } from './loopback.ts';
 export { nativeLibrary } from './native-library.ts';
 export { RateLimitedLog } from './rate-limited-log.ts';
 export { SeededRandom, type Random } from './random.ts';
+export { monitoredLimit, noStateLimit, StateLimit, textBytes } from './state-limit.ts';
 export { firstStepOf, type Steps } from './steps.ts';
 export {
   isUuid,

@@ -55,3 +55,4 @@ export { Checkpoints } from './store/checkpoints.ts';
 export { LogStore } from './store/log-store.ts';
 export { PartitionLog } from './partition/partition-log.ts';
 export type { CreateLog, LogStoreConfig, LogStoreOptions } from './store/store-options.ts';
+export { ProducerLimit } from './core/producer-limit.ts';

@@ -24,6 +24,8 @@ export interface HttpOptions {
   readonly logger: Logger;
   readonly listener: HttpListener;
   readonly metrics: MetricsRegistry;
+  /** prometheus.max.scrape.bytes */
+  readonly maxScrapeBytes: number;
   /** http.metrics.token */
   readonly metricsToken: string | undefined;
   readonly unreadResponses: UnreadResponses;
@@ -71,10 +73,10 @@ export function createDeferredHttp(options: DeferredHttpOptions): { open(): void
 
 export async function startHttp(options: HttpOptions): Promise<HttpEndpoint> {
   const { fastify } = (await import('fastify')).default;
-  const { listener, metrics, world } = options;
+  const { listener, metrics, world, logger, maxScrapeBytes: maxBytes } = options;
   const app = fastify({ forceCloseConnections: true, ...httpsOptions(listener) });
   options.unreadResponses.limit(app, 'http');
-  addRoutes(app, options, await MetricsExporter.open(metrics, world));
+  addRoutes(app, options, await MetricsExporter.open(metrics, world, { maxBytes, logger }));
   return { port: await listen(app, listener), close: () => app.close() };
 }
 

@@ -80,6 +80,7 @@ export class TidelogNode {
       const http = createDeferredHttp({
         ...options,
         unreadResponses,
+        maxScrapeBytes: config.reader.number('prometheus.max.scrape.bytes'),
         metricsToken: config.reader.optionalString('http.metrics.token'),
         listener,
         notReady: () => notReady(),

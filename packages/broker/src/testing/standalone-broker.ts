@@ -238,6 +238,7 @@ const config: BrokerConfig = {
   fetchMaxBytes: 1 << 20,
   fetchSessionSlots: 10,
   retentionCheckIntervalMs: dayMs,
+  producerEviction: { max: Infinity, idleMs: 600_000 },
   producerIdExpirationCheckIntervalMs: dayMs,
   checkpointIntervalMs: dayMs,
   tokenSecret: new TokenSecret('secret'),

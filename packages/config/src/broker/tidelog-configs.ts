@@ -3,8 +3,10 @@
  * `flush.before.ack`.
  */
 import { boolean, int, list, long, password, string } from '../config-spec.ts';
+import { limitConfigs } from './limit-configs.ts';
 
 export const tidelogConfigs = {
+  ...limitConfigs,
   'http.listeners': list(['http://0.0.0.0:8080'], {
     doc: 'Address (http:// or https://) for metrics and health checks. If empty, they are disabled.',
   }),

@@ -39,6 +39,8 @@ export interface ControllerDeps {
   readonly nodeId: number;
   readonly clusterId: string;
   readonly logger: Logger;
+  /** Reports that a limit prevented a principal from creating a delegation token. */
+  readonly onTokenLimit: (principal: string, reason: string) => void;
   /** Returns the state of the Raft quorum, or undefined while no leader is known. */
   readonly quorum: () => RaftNodeState | undefined;
   readonly kraftVersion: KraftVersion;

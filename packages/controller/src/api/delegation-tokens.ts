@@ -43,7 +43,8 @@ export const createDelegationToken = handler(
       }
       if (tokenSecret === undefined)
         return { records: [], response: responseFor(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED) };
-      const { records, response } = decideCreateDelegationToken(state, { owner, requester, request });
+      const onLimit = (reason: string): void => deps.onTokenLimit(requester, reason);
+      const { records, response } = decideCreateDelegationToken(state, { owner, requester, request, onLimit });
       return { records, response: responseFor(response) };
     }, responseFor);
   },

@@ -19,6 +19,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
 import { rejection, type Rejection, type MaybeRejection } from './rejection.ts';
+import { checkConfigPolicy } from './topic-policy.ts';
 import { isElrEnabled, minInSyncReplicasKey } from './topic-settings.ts';
 
 export interface ConfigResource {
@@ -74,7 +75,9 @@ export function planConfigChanges(
     if (rejected !== undefined) return rejected;
   }
   const rejected =
-    checkElr(context, resource, current, next) ?? catchConfigError(() => validate(context, resource, next));
+    checkElr(context, resource, current, next) ??
+    catchConfigError(() => validate(context, resource, next)) ??
+    checkConfigPolicy(context, { resourceType, resourceName, texts: next, isNew: false });
   return rejected ?? differences(resource, current, next);
 }
 

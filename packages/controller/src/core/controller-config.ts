@@ -5,6 +5,7 @@
 import type { Millis } from '@tidelog/core';
 import type { MetadataRecord, SupportedFeature } from '@tidelog/metadata';
 import type { TokenSecret } from '@tidelog/security/sasl';
+import { noTopicPolicy, type TopicPolicy } from './topic-policy.ts';
 
 export interface ControllerConfig {
   /** broker.session.timeout.ms: a broker that sends no heartbeat for this long is fenced. */
@@ -43,6 +44,13 @@ export interface ControllerConfig {
   readonly tokenExpiryMs: Millis;
   /** delegation.token.expiry.check.interval.ms */
   readonly tokenExpiryCheckIntervalMs: Millis;
+  /** max.delegation.tokens. Kafka has no such setting. */
+  readonly maxTokens: number;
+  /** max.delegation.tokens.per.user. Kafka has no such setting. */
+  readonly maxTokensPerUser: number;
+  /** max.delegation.token.bytes. Kafka has no such setting. */
+  readonly maxTokenBytes: number;
+  readonly topicPolicy: TopicPolicy;
   /** A CreateTopics or CreatePartitions request that adds more partitions than this fails with POLICY_VIOLATION. */
   readonly maxPartitionsPerRequest: number;
   /** The static configuration from server.properties, which dynamic configs override. */
@@ -73,6 +81,10 @@ export const defaultControllerConfig: ControllerConfig = {
   tokenMaxLifetimeMs: 604_800_000,
   tokenExpiryMs: 86_400_000,
   tokenExpiryCheckIntervalMs: 3_600_000,
+  maxTokens: 10_000,
+  maxTokensPerUser: 1000,
+  maxTokenBytes: 4096,
+  topicPolicy: noTopicPolicy,
   maxPartitionsPerRequest: 10_000,
   staticConfigs: new Map(),
   supportedFeatures: [

@@ -19,6 +19,7 @@ import type { GroupRecord } from './core/group-records.ts';
 import type { ListedGroup } from './core/group-views.ts';
 import { fitsWire } from './core/text-limit.ts';
 import { exposeGroups } from './group-metrics.ts';
+import { monitoredGroupLimits } from './monitored-group-limits.ts';
 import { Re2TopicPatterns } from './topic-patterns.ts';
 
 export interface GroupCoordinatorConfig extends GroupConfig {
@@ -55,6 +56,7 @@ export class GroupCoordinator {
     const { world, logger, replicas, config } = deps;
     this.#deps = deps;
     this.#image = replicas.image;
+    const limits = monitoredGroupLimits(deps, config, () => this.cores());
     const patterns = new Re2TopicPatterns(world.clock);
     this.#runtime = new CoordinatorRuntime({
       world,
@@ -71,6 +73,7 @@ export class GroupCoordinator {
           config,
           timingsOf: (groupId) => this.#timingsOf(groupId),
           patterns,
+          limits,
           image: () => this.#image,
           clockLeadMs: deps.clockLeadMs,
         }),

@@ -2,6 +2,7 @@
  * Runs a `GroupCore` in tests with an in-memory log and a manual clock. Appends commit immediately unless `holds` is
  * set. `failOver()` replays the log into a new `GroupCore`, as a new coordinator would.
  */
+import { noMetrics, silentLogger } from '@tidelog/core';
 import {
   emptyMetadataImage,
   MetadataDelta,
@@ -19,6 +20,7 @@ import {
 import { GroupCore } from '../group/core/group-core.ts';
 import type { GroupInput } from '../group/core/group-inputs.ts';
 import type { GroupRecord } from '../group/core/group-records.ts';
+import { monitoredGroupLimits } from '../group/monitored-group-limits.ts';
 import { Re2TopicPatterns } from '../group/topic-patterns.ts';
 import type { EncodedRecord } from '../runtime/core/shard-core.ts';
 import { StepContext, type Requester, type ShardEffect } from '../runtime/core/step-context.ts';
@@ -155,9 +157,13 @@ export class GroupHarness {
   }
 
   #newCore(): GroupCore {
-    const { config, timings } = this.#options;
+    const { timings } = this.#options;
+    const config = { ...defaultGroupConfig, ...this.#options.config };
+    const clock = { monotonic: () => this.now, wall: () => this.now };
+    const deps = { world: { clock }, logger: silentLogger, metrics: noMetrics };
     return new GroupCore({
-      config: { ...defaultGroupConfig, ...config },
+      config,
+      limits: monitoredGroupLimits(deps, config, () => [this.core]),
       timingsOf: () => ({ ...defaultConsumerGroupTimings, ...timings }),
       patterns: new Re2TopicPatterns({ monotonic: () => (this.#matchClockMs += this.matchCostMs) }),
       image: () => this.image,

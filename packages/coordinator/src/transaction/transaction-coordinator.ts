@@ -3,7 +3,7 @@
  * state machine (a shard) that holds the partition's transactions. It supplies the shards with producer IDs and writes
  * their transaction markers.
  */
-import type { Logger, Metrics, Millis, World } from '@tidelog/core';
+import { monitoredLimit, type Logger, type Metrics, type Millis, type StateLimit, type World } from '@tidelog/core';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import { transactionTopic } from '../coordinator-topics.ts';
@@ -20,7 +20,7 @@ import type {
   TransactionInput,
 } from './core/transaction-inputs.ts';
 import type { TransactionRecord } from './core/transaction-record-codec.ts';
-import type { Transaction } from './core/transaction.ts';
+import { transactionalIdBytes, type Transaction } from './core/transaction.ts';
 import { TransactionsCore, type TransactionsConfig } from './core/transactions-core.ts';
 import { MarkerWriter, type MarkerWriterDeps } from './marker-writer.ts';
 import type { ProducerIds } from './producer-ids.ts';
@@ -35,6 +35,8 @@ export interface TransactionCoordinatorConfig extends TransactionsConfig {
   readonly loadBufferBytes: number;
   /** request.timeout.ms */
   readonly requestTimeoutMs: Millis;
+  /** max.transactional.ids.bytes */
+  readonly idsMaxBytes: number;
 }
 
 export interface TransactionCoordinatorDeps extends Pick<MarkerWriterDeps, 'here'> {
@@ -61,10 +63,18 @@ export class TransactionCoordinator {
   readonly #deps: TransactionCoordinatorDeps;
   readonly #runtime: CoordinatorRuntime<TransactionInput, TransactionRecord, TransactionsCore>;
   readonly #markers: MarkerWriter;
+  readonly #limit: StateLimit;
 
   constructor(deps: TransactionCoordinatorDeps) {
     const { world, logger, metrics, replicas, peers, config, here } = deps;
     this.#deps = deps;
+    this.#limit = monitoredLimit(deps, {
+      kind: 'transactional_ids',
+      unit: 'bytes',
+      setting: 'max.transactional.ids.bytes',
+      max: config.idsMaxBytes,
+      measure: () => this.#idBytes(),
+    });
     const timeoutMs = config.requestTimeoutMs;
     this.#markers = new MarkerWriter({ world, logger, peers, timeoutMs, here, image: () => replicas.image });
     this.#runtime = new CoordinatorRuntime({
@@ -152,10 +162,19 @@ export class TransactionCoordinator {
     this.#markers.close();
   }
 
+  #idBytes(): number {
+    let bytes = 0;
+    for (const { transactions } of this.#runtime.cores()) {
+      for (const transactionalId of transactions.keys()) bytes += transactionalIdBytes(transactionalId);
+    }
+    return bytes;
+  }
+
   #makeCore(partition: number, coordinatorEpoch: number): TransactionsCore {
     const core: TransactionsCore = new TransactionsCore({
       config: this.#deps.config,
       clockLeadMs: this.#deps.clockLeadMs,
+      limit: this.#limit,
       writeMarkers: (ending) => {
         const { transactionalId, ending: transaction } = ending;
         this.#markers.write({

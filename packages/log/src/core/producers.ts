@@ -16,6 +16,7 @@ import { checkDataBatch, checkEpoch, checkMarker, type Rejection, type Verificat
 import { ProducerHistory } from './producer-history.ts';
 import {
   findDuplicate,
+  lastOffsetOf,
   lastSequenceOf,
   withBatch,
   withMarker,
@@ -76,6 +77,8 @@ export class Producers {
   /** An upper bound for the last offset of any batch that changed this state, or -1 if none did. */
   #lastChange = -1;
   #lost = false;
+  /** The high watermark at the last `evictIdle` call. */
+  #idleBelow = 0;
 
   /** True if the state must be rebuilt from the log. Until then, appends are rejected and no offset is stable. */
   get isLost(): boolean {
@@ -103,6 +106,10 @@ export class Producers {
     const ended = this.#ended[0]?.firstOffset;
     if (open === undefined || ended === undefined) return open ?? ended;
     return Math.min(open, ended);
+  }
+
+  has(producerId: number): boolean {
+    return this.#entries.has(producerId);
   }
 
   duplicateOf(header: BatchHeader): CachedBatch | undefined {
@@ -175,6 +182,7 @@ export class Producers {
    * replicated. For other batches it may mark the state as lost.
    */
   revertTo(offset: number): void {
+    this.#idleBelow = Math.min(this.#idleBelow, offset);
     if (this.#lastChange < offset) return;
     this.#lastChange = offset - 1;
     this.#lost ||= !this.#history.reaches(offset);
@@ -205,6 +213,7 @@ export class Producers {
     this.#history = new ProducerHistory(0);
     this.#lastChange = -1;
     this.#lost = false;
+    this.#idleBelow = 0;
   }
 
   /**
@@ -224,6 +233,23 @@ export class Producers {
       const hasExpired = ageOf(verification.startedAt) >= Math.max(expirationMs, verificationMinAgeMs);
       if (hasExpired) this.#verifications.delete(producerId);
     }
+  }
+
+  /**
+   * Removes the producers that have no open transaction and whose last batch was already committed at the previous
+   * call. Record timestamps are not used, because clients choose them. Returns the number of removed producers.
+   */
+  evictIdle(highWatermark: number, { shouldEvict, idleSince }: EvictionPass): number {
+    const idleBelow = this.#idleBelow;
+    this.#idleBelow = highWatermark;
+    if (!shouldEvict) return 0;
+    const { size } = this.#entries;
+    for (const entry of this.#entries.values()) {
+      // An entry without batches was last changed by a marker, whose timestamp comes from a broker.
+      const isIdle = entry.batches.length > 0 ? lastOffsetOf(entry) < idleBelow : entry.lastTimestamp <= idleSince;
+      if (isIdle && entry.currentTxnFirstOffset < 0) this.#entries.delete(entry.producerId);
+    }
+    return size - this.#entries.size;
   }
 
   /**
@@ -293,6 +319,13 @@ export class Producers {
     }
     this.#open.sort((a, b) => a.firstOffset - b.firstOffset);
   }
+}
+
+export interface EvictionPass {
+  /** If false, the pass only starts the next idle period. */
+  readonly shouldEvict: boolean;
+  /** The wall-clock time at which the idle period started. */
+  readonly idleSince: number;
 }
 
 export interface VerificationStart {

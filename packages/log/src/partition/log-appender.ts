@@ -22,6 +22,11 @@ import type { LogWriter } from './log-writer.ts';
 import { removeSegments } from './segment-files.ts';
 
 const noneEnded: readonly EndedTransaction[] = [];
+/**
+ * The log rolls once this many producers have been evicted. Recovery replays the active segment, which would otherwise
+ * restore all of them at once.
+ */
+const evictedPerSegmentMax = 1000;
 
 export class LogAppender {
   readonly #state: LogState;
@@ -104,7 +109,10 @@ export class LogAppender {
       transactionVersion: options.transactionVersion ?? 0,
       marker,
     });
-    return wrong && reject(wrong.error, wrong.detail);
+    if (wrong !== undefined) return reject(wrong.error, wrong.detail);
+    if (options.origin !== 'client' || producers.has(header.producerId)) return undefined;
+    const overLimit = context.producerRules.limit?.admit(this.#state.name, header, context.world.clock.monotonic());
+    return overLimit && reject(overLimit.error, overLimit.detail);
   }
 
   #appendReplicated(records: Chunks, options: AppendOptions): AppendOutcome {
@@ -185,7 +193,8 @@ export class LogAppender {
       indexEntries: active.indexes.offsets.count,
       timeIndexEntries: active.indexes.times.count,
     };
-    if (!shouldRoll(facts, incoming, state.config, incoming.wallNow)) return;
+    const hasEvictedMany = state.evictedSinceRoll >= evictedPerSegmentMax && active.sizeInBytes > 0;
+    if (!hasEvictedMany && !shouldRoll(facts, incoming, state.config, incoming.wallNow)) return;
     const follows = incoming.lastOffset - state.offsets.next <= 0x7fff_ffff;
     const fresh = state.newSegment(follows && active.sizeInBytes > 0 ? state.offsets.next : firstOffset);
     if (active.sizeInBytes === 0) {
@@ -195,6 +204,7 @@ export class LogAppender {
     } else {
       state.segments.roll(fresh, state.offsets.next);
       this.#writer.onRoll([...state.producers.entries()]);
+      state.evictedSinceRoll = 0;
     }
   }
 

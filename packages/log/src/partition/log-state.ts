@@ -60,6 +60,8 @@ export class LogState {
   readonly offsets: LogOffsets = new LogOffsets();
   readonly epochs: LeaderEpochs = new LeaderEpochs();
   producers: Producers = new Producers();
+  /** The number of producers evicted since the active segment was created. */
+  evictedSinceRoll = 0;
   readonly tail: Tail;
   readonly segments: LogSegments<Segment> = new LogSegments();
   config: LogConfig;

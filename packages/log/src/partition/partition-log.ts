@@ -24,7 +24,7 @@ import type {
   TimestampedOffset,
   VerificationGuard,
 } from '../core/outcomes.ts';
-import type { VerificationStart } from '../core/producers.ts';
+import type { EvictionPass, VerificationStart } from '../core/producers.ts';
 import type { OffsetRange } from '../core/transaction-index.ts';
 import type { Segment } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
@@ -299,6 +299,14 @@ export class PartitionLog {
    */
   startVerification(batch: Omit<VerificationStart, 'wallNow'>): VerificationGuard | undefined {
     return this.#state.producers.startVerification({ ...batch, wallNow: this.#state.context.world.clock.wall() });
+  }
+
+  /** Evicts the producers that have been idle since the previous call. Returns how many were evicted. */
+  evictIdleProducers(pass: EvictionPass): number {
+    const state = this.#state;
+    const evicted = state.producers.evictIdle(state.offsets.highWatermark, pass);
+    state.evictedSinceRoll += evicted;
+    return evicted;
   }
 
   /** Removes producers that have been idle for producer.id.expiration.ms. */

@@ -1,5 +1,6 @@
 /** The resources and settings that all logs of a store share. */
 import type { Logger, World } from '@tidelog/core';
+import type { ProducerLimit } from '../core/producer-limit.ts';
 import type { ReadAhead } from '../memory/read-ahead.ts';
 import type { ReadBufferPool } from '../memory/read-buffer-pool.ts';
 import type { TailBudget } from '../memory/tail.ts';
@@ -49,6 +50,8 @@ export interface ProducerRules {
   producerIdExpirationMs: number;
   /** transaction.partition.verification.enable */
   transactionVerification: boolean;
+  /** Enforces max.producer.ids. If undefined, the number of producers is unlimited. */
+  limit?: ProducerLimit;
 }
 
 export interface LogLimits {

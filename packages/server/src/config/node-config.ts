@@ -12,6 +12,8 @@ import {
   parseHostPorts,
   parsePort,
   parseVoters,
+  allowedConfigsKey,
+  parseTopicConfigRules,
   rejectUnenforcedSetting,
   type Endpoint,
   type Properties,
@@ -76,6 +78,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
   const adminListener = checks.run(() => httpListenerOf(reader, 'admin.listeners'));
   const authorizer = checks.run(() => authorizerSettingsOf(reader));
   checks.run(() => limitsByAddress(reader.optionalString('max.connections.per.ip.overrides') ?? ''));
+  checks.run(() => parseTopicConfigRules(reader.list(allowedConfigsKey)));
   for (const key of reader.texts.keys()) checks.run(() => rejectUnenforcedSetting(reader, key));
   reader.checkAll(checks);
   checks.finish(reader.warnings);

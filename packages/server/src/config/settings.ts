@@ -1,6 +1,10 @@
 /** Maps Kafka's configuration keys to the configuration objects of the other packages, one function per component. */
+import { getHeapStatistics } from 'node:v8';
 import type { BrokerConfig, ReplicationConfig } from '@tidelog/broker';
 import {
+  allowedConfigsKey,
+  parseTopicConfigRules,
+  type ConfigReader,
   minFreeSpaceOf,
   cleanerConfigOf,
   effectiveBrokerConfig,
@@ -18,6 +22,11 @@ import { defaultRaftConfig, type RaftConfig } from '@tidelog/raft';
 import { tokenSecretOf, type ClientQuotasOptions } from '@tidelog/security';
 import { connectionLimits } from './connection-limits.ts';
 import type { NodeConfig } from './node-config.ts';
+
+/** Returns a limit on client state. If the key is unset, the limit is the V8 heap limit divided by `divisor`. */
+function stateLimit(reader: ConfigReader, key: string, divisor: number): number {
+  return reader.texts.has(key) ? reader.number(key) : Math.floor(getHeapStatistics().heap_size_limit / divisor);
+}
 
 export function networkLimits(config: NodeConfig): NetworkLimits {
   const { reader } = config;
@@ -84,6 +93,15 @@ export function controllerConfig({ reader }: NodeConfig): ControllerConfig {
     tokenMaxLifetimeMs: reader.number('delegation.token.max.lifetime.ms'),
     tokenExpiryMs: reader.number('delegation.token.expiry.time.ms'),
     tokenExpiryCheckIntervalMs: reader.number('delegation.token.expiry.check.interval.ms'),
+    maxTokens: reader.number('max.delegation.tokens'),
+    maxTokensPerUser: reader.number('max.delegation.tokens.per.user'),
+    maxTokenBytes: reader.number('max.delegation.token.bytes'),
+    topicPolicy: {
+      minReplicationFactor: reader.number('topic.policy.min.replication.factor'),
+      maxPartitions: reader.number('topic.policy.max.partitions'),
+      maxClusterPartitions: reader.number('topic.policy.max.cluster.partitions'),
+      configRules: parseTopicConfigRules(reader.list(allowedConfigsKey)),
+    },
     staticConfigs: reader.texts,
   };
 }
@@ -135,6 +153,9 @@ export function groupConfig({ reader }: NodeConfig): GroupCoordinatorConfig {
     migrationPolicy: reader.string('group.consumer.migration.policy').toLowerCase() as MigrationPolicy,
     regexRefreshIntervalMs: reader.number('group.consumer.regex.refresh.interval.ms'),
     consumerProtocolEnabled: reader.list('group.coordinator.rebalance.protocols').includes('consumer'),
+    groupsMaxBytes: stateLimit(reader, 'max.groups.bytes', 16),
+    membersMaxBytes: stateLimit(reader, 'max.group.members.bytes', 16),
+    offsetsMaxBytes: stateLimit(reader, 'max.committed.offsets.bytes', 8),
     offsetsCommitTimeoutMs: reader.number('offsets.commit.timeout.ms'),
     offsetsLoadBufferSize: reader.number('offsets.load.buffer.size'),
     offsetsTopicCodec: codec === 'unknown' ? 'none' : codec,
@@ -145,6 +166,7 @@ function transactionConfig({ reader }: NodeConfig): TransactionCoordinatorConfig
   return {
     maxTimeoutMs: reader.number('transaction.max.timeout.ms'),
     idExpirationMs: reader.number('transactional.id.expiration.ms'),
+    idsMaxBytes: stateLimit(reader, 'max.transactional.ids.bytes', 16),
     abortIntervalMs: reader.number('transaction.abort.timed.out.transaction.cleanup.interval.ms'),
     expiryIntervalMs: reader.number('transaction.remove.expired.transaction.cleanup.interval.ms'),
     loadBufferBytes: reader.number('transaction.state.log.load.buffer.size'),
@@ -185,6 +207,10 @@ export function brokerConfig(config: NodeConfig): BrokerConfig {
     fetchSessionSlots: reader.number('max.incremental.fetch.session.cache.slots'),
     retentionCheckIntervalMs: reader.number('log.retention.check.interval.ms'),
     producerIdExpirationCheckIntervalMs: reader.number('producer.id.expiration.check.interval.ms'),
+    producerEviction: {
+      max: stateLimit(reader, 'max.producer.ids', 4096),
+      idleMs: reader.number('producer.id.eviction.idle.ms'),
+    },
     checkpointIntervalMs: Math.min(
       reader.number('log.flush.offset.checkpoint.interval.ms'),
       reader.number('replica.high.watermark.checkpoint.interval.ms'),

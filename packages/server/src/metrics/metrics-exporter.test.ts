@@ -1,4 +1,4 @@
-import { createNodeWorld, type World } from '@tidelog/core';
+import { createNodeWorld, silentLogger, type World } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { MetricsExporter } from './metrics-exporter.ts';
 import { MetricsRegistry, type Sample } from './metrics-registry.ts';
@@ -86,4 +86,25 @@ test('concurrent scrapes read the metrics only once', async () => {
   expect(reads).toBe(1);
   await exporter.scrape();
   expect(reads).toBe(2);
+});
+
+test('long label values are shortened and stay distinct', async () => {
+  const metrics = new MetricsRegistry();
+  const groups = ['a', 'b'].map((end) => [{ group: 'g'.repeat(32_000) + end }, 1] as const);
+  metrics.gaugeOf({ name: 'lag', help: 'Lag.', labels: ['group'] }, () => groups);
+  const series = (await scrape(metrics)).match(/^lag\{group="g{238}~[0-9a-f]{16}"\} 1$/gm);
+  expect(new Set(series).size).toBe(2);
+});
+
+test('a scrape omits the series beyond prometheus.max.scrape.bytes', async () => {
+  const metrics = new MetricsRegistry();
+  metrics.gaugeOf({ name: 'partitions', help: 'Partitions.' }, () => 3);
+  const groups = Array.from({ length: 5000 }, (_, i) => [{ group: `group-${i}` }, 1] as const);
+  metrics.gaugeOf({ name: 'lag', help: 'Lag.', labels: ['group'] }, () => groups);
+  const exporter = await MetricsExporter.open(metrics, createNodeWorld(), { maxBytes: 20_000, logger: silentLogger });
+  const text = Buffer.concat(await exporter.scrape()).toString();
+  expect(text).toContain('partitions 3');
+  expect(text).toContain('group-0"');
+  expect(text).not.toContain('group-1000"');
+  expect(metrics.value('tidelog_truncated_scrapes_total')).toBe(1);
 });

@@ -4,8 +4,9 @@
  * `Registry.metrics()` renders everything in one event loop iteration, which would stall a broker with thousands of
  * partitions. The exporter therefore renders one family at a time and yields to the event loop in between.
  */
-import type { Millis, World } from '@tidelog/core';
+import { RateLimitedLog, silentLogger, type Counter, type Logger, type Millis, type World } from '@tidelog/core';
 import type { Metric, Registry } from 'prom-client';
+import { LabelShortener } from './label-shortener.ts';
 import type { MetricFamily, MetricsRegistry, Sample } from './metrics-registry.ts';
 
 /** The exporter yields to the event loop after it has run for this long. */
@@ -17,7 +18,18 @@ const sharedLabels = {};
 
 type Time = Pick<World, 'clock' | 'timers'>;
 
+export interface ScrapeLimit {
+  /** prometheus.max.scrape.bytes */
+  readonly maxBytes: number;
+  readonly logger: Logger;
+}
+
+const noScrapeLimit: ScrapeLimit = { maxBytes: Infinity, logger: silentLogger };
+
 export class MetricsExporter {
+  readonly #maxBytes: number;
+  readonly #log: RateLimitedLog;
+  readonly #truncated: Counter;
   readonly #metrics: MetricsRegistry;
   readonly #world: Time;
   /** Holds prom-client's default Node.js process metrics, and each of our families while it is being rendered. */
@@ -25,18 +37,24 @@ export class MetricsExporter {
   #inFlight: Promise<readonly Buffer[]> | undefined;
   #sliceStart: Millis = 0;
 
-  private constructor(metrics: MetricsRegistry, world: Time, registry: Registry) {
+  private constructor(metrics: MetricsRegistry, world: Time, registry: Registry, { maxBytes, logger }: ScrapeLimit) {
+    this.#maxBytes = maxBytes;
+    this.#log = new RateLimitedLog(world, logger);
+    this.#truncated = metrics.counter({
+      name: 'tidelog_truncated_scrapes_total',
+      help: 'Scrapes that omitted series because of prometheus.max.scrape.bytes.',
+    });
     this.#metrics = metrics;
     this.#world = world;
     this.#registry = registry;
   }
 
   /** Loads prom-client. The import is dynamic so that it does not delay startup. */
-  static async open(metrics: MetricsRegistry, world: Time): Promise<MetricsExporter> {
+  static async open(metrics: MetricsRegistry, world: Time, limit = noScrapeLimit): Promise<MetricsExporter> {
     const { default: prometheus } = await import('prom-client');
     const register = new prometheus.Registry();
     prometheus.collectDefaultMetrics({ register });
-    return new MetricsExporter(metrics, world, register);
+    return new MetricsExporter(metrics, world, register, limit);
   }
 
   get contentType(): string {
@@ -51,6 +69,8 @@ export class MetricsExporter {
   async #renderAll(): Promise<Buffer[]> {
     this.#sliceStart = this.#world.clock.monotonic();
     const chunks = [Buffer.from(await this.#registry.metrics())];
+    const labels = new LabelShortener();
+    let bytes = 0;
     for (const step of this.#metrics.collect(this.#world.clock.monotonic())) {
       if (step === undefined || step instanceof Promise) {
         await step;
@@ -59,13 +79,30 @@ export class MetricsExporter {
       }
       let isFirst = true;
       for (const batch of batchesOf(step.samples)) {
-        const text = await this.#render(step, batch);
-        chunks.push(Buffer.from(isFirst ? text : withoutHeader(text)));
+        const text = await this.#render(
+          step,
+          batch.map((sample) => labels.shorten(sample)),
+        );
+        const chunk = Buffer.from(isFirst ? text : withoutHeader(text));
+        bytes += chunk.length;
+        if (bytes > this.#maxBytes) {
+          this.#onTruncated(step.name);
+          return chunks;
+        }
+        chunks.push(chunk);
         isFirst = false;
         await this.#yieldIfDue();
       }
     }
     return chunks;
+  }
+
+  #onTruncated(metric: string): void {
+    this.#truncated.add();
+    const message =
+      `omitted metrics because the response exceeds prometheus.max.scrape.bytes (${this.#maxBytes}). ` +
+      'Remove a naming scheme from prometheus.names, or raise the limit';
+    this.#log.write('warn', 'truncated', { metric }, message);
   }
 
   async #render({ name, help, type }: MetricFamily, samples: readonly Sample[]): Promise<string> {

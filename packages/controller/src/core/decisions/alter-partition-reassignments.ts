@@ -13,6 +13,7 @@ import { checkAssignment } from '../manual-assignment.ts';
 import type { PartitionTarget } from '../partition-change.ts';
 import { planChange } from '../partition-changes.ts';
 import { rejection, type Rejection } from '../rejection.ts';
+import { checkReplicationPolicy } from '../topic-policy.ts';
 import { uncleanElectionEnabled } from '../topic-settings.ts';
 
 export type AlterPartitionReassignmentsRequest = RequestOf<typeof AlterPartitionReassignments>;
@@ -113,7 +114,7 @@ function cancelTarget(
 
 function startTarget(
   context: DecisionContext,
-  { partition }: ReassignedPartition,
+  { topic, partition }: ReassignedPartition,
   { replicas, mayResize }: { readonly replicas: readonly number[]; readonly mayResize: boolean },
 ): PartitionTarget | Rejection {
   const failure = checkAssignment(context, replicas);
@@ -125,6 +126,9 @@ function startTarget(
       'allow replication factor changes.';
     return rejection(ErrorCode.INVALID_REPLICATION_FACTOR, detail);
   }
+  // A partition that is already below the minimum can still be moved.
+  const violation = checkReplicationPolicy(context, topic.name, replicas.length);
+  if (violation !== undefined && replicas.length < original.length) return violation;
   const removingReplicas = without(partition.replicas, replicas);
   return {
     replicas: [...replicas, ...removingReplicas],

@@ -9,15 +9,13 @@ import { duplicatesOf } from '../lists.ts';
 import { checkAssignment } from '../manual-assignment.ts';
 import { newPartitionRecord } from '../new-partition.ts';
 import { rejection, type Rejection, type MaybeRejection } from '../rejection.ts';
+import { checkPartitionPolicy, coordinatorTopics } from '../topic-policy.ts';
 import { noneActive, placePartitions } from './create-topics.ts';
 
 export type CreatePartitionsRequest = RequestOf<typeof CreatePartitions>;
 type CreatePartitionsTopic = CreatePartitionsRequest['topics'][number];
 
 type CreatePartitionsResponse = ResponseInputOf<typeof CreatePartitions>;
-
-/** Changing the partition count of these topics would map groups and transactional IDs to the wrong partitions. */
-const coordinatorTopics: ReadonlySet<string> = new Set(['__consumer_offsets', '__transaction_state']);
 
 export function decideCreatePartitions(
   context: DecisionContext,
@@ -27,18 +25,20 @@ export function decideCreatePartitions(
   const tooMany = checkPartitionTotal(context, request);
   const records: MetadataRecord[] = [];
   const names = new Set<string>();
+  let clusterPartitions = context.index.partitionCount;
   const results: CreatePartitionsResponse['results'][number][] = [];
   for (const topic of request.topics) {
     const { name } = topic;
     if (names.has(name)) continue;
     names.add(name);
     const duplicate = duplicates.has(name) ? rejection(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.') : undefined;
-    const added = duplicate ?? tooMany ?? addPartitions(context, topic);
+    const added = duplicate ?? tooMany ?? addPartitions(context, topic, clusterPartitions);
     const outcome = 'errorCode' in added ? added : (context.partitionQuota?.take(added.length) ?? added);
     if ('errorCode' in outcome) {
       results.push({ name, ...outcome });
       continue;
     }
+    clusterPartitions += outcome.length;
     if (!request.validateOnly) records.push(...outcome);
     results.push({ name, errorCode: ErrorCode.NONE, errorMessage: null });
   }
@@ -57,7 +57,11 @@ function checkPartitionTotal({ config, image }: DecisionContext, request: Create
   return rejection(ErrorCode.POLICY_VIOLATION, detail);
 }
 
-function addPartitions(context: DecisionContext, wanted: CreatePartitionsTopic): PartitionRecord[] | Rejection {
+function addPartitions(
+  context: DecisionContext,
+  wanted: CreatePartitionsTopic,
+  clusterPartitions: number,
+): PartitionRecord[] | Rejection {
   const { name, count, assignments } = wanted;
   const topic = context.image.topics.get(name);
   if (topic === undefined) {
@@ -69,6 +73,7 @@ function addPartitions(context: DecisionContext, wanted: CreatePartitionsTopic):
     const detail = `The topic ${name} currently has ${existing} partition(s); ${count} would not be an increase.`;
     return rejection(ErrorCode.INVALID_PARTITIONS, detail);
   }
+  // Another partition count would map groups and transactional IDs to the wrong partitions.
   if (coordinatorTopics.has(name)) {
     const detail = `Cannot add partitions to ${name}: coordinators depend on its partition count (${existing}).`;
     return rejection(ErrorCode.INVALID_PARTITIONS, detail);
@@ -78,6 +83,8 @@ function addPartitions(context: DecisionContext, wanted: CreatePartitionsTopic):
     const detail = `Attempted to add ${added} partition(s), but ${assignments.length} assignment(s) were specified.`;
     return rejection(ErrorCode.INVALID_REPLICA_ASSIGNMENT, detail);
   }
+  const violation = checkPartitionPolicy(context, name, { inTopic: count, inCluster: clusterPartitions + added });
+  if (violation !== undefined) return violation;
   const replicationFactor = replicationFactorOf(topic);
   if (assignments === null) {
     return placePartitions(context, { topicId: topic.id, from: existing, count: added, replicationFactor });

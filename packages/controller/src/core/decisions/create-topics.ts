@@ -3,7 +3,7 @@
  * own error.
  *
  * The checks run in Kafka's order: the per-request partition limit, duplicates, names, existing topics, configs, counts
- * and assignments, and placement.
+ * and assignments, placement, and the topic policy.
  */
 import { ConfigResourceType } from '@tidelog/config';
 import { randomUuid, zeroUuid, type Uuid } from '@tidelog/core';
@@ -18,6 +18,7 @@ import { newPartitionRecord, placementOf } from '../new-partition.ts';
 import { PlacementError } from '../placement.ts';
 import { rejection, type MaybeRejection, type Rejection } from '../rejection.ts';
 import { checkTopicName, TopicCollisions } from '../topic-names.ts';
+import { checkConfigPolicy, checkPartitionPolicy, checkReplicationPolicy } from '../topic-policy.ts';
 
 export type CreateTopicsRequest = RequestOf<typeof CreateTopics>;
 type CreatableTopic = CreateTopicsRequest['topics'][number];
@@ -36,16 +37,18 @@ export function decideCreateTopics(
   const seen = new Set<string>();
   /** The topics created so far by this request, which are not in the metadata image yet. */
   const created = new TopicCollisions();
+  let clusterPartitions = context.index.partitionCount;
   for (const topic of request.topics) {
     if (seen.has(topic.name)) continue;
     seen.add(topic.name);
     const failure = tooMany ?? checkTopic(context, topic, { duplicates, created });
-    const outcome = failure ?? createTopic(context, topic);
+    const outcome = failure ?? createTopic(context, topic, clusterPartitions);
     if ('errorCode' in outcome) {
       topics.push(rejectedTopic(topic.name, outcome));
       continue;
     }
     created.add(topic.name);
+    clusterPartitions += outcome.partitionCount;
     if (!request.validateOnly) records.push(...outcome.records);
     topics.push(request.validateOnly ? { ...outcome.result, topicId: zeroUuid } : outcome.result);
   }
@@ -90,24 +93,34 @@ function checkTopic(
 }
 
 interface Created {
+  readonly partitionCount: number;
   readonly records: readonly MetadataRecord[];
   readonly result: CreatableTopicResult;
 }
 
-function createTopic(context: DecisionContext, topic: CreatableTopic): Created | Rejection {
+function createTopic(context: DecisionContext, topic: CreatableTopic, clusterPartitions: number): Created | Rejection {
   const { name } = topic;
   const topicId = randomUuid(context.random);
   const partitions = topic.assignments.length > 0 ? assigned(context, topic, topicId) : placed(context, topic, topicId);
   if ('errorCode' in partitions) return partitions;
-  const throttled = context.partitionQuota?.take(partitions.length);
-  if (throttled !== undefined) return throttled;
+  const texts = new Map(topic.configs.map((config) => [config.name, config.value ?? '']));
+  const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: name };
+  const failure =
+    checkReplicationPolicy(context, name, partitions[0]?.replicas.length ?? 0) ??
+    checkPartitionPolicy(context, name, {
+      inTopic: partitions.length,
+      inCluster: clusterPartitions + partitions.length,
+    }) ??
+    checkConfigPolicy(context, { ...resource, texts, isNew: true }) ??
+    context.partitionQuota?.take(partitions.length);
+  if (failure !== undefined) return failure;
   const records: MetadataRecord[] = [{ type: 'topic', name, topicId }];
   for (const config of topic.configs) {
-    const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: name };
     records.push({ type: 'config', ...resource, name: config.name, value: config.value });
   }
   records.push(...partitions);
   return {
+    partitionCount: partitions.length,
     records,
     result: {
       name,

@@ -94,3 +94,16 @@ test('a token is removed when its owner expires it or when its expiry time passe
   harness.apply(decideRemoveExpiredTokens(harness.context));
   expect(harness.state.image.delegationTokens.size).toBe(1);
 });
+
+test.each([{ maxTokens: 1 }, { maxTokensPerUser: 1 }])('%o rejects a token until another one is removed', (limit) => {
+  const harness = new CoreHarness(limit);
+  expect(create(harness)).toHaveProperty('tokenId');
+  expect(create(harness)).toBe(ErrorCode.POLICY_VIOLATION);
+  change(harness, decideExpireDelegationToken);
+  expect(create(harness)).toHaveProperty('tokenId');
+});
+
+test('a token whose principals exceed max.delegation.token.bytes is rejected', () => {
+  expect(create(new CoreHarness({ maxTokenBytes: 124 }))).toHaveProperty('tokenId');
+  expect(create(new CoreHarness({ maxTokenBytes: 123 }))).toBe(ErrorCode.POLICY_VIOLATION);
+});

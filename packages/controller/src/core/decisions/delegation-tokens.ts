@@ -12,16 +12,22 @@ import type { Decision, DecisionContext } from '../decision.ts';
 /** metadata.version 3.6-IV2, the first that supports delegation token records. */
 const neededMetadataVersion = 14;
 
+/** The bytes that each principal counts toward max.delegation.token.bytes in addition to its name. */
+const principalOverheadBytes = 32;
+
 export interface NewToken {
   readonly owner: string;
   readonly requester: string;
   readonly request: RequestOf<typeof CreateDelegationToken>;
+  /** Receives the reason for POLICY_VIOLATION, because the response has no field for it. */
+  readonly onLimit?: (reason: string) => void;
 }
 
 export function decideCreateDelegationToken(
-  { image, config, wallNow, random }: DecisionContext,
-  { owner, requester, request }: NewToken,
+  context: DecisionContext,
+  { owner, requester, request, onLimit }: NewToken,
 ): Decision<DelegationTokenImage | ErrorCode> {
+  const { image, config, wallNow, random } = context;
   const { renewers, maxLifetimeMs } = request;
   if ((image.features.get('metadata.version') ?? 0) < neededMetadataVersion)
     return rejected(ErrorCode.UNSUPPORTED_VERSION);
@@ -38,7 +44,27 @@ export function decideCreateDelegationToken(
     maxTimestamp,
     expirationTimestamp: Math.min(maxTimestamp, wallNow + config.tokenExpiryMs),
   };
+  const reason = exceededLimit(context, token);
+  if (reason !== undefined) {
+    onLimit?.(reason);
+    return rejected(ErrorCode.POLICY_VIOLATION);
+  }
   return { records: [{ type: 'delegationToken', ...token }], response: token };
+}
+
+function exceededLimit({ image, config }: DecisionContext, token: DelegationTokenImage): string | undefined {
+  const { maxTokens, maxTokensPerUser, maxTokenBytes } = config;
+  let bytes = 0;
+  for (const principal of [token.owner, token.requester, ...token.renewers]) {
+    bytes += principalOverheadBytes + Buffer.byteLength(principal);
+  }
+  if (bytes > maxTokenBytes)
+    return `its principals take ${bytes} bytes; max.delegation.token.bytes is ${maxTokenBytes}`;
+  if (image.delegationTokens.size >= maxTokens) return `the cluster has reached max.delegation.tokens (${maxTokens})`;
+  let requested = 0;
+  for (const { requester } of image.delegationTokens.values()) if (requester === token.requester) requested++;
+  if (requested < maxTokensPerUser) return undefined;
+  return `the requester has reached max.delegation.tokens.per.user (${maxTokensPerUser})`;
 }
 
 /** A request to renew or expire a token that the client identified by its HMAC. */

@@ -35,6 +35,12 @@ export interface GroupConfig {
   readonly regexRefreshIntervalMs: Millis;
   /** True if group.coordinator.rebalance.protocols includes `consumer`. */
   readonly consumerProtocolEnabled: boolean;
+  /** max.groups.bytes */
+  readonly groupsMaxBytes: number;
+  /** max.group.members.bytes */
+  readonly membersMaxBytes: number;
+  /** max.committed.offsets.bytes */
+  readonly offsetsMaxBytes: number;
 }
 
 /** How long a new member's JoinGroup may stay pending, as in Kafka's `classic.group.new.member.join.timeout`. */
@@ -53,6 +59,9 @@ export const defaultGroupConfig: GroupConfig = {
   migrationPolicy: 'bidirectional',
   regexRefreshIntervalMs: 600_000,
   consumerProtocolEnabled: true,
+  groupsMaxBytes: Infinity,
+  membersMaxBytes: Infinity,
+  offsetsMaxBytes: Infinity,
 };
 
 export const defaultConsumerGroupTimings: ConsumerGroupTimings = {

@@ -21,6 +21,7 @@ import { ConsumerGroups } from './consumer/consumer-groups.ts';
 import type { GroupConfig } from './group-config.ts';
 import type { Group, GroupHost, TopicPatterns } from './group-host.ts';
 import type { GroupInput } from './group-inputs.ts';
+import { noGroupLimits, rejectOverLimit, type GroupLimits } from './group-limits.ts';
 import { decodeGroupRecord, encodeGroupRecord } from './group-record-codec.ts';
 import type { GroupRecord } from './group-records.ts';
 import type { GroupContext, OnDue } from './group-timers.ts';
@@ -41,6 +42,8 @@ export interface GroupCoreOptions {
   readonly image: () => MetadataImage;
   /** Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Defaults to 0. */
   readonly clockLeadMs?: GroupHost['clockLeadMs'];
+  /** The memory limits that this shard shares with the broker's other shards. Defaults to no limits. */
+  readonly limits?: GroupLimits;
 }
 
 /** The pause between two parts of an offset expiration pass. Each part blocks the event loop for a few milliseconds. */
@@ -54,6 +57,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   readonly timeline = new Timeline();
   readonly groups = new Map<string, Group>();
   readonly offsets = new OffsetStore(this.timeline);
+  readonly limits: GroupLimits;
   readonly #timers = new SoftDeadlines<OnDue>();
   readonly #config: GroupConfig;
   readonly #classic: ClassicGroups;
@@ -68,7 +72,8 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   readonly #newestImage: () => MetadataImage;
   #image: MetadataImage;
 
-  constructor({ config, timingsOf, patterns, image, clockLeadMs = () => 0 }: GroupCoreOptions) {
+  constructor({ config, timingsOf, patterns, image, clockLeadMs = () => 0, limits = noGroupLimits }: GroupCoreOptions) {
+    this.limits = limits;
     this.#config = config;
     this.#newestImage = image;
     this.#image = image();
@@ -80,6 +85,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
       timers: this.#timers,
       groups: this.groups,
       offsets: this.offsets,
+      offsetLimit: limits.offsets,
       image: () => this.#image,
       clockLeadMs,
       write: (record, ctx) => this.#write(record, ctx),
@@ -97,6 +103,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   }
 
   step(input: GroupInput, ctx: GroupContext): void {
+    if (rejectOverLimit(this, input, ctx)) return;
     switch (input.type) {
       case 'join':
         return this.#join(input, ctx);

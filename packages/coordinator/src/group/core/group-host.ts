@@ -2,6 +2,7 @@
  * The state that the components of `GroupCore` share: configuration, groups, offsets, metadata and timers. Only
  * `GroupCore` creates a `GroupHost`.
  */
+import type { StateLimit } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { SoftDeadlines } from '../../runtime/core/soft-deadlines.ts';
 import type { Timeline } from '../../runtime/core/timeline.ts';
@@ -42,6 +43,8 @@ export interface GroupHost {
   readonly timers: SoftDeadlines<OnDue>;
   readonly groups: Map<string, Group>;
   readonly offsets: OffsetStore;
+  /** The broker's limit on the memory of committed offsets, in bytes. */
+  readonly offsetLimit: StateLimit;
   image(): MetadataImage;
   /**
    * Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Offset expiration

@@ -115,3 +115,8 @@ export function isRetry(known: Transaction, { producerId, producerEpoch }: Produ
   if (producerId === known.producerId) return producerEpoch === known.producerEpoch - 1;
   return producerEpoch === lastClientEpoch && known.producerEpoch === 0;
 }
+
+/** Estimates the memory of a transactional ID that has no open transaction. */
+export function transactionalIdBytes(transactionalId: string): number {
+  return 256 + 2 * transactionalId.length;
+}

@@ -6,7 +6,7 @@
  * With transaction.version 2 (KIP-890), EndTxn bumps the producer epoch, so a delayed record or marker cannot be
  * mistaken for part of the next transaction.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis, StateLimit } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { fitsWire } from '../../group/core/text-limit.ts';
 import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/shard-core.ts';
@@ -33,6 +33,7 @@ import {
   isRetry,
   lastClientEpoch,
   noPartitions,
+  transactionalIdBytes,
   withPartitions,
   type Transaction,
 } from './transaction.ts';
@@ -57,6 +58,8 @@ export interface TransactionsCoreOptions {
    * subtracts this from the current time, so that a clock jump does not make older state expire early.
    */
   readonly clockLeadMs: (since: Millis) => Millis;
+  /** The broker's limit on the memory of transactional IDs, in bytes. Defaults to no limit. */
+  readonly limit?: StateLimit;
 }
 
 type TransactionContext = StepContext<TransactionRecord>;
@@ -202,6 +205,10 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     const producerEpoch = (known?.producerEpoch ?? -1) + (retries ? 0 : 1);
     const needsId = known === undefined || producerEpoch > lastClientEpoch;
     if (needsId && freshProducerId === undefined) return ctx.replyNow(to, needsProducerId);
+    const growth = known === undefined ? transactionalIdBytes(transactionalId) : 0;
+    if (this.#options.limit?.admit(growth, ctx.now) === false) {
+      return ctx.replyNow(to, rejected(ErrorCode.POLICY_VIOLATION));
+    }
     const next: Transaction = {
       producerId: needsId ? (freshProducerId ?? -1) : known.producerId,
       producerEpoch: needsId ? 0 : producerEpoch,

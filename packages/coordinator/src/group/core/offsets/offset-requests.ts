@@ -97,6 +97,16 @@ export class OffsetRequests {
     }
     const { name, topicId } = topic;
     if (isStaleAt(group, input, { topicId, partition: partitionIndex })) return ErrorCode.STALE_MEMBER_EPOCH;
+    const { offsets, offsetLimit } = this.#host;
+    const isPending = input.producer !== undefined;
+    const growth = offsets.growthOf({
+      groupId: input.groupId,
+      topic: name,
+      partition: partitionIndex,
+      metadata,
+      isPending,
+    });
+    if (!offsetLimit.admit(growth, ctx.now)) return ErrorCode.INVALID_COMMIT_OFFSET_SIZE;
     const { retentionTimeMs } = input;
     const value: CommittedOffset = {
       offset: committedOffset,

@@ -17,6 +17,20 @@ interface PendingOffset {
   readonly order: number;
 }
 
+/** A commit for one partition. `isPending` is true for a transactional commit. */
+interface OffsetUpdate extends Pick<OffsetRecord, 'groupId' | 'topic' | 'partition'> {
+  readonly metadata: string;
+  readonly isPending: boolean;
+}
+
+/** The estimated size of a group's map for one topic. */
+const topicBytes = 320;
+
+/** Estimates the size of an offset. Short metadata, such as that of Kafka Streams, can change without growing it. */
+function offsetBytes(metadata: string | undefined): number {
+  return metadata === undefined ? 0 : Math.max(160, 96 + 2 * metadata.length);
+}
+
 export class OffsetStore {
   readonly #timeline: Timeline;
   readonly #groups = new Map<string, Topics>();
@@ -25,6 +39,8 @@ export class OffsetStore {
   #order = 0;
   /** The total number of committed offsets in all groups. */
   size = 0;
+  /** The estimated memory of the committed offsets. */
+  committedBytes = 0;
   /** The number of offset commits per group, for monitoring. */
   readonly #commits = new Map<string, number>();
   /** Caches the last group lookup, because consecutive records usually belong to the same group. */
@@ -36,6 +52,31 @@ export class OffsetStore {
 
   get(groupId: string, topic: string, partition: number): CommittedOffset | undefined {
     return this.#groups.get(groupId)?.get(topic)?.get(partition);
+  }
+
+  /** The estimated memory of the committed and pending offsets. */
+  get bytes(): number {
+    let bytes = this.committedBytes;
+    for (const groups of this.#pending.values()) {
+      for (const topics of groups.values()) {
+        for (const partitions of topics.values()) {
+          bytes += topicBytes;
+          for (const { value } of partitions.values()) bytes += offsetBytes(value.metadata);
+        }
+      }
+    }
+    return bytes;
+  }
+
+  /**
+   * Returns an upper bound for the bytes that a commit adds. The first pending offset of a partition counts as a
+   * replacement of the committed one, so that transactional applications also keep working at the limit.
+   */
+  growthOf({ groupId, topic, partition, metadata, isPending }: OffsetUpdate): number {
+    const partitions = this.#groups.get(groupId)?.get(topic);
+    const isAdditional = isPending && this.isUnstable(groupId, topic, partition);
+    if (isAdditional || partitions === undefined || partitions.size === 0) return topicBytes + offsetBytes(metadata);
+    return offsetBytes(metadata) - offsetBytes(partitions.get(partition)?.metadata);
   }
 
   /** Returns the group's offsets by topic and partition. A topic's map can be empty. */
@@ -122,14 +163,18 @@ export class OffsetStore {
       this.#timeline.delete(pending, partition);
     }
     const partitions = this.#partitionsOf(groupId, topic);
-    const had = partitions.has(partition);
+    const before = partitions.get(partition);
+    const wasEmpty = partitions.size === 0;
     if (value === null) this.#timeline.delete(partitions, partition);
     else {
       this.#timeline.set(partitions, partition, value);
       this.#commits.set(groupId, this.commitsOf(groupId) + 1);
     }
-    const change = (value === null ? 0 : 1) - (had ? 1 : 0);
+    const change = (value === null ? 0 : 1) - (before === undefined ? 0 : 1);
     if (change !== 0) this.#timeline.assign(this, 'size', this.size + change);
+    const topicChange = Number(wasEmpty) - Number(partitions.size === 0);
+    const growth = offsetBytes(value?.metadata) - offsetBytes(before?.metadata) + topicChange * topicBytes;
+    if (growth !== 0) this.#timeline.assign(this, 'committedBytes', this.committedBytes + growth);
   }
 
   #partitionsOf(groupId: string, topic: string): Map<number, CommittedOffset> {

@@ -1,0 +1,94 @@
+/**
+ * Enforces the `topic.policy.*` settings, which replace Kafka's CreateTopicPolicy and AlterConfigPolicy classes. Only
+ * the values that a request changes are checked, so a topic that predates the policy can still be managed. The
+ * coordinators' internal topics are exempt, because broker settings determine their layout.
+ */
+import { ConfigResourceType, effectiveTopicConfig, type ConfigTexts, type TopicConfigRule } from '@tidelog/config';
+import { ConfigsImage, resourceKey } from '@tidelog/metadata';
+import { ErrorCode } from '@tidelog/protocol';
+import { rejection, type MaybeRejection, type Rejection } from './rejection.ts';
+
+export interface TopicPolicy {
+  /** topic.policy.min.replication.factor */
+  readonly minReplicationFactor: number;
+  /** topic.policy.max.partitions */
+  readonly maxPartitions: number;
+  /** topic.policy.max.cluster.partitions */
+  readonly maxClusterPartitions: number;
+  /** topic.policy.allowed.configs */
+  readonly configRules: readonly TopicConfigRule[];
+}
+
+export const noTopicPolicy: TopicPolicy = {
+  minReplicationFactor: 1,
+  maxPartitions: Infinity,
+  maxClusterPartitions: Infinity,
+  configRules: [],
+};
+
+export const coordinatorTopics: ReadonlySet<string> = new Set(['__consumer_offsets', '__transaction_state']);
+
+interface PolicyContext {
+  readonly config: { readonly topicPolicy: TopicPolicy; readonly staticConfigs: ConfigTexts };
+  readonly image: { readonly configs: ConfigsImage };
+}
+
+export function checkReplicationPolicy({ config }: PolicyContext, topic: string, replicas: number): MaybeRejection {
+  const min = config.topicPolicy.minReplicationFactor;
+  if (replicas >= min || coordinatorTopics.has(topic)) return undefined;
+  return violation(`Replication factor ${replicas} is below the minimum of ${min}`, 'min.replication.factor');
+}
+
+/** Checks the number of partitions that the topic and the cluster would have after the request. */
+export function checkPartitionPolicy(
+  { config }: PolicyContext,
+  topic: string,
+  { inTopic, inCluster }: { readonly inTopic: number; readonly inCluster: number },
+): MaybeRejection {
+  if (coordinatorTopics.has(topic)) return undefined;
+  const { maxPartitions, maxClusterPartitions } = config.topicPolicy;
+  if (inTopic > maxPartitions) {
+    return violation(`The topic would have ${inTopic} partitions; the maximum is ${maxPartitions}`, 'max.partitions');
+  }
+  if (inCluster <= maxClusterPartitions) return undefined;
+  const detail = `The cluster would have ${inCluster} partitions; the maximum is ${maxClusterPartitions}`;
+  return violation(detail, 'max.cluster.partitions');
+}
+
+export interface ConfigUpdate {
+  readonly resourceType: number;
+  readonly resourceName: string;
+  /** All dynamic configs of the resource after the request. They must be valid. */
+  readonly texts: ConfigTexts;
+  /** True if the request creates the topic, in which case inherited defaults are checked too. */
+  readonly isNew: boolean;
+}
+
+/**
+ * Checks the effective topic configs that result from an update. This covers a deleted override, which exposes the
+ * default, and a broker config, which changes the default of existing topics.
+ */
+export function checkConfigPolicy({ config, image }: PolicyContext, update: ConfigUpdate): MaybeRejection {
+  const { resourceType, resourceName, texts, isNew } = update;
+  const { configRules } = config.topicPolicy;
+  const isTopic = resourceType === ConfigResourceType.TOPIC;
+  const applies = isTopic ? !coordinatorTopics.has(resourceName) : resourceType === ConfigResourceType.BROKER;
+  if (!applies || configRules.length === 0) return undefined;
+  const brokerId = isTopic || resourceName === '' ? -1 : Number(resourceName);
+  const effective = (configs: ConfigsImage) =>
+    effectiveTopicConfig({ configs, brokerId, staticConfig: config.staticConfigs }, isTopic ? resourceName : '');
+  const before = isNew ? undefined : effective(image.configs);
+  const after = effective(
+    new ConfigsImage(image.configs.byResource.set(resourceKey(resourceType, resourceName), texts)),
+  );
+  for (const rule of configRules) {
+    const value = after.get(rule.name)?.value ?? null;
+    if (value === null || value === before?.get(rule.name)?.value || rule.allows(value)) continue;
+    return violation(`${rule.name} would be ${value}, but the allowed values are ${rule.allowed}`, 'allowed.configs');
+  }
+  return undefined;
+}
+
+function violation(detail: string, setting: string): Rejection {
+  return rejection(ErrorCode.POLICY_VIOLATION, `${detail} (topic.policy.${setting}).`);
+}

@@ -1,0 +1,67 @@
+import { expect, test } from 'vitest';
+import { ClassicMembers, commitOffset, type CommitSpec } from '../../testing/classic-members.ts';
+import { ConsumerMembers } from '../../testing/consumer-members.ts';
+import { GroupHarness } from '../../testing/group-harness.ts';
+import type { GroupConfig } from './group-config.ts';
+
+const full = 'GROUP_MAX_SIZE_REACHED';
+const tooLarge = 'INVALID_COMMIT_OFFSET_SIZE';
+
+function setUp(config: Partial<GroupConfig>) {
+  const harness = new GroupHarness({ config: { initialRebalanceDelayMs: 0, ...config } });
+  harness.createTopic('t', 3);
+  const commit = (spec: Partial<CommitSpec>): string =>
+    commitOffset(harness, { groupId: 'g', memberId: '', generationId: -1, offset: 1, ...spec });
+  return { harness, commit };
+}
+
+test('max.groups.bytes rejects every way to create a group until one is deleted', () => {
+  const { harness, commit } = setUp({ groupsMaxBytes: 2000 });
+  expect(commit({})).toBe('NONE');
+  harness.failOver();
+  expect(commit({ groupId: 'h' })).toBe(tooLarge);
+  expect(new ClassicMembers(harness, 'h').join('a')).toBe(full);
+  expect(new ConsumerMembers(harness, 'h').join('a')).toContain(full);
+  expect([...harness.core.groups.keys()]).toEqual(['g']);
+  expect(commit({})).toBe('NONE');
+  harness.request((to) => ({ type: 'deleteGroup', groupId: 'g', to }));
+  harness.wait(1000);
+  expect(commit({ groupId: 'h' })).toBe('NONE');
+});
+
+test('max.group.members.bytes rejects new classic members and growth, but not a rejoin', () => {
+  const members = new ClassicMembers(setUp({ membersMaxBytes: 3000 }).harness);
+  members.join('a');
+  members.harness.wait(1);
+  expect(members.joinResult('a')).toContain('generation 1');
+  expect(members.join('b')).toBe(full);
+  expect(members.join('b', { apiVersion: 5 })).toBe(full);
+  expect(members.join('a', { metadata: Buffer.alloc(5000) })).toBe(full);
+  expect(members.sync('a', { a: Buffer.alloc(5000) })).toBe(full);
+  expect(members.sync('a', { a: 'x' })).toBe('gets x');
+  expect(members.join('a', { metadata: 'changed' })).toContain('generation 2');
+});
+
+test('max.group.members.bytes rejects new members of a consumer group, whichever protocol they use', () => {
+  const { harness } = setUp({ membersMaxBytes: 3000 });
+  const members = new ConsumerMembers(harness);
+  expect(members.join('a')).not.toContain(full);
+  harness.wait(1000);
+  expect(members.join('b')).toContain(full);
+  expect(new ClassicMembers(harness).join('c', { memberId: 'chosen' })).toBe(full);
+  expect(members.heartbeat('a', { isFull: true })).not.toContain(full);
+  expect(members.join('a', { topics: ['t'.repeat(5000)] })).toContain(full);
+});
+
+test('max.committed.offsets.bytes rejects new offsets and longer metadata, but not updates', () => {
+  const { harness, commit } = setUp({ offsetsMaxBytes: 700 });
+  expect([0, 1, 2].map((partition) => commit({ partition }))).toEqual(['NONE', 'NONE', tooLarge]);
+  harness.failOver();
+  expect(commit({ partition: 2 })).toBe(tooLarge);
+  expect(commit({ metadata: 'm'.repeat(500) })).toBe(tooLarge);
+  expect(commit({ offset: 2, metadata: 'short' })).toBe('NONE');
+  expect(commit({ producer: { producerId: 1, producerEpoch: 0 } })).toBe('NONE');
+  expect(commit({ producer: { producerId: 2, producerEpoch: 0 } })).toBe(tooLarge);
+  harness.request((to) => ({ type: 'deleteGroup', groupId: 'g', to }));
+  expect(harness.core.offsets.committedBytes).toBe(0);
+});

@@ -1,0 +1,33 @@
+/** Creates the limits that the group coordinator's shards share, with their metrics and log messages. */
+import { monitoredLimit, type StateLimit } from '@tidelog/core';
+import type { GroupConfig } from './core/group-config.ts';
+import type { GroupCore } from './core/group-core.ts';
+import { groupBytes, membersBytes, type GroupLimits } from './core/group-limits.ts';
+import type { Group } from './core/group-host.ts';
+
+export function monitoredGroupLimits(
+  deps: Parameters<typeof monitoredLimit>[0],
+  config: GroupConfig,
+  cores: () => Iterable<GroupCore>,
+): GroupLimits {
+  const limit = (kind: string, max: number, bytesOf: (core: GroupCore) => number): StateLimit => {
+    const setting = `max.${kind.replaceAll('_', '.')}.bytes`;
+    return monitoredLimit(deps, { kind, unit: 'bytes', setting, max, measure: () => sum(cores(), bytesOf) });
+  };
+  const perGroup = (bytesOf: (group: Group) => number) => (core: GroupCore) => sum(core.groups.values(), bytesOf);
+  return {
+    groups: limit(
+      'groups',
+      config.groupsMaxBytes,
+      perGroup(({ groupId }) => groupBytes(groupId)),
+    ),
+    members: limit('group_members', config.membersMaxBytes, perGroup(membersBytes)),
+    offsets: limit('committed_offsets', config.offsetsMaxBytes, ({ offsets }) => offsets.bytes),
+  };
+}
+
+function sum<Item>(items: Iterable<Item>, valueOf: (item: Item) => number): number {
+  let total = 0;
+  for (const item of items) total += valueOf(item);
+  return total;
+}

@@ -1,0 +1,59 @@
+import { StateLimit } from '@tidelog/core';
+import { errorName, ErrorCode } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { LogFixture } from '../testing/log-fixture.ts';
+import { ProducerLimit } from './producer-limit.ts';
+
+async function limited(max: number) {
+  const fixture = await LogFixture.open({ store: { transactionVerification: false } });
+  const log = fixture.log();
+  const limit = { max, measure: () => log.producerCount };
+  fixture.store.producerRules.limit = new ProducerLimit(new StateLimit(limit));
+  const produce = (producerId: number, baseSequence = 0, isTransactional = false): string => {
+    const outcome = fixture.put(log, ['v'], { producerId, producerEpoch: 0, baseSequence, isTransactional });
+    return outcome.kind === 'rejected' ? errorName(outcome.error) : outcome.kind;
+  };
+  const evict = (): number => log.evictIdleProducers({ shouldEvict: true, idleSince: 0 });
+  return { fixture, log, limit, produce, evict };
+}
+
+const throttled = errorName(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
+
+test('at the limit, new producers are rejected and known ones keep their idempotence', async () => {
+  const { produce } = await limited(1);
+  expect([produce(1), produce(2), produce(1), produce(1, 1)]).toEqual(['accepted', throttled, 'duplicate', 'accepted']);
+});
+
+test('a later batch does not overtake a rejected one when capacity becomes available', async () => {
+  const { produce, limit } = await limited(0);
+  expect(produce(1, 0)).toBe(throttled);
+  limit.max = 1;
+  expect([produce(1, 1), produce(1, 0), produce(1, 1)]).toEqual([throttled, 'accepted', 'accepted']);
+});
+
+test('eviction keeps producers with a recent batch, an uncommitted batch or an open transaction', async () => {
+  const { log, produce, evict } = await limited(10);
+  produce(1);
+  produce(2);
+  produce(3, 0, true);
+  produce(4);
+  log.updateHighWatermark(3);
+  expect(evict()).toBe(0);
+  produce(2, 1);
+  log.updateHighWatermark(5);
+  expect(evict()).toBe(1);
+  expect(log.activeProducers().map(({ producerId }) => producerId)).toEqual([2, 3, 4]);
+  expect(produce(1, 1)).toBe('accepted');
+});
+
+test('recovery does not restore a large number of evicted producers', async () => {
+  const { fixture, log, produce, evict } = await limited(2000);
+  for (let producerId = 0; producerId < 1000; producerId++) produce(producerId);
+  await fixture.world.settle();
+  log.updateHighWatermark(1000);
+  expect([evict(), evict()]).toEqual([0, 1000]);
+  produce(1000);
+  await fixture.world.settle();
+  await fixture.world.run(fixture.store.checkpoint());
+  expect((await fixture.kill()).producerCount).toBe(1);
+});

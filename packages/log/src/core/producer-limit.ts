@@ -1,0 +1,47 @@
+/**
+ * Limits the producer state of all logs on a broker. A leader rejects the batches of a producer that is unknown to the
+ * partition while the limit is reached. Known producers and replicated batches are never rejected.
+ */
+import type { Millis, StateLimit } from '@tidelog/core';
+import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
+import type { Rejection } from './producer-checks.ts';
+
+/** How long after a rejection the producer's later batches may still be in flight. */
+const inFlightWindowMs: Millis = 30_000;
+const rememberedMax = 10_000;
+
+interface RejectedBatch {
+  readonly baseSequence: number;
+  readonly at: Millis;
+}
+
+export class ProducerLimit {
+  readonly #limit: StateLimit;
+  /**
+   * The first rejected batch of each producer, in two generations of which the older one is dropped. An unknown
+   * producer may start at any sequence number, so a later batch would overtake the rejected one if capacity became
+   * available between the two.
+   */
+  #recent = new Map<string, RejectedBatch>();
+  #older = new Map<string, RejectedBatch>();
+
+  constructor(limit: StateLimit) {
+    this.#limit = limit;
+  }
+
+  /** Admits the first batch of a producer in the named log, or returns a retriable error. */
+  admit(log: string, { producerId, producerEpoch, baseSequence }: BatchHeader, now: Millis): Rejection | undefined {
+    const key = `${log}/${producerId}/${producerEpoch}`;
+    const first = this.#recent.get(key) ?? this.#older.get(key);
+    const overtakes = first !== undefined && baseSequence > first.baseSequence && now - first.at < inFlightWindowMs;
+    if (!overtakes) {
+      if (this.#limit.admit(1, now)) return undefined;
+      if (this.#recent.size >= rememberedMax) [this.#older, this.#recent] = [this.#recent, new Map()];
+      this.#recent.set(key, { baseSequence, at: now });
+    }
+    const detail =
+      `producer ${producerId} is new to this partition, and the broker has reached max.producer.ids. Reuse ` +
+      'producer instances instead of creating new ones';
+    return { error: ErrorCode.THROTTLING_QUOTA_EXCEEDED, detail };
+  }
+}

@@ -1,0 +1,97 @@
+/** Checks that a broker applies the state limits and the topic policy from its configuration. */
+import { Chunks, must, zeroUuid } from '@tidelog/core';
+import type { ProcessCluster } from '@tidelog/harness';
+import {
+  buildBatch,
+  CreateTopics,
+  errorName,
+  FindCoordinator,
+  InitProducerId,
+  OffsetCommit,
+  Produce,
+} from '@tidelog/protocol';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { RawClient } from './support/raw-client.ts';
+import { startCluster } from './support/start-cluster.ts';
+import { waitTimeoutMs } from './support/timeouts.ts';
+
+let cluster: ProcessCluster;
+let client: RawClient;
+const wait = { timeout: waitTimeoutMs };
+const nameOf = (result: { readonly errorCode: number } | undefined): string => errorName(must(result).errorCode);
+
+beforeAll(async () => {
+  const settings = {
+    'max.producer.ids': 2,
+    'producer.id.eviction.idle.ms': 1000,
+    'max.transactional.ids.bytes': 400,
+    'max.groups.bytes': 2000,
+    'topic.policy.max.partitions': 3,
+    'topic.policy.allowed.configs': 'retention.ms=1000..',
+    'offsets.topic.num.partitions': 4,
+    'transaction.state.log.num.partitions': 4,
+    'transaction.state.log.replication.factor': 1,
+    'transaction.state.log.min.isr': 1,
+  };
+  cluster = await startCluster({ brokers: 1, settings });
+  client = new RawClient(cluster.node(1).port);
+  expect(await createTopic('t', 3)).toBe('NONE');
+  await vi.waitFor(async () => expect(await produce([-1, -1, -1])).toEqual(['NONE', 'NONE', 'NONE']), wait);
+});
+
+afterAll(() => {
+  client?.destroy();
+  return cluster?.[Symbol.asyncDispose]();
+});
+
+async function createTopic(name: string, numPartitions: number, retentionMs = '600000'): Promise<string> {
+  const configs = [{ name: 'retention.ms', value: retentionMs }];
+  const topics = [{ name, numPartitions, replicationFactor: 1, assignments: [], configs }];
+  return nameOf((await client.request(CreateTopics, 7, { topics, timeoutMs: waitTimeoutMs }))?.topics[0]);
+}
+
+/** Sends one request with a batch for each partition, from the producer at that index. */
+async function produce(producerIds: readonly number[]): Promise<string[]> {
+  const records = [{ key: null, value: Buffer.from('v'), timestamp: Date.now() }];
+  const partitionData = producerIds.map((producerId, index) => {
+    const producer = producerId < 0 ? {} : { producerId, producerEpoch: 0, baseSequence: 0 };
+    return { index, records: Chunks.of(buildBatch({ records, ...producer })) };
+  });
+  const request = { acks: -1, timeoutMs: waitTimeoutMs, topicData: [{ name: 't', topicId: zeroUuid, partitionData }] };
+  return must((await client.request(Produce, 9, request))?.responses[0]).partitionResponses.map(nameOf);
+}
+
+test('new producers are rejected at max.producer.ids until idle ones are evicted', async () => {
+  expect(await produce([1, 2, 3])).toEqual(['NONE', 'NONE', 'THROTTLING_QUOTA_EXCEEDED']);
+  await expect.poll(() => produce([4]), wait).toEqual(['NONE']);
+  await expect.poll(() => cluster.node(1).output(), wait).toContain('evicted producer IDs');
+});
+
+test('new transactional IDs are rejected at max.transactional.ids.bytes', async () => {
+  const init = async (transactionalId: string): Promise<string> => {
+    await client.request(FindCoordinator, 3, { key: transactionalId, keyType: 1, coordinatorKeys: [] });
+    return nameOf(await client.request(InitProducerId, 4, { transactionalId, transactionTimeoutMs: 60_000 }));
+  };
+  await expect.poll(() => init('a'), wait).toBe('NONE');
+  await expect.poll(() => init('b'), wait).toBe('POLICY_VIOLATION');
+  expect(await init('a')).toBe('NONE');
+});
+
+test('max.groups.bytes applies across the partitions of __consumer_offsets', async () => {
+  const commit = async (groupId: string): Promise<string> => {
+    await client.request(FindCoordinator, 3, { key: groupId, keyType: 0, coordinatorKeys: [] });
+    const partitions = [{ partitionIndex: 0, committedOffset: 0, committedMetadata: '' }];
+    const topics = [{ name: 't', topicId: zeroUuid, partitions }];
+    return nameOf((await client.request(OffsetCommit, 8, { groupId, memberId: '', topics }))?.topics[0]?.partitions[0]);
+  };
+  await expect.poll(() => commit('a'), wait).toBe('NONE');
+  await expect.poll(() => commit('b'), wait).toBe('INVALID_COMMIT_OFFSET_SIZE');
+  await expect.poll(() => cluster.node(1).output(), wait).toContain('would exceed 2000 bytes (max.groups.bytes)');
+});
+
+test('the controller enforces the topic policy', async () => {
+  expect([await createTopic('u', 4), await createTopic('u', 1, '999')]).toEqual([
+    'POLICY_VIOLATION',
+    'POLICY_VIOLATION',
+  ]);
+});
