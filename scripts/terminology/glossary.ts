@@ -31,7 +31,7 @@ export const glossary: readonly GlossaryEntry[] = [
   { avoid: 'unfit', use: 'degraded' },
   { avoid: 'the gate', use: 'CI' },
   { avoid: 'house rules', use: 'code rules' },
-  { avoid: '(?:logs|logged|logging) in (?:at|as|with|by)|log in', use: 'authenticate' },
+  { avoid: '(?:logs|logged|logging) in (?:at|as|by)|log in (?:at|as|by)', use: 'authenticate' },
   { avoid: 'who may do what', use: 'authorization' },
   { avoid: 'held back|left alone', use: 'throttled, delayed, unchanged' },
   { avoid: '(?:call|calls|called|calling) off', use: 'cancel' },

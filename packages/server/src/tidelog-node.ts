@@ -149,17 +149,7 @@ async function assemble(
     await formatNode({ world, config, clusterId: randomUuid(world.random), initialVoters: { kind: 'standalone' } });
   }
   const { identities, failed } = openDirectories(options, config);
-  const store = await LogStore.open({
-    world,
-    logger,
-    logDirs: identities.map(({ path, directoryId }) => {
-      return { path, directoryId, explicitOnly: !config.logDirs.includes(path) };
-    }),
-    unreadableDirs: failed.map(({ path, error }) => ({ path, error: error.message })),
-    config: logStoreConfig(config),
-    metrics: options.metrics,
-  });
-  exposeLogStore(options.metrics, store);
+  const store = await openLogStore(options, config, { identities, failed });
   let brokerEpoch = (): number => -1;
   onStop(() => store.close({ brokerEpoch: brokerEpoch() }));
   const toControllers = security.outbound(config.controllerListenerNames[0] ?? '');
@@ -208,6 +198,26 @@ async function assemble(
   const onControllerChange = (listener: () => void): void => void controllerListeners.push(listener);
   const incarnationId = randomUuid(world.random);
   return { ...shared, raft, loader, authorizer, quotas, budgets, onControllerChange, incarnationId };
+}
+
+async function openLogStore(
+  options: NodeOptions,
+  config: NodeConfig,
+  { identities, failed }: OpenedStorage,
+): Promise<LogStore> {
+  const { world, logger } = options;
+  const store = await LogStore.open({
+    world,
+    logger,
+    logDirs: identities.map(({ path, directoryId }) => {
+      return { path, directoryId, explicitOnly: !config.logDirs.includes(path) };
+    }),
+    unreadableDirs: failed.map(({ path, error }) => ({ path, error: error.message })),
+    config: logStoreConfig(config),
+    metrics: options.metrics,
+  });
+  exposeLogStore(options.metrics, store);
+  return store;
 }
 
 /**
