@@ -7,6 +7,7 @@ import { handler, type RequestContext } from '@tidelog/net';
 import { AddPartitionsToTxn, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';
 import { isInternalTopic } from '../../internal-topics.ts';
+import { mapInSteps } from '../map-in-steps.ts';
 import { authorizeTransaction } from './transaction-authorization.ts';
 import type { TransactionDeps } from './transaction-deps.ts';
 
@@ -28,15 +29,13 @@ export const addPartitionsToTxn = handler(
       return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, resultsByTransaction: [] };
     }
     context.exemptFromQuotas();
-    const resultsByTransaction = await Promise.all(
-      request.transactions.map(async (admission) => {
-        const error = await deps.transactions.admit(admission);
-        return {
-          transactionalId: admission.transactionalId,
-          topicResults: resultsOf(admission.topics, () => error),
-        };
-      }),
-    );
+    const resultsByTransaction = await mapInSteps(context, request.transactions, async (admission) => {
+      const error = await deps.transactions.admit(admission);
+      return {
+        transactionalId: admission.transactionalId,
+        topicResults: resultsOf(admission.topics, () => error),
+      };
+    });
     return { errorCode: ErrorCode.NONE, resultsByTransaction };
   },
 );
