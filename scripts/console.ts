@@ -1,6 +1,6 @@
 /**
  * Builds the web console: a script, a style sheet and an icon with hashed file names, and the index.html that
- * references them. This takes about 100 ms, so it runs whenever the command is bundled.
+ * references them. The build takes only about 100 ms, so bundle.ts runs it every time it bundles the `tidelog` CLI.
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';

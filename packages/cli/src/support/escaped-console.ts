@@ -2,8 +2,9 @@ import { format } from 'node:util';
 import { escapeLinesForTerminals } from '@tidelog/core';
 
 /**
- * Makes `console` output escape control characters. The escaping applies to all output, because any message can contain
- * a name that a client chose, such as a group ID in a broker's error message.
+ * Wraps `console.log`, `console.warn` and `console.error` so that they print control characters, other than newlines
+ * and tabs, as escape sequences. Otherwise a name that a client chose, such as a group ID in a broker's error message,
+ * could control the terminal. All output is escaped, because any message can contain such a name.
  */
 export function escapeConsoleOutput(): void {
   for (const method of ['log', 'warn', 'error'] as const) {

@@ -43,7 +43,7 @@ export class ItemsFailedError extends KafkaError {
    * ID or a broker ID.
    */
   readonly failures: Readonly<Record<string, KafkaError>>;
-  /** The results of the items that succeeded, in the shape that the method returns on success. */
+  /** The value that the admin method would normally return, but with only the items that succeeded. */
   readonly results: unknown;
 
   constructor(failures: Readonly<Record<string, KafkaError>>, results: unknown) {

@@ -272,9 +272,10 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       if (mayHaveCommitted && !buffer.commits.hasUncommittedSeek) this.#runtime.reloadPosition(buffer);
       throw error;
     } finally {
-      // Reload the position if the partition was lost and assigned again while the offset commit was in flight, because
-      // the new buffer may have loaded the offset from before the commit. The commit can succeed despite the loss,
-      // since the coordinator may have treated this member as the owner throughout (simulation seed 25002263).
+      // The consumer may have lost the partition and regained it while the offset commit was in flight. The commit can
+      // still succeed, because the coordinator may have treated this member as the owner throughout. The partition's
+      // new buffer may then have loaded the offset from before the commit and would deliver the batch again, so reload
+      // its position. Simulation seed 25002263 found this case.
       const again = this.#runtime.buffers.get(topic, partition) ?? buffer;
       const isSameTopic = this.#cluster.metadata.image.topics.get(topic)?.topicId === topicId;
       const unprocessed = isSameTopic ? lease.from : undefined;

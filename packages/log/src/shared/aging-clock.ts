@@ -77,7 +77,10 @@ export class AgingClock {
     };
   }
 
-  /** Marks the current time as trusted, because retention is about to use it. */
+  /**
+   * Accepts the current time as the baseline for detecting clock jumps, because retention is about to use it. From now
+   * on, the time is checkpointed, and an earlier time from another node or from stored data no longer replaces it.
+   */
   trust(): void {
     this.#time.trust();
   }
@@ -108,7 +111,10 @@ export class AgingClock {
     else if (reported.length > 0) this.compare(Math.min(...reported));
   }
 
-  /** Adopts an earlier known time as the starting point, unless the current time is already trusted. */
+  /**
+   * Uses `time` as the baseline for detecting clock jumps if it is earlier than the wall clock. Does nothing if a
+   * checkpoint, another node, an operator or a call to `trust()` has already established the baseline.
+   */
   startFrom(time: Millis): void {
     const clocks = this.#clocks();
     if (time < clocks.wall) this.#time.adoptIfUntrusted(time, clocks);

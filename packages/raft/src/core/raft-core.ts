@@ -109,7 +109,10 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
     return batch;
   }
 
-  /** Returns the reason why kraft.version cannot be upgraded, or undefined if it can or is already at that level. */
+  /**
+   * Returns the reason why kraft.version cannot be upgraded to `version`. Returns undefined if the upgrade is possible,
+   * or if kraft.version already equals `version`.
+   */
   rejectKraftVersion({ epoch, version }: { readonly epoch: number; readonly version: number }): string | undefined {
     const leader = this.#leaderOf(epoch);
     if (leader === undefined) return `this node is not the quorum leader in epoch ${epoch}`;
