@@ -56,3 +56,4 @@ export { LogStore } from './store/log-store.ts';
 export { PartitionLog } from './partition/partition-log.ts';
 export type { CreateLog, LogStoreConfig, LogStoreOptions } from './store/store-options.ts';
 export { ProducerLimit } from './core/producer-limit.ts';
+export { defaultMaxOpenFiles } from './store/store-options.ts';

@@ -22,6 +22,8 @@ export interface NodeOptions {
   readonly format: boolean;
   /** The cluster ID to format with. Defaults to `storage.cluster.id`. */
   readonly clusterId?: string | undefined;
+  /** The process's limit on open file descriptors, if known. The logs keep at most a quarter of them open. */
+  readonly openFileLimit?: number | undefined;
   /** Aborts a startup in progress. Components that have already started are shut down normally. */
   readonly signal?: AbortSignal;
   /** Called on an unrecoverable error. The process should exit. */

@@ -213,7 +213,7 @@ async function openLogStore(
       return { path, directoryId, explicitOnly: !config.logDirs.includes(path) };
     }),
     unreadableDirs: failed.map(({ path, error }) => ({ path, error: error.message })),
-    config: logStoreConfig(config),
+    config: logStoreConfig(config, options.openFileLimit),
     metrics: options.metrics,
   });
   exposeLogStore(options.metrics, store);

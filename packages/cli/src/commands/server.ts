@@ -7,6 +7,7 @@ import { createLogger, logLevelOf, MetricsRegistry, nodeIdOf, TidelogNode, type 
 import type { Command } from 'commander';
 import { optimizeSooner } from '../support/compilation.ts';
 import { collectLessOften, receivedBuffersCollector } from '../support/garbage-collection.ts';
+import { openFileLimit } from '../support/open-file-limit.ts';
 import { holderText, portHolder } from '../support/port-holder.ts';
 
 interface ServerFlags {
@@ -61,6 +62,7 @@ export async function runServer(file: string | undefined, flags: ServerFlags): P
       metrics: new MetricsRegistry(),
       format: flags.format,
       clusterId: flags.clusterId ?? process.env['CLUSTER_ID'],
+      openFileLimit: openFileLimit(),
       signal,
       onFatal: (error) => void die(logger, error),
     });

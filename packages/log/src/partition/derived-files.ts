@@ -33,6 +33,7 @@ export async function restoreIndexes(state: LogState, segments: readonly Segment
     state.context.logger.warn(fields, `${problem}; rebuilding the indexes of the segment`);
     const producers = await readProducers(state, segment.baseOffset, known);
     await rebuildIndexes(state, segment, producers);
+    segment.close();
     known = { producers, offset: segment.indexes.nextOffset };
   }
 }

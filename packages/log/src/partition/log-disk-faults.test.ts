@@ -46,6 +46,32 @@ test('a segment that ends with a partial batch is recovered even after a clean s
   expect((await readAll(fixture.world, fixture.log())).next).toBe(2);
 });
 
+test.each([
+  [40, 1],
+  [1, 40],
+])('%i logs of %i segments are recovered with few file descriptors', async (logs, segments) => {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
+  const { disk } = fixture.world;
+  for (let partition = 0; partition < logs; partition++) {
+    for (let i = 0; i < segments; i++) fixture.put(fixture.log(partition), ['v']);
+  }
+  await fixture.world.settle();
+  disk.killProcess();
+  fixture.world.forgetSchedule();
+  // Listing or reading a file needs a descriptor too.
+  disk.fault = (operation) => (operation !== 'open' && disk.openFiles >= 10 ? 'EMFILE' : undefined);
+  const store = await fixture.openStore();
+  expect(store.directories()).toMatchObject([{ offline: false }]);
+  expect(Array.from(store.logs(), ({ logEndOffset }) => logEndOffset)).toEqual(Array(logs).fill(segments));
+});
+
+test('a startup without file descriptors fails instead of marking the directory offline', async () => {
+  const fixture = await LogFixture.open();
+  fixture.put(fixture.log(), ['v']);
+  fixture.world.disk.maxOpenFiles = 0;
+  await expect(fixture.kill()).rejects.toThrow('Raise the open file limit');
+});
+
 test('a directory sync that fails with EMFILE is retried before the data counts as durable', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
   const log = fixture.log();

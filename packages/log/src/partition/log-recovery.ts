@@ -70,6 +70,8 @@ export class LogRecovery {
       if (result.problem !== undefined) return this.#truncateTornWrite(index, result);
       if (segment.writtenBytes < segment.sizeInBytes) truncateFile(segment, segment.writtenBytes);
       segment.spillIndexes();
+      // Startup must not fill the descriptor table with files that may never be read.
+      segment.close();
     }
   }
 

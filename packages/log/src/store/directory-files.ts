@@ -113,6 +113,13 @@ export function namesIn({ recoveryPoints, highWatermarks, logStarts }: Directory
   return new Set([...recoveryPoints.keys(), ...highWatermarks.keys(), ...logStarts.keys()]);
 }
 
+/** Fails the startup if the process has no file descriptors left. That says nothing about the health of the disk. */
+export function throwIfOutOfDescriptors(error: unknown): void {
+  if (!(error instanceof DiskError) || error.code !== 'EMFILE') return;
+  const message = `cannot open ${error.path}: too many open files. Raise the open file limit (ulimit -n or LimitNOFILE)`;
+  throw new Error(message, { cause: error });
+}
+
 export function asOffline(error: unknown, path: string): LogOfflineError {
   if (error instanceof LogOfflineError) return error;
   if (!(error instanceof DiskError)) throw error;

@@ -32,13 +32,14 @@ import {
   closeDirectory,
   namesIn,
   openDirectory,
+  throwIfOutOfDescriptors,
   writeCleanMarker,
   type DirectoryState,
 } from './directory-files.ts';
 import { LogDirectories, type DirectoryStatus } from './log-directories.ts';
 import { LogRemover } from './log-remover.ts';
 import { loadLogs } from './store-loader.ts';
-import type { CreateLog, LogStoreConfig, LogStoreOptions } from './store-options.ts';
+import { defaultMaxOpenFiles, type CreateLog, type LogStoreConfig, type LogStoreOptions } from './store-options.ts';
 
 interface DetachedLog {
   readonly state: LogState;
@@ -272,6 +273,7 @@ export class LogStore {
       this.#logger.info({ directory: health.path, logs: loaded.length, clean, tookMs }, 'log directory opened');
       return facts;
     } catch (error) {
+      throwIfOutOfDescriptors(error);
       health.takeOffline(asOffline(error, health.path));
       return undefined;
     }
@@ -385,7 +387,7 @@ function createContext({ world, logger, config }: LogStoreOptions, aging: AgingC
   return {
     world,
     logger,
-    handles: new FileHandles(world.disk, config.maxOpenFiles ?? 4096),
+    handles: new FileHandles(world.disk, config.maxOpenFiles ?? defaultMaxOpenFiles),
     cache: new IndexCache(),
     tails: new TailBudget({ total, perLog: config.tailBytesPerLog ?? total / 4 }),
     ahead: new ReadAhead(world, config.readAheadBytes ?? 32 * mebibyte),

@@ -69,6 +69,7 @@ async function loadOne(load: LoadDirectory, log: TopicPartition): Promise<LogSta
     logStartOffset: facts.logStarts.get(name),
     highWatermark: facts.highWatermarks.get(name),
   });
+  for (const segment of state.segments.all) segment.close();
   if (topicId === zeroUuid && state.sizeInBytes > 0) {
     const path = `${state.path}/${partitionMetadataFileName}`;
     const problem = `${path} is ${metadata === undefined ? 'missing' : 'corrupt'}, so the log's topic ID is unknown`;

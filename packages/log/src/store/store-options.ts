@@ -4,6 +4,8 @@ import type { CleanerConfig } from '../compaction/cleaner-config.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import type { LogDirectory } from '../shared/directory-health.ts';
 
+export const defaultMaxOpenFiles = 4096;
+
 export interface LogStoreConfig {
   /** The config of each log loaded at startup, until its owner calls `reconfigure`. */
   readonly logDefaults: LogConfig;

@@ -14,7 +14,7 @@ import {
 } from '@tidelog/config';
 import { defaultControllerConfig, type ControllerConfig } from '@tidelog/controller';
 import type { GroupCoordinatorConfig, MigrationPolicy, TransactionCoordinatorConfig } from '@tidelog/coordinator';
-import type { LogStoreConfig } from '@tidelog/log';
+import { defaultMaxOpenFiles, type LogStoreConfig } from '@tidelog/log';
 import { emptyMetadataImage } from '@tidelog/metadata';
 import { defaultNetworkLimits, type NetworkLimits } from '@tidelog/net';
 import { codecOf } from '@tidelog/protocol';
@@ -123,11 +123,13 @@ export function replicationConfig({ reader, nodeId, rack }: NodeConfig): Replica
 }
 
 /** Returns the initial log and cleaner settings from the static configuration. Dynamic settings are applied later. */
-export function logStoreConfig({ reader, nodeId }: NodeConfig): LogStoreConfig {
+export function logStoreConfig({ reader, nodeId }: NodeConfig, openFileLimit = Infinity): LogStoreConfig {
   const context = { configs: emptyMetadataImage.configs, brokerId: nodeId, staticConfig: reader.texts };
   const ofBroker = effectiveBrokerConfig(context);
   return {
     logDefaults: logConfigOf(effectiveTopicConfig(context, '')),
+    // Leave most descriptors to connections and to the files that are opened only briefly.
+    maxOpenFiles: Math.min(defaultMaxOpenFiles, Math.floor(openFileLimit / 4)),
     recoveryConcurrency: reader.number('num.recovery.threads.per.data.dir'),
     ...producerRulesOf(ofBroker),
     cleaner: {
