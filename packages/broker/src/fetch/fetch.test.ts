@@ -1,4 +1,5 @@
-import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { must } from '@tidelog/core';
 import { ErrorCode, Fetch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
 import { fetch, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
@@ -303,4 +304,11 @@ test('a partition with more data than its max bytes counts its full max bytes to
   const waiting = fetch(broker, requested);
   for (let i = 0; i < 3; i++) await produce(broker, { topicId, values: ['0123456789'] });
   expect(valuesIn((await waiting).records)).toHaveLength(2);
+});
+
+test('a read_committed fetch searches the aborted transactions only up to the end of its records', async () => {
+  for (const value of ['a', 'b', 'c']) await produce(broker, { topicId, values: [value] });
+  const search = vi.spyOn(must(broker.replicas.get('events', 0)?.log), 'abortedTransactions');
+  await fetch(broker, { topicId, offset: 1, isolationLevel: 1, position: { partitionMaxBytes: 1 } });
+  expect(search).toHaveBeenLastCalledWith({ from: 1, to: 2 });
 });

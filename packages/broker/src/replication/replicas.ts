@@ -362,6 +362,10 @@ export class Replicas {
    */
   #scheduleIsrCheck(): void {
     this.#isrCheckTimer = this.#deps.world.timers.after(this.#deps.config.replicaLagTimeMaxMs / 2, () => {
+      for (const { topic, partition } of this.degraded.checkDisks(this.#table, this.#deps.world.clock.monotonic())) {
+        const message = 'the disk is not completing writes; another in-sync replica takes over if there is one';
+        this.#rateLimitedLog.write('error', 'diskHung', { topic, partition }, message);
+      }
       this.#submitToLeaders({ type: 'tick' });
       this.#work.run();
       this.#scheduleIsrCheck();

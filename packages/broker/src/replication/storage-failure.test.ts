@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import { silentLogger } from '@tidelog/core';
+import { must, silentLogger } from '@tidelog/core';
 import { DirectoryId } from '@tidelog/metadata';
 import { DeleteRecords, ErrorCode } from '@tidelog/protocol';
 import { fetch, pause, produce, until } from '../testing/client.ts';
@@ -70,6 +70,26 @@ test('a follower catches up after its disk was temporarily full', async () => {
 function isr(): readonly number[] {
   return cluster.controller.image.topics.partition(topicId, 0)?.isr ?? [];
 }
+
+test('a leader whose disk hangs resigns and rejoins the ISR when the disk responds', async () => {
+  await start(2, { log: { flushBeforeAck: true } });
+  const broker = cluster.broker(1);
+  await produce(broker, { topicId });
+  const replica = must(broker.replicas.get('events', 0));
+  const hungAt = (now: number): unknown[] => broker.replicas.degraded.checkDisks([replica], now);
+  expect([hungAt(0), hungAt(60_000)]).toEqual([[], []]);
+  const disk = Promise.withResolvers<void>();
+  broker.world.disk.syncsWaitFor = disk.promise;
+  const produced = produce(broker, { topicId });
+  await until(() => replica.logEndOffset === 2, 'the record to be written');
+  expect([hungAt(100_000), hungAt(109_000), hungAt(110_000)]).toEqual([[], [], [replica]]);
+  expect((await produced).errorCode).not.toBe(ErrorCode.NONE);
+  await until(() => cluster.broker(2).replicas.get('events', 0)?.role === 'leader', 'the other replica to lead');
+  expect((await produce(cluster.broker(2), { topicId })).errorCode).toBe(ErrorCode.NONE);
+  expect(isr()).toEqual([2]);
+  disk.resolve();
+  await until(() => isr().length === 2, 'the former leader to join the ISR');
+});
 
 test('a follower with a full disk leaves the ISR immediately and rejoins when space is freed', async () => {
   await start(3, { minInsyncReplicas: 2 });

@@ -64,7 +64,7 @@ export class AgingClock {
   }
 
   /**
-   * The state to write to the checkpoint, or undefined while the time is based only on this machine's wall clock. After
+   * The state to checkpoint, or undefined while the time is based only on this machine's wall clock. After
    * a clock jump the time is always checkpointed, because otherwise the next process could not detect the jump.
    */
   get checkpoint(): AgingCheckpoint | undefined {

@@ -116,7 +116,7 @@ export function namesIn({ recoveryPoints, highWatermarks, logStarts }: Directory
 /** Fails the startup if the process has no file descriptors left. That says nothing about the health of the disk. */
 export function throwIfOutOfDescriptors(error: unknown): void {
   if (!(error instanceof DiskError) || error.code !== 'EMFILE') return;
-  const message = `cannot open ${error.path}: too many open files. Raise the open file limit (ulimit -n or LimitNOFILE)`;
+  const message = `cannot open ${error.path}: too many open files. Raise the open file limit (ulimit -n)`;
   throw new Error(message, { cause: error });
 }
 
