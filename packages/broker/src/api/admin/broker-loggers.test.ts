@@ -49,6 +49,6 @@ test('unknown loggers, unknown levels and the loggers of another broker are reje
   expect((await alter(logger, 'INFO', { name: 'kafka.server' }))?.errorMessage).toContain('Unknown logger kafka');
   expect((await alter(logger, 'LOUD'))?.errorMessage).toContain('Invalid log level LOUD');
   expect((await alter(logger, 'toString'))?.errorCode).toBe(ErrorCode.INVALID_CONFIG);
-  expect((await alter(logger, 'DEBUG', { broker: '2' }))?.errorMessage).toContain('Send this request to broker 2');
+  expect((await alter(logger, 'DEBUG', { broker: '2' }))?.errorMessage).toContain('is for the loggers of broker 2');
   expect(logger.level).toBe('info');
 });

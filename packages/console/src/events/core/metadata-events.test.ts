@@ -57,7 +57,7 @@ test('a fenced broker produces a broker event, a leader event and an ISR event, 
   });
   const { events, image } = replay(start.image, fence(1), ...changes);
   expect(events.map(({ title, reason, tone }) => [title, tone, reason])).toEqual([
-    ['Broker 1 is down', 'bad', expect.stringContaining('no heartbeat')],
+    ['Broker 1 is down', 'bad', expect.stringContaining('heartbeats stopped')],
     ['3 partitions of orders changed leader', 'quiet', 'Broker 1 is down.'],
     ['3 partitions of orders removed broker 1 from the ISR', 'bad', 'Broker 1 is down.'],
   ]);
