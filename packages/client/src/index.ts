@@ -83,6 +83,7 @@ export type {
   NewPartitionReassignments,
   PartitionReassignment,
 } from './admin/reassignments.ts';
+export type { ShareGroupDescription, ShareMemberDescription, SharePartitionOffset } from './admin/share-groups.ts';
 export type { DelegationToken, DescribeTokensOptions, NewDelegationToken, TokenPeriodOptions } from './admin/tokens.ts';
 export type {
   ConfigValue,

@@ -25,6 +25,7 @@ import { flattenPartitions, nestPartitions, type ByPartition, type PartitionsByT
 import * as quorum from './quorum.ts';
 import * as quotas from './quotas.ts';
 import * as reassignments from './reassignments.ts';
+import * as shareGroups from './share-groups.ts';
 import * as tokens from './tokens.ts';
 import * as topics from './topics.ts';
 import * as transactions from './transactions.ts';
@@ -364,7 +365,7 @@ export class Admin {
   }
 
   /**
-   * Returns the groups of all brokers, sorted by group ID.
+   * Returns the groups of all brokers, sorted by group ID. Pass `{ types: ['share'] }` to list only share groups.
    *
    * @throws {ItemsFailedError} `COORDINATOR_LOAD_IN_PROGRESS` or `NETWORK_EXCEPTION`, by broker ID.
    */
@@ -415,7 +416,7 @@ export class Admin {
    * @throws {ItemsFailedError} `NON_EMPTY_GROUP` or `GROUP_ID_NOT_FOUND`, by group ID.
    */
   deleteConsumerGroups(groupIds: readonly string[], options: AdminOptions = {}): Promise<void> {
-    return groups.deleteConsumerGroups(this.#cluster, groupIds, options);
+    return groups.deleteGroups(this.#cluster, groupIds, options);
   }
 
   /**
@@ -485,6 +486,76 @@ export class Admin {
     options: AdminOptions = {},
   ): Promise<void> {
     return groupOffsets.deleteConsumerGroupOffsets(this.#cluster, { groupId, partitions }, options);
+  }
+
+  /**
+   * Returns the state, members and assignments of share groups (KIP-932), by group ID.
+   *
+   * @throws {ItemsFailedError} `GROUP_ID_NOT_FOUND` if a group does not exist or is not a share group, by group ID.
+   */
+  describeShareGroups(
+    groupIds: readonly string[],
+    options: AdminOptions = {},
+  ): Promise<Record<string, shareGroups.ShareGroupDescription>> {
+    return shareGroups.describeShareGroups(this.#cluster, groupIds, options);
+  }
+
+  /**
+   * Returns the start offset and the lag of share groups in each of their partitions, by group ID. The result for an
+   * unknown group is empty.
+   *
+   * @throws {ItemsFailedError} `COORDINATOR_NOT_AVAILABLE` or `GROUP_AUTHORIZATION_FAILED`, by group ID.
+   * @example
+   * ```ts
+   * await admin.listShareGroupOffsets(['mailers']); // { mailers: { emails: { 0: { startOffset: 120, lag: 7 } } } }
+   * ```
+   */
+  listShareGroupOffsets(
+    groupIds: readonly string[],
+    options: AdminOptions = {},
+  ): Promise<Record<string, ByPartition<shareGroups.SharePartitionOffset>>> {
+    return shareGroups.listShareGroupOffsets(this.#cluster, groupIds, options);
+  }
+
+  /**
+   * Sets the start offsets of a share group that has no members, and returns the offsets that were set. The group is
+   * created if it does not exist. It forgets its acknowledgements and delivery counts in these partitions, so every
+   * record from the new start offset is delivered again.
+   *
+   * @throws {KafkaError} `NON_EMPTY_GROUP`, `GROUP_ID_NOT_FOUND` if the group has another type, `INVALID_ARGUMENT` if
+   * an offset is negative or not an integer, or the errors of {@link listOffsets}. Nothing is changed then.
+   * @throws {ItemsFailedError} `UNKNOWN_TOPIC_OR_PARTITION`, by partition.
+   * @example
+   * ```ts
+   * await admin.alterShareGroupOffsets('mailers', { emails: 'earliest' });
+   * ```
+   */
+  alterShareGroupOffsets(
+    groupId: string,
+    newOffsets: groupOffsets.NewOffsets,
+    options: AdminOptions = {},
+  ): Promise<ByPartition<number>> {
+    return shareGroups.alterShareGroupOffsets(this.#cluster, { groupId, offsets: newOffsets }, options);
+  }
+
+  /**
+   * Deletes the state of a share group that has no members in all partitions of the given topics. If the group consumes
+   * such a topic again, it starts at `share.auto.offset.reset`.
+   *
+   * @throws {KafkaError} `NON_EMPTY_GROUP` or `GROUP_ID_NOT_FOUND`.
+   * @throws {ItemsFailedError} `UNKNOWN_TOPIC_OR_PARTITION`, by topic.
+   */
+  deleteShareGroupOffsets(groupId: string, names: readonly string[], options: AdminOptions = {}): Promise<void> {
+    return shareGroups.deleteShareGroupOffsets(this.#cluster, { groupId, topics: names }, options);
+  }
+
+  /**
+   * Deletes share groups that have no members, together with their state in all partitions.
+   *
+   * @throws {ItemsFailedError} `NON_EMPTY_GROUP` or `GROUP_ID_NOT_FOUND`, by group ID.
+   */
+  deleteShareGroups(groupIds: readonly string[], options: AdminOptions = {}): Promise<void> {
+    return groups.deleteGroups(this.#cluster, groupIds, options);
   }
 
   /**

@@ -104,8 +104,7 @@ export async function alterConsumerGroupOffsets(
   options: AdminOptions,
 ): Promise<ByPartition<number>> {
   const action = `Cannot alter the offset of group ${groupId} for`;
-  checkNewOffsets(action, offsets);
-  const resolved = await resolveOffsets(cluster, offsets, options);
+  const resolved = await resolveNewOffsets(cluster, { action, offsets }, options);
   const topics = await Promise.all(
     Object.entries(resolved).map(async ([name, partitions]) => ({
       name,
@@ -144,12 +143,13 @@ function checkNewOffsets(action: string, offsets: NewOffsets): void {
   }
 }
 
-/** Replaces each offset spec with the offsets that it refers to. */
-async function resolveOffsets(
+/** Validates new offsets and replaces each offset spec with the offsets that it refers to. */
+export async function resolveNewOffsets(
   cluster: Cluster,
-  offsets: NewOffsets,
+  { action, offsets }: { readonly action: string; readonly offsets: NewOffsets },
   options: AdminOptions,
 ): Promise<ByPartition<number>> {
+  checkNewOffsets(action, offsets);
   const specs = Object.entries(offsets).filter((entry): entry is [string, OffsetSpec] => isOffsetSpec(entry[1]));
   const found = flattenPartitions(
     await listOffsets(cluster, Object.fromEntries(specs), options).catch(throwFirstFailure),

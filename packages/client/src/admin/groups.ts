@@ -31,7 +31,7 @@ import { liveBrokerIds } from './routing.ts';
 export interface GroupListing {
   /** The group ID. */
   readonly groupId: string;
-  /** The group protocol, such as `classic` or `consumer` (KIP-848). Empty if the broker is too old to report it. */
+  /** The group type: `classic`, `consumer` (KIP-848) or `share`. Empty if the broker is too old to report it. */
   readonly type: string;
   /** The kind of client that uses the group, such as `consumer` or `connect`. Empty if it only stores offsets. */
   readonly protocolType: string;
@@ -43,7 +43,7 @@ export interface GroupListing {
 export interface ListGroupsOptions extends AdminOptions {
   /** Lists only groups in these states, for example `['Empty']`. */
   readonly states?: readonly string[] | undefined;
-  /** Lists only groups of these types, for example `['consumer']`. */
+  /** Lists only groups of these types, for example `['consumer']` or `['share']`. */
   readonly types?: readonly string[] | undefined;
 }
 
@@ -124,7 +124,12 @@ export async function listGroups(cluster: Cluster, options: ListGroupsOptions): 
   });
 }
 
-function groupBatch<T>(action: string, items: readonly string[], send: Batch<string, T>['send']): Batch<string, T> {
+/** Returns a batch that routes each group ID to its coordinator. */
+export function groupBatch<T>(
+  action: string,
+  items: readonly string[],
+  send: Batch<string, T>['send'],
+): Batch<string, T> {
   return { action, items, nameOf: String, targetOf: routeTo.groupCoordinator, send };
 }
 
@@ -180,7 +185,8 @@ async function requestClassicGroups(
   });
 }
 
-export async function deleteConsumerGroups(
+/** Deletes groups of any type. */
+export async function deleteGroups(
   cluster: Cluster,
   groupIds: readonly string[],
   options: AdminOptions,
@@ -219,11 +225,17 @@ function fromConsumerGroup(
 ): ConsumerGroupDescription {
   const { groupId, groupState: state, assignorName: assignor, groupEpoch: epoch } = group;
   const members = group.members.map(({ memberId, instanceId, clientId, clientHost: host, ...member }) => {
-    const { topicPartitions } = member.assignment;
-    const topics = topicPartitions.map(({ topicName, partitions }) => [topicName, partitions] as const);
-    return { memberId, instanceId, clientId, host, epoch: member.memberEpoch, assignment: Object.fromEntries(topics) };
+    const assignment = namedAssignment(member.assignment);
+    return { memberId, instanceId, clientId, host, epoch: member.memberEpoch, assignment };
   });
   return { groupId, type: 'consumer', state, assignor, epoch, members };
+}
+
+/** Converts a member's assignment in a ConsumerGroupDescribe or ShareGroupDescribe response. */
+export function namedAssignment(assignment: {
+  readonly topicPartitions: readonly { readonly topicName: string; readonly partitions: readonly number[] }[];
+}): PartitionsByTopic {
+  return Object.fromEntries(assignment.topicPartitions.map(({ topicName, partitions }) => [topicName, partitions]));
 }
 
 function fromClassicGroup(group: ClassicGroupDescription): ConsumerGroupDescription {
