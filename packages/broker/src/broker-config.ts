@@ -1,5 +1,9 @@
 /** The broker's static settings, named after Kafka's configuration keys. Durations are in milliseconds. */
-import type { GroupCoordinatorConfig, TransactionCoordinatorConfig } from '@tidelog/coordinator';
+import type {
+  GroupCoordinatorConfig,
+  ShareCoordinatorConfig,
+  TransactionCoordinatorConfig,
+} from '@tidelog/coordinator';
 import type { Millis } from '@tidelog/core';
 import type { TokenSecret } from '@tidelog/security/sasl';
 import type { LifecycleTimings } from './lifecycle/core/lifecycle-core.ts';
@@ -13,6 +17,9 @@ export interface BrokerConfig {
   readonly internalTopics: InternalTopicConfig;
   readonly groups: GroupCoordinatorConfig;
   readonly transactions: TransactionCoordinatorConfig;
+  readonly shareCoordinator: ShareCoordinatorConfig;
+  /** group.share.max.share.sessions */
+  readonly maxShareSessions: number;
   readonly lifecycle: LifecycleTimings;
   /** auto.create.topics.enable */
   readonly autoCreateTopics: boolean;

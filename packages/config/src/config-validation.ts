@@ -91,6 +91,10 @@ export function validateGroupConfig(texts: ReadonlyMap<string, string>, context?
       throw new ConfigError(key, `${key} must be greater than ${kind}.heartbeat.interval.ms`);
     }
   }
+  const deadLetterKey = 'errors.deadletterqueue.topic.name';
+  if (texts.get(deadLetterKey)?.trim().startsWith('__') === true) {
+    throw new ConfigError(deadLetterKey, `${deadLetterKey} must not start with __, which marks internal topics`);
+  }
   if (context !== undefined) for (const [name, value] of values) withinBounds(context, name, value);
   return values;
 }

@@ -1,6 +1,7 @@
 /** Parses and formats configuration values, using Kafka's rules and error messages. */
 import type { ConfigDefinition, ConfigValidator, ConfigValue } from './config-definition.ts';
 import { formatValue } from './config-format.ts';
+import { parseOffsetReset } from './offset-reset.ts';
 
 /** Thrown for an invalid value or an unknown key. The message is safe to return to a client. */
 export class ConfigError extends Error {
@@ -124,7 +125,7 @@ function validationError({ name, validator }: ConfigDefinition, value: ConfigVal
         ? undefined
         : 'Each item must be a number of bytes or a percentage of the disk, such as 5%';
     case 'offsetReset':
-      return typeof value === 'string' && /^(latest|earliest|by_duration:P(?!$)(\d+D)?(T(?=\d).*)?)$/i.test(value)
+      return typeof value === 'string' && parseOffsetReset(value) !== undefined
         ? undefined
         : 'String must be one of: latest, earliest, by_duration:PnDTnHnMn.nS';
     default:

@@ -26,10 +26,10 @@ export const groupSpecs = {
     doc: 'Time without a heartbeat after which a member is removed from the group.',
   }),
   'errors.deadletterqueue.copy.record.enable': boolean(false, {
-    doc: 'Ignored: dead-letter queues for share groups are not supported.',
+    doc: 'Whether a dead letter contains the key, value and headers of the original record.',
   }),
   'errors.deadletterqueue.topic.name': string('', {
-    doc: 'Ignored: dead-letter queues for share groups are not supported.',
+    doc: 'Topic that receives the records that a share group rejects or fails to process.',
   }),
   'share.assignment.interval.ms': int(1000, {
     min: 0,
@@ -62,7 +62,7 @@ export const groupSpecs = {
   'share.partition.max.record.locks': int(2000, {
     min: 100,
     synonyms: [synonym('group.share.partition.max.record.locks')],
-    doc: 'Maximum number of in-flight records per share partition.',
+    doc: 'Maximum number of acquired records per share-partition.',
   }),
   'share.record.lock.duration.ms': int(30_000, {
     min: 1000,
@@ -70,6 +70,14 @@ export const groupSpecs = {
     doc: 'Time for which a record stays locked for the share consumer that acquired it.',
   }),
   'share.renew.acknowledge.enable': boolean(true, { doc: 'Whether a share consumer may renew its lock on a record.' }),
+  'share.retry.backoff.max.ms': long(3_600_000, {
+    min: 0,
+    doc: 'Maximum time before a released record is delivered again.',
+  }),
+  'share.retry.backoff.ms': long(0, {
+    min: 0,
+    doc: 'Time before a released record is delivered again. It doubles with each delivery.',
+  }),
   'share.session.timeout.ms': int(45_000, {
     min: 1,
     synonyms: [synonym('group.share.session.timeout.ms')],

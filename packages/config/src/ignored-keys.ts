@@ -36,6 +36,7 @@ const reasons: readonly Reason[] = [
     keys: [
       '*.threads',
       '*consumer.assignor.offload.enable',
+      '*share.assignor.offload.enable',
       'num.replica.fetchers',
       '*.purgatory.purge.interval.requests',
       '*.cached.buffer.max.bytes',
@@ -72,12 +73,18 @@ const reasons: readonly Reason[] = [
       'sasl.login.*',
     ],
   },
-  { why: 'Tidelog has a built-in equivalent of this Java class', keys: ['sasl.client.callback.handler.class'] },
+  {
+    why: 'Tidelog has a built-in equivalent of this Java class',
+    keys: [
+      'sasl.client.callback.handler.class',
+      'group.share.dlq.manager.class.name',
+      'group.share.persister.class.name',
+    ],
+  },
   {
     why: 'two-phase commit (KIP-939) is not supported',
     keys: ['transaction.two.phase.commit.enable'],
   },
-  { why: 'share groups are not supported', keys: ['group.share.*', 'share.*', 'errors.deadletterqueue.*'] },
   { why: 'streams groups are not supported', keys: ['group.streams.*', 'streams.*'] },
   {
     why: 'moves between log directories are throttled continuously, without sample windows',
@@ -102,7 +109,9 @@ const reasons: readonly Reason[] = [
       'metadata.log.segment.*',
       'metadata.max.idle.interval.ms',
       'controller.quorum.append.linger.ms',
-      'group.coordinator.append.linger.ms',
+      '*.coordinator.append.linger.ms',
+      'group.share.assignors',
+      'group.share.initialize.retry.interval.ms',
       'queued.max.requests',
       'replica.socket.timeout.ms',
       'log.dir.failure.timeout.ms',

@@ -53,4 +53,12 @@ export { memoryLimitKey, memoryScale } from './node/memory-budgets.ts';
 export { collectProperties, type Properties } from './node/properties.ts';
 export { rejectUnenforcedSetting } from './node/unenforced-settings.ts';
 export { isSecretKey } from './secret-keys.ts';
+export type { OffsetReset } from './offset-reset.ts';
+export {
+  shareGroupConfigOf,
+  shareTopicConfigOf,
+  type DeadLetterConfig,
+  type ShareGroupConfig,
+  type ShareTopicConfig,
+} from './share-config.ts';
 export { allowedConfigsKey, parseTopicConfigRules, type TopicConfigRule } from './topic-config-rules.ts';

@@ -41,7 +41,7 @@ export function staticWarnings(texts: ConfigTexts, layout: NodeLayout): string[]
     if (why !== undefined) keysByReason.set(why, [...(keysByReason.get(why) ?? []), name]);
   }
   const protocols = splitList(texts.get(protocolsKey) ?? '');
-  const unsupported = protocols.filter((protocol) => protocol === 'share' || protocol === 'streams');
+  const unsupported = protocols.filter((protocol) => protocol === 'streams');
   return [
     ...Array.from(keysByReason, ([why, keys]) => `ignoring settings because ${why}: ${keys.join(', ')}`),
     ...unsupported.map((kind) => `ignoring ${kind} in ${protocolsKey} because ${kind} groups are not supported`),

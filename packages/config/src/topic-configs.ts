@@ -45,7 +45,7 @@ export const topicSpecs = {
     doc: 'Time for which tombstones are retained in a compacted topic.',
   }),
   'errors.deadletterqueue.group.enable': boolean(false, {
-    doc: 'Ignored: dead-letter queues for share groups are not supported.',
+    doc: 'Whether share groups may use this topic as their dead-letter topic.',
   }),
   'file.delete.delay.ms': long(60_000, {
     min: 0,
@@ -171,7 +171,7 @@ export const topicSpecs = {
     doc: 'Retention time of log segments; -1 means no limit.',
   }),
   'retention.waits.for.groups': list([], {
-    doc: 'Consumer groups whose unconsumed records are kept beyond retention.ms and retention.bytes.',
+    doc: 'Groups whose unconsumed records are kept beyond retention.ms and retention.bytes.',
   }),
   'retention.waits.max.bytes': long(10_737_418_240, {
     min: 0,
@@ -196,6 +196,9 @@ export const topicSpecs = {
     min: 1,
     synonyms: [synonym('log.roll.ms'), synonym('log.roll.hours', hour)],
     doc: 'Age at which the active segment is rolled.',
+  }),
+  'share.deliver.at.timestamp': boolean(false, {
+    doc: 'Whether share groups receive a record only once its timestamp has been reached.',
   }),
   'unclean.leader.election.enable': boolean(false, {
     synonyms: [synonym('unclean.leader.election.enable')],

@@ -40,6 +40,7 @@ describe('Controller', () => {
     expect(Object.fromEntries(controller.image.features)).toEqual({
       'metadata.version': 33,
       'group.version': 1,
+      'share.version': 2,
       'transaction.version': 2,
       'eligible.leader.replicas.version': 1,
     });

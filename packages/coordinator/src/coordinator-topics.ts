@@ -6,7 +6,9 @@ export const offsetsTopic = '__consumer_offsets';
 
 export const transactionTopic = '__transaction_state';
 
-/** Returns the ID of the broker that coordinates a group ID or transactional ID, or undefined if there is none. */
+export const shareStateTopic = '__share_group_state';
+
+/** Returns the ID of the broker that coordinates a key, such as a group ID, or undefined if there is none. */
 export function coordinatorOf(image: MetadataImage, topicName: string, key: string): number | undefined {
   const topic = image.topics.get(topicName);
   const leader = topic?.partitions.get(coordinatorPartition(key, topic.partitions.size))?.leader ?? -1;

@@ -1,5 +1,5 @@
-/** The group coordinator, the transaction coordinator and their runtime. */
-export { coordinatorOf, offsetsTopic, transactionTopic } from './coordinator-topics.ts';
+/** The group, transaction and share coordinators and their runtime. */
+export { coordinatorOf, offsetsTopic, shareStateTopic, transactionTopic } from './coordinator-topics.ts';
 export type { ClientIdentity } from './group/core/classic/classic-join.ts';
 export type { LeaveResponse } from './group/core/classic/classic-membership.ts';
 export { joinError, syncError, type JoinResponse, type SyncResponse } from './group/core/classic/classic-responses.ts';
@@ -30,6 +30,16 @@ export type { LeadershipListener } from './runtime/leadership-listener.ts';
 export type { CommittedAppend } from './runtime/local-replicas.ts';
 export { ShardWriter, type Decision } from './runtime/shard-writer.ts';
 export { Shard, shardFailureMessage } from './runtime/shard.ts';
+export { coordinatorKeyOf, isCoordinatorKey, type SharePartitionKey } from './share/core/share-partition-key.ts';
+export { DeliveryState, isFinished, mergeStateBatches, type StateBatch } from './share/core/state-batches.ts';
+export type { ShareCoordinatorConfig } from './share/share-coordinator-config.ts';
+export type {
+  ShareState,
+  ShareStatePersister,
+  ShareStateRead,
+  ShareStateWrite,
+} from './share/share-state-persister.ts';
+export { shareVersionOf } from './share/share-version.ts';
 export { transactionStatuses, type TransactionStatus } from './transaction/core/transaction.ts';
 export { TransactionsCore } from './transaction/core/transactions-core.ts';
 export { MarkerWriter, type MarkerJob, type MarkerWriterDeps } from './transaction/marker-writer.ts';

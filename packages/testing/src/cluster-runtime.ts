@@ -69,6 +69,7 @@ export class ClusterRuntime {
         ...testSettings,
         'offsets.topic.num.partitions': count,
         'transaction.state.log.num.partitions': count,
+        'share.coordinator.state.topic.num.partitions': count,
         ...options.settings,
       });
       return new TestNode({

@@ -1,8 +1,8 @@
 /**
- * Partition counts, replication factors and topic configs used to create `__consumer_offsets` and
- * `__transaction_state`. They come from `offsets.topic.*` and `transaction.state.log.*`.
+ * Partition counts, replication factors and topic configs used to create the coordinators' topics. They come from
+ * `offsets.topic.*`, `transaction.state.log.*` and `share.coordinator.state.topic.*`.
  */
-import { offsetsTopic, transactionTopic } from '@tidelog/coordinator';
+import { offsetsTopic, shareStateTopic, transactionTopic } from '@tidelog/coordinator';
 import type { TopicSpec } from './topic-creation.ts';
 
 export interface InternalTopicConfig {
@@ -20,6 +20,14 @@ export interface InternalTopicConfig {
   readonly transactionTopicMinIsr: number;
   /** transaction.state.log.segment.bytes */
   readonly transactionTopicSegmentBytes: number;
+  /** share.coordinator.state.topic.num.partitions */
+  readonly shareTopicNumPartitions: number;
+  /** share.coordinator.state.topic.replication.factor */
+  readonly shareTopicReplicationFactor: number;
+  /** share.coordinator.state.topic.min.isr */
+  readonly shareTopicMinIsr: number;
+  /** share.coordinator.state.topic.segment.bytes */
+  readonly shareTopicSegmentBytes: number;
 }
 
 /**
@@ -50,6 +58,31 @@ export function offsetsTopicSpec(config: InternalTopicConfig): TopicSpec {
       { name: 'cleanup.policy', value: 'compact' },
       { name: 'compression.type', value: 'producer' },
       { name: 'segment.bytes', value: String(config.offsetsTopicSegmentBytes) },
+    ],
+  };
+}
+
+/** A snapshot takes 20 bytes per range, so a share-partition with 100,000 scattered waiting records needs 4 MB. */
+const maxShareSnapshotBytes = 16 * 1024 * 1024;
+
+/**
+ * Returns the spec of `__share_group_state`. The topic is not compacted, because all update records of a
+ * share-partition have the same key. The share coordinator deletes the records that snapshots have made obsolete.
+ */
+export function shareStateTopicSpec(config: InternalTopicConfig): TopicSpec {
+  return {
+    name: shareStateTopic,
+    numPartitions: config.shareTopicNumPartitions,
+    replicationFactor: config.shareTopicReplicationFactor,
+    configs: [
+      { name: 'cleanup.policy', value: 'delete' },
+      { name: 'compression.type', value: 'producer' },
+      { name: 'max.message.bytes', value: String(maxShareSnapshotBytes) },
+      { name: 'min.insync.replicas', value: String(config.shareTopicMinIsr) },
+      { name: 'retention.bytes', value: '-1' },
+      { name: 'retention.ms', value: '-1' },
+      { name: 'segment.bytes', value: String(config.shareTopicSegmentBytes) },
+      { name: 'unclean.leader.election.enable', value: 'false' },
     ],
   };
 }

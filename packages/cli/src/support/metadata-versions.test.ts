@@ -15,17 +15,18 @@ test("metadata.version levels have Kafka's names", () => {
 });
 
 test.each([
-  ['4.3', [30, 1, 2, 1]],
-  ['4.4', [33, 1, 2, 1]],
-  ['4.0', [25, 1, 2, 0]],
-  ['3.9', [21, 0, 0, 0]],
-  ['4.0-IV1', [23, 1, 0, 0]],
+  ['4.3', [30, 1, 2, 1, 1]],
+  ['4.4', [33, 1, 2, 1, 2]],
+  ['4.0', [25, 1, 2, 0, 0]],
+  ['3.9', [21, 0, 0, 0, 0]],
+  ['4.0-IV1', [23, 1, 0, 0, 0]],
 ])('release %s maps to its default feature levels', (release, levels) => {
   expect(levelsOfRelease(release)).toEqual([
     { feature: 'metadata.version', level: levels[0] },
     { feature: 'group.version', level: levels[1] },
     { feature: 'transaction.version', level: levels[2] },
     { feature: 'eligible.leader.replicas.version', level: levels[3] },
+    { feature: 'share.version', level: levels[4] },
   ]);
 });
 

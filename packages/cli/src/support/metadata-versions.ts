@@ -35,13 +35,14 @@ const names = [
 ];
 const firstLevel = 7;
 /**
- * The features other than metadata.version. Each defaults to `level` in releases whose metadata.version level is at
- * least `since`.
+ * The features other than metadata.version. `since` lists, for level 1, 2 and so on, the metadata.version level from
+ * which that level is the default.
  */
 const features = [
-  { feature: 'group.version', since: 22, level: 1 },
-  { feature: 'transaction.version', since: 24, level: 2 },
-  { feature: 'eligible.leader.replicas.version', since: 26, level: 1 },
+  { feature: 'group.version', since: [22] },
+  { feature: 'transaction.version', since: [24, 24] },
+  { feature: 'eligible.leader.replicas.version', since: [26] },
+  { feature: 'share.version', since: [28, 31] },
 ];
 
 /** Returns the name of a metadata.version level, or undefined if the level is unknown. */
@@ -57,6 +58,9 @@ export function levelsOfRelease(release: string): { feature: string; level: numb
     throw new Error(`unknown --release-version ${release}: expected one of ${known}`);
   }
   const level = firstLevel + at;
-  const others = features.map(({ feature, since, level: own }) => ({ feature, level: level >= since ? own : 0 }));
+  const others = features.map(({ feature, since }) => ({
+    feature,
+    level: since.filter((from) => level >= from).length,
+  }));
   return [{ feature: 'metadata.version', level }, ...others];
 }

@@ -7,11 +7,11 @@ import { boolean, int, short, string } from '../config-spec.ts';
 export const shareConfigs = {
   'errors.deadletterqueue.auto.create.topics.enable': boolean(false, {
     update: 'cluster-wide',
-    doc: 'Ignored: dead-letter queues for share groups are not supported.',
+    doc: 'Whether the broker creates the dead-letter topic of a share group if it is missing.',
   }),
   'errors.deadletterqueue.topic.name.prefix': string('dlq.', {
     update: 'cluster-wide',
-    doc: 'Ignored: dead-letter queues for share groups are not supported.',
+    doc: 'Prefix that the name of a dead-letter topic must have. If empty, any name is allowed.',
   }),
   'group.share.delivery.count.limit': int(5, {
     min: 2,
@@ -20,7 +20,7 @@ export const shareConfigs = {
   }),
   'group.share.dlq.manager.class.name': string('org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager', {
     internal: true,
-    doc: 'Ignored: dead-letter queues for share groups are not supported.',
+    doc: 'Java plugin that writes dead letters. Ignored.',
   }),
   'group.share.max.delivery.count.limit': int(10, {
     min: 5,
@@ -56,11 +56,11 @@ export const shareConfigs = {
   'group.share.partition.max.record.locks': int(2000, {
     min: 100,
     max: 10_000,
-    doc: 'Maximum number of in-flight records per share partition.',
+    doc: 'Maximum number of acquired records per share-partition.',
   }),
   'group.share.persister.class.name': string('org.apache.kafka.server.share.persister.DefaultStatePersister', {
     internal: true,
-    doc: 'Java plugin that persists share group state.',
+    doc: 'Java plugin that persists share group state. Ignored.',
   }),
   'group.share.record.lock.duration.ms': int(30_000, {
     min: 1000,
@@ -93,7 +93,7 @@ export const shareConfigs = {
   'share.coordinator.snapshot.update.records.per.snapshot': int(500, {
     min: 0,
     max: 500,
-    doc: 'Number of update records between two snapshot records.',
+    doc: 'Number of update records after which a snapshot is written. Large states take more.',
   }),
   'share.coordinator.state.topic.compression.codec': int(0, {
     importance: 'high',

@@ -19,15 +19,26 @@ controller.listener.names = CONTROLLER
 offsets.topic.replication.factor = 1
 transaction.state.log.replication.factor = 1
 transaction.state.log.min.isr = 1
-share.coordinator.state.topic.replication.factor = 1
-share.coordinator.state.topic.min.isr = 1
 `) as Readonly<Record<string, string>>;
 
 export function withImpliedSettings(texts: Properties): Properties {
   const older = texts.get('broker.id');
   const named = older === undefined ? texts : new Map([['node.id', older], ...texts]);
-  return withMemoryBudgets(isSingleNode(texts) ? withController(named) : named);
+  return withMemoryBudgets(withShareStateReplicas(isSingleNode(texts) ? withController(named) : named));
 }
+
+/**
+ * Lowers the defaults for `__share_group_state` if `__consumer_offsets` has fewer than three replicas. Most
+ * configurations of small clusters predate share groups, and the topic could never be created with Kafka's defaults.
+ */
+function withShareStateReplicas(texts: Properties): Properties {
+  const key = 'share.coordinator.state.topic.replication.factor';
+  const replicas = texts.get(key) ?? texts.get('offsets.topic.replication.factor') ?? '';
+  if (!['1', '2'].includes(replicas.trim())) return texts;
+  return new Map([...texts, [key, replicas], [minIsrKey, texts.get(minIsrKey) ?? '1']]);
+}
+
+const minIsrKey = 'share.coordinator.state.topic.min.isr';
 
 function isSingleNode(texts: Properties): boolean {
   const clusterSettings = [...texts.keys()].filter((key) => clusterKeys.test(key));

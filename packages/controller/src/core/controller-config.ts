@@ -96,6 +96,7 @@ export const defaultControllerConfig: ControllerConfig = {
     { name: 'group.version', minSupportedVersion: 0, maxSupportedVersion: 1 },
     { name: 'transaction.version', minSupportedVersion: 0, maxSupportedVersion: 2 },
     { name: 'eligible.leader.replicas.version', minSupportedVersion: 0, maxSupportedVersion: 1 },
+    { name: 'share.version', minSupportedVersion: 0, maxSupportedVersion: 2 },
   ],
   bootstrapFeatures: new Map(),
   bootstrapRecords: [],

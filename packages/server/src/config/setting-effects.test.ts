@@ -114,6 +114,7 @@ function isAccepted(validate: () => unknown): boolean {
 
 /** The keys for which any text is meaningful, because the value is a name, a path or a URL. */
 const freeForm = [
+  'errors.deadletterqueue.topic.name.prefix',
   'broker.rack',
   'metadata.log.dir',
   'log.dir',
@@ -186,7 +187,7 @@ test.each([
   [{ ...secured, 'listener.name.secure.scram.sha.256.sasl.jaas.config': 'x' }, 'sasl.jaas.config'],
   [{ ...secured, 'listener.name.secure.scram.sasl.jaas.config': 'x' }, 'SASL mechanism prefix'],
   [{ 'log.dir': '/a', 'log.dirs': '/b' }, 'log.dirs is set: log.dir'],
-  [{ 'group.coordinator.rebalance.protocols': 'classic,share' }, 'share groups are not supported'],
+  [{ 'group.coordinator.rebalance.protocols': 'classic,streams' }, 'streams groups are not supported'],
 ])('a static setting that does not apply to the node causes a warning: case %#', (settings, reason) => {
   expect(configOf(settings).warnings).toEqual([expect.stringContaining(reason)]);
 });

@@ -14,7 +14,12 @@ import {
   producerRulesOf,
 } from '@tidelog/config';
 import { defaultControllerConfig, type ControllerConfig } from '@tidelog/controller';
-import type { GroupCoordinatorConfig, MigrationPolicy, TransactionCoordinatorConfig } from '@tidelog/coordinator';
+import type {
+  GroupCoordinatorConfig,
+  MigrationPolicy,
+  ShareCoordinatorConfig,
+  TransactionCoordinatorConfig,
+} from '@tidelog/coordinator';
 import { defaultMaxOpenFiles, type LogStoreConfig } from '@tidelog/log';
 import { emptyMetadataImage } from '@tidelog/metadata';
 import { defaultNetworkLimits, type NetworkLimits } from '@tidelog/net';
@@ -180,6 +185,7 @@ export function groupConfig({ reader }: NodeConfig): GroupCoordinatorConfig {
     migrationPolicy: reader.string('group.consumer.migration.policy').toLowerCase() as MigrationPolicy,
     regexRefreshIntervalMs: reader.number('group.consumer.regex.refresh.interval.ms'),
     consumerProtocolEnabled: reader.list('group.coordinator.rebalance.protocols').includes('consumer'),
+    shareMaxSize: reader.number('group.share.max.size'),
     groupsMaxBytes: stateLimit(reader, 'max.groups.bytes', 16),
     membersMaxBytes: stateLimit(reader, 'max.group.members.bytes', 16),
     offsetsMaxBytes: stateLimit(reader, 'max.committed.offsets.bytes', 8),
@@ -204,6 +210,18 @@ function transactionConfig({ reader }: NodeConfig): TransactionCoordinatorConfig
   };
 }
 
+function shareCoordinatorConfig({ reader }: NodeConfig): ShareCoordinatorConfig {
+  const codec = codecOf(reader.number('share.coordinator.state.topic.compression.codec'));
+  return {
+    writeTimeoutMs: reader.number('share.coordinator.write.timeout.ms'),
+    loadBufferBytes: reader.number('share.coordinator.load.buffer.size'),
+    codec: codec === 'unknown' ? 'none' : codec,
+    updatesPerSnapshot: reader.number('share.coordinator.snapshot.update.records.per.snapshot'),
+    coldSnapshotIntervalMs: reader.number('share.coordinator.cold.partition.snapshot.interval.ms'),
+    pruneIntervalMs: reader.number('share.coordinator.state.topic.prune.interval.ms'),
+  };
+}
+
 export function brokerConfig(config: NodeConfig): BrokerConfig {
   const { reader, nodeId } = config;
   return {
@@ -217,7 +235,13 @@ export function brokerConfig(config: NodeConfig): BrokerConfig {
       transactionTopicReplicationFactor: reader.number('transaction.state.log.replication.factor'),
       transactionTopicMinIsr: reader.number('transaction.state.log.min.isr'),
       transactionTopicSegmentBytes: reader.number('transaction.state.log.segment.bytes'),
+      shareTopicNumPartitions: reader.number('share.coordinator.state.topic.num.partitions'),
+      shareTopicReplicationFactor: reader.number('share.coordinator.state.topic.replication.factor'),
+      shareTopicMinIsr: reader.number('share.coordinator.state.topic.min.isr'),
+      shareTopicSegmentBytes: reader.number('share.coordinator.state.topic.segment.bytes'),
     },
+    shareCoordinator: shareCoordinatorConfig(config),
+    maxShareSessions: reader.number('group.share.max.share.sessions'),
     groups: groupConfig(config),
     transactions: transactionConfig(config),
     lifecycle: {

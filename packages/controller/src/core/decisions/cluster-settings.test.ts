@@ -88,7 +88,7 @@ describe('UpdateFeatures', () => {
   it('rejects a level that a broker does not support', () => {
     const harness = new CoreHarness({ bootstrapFeatures: new Map([['metadata.version', 25]]) });
     const old = { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 26 };
-    const others = [elr, 'group.version', 'transaction.version'].map((name) => {
+    const others = [elr, 'group.version', 'transaction.version', 'share.version'].map((name) => {
       return { name, minSupportedVersion: 0, maxSupportedVersion: 2 };
     });
     harness.register(1, { features: [old, ...others] });

@@ -35,6 +35,8 @@ export interface GroupConfig {
   readonly regexRefreshIntervalMs: Millis;
   /** True if group.coordinator.rebalance.protocols includes `consumer`. */
   readonly consumerProtocolEnabled: boolean;
+  /** group.share.max.size */
+  readonly shareMaxSize: number;
   /** max.groups.bytes */
   readonly groupsMaxBytes: number;
   /** max.group.members.bytes */
@@ -59,6 +61,7 @@ export const defaultGroupConfig: GroupConfig = {
   migrationPolicy: 'bidirectional',
   regexRefreshIntervalMs: 600_000,
   consumerProtocolEnabled: true,
+  shareMaxSize: 200,
   groupsMaxBytes: Infinity,
   membersMaxBytes: Infinity,
   offsetsMaxBytes: Infinity,
