@@ -483,6 +483,18 @@ importers:
         specifier: workspace:*
         version: link:../protocol
 
+  packages/remote:
+    dependencies:
+      '@tidelog/core':
+        specifier: workspace:*
+        version: link:../core
+      '@tidelog/log':
+        specifier: workspace:*
+        version: link:../log
+      '@tidelog/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+
   packages/security:
     dependencies:
       '@tidelog/client':

@@ -1,4 +1,17 @@
 export { assert, AssertionError, must, unreachable } from './assert.ts';
+export {
+  BucketError,
+  type Bucket,
+  type BucketCallOptions,
+  type BucketErrorKind,
+  type ByteRange,
+  type GetOptions,
+  type ListedObject,
+  type ListOptions,
+  type ObjectBody,
+  type ObjectPage,
+  type ObjectSource,
+} from './bucket.ts';
 export { Chunks } from './chunks.ts';
 export type { Core } from './core.ts';
 export { crc32c, crc32cOf } from './crc32c.ts';

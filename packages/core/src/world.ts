@@ -5,6 +5,7 @@
  */
 import type { X509Certificate } from 'node:crypto';
 import type { ConnectionOptions as TlsClientOptions, TlsOptions as TlsServerOptions } from 'node:tls';
+import type { Bucket } from './bucket.ts';
 import type { Random } from './random.ts';
 
 /** A duration or a time in milliseconds. For a time, each use states whether it is monotonic or wall-clock. */
@@ -16,6 +17,8 @@ export interface World {
   readonly random: Random;
   readonly disk: Disk;
   readonly network: Network;
+  /** If set, replaces the object store that `remote.storage.url` names. */
+  readonly bucket?: Bucket | undefined;
 }
 
 export interface Clock {

@@ -1,0 +1,27 @@
+/** The object store for tiered storage and backup, and the formats of its objects. */
+export { DeadlineBucket, type BucketFailure } from './bucket/deadline-bucket.ts';
+export { listAll } from './bucket/list-all.ts';
+export { readBody } from './bucket/object-body.ts';
+export {
+  generationKey,
+  generationsPrefix,
+  manifestKey,
+  metadataKey,
+  metadataPrefix,
+  parseKey,
+  partitionPrefix,
+  segmentKey,
+  tailKey,
+  tailsPrefix,
+  topicsPrefix,
+  type ParsedKey,
+  type RemotePartition,
+} from './format/keys.ts';
+export { manifestRange, type Manifest, type ManifestPage, type SegmentRange } from './format/manifest.ts';
+export { ObjectFormat } from './format/object-format.ts';
+export { objectSizeOf, type AbortedRange, type RemoteSegment, type SegmentFooter } from './format/segment-format.ts';
+export { readFooter, readProducerSnapshot, readSegment } from './format/segment-reader.ts';
+export { writeSegment, type SegmentUpload } from './format/segment-writer.ts';
+export { compareStamps, formatStamp, parseStamp, Stamps, type Stamp } from './format/stamp.ts';
+export { Manifests, type ManifestChange } from './manifests.ts';
+export { MemoryBucket, type BucketRequest } from './testing/memory-bucket.ts';

@@ -1,0 +1,121 @@
+/** Reads and writes manifests and their pages through a cache. All methods reject with a BucketError. */
+import { assert, BucketError, must, type Bucket } from '@tidelog/core';
+import type { EpochStart } from '@tidelog/log';
+import { manifestKey, pageKey, type RemotePartition } from './format/keys.ts';
+import {
+  manifestFormat,
+  pageFormat,
+  summarize,
+  type Manifest,
+  type ManifestPage,
+  type PageContent,
+} from './format/manifest.ts';
+import type { ObjectFormat } from './format/object-format.ts';
+import type { RemoteSegment } from './format/segment-format.ts';
+import type { Stamp } from './format/stamp.ts';
+import { ObjectCache } from './object-cache.ts';
+
+export interface ManifestChange {
+  readonly partition: RemotePartition;
+  /** The manifest to extend. Without it, the new manifest contains only `append`. */
+  readonly base?: Manifest | undefined;
+  readonly append?: readonly RemoteSegment[];
+  /** The log start offset. Segments that end at or below it are dropped. */
+  readonly startOffset?: number;
+  readonly epochs: readonly EpochStart[];
+  nextStamp(): Stamp;
+}
+
+/** The number of entries in each cache. An entry takes about 300 bytes. */
+const maxCachedEntries = 64 * 1024;
+
+export class Manifests {
+  readonly #bucket: Bucket;
+  readonly #pageEntries: number;
+  readonly #manifests = new ObjectCache<Manifest>({
+    maxWeight: maxCachedEntries,
+    weigh: ({ pages, segments, epochs }) => 1 + pages.length + segments.length + Math.ceil(epochs.length / 8),
+  });
+  readonly #pages = new ObjectCache<PageContent>({
+    maxWeight: maxCachedEntries,
+    weigh: ({ segments }) => segments.length,
+  });
+
+  constructor(bucket: Bucket, { pageEntries = 1024 }: { readonly pageEntries?: number } = {}) {
+    this.#bucket = bucket;
+    this.#pageEntries = pageEntries;
+  }
+
+  /** Returns the manifest if it is cached. */
+  peek(key: string): Manifest | undefined {
+    return this.#manifests.peek(key);
+  }
+
+  load(key: string): Promise<Manifest> {
+    return this.#manifests.load(key, () => this.#download(manifestFormat, key));
+  }
+
+  /** Returns the segments of a page that retention has not dropped. */
+  async segmentsOfPage({ key, baseOffset }: ManifestPage): Promise<RemoteSegment[]> {
+    const { segments } = await this.#pages.load(key, () => this.#download(pageFormat, key));
+    return segments.filter((segment) => segment.baseOffset >= baseOffset);
+  }
+
+  /** Yields the segments that end after `fromOffset`, in order. Pages are loaded as they are reached. */
+  async *segments(manifest: Manifest, fromOffset = 0): AsyncGenerator<RemoteSegment> {
+    const endsAfter = ({ nextOffset }: { readonly nextOffset: number }): boolean => nextOffset > fromOffset;
+    for (const page of manifest.pages.filter(endsAfter)) yield* (await this.segmentsOfPage(page)).filter(endsAfter);
+    yield* manifest.segments.filter(endsAfter);
+  }
+
+  /** Yields the keys of the manifest, its pages and its segments. */
+  async *referencedKeys(manifest: Manifest): AsyncGenerator<string> {
+    yield manifest.key;
+    for (const page of manifest.pages) yield page.key;
+    for await (const segment of this.segments(manifest)) yield segment.key;
+  }
+
+  /** Stores a new manifest. It takes effect only when the controller commits a pointer to it. */
+  async write(change: ManifestChange): Promise<Manifest> {
+    const { partition, base, append = [], startOffset = 0, epochs } = change;
+    const pages = await this.#pagesFrom(base?.pages ?? [], startOffset);
+    const segments = [...(base?.segments ?? []), ...append].filter(({ nextOffset }) => nextOffset > startOffset);
+    assertNoOverlap([...pages, ...segments]);
+    while (segments.length >= this.#pageEntries) {
+      const full = segments.splice(0, this.#pageEntries);
+      const range = must(summarize(full));
+      const page = { key: pageKey(partition, range.baseOffset, change.nextStamp()), segments: full };
+      await this.#bucket.put(page.key, pageFormat.encode(page));
+      pages.push({ key: page.key, ...range });
+    }
+    const key = manifestKey(partition, change.nextStamp());
+    const { topicId, partition: index } = partition;
+    const manifest = { key, topicId, partition: index, pages, segments, epochs: [...epochs] };
+    await this.#bucket.put(key, manifestFormat.encode(manifest));
+    this.#manifests.add(key, manifest);
+    return manifest;
+  }
+
+  async #pagesFrom(pages: readonly ManifestPage[], startOffset: number): Promise<ManifestPage[]> {
+    const kept = pages.filter(({ nextOffset }) => nextOffset > startOffset);
+    const [first] = kept;
+    if (first === undefined || first.baseOffset >= startOffset) return kept;
+    const left = (await this.segmentsOfPage(first)).filter(({ nextOffset }) => nextOffset > startOffset);
+    return kept.with(0, { key: first.key, ...must(summarize(left)) });
+  }
+
+  /** An object names its own key, which exposes one that was copied over another. */
+  async #download<T extends { readonly key: string }>(format: ObjectFormat<T, T>, key: string): Promise<T> {
+    const value = format.decode(key, await this.#bucket.get(key));
+    if (value.key !== key) throw new BucketError('corrupt', key, `the object has the content of ${value.key}`);
+    return value;
+  }
+}
+
+function assertNoOverlap(parts: readonly (ManifestPage | RemoteSegment)[]): void {
+  let end = 0;
+  for (const { key, baseOffset, nextOffset } of parts) {
+    assert(baseOffset >= end && nextOffset > baseOffset, () => `${key} is empty or overlaps the offsets below ${end}`);
+    end = nextOffset;
+  }
+}
