@@ -18,7 +18,6 @@ test('a valid topic configuration is parsed, and an invalid one fails with its f
   expect(() => validateTopicConfig(texts({ 'max.compaction.lag.ms': '5', 'min.compaction.lag.ms': '6' }))).toThrow(
     'conflict topic config setting min.compaction.lag.ms (6) > max.compaction.lag.ms (5)',
   );
-  expect(() => validateTopicConfig(texts({ 'remote.storage.enable': 'true' }))).toThrow(/Tiered Storage/);
 });
 
 test('a list with a long run of spaces is parsed in linear time', () => {

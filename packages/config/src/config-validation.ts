@@ -25,12 +25,6 @@ export function validateTopicConfig(texts: ReadonlyMap<string, string>): ConfigV
       `conflict topic config setting min.compaction.lag.ms (${minLag}) > max.compaction.lag.ms (${maxLag})`,
     );
   }
-  if (values.get('remote.storage.enable') === true) {
-    throw new ConfigError(
-      'remote.storage.enable',
-      'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.',
-    );
-  }
   return values;
 }
 

@@ -36,8 +36,9 @@ export function parsedOrDefault(definition: ConfigDefinition, text: string): Con
  */
 export function logConfigOf(effective: EffectiveConfigs) {
   const values = topicConfigValues(effective);
+  const segmentBytes = values['internal.segment.bytes'] ?? values['segment.bytes'];
   return {
-    segmentBytes: values['internal.segment.bytes'] ?? values['segment.bytes'],
+    segmentBytes: values['remote.storage.enable'] ? Math.min(segmentBytes, maxTieredSegmentBytes) : segmentBytes,
     segmentMs: values['segment.ms'],
     segmentJitterMs: values['segment.jitter.ms'],
     indexIntervalBytes: values['index.interval.bytes'],
@@ -59,7 +60,21 @@ export function logConfigOf(effective: EffectiveConfigs) {
     flushMessages: unlimited(values['flush.messages']),
     flushMs: unlimited(values['flush.ms']),
     flushBeforeAck: values['flush.before.ack'],
+    remoteStorageEnable: values['remote.storage.enable'],
+    remoteLogCopyDisable: values['remote.log.copy.disable'],
+    localRetentionMs: localRetention(values['local.retention.ms'], values['retention.ms']),
+    localRetentionBytes: localRetention(values['local.retention.bytes'], values['retention.bytes']),
+    keepsWholeLog: values['cleanup.policy'].includes('compact'),
   };
+}
+
+/** Bounds the size of an upload, and the data that a new replica of a tiered partition copies from the leader. */
+const maxTieredSegmentBytes = 128 * 1024 * 1024;
+
+/** Resolves -2, and caps a broker default that exceeds the topic's total retention. Negative results mean no limit. */
+function localRetention(local: number, total: number): number {
+  if (local < 0) return total;
+  return total < 0 ? local : Math.min(local, total);
 }
 
 /**

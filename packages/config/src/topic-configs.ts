@@ -86,12 +86,12 @@ export const topicSpecs = {
   'local.retention.bytes': long(-2, {
     min: -2,
     synonyms: [synonym('log.local.retention.bytes')],
-    doc: 'Ignored: tiered storage is not supported.',
+    doc: 'Local size above which uploaded segments are deleted from disk; -2 means retention.bytes.',
   }),
   'local.retention.ms': long(-2, {
     min: -2,
     synonyms: [synonym('log.local.retention.ms')],
-    doc: 'Ignored: tiered storage is not supported.',
+    doc: 'Age after which uploaded segments are deleted from disk; -2 means retention.ms.',
   }),
   'max.compaction.lag.ms': long(longMax, {
     min: 1,
@@ -147,16 +147,22 @@ export const topicSpecs = {
   'remote.copy.lag.bytes': long(-1, {
     min: -1,
     synonyms: [synonym('log.remote.copy.lag.bytes')],
-    doc: 'Ignored: tiered storage is not supported.',
+    doc: 'Ignored: a segment is uploaded as soon as it is sealed.',
   }),
   'remote.copy.lag.ms': long(0, {
     min: -1,
     synonyms: [synonym('log.remote.copy.lag.ms')],
-    doc: 'Ignored: tiered storage is not supported.',
+    doc: 'Ignored: a segment is uploaded as soon as it is sealed.',
   }),
-  'remote.log.copy.disable': boolean(false, { doc: 'Ignored: tiered storage is not supported.' }),
-  'remote.log.delete.on.disable': boolean(false, { doc: 'Ignored: tiered storage is not supported.' }),
-  'remote.storage.enable': boolean(false, { doc: 'Whether the topic uses tiered storage. Only false is supported.' }),
+  'remote.log.copy.disable': boolean(false, {
+    doc: 'Whether to stop uploading. The records in remote storage remain readable.',
+  }),
+  'remote.log.delete.on.disable': boolean(false, {
+    doc: 'Whether remote.storage.enable may be set to false, which deletes the remote records.',
+  }),
+  'remote.storage.enable': boolean(false, {
+    doc: 'Whether the topic uses tiered storage. With remote.storage.url, it is set to true for new topics.',
+  }),
   'retention.bytes': long(-1, {
     synonyms: [synonym('log.retention.bytes')],
     doc: 'Partition size above which the oldest segments are deleted; -1 means no limit.',

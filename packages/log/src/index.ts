@@ -59,3 +59,6 @@ export { PartitionLog } from './partition/partition-log.ts';
 export type { CreateLog, LogStoreConfig, LogStoreOptions } from './store/store-options.ts';
 export { ProducerLimit } from './core/producer-limit.ts';
 export { defaultMaxOpenFiles } from './store/store-options.ts';
+export { decodeSnapshot as decodeProducerSnapshot } from './core/producer-snapshot.ts';
+export type { RemoteLog } from './core/remote-log.ts';
+export { SegmentChangedError, type SealedSegment } from './partition/sealed-segment.ts';

@@ -25,6 +25,7 @@ export { lazyList } from './schema/lazy-list.ts';
 export { data, Message, type Decoded, type DecodeLimits, type EncodeOf, type ValueOf } from './schema/message.ts';
 export type { MessageDeclaration } from './schema/plan.ts';
 export * from './messages.ts';
+export { AlterRemotePointers } from './apis/alter-remote-pointers.ts';
 export { apiByKey, apis } from './apis/all.ts';
 export {
   attributeBits,

@@ -258,6 +258,7 @@ export class Replicas {
     if (replica === former) this.degraded.onAssigned(replica, image);
     else this.#table.add(replica);
     this.#logs.onAssigned(assignedPartition);
+    replica.log?.tier.setRemote(image.remote);
     const { leader, leaderEpoch, partitionEpoch, replicas, isr } = image;
     const recovering = image.leaderRecoveryState !== 0;
     replica.assign({ leader, leaderEpoch, partitionEpoch, replicas, isr, recovering }, settings);

@@ -19,7 +19,7 @@ export const replicationConfigs = {
   }),
   'follower.fetch.last.tiered.offset.enable': boolean(false, {
     update: 'cluster-wide',
-    doc: 'Ignored: tiered storage is not supported.',
+    doc: 'Ignored: an empty follower always starts at the end of the remote log.',
   }),
   'inter.broker.listener.name': string(null, { doc: 'Name of the listener used for inter-broker traffic.' }),
   'leader.imbalance.check.interval.seconds': long(300, {

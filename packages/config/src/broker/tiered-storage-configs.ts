@@ -1,14 +1,35 @@
 /**
- * Settings for tiered storage (Kafka: RemoteLogManagerConfig; KIP-405). Tiered storage is not supported, so they are
- * accepted but ignored.
+ * Settings for tiered storage. `remote.storage.*` is specific to Tidelog, and the rest is Kafka's RemoteLogManagerConfig
+ * (KIP-405). Kafka's settings for plugins, thread pools and the index cache are accepted but ignored.
  */
 import { boolean, double, int, long, longMax, string } from '../config-spec.ts';
 
-const doc = 'Ignored: tiered storage is not supported.';
+const doc = 'Ignored: tiered storage is built in and has no equivalent of this setting.';
 
 export const tieredStorageConfigs = {
-  'log.local.retention.bytes': long(-2, { min: -2, update: 'cluster-wide', doc }),
-  'log.local.retention.ms': long(-2, { min: -2, update: 'cluster-wide', doc }),
+  'remote.storage.url': string(null, {
+    nonEmpty: true,
+    importance: 'high',
+    doc: 'Bucket for tiered storage and backup, as s3://bucket/prefix or file:///path. Set it on every node.',
+  }),
+  'remote.storage.endpoint': string(null, {
+    nonEmpty: true,
+    doc: 'URL of an S3-compatible service. If unset, Amazon S3 is used.',
+  }),
+  'remote.storage.region': string(null, {
+    nonEmpty: true,
+    doc: "Region of the bucket. If unset, it comes from the AWS SDK's environment variables and files.",
+  }),
+  'log.local.retention.bytes': long(-2, {
+    min: -2,
+    update: 'cluster-wide',
+    doc: 'Default for the topic setting local.retention.bytes.',
+  }),
+  'log.local.retention.ms': long(-2, {
+    min: -2,
+    update: 'cluster-wide',
+    doc: 'Default for the topic setting local.retention.ms.',
+  }),
   'log.remote.copy.lag.bytes': long(-1, { min: -1, update: 'cluster-wide', doc }),
   'log.remote.copy.lag.ms': long(0, { min: -1, update: 'cluster-wide', doc }),
   'remote.fetch.max.wait.ms': int(500, { min: 1, update: 'cluster-wide', doc }),
@@ -20,8 +41,16 @@ export const tieredStorageConfigs = {
     doc,
   }),
   'remote.log.index.file.cache.ttl.ms': long(900_000, { min: -1, importance: 'low', internal: true, doc }),
-  'remote.log.manager.copier.thread.pool.size': int(10, { min: 1, update: 'cluster-wide', doc }),
-  'remote.log.manager.copy.max.bytes.per.second': long(longMax, { min: 1, update: 'cluster-wide', doc }),
+  'remote.log.manager.copier.thread.pool.size': int(10, {
+    min: 1,
+    update: 'cluster-wide',
+    doc: 'Number of partitions that one broker uploads concurrently.',
+  }),
+  'remote.log.manager.copy.max.bytes.per.second': long(longMax, {
+    min: 1,
+    update: 'cluster-wide',
+    doc: 'Maximum rate at which one broker uploads segments.',
+  }),
   'remote.log.manager.copy.quota.window.num': int(11, { min: 1, doc }),
   'remote.log.manager.copy.quota.window.size.seconds': int(1, { min: 1, doc }),
   'remote.log.manager.expiration.thread.pool.size': int(10, { min: 1, update: 'cluster-wide', doc }),

@@ -2,7 +2,8 @@
 import { handler } from '@tidelog/net';
 import { BrokerRegistration, errorName } from '@tidelog/protocol';
 import { decideRegisterBroker } from '../core/decisions/register-broker.ts';
-import { pipelined, writeFor, type ControllerDeps } from './controller-deps.ts';
+import { withRemoteStorageEnabled } from '../core/remote-storage-feature.ts';
+import { pipelined, voterIdsOf, writeFor, type ControllerDeps } from './controller-deps.ts';
 import { watchConnection } from './watch-connection.ts';
 
 export const brokerRegistration = handler(
@@ -23,7 +24,7 @@ export const brokerRegistration = handler(
           const fields = { brokerId, incarnationId, error: errorName(errorCode), detail };
           logger.warn(fields, 'broker registration rejected');
         }
-        return decision;
+        return withRemoteStorageEnabled(state, decision, voterIdsOf(deps));
       },
       (errorCode) => ({ errorCode, brokerEpoch: -1 }),
     );

@@ -112,3 +112,7 @@ export function writeEach<Response>(
   if (count <= maxChangesPerRequest) return deps.controller.write(decide, reject);
   return reject(ErrorCode.POLICY_VIOLATION, `The request has ${count} changes; the limit is ${maxChangesPerRequest}.`);
 }
+
+export function voterIdsOf(deps: ControllerDeps): readonly number[] {
+  return deps.quorum()?.voters.map(({ id }) => id) ?? [];
+}

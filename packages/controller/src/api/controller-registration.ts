@@ -2,7 +2,8 @@
 import { handler } from '@tidelog/net';
 import { ControllerRegistration } from '@tidelog/protocol';
 import { decideRegisterController } from '../core/decisions/register-controller.ts';
-import { pipelined, writeFor, type ControllerDeps } from './controller-deps.ts';
+import { withRemoteStorageEnabled } from '../core/remote-storage-feature.ts';
+import { pipelined, voterIdsOf, writeFor, type ControllerDeps } from './controller-deps.ts';
 
 export const controllerRegistration = handler(
   ControllerRegistration,
@@ -10,7 +11,7 @@ export const controllerRegistration = handler(
   (deps: ControllerDeps, request, context) =>
     writeFor(
       { deps, context, operation: 'CLUSTER_ACTION' },
-      (state) => decideRegisterController(state, request),
+      (state) => withRemoteStorageEnabled(state, decideRegisterController(state, request), voterIdsOf(deps)),
       (errorCode, errorMessage) => ({ errorCode, errorMessage }),
     ),
   pipelined,

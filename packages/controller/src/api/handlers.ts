@@ -6,6 +6,7 @@ import { alterClientQuotas } from './alter-client-quotas.ts';
 import { alterConfigs } from './alter-configs.ts';
 import { alterPartitionReassignments } from './alter-partition-reassignments.ts';
 import { alterPartition } from './alter-partition.ts';
+import { alterRemotePointers } from './alter-remote-pointers.ts';
 import { alterUserScramCredentials } from './alter-user-scram-credentials.ts';
 import { assignReplicasToDirs } from './assign-replicas-to-dirs.ts';
 import { brokerHeartbeat } from './broker-heartbeat.ts';
@@ -37,6 +38,7 @@ export function controllerHandlers(deps: ControllerDeps): readonly BoundHandler[
     bind(alterPartition, deps),
     bind(alterPartitionReassignments, deps),
     bind(listPartitionReassignments, deps),
+    bind(alterRemotePointers, deps),
     bind(electLeaders, deps),
     bind(allocateProducerIds, deps),
     bind(updateFeatures, deps),

@@ -12,7 +12,7 @@ import {
   type UpdateFeaturesRequest,
   type UpdateFeaturesResponse,
 } from '../core/decisions/update-features.ts';
-import { pipelined, writeFor, type ControllerDeps, type KraftVersion } from './controller-deps.ts';
+import { pipelined, voterIdsOf, writeFor, type ControllerDeps, type KraftVersion } from './controller-deps.ts';
 
 const quorumFeature = 'kraft.version';
 
@@ -25,7 +25,7 @@ export const updateFeatures = handler(
       (state) =>
         decide(
           {
-            context: { ...state, voterIds: deps.quorum()?.voters.map(({ id }) => id) ?? [] },
+            context: { ...state, voterIds: voterIdsOf(deps) },
             kraftVersion: deps.kraftVersion,
           },
           request,

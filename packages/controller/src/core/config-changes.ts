@@ -19,6 +19,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
 import { rejection, type Rejection, type MaybeRejection } from './rejection.ts';
+import { checkTiering, isTieredByDefault, planTieringDisabled, tieringKey } from './tiering-configs.ts';
 import { checkConfigPolicy } from './topic-policy.ts';
 import { isElrEnabled, minInSyncReplicasKey } from './topic-settings.ts';
 
@@ -74,12 +75,15 @@ export function planConfigChanges(
     const rejected = applyChange(next, change, table);
     if (rejected !== undefined) return rejected;
   }
+  const topic = resourceType === ConfigResourceType.TOPIC ? { topic: resourceName, current, next } : undefined;
+  if (topic !== undefined && isTieredByDefault(context.image, topic)) next.set(tieringKey, 'true');
   const rejected =
     checkElr(context, resource, current, next) ??
     context.budget.validate(() => catchConfigError(() => validate(context, resource, next))) ??
+    (topic && checkTiering(context, topic)) ??
     checkConfigPolicy(context, { resourceType, resourceName, texts: next, isNew: false }) ??
     context.budget.takeConfigs(resource, { current, next });
-  return rejected ?? differences(resource, current, next);
+  return rejected ?? [...differences(resource, current, next), ...(topic ? planTieringDisabled(context, topic) : [])];
 }
 
 function tableOf(resourceType: number): ConfigTable | undefined {

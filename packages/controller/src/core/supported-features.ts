@@ -1,5 +1,5 @@
 /** Checks that a registering node supports all of the cluster's finalized feature levels (KIP-584). */
-import type { FeaturesImage, SupportedFeature } from '@tidelog/metadata';
+import { remoteStorageFeature, type FeaturesImage, type SupportedFeature } from '@tidelog/metadata';
 
 const requiredFeature = 'metadata.version';
 
@@ -30,7 +30,8 @@ export function unsupportedFeature(
       range === undefined ? level === 0 : level >= range.minSupportedVersion && level <= range.maxSupportedVersion;
     if (supports) continue;
     const supported = range === undefined ? 'none' : `${range.minSupportedVersion} to ${range.maxSupportedVersion}`;
-    return `the cluster uses ${name} level ${level}, but the node supports ${supported}`;
+    const advice = name === remoteStorageFeature ? '. Upgrade the node and set remote.storage.url on it' : '';
+    return `the cluster uses ${name} level ${level}, but the node supports ${supported}${advice}`;
   }
   return undefined;
 }

@@ -198,7 +198,10 @@ function planOf(state: LogState): CleaningPlan | undefined {
     firstTimestamp: () => agingTimestamp(jumps, segment.firstTimestamp, segment.modifiedAt),
   }));
   try {
-    return planCleaning({ segments, logStartOffset: offsets.start, lastStableOffset, cleanPoint, config }, wallNow);
+    return planCleaning(
+      { segments, logStartOffset: offsets.localStart, lastStableOffset, cleanPoint, config },
+      wallNow,
+    );
   } catch (error) {
     if (error instanceof DiskError) return undefined;
     throw error;

@@ -42,6 +42,14 @@ export interface LogConfig {
   readonly flushMs: number;
   /** If true, appends are acknowledged (`observer.onAppended`) only after they are synced to disk. */
   readonly flushBeforeAck: boolean;
+  readonly remoteStorageEnable: boolean;
+  readonly remoteLogCopyDisable: boolean;
+  /** The age after which uploaded segments are deleted from disk. -1 means no time limit. */
+  readonly localRetentionMs: number;
+  /** The local size above which uploaded segments are deleted from disk. -1 means no size limit. */
+  readonly localRetentionBytes: number;
+  /** If true, uploaded segments stay on disk, and remote storage is only a backup. */
+  readonly keepsWholeLog: boolean;
 }
 
 const dayMs = 86_400_000;
@@ -70,6 +78,11 @@ export const defaultLogConfig: LogConfig = {
   flushMessages: Infinity,
   flushMs: Infinity,
   flushBeforeAck: false,
+  remoteStorageEnable: false,
+  remoteLogCopyDisable: false,
+  localRetentionMs: 7 * dayMs,
+  localRetentionBytes: -1,
+  keepsWholeLog: false,
 };
 
 /** Returns the decompression limit for stored batches, which may have been accepted under a higher limit. */

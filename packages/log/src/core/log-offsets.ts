@@ -2,15 +2,17 @@
  * Owns the offsets of one log and asserts their order when they change. A violation would lose records or expose
  * uncommitted ones.
  *
- *     start ≤ highWatermark ≤ end ≤ next            recoveryPoint ≤ end
+ *       start  ≤  localStart ≤ highWatermark  ≤  end  ≤  next            recoveryPoint ≤ end
  *
- *   ──┼───────────────┼─────────┼───────┼──▶        everything below recoveryPoint is synced to disk
- *   deleted   committed    written    accepted but not yet written
+ *   ──────┼───────────┼──────────────┼────────────┼───────┼──▶        everything below recoveryPoint is synced to disk
+ *   deleted  remote only  committed     written     accepted but not yet written
  */
 import { assert } from '@tidelog/core';
 
 export interface FoundOffsets {
   readonly start: number;
+  /** Defaults to `start`. */
+  readonly localStart?: number;
   readonly highWatermark: number;
   readonly end: number;
   readonly recoveryPoint: number;
@@ -18,6 +20,7 @@ export interface FoundOffsets {
 
 export class LogOffsets {
   #start = 0;
+  #localStart = 0;
   #highWatermark = 0;
   #end = 0;
   #next = 0;
@@ -26,6 +29,11 @@ export class LogOffsets {
   /** The log start offset: the first offset that can be read. */
   get start(): number {
     return this.#start;
+  }
+
+  /** The first offset that can be read from disk. The records from `start` up to it are only in remote storage. */
+  get localStart(): number {
+    return this.#localStart;
   }
 
   get highWatermark(): number {
@@ -47,8 +55,9 @@ export class LogOffsets {
   }
 
   /** Sets the offsets that startup found in the files and checkpoints. */
-  loaded({ start, highWatermark, end, recoveryPoint }: FoundOffsets): void {
+  loaded({ start, localStart = start, highWatermark, end, recoveryPoint }: FoundOffsets): void {
     this.#start = start;
+    this.#localStart = localStart;
     this.#highWatermark = highWatermark;
     this.#end = end;
     this.#next = end;
@@ -94,6 +103,17 @@ export class LogOffsets {
   startMoved(offset: number): void {
     assert(offset >= this.#start, () => `the log start offset cannot decrease from ${this.#start} to ${offset}`);
     this.#start = offset;
+    this.localStartMoved(offset);
+  }
+
+  /** Extends the log backward, because remote storage has the records from the offset up to the local start. */
+  remoteAttached(start: number): void {
+    this.#start = Math.min(this.#start, start);
+  }
+
+  /** Records that the disk has no records below the offset. */
+  localStartMoved(offset: number): void {
+    this.#localStart = Math.max(this.#localStart, offset);
     this.#check();
   }
 
@@ -106,9 +126,10 @@ export class LogOffsets {
     this.#check();
   }
 
-  /** Resets the offsets for an empty log that starts at `offset`. */
-  restartedAt(offset: number): void {
-    this.#start = offset;
+  /** Resets the offsets for an empty log that starts at `offset`. Records from `start` on are in remote storage. */
+  restartedAt(offset: number, start: number = offset): void {
+    this.#start = start;
+    this.#localStart = offset;
     this.#highWatermark = offset;
     this.#end = offset;
     this.#next = offset;
@@ -117,7 +138,8 @@ export class LogOffsets {
 
   #check(): void {
     const inOrder =
-      this.#start <= this.#highWatermark &&
+      this.#start <= this.#localStart &&
+      this.#localStart <= this.#highWatermark &&
       this.#highWatermark <= this.#end &&
       this.#end <= this.#next &&
       this.#recoveryPoint <= this.#end;
@@ -125,7 +147,7 @@ export class LogOffsets {
   }
 
   #describe(): string {
-    const committed = `log start offset ${this.#start}, high watermark ${this.#highWatermark}`;
+    const committed = `log start offset ${this.#start} (local: ${this.#localStart}), high watermark ${this.#highWatermark}`;
     const tail = `log end offset ${this.#end}, next offset ${this.#next}`;
     return `${committed}, ${tail}, recovery point ${this.#recoveryPoint}`;
   }

@@ -69,11 +69,14 @@ export class SnapshotEncoder {
 
 const noBatch: CachedBatch = { lastSequence: -1, lastOffset: -1, offsetDelta: 0, timestamp: -1 };
 
+export function isValidSnapshot(bytes: Buffer): boolean {
+  if (bytes.length < headerBytes || bytes.readInt16BE(0) !== 1) return false;
+  if (bytes.readUInt32BE(2) !== crc32c(bytes.subarray(6))) return false;
+  return bytes.length === headerBytes + bytes.readInt32BE(6) * entryBytes;
+}
+
 export function decodeSnapshot(bytes: Buffer): ProducerEntry[] | undefined {
-  if (bytes.length < headerBytes || bytes.readInt16BE(0) !== 1) return undefined;
-  if (bytes.readUInt32BE(2) !== crc32c(bytes.subarray(6))) return undefined;
-  const count = bytes.readInt32BE(6);
-  if (bytes.length !== headerBytes + count * entryBytes) return undefined;
+  if (!isValidSnapshot(bytes)) return undefined;
   const producers = new Map<number, ProducerEntry>();
   for (let at = headerBytes; at < bytes.length; at += entryBytes) {
     const entry = decodeEntry(bytes, at);

@@ -39,7 +39,7 @@ export interface RetentionHoldStats {
   readonly unreadBytes: number;
 }
 
-export type RetentionReason = 'log start' | 'retention.ms' | 'retention.bytes';
+export type RetentionReason = 'log start' | 'retention.ms' | 'retention.bytes' | 'free space';
 
 export interface RetentionPlan extends RetentionHoldStats {
   /** The number of segments to delete, starting with the oldest. */

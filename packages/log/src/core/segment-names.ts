@@ -27,6 +27,20 @@ export const directoryFiles = {
 export const epochFileName = 'leader-epoch-checkpoint';
 export const partitionMetadataFileName = 'partition.metadata';
 
+/**
+ * Returns the name of the empty file that marks a log whose older records may be only in remote storage. Such a log
+ * starts at its checkpointed log start offset, even if that is below its first segment.
+ */
+export function remoteMarkerName(incarnation: number): string {
+  return `remote-log.${incarnation}`;
+}
+
+/** Returns the incarnation of the remote log that a marker file names, or undefined for any other file. */
+export function parseRemoteMarker(name: string): number | undefined {
+  const match = /^remote-log\.(\d{1,10})$/.exec(name);
+  return match === null ? undefined : Number(match[1]);
+}
+
 /** Pads an offset to 20 digits, such as `00000000000000012345`, so that file names sort numerically. */
 export function offsetName(offset: number): string {
   return String(offset).padStart(20, '0');

@@ -100,7 +100,7 @@ export function restoreEpochs(state: LogState, segments: readonly Segment[]): vo
   const entries = exists ? decodeEpochs(disk.readFile(epochFile.path).toString()) : [];
   const checkpointed = new LeaderEpochs();
   for (const { epoch, startOffset } of entries ?? []) checkpointed.assign(epoch, startOffset);
-  if (entries !== undefined && checkpointed.agreesWith(ranges, state.offsets.start)) {
+  if (entries !== undefined && checkpointed.agreesWith(ranges, state.offsets.localStart)) {
     for (const { epoch, startOffset } of checkpointed.entries) epochs.assign(epoch, startOffset);
     return;
   }

@@ -3,7 +3,7 @@
  * derived-files.ts. An unclean shutdown requires recovery; see log-recovery.ts.
  */
 import { must } from '@tidelog/core';
-import { offsetName, parseFileName, suffixes } from '../core/segment-names.ts';
+import { offsetName, parseFileName, parseRemoteMarker, suffixes } from '../core/segment-names.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { restoreEpochs, restoreIndexes } from './derived-files.ts';
@@ -37,18 +37,19 @@ export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<{
 async function load(state: LogState, facts: LogCheckpoints, names: readonly string[]): Promise<void> {
   const { recoveryPoint = 0, highWatermark = 0 } = facts;
   const snapshots = loadSegments(state, facts, names);
-  const { start } = state.offsets;
+  const { start, localStart } = state.offsets;
   const cleanEnd = facts.clean ? await loadClean(state, recoveryPoint) : undefined;
   // A recovery point at or below the log start offset does not prove that any batch is durable. In that case, recover
   // from the first segment's base offset, because the first batch may start before the log start offset.
-  const durableEnd = recoveryPoint > start ? recoveryPoint : state.segments.first.baseOffset;
+  const durableEnd = recoveryPoint > localStart ? recoveryPoint : state.segments.first.baseOffset;
   const found = cleanEnd ?? (await recover(state, durableEnd));
-  if (start > found) restartAt(state, start);
-  const end = Math.max(start, found);
+  if (localStart > found) restartAt(state, localStart);
+  const end = Math.max(localStart, found);
   state.offsets.loaded({
     start,
+    localStart,
     end,
-    highWatermark: Math.min(Math.max(highWatermark, start), end),
+    highWatermark: Math.min(Math.max(highWatermark, localStart), end),
     recoveryPoint: cleanEnd ?? Math.min(recoveryPoint, found),
   });
   finishEpochs(state);
@@ -103,6 +104,7 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
     if (parsed?.suffix === suffixes.log) bases.push(parsed.offset);
     else if (parsed !== undefined) others.add(name);
     if (parsed?.suffix === suffixes.snapshot) snapshots.add(parsed.offset);
+    state.remoteMarker ??= parseRemoteMarker(name);
   }
   const segments: Segment[] = [];
   for (const baseOffset of bases.sort((a, b) => a - b)) {
@@ -121,9 +123,11 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
   }
   state.segments.load(segments);
   // Start with the checkpointed offsets, so that they are preserved if the log turns out to be corrupt.
-  const start = Math.max(logStartOffset, state.segments.first.baseOffset);
-  const highWatermark = Math.max(start, facts.highWatermark ?? 0);
-  state.offsets.loaded({ start, highWatermark, end: Math.max(highWatermark, recoveryPoint), recoveryPoint });
+  const localStart = Math.max(logStartOffset, state.segments.first.baseOffset);
+  const start = state.remoteMarker === undefined ? localStart : logStartOffset;
+  const highWatermark = Math.max(localStart, facts.highWatermark ?? 0);
+  const end = Math.max(highWatermark, recoveryPoint);
+  state.offsets.loaded({ start, localStart, highWatermark, end, recoveryPoint });
   return snapshots;
 }
 

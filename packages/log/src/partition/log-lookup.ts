@@ -46,10 +46,10 @@ async function findInSegment(
   const from = before === undefined ? 0 : await verifiedPositionBefore(segment, segment.baseOffset + before.value);
   let found: TimestampedOffset | undefined;
   const visit = ({ header, bytes }: ScannedBatch): boolean => {
-    if (header.maxTimestamp < timestamp || header.lastOffset < state.offsets.start) return false;
+    if (header.maxTimestamp < timestamp || header.lastOffset < state.offsets.localStart) return false;
     const record = recordCursor(bytes, header, { maxBytes: maxStoredPayloadBytes(state.config) });
     while (record.next()) {
-      if (record.timestamp < timestamp || record.offset < state.offsets.start) continue;
+      if (record.timestamp < timestamp || record.offset < state.offsets.localStart) continue;
       found = describe(record, header.partitionLeaderEpoch);
       return true;
     }
@@ -61,7 +61,7 @@ async function findInSegment(
 
 /** Finds the first record with the largest timestamp, ignoring records below the log start offset. */
 export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffset | undefined> {
-  const { start } = state.offsets;
+  const start = state.offsets.localStart;
   const segments = state.segments.all.slice(state.segments.floorIndex(start));
   let best: TimestampedOffset | undefined;
   // Search the segments in descending order of their largest timestamp. The first one has the record, unless that

@@ -26,7 +26,7 @@ export function readFromMemory(state: LogState, options: ReadOptions): ReadOutco
   const { offset } = options;
   const { offsets, offline } = state;
   if (offline !== undefined) return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: offline.message };
-  if (offset < offsets.start || offset > offsets.end) return { kind: 'outOfRange' };
+  if (offset < offsets.localStart || offset > offsets.end) return { kind: 'outOfRange' };
   const upTo = Math.min(options.upTo, offsets.end);
   if (offset >= upTo || (options.maxBytes <= 0 && !options.minOneBatch)) return nothing(state, offset);
   const { maxBytes, minOneBatch } = options;
@@ -55,7 +55,7 @@ export async function readFromFiles(state: LogState, options: ReadOptions): Prom
     }
     // Compaction or retention has already deleted the segment's files.
     if (isMissing(error) && segments !== state.segments.all) return readAgain(state, options);
-    if (state.closed || options.offset < state.offsets.start || isMissing(error)) return { kind: 'outOfRange' };
+    if (state.closed || options.offset < state.offsets.localStart || isMissing(error)) return { kind: 'outOfRange' };
     const failure = toOfflineError(error, 'reading');
     if (error.code === 'EIO') state.fail(failure);
     return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: failure.message };

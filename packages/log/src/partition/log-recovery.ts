@@ -43,7 +43,7 @@ export class LogRecovery {
     this.#end = start;
     await this.#readFrom(first);
     state.recovered = true;
-    state.hasUnsavedState = this.#end > state.offsets.start || state.segments.active.sizeInBytes > 0;
+    state.hasUnsavedState = this.#end > state.offsets.localStart || state.segments.active.sizeInBytes > 0;
     state.epochFile.write();
     return this.#end;
   }

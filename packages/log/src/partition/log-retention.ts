@@ -1,6 +1,10 @@
-/** Deletes the segments that the retention plan selects, and advances the log start offset past them. */
+/**
+ * Deletes the segments that the retention plan selects, and advances the log start offset past them. In a tiered log it
+ * advances only the local log start offset, because the leader applies the total retention through the controller.
+ */
 import { DiskError } from '@tidelog/core';
 import { agingTimestamp, type ClockJumps } from '../core/clock-jumps.ts';
+import { planLocalRetention } from '../core/remote-log.ts';
 import { planRetention, type RetentionHold } from '../core/retention.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { LogState } from './log-state.ts';
@@ -16,8 +20,10 @@ export interface RetentionRun {
 
 /** Returns the number of deleted segments. The log must have no pending writes. Throws DiskError. */
 export async function applyRetention(state: LogState, run: RetentionRun): Promise<number> {
-  const { wallNow, jumps = [], hold } = run;
-  const { config, context } = state;
+  const { wallNow, jumps = [] } = run;
+  const { config, context, remote } = state;
+  const isTiered = config.remoteStorageEnable || state.remoteMarker !== undefined;
+  const hold = isTiered ? undefined : run.hold;
   const segments = state.segments.all.map((segment) => ({
     baseOffset: segment.baseOffset,
     sizeInBytes: segment.writtenBytes,
@@ -26,18 +32,21 @@ export async function applyRetention(state: LogState, run: RetentionRun): Promis
   }));
   const { start: logStartOffset, end: logEndOffset, highWatermark } = state.offsets;
   const facts = { logStartOffset, logEndOffset, highWatermark, segments };
-  const rules = { config, wallNow, hold };
-  let plan = planRetention(facts, rules);
+  const uploadedUpTo = state.remoteMarker === undefined ? 0 : (remote?.endOffset ?? 0);
+  const rules = { config, wallNow, hold, uploadedUpTo, needsSpace: state.directory.freeSpace.isFilling };
+  const planOf = isTiered ? planLocalRetention : planRetention;
+  let plan = planOf(facts, rules);
   if (plan.count === segments.length) {
     const before = state.segments.all;
     const isSaved = state.producers.size === 0 || (await saveProducers(state));
     // If the log changed while the producer snapshot was being saved, delete nothing and leave the work to the next
     // run.
     if (state.closed || state.segments.all !== before || state.offsets.next !== logEndOffset) return 0;
+    if (state.remote !== remote || state.pendingTruncation !== undefined) return 0;
     // The disk is too full to save the producer snapshot or roll a new segment. Delete only the older segments to free
     // space, and leave the active segment to a later run.
     if (!isSaved || !rollAtEnd(state)) {
-      plan = planRetention({ ...facts, highWatermark: state.segments.active.baseOffset }, rules);
+      plan = planOf({ ...facts, highWatermark: state.segments.active.baseOffset }, rules);
     }
   }
   if (plan.count === 0) {
@@ -46,14 +55,16 @@ export async function applyRetention(state: LogState, run: RetentionRun): Promis
   }
   const expired = state.segments.removeOldest(plan.count);
   const first = state.segments.first.baseOffset;
-  state.offsets.startMoved(Math.max(first, state.offsets.start));
+  if (isTiered) state.offsets.localStartMoved(first);
+  else state.offsets.startMoved(Math.max(first, state.offsets.start));
   // Defer writing the leader epoch file, because a full disk has no space until the segments are deleted.
   if (state.epochs.truncateFromStart(state.offsets.start)) state.epochFile.onChange();
-  deleteSegmentFiles(state, expired);
+  deleteSegmentFiles(state, expired, isTiered && rules.needsSpace ? 0 : config.fileDeleteDelayMs);
   removeSnapshots(state, (offset) => offset < first);
   hold?.onStats?.(plan);
-  const fields = { log: state.name, segments: plan.count, reason: plan.reason, logStartOffset: first };
-  context.logger.info(fields, 'deleted expired segments');
+  const fields = { log: state.name, segments: plan.count, reason: plan.reason };
+  if (isTiered) context.logger.info({ ...fields, localLogStartOffset: first }, 'deleted local segments');
+  else context.logger.info({ ...fields, logStartOffset: first }, 'deleted expired segments');
   return plan.count;
 }
 
@@ -68,7 +79,7 @@ async function saveProducers(state: LogState): Promise<boolean> {
 }
 
 /** Rolls a new active segment at the log end offset. Returns false if the disk is full. */
-function rollAtEnd(state: LogState): boolean {
+export function rollAtEnd(state: LogState): boolean {
   const fresh = state.newSegment(state.offsets.end);
   try {
     fresh.create();
@@ -91,9 +102,9 @@ function onDiskFull(state: LogState, error: unknown): false {
  * Deletes the segments' files. If a deletion fails, the remaining segments are added back to the log, so that the next
  * run retries them. Otherwise they would reappear after a restart, followed by an offset gap.
  */
-function deleteSegmentFiles(state: LogState, expired: readonly Segment[]): void {
+function deleteSegmentFiles(state: LogState, expired: readonly Segment[], delayMs: number): void {
   try {
-    removeSegments(state, expired, state.config.fileDeleteDelayMs);
+    removeSegments(state, expired, delayMs);
   } catch (error) {
     const left = expired.filter(({ path }) => state.context.world.disk.stat(path) !== undefined);
     state.segments.restoreOldest(left);
@@ -109,5 +120,6 @@ export function advanceStart(state: LogState, offset: number): void {
 
 /** Returns true if time-based retention applies. Otherwise the time indexes of an idle log need not be loaded. */
 function needsTime({ config }: LogState): boolean {
+  if (config.remoteStorageEnable) return config.localRetentionMs >= 0;
   return config.retentionMs >= 0 && config.cleanupPolicy.includes('delete');
 }

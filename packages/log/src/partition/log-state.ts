@@ -7,6 +7,7 @@ import type { LogConfig } from '../core/log-config.ts';
 import { LogOffsets } from '../core/log-offsets.ts';
 import { LogSegments } from '../core/log-segments.ts';
 import { Producers } from '../core/producers.ts';
+import type { RemoteLog } from '../core/remote-log.ts';
 import { partitionDirectoryName } from '../core/segment-names.ts';
 import type { AbortedEntry, OffsetRange } from '../core/transaction-index.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
@@ -49,6 +50,10 @@ export class LogState {
   hasUnsavedState = false;
   /** The offset where the last compaction ended. The log has no duplicate keys below it. */
   cleanPoint: number | undefined;
+  /** The committed remote log, or undefined if there is none or the owner has not supplied it yet. */
+  remote: RemoteLog | undefined;
+  /** The incarnation in the log's remote marker file, or undefined if there is no such file. */
+  remoteMarker: number | undefined;
   /** True once the owner has supplied the topic config. Retention and compaction do not run before that. */
   configured = false;
   /** The reason why the cleaner skips this log until the next restart. */
@@ -101,8 +106,8 @@ export class LogState {
 
   get lastStableOffset(): number {
     const unstable = this.producers.firstUnstableOffset;
-    const { start, highWatermark } = this.offsets;
-    return unstable === undefined ? highWatermark : Math.max(start, Math.min(unstable, highWatermark));
+    const { localStart, highWatermark } = this.offsets;
+    return unstable === undefined ? highWatermark : Math.max(localStart, Math.min(unstable, highWatermark));
   }
 
   /** Continues with the files at another path, which must have the same content. */

@@ -200,6 +200,11 @@ export class LogSyncer {
     this.#state.metadataUnsynced = false;
   }
 
+  /** Resolves when the producer snapshots that were requested so far are saved or have failed. */
+  get snapshotsSaved(): Promise<void> {
+    return this.#saving;
+  }
+
   /** Saves a producer snapshot in the background, which shortens the next recovery. */
   saveProducers(offset: number, producers: readonly ProducerEntry[]): void {
     this.#saving = this.#saveAfter(this.#saving, offset, producers);

@@ -8,6 +8,9 @@
  * reappears as durable, and missing data as corruption.
  */
 import { DiskError } from '@tidelog/core';
+import type { EpochStart } from '../core/leader-epochs.ts';
+import type { ProducerEntry } from '../core/producer-entry.ts';
+import type { RemoteLog } from '../core/remote-log.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 import { verifiedPositionBeforeSync } from '../segment/verified-position.ts';
@@ -16,7 +19,8 @@ import { corruptLogError, LogOfflineError } from '../shared/log-offline-error.ts
 import type { LogState, PlannedTruncation } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import type { LogWriter } from './log-writer.ts';
-import { readProducers } from './producer-files.ts';
+import { readProducers, saveSnapshot } from './producer-files.ts';
+import { setRemoteMarker } from './remote-marker.ts';
 import { removeSegments, removeSnapshots } from './segment-files.ts';
 
 /** The retry interval while the disk is too full to write the checkpoints. */
@@ -25,6 +29,13 @@ const retryMs = 1000;
 export interface TruncateOptions {
   /** Called just before the truncation is applied, which may be delayed. Returning true cancels it. */
   readonly unless?: () => boolean;
+}
+
+/** The state of a log at the end of its remote log. */
+export interface RemoteEnd {
+  readonly remote: RemoteLog;
+  readonly epochs: readonly EpochStart[];
+  readonly producers: readonly ProducerEntry[];
 }
 
 const never = (): boolean => false;
@@ -54,9 +65,13 @@ export class LogTruncation {
     this.#syncer = syncer;
   }
 
-  /** Removes every record at or above the offset. */
-  async truncateTo(offset: number, { unless = never }: TruncateOptions): Promise<void> {
+  /**
+   * Removes every record at or above the offset. The producer state below the local log start offset is unknown, so a
+   * truncation into the remote part of a log empties the whole log.
+   */
+  async truncateTo(requested: number, { unless = never }: TruncateOptions): Promise<void> {
     const state = this.#state;
+    const offset = requested < state.offsets.localStart ? Math.min(requested, state.offsets.start) : requested;
     const truncation = this.#plan({ offset, recoveryPoint: this.#newLastSegmentBase(offset) }, unless);
     while (this.#mustWait(truncation)) await this.#prepare(truncation);
     if (!this.#begin(truncation)) return;
@@ -72,6 +87,24 @@ export class LogTruncation {
     const truncation = this.#plan({ offset, recoveryPoint: offset }, unless);
     while (this.#mustWait(truncation)) await this.#prepare(truncation);
     if (this.#begin(truncation)) this.#truncate(() => restartLog(this.#state, truncation));
+  }
+
+  /**
+   * Deletes all local records and restarts the log at the end of the remote log. Returns false if the restart was
+   * canceled or failed. Rejects with DiskError if the producer snapshot cannot be saved.
+   */
+  async restartAtRemoteEnd(end: RemoteEnd, { unless = never }: TruncateOptions): Promise<boolean> {
+    const state = this.#state;
+    const offset = end.remote.endOffset;
+    const { truncations } = state;
+    // Save the producer state first, so that no crash can leave the restarted log without it.
+    await saveSnapshot(state, offset, end.producers);
+    if (truncations !== state.truncations) return false;
+    const truncation = this.#plan({ offset, recoveryPoint: offset }, unless);
+    while (this.#mustWait(truncation)) await this.#prepare(truncation);
+    if (!this.#begin(truncation)) return false;
+    this.#truncate(() => restartLog(state, truncation, end));
+    return state.offline === undefined;
   }
 
   /**
@@ -214,24 +247,33 @@ function dropEmptyEpochs({ epochs, epochFile, offsets }: LogState): void {
 }
 
 /** Empties the log. Directory changes persist in order, so a power failure leaves the old log or the new one. */
-function restartLog(state: LogState, truncation: PlannedTruncation): void {
+function restartLog(state: LogState, truncation: PlannedTruncation, remoteEnd?: RemoteEnd): void {
   const { offset } = truncation;
+  const keptSnapshot = remoteEnd === undefined ? -1 : offset;
+  if (remoteEnd !== undefined) setRemoteMarker(state, remoteEnd.remote.incarnation);
   forgetDurable(state, truncation);
   const segments = state.segments.all;
   const fresh = state.newSegment(offset);
   const isBeyond = offset > state.offsets.end;
   // Remove the snapshots at or above this offset, which would be mistaken for the new log's producer state.
-  removeSnapshots(state, (snapshot) => snapshot >= offset);
+  removeSnapshots(state, (snapshot) => snapshot >= offset && snapshot !== keptSnapshot);
   if (isBeyond) fresh.create();
   removeSegments(state, segments, 0);
   if (!isBeyond) fresh.create();
   state.segments.resetTo(fresh);
   state.tail.clear();
   state.producers.clear();
-  removeSnapshots(state, () => true);
+  removeSnapshots(state, (snapshot) => snapshot !== keptSnapshot);
   state.epochs.clear();
   state.epochFile.onChange();
-  state.offsets.restartedAt(offset);
+  if (remoteEnd === undefined) return state.offsets.restartedAt(offset);
+  const start = remoteEnd.remote.startOffset;
+  state.offsets.restartedAt(offset, start);
+  state.producers.load(remoteEnd.producers, offset);
+  for (const { epoch, startOffset } of remoteEnd.epochs) state.epochs.assign(epoch, startOffset);
+  state.epochs.truncateFromEnd(offset);
+  state.epochs.truncateFromStart(start);
+  state.epochFile.write();
 }
 
 /** Lowers the recovery point and the cleaner checkpoint, because data above the offset will be rewritten. */

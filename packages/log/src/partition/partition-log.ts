@@ -36,6 +36,7 @@ import { readFromFiles, readFromMemory } from './log-reader.ts';
 import { advanceStart, applyRetention, type RetentionRun } from './log-retention.ts';
 import type { LogState } from './log-state.ts';
 import { LogSyncer } from './log-syncer.ts';
+import { LogTier } from './log-tier.ts';
 import { LogTruncation, type TruncateOptions } from './log-truncation.ts';
 import { LogWriter, type SegmentStart } from './log-writer.ts';
 
@@ -44,6 +45,8 @@ export class PartitionLog {
   readonly partition: number;
   /** Receives notifications of written and failed appends. */
   observer: LogObserver | undefined;
+  /** The log's view of remote storage. */
+  readonly tier: LogTier;
   readonly #state: LogState;
   readonly #writer: LogWriter;
   readonly #appender: LogAppender;
@@ -71,6 +74,13 @@ export class PartitionLog {
     });
     this.#appender = new LogAppender(state, this.#writer);
     this.#truncation = new LogTruncation(state, { writer: this.#writer, syncer: this.#syncer });
+    this.tier = new LogTier(state, {
+      writer: this.#writer,
+      syncer: this.#syncer,
+      truncation: this.#truncation,
+      onSealed: (segment, next) => this.#onSealed(segment, next),
+      attempt: (operation) => this.#attempt(operation),
+    });
     state.onFailure = (error) => this.#onFailed(error.message);
     state.onCorruption = (error) => this.observer?.onCorruption?.(error.message);
     state.retainTombstonesFrom = () => this.observer?.retainTombstonesFrom?.() ?? Infinity;
@@ -94,8 +104,14 @@ export class PartitionLog {
     return this.#state.config;
   }
 
+  /** The first offset of the log, on disk or in remote storage. */
   get logStartOffset(): number {
     return this.#state.offsets.start;
+  }
+
+  /** The first offset on disk. Reads and timestamp lookups of this class start here. */
+  get localLogStartOffset(): number {
+    return this.#state.offsets.localStart;
   }
 
   /** The offset after the last written record. Records below it are readable. */
@@ -335,6 +351,7 @@ export class PartitionLog {
   async runRetention(run: RetentionRun): Promise<number> {
     const { configured, offline, closed, producers } = this.#state;
     if (!configured || offline !== undefined || closed || producers.isLost || !this.#writer.isIdle) return 0;
+    if (this.#state.pendingTruncation !== undefined) return 0;
     try {
       return await applyRetention(this.#state, run);
     } catch (error) {

@@ -20,20 +20,25 @@ export function snapshotPath(state: LogState, offset: number): string {
 /** The number of producers to encode before yielding to the event loop. Encoding this many takes a few milliseconds. */
 const producersPerSlice = 4000;
 
+/** Encodes a snapshot without blocking the event loop. */
+export async function encodeSnapshot(state: LogState, producers: Iterable<ProducerEntry>): Promise<Buffer> {
+  const encoder = new SnapshotEncoder([...producers]);
+  while (!encoder.advance(producersPerSlice)) await yieldToEventLoop(state.context.world);
+  return encoder.bytes;
+}
+
 /**
  * Writes and syncs a snapshot without blocking the event loop. The caller must still sync the directory. Nothing is
  * written if the log is truncated during encoding. Throws DiskError.
  */
 export async function saveSnapshot(state: LogState, offset: number, producers: Iterable<ProducerEntry>): Promise<void> {
   const { truncations } = state;
-  const { world, handles } = state.context;
-  const encoder = new SnapshotEncoder([...producers]);
-  while (!encoder.advance(producersPerSlice)) await yieldToEventLoop(world);
+  const bytes = await encodeSnapshot(state, producers);
   if (truncations !== state.truncations || state.closed) return;
   const path = snapshotPath(state, offset);
-  await handles.useOnce(path, async (file) => {
-    await file.writeAsync([encoder.bytes], 0);
-    file.truncate(encoder.bytes.length);
+  await state.context.handles.useOnce(path, async (file) => {
+    await file.writeAsync([bytes], 0);
+    file.truncate(bytes.length);
     await file.sync();
   });
 }

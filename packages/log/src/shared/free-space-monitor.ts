@@ -23,6 +23,7 @@ export class FreeSpaceMonitor {
   readonly #options: FreeSpaceMonitorOptions;
   #level: FreeSpaceLevel = 'normal';
   #writable = 0;
+  #isFilling = false;
 
   constructor(options: FreeSpaceMonitorOptions) {
     this.#options = options;
@@ -32,6 +33,11 @@ export class FreeSpaceMonitor {
     return this.#level;
   }
 
+  /** True if less than twice the minimum is free, so that deleting data now can avoid rejected writes. */
+  get isFilling(): boolean {
+    return this.#isFilling;
+  }
+
   /** Queries the disk's free space and updates the level. Throws DiskError. */
   refresh(): DiskSpace {
     const { world, path, minFreeSpace } = this.#options;
@@ -39,6 +45,7 @@ export class FreeSpaceMonitor {
     const facts = { free: space.usable, keep: minFreeBytes(minFreeSpace(), space.total) };
     const before = this.#level;
     this.#level = nextFreeSpaceLevel(before, facts);
+    this.#isFilling = facts.free < 2 * facts.keep;
     this.#writable = bytesUntilNextLevel(this.#level, facts);
     this.#logLevelChange(before, facts);
     return space;

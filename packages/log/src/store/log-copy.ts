@@ -4,7 +4,13 @@
  * work on the log in the meantime.
  */
 import { DiskError, type DiskFile } from '@tidelog/core';
-import { epochFileName, parseFileName, partitionMetadataFileName, suffixes } from '../core/segment-names.ts';
+import {
+  epochFileName,
+  parseFileName,
+  parseRemoteMarker,
+  partitionMetadataFileName,
+  suffixes,
+} from '../core/segment-names.ts';
 import type { LogState } from '../partition/log-state.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
 
@@ -157,6 +163,7 @@ function nameOf({ path }: Segment): string {
 /** Returns true for the files that belong to a log besides its segments, such as indexes and producer snapshots. */
 function isCompanionFile(name: string): boolean {
   if (name === epochFileName || name === partitionMetadataFileName) return true;
+  if (parseRemoteMarker(name) !== undefined) return true;
   const suffix = parseFileName(name)?.suffix;
   return suffix !== undefined && suffix !== suffixes.log && !suffix.endsWith(suffixes.deleted);
 }

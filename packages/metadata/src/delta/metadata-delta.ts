@@ -103,6 +103,8 @@ export class MetadataDelta {
         return this.#topics.replayPartition(record);
       case 'partitionChange':
         return this.#topics.replayPartitionChange(record);
+      case 'remotePointer':
+        return this.#topics.replayRemotePointer(record);
       case 'removeTopic':
         return this.#configs.delete(topicResource(this.#topics.replayRemoveTopic(record.topicId)));
       case 'clearElr':

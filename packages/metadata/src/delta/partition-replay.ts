@@ -4,6 +4,7 @@
  */
 import { zeroUuid, type Uuid } from '@tidelog/core';
 import type { BrokerImage } from '../image/cluster-image.ts';
+import { sameRemotePointer } from '../image/remote-pointer.ts';
 import type { PartitionImage } from '../image/topics-image.ts';
 import type { PartitionChangeRecord, PartitionRecord } from '../metadata-record.ts';
 
@@ -64,6 +65,7 @@ export function partitionOf(record: PartitionRecord): PartitionImage {
 export function changedPartition(before: PartitionImage, record: PartitionChangeRecord): PartitionImage {
   const replicas = record.replicas ?? before.replicas;
   return {
+    ...before,
     replicas,
     directories:
       record.directories === undefined
@@ -94,6 +96,7 @@ export function samePartition(a: PartitionImage, b: PartitionImage): boolean {
       a.leaderEpoch === b.leaderEpoch &&
       a.partitionEpoch === b.partitionEpoch &&
       a.leaderRecoveryState === b.leaderRecoveryState &&
+      sameRemotePointer(a.remote, b.remote) &&
       sameList(a.replicas, b.replicas) &&
       sameList(a.directories, b.directories) &&
       sameList(a.isr, b.isr) &&

@@ -2,8 +2,9 @@
 import type { Uuid } from '@tidelog/core';
 import { DenseMap } from '../dense-map.ts';
 import { TopicsImage, type PartitionImage, type TopicImage } from '../image/topics-image.ts';
-import type { PartitionChangeRecord, PartitionRecord, TopicRecord } from '../metadata-record.ts';
+import type { PartitionChangeRecord, PartitionRecord, RemotePointerRecord, TopicRecord } from '../metadata-record.ts';
 import { changedPartition, partitionOf, samePartition, withoutElr } from './partition-replay.ts';
+import { withoutExtras } from './record-values.ts';
 import { ReplayError } from './replay-error.ts';
 
 /** A created or changed topic. */
@@ -101,6 +102,18 @@ export class TopicsDelta {
   }
 
   replayPartitionChange(record: PartitionChangeRecord): void {
+    const changed = changedPartition(this.#existingPartition(record), record);
+    this.#topic(record.topicId).set(record.partitionId, changed);
+  }
+
+  /** Sets a partition's remote pointer. The partition epoch stays the same, so no pending ISR change is rejected. */
+  replayRemotePointer(record: RemotePointerRecord): void {
+    const { topicId, partitionId, ...remote } = withoutExtras(record);
+    const changed = { ...this.#existingPartition(record), remote };
+    this.#topic(topicId).set(partitionId, changed);
+  }
+
+  #existingPartition(record: PartitionChangeRecord | RemotePointerRecord): PartitionImage {
     const { topicId, partitionId } = record;
     const name = this.#nameOfPartition(record);
     const pending = this.#changed.get(topicId);
@@ -108,7 +121,7 @@ export class TopicsDelta {
     if (before === undefined) {
       throw new ReplayError(`cannot change unknown partition ${partitionId} of topic ${name} (${topicId})`);
     }
-    this.#topic(topicId).set(partitionId, changedPartition(before, record));
+    return before;
   }
 
   /** Deletes a topic and returns its name. */
@@ -162,7 +175,7 @@ export class TopicsDelta {
     return new TopicsImage(byName, byId);
   }
 
-  #nameOfPartition(record: PartitionRecord | PartitionChangeRecord): string {
+  #nameOfPartition(record: Pick<PartitionRecord, 'topicId' | 'partitionId'>): string {
     const name = this.nameOf(record.topicId);
     if (name !== undefined) return name;
     throw new ReplayError(`partition ${record.partitionId} refers to unknown topic ${record.topicId}`);

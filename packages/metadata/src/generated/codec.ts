@@ -68,6 +68,7 @@ export const converters: wire.RecordConverters = {
     toWire: toWireUnregisterControllerRecord,
     fromWire: fromWireUnregisterControllerRecord,
   },
+  remotePointer: { fieldNumber: 1000, toWire: toWireRemotePointerRecord, fromWire: fromWireRemotePointerRecord },
 };
 
 const checkLeaderRecoveryState = wire.enumCheck('LeaderRecoveryState', [0, 1]);
@@ -610,6 +611,38 @@ function fromWireUnregisterControllerRecord(message) {
   return record;
 }
 
+function toWireRemotePointerRecord(record) {
+  return {
+    topicId: record.topicId === zeroUuid ? undefined : wire.uuidToWire(record.topicId),
+    partitionId: wire.checkInt32(record.partitionId),
+    manifest: record.manifest,
+    startOffset: wire.checkInt64(record.startOffset),
+    endOffset: wire.checkInt64(record.endOffset),
+    lastEpoch: wire.checkInt32(record.lastEpoch),
+    sizeInBytes: wire.checkInt64(record.sizeInBytes),
+    manifestOffset: wire.checkInt64(record.manifestOffset),
+    incarnation: wire.checkInt32(record.incarnation),
+    $unknowns: record.unknownFields && [record.unknownFields],
+  };
+}
+
+function fromWireRemotePointerRecord(message) {
+  const record = {
+    type: 'remotePointer',
+    topicId: message.topicId === undefined ? zeroUuid : wire.uuidFromWire(message.topicId),
+    partitionId: message.partitionId ?? 0,
+    manifest: message.manifest ?? '',
+    startOffset: message.startOffset === undefined ? 0 : wire.checkInt64(message.startOffset),
+    endOffset: message.endOffset === undefined ? 0 : wire.checkInt64(message.endOffset),
+    lastEpoch: message.lastEpoch ?? 0,
+    sizeInBytes: message.sizeInBytes === undefined ? 0 : wire.checkInt64(message.sizeInBytes),
+    manifestOffset: message.manifestOffset === undefined ? 0 : wire.checkInt64(message.manifestOffset),
+    incarnation: message.incarnation ?? 0,
+  };
+  if (message.$unknowns !== undefined) record.unknownFields = Buffer.concat(message.$unknowns);
+  return record;
+}
+
 function toWireEndpoint(record) {
   return {
     name: record.name,
@@ -720,6 +753,8 @@ function encodeMetadataRecord(m, w, q) {
     encodeClearElrRecord(m.clearElr, w.uint32(306).fork(), q + 1).ldelim();
   if (m.unregisterController != null && Object.hasOwnProperty.call(m, 'unregisterController'))
     encodeUnregisterControllerRecord(m.unregisterController, w.uint32(314).fork(), q + 1).ldelim();
+  if (m.remotePointer != null && Object.hasOwnProperty.call(m, 'remotePointer'))
+    encodeRemotePointerRecord(m.remotePointer, w.uint32(8002).fork(), q + 1).ldelim();
   if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
     for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
   return w;
@@ -925,6 +960,12 @@ function decodeMetadataRecord(r, l, z, q, g) {
           m.unregisterController,
         );
         m.record = 'unregisterController';
+        continue;
+      }
+      case 1000: {
+        if (u !== 2) break;
+        m.remotePointer = decodeRemotePointerRecord(r, r.size(), undefined, q + 1, m.remotePointer);
+        m.record = 'remotePointer';
         continue;
       }
     }
@@ -2813,6 +2854,139 @@ function decodeUnregisterControllerRecord(r, l, z, q, g) {
         if (u !== 0) break;
         if ((v = r.int32())) m.controllerId = v;
         else delete m.controllerId;
+        continue;
+      }
+    }
+    r.skipType(u, q, t);
+    if (!r.discardUnknown) {
+      util.makeProp(m, '$unknowns', false);
+      (m.$unknowns || (m.$unknowns = [])).push(r.raw(s, r.pos));
+    }
+  }
+  if (l !== undefined) {
+    if (r.pos !== c) throw RangeError('index out of range');
+    r.len = l;
+  }
+  if (z !== undefined) throw Error('missing end group');
+  return m;
+}
+
+function encodeRemotePointerRecord(m, w, q) {
+  if (!w) w = Writer.create();
+  if (q === undefined) q = 0;
+  if (q > util.recursionLimit) throw Error('max depth exceeded');
+  if (m.topicId != null && Object.hasOwnProperty.call(m, 'topicId') && m.topicId.length) w.uint32(10).bytes(m.topicId);
+  if (m.partitionId != null && Object.hasOwnProperty.call(m, 'partitionId') && m.partitionId !== 0)
+    w.uint32(16).int32(m.partitionId);
+  if (m.manifest != null && Object.hasOwnProperty.call(m, 'manifest') && m.manifest !== '')
+    w.uint32(26).string(m.manifest);
+  if (
+    m.startOffset != null &&
+    Object.hasOwnProperty.call(m, 'startOffset') &&
+    (typeof m.startOffset === 'object' ? m.startOffset.low || m.startOffset.high : m.startOffset !== 0)
+  )
+    w.uint32(32).sint64(m.startOffset);
+  if (
+    m.endOffset != null &&
+    Object.hasOwnProperty.call(m, 'endOffset') &&
+    (typeof m.endOffset === 'object' ? m.endOffset.low || m.endOffset.high : m.endOffset !== 0)
+  )
+    w.uint32(40).sint64(m.endOffset);
+  if (m.lastEpoch != null && Object.hasOwnProperty.call(m, 'lastEpoch') && m.lastEpoch !== 0)
+    w.uint32(48).sint32(m.lastEpoch);
+  if (
+    m.sizeInBytes != null &&
+    Object.hasOwnProperty.call(m, 'sizeInBytes') &&
+    (typeof m.sizeInBytes === 'object' ? m.sizeInBytes.low || m.sizeInBytes.high : m.sizeInBytes !== 0)
+  )
+    w.uint32(56).sint64(m.sizeInBytes);
+  if (
+    m.manifestOffset != null &&
+    Object.hasOwnProperty.call(m, 'manifestOffset') &&
+    (typeof m.manifestOffset === 'object' ? m.manifestOffset.low || m.manifestOffset.high : m.manifestOffset !== 0)
+  )
+    w.uint32(64).sint64(m.manifestOffset);
+  if (m.incarnation != null && Object.hasOwnProperty.call(m, 'incarnation') && m.incarnation !== 0)
+    w.uint32(72).int32(m.incarnation);
+  if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
+    for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
+  return w;
+}
+
+function decodeRemotePointerRecord(r, l, z, q, g) {
+  if (!(r instanceof Reader)) r = Reader.create(r);
+  if (q === undefined) q = 0;
+  if (q > Reader.recursionLimit) throw Error('max depth exceeded');
+  var c, m, v;
+  if (l === undefined) c = r.len;
+  else {
+    c = r.pos + l;
+    if (c > r.len) throw RangeError('index out of range');
+    l = r.len;
+    r.len = c;
+  }
+  m = g || {};
+  while (r.pos < c) {
+    var s = r.pos;
+    var t = r.tag();
+    if (t === z) {
+      z = undefined;
+      break;
+    }
+    var u = t & 7;
+    switch ((t >>>= 3)) {
+      case 1: {
+        if (u !== 2) break;
+        if ((v = r.bytes()).length) m.topicId = v;
+        else delete m.topicId;
+        continue;
+      }
+      case 2: {
+        if (u !== 0) break;
+        if ((v = r.int32())) m.partitionId = v;
+        else delete m.partitionId;
+        continue;
+      }
+      case 3: {
+        if (u !== 2) break;
+        if ((v = r.string()).length) m.manifest = v;
+        else delete m.manifest;
+        continue;
+      }
+      case 4: {
+        if (u !== 0) break;
+        if (typeof (v = r.sint64()) === 'object' ? v.low || v.high : v !== 0) m.startOffset = v;
+        else delete m.startOffset;
+        continue;
+      }
+      case 5: {
+        if (u !== 0) break;
+        if (typeof (v = r.sint64()) === 'object' ? v.low || v.high : v !== 0) m.endOffset = v;
+        else delete m.endOffset;
+        continue;
+      }
+      case 6: {
+        if (u !== 0) break;
+        if ((v = r.sint32())) m.lastEpoch = v;
+        else delete m.lastEpoch;
+        continue;
+      }
+      case 7: {
+        if (u !== 0) break;
+        if (typeof (v = r.sint64()) === 'object' ? v.low || v.high : v !== 0) m.sizeInBytes = v;
+        else delete m.sizeInBytes;
+        continue;
+      }
+      case 8: {
+        if (u !== 0) break;
+        if (typeof (v = r.sint64()) === 'object' ? v.low || v.high : v !== 0) m.manifestOffset = v;
+        else delete m.manifestOffset;
+        continue;
+      }
+      case 9: {
+        if (u !== 0) break;
+        if ((v = r.int32())) m.incarnation = v;
+        else delete m.incarnation;
         continue;
       }
     }

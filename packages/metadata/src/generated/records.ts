@@ -227,6 +227,30 @@ export interface UnregisterControllerRecord extends RecordExtras {
   readonly controllerId: number;
 }
 
+/**
+ * Sets the part of a partition that is in remote storage. It is written only while remote.storage.version is at least
+ * 1, which no node without support for this record accepts.
+ */
+export interface RemotePointerRecord extends RecordExtras {
+  readonly type: 'remotePointer';
+  readonly topicId: Uuid;
+  readonly partitionId: number;
+  /** The key of the manifest in the bucket, or empty if there is none. */
+  readonly manifest: string;
+  /** The log start offset. The manifest may still list objects below it. */
+  readonly startOffset: number;
+  /** The offset after the last uploaded record, and at least `start_offset`. */
+  readonly endOffset: number;
+  /** The leader epoch of the last uploaded record, or -1 if there is none. */
+  readonly lastEpoch: number;
+  /** The size of the record batches that the manifest lists. */
+  readonly sizeInBytes: number;
+  /** The metadata offset at which `manifest` last changed. A manifest with an older stamp can never be committed. */
+  readonly manifestOffset: number;
+  /** The number of times that tiering was disabled, which discards the remote log. */
+  readonly incarnation: number;
+}
+
 /** A listener of a broker or controller. */
 export interface Endpoint extends MessageExtras {
   readonly name: string;
@@ -278,4 +302,5 @@ export type MetadataRecord =
   | RemoveDelegationTokenRecord
   | RegisterControllerRecord
   | ClearElrRecord
-  | UnregisterControllerRecord;
+  | UnregisterControllerRecord
+  | RemotePointerRecord;

@@ -48,3 +48,10 @@ export const emptyMetadataImage: MetadataImage = {
 };
 
 export const metadataVersionFeature = 'metadata.version';
+
+/** The feature that allows tiered storage. Only a node with `remote.storage.url` supports it. */
+export const remoteStorageFeature = 'remote.storage.version';
+
+export function isRemoteStorageEnabled({ features }: Pick<MetadataImage, 'features'>): boolean {
+  return (features.get(remoteStorageFeature) ?? 0) > 0;
+}

@@ -3,6 +3,7 @@ import type { Uuid } from '@tidelog/core';
 import type { DenseMap } from '../dense-map.ts';
 import type { LeaderRecoveryState } from '../metadata-record.ts';
 import { PersistentMap } from '../persistent-map.ts';
+import type { RemotePointer } from './remote-pointer.ts';
 
 /** The state of one partition as committed by the controller. */
 export interface PartitionImage {
@@ -24,6 +25,8 @@ export interface PartitionImage {
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
   readonly leaderRecoveryState: LeaderRecoveryState;
+  /** The part of the partition that is in remote storage. Absent if the partition has never been tiered. */
+  readonly remote?: RemotePointer;
 }
 
 export interface TopicImage {

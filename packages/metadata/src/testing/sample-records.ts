@@ -120,6 +120,18 @@ export const fullRecords: { readonly [T in MetadataRecordType]: RecordOf<T> } = 
   registerController: { type: 'registerController', controllerId: 1, incarnationId: sampleUuid, endPoints, features },
   clearElr: { type: 'clearElr', topicName: 't' },
   unregisterController: { type: 'unregisterController', controllerId: 1 },
+  remotePointer: {
+    type: 'remotePointer',
+    topicId: sampleUuid,
+    partitionId: 1,
+    manifest: 'm',
+    startOffset: 2,
+    endOffset: 9,
+    lastEpoch: 3,
+    sizeInBytes: 700,
+    manifestOffset: 40,
+    incarnation: 1,
+  },
 };
 
 /** Records with absent or default fields, which protobuf omits from the encoding. */
@@ -188,6 +200,12 @@ export function randomHistory(random: Random, length: number): MetadataRecord[] 
       const partitionId = random.below(topic.partitions);
       const leader = random.below(3) === 0 ? {} : { leader: random.below(4) };
       return [{ type: 'partitionChange', topicId: topic.id, partitionId, isr: [1 + random.below(3)], ...leader }];
+    },
+    () => {
+      const topic = topics[random.below(Math.max(topics.length, 1))];
+      if (topic === undefined) return [];
+      const partitionId = random.below(topic.partitions);
+      return [{ ...fullRecords.remotePointer, topicId: topic.id, partitionId, manifestOffset: out.length }];
     },
     () => {
       if (topics.length < 3) return [];

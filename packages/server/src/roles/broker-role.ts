@@ -4,7 +4,7 @@ import { Dispatcher, KafkaListener, type BoundHandler } from '@tidelog/net';
 import { withCertificateChecks, type FirstImage } from '@tidelog/security';
 import { connectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
 import { brokerConfig, networkLimits } from '../config/settings.ts';
-import { advertisedFeatures, supportedFeatures } from '../features.ts';
+import { advertisedFeatures, featuresOf } from '../features.ts';
 import type { HealthMonitor } from '../health/health-monitor.ts';
 import { withHealthReport } from '../health/report-handler.ts';
 import { ActiveController } from '../links/active-controller.ts';
@@ -81,7 +81,7 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
         port: port === 0 ? (listeners.get(listenerName)?.port ?? 0) : port,
         securityProtocol: parts.security.protocolNumber(listenerName),
       })),
-    features: supportedFeatures,
+    features: featuresOf(config),
     // A dedicated metadata.log.dir holds only the metadata log and is not registered for partitions.
     logDirs: parts.identities.filter(({ path }) => config.logDirs.includes(path)).map(({ directoryId }) => directoryId),
     previousBrokerEpoch: store.previousBrokerEpoch,
@@ -105,7 +105,7 @@ async function startListeners(
     listenerKind: 'broker',
     maxRequestElements: config.reader.number('socket.request.max.elements'),
     identity: { clusterId: parts.realClusterId, nodeId: config.nodeId },
-    features: () => advertisedFeatures(loader.image, parts.raft.kraftVersion),
+    features: () => advertisedFeatures(config, loader.image, parts.raft.kraftVersion),
   });
   // The broker-wide limiter, shared by all client listeners.
   const clients = createConnectionLimiter(parts, (image) => connectionLimits(config, image));

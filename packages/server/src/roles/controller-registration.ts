@@ -5,7 +5,7 @@
 import { RateLimitedLog, type Timer } from '@tidelog/core';
 import { ControllerRegistration, ErrorCode } from '@tidelog/protocol';
 import { controllerEndpoints } from '../controller-endpoints.ts';
-import { supportedFeatures } from '../features.ts';
+import { featuresOf } from '../features.ts';
 import { ActiveController } from '../links/active-controller.ts';
 import type { NodeParts } from '../node-parts.ts';
 
@@ -21,7 +21,13 @@ export function keepControllerRegistered(parts: NodeParts): void {
   const listeners = controllerEndpoints(config).map((endpoint) => {
     return { ...endpoint, securityProtocol: parts.security.protocolNumber(endpoint.name) };
   });
-  const request = { controllerId, incarnationId, zkMigrationReady: false, listeners, features: [...supportedFeatures] };
+  const request = {
+    controllerId,
+    incarnationId,
+    zkMigrationReady: false,
+    listeners,
+    features: [...featuresOf(config)],
+  };
   let state: 'idle' | 'busy' | 'stopped' = 'idle';
   let hasRegistered = false;
   let backoff: Timer | undefined;

@@ -7,7 +7,7 @@ import { IncrementalAlterConfigs } from '@tidelog/protocol';
 import { readBootstrapUsers, withCertificateChecks } from '@tidelog/security';
 import { controllerConnectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
 import { controllerConfig, networkLimits } from '../config/settings.ts';
-import { advertisedFeatures } from '../features.ts';
+import { advertisedFeatures, managedFeatures } from '../features.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { keepControllerRegistered } from './controller-registration.ts';
 import { createConnectionLimiter } from './dynamic-limits.ts';
@@ -32,7 +32,7 @@ export async function startController(parts: NodeParts): Promise<RunningControll
     onFatal,
     nodeId: config.nodeId,
     clusterId: parts.realClusterId,
-    config: { ...controllerConfig(config), bootstrapRecords },
+    config: { ...controllerConfig(config), bootstrapRecords, supportedFeatures: managedFeatures(config) },
   });
   const quorum = quorumHandlers(raft, authorizer);
   const maxRequestElements = config.reader.number('socket.request.max.elements');
@@ -43,7 +43,7 @@ export async function startController(parts: NodeParts): Promise<RunningControll
     listenerKind: 'controller',
     maxRequestElements,
     handlers: [...withOwnConfig(parts, controller.handlers(quorum, maxRequestElements)), ...quorum],
-    features: () => advertisedFeatures(loader.image, raft.kraftVersion),
+    features: () => advertisedFeatures(config, loader.image, raft.kraftVersion),
   });
   for (const { listenerName, host, port } of config.controllerListeners) {
     const listener = new KafkaListener({

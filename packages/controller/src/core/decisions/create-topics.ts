@@ -18,6 +18,7 @@ import { checkListElements } from '../metadata-limits.ts';
 import { newPartitionRecord, placementOf } from '../new-partition.ts';
 import { PlacementError } from '../placement.ts';
 import { rejection, type MaybeRejection, type Rejection } from '../rejection.ts';
+import { checkTiering, isTieredByDefault, tieringKey } from '../tiering-configs.ts';
 import { checkTopicName, TopicCollisions } from '../topic-names.ts';
 import { checkConfigPolicy, checkPartitionPolicy, checkReplicationPolicy, coordinatorTopics } from '../topic-policy.ts';
 
@@ -105,8 +106,12 @@ function createTopic(context: DecisionContext, topic: CreatableTopic, clusterPar
   const partitions = topic.assignments.length > 0 ? assigned(context, topic, topicId) : placed(context, topic, topicId);
   if ('errorCode' in partitions) return partitions;
   const texts = new Map(topic.configs.map((config) => [config.name, config.value ?? '']));
+  const change = { topic: name, current: undefined, next: texts };
+  if (isTieredByDefault(context.image, change)) texts.set(tieringKey, 'true');
+  const configs = Array.from(texts, ([key, value]) => ({ name: key, value }));
   const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: name };
   const failure =
+    checkTiering(context, change) ??
     checkReplicationPolicy(context, name, partitions[0]?.replicas.length ?? 0) ??
     checkPartitionPolicy(context, name, {
       inTopic: partitions.length,
@@ -119,9 +124,7 @@ function createTopic(context: DecisionContext, topic: CreatableTopic, clusterPar
     context.partitionQuota?.take(partitions.length);
   if (failure !== undefined) return failure;
   const records: MetadataRecord[] = [{ type: 'topic', name, topicId }];
-  for (const config of topic.configs) {
-    records.push({ type: 'config', ...resource, name: config.name, value: config.value });
-  }
+  for (const config of configs) records.push({ type: 'config', ...resource, ...config });
   records.push(...partitions);
   return {
     partitionCount: partitions.length,
@@ -133,7 +136,7 @@ function createTopic(context: DecisionContext, topic: CreatableTopic, clusterPar
       errorMessage: null,
       numPartitions: partitions.length,
       replicationFactor: partitions[0]?.replicas.length ?? -1,
-      configs: createdTopicConfigs(context, topic.configs),
+      configs: createdTopicConfigs(context, configs),
     },
   };
 }

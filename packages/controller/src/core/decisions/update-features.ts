@@ -4,13 +4,20 @@
  * Rejects a level that this build or any registered node does not support, a downgrade with the wrong upgrade type, an
  * unmet dependency between features, and disabling ELR while a partition has an empty ISR.
  */
-import type { FeaturesImage, MetadataRecord, SupportedFeature } from '@tidelog/metadata';
+import {
+  remoteStorageFeature,
+  type FeaturesImage,
+  type MetadataRecord,
+  type SupportedFeature,
+} from '@tidelog/metadata';
 import { ErrorCode, type RequestOf, type ResponseInputOf, type UpdateFeatures } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { hasDuplicates } from '../lists.ts';
 import { topicsOf } from '../partition-changes.ts';
 import { rejection, type Rejection, type MaybeRejection } from '../rejection.ts';
+import { planInternalTiering } from '../remote-storage-feature.ts';
 import { MetadataLevel, metadataLevelOf } from '../supported-features.ts';
+import { isTiered } from '../tiering-configs.ts';
 import { elrFeature, isElrEnabled } from '../topic-settings.ts';
 import { planElrSafety } from './bootstrap.ts';
 
@@ -106,8 +113,20 @@ function checkUpdate(context: UpdateFeaturesContext, update: FeatureUpdate, upgr
   }
   return (
     checkNodes(image.cluster, feature, level) ??
-    (feature === metadataVersion ? checkMetadataLevel(context, level) : undefined)
+    (feature === metadataVersion ? checkMetadataLevel(context, level) : undefined) ??
+    (feature === remoteStorageFeature && level !== current ? checkRemoteStorageLevel(context, level) : undefined)
   );
+}
+
+function checkRemoteStorageLevel({ image, voterIds = [] }: UpdateFeaturesContext, level: number): MaybeRejection {
+  if (level > 0) {
+    const unregistered = voterIds.find((id) => !image.cluster.controllers.has(id));
+    return unregistered === undefined
+      ? undefined
+      : invalid(`Controller ${unregistered} has not registered. Upgrade and start it.`);
+  }
+  const tiered = [...image.topics].find(({ name }) => isTiered(image.configs.topic(name)));
+  return tiered && invalid(`Topic ${tiered.name} is tiered. First set remote.storage.enable=false on every topic.`);
 }
 
 function checkMetadataLevel({ image, voterIds = [] }: UpdateFeaturesContext, level: number): MaybeRejection {
@@ -147,6 +166,7 @@ function invalid(detail: string): Rejection {
 function recordsOf(context: DecisionContext, { feature, maxVersionLevel }: FeatureUpdate): MetadataRecord[] {
   if (levelOf(context.image.features, feature) === maxVersionLevel) return [];
   const records: MetadataRecord[] = [{ type: 'featureLevel', name: feature, featureLevel: maxVersionLevel }];
+  if (feature === remoteStorageFeature && maxVersionLevel > 0) records.push(...planInternalTiering(context));
   if (feature === elrFeature) {
     if (maxVersionLevel > 0) records.push(...planElrSafety(context));
     else records.push({ type: 'clearElr', topicName: '' });

@@ -1,0 +1,46 @@
+/**
+ * Finalizes remote.storage.version when the last node of an existing cluster registers with `remote.storage.url`. Only
+ * a registration triggers this, so an operator can downgrade the feature and then restart the nodes without the URL.
+ */
+import { ConfigResourceType } from '@tidelog/config';
+import {
+  isRemoteStorageEnabled,
+  remoteStorageFeature,
+  type MetadataRecord,
+  type SupportedFeature,
+} from '@tidelog/metadata';
+import type { Decision, DecisionContext } from './decision.ts';
+import { tieringKey } from './tiering-configs.ts';
+import { coordinatorTopics } from './topic-policy.ts';
+
+/** Adds the feature level to the decision for a registration, if every broker and controller now supports it. */
+export function withRemoteStorageEnabled<D extends Decision<unknown>>(
+  context: DecisionContext,
+  decision: D,
+  voterIds: readonly number[],
+): D {
+  const { image, config } = context;
+  const record = decision.records.at(-1);
+  if (record === undefined || isRemoteStorageEnabled(image) || !supports(config.supportedFeatures)) return decision;
+  const brokers = new Map<number, { readonly features: readonly SupportedFeature[] }>(image.cluster.brokers);
+  const controllers = new Map<number, { readonly features: readonly SupportedFeature[] }>(image.cluster.controllers);
+  if (record.type === 'registerBroker') brokers.set(record.brokerId, record);
+  if (record.type === 'registerController') controllers.set(record.controllerId, record);
+  const isSupported =
+    voterIds.every((id) => controllers.has(id)) &&
+    [...brokers.values(), ...controllers.values()].every(({ features }) => supports(features));
+  if (!isSupported) return decision;
+  const level: MetadataRecord = { type: 'featureLevel', name: remoteStorageFeature, featureLevel: 1 };
+  return { ...decision, records: [...decision.records, ...planInternalTiering(context), level] };
+}
+
+/** Returns the records that tier the existing internal topics, without which a backup has no offsets or transactions. */
+export function planInternalTiering({ image }: DecisionContext): MetadataRecord[] {
+  const setting = { type: 'config', resourceType: ConfigResourceType.TOPIC, name: tieringKey, value: 'true' } as const;
+  const existing = [...coordinatorTopics].filter((topic) => image.topics.get(topic) !== undefined);
+  return existing.map((resourceName) => ({ ...setting, resourceName }));
+}
+
+function supports(features: readonly SupportedFeature[]): boolean {
+  return features.some(({ name, maxSupportedVersion }) => name === remoteStorageFeature && maxSupportedVersion > 0);
+}

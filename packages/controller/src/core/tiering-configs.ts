@@ -1,0 +1,116 @@
+/**
+ * Applies the rules for the topic configs of tiered storage (KIP-405, KIP-950). Unlike Kafka, Tidelog tiers new topics
+ * by default and also tiers compacted topics.
+ */
+import { topicConfigOf, topicConfigValues, type ConfigTexts } from '@tidelog/config';
+import { hasRemoteData, isRemoteStorageEnabled, type MetadataImage, type MetadataRecord } from '@tidelog/metadata';
+import { ErrorCode } from '@tidelog/protocol';
+import type { DecisionContext } from './decision.ts';
+import { rejection, type MaybeRejection, type Rejection } from './rejection.ts';
+
+export const tieringKey = 'remote.storage.enable';
+const deleteOnDisableKey = 'remote.log.delete.on.disable';
+const copyDisableKey = 'remote.log.copy.disable';
+
+/** A change to the valid overrides of a topic. `current` is undefined for a new topic. */
+export interface TopicConfigChange {
+  readonly topic: string;
+  readonly current: ConfigTexts | undefined;
+  readonly next: ConfigTexts;
+}
+
+export function isTiered(texts: ConfigTexts | undefined): boolean {
+  return isTrue(texts, tieringKey);
+}
+
+/**
+ * Returns true if `remote.storage.enable=true` must be added to the overrides. A tiered topic keeps the key when a
+ * client replaces all overrides, because tools that manage topics do not know about a key that they did not set.
+ */
+export function isTieredByDefault(image: MetadataImage, { current, next }: TopicConfigChange): boolean {
+  if (next.has(tieringKey)) return false;
+  return current === undefined ? isRemoteStorageEnabled(image) : isTiered(current) && !isTrue(next, deleteOnDisableKey);
+}
+
+export function checkTiering(context: DecisionContext, change: TopicConfigChange): MaybeRejection {
+  const { current, next } = change;
+  if (!isTiered(next)) {
+    if (!isTiered(current) || isTrue(next, deleteOnDisableKey)) return undefined;
+    return invalid(
+      `Disabling ${tieringKey} deletes the topic's remote records, so it requires ${deleteOnDisableKey}=true. ` +
+        `To keep them and stop uploading, set ${copyDisableKey}=true instead.`,
+    );
+  }
+  if (!isRemoteStorageEnabled(context.image)) {
+    return invalid(
+      'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage. ' +
+        'Set remote.storage.url on every broker and controller.',
+    );
+  }
+  return (
+    checkLocalRetention(context, next, 'ms') ??
+    checkLocalRetention(context, next, 'bytes') ??
+    checkCompaction(context, change)
+  );
+}
+
+/** Returns the records that discard the remote logs of a topic whose tiering is being disabled. */
+export function planTieringDisabled(context: DecisionContext, change: TopicConfigChange): MetadataRecord[] {
+  const topic = context.image.topics.get(change.topic);
+  if (topic === undefined || !isTiered(change.current) || isTiered(change.next)) return [];
+  return Array.from(topic.partitions, ([partitionId, { remote }]) => ({
+    type: 'remotePointer',
+    topicId: topic.id,
+    partitionId,
+    manifest: '',
+    startOffset: remote?.startOffset ?? 0,
+    endOffset: remote?.startOffset ?? 0,
+    lastEpoch: -1,
+    sizeInBytes: 0,
+    manifestOffset: context.nextOffset,
+    incarnation: (remote?.incarnation ?? 0) + 1,
+  }));
+}
+
+/** Checks only the topic's own local retention. A broker default that exceeds the total retention is capped. */
+function checkLocalRetention(context: DecisionContext, texts: ConfigTexts, unit: 'ms' | 'bytes'): MaybeRejection {
+  const local = Number(texts.get(`local.retention.${unit}`) ?? -2);
+  if (local === -2) return undefined;
+  const total = valuesOf(context, texts)[`retention.${unit}`];
+  const values = `local.retention.${unit} is ${local} and retention.${unit} is ${total}`;
+  if (total >= 0 && (local === -1 || local > total)) {
+    return invalid(`The local retention must not exceed the total retention, but ${values}.`);
+  }
+  if (isTrue(texts, copyDisableKey) && local !== total) {
+    return invalid(
+      `With ${copyDisableKey}=true, the local retention must be -2 or the total retention, but ${values}.`,
+    );
+  }
+  return undefined;
+}
+
+/** The cleaner needs the whole log on disk, which no replica is required to have once records are in the bucket. */
+function checkCompaction(context: DecisionContext, { topic, current, next }: TopicConfigChange): MaybeRejection {
+  if (current === undefined || current.get('cleanup.policy') === next.get('cleanup.policy')) return undefined;
+  const isCompacted = (texts: ConfigTexts): boolean => valuesOf(context, texts)['cleanup.policy'].includes('compact');
+  if (isCompacted(current) || !isCompacted(next)) return undefined;
+  const partitions = [...(context.image.topics.get(topic)?.partitions.values() ?? [])];
+  if (!partitions.some(({ remote }) => hasRemoteData(remote))) return undefined;
+  return invalid(
+    `Cannot add compact to the cleanup.policy of ${topic}, because some of its records may be only in remote storage. ` +
+      `Create a compacted topic instead, or first delete the remote records by disabling ${tieringKey}.`,
+  );
+}
+
+function valuesOf({ image, config }: DecisionContext, texts: ConfigTexts): ReturnType<typeof topicConfigValues> {
+  const configContext = { configs: image.configs, brokerId: -1, staticConfig: config.staticConfigs };
+  return topicConfigValues(topicConfigOf(configContext, texts));
+}
+
+function isTrue(texts: ConfigTexts | undefined, key: string): boolean {
+  return texts?.get(key)?.trim().toLowerCase() === 'true';
+}
+
+function invalid(detail: string): Rejection {
+  return rejection(ErrorCode.INVALID_CONFIG, detail);
+}

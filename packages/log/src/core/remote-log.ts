@@ -1,0 +1,53 @@
+/** The part of a log that is in remote storage (KIP-405), and the decisions that a replica derives from it. */
+import type { LogConfig } from './log-config.ts';
+import { planRetention, type RetentionPlan, type RetentionState } from './retention.ts';
+
+/** The committed remote log. The controller owns it, and the fields are those of its RemotePointerRecord. */
+export interface RemoteLog {
+  /** The key of the manifest, or '' if there is none. */
+  readonly manifest: string;
+  readonly startOffset: number;
+  /** The offset after the last uploaded record, and at least `startOffset`. */
+  readonly endOffset: number;
+  /** The leader epoch of the last uploaded record. */
+  readonly lastEpoch: number;
+  /** Changes whenever the remote log is discarded. */
+  readonly incarnation: number;
+}
+
+export interface LocalRetentionRules {
+  readonly config: LogConfig;
+  readonly wallNow: number;
+  /** The records below this offset are in remote storage. */
+  readonly uploadedUpTo: number;
+  /** True if the disk is about to fill up. */
+  readonly needsSpace: boolean;
+}
+
+/**
+ * Decides which segments a replica of a tiered log deletes from disk. A segment must be uploaded or below the log start
+ * offset. A filling disk loses the older half of the uploaded segments in every run, regardless of the local retention.
+ */
+export function planLocalRetention(state: RetentionState, rules: LocalRetentionRules): RetentionPlan {
+  const { config, wallNow, uploadedUpTo, needsSpace } = rules;
+  const bound = config.keepsWholeLog ? state.logStartOffset : Math.max(state.logStartOffset, uploadedUpTo);
+  const deletable = {
+    ...state,
+    highWatermark: Math.min(state.highWatermark, bound),
+    // A record with a future timestamp must not keep uploaded segments on disk.
+    segments: state.segments.map((one) => ({
+      ...one,
+      largestTimestamp: Math.min(one.largestTimestamp, one.modifiedAt),
+    })),
+  };
+  const plan = (retentionMs: number, retentionBytes: number): RetentionPlan =>
+    planRetention(deletable, {
+      wallNow,
+      config: { ...config, cleanupPolicy: ['delete'], retentionMs, retentionBytes },
+    });
+  const expired = config.remoteLogCopyDisable
+    ? plan(config.retentionMs, config.retentionBytes)
+    : plan(config.localRetentionMs, config.localRetentionBytes);
+  const half = needsSpace ? Math.ceil(plan(-1, 0).count / 2) : 0;
+  return half > expired.count ? { ...expired, count: half, reason: 'free space' } : expired;
+}

@@ -1,0 +1,139 @@
+/**
+ * The local side of a tiered log (KIP-405). The owner of the log supplies the committed remote log, and uploads the
+ * sealed segments. The log itself never accesses remote storage.
+ */
+import type { EpochStart } from '../core/leader-epochs.ts';
+import type { RemoteLog } from '../core/remote-log.ts';
+import type { Segment } from '../segment/segment.ts';
+import { advanceStart, rollAtEnd } from './log-retention.ts';
+import type { LogState } from './log-state.ts';
+import type { LogSyncer } from './log-syncer.ts';
+import type { LogTruncation, RemoteEnd, TruncateOptions } from './log-truncation.ts';
+import type { LogWriter, SegmentStart } from './log-writer.ts';
+import { setRemoteMarker } from './remote-marker.ts';
+import { SealedSegment } from './sealed-segment.ts';
+
+/** The parts of PartitionLog that LogTier uses. */
+export interface TierHost {
+  readonly writer: LogWriter;
+  readonly syncer: LogSyncer;
+  readonly truncation: LogTruncation;
+  readonly onSealed: (segment: Segment, next: SegmentStart) => void;
+  /** Runs an operation and handles its disk errors. */
+  readonly attempt: (operation: () => void) => void;
+}
+
+export class LogTier {
+  readonly #state: LogState;
+  readonly #host: TierHost;
+
+  constructor(state: LogState, host: TierHost) {
+    this.#state = state;
+    this.#host = host;
+  }
+
+  /** The committed remote log, or undefined if the partition has never been tiered. */
+  get remote(): RemoteLog | undefined {
+    return this.#state.remote;
+  }
+
+  /** The leader epochs of both tiers. */
+  get epochs(): readonly EpochStart[] {
+    return this.#state.epochs.entries;
+  }
+
+  /** True if the disk is about to fill up, so that retention deletes uploaded segments early. */
+  get needsSpace(): boolean {
+    return this.#state.directory.freeSpace.isFilling;
+  }
+
+  /** True if the log has all records up to the remote end, on disk or in remote storage, and has not diverged. */
+  get reachesRemoteEnd(): boolean {
+    const { remote, offsets, epochs, config } = this.#state;
+    if (remote === undefined) return true;
+    if (offsets.end < remote.endOffset) return false;
+    if (remote.endOffset <= Math.max(remote.startOffset, offsets.start)) return true;
+    if (config.keepsWholeLog && offsets.localStart === offsets.end) return false;
+    // The epoch is unknown if the leader epoch file was lost after the record was deleted from disk.
+    const epoch = epochs.epochAt(remote.endOffset - 1);
+    return epoch === remote.lastEpoch || (epoch === -1 && offsets.localStart >= remote.endOffset);
+  }
+
+  /**
+   * Applies the committed remote log. Its log start offset takes effect once the high watermark has reached it. Local
+   * segments can be deleted from then on, unless there is a gap between the remote end and the local records.
+   */
+  setRemote(remote: RemoteLog | undefined): void {
+    const state = this.#state;
+    const { offsets } = state;
+    state.remote = remote;
+    this.#host.attempt(() => {
+      if (state.remoteMarker !== undefined && state.remoteMarker !== remote?.incarnation) {
+        // The remote log was discarded, so only the local records remain.
+        setRemoteMarker(state, undefined);
+        advanceStart(state, offsets.localStart);
+      }
+      if (remote === undefined) return;
+      const { startOffset, endOffset, incarnation } = remote;
+      if (startOffset > offsets.start && startOffset <= offsets.highWatermark) advanceStart(state, startOffset);
+      if (state.remoteMarker !== undefined || startOffset === endOffset || offsets.localStart > endOffset) return;
+      offsets.remoteAttached(startOffset);
+      setRemoteMarker(state, incarnation);
+    });
+  }
+
+  /**
+   * Seals the active segment if it is older than `maxAgeMs` or segment.ms, or has been idle for the local retention
+   * time. Otherwise the records of a quiet partition would never be uploaded.
+   */
+  rollIfOld(maxAgeMs: number): void {
+    const state = this.#state;
+    const { config, context, segments, offsets } = state;
+    const { active } = segments;
+    if (active.writtenBytes === 0 || !this.#isQuiescent) return;
+    const now = context.world.clock.wall();
+    const isIdle =
+      !config.keepsWholeLog && config.localRetentionMs >= 0 && now - active.modifiedAt > config.localRetentionMs;
+    if (!isIdle && now - active.createdAt <= Math.min(maxAgeMs, config.segmentMs)) return;
+    if (segments.all.length > 1 && !context.segmentLimit.admit(1, context.world.clock.monotonic())) return;
+    this.#host.attempt(() => {
+      if (!rollAtEnd(state)) return;
+      this.#host.onSealed(active, { baseOffset: offsets.end, producers: [...state.producers.entries()] });
+    });
+  }
+
+  /** Yields the inactive segments from an offset up to the last stable offset. */
+  *sealedSegments(from: number): Generator<SealedSegment> {
+    const state = this.#state;
+    const { all } = state.segments;
+    const { lastStableOffset } = state;
+    const { snapshotsSaved } = this.#host.syncer;
+    for (let index = state.segments.floorIndex(from); index < all.length; index++) {
+      const [segment, next] = [all[index], all[index + 1]];
+      if (segment === undefined || next === undefined || next.baseOffset > lastStableOffset) return;
+      // The log start offset can be inside a batch, so the first segment is never split.
+      const baseOffset = Math.max(from > state.offsets.localStart ? from : 0, segment.baseOffset);
+      yield new SealedSegment(state, segment, { baseOffset, nextOffset: next.baseOffset, snapshotsSaved });
+    }
+  }
+
+  /** Returns the inactive segments that are not completely uploaded. It does not depend on remote storage. */
+  lag(): { readonly segments: number; readonly bytes: number } {
+    const { segments, remote, offsets } = this.#state;
+    const waiting = segments.all.slice(segments.floorIndex(Math.max(remote?.endOffset ?? 0, offsets.start)), -1);
+    return { segments: waiting.length, bytes: waiting.reduce((sum, { writtenBytes }) => sum + writtenBytes, 0) };
+  }
+
+  /**
+   * Deletes all local records and restarts the log at the end of the remote log, with the leader epochs and the
+   * producer state from remote storage. Returns false if the restart was canceled or failed. Rejects with DiskError.
+   */
+  restartAtRemoteEnd(end: RemoteEnd, options: TruncateOptions = {}): Promise<boolean> {
+    return this.#host.truncation.restartAtRemoteEnd(end, options);
+  }
+
+  get #isQuiescent(): boolean {
+    const { offline, closed, producers, pendingTruncation } = this.#state;
+    return this.#host.writer.isIdle && !closed && !producers.isLost && (offline ?? pendingTruncation) === undefined;
+  }
+}

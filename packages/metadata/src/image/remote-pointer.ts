@@ -1,0 +1,25 @@
+/** The committed state of a partition's remote log. See docs/design/tiered-storage.md. */
+import type { ContentOf, RemotePointerRecord } from '../metadata-record.ts';
+
+export type RemotePointer = Omit<ContentOf<RemotePointerRecord>, 'topicId' | 'partitionId'>;
+
+/** The state of a partition before its first pointer is committed. */
+export const initialRemotePointer: RemotePointer = {
+  manifest: '',
+  startOffset: 0,
+  endOffset: 0,
+  lastEpoch: -1,
+  sizeInBytes: 0,
+  manifestOffset: -1,
+  incarnation: 0,
+};
+
+/** Returns true if the bucket holds records at or above the log start offset. */
+export function hasRemoteData(pointer: RemotePointer | undefined): boolean {
+  return pointer !== undefined && pointer.startOffset < pointer.endOffset;
+}
+
+export function sameRemotePointer(a: RemotePointer | undefined, b: RemotePointer | undefined): boolean {
+  // The remaining fields change only together with `manifestOffset` or `startOffset`.
+  return a?.manifestOffset === b?.manifestOffset && a?.startOffset === b?.startOffset && a?.manifest === b?.manifest;
+}
