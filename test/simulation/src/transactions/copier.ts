@@ -3,10 +3,10 @@
  * output topic, and writes one extra record per batch to the next partition.
  */
 import { KafkaError } from '@tidelog/client';
-import type { Application } from './application.ts';
-import type { Transaction, WriterIncarnation } from './oracle/transaction.ts';
+import type { Application } from '../workload/application.ts';
 import type { TransactionHistory } from './oracle/transaction-history.ts';
-import { copiesTopic, copierGroup, ledgerPartitions, transactionTimeoutMs } from './transaction-settings.ts';
+import type { Transaction, WriterIncarnation } from './oracle/transaction.ts';
+import { copierGroup, copiesTopic, ledgerPartitions, transactionTimeoutMs } from './transaction-settings.ts';
 
 export interface CopierOptions {
   readonly application: Application;

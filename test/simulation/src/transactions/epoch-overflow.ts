@@ -9,7 +9,7 @@ import { coordinatorPartition, type SeededRandom } from '@tidelog/core';
 import { InitProducerId } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { inSyncEverywhere } from '../faults/loss-budget.ts';
-import { Application } from './application.ts';
+import { Application } from '../workload/application.ts';
 import { statePartitions, stateTopic } from './state-topic.ts';
 import { transactionTimeoutMs } from './transaction-settings.ts';
 

@@ -3,7 +3,7 @@
  * of a consumer group and must process every record at least once.
  */
 import type { ByPartition, Consumer } from '@tidelog/client';
-import type { Application } from './application.ts';
+import type { Application } from '../workload/application.ts';
 import type { ReaderProgress, TransactionHistory } from './oracle/transaction-history.ts';
 import { auditGroup, copiesTopic, ledgerTopic } from './transaction-settings.ts';
 

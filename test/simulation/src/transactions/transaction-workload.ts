@@ -10,9 +10,10 @@ import type { Consumer } from '@tidelog/client';
 import type { SeededRandom } from '@tidelog/core';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Admin } from '../workload/admin.ts';
+import { Application } from '../workload/application.ts';
 import { auditWithDifficulties } from '../workload/difficult-handlers.ts';
 import { SimClient } from '../workload/sim-client.ts';
-import { Application } from './application.ts';
+import { Slot, type SlotOptions } from '../workload/slot.ts';
 import { CleanedTopics } from './cleaned-topics.ts';
 import { copy } from './copier.ts';
 import { ageTransactionalIds } from './epoch-overflow.ts';
@@ -20,7 +21,6 @@ import { checkTransactions } from './oracle/decided-log.ts';
 import { StableOffsets } from './oracle/stable-offsets.ts';
 import { TransactionHistory } from './oracle/transaction-history.ts';
 import { audit, everythingOf, inspect, read } from './reader.ts';
-import { Slot, type SlotOptions } from './slot.ts';
 import { createStateTopic } from './state-topic.ts';
 import {
   copiesTopic,

@@ -4,11 +4,11 @@
  */
 import { KafkaError, type Producer } from '@tidelog/client';
 import { Violation } from '../violation.ts';
-import type { Application } from './application.ts';
+import type { Application } from '../workload/application.ts';
 import type { CleanedTopics } from './cleaned-topics.ts';
 import { OldProducer } from './old-producer.ts';
-import type { Transaction, WriterIncarnation } from './oracle/transaction.ts';
 import type { TransactionHistory } from './oracle/transaction-history.ts';
+import type { Transaction, WriterIncarnation } from './oracle/transaction.ts';
 import { ledgerPartitions, ledgerTopic, transactionTimeoutMs } from './transaction-settings.ts';
 import type { TransactionalProducer, Writing } from './writing.ts';
 

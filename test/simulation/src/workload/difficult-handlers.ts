@@ -16,10 +16,10 @@ import { callbackify } from 'node:util';
 import type { Assignment, Consumer, Message, StreamMessage } from '@tidelog/client';
 import type { Millis } from '@tidelog/core';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
-import type { Application } from '../transactions/application.ts';
 import type { TransactionHistory } from '../transactions/oracle/transaction-history.ts';
 import { auditGroup, ledgerTopic } from '../transactions/transaction-settings.ts';
 import { Violation } from '../violation.ts';
+import type { Application } from './application.ts';
 
 export interface DifficultAuditorOptions {
   readonly cluster: SimCluster;

@@ -7,8 +7,8 @@ import type { Logger, Millis, SeededRandom } from '@tidelog/core';
 import { InitProducerId } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { createOwner, type Owner } from '../scheduler.ts';
+import { ledgerTopic } from '../transactions/transaction-settings.ts';
 import { createSimWorld } from '../world/sim-world.ts';
-import { ledgerTopic } from './transaction-settings.ts';
 
 export interface ApplicationOptions {
   readonly cluster: SimCluster;
