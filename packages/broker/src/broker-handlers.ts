@@ -24,13 +24,15 @@ import { dataPathHandlers } from './api/data-path-handlers.ts';
 import { groupHandlers } from './api/groups/group-handlers.ts';
 import { describeCluster } from './api/metadata/describe-cluster.ts';
 import { describeTopicPartitions } from './api/metadata/describe-topic-partitions.ts';
-import { findCoordinator } from './api/metadata/find-coordinator.ts';
+import { findCoordinator, type CoordinatorKind } from './api/metadata/find-coordinator.ts';
 import { metadata } from './api/metadata/metadata.ts';
+import { shareStateHandlers } from './api/share-state/share-state-handlers.ts';
 import { transactionHandlers } from './api/transactions/transaction-handlers.ts';
 import type { BrokerConfig } from './broker-config.ts';
 import type { ControllerForwarding } from './forwarding/controller-forwarding.ts';
 import type { Replicas } from './replication/replicas.ts';
-import { offsetsTopicSpec, transactionTopicSpec } from './topics/coordinator-topics.ts';
+import type { ShareStateService } from './share-state-service.ts';
+import { offsetsTopicSpec, shareStateTopicSpec, transactionTopicSpec } from './topics/coordinator-topics.ts';
 import type { TopicCreation, TopicSpec } from './topics/topic-creation.ts';
 
 export interface BrokerParts {
@@ -49,6 +51,7 @@ export interface BrokerParts {
   readonly producerIds: ProducerIds;
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
+  readonly shareState: ShareStateService;
   readonly verifier: TransactionVerifier;
   readonly markers: PartitionMarkers;
 }
@@ -61,6 +64,7 @@ export function brokerHandlers(parts: BrokerParts): BoundHandler[] {
     ...metadataHandlers(parts),
     ...forwardedHandlers({ ...parts, nodeId: parts.config.nodeId }),
     ...groupHandlers({ coordinator, authorizer, log }),
+    ...shareStateHandlers({ coordinator: parts.shareState.coordinator, authorizer, image: () => parts.replicas.image }),
     ...transactionHandlers({ ...parts, log, offsetsTopic: offsetsTopicSpec(config.internalTopics) }),
   ];
 }
@@ -87,18 +91,10 @@ function dataHandlers(parts: BrokerParts, log: RateLimitedLog): BoundHandler[] {
 }
 
 function metadataHandlers(parts: BrokerParts): BoundHandler[] {
-  const { world, logger, replicas, authorizer, clusterId, config, topicCreation, groups, transactions } = parts;
+  const { world, logger, replicas, authorizer, clusterId, config, topicCreation } = parts;
   const image = (): Replicas['image'] => replicas.image;
   const pick = (count: number): number => world.random.below(count);
-  const offsetsTopic = offsetsTopicSpec(config.internalTopics);
-  const transactionTopic = transactionTopicSpec(config.internalTopics);
-  const coordinators = new Map([
-    [groupCoordinator, { topic: offsetsTopic, serves: (partition: number) => groups.serves(partition) }],
-    [
-      transactionCoordinator,
-      { topic: transactionTopic, serves: (partition: number) => transactions.serves(partition) },
-    ],
-  ]);
+  const coordinators = coordinatorKinds(parts);
   return [
     bind(metadata, {
       clusterId,
@@ -110,7 +106,7 @@ function metadataHandlers(parts: BrokerParts): BoundHandler[] {
       autoCreated: (name) => {
         // Internal topics are always created with their required configs, even if a Metadata request triggers their
         // creation.
-        const internal = [offsetsTopic, transactionTopic].find((topic) => topic.name === name);
+        const internal = coordinators.find(({ topic }) => topic.name === name)?.topic;
         return internal ?? (config.autoCreateTopics ? plainTopic(name) : undefined);
       },
     }),
@@ -140,8 +136,15 @@ function metadataHandlers(parts: BrokerParts): BoundHandler[] {
   ];
 }
 
-const groupCoordinator = 0;
-const transactionCoordinator = 1;
+/** Returns the coordinators in the order of their FindCoordinator key types. */
+function coordinatorKinds({ config, groups, transactions, shareState }: BrokerParts): CoordinatorKind[] {
+  const { internalTopics } = config;
+  return [
+    { topic: offsetsTopicSpec(internalTopics), serves: (partition) => groups.serves(partition) },
+    { topic: transactionTopicSpec(internalTopics), serves: (partition) => transactions.serves(partition) },
+    { topic: shareStateTopicSpec(internalTopics), serves: (partition) => shareState.coordinator.serves(partition) },
+  ];
+}
 
 function plainTopic(name: string): TopicSpec {
   return { name, numPartitions: -1, replicationFactor: -1, configs: [] };

@@ -44,6 +44,7 @@ import type { TopicSettings } from './replication/replication-deps.ts';
 import type { ReplicationRates } from './replication/replication-quotas.ts';
 import { checkClockSkew, type ControllerTime } from './retention/clock-skew.ts';
 import { GroupRetention, type WaitSettings } from './retention/group-retention.ts';
+import { ShareStateService } from './share-state-service.ts';
 import { TopicCreation } from './topics/topic-creation.ts';
 
 export interface BrokerOptions {
@@ -79,6 +80,7 @@ export class Broker {
   readonly replicas: Replicas;
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
+  readonly shareState: ShareStateService;
   /** Computes the consumer lag of the groups that this broker coordinates, for monitoring. */
   readonly lags: GroupLags;
   readonly #retention: GroupRetention;
@@ -128,6 +130,14 @@ export class Broker {
       clockLeadMs,
     });
     const { replicas } = this;
+    this.#topicCreation = new TopicCreation({
+      world,
+      logger,
+      controller: forwardingController,
+      waitMs: topicCreationWaitMs,
+      image: () => this.replicas.image,
+    });
+    this.shareState = new ShareStateService({ ...options, replicas, topicCreation: this.#topicCreation });
     this.lags = new GroupLags({ world, replicas, peers, nodeId, cores: () => this.groups.cores() });
     const settingsOf = (image: MetadataImage, topic: string): WaitSettings | undefined => this.#waitsOf(image, topic);
     this.#retention = new GroupRetention({ logger, metrics, store, replicas, peers, settingsOf });
@@ -152,13 +162,6 @@ export class Broker {
     const verifies = (): boolean => store.producerRules.transactionVerification;
     const image = (): MetadataImage => replicas.image;
     this.#verifier = new TransactionVerifier({ ...transactions, world, peers, timeoutMs, here, image, verifies });
-    this.#topicCreation = new TopicCreation({
-      world,
-      logger,
-      controller: forwardingController,
-      waitMs: topicCreationWaitMs,
-      image: () => this.replicas.image,
-    });
   }
 
   get state(): LifecycleState {
@@ -180,6 +183,7 @@ export class Broker {
       replicas: this.replicas,
       groups: this.groups,
       transactions: this.transactions,
+      shareState: this.shareState,
       verifier: this.#verifier,
       markers: this.#markers,
       producerIds: this.#producerIds,
@@ -230,6 +234,7 @@ export class Broker {
     this.#closed = true;
     for (const timer of this.#timers) timer.cancel();
     this.groups.close();
+    this.shareState.close();
     this.lags.close();
     this.#retention.close();
     this.transactions.close();
@@ -286,6 +291,7 @@ export class Broker {
   #onMetadata(image: MetadataImage, delta: MetadataDelta): void {
     this.replicas.onMetadata(image, delta);
     this.groups.onMetadata(image, delta);
+    this.shareState.onMetadata(delta);
     for (const brokerId of delta.changes.brokers.keys()) {
       this.transactions.onBrokerChanged(brokerId);
       this.#verifier.onBrokerChanged(brokerId);

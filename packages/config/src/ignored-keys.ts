@@ -133,6 +133,7 @@ const reasons: readonly Reason[] = [
       'metadata.max.idle.interval.ms',
       'controller.quorum.append.linger.ms',
       '*.coordinator.append.linger.ms',
+      'share.coordinator.cold.partition.snapshot.interval.ms',
       'group.share.assignors',
       'group.share.initialize.retry.interval.ms',
       'queued.max.requests',

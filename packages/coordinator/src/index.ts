@@ -32,6 +32,15 @@ export { ShardWriter, type Decision } from './runtime/shard-writer.ts';
 export { Shard, shardFailureMessage } from './runtime/shard.ts';
 export { coordinatorKeyOf, isCoordinatorKey, type SharePartitionKey } from './share/core/share-partition-key.ts';
 export { DeliveryState, isFinished, mergeStateBatches, type StateBatch } from './share/core/state-batches.ts';
+export {
+  emptyResult,
+  shareStateApis,
+  type ShareStateCall,
+  type ShareStateOperation,
+  type ShareStateResult,
+} from './share/core/share-state-calls.ts';
+export { ShareCoordinator } from './share/share-coordinator.ts';
+export { ShareStateClient } from './share/share-state-client.ts';
 export type { ShareCoordinatorConfig } from './share/share-coordinator-config.ts';
 export type {
   ShareState,

@@ -2,6 +2,7 @@
  * The ACLs that each broker API requires, used as the expected values in api/access.test.ts. All resources in a request
  * share one name, whatever their type.
  */
+import { shareStateApis } from '@tidelog/coordinator';
 import {
   AddOffsetsToTxn,
   AddPartitionsToTxn,
@@ -146,6 +147,7 @@ export const accessTable: readonly Access[] = [
     permissionType: 1,
   })),
   ...groupAccess(),
+  ...shareStateAccess(),
   ...transactionAccess(),
 ];
 
@@ -190,6 +192,22 @@ function groupAccess(): Access[] {
       groupIds: [name],
       includeAuthorizedOperations: true,
     })),
+  ];
+}
+
+function shareStateAccess(): Access[] {
+  const partitions = [{ partition: 0, stateEpoch: 0, leaderEpoch: 0, startOffset: 0, stateBatches: [] }];
+  return [
+    access(FindCoordinator, ['CLUSTER_ACTION CLUSTER'], ({ name, topicId }) => ({
+      keyType: 2,
+      coordinatorKeys: [`${name}:${topicId}:0`],
+    })),
+    ...Object.values(shareStateApis).map((api) =>
+      access(api, ['CLUSTER_ACTION CLUSTER'], ({ name, topicId }) => ({
+        groupId: name,
+        topics: [{ topicId, partitions }],
+      })),
+    ),
   ];
 }
 

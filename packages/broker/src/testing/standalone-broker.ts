@@ -225,7 +225,6 @@ const config: BrokerConfig = {
     loadBufferBytes: 65_536,
     codec: 'none',
     updatesPerSnapshot: 500,
-    coldSnapshotIntervalMs: dayMs,
     pruneIntervalMs: dayMs,
   },
   maxShareSessions: 2000,

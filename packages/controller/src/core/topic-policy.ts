@@ -27,7 +27,11 @@ export const noTopicPolicy: TopicPolicy = {
   configRules: [],
 };
 
-export const coordinatorTopics: ReadonlySet<string> = new Set(['__consumer_offsets', '__transaction_state']);
+export const coordinatorTopics: ReadonlySet<string> = new Set([
+  '__consumer_offsets',
+  '__transaction_state',
+  '__share_group_state',
+]);
 
 interface PolicyContext {
   readonly config: { readonly topicPolicy: TopicPolicy; readonly staticConfigs: ConfigTexts };

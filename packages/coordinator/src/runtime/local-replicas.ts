@@ -33,6 +33,8 @@ export interface LocalReplica {
   readonly logEndOffset: number;
   append(records: Chunks, options: CoordinatorAppend): AppendOutcome;
   read(request: CoordinatorRead): ReadOutcome | Promise<ReadOutcome>;
+  /** Must be called after the log start offset has been advanced. */
+  onLogStartMoved(): void;
   watch(watcher: LocalReplicaWatcher): void;
   unwatch(watcher: LocalReplicaWatcher): void;
 }

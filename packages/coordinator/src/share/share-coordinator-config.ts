@@ -11,8 +11,6 @@ export interface ShareCoordinatorConfig {
   readonly codec: Codec;
   /** share.coordinator.snapshot.update.records.per.snapshot */
   readonly updatesPerSnapshot: number;
-  /** share.coordinator.cold.partition.snapshot.interval.ms */
-  readonly coldSnapshotIntervalMs: Millis;
   /** share.coordinator.state.topic.prune.interval.ms */
   readonly pruneIntervalMs: Millis;
 }

@@ -217,7 +217,6 @@ function shareCoordinatorConfig({ reader }: NodeConfig): ShareCoordinatorConfig 
     loadBufferBytes: reader.number('share.coordinator.load.buffer.size'),
     codec: codec === 'unknown' ? 'none' : codec,
     updatesPerSnapshot: reader.number('share.coordinator.snapshot.update.records.per.snapshot'),
-    coldSnapshotIntervalMs: reader.number('share.coordinator.cold.partition.snapshot.interval.ms'),
     pruneIntervalMs: reader.number('share.coordinator.state.topic.prune.interval.ms'),
   };
 }

@@ -34,15 +34,12 @@ async function send({
     nodeId: 1,
     authorizer: allowAll,
     topicCreation: new TopicCreation({ world, logger: silentLogger, controller, image, waitMs: 100 }),
-    coordinators: new Map([
-      [
-        0,
-        {
-          topic: { name: '__consumer_offsets', numPartitions: 2, replicationFactor: 1, configs: [] },
-          serves: () => ++polls >= servesFrom,
-        },
-      ],
-    ]),
+    coordinators: [
+      {
+        topic: { name: '__consumer_offsets', numPartitions: 2, replicationFactor: 1, configs: [] },
+        serves: () => ++polls >= servesFrom,
+      },
+    ],
   });
   const { request, response } = FindCoordinator;
   const encoded = request.encode({ keyType, ...(version < 4 ? { key: 'x' } : { coordinatorKeys: ['x'] }) }, version);
@@ -68,6 +65,6 @@ test('FindCoordinator returns COORDINATOR_NOT_AVAILABLE if loading takes too lon
 });
 
 test('FindCoordinator returns INVALID_REQUEST for an unsupported key type', async () => {
-  const { coordinators } = await send({ keyType: 2 });
+  const { coordinators } = await send({ keyType: 3 });
   expect(coordinators).toMatchObject([{ errorCode: ErrorCode.INVALID_REQUEST }]);
 });

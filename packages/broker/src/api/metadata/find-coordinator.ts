@@ -1,17 +1,18 @@
 /**
- * Handles FindCoordinator v0-6. It returns the leader of the internal topic partition that a group ID (key type 0) or
- * transactional ID (key type 1) hashes to. If the internal topic does not exist, the handler creates it, and the client
- * retries on COORDINATOR_NOT_AVAILABLE.
+ * Handles FindCoordinator v0-6. It returns the leader of the internal topic partition that a group ID (key type 0),
+ * transactional ID (key type 1) or share-partition (key type 2) hashes to. If the internal topic does not exist, the
+ * handler creates it, and the client retries on COORDINATOR_NOT_AVAILABLE.
  *
  * If this broker is the coordinator and is still loading after a brief wait, the handler returns
  * COORDINATOR_NOT_AVAILABLE instead of this broker's address. All clients retry that error, whereas some clients fail
  * if they reach the coordinator and get COORDINATOR_LOAD_IN_PROGRESS.
  */
+import { isCoordinatorKey, shareVersionOf } from '@tidelog/coordinator';
 import { coordinatorPartition, type Millis, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, FindCoordinator } from '@tidelog/protocol';
-import type { Authorizer } from '@tidelog/security';
+import { clusterResource, type Authorizer } from '@tidelog/security';
 import { addressOf, leaderFor, type NodeAddress } from '../../cluster-view.ts';
 import type { TopicCreation, TopicSpec } from '../../topics/topic-creation.ts';
 import { mapInSteps } from '../map-in-steps.ts';
@@ -22,8 +23,8 @@ export interface FindCoordinatorDeps {
   readonly image: () => MetadataImage;
   readonly authorizer: Authorizer;
   readonly topicCreation: TopicCreation;
-  /** The coordinators by key type. Key types that are absent are not supported. */
-  readonly coordinators: ReadonlyMap<number, CoordinatorKind>;
+  /** The coordinators indexed by key type. */
+  readonly coordinators: readonly CoordinatorKind[];
 }
 
 export interface CoordinatorKind {
@@ -50,6 +51,8 @@ interface Found {
 }
 
 const groupType = 0;
+const shareType = 2;
+const shareTypeSince = 6;
 /** How long a request waits for the local coordinator to load, and how often it polls. */
 const loadWaitMs: Millis = 1000;
 const loadPollMs: Millis = 5;
@@ -80,14 +83,11 @@ async function find(
   { key, keyType, isServed }: CoordinatorQuery,
   context: RequestContext,
 ): Promise<Found> {
-  const spec = deps.coordinators.get(keyType)?.topic;
+  const spec = deps.coordinators[keyType]?.topic;
   if (spec === undefined) return failed(ErrorCode.INVALID_REQUEST, `Unsupported coordinator key type ${keyType}.`);
-  const resource = { type: keyType === groupType ? 'GROUP' : 'TRANSACTIONAL_ID', name: key } as const;
-  if (!deps.authorizer.allowsAll && !deps.authorizer.authorize(context, 'DESCRIBE', resource)) {
-    const isGroup = keyType === groupType;
-    const error = isGroup ? ErrorCode.GROUP_AUTHORIZATION_FAILED : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
-    return failed(error, null);
-  }
+  const rejection =
+    keyType === shareType ? checkShareKey(deps, key, context) : checkAccess(deps, { key, keyType }, context);
+  if (rejection !== undefined) return rejection;
   const created = await deps.topicCreation.ensure(spec);
   const image = deps.image();
   const topic = image.topics.get(spec.name);
@@ -110,9 +110,32 @@ async function find(
   return { error: ErrorCode.NONE, message: null, node };
 }
 
+function checkAccess(
+  deps: FindCoordinatorDeps,
+  { key, keyType }: Pick<CoordinatorQuery, 'key' | 'keyType'>,
+  context: RequestContext,
+): Found | undefined {
+  const type = keyType === groupType ? 'GROUP' : 'TRANSACTIONAL_ID';
+  if (deps.authorizer.allowsAll || deps.authorizer.authorize(context, 'DESCRIBE', { type, name: key }))
+    return undefined;
+  return failed(ErrorCode[`${type}_AUTHORIZATION_FAILED`], null);
+}
+
+function checkShareKey(deps: FindCoordinatorDeps, key: string, context: RequestContext): Found | undefined {
+  if (!deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource)) {
+    return failed(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, null);
+  }
+  if (context.apiVersion < shareTypeSince || !isCoordinatorKey(key)) {
+    const expected = `FindCoordinator v${shareTypeSince} and a key of the form groupId:topicId:partition`;
+    return failed(ErrorCode.INVALID_REQUEST, `The share coordinator requires ${expected}.`);
+  }
+  if (shareVersionOf(deps.image()) > 0) return undefined;
+  return failed(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'Share groups are disabled because share.version is 0.');
+}
+
 async function awaitLocalCoordinator(deps: FindCoordinatorDeps, keyType: number, partition: number): Promise<boolean> {
   for (let waitedMs = 0; waitedMs < loadWaitMs; waitedMs += loadPollMs) {
-    if (deps.coordinators.get(keyType)?.serves(partition) === true) return true;
+    if (deps.coordinators[keyType]?.serves(partition) === true) return true;
     await new Promise<void>((resolve) => void deps.world.timers.after(loadPollMs, resolve));
   }
   return false;

@@ -1,8 +1,8 @@
 /**
- * Decodes the records of `__consumer_offsets` and `__transaction_state`. A key starts with an int16 record type, which
- * selects the schemas of the key and the value. A value starts with an int16 version.
+ * Decodes the records of the coordinators' internal topics. A key starts with an int16 record type, which selects the
+ * schemas of the key and the value. A value starts with an int16 version.
  */
-import { offsetsTopic, transactionStatuses, transactionTopic } from '@tidelog/coordinator';
+import { offsetsTopic, shareStateTopic, transactionStatuses, transactionTopic } from '@tidelog/coordinator';
 import { Chunks } from '@tidelog/core';
 import * as protocol from '@tidelog/protocol';
 import { maxDecodedBytes, messageOf, type DecodedRecord, type Decoding } from './decoding.ts';
@@ -30,6 +30,7 @@ function recordTypes(names: RegExp): RecordTypes {
 const topics = new Map<string, RecordTypes>([
   [offsetsTopic, recordTypes(/OffsetCommit|Group/)],
   [transactionTopic, recordTypes(/^TransactionLog/)],
+  [shareStateTopic, recordTypes(/^Share(Snapshot|Update)/)],
 ]);
 
 export function isDecodedInternally(topic: string): boolean {

@@ -21,10 +21,9 @@ import {
   GroupMetadataValue,
   OffsetCommitKey,
   OffsetCommitValue,
-  type Message,
   type ValueOf,
 } from '@tidelog/protocol';
-import { prefixed } from '../../runtime/core/prefixed.ts';
+import { decodeValue, keyOf, valueOf } from '../../runtime/core/record-format.ts';
 import type { EncodedRecord } from '../../runtime/core/shard-core.ts';
 import { assignmentOf, partitionsOf, type AssignedPartitions } from './consumer/assignment.ts';
 import type { MemberSubscription } from './consumer/consumer-member.ts';
@@ -125,18 +124,6 @@ export function decodeGroupRecord(key: Buffer, value: Buffer | null): GroupRecor
     default:
       return undefined;
   }
-}
-
-function keyOf<Value, Input>(message: Message<Value, Input>, fields: Input): Buffer {
-  return prefixed(message.recordType ?? -1, message.encode(fields, 0));
-}
-
-function valueOf<Value, Input>(message: Message<Value, Input>, fields: Input, version = 0): Buffer {
-  return prefixed(version, message.encode(fields, version));
-}
-
-function decodeValue<Value, Input>(message: Message<Value, Input>, value: Buffer | null): Value | null {
-  return value === null ? null : message.decode(Chunks.of(value), value.readInt16BE(0), 2);
 }
 
 function encodeOffset({ groupId: group, topic, partition, value }: OffsetRecord): EncodedRecord {

@@ -1,7 +1,7 @@
 /** Encodes and decodes __transaction_state records in Kafka's format: the transactional ID and its full state. */
 import { Chunks } from '@tidelog/core';
 import { TransactionLogKey, TransactionLogValue } from '@tidelog/protocol';
-import { prefixed } from '../../runtime/core/prefixed.ts';
+import { prefixed } from '../../runtime/core/record-format.ts';
 import type { EncodedRecord } from '../../runtime/core/shard-core.ts';
 import { transactionStatuses, type Transaction } from './transaction.ts';
 

@@ -1,0 +1,49 @@
+/** Assembles the parts of a broker that store and access the persistent state of share groups (KIP-932). */
+import { ShareCoordinator, ShareStateClient } from '@tidelog/coordinator';
+import type { Logger, Metrics, World } from '@tidelog/core';
+import type { MetadataDelta } from '@tidelog/metadata';
+import type { PeerConnections } from '@tidelog/net';
+import type { BrokerConfig } from './broker-config.ts';
+import type { Replicas } from './replication/replicas.ts';
+import { shareStateTopicSpec } from './topics/coordinator-topics.ts';
+import type { TopicCreation } from './topics/topic-creation.ts';
+
+export interface ShareStateServiceDeps {
+  readonly world: World;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly peers: PeerConnections;
+  readonly config: BrokerConfig;
+  readonly replicas: Replicas;
+  readonly topicCreation: Pick<TopicCreation, 'ensure'>;
+}
+
+export class ShareStateService {
+  /** Stores the state in the `__share_group_state` partitions that this broker leads. */
+  readonly coordinator: ShareCoordinator;
+  /** Accesses the state of any share-partition in the cluster. */
+  readonly persister: ShareStateClient;
+
+  constructor(deps: ShareStateServiceDeps) {
+    const { config, replicas, topicCreation } = deps;
+    this.coordinator = new ShareCoordinator({ ...deps, config: config.shareCoordinator });
+    this.persister = new ShareStateClient({
+      ...deps,
+      image: () => replicas.image,
+      here: { nodeId: config.nodeId, coordinator: this.coordinator },
+      createStateTopic: () => topicCreation.ensure(shareStateTopicSpec(config.internalTopics)),
+      writeTimeoutMs: config.shareCoordinator.writeTimeoutMs,
+    });
+  }
+
+  /** Call it after the replicas have applied the change. */
+  onMetadata(delta: MetadataDelta): void {
+    this.coordinator.onMetadata(delta);
+    for (const brokerId of delta.changes.brokers.keys()) this.persister.onBrokerChanged(brokerId);
+  }
+
+  close(): void {
+    this.persister.close();
+    this.coordinator.close();
+  }
+}
