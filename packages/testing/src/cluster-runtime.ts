@@ -30,6 +30,11 @@ const testSettings: NodeSettings = {
   'group.consumer.heartbeat.interval.ms': 200,
   'group.consumer.min.heartbeat.interval.ms': 10,
   'group.consumer.assignment.interval.ms': 0,
+  'group.share.heartbeat.interval.ms': 200,
+  'group.share.min.heartbeat.interval.ms': 10,
+  'group.share.min.session.timeout.ms': 100,
+  'group.share.assignment.interval.ms': 0,
+  'group.share.min.record.lock.duration.ms': 1000,
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1000,
 };
 
