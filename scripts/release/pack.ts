@@ -64,8 +64,9 @@ async function stageLibrary(
     platform: 'node',
     target: oldestNode,
     conditions: ['source'],
-    // The libraries never load the HTTP endpoint or the JSON logger, so leave out their dependencies.
-    external: ['fastify', 'pino', 'prom-client'],
+    // The libraries never load the HTTP endpoint or the JSON logger, so leave out their dependencies. The test kit
+    // loads the AWS SDK only for an s3: URL, from the user's project.
+    external: ['fastify', 'pino', 'prom-client', '@aws-sdk/client-s3'],
     plugins: [builtins],
     banner: { js: nodeVersionCheck(name) },
     // Disable native library lookup, because the user's project may contain incompatible versions.

@@ -70,8 +70,6 @@ const reasons: readonly Reason[] = [
       'remote.log.manager.task.*',
       'remote.log.manager.thread.pool.size',
       'remote.log.reader.*',
-      'remote.storage.endpoint',
-      'remote.storage.region',
     ],
   },
   {

@@ -20,6 +20,8 @@ export interface Bucket {
   list(prefix: string, options?: ListOptions): Promise<ObjectPage>;
   /** Deletes an object. A missing object is not an error. */
   delete(key: string, options?: BucketCallOptions): Promise<void>;
+  /** Closes the connections to the store. */
+  close?(): void;
 }
 
 export type ObjectBody = Chunks | ObjectSource;
@@ -80,11 +82,14 @@ export class BucketError extends Error {
   override readonly name = 'BucketError';
   readonly kind: BucketErrorKind;
   readonly key: string;
+  /** The message without the key. */
+  readonly detail: string;
 
   constructor(kind: BucketErrorKind, key: string, detail: string, options?: ErrorOptions) {
     super(key === '' ? detail : `${key}: ${detail}`, options);
     this.kind = kind;
     this.key = key;
+    this.detail = detail;
   }
 
   /** True if a retry can succeed without an operator's help. */

@@ -46,6 +46,8 @@ export {
   type SegmentDump,
   type TimeIndexEntry,
 } from './segment/dump.ts';
+export { BatchScan } from './segment/batch-scan.ts';
+export { Semaphore } from './shared/semaphore.ts';
 export type { LogStoreStats } from './shared/log-context.ts';
 export type { DirectoryStatus } from './store/log-directories.ts';
 export { LogOfflineError } from './shared/log-offline-error.ts';

@@ -1,6 +1,7 @@
 /** The object store for tiered storage and backup, and the formats of its objects. */
 export { DeadlineBucket, type BucketFailure } from './bucket/deadline-bucket.ts';
 export { listAll } from './bucket/list-all.ts';
+export { checkBucket, openBucket, type BucketSettings } from './bucket/open-bucket.ts';
 export { readBody } from './bucket/object-body.ts';
 export {
   generationKey,
@@ -24,4 +25,6 @@ export { readFooter, readProducerSnapshot, readSegment } from './format/segment-
 export { writeSegment, type SegmentUpload } from './format/segment-writer.ts';
 export { compareStamps, formatStamp, parseStamp, Stamps, type Stamp } from './format/stamp.ts';
 export { Manifests, type ManifestChange } from './manifests.ts';
+export { Miss, type ReadWaiter, type RemoteLog } from './read/pending-loads.ts';
+export { RemoteReader, type RemoteRecords } from './read/remote-reader.ts';
 export { MemoryBucket, type BucketRequest } from './testing/memory-bucket.ts';

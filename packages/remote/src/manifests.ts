@@ -55,10 +55,14 @@ export class Manifests {
     return this.#manifests.load(key, () => this.#download(manifestFormat, key));
   }
 
-  /** Returns the segments of a page that retention has not dropped. */
-  async segmentsOfPage({ key, baseOffset }: ManifestPage): Promise<RemoteSegment[]> {
-    const { segments } = await this.#pages.load(key, () => this.#download(pageFormat, key));
-    return segments.filter((segment) => segment.baseOffset >= baseOffset);
+  /** Returns the segments of a page if it is cached. */
+  peekPage(page: ManifestPage): readonly RemoteSegment[] | undefined {
+    const content = this.#pages.peek(page.key);
+    return content && retainedSegments(page, content);
+  }
+
+  async segmentsOfPage(page: ManifestPage): Promise<readonly RemoteSegment[]> {
+    return retainedSegments(page, await this.#pages.load(page.key, () => this.#download(pageFormat, page.key)));
   }
 
   /** Yields the segments that end after `fromOffset`, in order. Pages are loaded as they are reached. */
@@ -110,6 +114,13 @@ export class Manifests {
     if (value.key !== key) throw new BucketError('corrupt', key, `the object has the content of ${value.key}`);
     return value;
   }
+}
+
+function retainedSegments(
+  { baseOffset, segmentCount }: ManifestPage,
+  { segments }: PageContent,
+): readonly RemoteSegment[] {
+  return segmentCount === segments.length ? segments : segments.filter((segment) => segment.baseOffset >= baseOffset);
 }
 
 function assertNoOverlap(parts: readonly (ManifestPage | RemoteSegment)[]): void {

@@ -39,6 +39,7 @@ import { exposeMetadata } from './metrics/metadata-metrics.ts';
 import { TableCollector } from './metrics/metric-tables.ts';
 import { exposeProcess } from './metrics/process-metrics.ts';
 import type { LinkOptions, NodeOptions, NodeParts } from './node-parts.ts';
+import { startRemoteStorage } from './remote-storage.ts';
 import { startBroker, type RunningBroker } from './roles/broker-role.ts';
 import { startConsole } from './roles/console.ts';
 import { startController } from './roles/controller-role.ts';
@@ -156,6 +157,7 @@ async function assemble(
     await formatNode({ world, config, clusterId: randomUuid(world.random), initialVoters: { kind: 'standalone' } });
   }
   const { identities, failed } = openDirectories(options, config);
+  const remote = await startRemoteStorage(options, config, onStop);
   const store = await openLogStore(options, config, { identities, failed });
   let brokerEpoch = (): number => -1;
   onStop(() => store.close({ brokerEpoch: brokerEpoch() }));
@@ -173,7 +175,7 @@ async function assemble(
     identities.find((identity) => identity.path === path)?.directoryId ?? '';
   const identity = { identities, realClusterId, directoryIdOf };
   const history = new EventHistory();
-  const shared = { ...options, ...identity, history, config, security, store, connectionsFor, onStop };
+  const shared = { ...options, ...identity, ...remote, history, config, security, store, connectionsFor, onStop };
   const raft = createQuorumMember(shared);
   onStop(() => raft.shutdown());
   const loader = new MetadataLoader({

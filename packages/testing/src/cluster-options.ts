@@ -32,6 +32,13 @@ export interface ClusterOptions {
    */
   readonly storage?: 'memory' | 'disk';
   /**
+   * Enables tiered storage, with a bucket in the cluster's `storage`. A topic with a small `segment.bytes` or
+   * `segment.ms` and a small `local.retention.bytes` or `local.retention.ms` is then read from the bucket.
+   *
+   * @defaultValue false
+   */
+  readonly tieredStorage?: boolean;
+  /**
    * The default `timeoutMs` of the cluster's waits, in milliseconds.
    *
    * @defaultValue 30000

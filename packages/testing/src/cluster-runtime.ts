@@ -1,4 +1,5 @@
 /** The private state of a test cluster: its nodes, ports, storage, clock, interceptions and its own client. */
+import { pathToFileURL } from 'node:url';
 import type { Broker } from '@tidelog/broker';
 import { Kafka, type Producer } from '@tidelog/client';
 import { combinedNodeSettings, replicationSettings, toProperties, type NodeSettings } from '@tidelog/config';
@@ -38,6 +39,10 @@ const testSettings: NodeSettings = {
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1000,
 };
 
+function tieredSettings({ directory }: ClusterStorage): NodeSettings {
+  return { 'remote.storage.url': pathToFileURL(`${directory}/bucket`).href, 'log.retention.check.interval.ms': 100 };
+}
+
 export class ClusterRuntime {
   readonly addresses: readonly BrokerAddress[];
   readonly clusterId = randomUuid(new NodeRandom());
@@ -75,6 +80,7 @@ export class ClusterRuntime {
         'offsets.topic.num.partitions': count,
         'transaction.state.log.num.partitions': count,
         'share.coordinator.state.topic.num.partitions': count,
+        ...(options.tieredStorage === true && tieredSettings(this.storage)),
         ...options.settings,
       });
       return new TestNode({

@@ -33,7 +33,7 @@ export interface MoveOptions {
   readonly to?: number;
 }
 
-const optionNames = ['brokers', 'topics', 'settings', 'storage', 'waitTimeoutMs', 'sasl', 'onLog'];
+const optionNames = ['brokers', 'topics', 'settings', 'storage', 'tieredStorage', 'waitTimeoutMs', 'sasl', 'onLog'];
 
 /**
  * Starts a cluster in the current process, on free ports of 127.0.0.1. Resolves when every broker is ready and the

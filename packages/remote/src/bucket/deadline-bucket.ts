@@ -79,6 +79,7 @@ export class DeadlineBucket implements Bucket {
   close(): void {
     this.#isClosed = true;
     for (const abort of this.#inFlight) abort();
+    this.#bucket.close?.();
   }
 
   async #run<T>(key: string, send: (request: Request) => Promise<T>): Promise<T> {

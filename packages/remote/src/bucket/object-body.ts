@@ -1,21 +1,19 @@
 /** Gives uniform access to the body of an upload, which is either in memory or streamed. */
-import { Chunks, crc32cOf, type ObjectBody, type ObjectSource } from '@tidelog/core';
+import { Chunks, type ObjectBody } from '@tidelog/core';
 
-export function sourceOf(body: ObjectBody): ObjectSource {
-  if (!(body instanceof Chunks)) return body;
-  return {
-    size: body.byteLength,
-    crc32c: crc32cOf(body),
-    async *read() {
-      yield body;
-    },
-  };
+/** A body in memory is split into parts of this size, so that hashing one part does not block the event loop. */
+const partBytes = 1024 * 1024;
+
+export async function* partsOf(body: ObjectBody): AsyncGenerator<Chunks> {
+  if (!(body instanceof Chunks)) return yield* body.read();
+  for (let at = 0; at < body.byteLength; at += partBytes) {
+    yield body.slice(at, Math.min(at + partBytes, body.byteLength));
+  }
 }
 
 /** Copies the whole body into one buffer. */
 export async function readBody(body: ObjectBody): Promise<Buffer> {
-  if (body instanceof Chunks) return Buffer.concat(body.pieces);
-  const pieces: Buffer[] = [];
-  for await (const part of body.read()) pieces.push(...part.pieces);
-  return Buffer.concat(pieces);
+  const parts: Chunks[] = [];
+  for await (const part of partsOf(body)) parts.push(part);
+  return Buffer.concat(Chunks.join(parts).pieces);
 }

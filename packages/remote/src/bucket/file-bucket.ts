@@ -1,0 +1,169 @@
+/**
+ * A bucket in a directory, for `file:` URLs. Each object is a file at its key. An upload is written to `.uploads/`,
+ * synced and renamed, so that readers in any process see either the whole object or none.
+ */
+import { dirname, join } from 'node:path';
+import {
+  BucketError,
+  DiskError,
+  type Bucket,
+  type BucketCallOptions,
+  type Disk,
+  type GetOptions,
+  type ListedObject,
+  type ListOptions,
+  type Millis,
+  type ObjectBody,
+  type ObjectPage,
+  type World,
+} from '@tidelog/core';
+import { partsOf } from './object-body.ts';
+
+const uploadsDirectory = '.uploads';
+/** An unfinished upload of this age belongs to a process that has crashed. */
+const abandonedAfterMs: Millis = 24 * 60 * 60 * 1000;
+
+export class FileBucket implements Bucket {
+  readonly #world: Pick<World, 'clock' | 'disk' | 'random'>;
+  readonly #disk: Disk;
+  readonly #root: string;
+  readonly #pageSize: number;
+
+  constructor(world: Pick<World, 'clock' | 'disk' | 'random'>, root: string, { pageSize = 1000 } = {}) {
+    this.#world = world;
+    this.#disk = world.disk;
+    this.#root = root;
+    this.#pageSize = pageSize;
+  }
+
+  /**
+   * Creates the directory if its parent exists, and removes abandoned uploads. A missing parent usually means a typing
+   * error or a volume that is not mounted.
+   */
+  async prepare(): Promise<void> {
+    const disk = this.#disk;
+    try {
+      if (disk.stat(this.#root) === undefined && disk.stat(dirname(this.#root)) !== undefined) {
+        disk.makeDirectory(this.#root);
+        disk.makePrivate(this.#root);
+        await disk.syncDirectory(dirname(this.#root));
+      }
+      const uploads = join(this.#root, uploadsDirectory);
+      for (const name of disk.stat(uploads) === undefined ? [] : disk.list(uploads)) {
+        const modifiedMs = disk.stat(join(uploads, name))?.modifiedMs ?? Infinity;
+        if (modifiedMs < this.#world.clock.wall() - abandonedAfterMs) await this.#remove(join(uploads, name));
+      }
+    } catch (error) {
+      throw this.#toBucketError('', error);
+    }
+  }
+
+  put(key: string, body: ObjectBody, { signal }: BucketCallOptions = {}): Promise<void> {
+    return this.#attempt(key, async () => {
+      const disk = this.#disk;
+      const temporary = join(this.#root, uploadsDirectory, this.#world.random.bytes(12).toString('hex'));
+      const path = join(this.#root, key);
+      disk.makeDirectory(dirname(temporary));
+      try {
+        await this.#write(temporary, body, signal);
+        disk.makeDirectory(dirname(path));
+        disk.rename(temporary, path);
+      } catch (error) {
+        await this.#remove(temporary);
+        throw error;
+      }
+      // Another process may have created one of the directories without syncing its parent yet.
+      const folders = key.split('/').slice(0, -1);
+      for (let depth = folders.length; depth >= 0; depth--) {
+        await disk.syncDirectory(join(this.#root, ...folders.slice(0, depth)));
+      }
+    });
+  }
+
+  get(key: string, { range }: GetOptions = {}): Promise<Buffer> {
+    return this.#attempt(key, async () => {
+      const path = join(this.#root, key);
+      if (this.#disk.stat(path) === undefined) throw new BucketError('notFound', key, 'the object does not exist');
+      const file = this.#disk.open(path, 'read');
+      try {
+        const { position = 0, length = Infinity } = range ?? {};
+        const available = Math.min(length, file.size() - position);
+        return available > 0 ? await file.readAsync(position, available) : Buffer.alloc(0);
+      } finally {
+        file.close();
+      }
+    });
+  }
+
+  list(prefix: string, { after = '' }: ListOptions = {}): Promise<ObjectPage> {
+    return this.#attempt(prefix, async () => {
+      const objects: ListedObject[] = [];
+      for (const object of this.#walk('', prefix, after)) {
+        if (objects.length === this.#pageSize) return { objects, hasMore: true };
+        objects.push(object);
+      }
+      return { objects, hasMore: false };
+    });
+  }
+
+  delete(key: string): Promise<void> {
+    return this.#attempt(key, () => this.#remove(join(this.#root, key)));
+  }
+
+  async #write(path: string, body: ObjectBody, signal: AbortSignal | undefined): Promise<void> {
+    const file = this.#disk.open(path, 'write');
+    try {
+      let position = 0;
+      for await (const part of partsOf(body)) {
+        signal?.throwIfAborted();
+        await file.writeAsync(part.pieces, position);
+        position += part.byteLength;
+      }
+      await file.sync();
+    } finally {
+      file.close();
+    }
+  }
+
+  async #remove(path: string): Promise<void> {
+    try {
+      await this.#disk.removeAsync(path);
+    } catch (error) {
+      if (!(error instanceof DiskError && error.code === 'ENOENT')) throw error;
+    }
+  }
+
+  /** Yields the matching objects below a folder in key order, and skips the subfolders that cannot contain any. */
+  *#walk(folder: string, prefix: string, after: string): Generator<ListedObject> {
+    const mayMatch = (key: string): boolean =>
+      (key.startsWith(prefix) || prefix.startsWith(`${key}/`)) && (`${key}/` > after || after.startsWith(`${key}/`));
+    const entries = this.#disk
+      .list(join(this.#root, folder))
+      .map((name) => folder + name)
+      .filter((key) => key !== uploadsDirectory && mayMatch(key))
+      .flatMap((key) => {
+        const stat = this.#disk.stat(join(this.#root, key));
+        return stat === undefined ? [] : [{ key: stat.isDirectory ? `${key}/` : key, size: stat.size }];
+      });
+    for (const entry of entries.sort((a, b) => (a.key < b.key ? -1 : 1))) {
+      if (entry.key.endsWith('/')) yield* this.#walk(entry.key, prefix, after);
+      else if (entry.key.startsWith(prefix) && entry.key > after) yield entry;
+    }
+  }
+
+  /** Checks the directory first, so that an unmounted volume is neither recreated nor taken for an empty bucket. */
+  async #attempt<T>(key: string, operation: () => Promise<T>): Promise<T> {
+    try {
+      if (this.#disk.stat(this.#root)?.isDirectory === true) return await operation();
+    } catch (error) {
+      throw this.#toBucketError(key, error);
+    }
+    throw new BucketError('noBucket', '', `the directory ${this.#root} does not exist`);
+  }
+
+  #toBucketError(key: string, error: unknown): unknown {
+    if (!(error instanceof DiskError && error.path.startsWith(this.#root))) return error;
+    const kind = error.code === 'EACCES' ? 'denied' : error.code === 'ENOTDIR' ? 'noBucket' : 'unavailable';
+    return new BucketError(kind, key, error.message, { cause: error });
+  }
+}

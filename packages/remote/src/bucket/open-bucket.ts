@@ -1,0 +1,65 @@
+/** Opens the object store that `remote.storage.url` names, and checks it at startup. */
+import { fileURLToPath } from 'node:url';
+import { BucketError, type Bucket, type Logger, type Millis, type World } from '@tidelog/core';
+import { generationsPrefix } from '../format/keys.ts';
+import { DeadlineBucket } from './deadline-bucket.ts';
+import { FileBucket } from './file-bucket.ts';
+
+export interface BucketSettings {
+  /** `s3://bucket/prefix` or `file:///path`. */
+  readonly url: string;
+  readonly endpoint?: string | undefined;
+  readonly region?: string | undefined;
+}
+
+/** How long a startup waits for a store that does not respond. */
+const checkTimeoutMs: Millis = 5000;
+
+/** Sends no request. The caller must close the bucket. Rejects with a BucketError if the settings are invalid. */
+export async function openBucket(world: World, settings: BucketSettings): Promise<DeadlineBucket> {
+  return new DeadlineBucket(world.bucket ?? (await openStore(world, settings)), world);
+}
+
+/**
+ * Rejects with a BucketError if the credentials are wrong or the bucket is missing. An unreachable store is only
+ * logged, because a node must be able to restart during an outage.
+ */
+export async function checkBucket(bucket: Bucket, world: Pick<World, 'timers'>, logger: Logger): Promise<void> {
+  const { promise: timedOut, reject } = Promise.withResolvers<never>();
+  const detail = `the object store did not respond within ${checkTimeoutMs} ms`;
+  const timer = world.timers.after(checkTimeoutMs, () => reject(new BucketError('timeout', '', detail)));
+  try {
+    await Promise.race([bucket.list(generationsPrefix), timedOut]);
+  } catch (error) {
+    if (!(error instanceof BucketError && error.isTransient)) throw error;
+    logger.warn(
+      { error: error.message },
+      'the object store in remote.storage.url is unreachable; uploads and remote reads wait until it responds',
+    );
+  } finally {
+    timer.cancel();
+  }
+}
+
+async function openStore(world: World, { url, endpoint, region }: BucketSettings): Promise<Bucket> {
+  if (/^file:(\/\/)?\/(?!\/)/.test(url)) {
+    const bucket = new FileBucket(world, fileURLToPath(url));
+    await bucket.prepare();
+    return bucket;
+  }
+  const [, bucket, path = ''] = /^s3:\/\/([\w.-]+)(?:\/([^?#]*))?$/.exec(url) ?? [];
+  if (bucket === undefined) throw invalid('remote.storage.url', 's3://<bucket>/<prefix> or file:///<absolute path>');
+  if (endpoint !== undefined && !(/^https?:\/\//.test(endpoint) && URL.canParse(endpoint))) {
+    throw invalid('remote.storage.endpoint', 'http://<host>:<port> or https://<host>');
+  }
+  const folders = path.split('/').filter((folder) => folder !== '');
+  const { S3Bucket } = await import('./s3-bucket.ts').catch((cause: unknown) => {
+    throw new BucketError('noBucket', '', 'an s3: URL needs the package @aws-sdk/client-s3; install it', { cause });
+  });
+  return S3Bucket.open({ bucket, prefix: folders.map((folder) => `${folder}/`).join(''), endpoint, region });
+}
+
+/** The value is left out, because a mistaken URL may contain credentials. */
+function invalid(key: string, expected: string): BucketError {
+  return new BucketError('noBucket', '', `${key} is invalid: expected ${expected}`);
+}

@@ -1,0 +1,79 @@
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { Chunks, createNodeWorld, silentLogger } from '@tidelog/core';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { checkBucket, openBucket } from './open-bucket.ts';
+
+const world = createNodeWorld();
+const crcHeader = 'x-amz-checksum-crc32c';
+
+beforeEach(() => void vi.stubEnv('AWS_ACCESS_KEY_ID', 'key').stubEnv('AWS_SECRET_ACCESS_KEY', 'secret'));
+afterEach(() => void vi.unstubAllEnvs());
+
+/** Opens a bucket at a scripted endpoint, for responses that an emulator does not give. */
+async function openScripted(respond: (request: IncomingMessage, response: ServerResponse) => void) {
+  const requests: IncomingMessage[] = [];
+  const server = createServer((request, response) => {
+    requests.push(request);
+    request.resume().on('end', () => respond(request, response));
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const bucket = await openBucket(world, { url: 's3://backups/prod//eu/', endpoint, region: 'eu-west-1' });
+  onTestFinished(() => {
+    bucket.close();
+    server.close();
+  });
+  return { bucket, requests };
+}
+
+function fail(response: ServerResponse, status: number, code: string): void {
+  response.writeHead(status).end(`<Error><Code>${code}</Code><Message>Rejected.</Message></Error>`);
+}
+
+test.each([
+  [403, 'SignatureDoesNotMatch', 'Check the AWS credentials'],
+  [404, 'NoSuchBucket', 'Create the bucket'],
+  [301, 'PermanentRedirect', 'remote.storage.region'],
+])('the startup check fails with advice on HTTP %i %s', async (status, code, advice) => {
+  const { bucket } = await openScripted((_, response) => fail(response, status, code));
+  await expect(checkBucket(bucket, world, silentLogger)).rejects.toThrow(new RegExp(`${code}.*${advice}`));
+});
+
+test.each([
+  ['throttles requests', (response: ServerResponse) => fail(response, 503, 'SlowDown')],
+  ['resets the connection', (response: ServerResponse) => void response.destroy()],
+])('the startup check only warns, without a retry, if the store %s', async (_, respond) => {
+  const { bucket, requests } = await openScripted((__, response) => respond(response));
+  const warn = vi.fn();
+  await checkBucket(bucket, world, { ...silentLogger, warn });
+  expect([warn.mock.calls.length, requests.length, bucket.failure?.kind]).toEqual([1, 1, 'unavailable']);
+});
+
+test('a download that is cut short fails instead of returning part of the object', async () => {
+  const { bucket, requests } = await openScripted((_, response) => {
+    response.writeHead(200, { 'content-length': 10 }).write('01234', () => response.destroy());
+  });
+  await expect(bucket.get('key')).rejects.toMatchObject({ kind: 'unavailable' });
+  expect(requests[0]?.url).toMatch(/^\/backups\/prod\/eu\/key\b/);
+});
+
+test.each([
+  ['confirms', ['crc md5', 'crc']],
+  ['ignores', ['crc md5', 'md5']],
+  ['rejects', ['crc md5', 'md5', 'md5']],
+])('if the store %s CRC-32C, uploads carry the checksums %j', async (behavior, expected) => {
+  const { bucket, requests } = await openScripted(({ headers }, response) => {
+    const crc = headers[crcHeader];
+    if (crc !== undefined && behavior === 'rejects') return fail(response, 501, 'NotImplemented');
+    response.writeHead(200, behavior === 'confirms' ? { [crcHeader]: crc } : {}).end();
+  });
+  for (const key of ['a', 'b']) await bucket.put(key, Chunks.of(Buffer.from('123456789')));
+  const sent = requests.map(({ headers }) =>
+    [headers[crcHeader] === '4waSgw==' && 'crc', headers['content-md5'] === 'JfnnlDI7RTiF9RgfG2JNCw==' && 'md5']
+      .filter(Boolean)
+      .join(' '),
+  );
+  expect(sent).toEqual(expected);
+});

@@ -1,0 +1,197 @@
+/**
+ * A bucket in Amazon S3 or a compatible store, for `s3:` URLs. Only open-bucket.ts imports this file, and only on
+ * demand, because loading the SDK takes about 300 ms and 20 MiB.
+ */
+import { createHash } from 'node:crypto';
+import { Readable } from 'node:stream';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import {
+  DeleteObjectCommand,
+  GetObjectCommand,
+  ListObjectsV2Command,
+  PutObjectCommand,
+  S3Client,
+  type PutObjectCommandInput,
+  type PutObjectCommandOutput,
+  type S3ClientConfig,
+} from '@aws-sdk/client-s3';
+import {
+  Chunks,
+  crc32cOf,
+  silentLogger,
+  type Bucket,
+  type BucketCallOptions,
+  type GetOptions,
+  type ListOptions,
+  type ObjectBody,
+  type ObjectPage,
+} from '@tidelog/core';
+import { partsOf } from './object-body.ts';
+import { statusOf, toBucketError } from './s3-errors.ts';
+
+export interface S3BucketOptions {
+  readonly bucket: string;
+  /** Empty, or ends with a slash. */
+  readonly prefix: string;
+  readonly endpoint?: string | undefined;
+  /** Defaults to the region in the AWS environment or profile, or else to us-east-1. */
+  readonly region?: string | undefined;
+  readonly pageSize?: number;
+}
+
+type Checksums = Pick<PutObjectCommandInput, 'ChecksumCRC32C' | 'ContentMD5'>;
+
+export class S3Bucket implements Bucket {
+  readonly #client: S3Client;
+  readonly #options: S3BucketOptions;
+  /**
+   * The checksum with which the store verifies uploads. CRC-32C needs a twentieth of the CPU time of MD5, but some
+   * stores ignore or reject it. Uploads carry both until a response shows which one applies.
+   */
+  #checksum: 'crc32c' | 'md5' | undefined;
+
+  private constructor(client: S3Client, options: S3BucketOptions) {
+    this.#client = client;
+    this.#options = options;
+  }
+
+  /** Sends no request to the store. Credentials come from the SDK's standard chain. */
+  static async open(options: S3BucketOptions): Promise<S3Bucket> {
+    const { endpoint, region } = options;
+    const config: S3ClientConfig = {
+      ...(endpoint !== undefined && { endpoint, forcePathStyle: true }),
+      maxAttempts: 1,
+      // By default, the SDK sends trailing checksums, which several compatible stores do not support.
+      requestChecksumCalculation: 'WHEN_REQUIRED',
+      responseChecksumValidation: 'WHEN_REQUIRED',
+      expectContinueHeader: false,
+      logger: silentLogger,
+    };
+    const resolved = region ?? (await new S3Client(config).config.region().catch(() => 'us-east-1'));
+    return new S3Bucket(new S3Client({ ...config, region: resolved }), options);
+  }
+
+  async put(key: string, body: ObjectBody, { signal }: BucketCallOptions = {}): Promise<void> {
+    const crc = { ChecksumCRC32C: crc32cHeader(body) };
+    if (this.#checksum === 'crc32c') return void (await this.#upload(key, body, crc, signal));
+    const md5 = { ContentMD5: await md5Header(body) };
+    if (this.#checksum === undefined) {
+      try {
+        const response = await this.#upload(key, body, { ...crc, ...md5 }, signal);
+        this.#checksum = response.ChecksumCRC32C === crc.ChecksumCRC32C ? 'crc32c' : 'md5';
+        return;
+      } catch (error) {
+        const status = statusOf((error as Error).cause);
+        if (status !== 400 && status !== 501) throw error;
+      }
+    }
+    await this.#upload(key, body, md5, signal);
+    this.#checksum = 'md5';
+  }
+
+  async get(key: string, { range, signal }: GetOptions = {}): Promise<Buffer> {
+    const Range = range && `bytes=${range.position}-${range.position + range.length - 1}`;
+    try {
+      const command = new GetObjectCommand({ ...this.#locate(key), Range });
+      const { Body } = await this.#client.send(command, abortOn(signal));
+      const pieces: Buffer[] = [];
+      for await (const piece of Body as AsyncIterable<Buffer>) pieces.push(piece);
+      return Buffer.concat(pieces);
+    } catch (error) {
+      const startsAfterEnd = statusOf(error) === 416;
+      if (startsAfterEnd) return Buffer.alloc(0);
+      throw toBucketError(key, error);
+    }
+  }
+
+  async list(prefix: string, { after, signal }: ListOptions = {}): Promise<ObjectPage> {
+    const { bucket: Bucket, prefix: root, pageSize: MaxKeys = 1000 } = this.#options;
+    const query = { Bucket, MaxKeys, Prefix: root + prefix, StartAfter: after ? root + after : undefined };
+    try {
+      // A versioned bucket returns an empty page if it finds only delete markers.
+      for (let ContinuationToken: string | undefined; ;) {
+        const page = await this.#client.send(
+          new ListObjectsV2Command({ ...query, ContinuationToken }),
+          abortOn(signal),
+        );
+        const objects = (page.Contents ?? []).map(({ Key = '', Size = 0 }) => ({
+          key: Key.slice(root.length),
+          size: Size,
+        }));
+        const hasMore = page.IsTruncated === true;
+        ContinuationToken = page.NextContinuationToken;
+        if (objects.length > 0 || !hasMore) return { objects, hasMore };
+      }
+    } catch (error) {
+      throw toBucketError(prefix, error);
+    }
+  }
+
+  async delete(key: string, { signal }: BucketCallOptions = {}): Promise<void> {
+    try {
+      await this.#client.send(new DeleteObjectCommand(this.#locate(key)), abortOn(signal));
+    } catch (cause) {
+      const error = toBucketError(key, cause);
+      if (error.kind !== 'notFound') throw error;
+    }
+  }
+
+  close(): void {
+    this.#client.destroy();
+  }
+
+  /** The body is always a stream, because the SDK would hash a buffer with SHA-256 in one blocking call. */
+  async #upload(
+    key: string,
+    body: ObjectBody,
+    checksums: Checksums,
+    signal: AbortSignal | undefined,
+  ): Promise<PutObjectCommandOutput> {
+    // The SDK does not notice a failed stream and would leave the request open.
+    const failure = new AbortController();
+    const Body = Readable.from(piecesOf(body), { objectMode: false }).on('error', (error) => failure.abort(error));
+    const ContentLength = body instanceof Chunks ? body.byteLength : body.size;
+    const command = new PutObjectCommand({ ...this.#locate(key), ...checksums, Body, ContentLength });
+    try {
+      return await this.#client.send(command, abortOn(AbortSignal.any([failure.signal, ...(signal ? [signal] : [])])));
+    } catch (error) {
+      const sourceError = failure.signal.aborted ? (failure.signal.reason as Error) : undefined;
+      // The store may reject a request before it has read the body. The connection is then unusable.
+      failure.abort();
+      throw sourceError ?? toBucketError(key, error);
+    } finally {
+      Body.destroy();
+    }
+  }
+
+  #locate(key: string): { readonly Bucket: string; readonly Key: string } {
+    return { Bucket: this.#options.bucket, Key: this.#options.prefix + key };
+  }
+}
+
+function abortOn(abortSignal: AbortSignal | undefined): { readonly abortSignal?: AbortSignal } {
+  return abortSignal === undefined ? {} : { abortSignal };
+}
+
+/** Joins small pieces, because each piece costs a system call. */
+async function* piecesOf(body: ObjectBody): AsyncGenerator<Buffer> {
+  for await (const part of partsOf(body)) {
+    const isFragmented = part.pieces.length * 32 * 1024 > part.byteLength;
+    yield* isFragmented ? [part.toBuffer()] : part.pieces;
+  }
+}
+
+function crc32cHeader(body: ObjectBody): string {
+  const bytes = Buffer.alloc(4);
+  bytes.writeUInt32BE(body instanceof Chunks ? crc32cOf(body) : body.crc32c);
+  return bytes.toString('base64');
+}
+
+async function md5Header(body: ObjectBody): Promise<string> {
+  const hash = createHash('md5');
+  for await (const part of partsOf(body)) {
+    for (const piece of part.pieces) hash.update(piece);
+    await yieldToEventLoop();
+  }
+  return hash.digest('base64');
+}

@@ -1,0 +1,96 @@
+/**
+ * Runs the downloads that readers wait for. A download belongs to no reader: it continues after the fetch that started
+ * it has expired, and all readers of the same data share it. A failure is remembered briefly, which both reports it to
+ * the readers and spaces out the retries.
+ */
+import { BucketError, type Clock, type Deadlines, type Millis } from '@tidelog/core';
+
+/** The remote part of one partition. */
+export interface RemoteLog {
+  /** The key of the committed manifest. */
+  readonly manifest: string;
+  /** Called for each failed download that a read of this partition has started. */
+  onFailure(error: BucketError): void;
+}
+
+export interface ReadWaiter {
+  /** Called once when repeating the read can have a different result. */
+  wake(): void;
+}
+
+export interface ReadContext {
+  readonly log: RemoteLog;
+  /** Undefined for read-ahead. */
+  readonly waiter: ReadWaiter | undefined;
+}
+
+/** The result of a read whose data is not in memory. */
+export class Miss {
+  /** Set if an object is missing or corrupt. Otherwise the reader is woken later, also during an outage. */
+  readonly fault: BucketError | undefined;
+
+  constructor(fault?: BucketError) {
+    this.fault = fault;
+  }
+}
+
+export interface LoadState {
+  /** When a reader last requested the data. */
+  readonly requestedAt: Millis;
+}
+
+interface Load extends LoadState {
+  requestedAt: Millis;
+  readonly waiters: Set<ReadWaiter>;
+  fault?: BucketError;
+}
+
+const retryAfterOutageMs: Millis = 1000;
+const retryAfterFaultMs: Millis = 5000;
+
+export class PendingLoads {
+  readonly #clock: Clock;
+  readonly #deadlines: Deadlines;
+  readonly #loads = new Map<string, Load>();
+
+  constructor(clock: Clock, deadlines: Deadlines) {
+    this.#clock = clock;
+    this.#deadlines = deadlines;
+  }
+
+  has(id: string): boolean {
+    return this.#loads.has(id);
+  }
+
+  /** Starts `run`, which puts the items `ids` into a cache, unless the first of them is already being loaded. */
+  request(ids: readonly string[], { log, waiter }: ReadContext, run: (state: LoadState) => Promise<unknown>): Miss {
+    const load = this.#loads.get(ids[0] ?? '') ?? this.#start(ids, log, run);
+    load.requestedAt = this.#clock.monotonic();
+    if (waiter !== undefined && load.fault === undefined) load.waiters.add(waiter);
+    return new Miss(load.fault);
+  }
+
+  #start(ids: readonly string[], log: RemoteLog, run: (state: LoadState) => Promise<unknown>): Load {
+    const load: Load = { requestedAt: this.#clock.monotonic(), waiters: new Set() };
+    for (const id of ids) this.#loads.set(id, load);
+    const finish = (): void => {
+      for (const id of ids) this.#loads.delete(id);
+      wakeAll(load);
+    };
+    void run(load).then(finish, (error: unknown) => {
+      if (!(error instanceof BucketError)) throw error;
+      log.onFailure(error);
+      this.#deadlines.after(error.isObjectFault ? retryAfterFaultMs : retryAfterOutageMs, finish);
+      if (!error.isObjectFault) return;
+      load.fault = error;
+      wakeAll(load);
+    });
+    return load;
+  }
+}
+
+function wakeAll(load: Load): void {
+  const waiters = [...load.waiters];
+  load.waiters.clear();
+  for (const waiter of waiters) waiter.wake();
+}

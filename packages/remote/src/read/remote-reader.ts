@@ -1,0 +1,193 @@
+/**
+ * Reads records and looks up timestamps in the remote part of a partition. Every method returns at once, so a slow
+ * bucket never delays the other partitions of a fetch. After a Miss, the waiter is woken and repeats the call.
+ */
+import { Chunks } from '@tidelog/core';
+import { BatchScan, type AbortedTransaction, type ReadOptions, type TimestampedOffset } from '@tidelog/log';
+import { batchesOf, recordCursor } from '@tidelog/protocol';
+import { Miss, type ReadContext } from './pending-loads.ts';
+import { RemoteObjects, type ChunkFilter, type ChunkRef, type RemoteObjectsOptions } from './remote-objects.ts';
+
+export interface RemoteRecords {
+  /** Whole batches. Empty if the first one exceeds `maxBytes`. */
+  readonly records: Chunks;
+  /** The aborted transactions that overlap the records. */
+  abortedTransactions(): AbortedTransaction[];
+}
+
+export interface TimestampSearch {
+  /** The search covers the offsets in [from, upTo). */
+  readonly from: number;
+  readonly upTo: number;
+  /** The limit on the decompressed size of a batch. */
+  readonly maxPayloadBytes: number;
+}
+
+/** How far a sequential reader is prefetched. With the download that it is reading, four GETs overlap. */
+const readAheadBytes = 12 * 1024 * 1024;
+const readAheadChunks = 16;
+/** A smaller result is copied, so that a slow client cannot keep an evicted download in memory with a few bytes. */
+const minSharedBytes = 256 * 1024;
+
+export class RemoteReader {
+  readonly #objects: RemoteObjects;
+
+  constructor(options: RemoteObjectsOptions) {
+    this.#objects = new RemoteObjects(options);
+  }
+
+  /** The memory that cached chunks and downloads in flight use. */
+  get cachedBytes(): number {
+    return this.#objects.cache.usedBytes;
+  }
+
+  /** Reads from one object. Returns undefined if the bucket has no batch between the offset and `upTo`. */
+  read(options: ReadOptions, context: ReadContext): RemoteRecords | Miss | undefined {
+    const { offset, upTo, maxBytes } = options;
+    const pieces: Buffer[] = [];
+    let first: ChunkRef | undefined;
+    let isSequential = false;
+    let [size, next] = [0, offset];
+    for (const ref of this.#objects.chunks({ from: offset, upTo }, context)) {
+      const content = ref instanceof Miss ? ref : this.#objects.content(ref, context);
+      if (ref instanceof Miss || content instanceof Miss) {
+        if (first === undefined) return content as Miss;
+        break;
+      }
+      first ??= ref;
+      isSequential = content.download.isReadAhead;
+      const limits = { offset, upTo, maxBytes: maxBytes - size, minOneBatch: options.minOneBatch && size === 0 };
+      const { bytes, nextOffset } = sliceBatches(content.bytes, limits);
+      if (bytes.length > 0) pieces.push(bytes.length < minSharedBytes ? Buffer.from(bytes) : bytes);
+      size += bytes.length;
+      if (nextOffset >= upTo && size === 0) return undefined;
+      next = Math.max(next, nextOffset);
+      if (next >= Math.min(ref.chunk.nextOffset, upTo)) this.#objects.onConsumed(ref);
+      if (next < ref.chunk.nextOffset || ref.chunk === ref.footer.chunks.at(-1) || maxBytes - size < minSharedBytes)
+        break;
+    }
+    if (first === undefined) return undefined;
+    if (size > 0) this.#readAhead({ from: next, upTo }, { log: context.log, waiter: undefined }, { isSequential });
+    const { aborted } = first.footer;
+    const abortedTransactions = (): AbortedTransaction[] =>
+      aborted
+        .filter(({ firstOffset, lastOffset }) => firstOffset < next && lastOffset >= offset)
+        .map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
+    return { records: Chunks.from(pieces), abortedTransactions };
+  }
+
+  /** Finds the first record with a timestamp at or after `timestamp`. Throws ProtocolError for an unreadable batch. */
+  findByTimestamp(
+    timestamp: number,
+    search: TimestampSearch,
+    context: ReadContext,
+  ): TimestampedOffset | Miss | undefined {
+    for (const ref of this.#objects.chunks({ ...search, timestamp }, context)) {
+      const records = ref instanceof Miss ? ref : this.#recordsOf(ref, { ...search, timestamp }, context);
+      if (records instanceof Miss) return records;
+      for (const record of records) return record;
+    }
+    return undefined;
+  }
+
+  /** Finds the first record with the largest timestamp, unless that timestamp is below `atLeast`. */
+  findMaxTimestamp(
+    atLeast: number,
+    search: TimestampSearch,
+    context: ReadContext,
+  ): TimestampedOffset | Miss | undefined {
+    const manifest = this.#objects.manifest(context);
+    if (manifest instanceof Miss) return manifest;
+    let max = -1;
+    // The summaries decide for everything but the parts that the search covers only in part.
+    const isCovered = (baseOffset: number): boolean => baseOffset >= search.from;
+    const covered = [...manifest.pages, ...manifest.segments].filter(({ baseOffset }) => isCovered(baseOffset));
+    for (const part of covered) max = Math.max(max, part.maxTimestamp);
+    const upTo = Math.min(search.upTo, covered[0]?.baseOffset ?? Infinity);
+    for (const segment of this.#objects.segments(
+      { from: search.from, upTo, timestamp: Math.max(max, atLeast) },
+      context,
+    )) {
+      if (segment instanceof Miss) return segment;
+      const largest = isCovered(segment.baseOffset)
+        ? segment.maxTimestamp
+        : this.#maxInSegment({ ...search, upTo: segment.nextOffset }, context);
+      if (largest instanceof Miss) return largest;
+      max = Math.max(max, largest);
+    }
+    return max < Math.max(0, atLeast) ? undefined : this.findByTimestamp(max, search, context);
+  }
+
+  /** Returns the largest timestamp from `search.from` to the end of its segment. Only the first chunk is read. */
+  #maxInSegment(search: TimestampSearch, context: ReadContext): number | Miss {
+    let max: number | undefined;
+    for (const ref of this.#objects.chunks(search, context)) {
+      if (ref instanceof Miss) return ref;
+      if (max !== undefined) {
+        max = Math.max(max, ref.chunk.maxTimestamp);
+        continue;
+      }
+      const records = this.#recordsOf(ref, { ...search, timestamp: 0 }, context);
+      if (records instanceof Miss) return records;
+      max = -1;
+      for (const { timestamp } of records) max = Math.max(max, timestamp);
+    }
+    return max ?? -1;
+  }
+
+  #recordsOf(
+    ref: ChunkRef,
+    search: TimestampSearch & { readonly timestamp: number },
+    context: ReadContext,
+  ): Iterable<TimestampedOffset> | Miss {
+    const content = this.#objects.content(ref, context);
+    if (content instanceof Miss) return content;
+    this.#objects.onConsumed(ref);
+    return matchingRecords(content.bytes, search);
+  }
+
+  /**
+   * A first read prefetches one download, because the client may want only a few records. That first download may use
+   * more of the cache than the later ones, so that the partitions of a consumer share the read-ahead.
+   */
+  #readAhead(filter: ChunkFilter, context: ReadContext, { isSequential }: { readonly isSequential: boolean }): void {
+    let [bytes, count] = [0, 0];
+    for (const ref of this.#objects.chunks(filter, context)) {
+      if (!(ref instanceof Miss)) {
+        if (!this.#objects.prefetch(ref, context, count < 2 ? 0.75 : 0.5)) return;
+        bytes += ref.chunk.size;
+      }
+      if (++count >= (isSequential ? readAheadChunks : 2) || bytes >= readAheadBytes) return;
+    }
+  }
+}
+
+/** Selects the batches of a chunk that a read returns. `nextOffset` is where the next read continues. */
+function sliceBatches(chunk: Buffer, options: ReadOptions): { readonly bytes: Buffer; readonly nextOffset: number } {
+  const { offset, upTo, maxBytes, minOneBatch } = options;
+  const scan = new BatchScan(chunk);
+  while (scan.readHeader() && scan.lastOffset < offset) scan.skip();
+  const start = scan.at;
+  let nextOffset = offset;
+  while (scan.readHeader()) {
+    if (scan.baseOffset >= upTo) return { bytes: chunk.subarray(start, scan.at), nextOffset: upTo };
+    if (scan.at + scan.sizeInBytes - start > maxBytes && !(minOneBatch && scan.at === start)) break;
+    nextOffset = scan.lastOffset + 1;
+    scan.skip();
+  }
+  return { bytes: chunk.subarray(start, scan.at), nextOffset };
+}
+
+function* matchingRecords(
+  chunk: Buffer,
+  { from, upTo, timestamp, maxPayloadBytes }: TimestampSearch & { readonly timestamp: number },
+): Generator<TimestampedOffset> {
+  for (const { header, bytes } of batchesOf(Chunks.of(chunk))) {
+    if (header.maxTimestamp < timestamp || header.lastOffset < from || header.baseOffset >= upTo) continue;
+    const record = recordCursor(bytes, header, { maxBytes: maxPayloadBytes });
+    while (record.next()) {
+      if (record.timestamp < timestamp || record.offset < from) continue;
+      yield { offset: record.offset, timestamp: record.timestamp, leaderEpoch: header.partitionLeaderEpoch };
+    }
+  }
+}

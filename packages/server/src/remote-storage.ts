@@ -1,0 +1,42 @@
+/** Opens a node's bucket for tiered storage and backup. */
+import { BucketError, type Logger, type World } from '@tidelog/core';
+import { checkBucket, Manifests, openBucket, type DeadlineBucket } from '@tidelog/remote';
+import type { NodeConfig } from './config/node-config.ts';
+import type { NodeOptions, NodeParts } from './node-parts.ts';
+import { StorageError } from './storage.ts';
+
+/**
+ * Returns undefined if remote.storage.url is not set. The caller must close the bucket. Throws StorageError if the
+ * settings or credentials are wrong or the bucket is missing, but not if the store is unreachable.
+ */
+export async function openConfiguredBucket(
+  { world, logger }: { readonly world: World; readonly logger: Logger },
+  { reader }: NodeConfig,
+): Promise<DeadlineBucket | undefined> {
+  const url = reader.optionalString('remote.storage.url');
+  if (url === undefined) return undefined;
+  const endpoint = reader.optionalString('remote.storage.endpoint');
+  const region = reader.optionalString('remote.storage.region');
+  let bucket: DeadlineBucket | undefined;
+  try {
+    bucket = await openBucket(world, { url, endpoint, region });
+    await checkBucket(bucket, world, logger);
+    return bucket;
+  } catch (error) {
+    bucket?.close();
+    if (!(error instanceof BucketError)) throw error;
+    throw new StorageError(
+      `cannot use ${bucket === undefined ? 'remote storage' : `remote.storage.url ${url}`}: ${error.detail}`,
+    );
+  }
+}
+
+export async function startRemoteStorage(
+  options: NodeOptions,
+  config: NodeConfig,
+  onStop: NodeParts['onStop'],
+): Promise<Pick<NodeParts, 'bucket' | 'manifests'>> {
+  const bucket = await openConfiguredBucket(options, config);
+  onStop(() => bucket?.close());
+  return { bucket, manifests: bucket && new Manifests(bucket) };
+}
