@@ -494,6 +494,9 @@ importers:
       '@tidelog/log':
         specifier: workspace:*
         version: link:../log
+      '@tidelog/metadata':
+        specifier: workspace:*
+        version: link:../metadata
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../protocol

@@ -25,6 +25,8 @@ export function* imageToRecords(image: MetadataImage): Generator<MetadataRecord>
   for (const credential of image.scram.credentials.values()) yield { type: 'userScramCredential', ...credential };
   for (const acl of image.acls.values()) yield { type: 'accessControlEntry', ...acl };
   for (const token of image.delegationTokens.values()) yield { type: 'delegationToken', ...token };
+  if (image.remoteOwner !== undefined) yield { type: 'remoteOwner', ...image.remoteOwner };
+  if (image.remoteRestore !== undefined) yield { type: 'remoteRestore', ...image.remoteRestore };
 }
 
 /** Lazily yields the encoded records of a snapshot of the image. */

@@ -1,4 +1,9 @@
 /** The object store for tiered storage and backup, and the formats of its objects. */
+export type { BackupController } from './backup/backup-context.ts';
+export type { OwnershipState, OwnershipStatus } from './backup/core/ownership.ts';
+export { NodeBackup } from './backup/node-backup.ts';
+export { PrefixOwnership } from './backup/prefix-ownership.ts';
+export type { TailSource } from './backup/tail-uploader.ts';
 export { DeadlineBucket, type BucketFailure } from './bucket/deadline-bucket.ts';
 export { listAll } from './bucket/list-all.ts';
 export { checkBucket, openBucket, type BucketSettings } from './bucket/open-bucket.ts';
@@ -19,11 +24,13 @@ export {
   type RemotePartition,
 } from './format/keys.ts';
 export { manifestRange, type Manifest, type ManifestPage, type SegmentRange } from './format/manifest.ts';
+export { readMetadataObject, type MetadataObject } from './format/metadata-object.ts';
 export { ObjectFormat } from './format/object-format.ts';
 export { objectSizeOf, type AbortedRange, type RemoteSegment, type SegmentFooter } from './format/segment-format.ts';
 export { readFooter, readProducerSnapshot, readSegment } from './format/segment-reader.ts';
 export { writeSegment, type SegmentUpload } from './format/segment-writer.ts';
 export { compareStamps, formatStamp, parseStamp, Stamps, type Stamp } from './format/stamp.ts';
+export { readTailBatches, readTailHeader, type TailEntry, type TailHeader } from './format/tail.ts';
 export { Manifests, type ManifestChange } from './manifests.ts';
 export { Miss, type ReadWaiter, type RemoteLog } from './read/pending-loads.ts';
 export { RemoteReader, type RemoteRecords } from './read/remote-reader.ts';

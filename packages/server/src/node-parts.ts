@@ -6,7 +6,7 @@ import type { LogStore } from '@tidelog/log';
 import type { MetadataLoader, MetadataRecord } from '@tidelog/metadata';
 import type { BoundHandler, Connections, NetworkBudgets } from '@tidelog/net';
 import type { RaftNode } from '@tidelog/raft';
-import type { DeadlineBucket, Manifests } from '@tidelog/remote';
+import type { DeadlineBucket, Manifests, NodeBackup, PrefixOwnership } from '@tidelog/remote';
 import type { ClientQuotas, NodeSecurity, Authorizer } from '@tidelog/security';
 import type { NodeConfig } from './config/node-config.ts';
 import type { Traffic } from './links/counted-network.ts';
@@ -56,9 +56,11 @@ export interface NodeParts extends NodeOptions {
   readonly realClusterId: string;
   readonly directoryIdOf: (path: string) => Uuid;
   readonly store: LogStore;
-  /** Both are undefined unless remote.storage.url is set. */
+  /** These four are undefined unless remote.storage.url is set. */
   readonly bucket: DeadlineBucket | undefined;
   readonly manifests: Manifests | undefined;
+  readonly backup: NodeBackup | undefined;
+  readonly ownership: PrefixOwnership | undefined;
   readonly raft: RaftNode;
   readonly loader: MetadataLoader;
   readonly history: EventHistory;

@@ -40,6 +40,7 @@ import { TableCollector } from './metrics/metric-tables.ts';
 import { exposeProcess } from './metrics/process-metrics.ts';
 import type { LinkOptions, NodeOptions, NodeParts } from './node-parts.ts';
 import { startRemoteStorage } from './remote-storage.ts';
+import { startBackup } from './roles/backup.ts';
 import { startBroker, type RunningBroker } from './roles/broker-role.ts';
 import { startConsole } from './roles/console.ts';
 import { startController } from './roles/controller-role.ts';
@@ -53,6 +54,8 @@ export class TidelogNode {
   readonly broker: RunningBroker | undefined;
   readonly raft: RaftNode;
   readonly store: LogStore;
+  /** Undefined unless remote.storage.url is set. */
+  readonly backup: NodeParts['backup'];
   readonly #shutdownHooks: ShutdownHooks;
 
   private constructor(parts: NodeParts, broker: RunningBroker | undefined, hooks: ShutdownHooks) {
@@ -61,6 +64,7 @@ export class TidelogNode {
     this.broker = broker;
     this.raft = parts.raft;
     this.store = parts.store;
+    this.backup = parts.backup;
     this.#shutdownHooks = hooks;
   }
 
@@ -207,7 +211,8 @@ async function assemble(
   const budgets = new NetworkBudgets(world, networkLimits(config));
   const onControllerChange = (listener: () => void): void => void controllerListeners.push(listener);
   const incarnationId = randomUuid(world.random);
-  return { ...shared, raft, loader, authorizer, quotas, budgets, onControllerChange, incarnationId };
+  const backup = startBackup({ ...shared, loader });
+  return { ...shared, ...backup, raft, loader, authorizer, quotas, budgets, onControllerChange, incarnationId };
 }
 
 async function openLogStore(

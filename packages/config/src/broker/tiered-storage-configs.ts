@@ -20,6 +20,21 @@ export const tieredStorageConfigs = {
     nonEmpty: true,
     doc: "Region of the bucket. If unset, it comes from the AWS SDK's environment variables and files.",
   }),
+  'remote.storage.claim.generation': int(0, {
+    min: 0,
+    max: 999_999,
+    importance: 'low',
+    doc: 'Generation that an outdated cluster claims to resume its backup, discarding the newer one.',
+  }),
+  'remote.tail.interval.ms': int(5000, {
+    min: 10,
+    doc: 'How often new records and metadata changes are backed up to remote storage.',
+  }),
+  'remote.gc.delay.ms': int(3_600_000, {
+    min: 10,
+    importance: 'low',
+    doc: 'Minimum time for which an object stays in the bucket after it has become unreferenced.',
+  }),
   'log.local.retention.bytes': long(-2, {
     min: -2,
     update: 'cluster-wide',

@@ -61,6 +61,8 @@ export class MetadataDelta {
   readonly #acls: MapDelta<Uuid, AclImage>;
   readonly #tokens: MapDelta<string, DelegationTokenImage>;
   #nextProducerId: number;
+  #remoteOwner: MetadataImage['remoteOwner'];
+  #remoteRestore: MetadataImage['remoteRestore'];
 
   constructor(image: MetadataImage = emptyMetadataImage, options: MetadataDeltaOptions = {}) {
     const mode = { isSnapshot: options.isSnapshot ?? false };
@@ -76,6 +78,8 @@ export class MetadataDelta {
     this.#acls = new MapDelta(image.acls, mode);
     this.#tokens = new MapDelta(image.delegationTokens, mode);
     this.#nextProducerId = mode.isSnapshot ? 0 : image.nextProducerId;
+    this.#remoteOwner = mode.isSnapshot ? undefined : image.remoteOwner;
+    this.#remoteRestore = mode.isSnapshot ? undefined : image.remoteRestore;
     this.changes = {
       topics: this.#topics,
       features: this.#features.changes,
@@ -132,6 +136,12 @@ export class MetadataDelta {
       case 'producerIds':
         this.#nextProducerId = record.nextProducerId;
         return;
+      case 'remoteOwner':
+        this.#remoteOwner = withoutExtras(record);
+        return;
+      case 'remoteRestore':
+        this.#remoteRestore = record.topics.length === 0 ? undefined : withoutExtras(record);
+        return;
       default:
         return this.#replaySecurity(record);
     }
@@ -170,6 +180,8 @@ export class MetadataDelta {
       scram: replaced(scram, scram.credentials, this.#scram.applyTo(scram.credentials), ScramImage),
       acls: this.#acls.applyTo(this.image.acls),
       delegationTokens: this.#tokens.applyTo(this.image.delegationTokens),
+      remoteOwner: this.#remoteOwner,
+      remoteRestore: this.#remoteRestore,
     };
   }
 

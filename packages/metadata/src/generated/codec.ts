@@ -69,9 +69,13 @@ export const converters: wire.RecordConverters = {
     fromWire: fromWireUnregisterControllerRecord,
   },
   remotePointer: { fieldNumber: 1000, toWire: toWireRemotePointerRecord, fromWire: fromWireRemotePointerRecord },
+  remoteOwner: { fieldNumber: 1001, toWire: toWireRemoteOwnerRecord, fromWire: fromWireRemoteOwnerRecord },
+  remoteRestore: { fieldNumber: 1002, toWire: toWireRemoteRestoreRecord, fromWire: fromWireRemoteRestoreRecord },
 };
 
 const checkLeaderRecoveryState = wire.enumCheck('LeaderRecoveryState', [0, 1]);
+
+const checkRemoteOwnerState = wire.enumCheck('RemoteOwnerState', [0, 1, 2, 3]);
 
 function toWireRegisterBrokerRecord(record) {
   return {
@@ -643,6 +647,70 @@ function fromWireRemotePointerRecord(message) {
   return record;
 }
 
+function toWireRemoteOwnerRecord(record) {
+  return {
+    generation: wire.checkInt32(record.generation),
+    ownerId: record.ownerId === zeroUuid ? undefined : wire.uuidToWire(record.ownerId),
+    state: wire.checkInt32(record.state),
+    $unknowns: record.unknownFields && [record.unknownFields],
+  };
+}
+
+function fromWireRemoteOwnerRecord(message) {
+  const record = {
+    type: 'remoteOwner',
+    generation: message.generation ?? 0,
+    ownerId: message.ownerId === undefined ? zeroUuid : wire.uuidFromWire(message.ownerId),
+    state: message.state === undefined ? 0 : checkRemoteOwnerState(message.state),
+  };
+  if (message.$unknowns !== undefined) record.unknownFields = Buffer.concat(message.$unknowns);
+  return record;
+}
+
+function toWireRemoteRestoreRecord(record) {
+  return {
+    leaderEpoch: wire.checkInt32(record.leaderEpoch),
+    topics: record.topics.map(toWireRestoredTopic),
+    tails: record.tails,
+    committedProducerIds: record.committedProducerIds.map(wire.checkInt64),
+    skipsDamaged: record.skipsDamaged,
+    $unknowns: record.unknownFields && [record.unknownFields],
+  };
+}
+
+function fromWireRemoteRestoreRecord(message) {
+  const record = {
+    type: 'remoteRestore',
+    leaderEpoch: message.leaderEpoch ?? 0,
+    topics: message.topics === undefined ? wire.emptyList : message.topics.map(fromWireRestoredTopic),
+    tails: message.tails ?? wire.emptyList,
+    committedProducerIds:
+      message.committedProducerIds === undefined ? wire.emptyList : message.committedProducerIds.map(wire.checkInt64),
+    skipsDamaged: message.skipsDamaged ?? false,
+  };
+  if (message.$unknowns !== undefined) record.unknownFields = Buffer.concat(message.$unknowns);
+  return record;
+}
+
+function toWireRestoredTopic(record) {
+  return {
+    topicId: record.topicId === zeroUuid ? undefined : wire.uuidToWire(record.topicId),
+    startOffsets: record.startOffsets.map(wire.checkInt64),
+    endOffsets: record.endOffsets.map(wire.checkInt64),
+    $unknowns: record.unknownFields && [record.unknownFields],
+  };
+}
+
+function fromWireRestoredTopic(message) {
+  const record = {
+    topicId: message.topicId === undefined ? zeroUuid : wire.uuidFromWire(message.topicId),
+    startOffsets: message.startOffsets === undefined ? wire.emptyList : message.startOffsets.map(wire.checkInt64),
+    endOffsets: message.endOffsets === undefined ? wire.emptyList : message.endOffsets.map(wire.checkInt64),
+  };
+  if (message.$unknowns !== undefined) record.unknownFields = Buffer.concat(message.$unknowns);
+  return record;
+}
+
 function toWireEndpoint(record) {
   return {
     name: record.name,
@@ -755,6 +823,10 @@ function encodeMetadataRecord(m, w, q) {
     encodeUnregisterControllerRecord(m.unregisterController, w.uint32(314).fork(), q + 1).ldelim();
   if (m.remotePointer != null && Object.hasOwnProperty.call(m, 'remotePointer'))
     encodeRemotePointerRecord(m.remotePointer, w.uint32(8002).fork(), q + 1).ldelim();
+  if (m.remoteOwner != null && Object.hasOwnProperty.call(m, 'remoteOwner'))
+    encodeRemoteOwnerRecord(m.remoteOwner, w.uint32(8010).fork(), q + 1).ldelim();
+  if (m.remoteRestore != null && Object.hasOwnProperty.call(m, 'remoteRestore'))
+    encodeRemoteRestoreRecord(m.remoteRestore, w.uint32(8018).fork(), q + 1).ldelim();
   if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
     for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
   return w;
@@ -966,6 +1038,18 @@ function decodeMetadataRecord(r, l, z, q, g) {
         if (u !== 2) break;
         m.remotePointer = decodeRemotePointerRecord(r, r.size(), undefined, q + 1, m.remotePointer);
         m.record = 'remotePointer';
+        continue;
+      }
+      case 1001: {
+        if (u !== 2) break;
+        m.remoteOwner = decodeRemoteOwnerRecord(r, r.size(), undefined, q + 1, m.remoteOwner);
+        m.record = 'remoteOwner';
+        continue;
+      }
+      case 1002: {
+        if (u !== 2) break;
+        m.remoteRestore = decodeRemoteRestoreRecord(r, r.size(), undefined, q + 1, m.remoteRestore);
+        m.record = 'remoteRestore';
         continue;
       }
     }
@@ -2987,6 +3071,249 @@ function decodeRemotePointerRecord(r, l, z, q, g) {
         if (u !== 0) break;
         if ((v = r.int32())) m.incarnation = v;
         else delete m.incarnation;
+        continue;
+      }
+    }
+    r.skipType(u, q, t);
+    if (!r.discardUnknown) {
+      util.makeProp(m, '$unknowns', false);
+      (m.$unknowns || (m.$unknowns = [])).push(r.raw(s, r.pos));
+    }
+  }
+  if (l !== undefined) {
+    if (r.pos !== c) throw RangeError('index out of range');
+    r.len = l;
+  }
+  if (z !== undefined) throw Error('missing end group');
+  return m;
+}
+
+function encodeRemoteOwnerRecord(m, w, q) {
+  if (!w) w = Writer.create();
+  if (q === undefined) q = 0;
+  if (q > util.recursionLimit) throw Error('max depth exceeded');
+  if (m.generation != null && Object.hasOwnProperty.call(m, 'generation') && m.generation !== 0)
+    w.uint32(8).int32(m.generation);
+  if (m.ownerId != null && Object.hasOwnProperty.call(m, 'ownerId') && m.ownerId.length) w.uint32(18).bytes(m.ownerId);
+  if (m.state != null && Object.hasOwnProperty.call(m, 'state') && m.state !== 0) w.uint32(24).int32(m.state);
+  if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
+    for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
+  return w;
+}
+
+function decodeRemoteOwnerRecord(r, l, z, q, g) {
+  if (!(r instanceof Reader)) r = Reader.create(r);
+  if (q === undefined) q = 0;
+  if (q > Reader.recursionLimit) throw Error('max depth exceeded');
+  var c, m, v;
+  if (l === undefined) c = r.len;
+  else {
+    c = r.pos + l;
+    if (c > r.len) throw RangeError('index out of range');
+    l = r.len;
+    r.len = c;
+  }
+  m = g || {};
+  while (r.pos < c) {
+    var s = r.pos;
+    var t = r.tag();
+    if (t === z) {
+      z = undefined;
+      break;
+    }
+    var u = t & 7;
+    switch ((t >>>= 3)) {
+      case 1: {
+        if (u !== 0) break;
+        if ((v = r.int32())) m.generation = v;
+        else delete m.generation;
+        continue;
+      }
+      case 2: {
+        if (u !== 2) break;
+        if ((v = r.bytes()).length) m.ownerId = v;
+        else delete m.ownerId;
+        continue;
+      }
+      case 3: {
+        if (u !== 0) break;
+        if ((v = r.int32())) m.state = v;
+        else delete m.state;
+        continue;
+      }
+    }
+    r.skipType(u, q, t);
+    if (!r.discardUnknown) {
+      util.makeProp(m, '$unknowns', false);
+      (m.$unknowns || (m.$unknowns = [])).push(r.raw(s, r.pos));
+    }
+  }
+  if (l !== undefined) {
+    if (r.pos !== c) throw RangeError('index out of range');
+    r.len = l;
+  }
+  if (z !== undefined) throw Error('missing end group');
+  return m;
+}
+
+function encodeRemoteRestoreRecord(m, w, q) {
+  if (!w) w = Writer.create();
+  if (q === undefined) q = 0;
+  if (q > util.recursionLimit) throw Error('max depth exceeded');
+  if (m.leaderEpoch != null && Object.hasOwnProperty.call(m, 'leaderEpoch') && m.leaderEpoch !== 0)
+    w.uint32(8).sint32(m.leaderEpoch);
+  if (m.topics != null && m.topics.length) {
+    for (var i = 0; i < m.topics.length; ++i) encodeRestoredTopic(m.topics[i], w.uint32(18).fork(), q + 1).ldelim();
+  }
+  if (m.tails != null && m.tails.length) {
+    for (var i = 0; i < m.tails.length; ++i) w.uint32(26).string(m.tails[i]);
+  }
+  if (m.committedProducerIds != null && m.committedProducerIds.length) {
+    w.uint32(34).sint64s(m.committedProducerIds);
+  }
+  if (m.skipsDamaged != null && Object.hasOwnProperty.call(m, 'skipsDamaged') && m.skipsDamaged !== false)
+    w.uint32(40).bool(m.skipsDamaged);
+  if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
+    for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
+  return w;
+}
+
+function decodeRemoteRestoreRecord(r, l, z, q, g) {
+  if (!(r instanceof Reader)) r = Reader.create(r);
+  if (q === undefined) q = 0;
+  if (q > Reader.recursionLimit) throw Error('max depth exceeded');
+  var c, m, v;
+  if (l === undefined) c = r.len;
+  else {
+    c = r.pos + l;
+    if (c > r.len) throw RangeError('index out of range');
+    l = r.len;
+    r.len = c;
+  }
+  m = g || {};
+  while (r.pos < c) {
+    var s = r.pos;
+    var t = r.tag();
+    if (t === z) {
+      z = undefined;
+      break;
+    }
+    var u = t & 7;
+    switch ((t >>>= 3)) {
+      case 1: {
+        if (u !== 0) break;
+        if ((v = r.sint32())) m.leaderEpoch = v;
+        else delete m.leaderEpoch;
+        continue;
+      }
+      case 2: {
+        if (u !== 2) break;
+        if (!(m.topics && m.topics.length)) m.topics = [];
+        m.topics.push(decodeRestoredTopic(r, r.size(), undefined, q + 1));
+        continue;
+      }
+      case 3: {
+        if (u !== 2) break;
+        if (!(m.tails && m.tails.length)) m.tails = [];
+        m.tails.push(r.string());
+        continue;
+      }
+      case 4: {
+        if (u === 2) {
+          if (!(m.committedProducerIds && m.committedProducerIds.length)) m.committedProducerIds = [];
+          r.sint64s(m.committedProducerIds);
+          continue;
+        }
+        if (u !== 0) break;
+        if (!(m.committedProducerIds && m.committedProducerIds.length)) m.committedProducerIds = [];
+        m.committedProducerIds.push(r.sint64());
+        continue;
+      }
+      case 5: {
+        if (u !== 0) break;
+        if ((v = r.bool())) m.skipsDamaged = v;
+        else delete m.skipsDamaged;
+        continue;
+      }
+    }
+    r.skipType(u, q, t);
+    if (!r.discardUnknown) {
+      util.makeProp(m, '$unknowns', false);
+      (m.$unknowns || (m.$unknowns = [])).push(r.raw(s, r.pos));
+    }
+  }
+  if (l !== undefined) {
+    if (r.pos !== c) throw RangeError('index out of range');
+    r.len = l;
+  }
+  if (z !== undefined) throw Error('missing end group');
+  return m;
+}
+
+function encodeRestoredTopic(m, w, q) {
+  if (!w) w = Writer.create();
+  if (q === undefined) q = 0;
+  if (q > util.recursionLimit) throw Error('max depth exceeded');
+  if (m.topicId != null && Object.hasOwnProperty.call(m, 'topicId') && m.topicId.length) w.uint32(10).bytes(m.topicId);
+  if (m.startOffsets != null && m.startOffsets.length) {
+    w.uint32(18).sint64s(m.startOffsets);
+  }
+  if (m.endOffsets != null && m.endOffsets.length) {
+    w.uint32(26).sint64s(m.endOffsets);
+  }
+  if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
+    for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
+  return w;
+}
+
+function decodeRestoredTopic(r, l, z, q, g) {
+  if (!(r instanceof Reader)) r = Reader.create(r);
+  if (q === undefined) q = 0;
+  if (q > Reader.recursionLimit) throw Error('max depth exceeded');
+  var c, m, v;
+  if (l === undefined) c = r.len;
+  else {
+    c = r.pos + l;
+    if (c > r.len) throw RangeError('index out of range');
+    l = r.len;
+    r.len = c;
+  }
+  m = g || {};
+  while (r.pos < c) {
+    var s = r.pos;
+    var t = r.tag();
+    if (t === z) {
+      z = undefined;
+      break;
+    }
+    var u = t & 7;
+    switch ((t >>>= 3)) {
+      case 1: {
+        if (u !== 2) break;
+        if ((v = r.bytes()).length) m.topicId = v;
+        else delete m.topicId;
+        continue;
+      }
+      case 2: {
+        if (u === 2) {
+          if (!(m.startOffsets && m.startOffsets.length)) m.startOffsets = [];
+          r.sint64s(m.startOffsets);
+          continue;
+        }
+        if (u !== 0) break;
+        if (!(m.startOffsets && m.startOffsets.length)) m.startOffsets = [];
+        m.startOffsets.push(r.sint64());
+        continue;
+      }
+      case 3: {
+        if (u === 2) {
+          if (!(m.endOffsets && m.endOffsets.length)) m.endOffsets = [];
+          r.sint64s(m.endOffsets);
+          continue;
+        }
+        if (u !== 0) break;
+        if (!(m.endOffsets && m.endOffsets.length)) m.endOffsets = [];
+        m.endOffsets.push(r.sint64());
         continue;
       }
     }

@@ -251,6 +251,41 @@ export interface RemotePointerRecord extends RecordExtras {
   readonly incarnation: number;
 }
 
+/** Sets this cluster's claim to the prefix in remote.storage.url. */
+export interface RemoteOwnerRecord extends RecordExtras {
+  readonly type: 'remoteOwner';
+  readonly generation: number;
+  /**
+   * Identifies this cluster's claims in the bucket. Unlike the cluster ID, it is not reused after a loss of all disks.
+   */
+  readonly ownerId: Uuid;
+  readonly state: RemoteOwnerState;
+}
+
+/**
+ * Describes the logs that brokers must download before they lead partitions for the first time after a restore. A
+ * record without topics ends the restore.
+ */
+export interface RemoteRestoreRecord extends RecordExtras {
+  readonly type: 'remoteRestore';
+  /** The leader epoch of every partition that has not had a leader since the restore. */
+  readonly leaderEpoch: number;
+  readonly topics: readonly RestoredTopic[];
+  /** The keys of the tail objects to read. Tails that arrive in the bucket later are not part of the restore. */
+  readonly tails: readonly string[];
+  /** The producers whose open transactions are committed. All other open transactions are aborted. */
+  readonly committedProducerIds: readonly number[];
+  /** If true, brokers leave out missing and corrupt objects instead of stopping. */
+  readonly skipsDamaged: boolean;
+}
+
+/** The restored offset range of each partition of a topic, by partition index. */
+export interface RestoredTopic extends MessageExtras {
+  readonly topicId: Uuid;
+  readonly startOffsets: readonly number[];
+  readonly endOffsets: readonly number[];
+}
+
 /** A listener of a broker or controller. */
 export interface Endpoint extends MessageExtras {
   readonly name: string;
@@ -278,6 +313,12 @@ export interface QuotaEntity extends MessageExtras {
 export type LeaderRecoveryState = 0 | 1;
 export const LeaderRecoveryState = { RECOVERED: 0, RECOVERING: 1 } as const;
 
+/**
+ * A cluster writes to the bucket only as OWNER. OUTDATED means that the bucket has newer metadata than the cluster.
+ */
+export type RemoteOwnerState = 0 | 1 | 2 | 3;
+export const RemoteOwnerState = { CLAIMING: 0, OWNER: 1, READ_ONLY: 2, OUTDATED: 3 } as const;
+
 export type MetadataRecord =
   | RegisterBrokerRecord
   | UnregisterBrokerRecord
@@ -303,4 +344,6 @@ export type MetadataRecord =
   | RegisterControllerRecord
   | ClearElrRecord
   | UnregisterControllerRecord
-  | RemotePointerRecord;
+  | RemotePointerRecord
+  | RemoteOwnerRecord
+  | RemoteRestoreRecord;

@@ -3,6 +3,7 @@
  * unchanged parts with it, so keeping or comparing images is cheap.
  */
 import type { Uuid } from '@tidelog/core';
+import type { ContentOf, RemoteOwnerRecord, RemoteRestoreRecord } from '../metadata-record.ts';
 import { PersistentMap } from '../persistent-map.ts';
 import { ClusterImage } from './cluster-image.ts';
 import { ConfigsImage } from './configs-image.ts';
@@ -19,6 +20,9 @@ export interface MetadataProvenance {
 /** The finalized feature levels by feature name. A missing feature has level 0. */
 export type FeaturesImage = PersistentMap<string, number>;
 
+export type RemoteOwnerImage = ContentOf<RemoteOwnerRecord>;
+export type RemoteRestoreImage = ContentOf<RemoteRestoreRecord>;
+
 export interface MetadataImage extends MetadataProvenance {
   readonly features: FeaturesImage;
   readonly cluster: ClusterImage;
@@ -31,6 +35,10 @@ export interface MetadataImage extends MetadataProvenance {
   readonly acls: PersistentMap<Uuid, AclImage>;
   /** Keyed by token ID. */
   readonly delegationTokens: PersistentMap<string, DelegationTokenImage>;
+  /** Undefined until the cluster claims the prefix in `remote.storage.url`. */
+  readonly remoteOwner: RemoteOwnerImage | undefined;
+  /** Defined from a restore until every partition has had a leader. */
+  readonly remoteRestore: RemoteRestoreImage | undefined;
 }
 
 export const emptyMetadataImage: MetadataImage = {
@@ -45,6 +53,8 @@ export const emptyMetadataImage: MetadataImage = {
   scram: ScramImage.empty,
   acls: PersistentMap.empty(),
   delegationTokens: PersistentMap.empty(),
+  remoteOwner: undefined,
+  remoteRestore: undefined,
 };
 
 export const metadataVersionFeature = 'metadata.version';

@@ -132,6 +132,15 @@ export const fullRecords: { readonly [T in MetadataRecordType]: RecordOf<T> } = 
     manifestOffset: 40,
     incarnation: 1,
   },
+  remoteOwner: { type: 'remoteOwner', generation: 2, ownerId: sampleUuid, state: 1 },
+  remoteRestore: {
+    type: 'remoteRestore',
+    leaderEpoch: 1009,
+    topics: [{ topicId: sampleUuid, startOffsets: [0, 4], endOffsets: [7, 2 ** 40] }],
+    tails: ['t'],
+    committedProducerIds: [5],
+    skipsDamaged: true,
+  },
 };
 
 /** Records with absent or default fields, which protobuf omits from the encoding. */
@@ -207,6 +216,8 @@ export function randomHistory(random: Random, length: number): MetadataRecord[] 
       const partitionId = random.below(topic.partitions);
       return [{ ...fullRecords.remotePointer, topicId: topic.id, partitionId, manifestOffset: out.length }];
     },
+    () => [{ ...fullRecords.remoteOwner, generation: out.length }],
+    () => [random.below(2) === 0 ? fullRecords.remoteRestore : { ...fullRecords.remoteRestore, topics: [] }],
     () => {
       if (topics.length < 3) return [];
       const [topic] = topics.splice(random.below(topics.length), 1);

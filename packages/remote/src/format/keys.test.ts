@@ -7,7 +7,8 @@ const stamp = { generation: 2, offset: 900, counter: 9, writer: '0a1b2c3d' };
 
 test('every kind of key parses to the values that it was built from', () => {
   const inPartition = { ...testPartition, stamp };
-  expect(parseKey(generationKey(12))).toEqual({ kind: 'generation', generation: 12 });
+  const claim = { generation: 12, ownerId: testPartition.topicId };
+  expect(parseKey(generationKey(claim, Buffer.from('nonce')))).toEqual({ kind: 'generation', ...claim });
   expect(parseKey(metadataKey(stamp))).toEqual({ kind: 'metadata', stamp });
   expect(parseKey(tailKey(4, stamp))).toEqual({ kind: 'tail', brokerId: 4, stamp });
   expect(parseKey(manifestKey(testPartition, stamp))).toEqual({ kind: 'manifest', ...inPartition });

@@ -1,7 +1,7 @@
 /**
  * The layout of a bucket, below the prefix in `remote.storage.url`.
  *
- *   generations/<n>
+ *   generations/<n>-<owner id>-<nonce>
  *   metadata/<stamp>
  *   tails/<broker>/<stamp>
  *   topics/<topic id>/<partition>/<base offset>-<stamp>.segment
@@ -17,8 +17,14 @@ export interface RemotePartition {
   readonly partition: number;
 }
 
+/** A cluster's claim to one generation of the prefix. */
+export interface Claim {
+  readonly generation: number;
+  readonly ownerId: Uuid;
+}
+
 export type ParsedKey =
-  | { readonly kind: 'generation'; readonly generation: number }
+  | (Claim & { readonly kind: 'generation' })
   | { readonly kind: 'metadata'; readonly stamp: Stamp }
   | { readonly kind: 'tail'; readonly brokerId: number; readonly stamp: Stamp }
   | (RemotePartition & { readonly kind: 'manifest'; readonly stamp: Stamp })
@@ -37,8 +43,9 @@ export function partitionPrefix({ topicId, partition }: RemotePartition): string
   return `${topicsPrefix}${topicId}/${partition}/`;
 }
 
-export function generationKey(generation: number): string {
-  return generationsPrefix + padded(generation, 6);
+/** Each attempt to claim a generation has its own `nonce`, so that a late request of another attempt cannot undo it. */
+export function generationKey({ generation, ownerId }: Claim, nonce: Buffer): string {
+  return `${generationsPrefix}${padded(generation, 6)}-${ownerId}-${nonce.toString('hex')}`;
 }
 
 export function metadataKey(stamp: Stamp): string {
@@ -63,8 +70,8 @@ export function manifestKey(partition: RemotePartition, stamp: Stamp): string {
 
 /** Returns undefined for a key that Tidelog does not write. */
 export function parseKey(key: string): ParsedKey | undefined {
-  const [, generation] = /^generations\/(\d{6})$/.exec(key) ?? [];
-  if (generation !== undefined) return { kind: 'generation', generation: Number(generation) };
+  const [, generation, ownerId = ''] = /^generations\/(\d{6})-([\w-]{22})-[\da-f]+$/.exec(key) ?? [];
+  if (generation !== undefined) return { kind: 'generation', generation: Number(generation), ownerId };
   if (key.startsWith(topicsPrefix)) return parsePartitionKey(key);
   const [, brokerId, text = ''] = /^(?:metadata|tails\/(\d+))\/(.+)$/.exec(key) ?? [];
   const stamp = parseStamp(text);

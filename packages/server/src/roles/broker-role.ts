@@ -11,6 +11,7 @@ import { ActiveController } from '../links/active-controller.ts';
 import { Peers } from '../links/peers.ts';
 import { localHostName } from '../local-host-name.ts';
 import type { NodeParts } from '../node-parts.ts';
+import { backUpBroker } from './backup.ts';
 import { controllerTime } from './controller-time.ts';
 import { createConnectionLimiter } from './dynamic-limits.ts';
 import { afterFirstImage, firstImageOf } from './first-image.ts';
@@ -88,6 +89,7 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
   });
   parts.onControllerChange(() => broker.controllerChanged());
   parts.onStop(() => broker.shutdown());
+  backUpBroker(parts, broker);
   return { broker, ready: broker.ready, listeners, notReady: () => broker.notReady() };
 }
 

@@ -9,6 +9,7 @@ import { controllerConnectionLimits, listenerConnectionLimits } from '../config/
 import { controllerConfig, networkLimits } from '../config/settings.ts';
 import { advertisedFeatures, managedFeatures } from '../features.ts';
 import type { NodeParts } from '../node-parts.ts';
+import { backUpController } from './backup.ts';
 import { keepControllerRegistered } from './controller-registration.ts';
 import { createConnectionLimiter } from './dynamic-limits.ts';
 
@@ -69,6 +70,7 @@ export async function startController(parts: NodeParts): Promise<RunningControll
   }
   controller.start();
   parts.onStop(() => controller.stop());
+  backUpController(parts, controller);
   if (parts.registersController !== false) keepControllerRegistered(parts);
   return { notReady: () => (raft.state().leaderId < 0 ? 'no controller is active' : undefined) };
 }

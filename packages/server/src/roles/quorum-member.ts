@@ -6,15 +6,12 @@ import { raftConfig } from '../config/settings.ts';
 import { controllerEndpoints } from '../controller-endpoints.ts';
 import { raftTraffic } from '../links/counted-network.ts';
 import { RaftTransport } from '../links/raft-transport.ts';
-import type { NodeParts } from '../node-parts.ts';
+import type { NodeOptions, NodeParts } from '../node-parts.ts';
 
 const metadataTopic = '__cluster_metadata';
 
 export function createQuorumMember(
-  parts: Omit<
-    NodeParts,
-    'raft' | 'loader' | 'authorizer' | 'quotas' | 'budgets' | 'incarnationId' | 'onControllerChange'
-  >,
+  parts: NodeOptions & Pick<NodeParts, 'config' | 'store' | 'directoryIdOf' | 'realClusterId' | 'connectionsFor'>,
 ): RaftNode {
   const { world, logger, metrics, config, store, onFatal } = parts;
   const directoryId = parts.directoryIdOf(config.metadataLogDir);

@@ -1,0 +1,32 @@
+/** Classifies the difference between two metadata images by how much of it a restore could lose. */
+import { samePartition, type MetadataImage, type PartitionImage, type TopicsImage } from '@tidelog/metadata';
+
+/** A change of `pointers` alone loses no records, because tails refer to the segments that they skip. */
+export type MetadataChangeKind = 'none' | 'pointers' | 'content';
+
+export function metadataChangeOf(before: MetadataImage, after: MetadataImage): MetadataChangeKind {
+  const { offset: _offset, epoch: _epoch, topics, ...parts } = after;
+  const names = Object.keys(parts) as (keyof typeof parts)[];
+  if (names.some((name) => before[name] !== after[name])) return 'content';
+  if (before.topics === topics) return 'none';
+  return differOnlyInPointers(before.topics, topics) ? 'pointers' : 'content';
+}
+
+function differOnlyInPointers(before: TopicsImage, after: TopicsImage): boolean {
+  if (before.size !== after.size) return false;
+  for (const topic of after) {
+    const former = before.getById(topic.id);
+    if (former === topic) continue;
+    if (former?.partitions.size !== topic.partitions.size) return false;
+    for (const [index, partition] of topic.partitions) {
+      const old = former.partitions.get(index);
+      if (old === partition) continue;
+      if (old === undefined || !samePartition(withoutPointer(old), withoutPointer(partition))) return false;
+    }
+  }
+  return true;
+}
+
+function withoutPointer({ remote: _, ...partition }: PartitionImage): PartitionImage {
+  return partition;
+}

@@ -1,0 +1,164 @@
+/**
+ * Deletes unreferenced objects from the active controller, which is the only node that deletes any. Each pass judges by
+ * an image that has been in the bucket for remote.gc.delay.ms, which leaves readers and restores time to finish.
+ *
+ * A pass lists the whole prefix. That finds the objects of deleted topics, of stale leaders and of requests that
+ * arrived after their timeout, none of which any manifest mentions.
+ */
+import { BucketError, type Counter, type Millis } from '@tidelog/core';
+import { listAll } from '../bucket/list-all.ts';
+import { loadAhead } from '../bucket/load-ahead.ts';
+import { metadataKey, metadataPrefix, parseKey, tailsPrefix, topicsPrefix } from '../format/keys.ts';
+import { compareStamps } from '../format/stamp.ts';
+import { Manifests } from '../manifests.ts';
+import { BackgroundTask } from './background-task.ts';
+import type { BackupContext, BackupController } from './backup-context.ts';
+import { isSettled, isUncommittable, neededTails, type StoredImage } from './core/garbage.ts';
+import { partitionId, pointerOf } from './core/partitions.ts';
+import { TailIndex } from './core/tail-index.ts';
+import type { PrefixOwnership } from './prefix-ownership.ts';
+import { listStamped, objectFault, readTailHeaders } from './stamped-objects.ts';
+
+export interface GarbageCollectorOptions extends BackupContext {
+  readonly controller: BackupController;
+  readonly ownership: PrefixOwnership;
+  readonly uploaded: () => StoredImage | undefined;
+}
+
+/** The uncommittable objects of one partition, and the manifest that may reference some of them. */
+interface Candidates {
+  readonly id: string;
+  readonly manifest: string;
+  readonly keys: Set<string>;
+}
+
+const concurrentDeletes = 8;
+
+export class GarbageCollector {
+  readonly #options: GarbageCollectorOptions;
+  readonly #task: BackgroundTask;
+  readonly #deleted: Counter;
+  /** The image for the next pass. */
+  #next: StoredImage | undefined;
+  /** The number of candidates that each manifest referenced in the previous pass, to avoid loading it again. */
+  #referencedCounts = new Map<string, number>();
+
+  constructor(options: GarbageCollectorOptions) {
+    const { metrics, config } = options;
+    this.#options = options;
+    this.#deleted = metrics.counter({
+      name: 'tidelog_remote_deleted_objects_total',
+      help: 'Unreferenced objects that this controller has deleted from the bucket.',
+    });
+    this.#task = new BackgroundTask({
+      ...options,
+      step: () => this.#step(),
+      retryMs: Math.min(config.collectionDelayMs, 60_000),
+      onBucketError: (error) => options.onBucketError('collect', error),
+    });
+    this.#task.wake();
+  }
+
+  stop(): void {
+    this.#task.stop();
+  }
+
+  async #step(): Promise<Millis> {
+    const { config, controller, uploaded } = this.#options;
+    if (this.#next !== undefined && controller.isActive) await this.#collect(this.#next);
+    this.#next = controller.isActive ? uploaded() : undefined;
+    return this.#next === undefined ? Math.min(config.intervalMs, config.collectionDelayMs) : config.collectionDelayMs;
+  }
+
+  async #collect(stored: StoredImage): Promise<void> {
+    const { bucket, ownership } = this.#options;
+    await ownership.check();
+    if (!this.#mayDelete(stored)) return;
+    const images = await listStamped(bucket, metadataPrefix);
+    if (!images.some(({ stamp }) => compareStamps(stamp, stored.stamp) >= 0)) {
+      throw new BucketError('notFound', metadataKey(stored.stamp), 'another program has deleted the metadata image');
+    }
+    const older = images.filter(({ stamp }) => compareStamps(stamp, stored.stamp) < 0);
+    await this.#delete(
+      stored,
+      older.map(({ key }) => key),
+    );
+    await this.#collectTails(stored);
+    const counts = new Map<string, number>();
+    for await (const candidates of this.#candidates(stored)) await this.#collectPartition(stored, candidates, counts);
+    this.#referencedCounts = counts;
+  }
+
+  async #collectTails(stored: StoredImage): Promise<void> {
+    const { bucket, controller, onBucketError } = this.#options;
+    const tails = (await listStamped(bucket, tailsPrefix())).filter(({ stamp }) => isSettled(stamp, stored));
+    const index = new TailIndex(stored.image, { ...stored.stamp, counter: Infinity });
+    const readable: string[] = [];
+    for await (const { tail, header } of readTailHeaders(bucket, tails)) {
+      if (header instanceof BucketError) {
+        onBucketError('collect', header);
+        continue;
+      }
+      index.add(tail, header);
+      readable.push(tail.key);
+    }
+    const needed = neededTails(index, stored, controller.image);
+    await this.#delete(
+      stored,
+      readable.filter((key) => !needed.has(key)),
+    );
+  }
+
+  async *#candidates(stored: StoredImage): AsyncGenerator<Candidates> {
+    let current: Candidates | undefined;
+    for await (const { key } of listAll(this.#options.bucket, topicsPrefix)) {
+      const object = parseKey(key);
+      if (object === undefined || !('topicId' in object) || !isUncommittable(object, stored)) continue;
+      if (current?.id !== partitionId(object)) {
+        if (current !== undefined) yield current;
+        const manifest = pointerOf(stored.image, object)?.manifest ?? '';
+        current = { id: partitionId(object), manifest, keys: new Set() };
+      }
+      current.keys.add(key);
+    }
+    if (current !== undefined) yield current;
+  }
+
+  /** Deletes nothing of a partition whose manifest is damaged, because any of its objects may be referenced. */
+  async #collectPartition(
+    stored: StoredImage,
+    { manifest, keys }: Candidates,
+    counts: Map<string, number>,
+  ): Promise<void> {
+    const { bucket, onBucketError } = this.#options;
+    const listed = keys.size;
+    if (this.#referencedCounts.get(manifest) === listed) keys.clear();
+    else if (manifest !== '') {
+      try {
+        const manifests = new Manifests(bucket);
+        for await (const key of manifests.referencedKeys(await manifests.load(manifest))) keys.delete(key);
+      } catch (error) {
+        return onBucketError('collect', objectFault(error));
+      }
+    }
+    if (manifest !== '') counts.set(manifest, listed - keys.size);
+    await this.#delete(stored, keys);
+  }
+
+  async #delete(stored: StoredImage, keys: Iterable<string>): Promise<void> {
+    const deletions = loadAhead(keys, concurrentDeletes, async (key) => {
+      if (!this.#mayDelete(stored)) return false;
+      await this.#options.bucket.delete(key);
+      return true;
+    });
+    for await (const isDeleted of deletions) {
+      if (!isDeleted) return;
+      this.#deleted.add();
+    }
+  }
+
+  #mayDelete({ stamp }: StoredImage): boolean {
+    const { controller, ownership } = this.#options;
+    return !this.#task.isStopped && controller.isActive && ownership.generation === stamp.generation;
+  }
+}

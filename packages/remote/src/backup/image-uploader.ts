@@ -1,0 +1,99 @@
+/** Uploads the committed metadata from the active controller, within one remote.tail.interval.ms of a change. */
+import type { Millis } from '@tidelog/core';
+import { emptyMetadataImage } from '@tidelog/metadata';
+import { metadataKey } from '../format/keys.ts';
+import { encodeMetadataObject } from '../format/metadata-object.ts';
+import { Stamps } from '../format/stamp.ts';
+import { BackgroundTask } from './background-task.ts';
+import type { BackupContext, BackupController } from './backup-context.ts';
+import type { StoredImage } from './core/garbage.ts';
+import { metadataChangeOf, type MetadataChangeKind } from './core/metadata-change.ts';
+import { isRestoreFinished, restoreFinishedRecord } from './core/pending-restore.ts';
+import type { PrefixOwnership } from './prefix-ownership.ts';
+
+export interface ImageUploaderOptions extends BackupContext {
+  readonly clusterId: string;
+  readonly controller: BackupController;
+  readonly ownership: PrefixOwnership;
+}
+
+export interface UploadedImage extends StoredImage {
+  /** The monotonic time at which the upload finished. */
+  readonly at: Millis;
+}
+
+/** How long a change of pointers alone may wait, in units of remote.tail.interval.ms. */
+const intervalsPerPointerUpload = 12;
+
+export class ImageUploader {
+  readonly #options: ImageUploaderOptions;
+  readonly #stamps: Stamps;
+  readonly #task: BackgroundTask;
+  #uploaded: UploadedImage | undefined;
+  /** The bucket has the metadata of this monotonic time. A standby presumes that the active controller keeps up. */
+  #coveredAt: Millis;
+
+  constructor(options: ImageUploaderOptions) {
+    const { world, config, ownership } = options;
+    this.#options = options;
+    this.#stamps = new Stamps(world.random);
+    this.#coveredAt = ownership.blockedSince ?? world.clock.monotonic();
+    this.#task = new BackgroundTask({
+      ...options,
+      step: () => this.#step(),
+      retryMs: config.intervalMs,
+      onBucketError: (error) => options.onBucketError('metadata', error),
+    });
+    ownership.onChange(() => this.#task.wake());
+    this.#task.wake();
+  }
+
+  /** The latest image that this controller has uploaded. */
+  get uploaded(): UploadedImage | undefined {
+    return this.#uploaded;
+  }
+
+  /** The monotonic time of the metadata in the bucket, or undefined if it is current or this node is a standby. */
+  get recoveryPoint(): Millis | undefined {
+    return this.#options.controller.isActive && this.#change() === 'content' ? this.#coveredAt : undefined;
+  }
+
+  /** Uploads a pending change, waiting at most `timeoutMs`, and stops. */
+  finish(timeoutMs: Millis): Promise<void> {
+    return this.#task.finish(timeoutMs);
+  }
+
+  async #step(): Promise<Millis> {
+    const { world, config, controller, ownership } = this.#options;
+    const now = world.clock.monotonic();
+    if (!controller.isActive) {
+      this.#coveredAt = ownership.blockedSince ?? now;
+      return config.intervalMs;
+    }
+    const change = this.#change();
+    if (change !== 'content') this.#coveredAt = now;
+    const waitedMs = now - (this.#uploaded?.at ?? now);
+    if (change === 'content' || (change === 'pointers' && waitedMs >= intervalsPerPointerUpload * config.intervalMs)) {
+      await this.#upload(now);
+    }
+    if (isRestoreFinished(controller.image)) await controller.commit(() => [restoreFinishedRecord]);
+    return now + config.intervalMs - world.clock.monotonic();
+  }
+
+  async #upload(now: Millis): Promise<void> {
+    const { world, bucket, clusterId, controller, ownership } = this.#options;
+    const { image } = controller;
+    const { generation } = ownership;
+    if (generation === undefined || generation !== image.remoteOwner?.generation) return;
+    const stamp = this.#stamps.next({ generation, offset: image.offset });
+    const body = await encodeMetadataObject(world, { clusterId, capturedAt: world.clock.wall(), image });
+    await bucket.put(metadataKey(stamp), body);
+    this.#uploaded = { image, stamp, at: world.clock.monotonic() };
+    this.#coveredAt = now;
+  }
+
+  #change(): MetadataChangeKind {
+    const { image } = this.#options.controller;
+    return metadataChangeOf(this.#uploaded?.image ?? emptyMetadataImage, image);
+  }
+}

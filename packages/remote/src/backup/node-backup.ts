@@ -1,0 +1,125 @@
+/** The backup tasks of one node, and their metrics. See docs/design/tiered-storage.md. */
+import { RateLimitedLog, type Millis, type World } from '@tidelog/core';
+import type { DeadlineBucket } from '../bucket/deadline-bucket.ts';
+import type { BackupContext, BackupController, BackupOperation } from './backup-context.ts';
+import { GarbageCollector } from './garbage-collector.ts';
+import { ImageUploader } from './image-uploader.ts';
+import { PrefixClaimer } from './prefix-claimer.ts';
+import { PrefixOwnership } from './prefix-ownership.ts';
+import { StallFile } from './stall-file.ts';
+import { TailUploader, type TailSource } from './tail-uploader.ts';
+
+export interface NodeBackupOptions extends Omit<BackupContext, 'onBucketError'> {
+  readonly world: World;
+  readonly bucket: DeadlineBucket;
+  /** The node's metadata.log.dir. */
+  readonly directory: string;
+}
+
+/** Stops the tasks of one role. It must be called before the role itself stops. */
+export type StopBackup = () => Promise<void>;
+
+/** How long a shutdown waits for the last upload. */
+const finishTimeoutMs: Millis = 5000;
+
+const failures: Readonly<Record<BackupOperation, string>> = {
+  ownership: 'cannot check who owns remote.storage.url',
+  tail: 'cannot back up the latest records',
+  metadata: 'cannot back up the cluster metadata',
+  collect: 'cannot collect garbage in remote storage',
+};
+
+export class NodeBackup {
+  readonly ownership: PrefixOwnership;
+  readonly #options: NodeBackupOptions;
+  readonly #context: BackupContext;
+  readonly #stallFile: StallFile;
+  readonly #uploaders: { readonly recoveryPoint: Millis | undefined }[] = [];
+
+  constructor(options: NodeBackupOptions) {
+    const { world, logger, metrics } = options;
+    const log = new RateLimitedLog(world, logger);
+    const errors = metrics.counter({
+      name: 'tidelog_remote_backup_errors_total',
+      help: 'Failed attempts to upload a tail or the metadata, to collect garbage or to check the ownership.',
+      labels: ['operation'],
+    });
+    this.#options = options;
+    this.#stallFile = new StallFile(options);
+    this.#context = {
+      ...options,
+      onBucketError: (operation, { kind, message, isTransient, isObjectFault }) => {
+        errors.add(1, { operation });
+        const advice = isObjectFault ? 'run "tidelog remote verify"' : 'retrying';
+        log.write(isTransient ? 'warn' : 'error', operation, { kind }, `${failures[operation]}: ${message}; ${advice}`);
+        this.#recordStall();
+      },
+    };
+    const blockedSince = this.#stallFile.read() ?? world.clock.monotonic();
+    this.ownership = new PrefixOwnership({ ...this.#context, blockedSince });
+    this.ownership.onCheck(() => this.#recordStall());
+    this.#exposeMetrics();
+  }
+
+  /**
+   * Returns the age of the oldest committed record or metadata change that this node has yet to upload, or 0 if there
+   * is none. Returns undefined in a read-only cluster, which has no backup by design.
+   */
+  recoveryPointAgeMs(): Millis | undefined {
+    if (this.ownership.status.state === 'readOnly') return undefined;
+    const now = this.#options.world.clock.monotonic();
+    return now - Math.min(now, ...this.#uploaders.map(({ recoveryPoint }) => recoveryPoint ?? now));
+  }
+
+  addBroker(source: TailSource): StopBackup {
+    const tails = new TailUploader({ ...this.#context, ownership: this.ownership, source });
+    this.#uploaders.push(tails);
+    return () => tails.finish(this.#finishTimeoutMs);
+  }
+
+  addController(controller: BackupController, clusterId: string): StopBackup {
+    const options = { ...this.#context, ownership: this.ownership, controller };
+    const claimer = new PrefixClaimer(options);
+    const images = new ImageUploader({ ...options, clusterId });
+    const collector = new GarbageCollector({ ...options, uploaded: () => images.uploaded });
+    this.#uploaders.push(images);
+    return () => {
+      claimer.stop();
+      collector.stop();
+      return images.finish(this.#finishTimeoutMs);
+    };
+  }
+
+  get #finishTimeoutMs(): Millis {
+    return this.#options.bucket.failure === undefined ? finishTimeoutMs : 0;
+  }
+
+  #recordStall(): void {
+    const { world, config } = this.#options;
+    const ageMs = this.recoveryPointAgeMs() ?? 0;
+    if (ageMs > 2 * config.intervalMs) this.#stallFile.write(world.clock.monotonic() - ageMs);
+    else if (this.ownership.blockedSince === undefined) this.#stallFile.remove();
+  }
+
+  #exposeMetrics(): void {
+    const { metrics } = this.#options;
+    metrics.gaugeOf(
+      {
+        name: 'tidelog_remote_recovery_point_age_seconds',
+        help: 'Age of the oldest committed record or metadata change that this node has yet to upload, or 0.',
+      },
+      () => {
+        const ageMs = this.recoveryPointAgeMs();
+        return ageMs === undefined ? [] : ageMs / 1000;
+      },
+    );
+    metrics.gaugeOf(
+      { name: 'tidelog_remote_prefix_owned', help: '1 if this node may write to remote.storage.url, otherwise 0.' },
+      () => Number(this.ownership.generation !== undefined),
+    );
+    metrics.gaugeOf(
+      { name: 'tidelog_remote_generation', help: "The cluster's generation in the bucket. Each restore raises it." },
+      () => this.ownership.status.generation ?? 0,
+    );
+  }
+}

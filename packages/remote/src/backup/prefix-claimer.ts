@@ -1,0 +1,84 @@
+/**
+ * Maintains the cluster's claim to its prefix on the active controller.
+ *
+ *    no claim ──prefix empty──▶ CLAIMING ──no rival──▶ OWNER ──bucket has newer metadata──▶ OUTDATED
+ *                                  ▲                                                           │
+ *                                  └────────────── remote.storage.claim.generation ────────────┘
+ *
+ * The owner ID is committed before the claim is written, so that the next controller recognizes the claim.
+ */
+import { randomUuid, type Millis } from '@tidelog/core';
+import { isRemoteStorageEnabled, RemoteOwnerState, type MetadataImage, type RemoteOwnerImage } from '@tidelog/metadata';
+import { BackgroundTask } from './background-task.ts';
+import type { BackupContext, BackupController } from './backup-context.ts';
+import { tryClaim } from './claims.ts';
+import { isSameOwner, latestGeneration, ownershipOf, type PrefixListing } from './core/ownership.ts';
+import type { PrefixOwnership } from './prefix-ownership.ts';
+
+export interface PrefixClaimerOptions extends BackupContext {
+  readonly controller: BackupController;
+  readonly ownership: PrefixOwnership;
+}
+
+export class PrefixClaimer {
+  readonly #options: PrefixClaimerOptions;
+  readonly #task: BackgroundTask;
+
+  constructor(options: PrefixClaimerOptions) {
+    this.#options = options;
+    this.#task = new BackgroundTask({
+      ...options,
+      step: () => this.#step(),
+      retryMs: options.config.intervalMs,
+      onBucketError: (error) => options.onBucketError('ownership', error),
+    });
+    options.ownership.onCheck(() => this.#task.wake());
+  }
+
+  stop(): void {
+    this.#task.stop();
+  }
+
+  async #step(): Promise<Millis> {
+    const { controller, ownership, config } = this.#options;
+    const { listing } = ownership;
+    const { image } = controller;
+    if (
+      controller.isActive &&
+      isRemoteStorageEnabled(image) &&
+      listing &&
+      isSameOwner(listing.owner, image.remoteOwner)
+    ) {
+      const next = await this.#nextClaim(image, listing);
+      if (next !== undefined) {
+        await controller.commit(({ remoteOwner }) =>
+          isSameOwner(remoteOwner, listing.owner) ? [{ type: 'remoteOwner', ...next }] : [],
+        );
+      }
+    }
+    return config.intervalMs;
+  }
+
+  async #nextClaim(image: MetadataImage, listing: PrefixListing): Promise<RemoteOwnerImage | undefined> {
+    const { world, bucket, config } = this.#options;
+    const { owner, claims, aheadOffset } = listing;
+    const { state } = ownershipOf(image, listing);
+    const begin = (generation: number): RemoteOwnerImage => {
+      return { generation, ownerId: randomUuid(world.random), state: RemoteOwnerState.CLAIMING };
+    };
+    if (owner === undefined) return state === 'checking' ? begin(1) : undefined;
+    if (state === 'outdated' || state === 'missing') {
+      const isRequested = config.claimGeneration > Math.max(owner.generation, latestGeneration(claims));
+      return isRequested ? begin(config.claimGeneration) : undefined;
+    }
+    if (state !== 'checking') return undefined;
+    if (owner.state === RemoteOwnerState.OWNER) {
+      return image.offset < aheadOffset ? { ...owner, state: RemoteOwnerState.OUTDATED } : undefined;
+    }
+    if (await tryClaim(bucket, owner, world.random)) return { ...owner, state: RemoteOwnerState.OWNER };
+    // Both clusters may have withdrawn. A random delay keeps them from colliding again.
+    await new Promise<void>((resolve) => world.timers.after(world.random.below(config.intervalMs), resolve));
+    await this.#options.ownership.check();
+    return undefined;
+  }
+}

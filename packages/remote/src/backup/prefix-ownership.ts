@@ -1,0 +1,123 @@
+/**
+ * Tracks whether this node may write to the prefix. Every node lists the claims itself, so that a single node with a
+ * wrong URL cannot damage another cluster's prefix either.
+ */
+import type { LogLevel, Millis } from '@tidelog/core';
+import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
+import { metadataKey, metadataPrefix, parseKey } from '../format/keys.ts';
+import { BackgroundTask } from './background-task.ts';
+import type { BackupContext } from './backup-context.ts';
+import { listClaims } from './claims.ts';
+import {
+  isSameOwner,
+  ownershipOf,
+  type OwnershipState,
+  type OwnershipStatus,
+  type PrefixListing,
+} from './core/ownership.ts';
+
+/** The time between two checks, in units of remote.tail.interval.ms. */
+const intervalsPerCheck = 6;
+const logLevels: Partial<Record<OwnershipState, LogLevel>> = { checking: 'debug', owner: 'info', readOnly: 'warn' };
+
+export class PrefixOwnership {
+  readonly name = 'prefix-ownership';
+  readonly #context: BackupContext;
+  readonly #task: BackgroundTask;
+  readonly #listeners: (() => void)[] = [];
+  readonly #checkListeners: (() => void)[] = [];
+  #image = emptyMetadataImage;
+  #listing: PrefixListing | undefined;
+  #status = ownershipOf(emptyMetadataImage, undefined);
+  #checksStarted = 0;
+  #latestCheck = 0;
+  #confirmedAt: Millis;
+  #hasFailed = false;
+
+  constructor(context: BackupContext & { readonly blockedSince: Millis }) {
+    this.#context = context;
+    const { intervalMs } = context.config;
+    this.#confirmedAt = context.blockedSince;
+    this.#task = new BackgroundTask({
+      ...context,
+      step: () => this.check().then(() => intervalsPerCheck * intervalMs),
+      retryMs: intervalMs,
+      onBucketError: (error) => {
+        this.#hasFailed = true;
+        context.onBucketError('ownership', error);
+      },
+    });
+  }
+
+  /** The generation for stamps, or undefined while this node must not write to the bucket or commit pointers. */
+  get generation(): number | undefined {
+    return this.#status.state === 'owner' ? this.#status.generation : undefined;
+  }
+
+  get status(): OwnershipStatus {
+    return this.#status;
+  }
+
+  /** If the node cannot reach the bucket or may not write to it: the monotonic time at which it last could. */
+  get blockedSince(): Millis | undefined {
+    return this.#hasFailed || this.generation === undefined ? this.#confirmedAt : undefined;
+  }
+
+  get listing(): PrefixListing | undefined {
+    return this.#listing;
+  }
+
+  /** Registers a listener for every new listing. */
+  onCheck(listener: () => void): void {
+    this.#checkListeners.push(listener);
+  }
+
+  /** Registers a listener for changes of the status. */
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** The first image starts the periodic checks. */
+  onMetadata(image: MetadataImage): void {
+    const before = this.#image;
+    this.#image = image;
+    if (before === emptyMetadataImage || !isSameOwner(before.remoteOwner, image.remoteOwner)) this.#task.wake();
+    this.#update();
+  }
+
+  /** Lists the prefix now and updates the status. */
+  async check(): Promise<void> {
+    const { bucket, world } = this.#context;
+    const { remoteOwner: owner, offset } = this.#image;
+    const number = ++this.#checksStarted;
+    const startedAt = world.clock.monotonic();
+    const claims = await listClaims(bucket);
+    const after = owner && metadataKey({ generation: owner.generation, offset: offset + 1, counter: 0, writer: '' });
+    let aheadOffset = -1;
+    for (const { key } of (await bucket.list(metadataPrefix, { after })).objects) {
+      const parsed = parseKey(key);
+      const isComparable = parsed?.kind === 'metadata' && (!owner || parsed.stamp.generation === owner.generation);
+      if (isComparable) aheadOffset = parsed.stamp.offset;
+    }
+    if (number < this.#latestCheck) return;
+    this.#latestCheck = number;
+    this.#listing = { owner, claims, aheadOffset };
+    this.#hasFailed = false;
+    this.#update();
+    if (this.generation !== undefined) this.#confirmedAt = startedAt;
+    for (const listener of this.#checkListeners) listener();
+  }
+
+  stop(): void {
+    this.#task.stop();
+  }
+
+  #update(): void {
+    const status = ownershipOf(this.#image, this.#listing);
+    if (status.message === this.#status.message) return;
+    this.#status = status;
+    const { state, generation, message } = status;
+    this.#context.logger[logLevels[state] ?? 'error']({ state, generation }, message);
+    for (const listener of this.#listeners) listener();
+  }
+}

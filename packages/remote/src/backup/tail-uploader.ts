@@ -1,0 +1,172 @@
+/**
+ * Uploads the committed records of the partitions that a broker leads, once per remote.tail.interval.ms. The records
+ * are read from the logs for each attempt, so an outage of any length holds at most one object in memory.
+ */
+import { Chunks, type Counter, type Millis } from '@tidelog/core';
+import type { PartitionLog } from '@tidelog/log';
+import { initialRemotePointer, type MetadataImage } from '@tidelog/metadata';
+import { batchesOf } from '@tidelog/protocol';
+import { tailKey, type RemotePartition } from '../format/keys.ts';
+import { Stamps } from '../format/stamp.ts';
+import { encodeTail, tailPartOf, type TailPart } from '../format/tail.ts';
+import { BackgroundTask } from './background-task.ts';
+import type { BackupContext } from './backup-context.ts';
+import { isBackedUp } from './core/partitions.ts';
+import { TailProgress, type LeaderView, type PendingRange } from './core/tail-progress.ts';
+import type { PrefixOwnership } from './prefix-ownership.ts';
+import { searchTails } from './tail-search.ts';
+
+export interface TailLeader {
+  readonly log: PartitionLog;
+  readonly leaderEpoch: number;
+  readonly epochStartOffset: number;
+}
+
+/** The part of a broker that the uploader reads. */
+export interface TailSource {
+  readonly brokerId: number;
+  readonly image: () => MetadataImage;
+  /** Returns the partition's replica if it is the leader and serves requests. */
+  readonly leaderOf: (partition: RemotePartition) => TailLeader | undefined;
+}
+
+export interface TailUploaderOptions extends BackupContext {
+  readonly ownership: PrefixOwnership;
+  readonly source: TailSource;
+}
+
+type View = LeaderView & TailLeader;
+
+/** A tail exceeds this size by at most one read. */
+const maxTailBytes = 16 * 1024 * 1024;
+const readBytes = 1024 * 1024;
+/** Bounds the time for encoding a header. */
+const maxTailEntries = 4096;
+
+export class TailUploader {
+  readonly #options: TailUploaderOptions;
+  readonly #progress = new TailProgress();
+  readonly #stamps: Stamps;
+  readonly #task: BackgroundTask;
+  readonly #uploadedBytes: Counter;
+  #observedAt: Millis;
+
+  constructor(options: TailUploaderOptions) {
+    const { world, metrics, config, ownership } = options;
+    this.#options = options;
+    this.#stamps = new Stamps(world.random);
+    this.#observedAt = world.clock.monotonic();
+    this.#uploadedBytes = metrics.counter({
+      name: 'tidelog_remote_tail_bytes_total',
+      help: 'Bytes of log tails that this broker has uploaded.',
+    });
+    this.#task = new BackgroundTask({
+      ...options,
+      step: () => this.#step(),
+      retryMs: Math.min(config.intervalMs, 1000),
+      onBucketError: (error) => options.onBucketError('tail', error),
+    });
+    ownership.onChange(() => this.#task.wake());
+    this.#task.wake();
+  }
+
+  /** The monotonic time before which all committed records are in the bucket, or undefined if it has all of them. */
+  get recoveryPoint(): Millis | undefined {
+    return this.#progress.recoveryPoint(this.#capture().views, this.#unknownAt());
+  }
+
+  /** Uploads one more tail, waiting at most `timeoutMs`, and stops. */
+  finish(timeoutMs: Millis): Promise<void> {
+    return this.#task.finish(timeoutMs);
+  }
+
+  async #step(): Promise<Millis> {
+    const { world, bucket, config, ownership, source } = this.#options;
+    const { image, views, isWholeCluster } = this.#capture();
+    const [now, capturedAt] = [world.clock.monotonic(), world.clock.wall()];
+    this.#progress.observe(views, now, this.#unknownAt());
+    this.#observedAt = now;
+    const { generation } = ownership;
+    if (generation === undefined) return config.intervalMs;
+    await this.#resume(views.filter((view) => this.#progress.needsSearch(view)));
+    const pending = this.#progress.pending(views);
+    const { parts, isFull } = await this.#readAll(pending);
+    if (parts.size === 0) return config.intervalMs;
+    const isComplete = pending.every(({ view }) => (parts.get(view)?.range.nextOffset ?? -1) >= view.highWatermark);
+    const body = encodeTail({ capturedAt, isConsistent: isWholeCluster && isComplete }, [...parts.values()]);
+    await bucket.put(tailKey(source.brokerId, this.#stamps.next({ generation, offset: image.offset })), body);
+    this.#uploadedBytes.add(body.byteLength);
+    for (const [view, { range }] of parts) this.#progress.onWritten(view, range.nextOffset, now);
+    return isFull ? 0 : now + config.intervalMs - world.clock.monotonic();
+  }
+
+  /** Reads the state of all leaders at one instant. */
+  #capture(): { readonly image: MetadataImage; readonly views: View[]; readonly isWholeCluster: boolean } {
+    const { source } = this.#options;
+    const image = source.image();
+    const views: View[] = [];
+    let total = 0;
+    for (const topic of image.topics) {
+      if (!isBackedUp(image, topic)) continue;
+      total += topic.partitions.size;
+      for (const [partition, { leader: leaderId, remote: pointer = initialRemotePointer }] of topic.partitions) {
+        const leader = leaderId === source.brokerId ? source.leaderOf({ topicId: topic.id, partition }) : undefined;
+        if (leader === undefined) continue;
+        const { logStartOffset, highWatermark } = leader.log;
+        views.push({ ...leader, topicId: topic.id, partition, pointer, logStartOffset, highWatermark });
+      }
+    }
+    return { image, views, isWholeCluster: views.length === total };
+  }
+
+  /** The previous leader of a partition was presumably as able to upload as this broker. */
+  #unknownAt(): Millis {
+    return Math.min(this.#options.ownership.blockedSince ?? Infinity, this.#observedAt);
+  }
+
+  async #resume(views: readonly View[]): Promise<void> {
+    if (views.length === 0) return;
+    const offsets = await searchTails(this.#options.bucket, views);
+    views.forEach((view, index) => this.#progress.resume(view, offsets[index] ?? 0));
+  }
+
+  async #readAll(pending: readonly PendingRange<View>[]): Promise<{ parts: Map<View, TailPart>; isFull: boolean }> {
+    const parts = new Map<View, TailPart>();
+    let leftBytes = maxTailBytes;
+    for (const range of pending) {
+      if (leftBytes <= 0 || parts.size >= maxTailEntries) return { parts, isFull: true };
+      const part = await this.#read(range, leftBytes);
+      if (part === undefined) continue;
+      parts.set(range.view, part);
+      leftBytes -= part.batches.byteLength;
+    }
+    return { parts, isFull: leftBytes <= 0 };
+  }
+
+  /** Returns undefined if the log cannot be read or has a new leader. The log reports its own errors. */
+  async #read({ view, from }: PendingRange<View>, maxBytes: number): Promise<TailPart | undefined> {
+    const { log, highWatermark: upTo, ...fields } = view;
+    const pieces: Chunks[] = [];
+    let nextOffset = from;
+    for (let size = 0; nextOffset < upTo && size < maxBytes;) {
+      // If the segment was uploaded and deleted since the view was taken, the next tail skips it with the new pointer.
+      if (nextOffset < log.localLogStartOffset && log.tier.remote?.endOffset !== view.pointer.endOffset)
+        return undefined;
+      const offset = Math.max(nextOffset, log.localLogStartOffset);
+      // The memory is never released for reuse, because a request that has timed out may still be sending it.
+      const outcome = await log.read({ offset, maxBytes: readBytes, minOneBatch: true, upTo });
+      if (outcome.kind !== 'data') return undefined;
+      let length = 0;
+      nextOffset = upTo;
+      for (const { header } of batchesOf(outcome.records)) {
+        length += header.sizeInBytes;
+        nextOffset = header.nextOffset;
+      }
+      pieces.push(outcome.records.slice(0, length));
+      size += length;
+    }
+    if (this.#options.source.leaderOf(view)?.leaderEpoch !== view.leaderEpoch) return undefined;
+    const range = { ...fields, baseOffset: from, nextOffset, lastEpoch: log.epochAt(nextOffset - 1) };
+    return tailPartOf(range, Chunks.join(pieces));
+  }
+}

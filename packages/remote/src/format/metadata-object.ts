@@ -1,0 +1,53 @@
+/** A metadata object holds a committed metadata image, as the records of a snapshot. It includes SCRAM credentials. */
+import { BucketError, type Bucket, type Chunks, type World } from '@tidelog/core';
+import {
+  decodeRecord,
+  MetadataDelta,
+  MetadataRecordError,
+  snapshotValues,
+  type MetadataImage,
+} from '@tidelog/metadata';
+import { array, bytes, data, int32, int64, string } from '@tidelog/protocol';
+import { ObjectFormat } from './object-format.ts';
+
+export interface MetadataObject {
+  readonly clusterId: string;
+  /** The wall-clock time at which the image was the latest one. */
+  readonly capturedAt: number;
+  readonly image: MetadataImage;
+}
+
+const format = new ObjectFormat(
+  'TLMD',
+  data('metadata image', {
+    versions: [0, 0],
+    flexibleSince: 0,
+    fields: { clusterId: string(), capturedAt: int64(), offset: int64(), epoch: int32(), records: array(bytes()) },
+  }),
+);
+
+/** The number of records to encode before yielding to the event loop. */
+const recordsPerStep = 1000;
+
+export async function encodeMetadataObject(
+  { timers }: Pick<World, 'timers'>,
+  { clusterId, capturedAt, image }: MetadataObject,
+): Promise<Chunks> {
+  const records: Buffer[] = [];
+  for (const value of snapshotValues(image)) {
+    if (records.push(value) % recordsPerStep === 0) await new Promise<void>((resolve) => timers.after(0, resolve));
+  }
+  return format.encode({ clusterId, capturedAt, offset: image.offset, epoch: image.epoch, records });
+}
+
+export async function readMetadataObject(bucket: Bucket, key: string): Promise<MetadataObject> {
+  const { clusterId, capturedAt, offset, epoch, records } = format.decode(key, await bucket.get(key));
+  const delta = new MetadataDelta();
+  try {
+    for (const value of records) delta.replay(decodeRecord(value));
+  } catch (error) {
+    if (!(error instanceof MetadataRecordError)) throw error;
+    throw new BucketError('corrupt', key, error.message, { cause: error });
+  }
+  return { clusterId, capturedAt, image: delta.apply({ offset, epoch }) };
+}

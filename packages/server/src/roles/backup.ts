@@ -1,0 +1,62 @@
+/** Connects a node's broker and controller to its continuous backup. */
+import type { Broker } from '@tidelog/broker';
+import type { Controller } from '@tidelog/controller';
+import { ErrorCode } from '@tidelog/protocol';
+import { NodeBackup, type BackupController, type TailSource } from '@tidelog/remote';
+import type { NodeOptions, NodeParts } from '../node-parts.ts';
+
+type BackupParts = NodeOptions & Pick<NodeParts, 'bucket' | 'config' | 'loader' | 'onStop'>;
+
+export function startBackup(parts: BackupParts): Pick<NodeParts, 'backup' | 'ownership'> {
+  const { bucket, config, loader, onStop } = parts;
+  if (bucket === undefined) return { backup: undefined, ownership: undefined };
+  const { reader, metadataLogDir: directory } = config;
+  const backup = new NodeBackup({
+    ...parts,
+    bucket,
+    directory,
+    config: {
+      intervalMs: reader.number('remote.tail.interval.ms'),
+      collectionDelayMs: reader.number('remote.gc.delay.ms'),
+      claimGeneration: reader.number('remote.storage.claim.generation'),
+    },
+  });
+  const { ownership } = backup;
+  loader.addPublisher(ownership);
+  onStop(() => ownership.stop());
+  return { backup, ownership };
+}
+
+export function backUpBroker({ backup, config, onStop }: NodeParts, { replicas }: Broker): void {
+  if (backup === undefined) return;
+  const source: TailSource = {
+    brokerId: config.nodeId,
+    image: () => replicas.image,
+    leaderOf: ({ topicId, partition }) => {
+      const replica = replicas.getById(topicId, partition);
+      if (replica?.checkEpoch(-1, { leaderOnly: true }) !== ErrorCode.NONE) return undefined;
+      const { log, leaderEpoch, core } = replica;
+      return log && core.leader && { log, leaderEpoch, epochStartOffset: core.leader.epochStartOffset };
+    },
+  };
+  onStop(backup.addBroker(source));
+}
+
+export function backUpController({ backup, realClusterId, onStop }: NodeParts, controller: Controller): void {
+  if (backup === undefined) return;
+  const adapted: BackupController = {
+    get isActive() {
+      return controller.isActive;
+    },
+    get image() {
+      return controller.image;
+    },
+    commit: async (decide) => {
+      await controller.write(
+        ({ image }) => ({ records: decide(image), response: undefined }),
+        () => undefined,
+      );
+    },
+  };
+  onStop(backup.addController(adapted, realClusterId));
+}
