@@ -29,6 +29,7 @@ import { metadata } from './api/metadata/metadata.ts';
 import { shareStateHandlers } from './api/share-state/share-state-handlers.ts';
 import { transactionHandlers } from './api/transactions/transaction-handlers.ts';
 import type { BrokerConfig } from './broker-config.ts';
+import type { RemoteReads } from './fetch/remote-reads.ts';
 import type { ControllerForwarding } from './forwarding/controller-forwarding.ts';
 import type { Replicas } from './replication/replicas.ts';
 import type { ShareStateService } from './share-state-service.ts';
@@ -44,6 +45,7 @@ export interface BrokerParts {
   readonly config: BrokerConfig;
   readonly controller: ControllerChannel;
   readonly replicas: Replicas;
+  readonly remoteReads: RemoteReads;
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly topicCreation: TopicCreation;
@@ -78,6 +80,7 @@ function dataHandlers(parts: BrokerParts, log: RateLimitedLog): BoundHandler[] {
     metrics,
     store,
     replicas,
+    remoteReads: parts.remoteReads,
     authorizer,
     quotas,
     producerIds,

@@ -33,6 +33,7 @@ import type { BoundHandler, ControllerChannel, PeerConnections } from '@tidelog/
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
 import type { BrokerConfig } from './broker-config.ts';
 import { brokerHandlers } from './broker-handlers.ts';
+import { RemoteReads, type RemoteReadsDeps } from './fetch/remote-reads.ts';
 import { ControllerForwarding } from './forwarding/controller-forwarding.ts';
 import { GroupLags } from './lag/group-lag.ts';
 import { BrokerLifecycle, type BrokerIdentity } from './lifecycle/broker-lifecycle.ts';
@@ -64,6 +65,7 @@ export interface BrokerOptions {
    */
   readonly forwardingController: ControllerChannel;
   readonly peers: PeerConnections;
+  readonly remote?: RemoteReadsDeps['remote'];
   /** Returns the controller's wall clock, or undefined if it is not known yet. If absent, clocks are not compared. */
   readonly controllerTime?: () => ControllerTime | undefined;
 }
@@ -78,6 +80,7 @@ export class Broker {
   /** Resolves when the controller unfences this broker. Rejects if registration fails with a non-retriable error. */
   readonly ready: Promise<void>;
   readonly replicas: Replicas;
+  readonly remoteReads: RemoteReads;
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
   readonly shareState: ShareStateService;
@@ -130,6 +133,7 @@ export class Broker {
       clockLeadMs,
     });
     const { replicas } = this;
+    this.remoteReads = new RemoteReads({ ...options, replicas });
     this.#topicCreation = new TopicCreation({
       world,
       logger,
@@ -181,6 +185,7 @@ export class Broker {
       config,
       controller,
       replicas: this.replicas,
+      remoteReads: this.remoteReads,
       groups: this.groups,
       transactions: this.transactions,
       shareState: this.shareState,

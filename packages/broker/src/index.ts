@@ -22,3 +22,4 @@ export type {
 export type { ReplicasDeps, ReplicationConfig, TopicSettings } from './replication/replication-deps.ts';
 export { Replicas } from './replication/replicas.ts';
 export { wallClockKey, type ControllerTime } from './retention/clock-skew.ts';
+export type { TieredOutcome } from './fetch/remote-reads.ts';

@@ -22,6 +22,9 @@ export class TopicCounts {
   replicationBytesIn = 0;
   replicationBytesOut = 0;
   invalidMessageCrcRecords = 0;
+  remoteFetchBytes = 0;
+  remoteFetchRequests = 0;
+  remoteFetchErrors = 0;
   /** Always 0, because the broker stores and serves batches without converting their format. */
   produceMessageConversions = 0;
   fetchMessageConversions = 0;
@@ -41,6 +44,9 @@ const help: Readonly<Record<CounterName, string>> = {
   replicationBytesIn: 'Bytes of record batches fetched from leaders.',
   replicationBytesOut: 'Bytes of record batches sent to followers.',
   invalidMessageCrcRecords: 'Produced record batches that were rejected because of an invalid CRC.',
+  remoteFetchBytes: 'Bytes of record batches that fetches read from remote storage or its cache.',
+  remoteFetchRequests: 'Reads that were served from remote storage or its cache, counted once per partition.',
+  remoteFetchErrors: 'Downloads from remote storage that failed.',
   produceMessageConversions: 'Produced records converted to another message format. Always 0.',
   fetchMessageConversions: 'Fetched records converted to another message format. Always 0.',
 };

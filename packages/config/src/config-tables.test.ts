@@ -36,6 +36,7 @@ const own = new Set([
   'admin.schema.registry.bearer.auth.token',
   'admin.token',
   'health.stall.ms',
+  'remote.fetch.cache.bytes',
   'remote.storage.url',
   'remote.storage.endpoint',
   'remote.storage.region',

@@ -4,7 +4,13 @@ export { isLargeBatch, validateLargeBatch } from './core/admission.ts';
 export { AgingTime } from './core/aging-time.ts';
 export { CheckedBytes } from './core/checked-bytes.ts';
 export type { EpochStart } from './core/leader-epochs.ts';
-export { defaultLogConfig, type CleanupPolicy, type CompressionType, type LogConfig } from './core/log-config.ts';
+export {
+  defaultLogConfig,
+  maxStoredPayloadBytes,
+  type CleanupPolicy,
+  type CompressionType,
+  type LogConfig,
+} from './core/log-config.ts';
 export type {
   AbortedTransaction,
   Accepted,

@@ -32,6 +32,6 @@ export { writeSegment, type SegmentUpload } from './format/segment-writer.ts';
 export { compareStamps, formatStamp, parseStamp, Stamps, type Stamp } from './format/stamp.ts';
 export { readTailBatches, readTailHeader, type TailEntry, type TailHeader } from './format/tail.ts';
 export { Manifests, type ManifestChange } from './manifests.ts';
-export { Miss, type ReadWaiter, type RemoteLog } from './read/pending-loads.ts';
-export { RemoteReader, type RemoteRecords } from './read/remote-reader.ts';
+export { Miss, type ReadContext, type ReadWaiter } from './read/pending-loads.ts';
+export { RemoteReader, type TimestampSearch } from './read/remote-reader.ts';
 export { MemoryBucket, type BucketRequest } from './testing/memory-bucket.ts';

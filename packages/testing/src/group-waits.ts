@@ -85,7 +85,7 @@ async function readLag(
   return await Promise.all(
     leaders.map(async (leader, partition) => {
       const committed = offsets[topic]?.[partition];
-      return { topic, partition, committed, lag: (await readCommitted(leader, committed))?.length ?? NaN };
+      return { topic, partition, committed, lag: (await readCommitted(runtime, leader, committed))?.length ?? NaN };
     }),
   );
 }

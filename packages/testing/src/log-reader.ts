@@ -2,12 +2,14 @@
  * Reads committed records directly from the partition leaders' logs. It sends no requests, so interceptions, quotas and
  * ACLs do not affect it.
  */
-import type { Replica } from '@tidelog/broker';
-import { batchesOf, readControlRecord, recordsOf, type BatchSlice, type Record } from '@tidelog/protocol';
+import type { Replica, TieredOutcome } from '@tidelog/broker';
+import { batchesOf, recordsOf, VisibleBatches, type Record } from '@tidelog/protocol';
 import type { ClusterRuntime } from './cluster-runtime.ts';
 import type { RecordFormat, TestRecord } from './records.ts';
 
 const readBytes = 4 * 1024 * 1024;
+/** A read from the bucket waits for a manifest, a page, a footer and a chunk. More misses mean an outage. */
+const maxMisses = 8;
 
 /** Returns the leader of each partition, or undefined if the topic does not exist or a partition has no leader. */
 export function leadersOf(runtime: ClusterRuntime, topic: string): Replica[] | undefined {
@@ -29,26 +31,27 @@ export function leaderOf(runtime: ClusterRuntime, topic: string, partition: numb
  * Returns the records from offset `from` on that a read_committed consumer would receive. Returns undefined if the log
  * became unreadable, for example because its broker was killed.
  */
-export async function readCommitted(leader: Replica, from = 0): Promise<Record[] | undefined> {
-  const start = Math.max(from, leader.logStartOffset);
+export async function readCommitted(runtime: ClusterRuntime, leader: Replica, from = 0): Promise<Record[] | undefined> {
   const end = leader.lastStableOffset;
-  const aborts = start < end ? (leader.log?.abortedTransactions({ from: start, to: end }) ?? []) : [];
-  const pendingAborts = aborts.toSorted((one, other) => other.firstOffset - one.firstOffset);
-  const aborting = new Set<number>();
-  const isVisible = ({ header, bytes }: BatchSlice): boolean => {
-    while ((pendingAborts.at(-1)?.firstOffset ?? Infinity) <= header.lastOffset)
-      aborting.add(pendingAborts.pop()?.producerId ?? -1);
-    if (!header.isControl) return !(header.isTransactional && aborting.has(header.producerId));
-    const [marker] = recordsOf(bytes, header);
-    if (marker?.key && readControlRecord(marker.key)?.name === 'ABORT') aborting.delete(header.producerId);
-    return false;
-  };
   const records: Record[] = [];
-  for (let offset = start; offset < end;) {
-    const outcome = await leader.read({ offset, maxBytes: readBytes, minOneBatch: true, upTo: 'highWatermark' });
-    if (outcome.kind !== 'data') return undefined;
+  let misses = 0;
+  for (let offset = Math.max(from, leader.logStartOffset); offset < end;) {
+    const broker = runtime.brokers().find(({ replicas }) => replicas.get(leader.topic, leader.partition) === leader);
+    const { promise: downloaded, resolve: wake } = Promise.withResolvers<void>();
+    const options = { offset, maxBytes: readBytes, minOneBatch: true, upTo: 'highWatermark' } as const;
+    const isRemote = offset < (leader.log?.localLogStartOffset ?? 0);
+    const outcome: TieredOutcome | undefined = await broker?.remoteReads.read(leader, options, { wake });
+    if (outcome?.kind !== 'data') return undefined;
+    if (isRemote && outcome.records.byteLength === 0 && !outcome.fromMemory) {
+      if (++misses > maxMisses) return undefined;
+      await downloaded;
+      continue;
+    }
+    misses = 0;
+    const aborts = outcome.abortedTransactions?.() ?? leader.log?.abortedTransactions({ from: offset, to: end });
+    const visible = new VisibleBatches(aborts ?? []);
     const batches = [...batchesOf(outcome.records)].filter(({ header }) => header.baseOffset < end);
-    for (const { header, bytes } of batches.filter(isVisible)) {
+    for (const { header, bytes } of batches.filter((batch) => visible.has(batch.header, batch.bytes))) {
       for (const record of recordsOf(bytes, header)) if (record.offset >= offset) records.push(record);
     }
     offset = batches.at(-1)?.header.nextOffset ?? end;

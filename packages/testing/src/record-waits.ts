@@ -65,7 +65,7 @@ async function readTopic<Format extends RecordFormat>(
   { format }: ReadOptions<Format>,
 ): Promise<TestRecord<Format>[] | undefined> {
   const leaders = leadersOf(runtime, topic);
-  const partitions = leaders && (await Promise.all(leaders.map((leader) => readCommitted(leader))));
+  const partitions = leaders && (await Promise.all(leaders.map((leader) => readCommitted(runtime, leader))));
   if (!partitions?.every((read) => read !== undefined)) return undefined;
   return partitions.flatMap((read, partition) => read.map((record) => decodeRecord(record, partition, format)));
 }

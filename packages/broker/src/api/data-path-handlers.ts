@@ -8,6 +8,7 @@ import { fetch } from '../fetch/fetch.ts';
 import { FollowerConnections } from '../fetch/follower-connections.ts';
 import { listOffsets } from '../fetch/list-offsets.ts';
 import { offsetForLeaderEpoch } from '../fetch/offset-for-leader-epoch.ts';
+import type { RemoteReads } from '../fetch/remote-reads.ts';
 import { SessionCache } from '../fetch/session-cache.ts';
 import { produce } from '../produce/produce.ts';
 import type { Replicas } from '../replication/replicas.ts';
@@ -23,6 +24,7 @@ export interface DataPathDeps {
   readonly metrics: Metrics;
   readonly store: LogStore;
   readonly replicas: Replicas;
+  readonly remoteReads: RemoteReads;
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly producerIds: ProducerIds;

@@ -5,6 +5,7 @@
  * nothing and nothing has changed since. An incremental fetch reads only dirty partitions, so an idle partition costs
  * nothing however often its session fetches.
  */
+import type { ReadWaiter } from '@tidelog/remote';
 import type { Replica, ReplicaChange, ReplicaWatcher } from '../replication/replica.ts';
 
 /** The session or request that contains a partition. It is notified when the partition becomes dirty or readable. */
@@ -26,7 +27,7 @@ export interface FetchPosition {
   readonly partitionMaxBytes: number;
 }
 
-export class FetchPartition implements ReplicaWatcher {
+export class FetchPartition implements ReplicaWatcher, ReadWaiter {
   readonly topicId: string;
   /** The topic name. In a fetch by topic ID, it is empty until the ID has been resolved. */
   topic: string;
@@ -83,6 +84,11 @@ export class FetchPartition implements ReplicaWatcher {
     this.#replica?.unwatch(this);
     this.#replica = replica;
     replica?.watch(this);
+  }
+
+  /** Called when a download for this partition has ended, which may be after its fetch has completed. */
+  wake(): void {
+    if (this.#replica !== undefined) this.onReplicaChanged('state');
   }
 
   onReplicaChanged(change: ReplicaChange): void {

@@ -10,7 +10,8 @@ test('a round with very many partitions yields between slices and reads each par
   const cluster = await TestCluster.start({ brokers: 1 });
   onTestFinished(() => cluster.stop());
   const consumer = { replicaId: -1, replicaEpoch: -1, isReadCommitted: false, mayReadFollowers: true, clientRack: '' };
-  const deps = { replicas: cluster.broker(1).replicas, rackAwareReads: false };
+  const { replicas, remoteReads } = cluster.broker(1);
+  const deps = { replicas, remoteReads, rackAwareReads: false };
   const reader = new PartitionReader(deps, { ...consumer, authorize: () => ErrorCode.NONE });
   const position = {
     fetchOffset: 0,

@@ -16,11 +16,13 @@ import type { FetchPartitionId, RequestedPartition } from './fetch-session.ts';
 import type { FollowerConnections } from './follower-connections.ts';
 import { openFetch, type FetchParams, type OpenedFetch } from './open-fetch.ts';
 import { PartitionReader, type FetchReader } from './partition-reader.ts';
+import type { RemoteReads } from './remote-reads.ts';
 import type { SessionCache } from './session-cache.ts';
 
 export interface FetchDeps {
   readonly world: World;
   readonly replicas: Replicas;
+  readonly remoteReads: RemoteReads;
   readonly sessions: SessionCache;
   readonly followers: FollowerConnections;
   readonly authorizer: Authorizer;

@@ -1,10 +1,10 @@
 /**
  * Handles ListOffsets v1-11. It looks up offsets by timestamp or by a special value: -1 latest, -2 earliest, -3 max
- * timestamp, -4 earliest local, -5 latest tiered, -6 earliest pending upload. Tidelog has no tiered storage, so all
- * data is local. Consumers see offsets up to the high watermark or last stable offset, and replicas up to the log end
- * offset.
+ * timestamp, -4 earliest local, -5 latest tiered, -6 earliest pending upload. Timestamps are searched in both tiers.
+ * Consumers see offsets up to the high watermark or last stable offset, and replicas up to the log end offset.
  */
 import { DiskError } from '@tidelog/core';
+import type { PartitionLog } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, ListOffsets, ProtocolError, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Authorizer } from '@tidelog/security';
@@ -13,9 +13,11 @@ import type { ReadBound } from '../replication/replica.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import { mapInSteps } from '../api/map-in-steps.ts';
+import type { RemoteReads } from './remote-reads.ts';
 
 export interface ListOffsetsDeps {
   readonly replicas: Replicas;
+  readonly remoteReads: RemoteReads;
   readonly authorizer: Authorizer;
 }
 
@@ -85,18 +87,23 @@ async function listPartition(deps: ListOffsetsDeps, query: OffsetQuery): Promise
   if (error !== ErrorCode.NONE) return failed(requested, error);
   const { leaderEpoch } = replica;
   try {
-    const result = await lookUp(replica, query);
+    const result = await lookUp(deps, replica, query);
     // Discard the result if the replica was closed or its epoch changed, as the log may have been truncated.
     const isStale = replica.isClosed || replica.leaderEpoch !== leaderEpoch;
     return isStale ? failed(requested, ErrorCode.NOT_LEADER_OR_FOLLOWER) : result;
   } catch (cause) {
     // An unreadable batch is a storage error, not a client error.
     if (!(cause instanceof DiskError || cause instanceof ProtocolError)) throw cause;
-    return failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
+    const isTimeout = cause.code === ErrorCode.REQUEST_TIMED_OUT;
+    return failed(requested, isTimeout ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.KAFKA_STORAGE_ERROR);
   }
 }
 
-async function lookUp(replica: Replica, { requested, request, context }: OffsetQuery): Promise<PartitionResult> {
+async function lookUp(
+  { remoteReads }: ListOffsetsDeps,
+  replica: Replica,
+  { requested, request, context }: OffsetQuery,
+): Promise<PartitionResult> {
   const { log } = replica;
   if (log === undefined) return failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
   const isConsumer = request.replicaId === -1;
@@ -105,25 +112,34 @@ async function lookUp(replica: Replica, { requested, request, context }: OffsetQ
   const version = context.apiVersion;
   const unknown = version >= offsetNotAvailableSince ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE;
   const upTo = replica.endOf(bound);
+  const timeoutMs = (): number => (request.timeoutMs > 0 ? request.timeoutMs : remoteReads.lookupTimeoutMs);
+  // The disk is searched first, so that a segment that is deleted meanwhile is then found in the bucket.
   switch (requested.timestamp) {
     case latest:
       if (isUnknown) return failed(requested, unknown);
       return found(requested, { offset: upTo, timestamp: -1, leaderEpoch: replica.leaderEpoch });
     case earliest:
-    case earliestLocal: {
-      const offset = log.logStartOffset;
-      return found(requested, { offset, timestamp: -1, leaderEpoch: epochAtStart(replica) });
+      return found(requested, { offset: log.logStartOffset, timestamp: -1, leaderEpoch: epochAtStart(replica) });
+    case earliestLocal:
+      return found(requested, offsetWithEpoch(replica, log, log.localLogStartOffset));
+    case latestTiered: {
+      const { remote } = log.tier;
+      if (remote === undefined || remote.endOffset === remote.startOffset) return found(requested);
+      return found(requested, { offset: remote.endOffset - 1, timestamp: -1, leaderEpoch: remote.lastEpoch });
     }
-    case latestTiered:
-    case earliestPendingUpload:
-      return found(requested, { offset: -1, timestamp: -1, leaderEpoch: -1 });
+    case earliestPendingUpload: {
+      const offset = Math.max(log.tier.remote?.endOffset ?? 0, log.logStartOffset);
+      return found(requested, log.config.remoteStorageEnable ? offsetWithEpoch(replica, log, offset) : undefined);
+    }
     case maxTimestamp: {
-      const newest = await log.maxTimestamp();
+      const local = await log.maxTimestamp();
+      const newest = (await remoteReads.maxTimestamp(replica, local?.timestamp ?? 0, timeoutMs())) ?? local;
       if (newest !== undefined && newest.offset >= upTo && isUnknown) return failed(requested, unknown);
       return found(requested, newest !== undefined && newest.offset < upTo ? newest : undefined);
     }
     default: {
-      const first = await log.offsetForTimestamp(requested.timestamp, { upTo: replica.logEndOffset });
+      const local = await log.offsetForTimestamp(requested.timestamp, { upTo: replica.logEndOffset });
+      const first = (await remoteReads.offsetForTimestamp(replica, requested.timestamp, timeoutMs())) ?? local;
       if (first !== undefined && first.offset >= upTo && isUnknown) return failed(requested, unknown);
       return found(requested, first !== undefined && first.offset < upTo ? first : undefined);
     }
@@ -134,6 +150,11 @@ async function lookUp(replica: Replica, { requested, request, context }: OffsetQ
 function epochAtStart({ log, leaderEpoch }: Replica): number {
   const isEmpty = log === undefined || log.logStartOffset >= log.logEndOffset;
   return isEmpty || log.earliestEpoch < 0 ? leaderEpoch : log.earliestEpoch;
+}
+
+function offsetWithEpoch(replica: Replica, log: PartitionLog, offset: number): Found {
+  const leaderEpoch = offset > log.logStartOffset ? log.epochAt(offset) : epochAtStart(replica);
+  return { offset, timestamp: -1, leaderEpoch };
 }
 
 interface Found {

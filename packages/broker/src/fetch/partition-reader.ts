@@ -3,12 +3,12 @@
  * whether to respond with it or to keep waiting.
  */
 import { Chunks } from '@tidelog/core';
-import type { ReadOutcome } from '@tidelog/log';
 import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import type { ReadBound } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import type { FetchPartition } from './fetch-partition.ts';
+import { isOnlyRemote, type RemoteReads, type TieredOutcome } from './remote-reads.ts';
 
 export interface FetchReader {
   /** The follower's broker ID. Negative for a consumer. */
@@ -31,7 +31,7 @@ export interface PartitionResult {
   readonly lastStableOffset: number;
   readonly logStartOffset: number;
   readonly records: Chunks;
-  /** True if data is available but none was returned because of a size limit or a replication quota. */
+  /** True if data is available but none was returned because of a size limit, a quota or a download. */
   readonly hasUnsentData: boolean;
   /** True if the records came from disk rather than the tail cache. Repeating such a read is expensive. */
   readonly isFromDisk: boolean;
@@ -50,6 +50,7 @@ export interface ReadLimits {
 
 export interface PartitionReaderDeps {
   readonly replicas: Replicas;
+  readonly remoteReads: RemoteReads;
   /** True if replica.selector.class is the rack-aware selector (KIP-392). */
   readonly rackAwareReads: boolean;
 }
@@ -83,17 +84,21 @@ export class PartitionReader {
     if (replica.endOf(bound) <= position.fetchOffset) return this.#withAborted(before, replica);
     const isLimited = limits.maxBytes <= 0 && !limits.minOneBatch;
     if (isLimited || this.#isThrottled(replica)) return this.#withAborted({ ...before, hasUnsentData: true }, replica);
-    const outcome = replica.read({
+    const options = {
       offset: position.fetchOffset,
       maxBytes: Math.max(0, Math.min(limits.maxBytes, position.partitionMaxBytes)),
       minOneBatch: limits.minOneBatch,
       upTo: bound,
-    });
+    };
+    const outcome = this.isFollower ? replica.read(options) : this.#deps.remoteReads.read(replica, options, partition);
     if (!(outcome instanceof Promise)) return this.#finish(before, replica, outcome);
     const { leaderEpoch } = replica;
     return outcome.then((diskOutcome) => {
-      if (!replica.isClosed && replica.leaderEpoch === leaderEpoch) return this.#finish(before, replica, diskOutcome);
-      // The replica was closed or changed epoch during the read, so the data may be stale. Validate and read again.
+      const { log } = replica;
+      const isTieredAway = diskOutcome.kind === 'outOfRange' && log !== undefined && isOnlyRemote(log, options.offset);
+      const isCurrent = !replica.isClosed && replica.leaderEpoch === leaderEpoch && !isTieredAway;
+      if (isCurrent) return this.#finish(before, replica, diskOutcome);
+      // During the read, the replica was closed, changed epoch or deleted its local copy. Validate and read again.
       if (diskOutcome.kind === 'data') diskOutcome.release?.();
       return this.read(partition, limits);
     });
@@ -198,7 +203,7 @@ export class PartitionReader {
    * Combines the records with the log offsets that were captured before the read. If the high watermark has advanced
    * since, the next read reports it.
    */
-  #finish(before: PartitionResult, replica: Replica, outcome: ReadOutcome): PartitionResult {
+  #finish(before: PartitionResult, replica: Replica, outcome: TieredOutcome): PartitionResult {
     const { partition } = before;
     if (outcome.kind === 'outOfRange') return outOfRange(partition, replica);
     if (outcome.kind === 'error') {
@@ -209,17 +214,17 @@ export class PartitionReader {
     const { records, release } = outcome;
     const isEmpty = records.byteLength === 0;
     const isFromDisk = !isEmpty && !outcome.fromMemory;
-    return this.#withAborted({ ...before, records, hasUnsentData: isEmpty, isFromDisk, release }, replica);
+    return this.#withAborted({ ...before, records, hasUnsentData: isEmpty, isFromDisk, release }, replica, outcome);
   }
 
-  #withAborted(result: PartitionResult, replica: Replica): PartitionResult {
+  #withAborted(result: PartitionResult, replica: Replica, outcome?: TieredOutcome): PartitionResult {
     if (!this.#reader.isReadCommitted || this.isFollower) return result;
     if (result.records.byteLength === 0) return { ...result, abortedTransactions: [] };
     const { log } = replica;
     // The log went offline during the read, so the aborted transactions can no longer be determined.
     if (log === undefined) return failed(result.partition, ErrorCode.KAFKA_STORAGE_ERROR);
     const range = { from: result.partition.position.fetchOffset, to: endOffsetOf(result.records) };
-    return { ...result, abortedTransactions: log.abortedTransactions(range) };
+    return { ...result, abortedTransactions: outcome?.abortedTransactions?.() ?? log.abortedTransactions(range) };
   }
 }
 

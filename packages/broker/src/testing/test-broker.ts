@@ -10,11 +10,13 @@ import {
   randomUuid,
   RateLimitedLog,
   silentLogger,
+  type Bucket,
   type Chunks,
   type Logger,
   type World,
 } from '@tidelog/core';
 import { defaultLogConfig, LogStore, type LogConfig } from '@tidelog/log';
+import type { MetadataImage } from '@tidelog/metadata';
 import {
   TimeSlicer,
   type BoundHandler,
@@ -24,10 +26,13 @@ import {
   type RequestContext,
 } from '@tidelog/net';
 import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
+import { Manifests } from '@tidelog/remote';
 import { allowAll, type Authorizer } from '@tidelog/security';
 import { dataPathHandlers } from '../api/data-path-handlers.ts';
+import { RemoteReads, type RemoteReadsDeps } from '../fetch/remote-reads.ts';
 import { Replicas } from '../replication/replicas.ts';
 import type { ReplicationConfig } from '../replication/replication-deps.ts';
+import type { ReplicationRates } from '../replication/replication-quotas.ts';
 import { faultyDisk, type FaultyDisk } from './faulty-disk.ts';
 import { quotasWith } from './quotas.ts';
 import { readableMetrics } from './readable-metrics.ts';
@@ -57,6 +62,7 @@ export interface TestBrokerOptions {
   readonly replication?: Partial<ReplicationConfig>;
   readonly authorizer?: Authorizer;
   readonly logger?: Logger;
+  readonly bucket?: Bucket;
 }
 
 type FaultyWorld = Omit<World, 'disk'> & { readonly disk: FaultyDisk };
@@ -67,6 +73,7 @@ export class TestBroker {
   readonly directory: string;
   readonly store: LogStore;
   readonly replicas: Replicas;
+  readonly remoteReads: RemoteReads;
   /** The replica and topic metrics. */
   readonly metrics = readableMetrics();
   brokerEpoch: number;
@@ -93,19 +100,12 @@ export class TestBroker {
       brokerEpoch,
       logger,
       metrics: this.metrics,
-      replicationRates: ({ configs }) => {
-        const rateOf = (side: string): number => {
-          return Number(configs.clusterDefault().get(`${side}.replication.throttled.rate`) ?? Infinity);
-        };
-        return { leader: rateOf('leader'), follower: rateOf('follower') };
-      },
-      topicSettings: () => ({
-        log,
-        minInsyncReplicas,
-      }),
+      replicationRates,
+      topicSettings: () => ({ log, minInsyncReplicas }),
     });
     const producerIds = new ProducerIds({ world, logger: silentLogger, controller, nodeId, brokerEpoch });
     const { replicas } = this;
+    this.remoteReads = remoteReadsOf(options, { world, logger, metrics: this.metrics, replicas });
     const image = (): typeof replicas.image => replicas.image;
     const groups = { serves: () => false, transactionEnded: () => undefined };
     const markers = new PartitionMarkers({ world, replicas, groups, timeoutMs: 1000 });
@@ -128,6 +128,7 @@ export class TestBroker {
       store,
       nodeId,
       replicas,
+      remoteReads: this.remoteReads,
       transactions,
       verifier: new TransactionVerifier({ world, peers, image, here, verifies, timeoutMs: 1000, ...transactionConfig }),
       metrics: noMetrics,
@@ -205,6 +206,17 @@ export class TestBroker {
       exemptFromQuotas: () => undefined,
     };
   }
+}
+
+function replicationRates({ configs }: MetadataImage): ReplicationRates {
+  const rateOf = (side: string): number =>
+    Number(configs.clusterDefault().get(`${side}.replication.throttled.rate`) ?? Infinity);
+  return { leader: rateOf('leader'), follower: rateOf('follower') };
+}
+
+function remoteReadsOf({ nodeId, bucket }: TestBrokerOptions, deps: Omit<RemoteReadsDeps, 'config'>): RemoteReads {
+  const remote = bucket && { bucket, manifests: new Manifests(bucket) };
+  return new RemoteReads({ ...deps, remote, config: { nodeId, staticConfig: new Map() } });
 }
 
 /** Calls `callback` on abort, or immediately if already aborted, like the close callbacks of a connection. */

@@ -18,6 +18,8 @@ interface OffsetsFlags extends CommonFlags {
   readonly time: string;
 }
 
+const specNames = 'latest, earliest, max-timestamp, earliest-local, latest-tiered, earliest-pending-upload';
+
 const examples = `
 Examples:
   tidelog offsets orders                     latest offsets, printed as topic:partition:offset
@@ -39,7 +41,7 @@ export function addOffsets(program: Command): void {
     .option('--partitions <0,1,...>', 'include only these partitions of each topic')
     .option('--topic-partitions <a:0,b:1-3,...>', 'topic patterns with a partition or a range, whose end is excluded')
     .option('--exclude-internal-topics', 'omit internal topics such as __consumer_offsets')
-    .option('--time <when>', 'latest, earliest, max-timestamp, a date, or a Unix timestamp in ms', 'latest')
+    .option('--time <when>', `${specNames}, a date, or a Unix timestamp in ms`, 'latest')
     .addHelpText('after', examples)
     .action(show);
 }
@@ -102,6 +104,12 @@ const namedSpecs = new Map<string, OffsetSpec>([
   ['-2', 'earliest'],
   ['max-timestamp', 'max-timestamp'],
   ['-3', 'max-timestamp'],
+  ['earliest-local', 'earliest-local'],
+  ['-4', 'earliest-local'],
+  ['latest-tiered', 'latest-tiered'],
+  ['-5', 'latest-tiered'],
+  ['earliest-pending-upload', 'earliest-pending-upload'],
+  ['-6', 'earliest-pending-upload'],
 ]);
 
 function specOf(text: string): OffsetSpec {
@@ -109,7 +117,5 @@ function specOf(text: string): OffsetSpec {
   if (named !== undefined) return named;
   const timestamp = /^-?\d+$/.test(text) ? Number(text) : parseDate(text);
   if (timestamp >= 0) return dateOf(timestamp);
-  throw new Error(
-    `invalid --time "${text}": expected latest, earliest, max-timestamp, a valid ISO 8601 date or a timestamp in ms`,
-  );
+  throw new Error(`invalid --time "${text}": expected ${specNames}, a valid ISO 8601 date or a timestamp in ms`);
 }

@@ -18,8 +18,18 @@ import {
 /**
  * The offset to look up in a partition: the log start offset (`earliest`), the offset after the last readable record
  * (`latest`), the record with the highest timestamp (`max-timestamp`), or the first record at or after a date.
+ *
+ * With tiered storage, `earliest-local` is the first offset on the leader's disk, `latest-tiered` the last uploaded
+ * offset, and `earliest-pending-upload` the first offset that is not uploaded. The last two are -1 if there is none.
  */
-export type OffsetSpec = 'earliest' | 'latest' | 'max-timestamp' | Date;
+export type OffsetSpec =
+  | 'earliest'
+  | 'latest'
+  | 'max-timestamp'
+  | 'earliest-local'
+  | 'latest-tiered'
+  | 'earliest-pending-upload'
+  | Date;
 
 /**
  * The offsets to look up, by topic name. Each value is either one `OffsetSpec` for all partitions or an `OffsetSpec`
@@ -42,7 +52,14 @@ export interface ListOffsetsOptions extends AdminOptions {
   readonly fallBackToLatest?: boolean | undefined;
 }
 
-const timestamps = { latest: -1, earliest: -2, 'max-timestamp': -3 } as const;
+const timestamps = {
+  earliest: -2,
+  latest: -1,
+  'max-timestamp': -3,
+  'earliest-local': -4,
+  'latest-tiered': -5,
+  'earliest-pending-upload': -6,
+} as const;
 
 export const isOffsetSpec = (value: unknown): value is OffsetSpec => typeof value === 'string' || value instanceof Date;
 
@@ -52,7 +69,9 @@ const listAction = 'Cannot list the offsets of';
 export function checkOffsetSpec(action: string, value: unknown): void {
   const isDate = value instanceof Date && !Number.isNaN(value.getTime());
   if (isDate || (typeof value === 'string' && Object.hasOwn(timestamps, value))) return;
-  const expected = "'earliest', 'latest', 'max-timestamp' or a valid Date";
+  const expected = `${Object.keys(timestamps)
+    .map((name) => `'${name}'`)
+    .join(', ')} or a valid Date`;
   throw invalidArgument({ action, name: 'offset spec', value }, expected);
 }
 
@@ -69,7 +88,12 @@ export async function listOffsets(
         // Clamp dates before 1970 to 0, because negative timestamps have special meanings in the protocol.
         return { partitionIndex, timestamp: value instanceof Date ? Math.max(0, value.getTime()) : timestamps[value] };
       });
-      const request = { replicaId: -1, isolationLevel: readCommitted ? 1 : 0, topics };
+      const request = {
+        replicaId: -1,
+        isolationLevel: readCommitted ? 1 : 0,
+        topics,
+        timeoutMs: brokerTimeout(attempt),
+      };
       const response = await cluster.request(leader, ListOffsets, request, attempt);
       return partitionResponses(response.topics, ({ offset }) => offset);
     };

@@ -47,8 +47,16 @@ export const tieredStorageConfigs = {
   }),
   'log.remote.copy.lag.bytes': long(-1, { min: -1, update: 'cluster-wide', doc }),
   'log.remote.copy.lag.ms': long(0, { min: -1, update: 'cluster-wide', doc }),
+  'remote.fetch.cache.bytes': long(64 * 1024 * 1024, {
+    min: 1024 * 1024,
+    doc: 'Memory for records that consumers read from the bucket, including read-ahead and downloads in flight.',
+  }),
   'remote.fetch.max.wait.ms': int(500, { min: 1, update: 'cluster-wide', doc }),
-  'remote.list.offsets.request.timeout.ms': long(30_000, { min: 1, update: 'cluster-wide', doc }),
+  'remote.list.offsets.request.timeout.ms': long(30_000, {
+    min: 1,
+    update: 'cluster-wide',
+    doc: 'Time that a timestamp lookup waits for the bucket, unless the request has its own timeout.',
+  }),
   'remote.log.index.file.cache.total.size.bytes': long(1_073_741_824, {
     min: 1,
     importance: 'low',
@@ -69,7 +77,11 @@ export const tieredStorageConfigs = {
   'remote.log.manager.copy.quota.window.num': int(11, { min: 1, doc }),
   'remote.log.manager.copy.quota.window.size.seconds': int(1, { min: 1, doc }),
   'remote.log.manager.expiration.thread.pool.size': int(10, { min: 1, update: 'cluster-wide', doc }),
-  'remote.log.manager.fetch.max.bytes.per.second': long(longMax, { min: 1, update: 'cluster-wide', doc }),
+  'remote.log.manager.fetch.max.bytes.per.second': long(longMax, {
+    min: 1,
+    update: 'cluster-wide',
+    doc: 'Maximum rate at which one broker downloads records for consumers.',
+  }),
   'remote.log.manager.fetch.quota.window.num': int(11, { min: 1, doc }),
   'remote.log.manager.fetch.quota.window.size.seconds': int(1, { min: 1, doc }),
   'remote.log.manager.follower.thread.pool.size': int(2, { min: 1, update: 'cluster-wide', doc }),

@@ -10,7 +10,12 @@ const fullBudgetsBytes = 4 * 2 ** 30;
 const minScale = 1 / 8;
 
 /** The budgets that have a configuration key. */
-const budgetKeys = ['log.cleaner.dedupe.buffer.size', 'http.max.unread.response.bytes', 'prometheus.max.scrape.bytes'];
+const budgetKeys = [
+  'log.cleaner.dedupe.buffer.size',
+  'http.max.unread.response.bytes',
+  'prometheus.max.scrape.bytes',
+  'remote.fetch.cache.bytes',
+];
 
 /** Returns the factor, from 1/8 to 1, that applies to each default budget. */
 export function memoryScale(texts: Properties): number {

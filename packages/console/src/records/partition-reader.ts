@@ -41,6 +41,8 @@ interface FetchedBatch extends BatchSlice {
   readonly isVisible: boolean;
 }
 
+/** A fetch waits only if the records must be downloaded from tiered storage, or if the leader is new. */
+const maxWaitMs = 2500;
 const requestTimeoutMs = 3000;
 /** The maximum number of a batch's records that are held as objects. A compressed batch can have millions. */
 const maxDecodedRecords = 50_000;
@@ -93,7 +95,7 @@ export class PartitionReader {
     }
     const topics = [{ topic, topicId, partitions: [{ partition, fetchOffset, partitionMaxBytes: fetchBytes }] }];
     const request = {
-      maxWaitMs: 500,
+      maxWaitMs,
       minBytes: 1,
       maxBytes: fetchBytes,
       isolationLevel: Number(isReadCommitted),

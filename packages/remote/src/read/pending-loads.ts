@@ -6,7 +6,7 @@
 import { BucketError, type Clock, type Deadlines, type Millis } from '@tidelog/core';
 
 /** The remote part of one partition. */
-export interface RemoteLog {
+export interface ReadSource {
   /** The key of the committed manifest. */
   readonly manifest: string;
   /** Called for each failed download that a read of this partition has started. */
@@ -19,7 +19,7 @@ export interface ReadWaiter {
 }
 
 export interface ReadContext {
-  readonly log: RemoteLog;
+  readonly log: ReadSource;
   /** Undefined for read-ahead. */
   readonly waiter: ReadWaiter | undefined;
 }
@@ -70,7 +70,7 @@ export class PendingLoads {
     return new Miss(load.fault);
   }
 
-  #start(ids: readonly string[], log: RemoteLog, run: (state: LoadState) => Promise<unknown>): Load {
+  #start(ids: readonly string[], log: ReadSource, run: (state: LoadState) => Promise<unknown>): Load {
     const load: Load = { requestedAt: this.#clock.monotonic(), waiters: new Set() };
     for (const id of ids) this.#loads.set(id, load);
     const finish = (): void => {

@@ -47,6 +47,7 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
     quotas: parts.quotas,
     clusterId: parts.realClusterId,
     config: brokerConfig(config),
+    remote: parts.bucket && parts.manifests && { bucket: parts.bucket, manifests: parts.manifests },
     controllerTime: () => controllerTime({ nodeId: config.nodeId, raft, loader }),
     controller: controllerLink('controller', () => broker.controllerLost()),
     // Forwarded requests wait for commits, so they use a separate connection that cannot block heartbeats.

@@ -1,0 +1,186 @@
+/**
+ * Serves the offsets of a replica that are below its local log start offset, and so only in the bucket (KIP-405).
+ * Leaders and followers read alike, through the manifest that the controller has committed.
+ */
+import { effectiveBrokerConfig, type EffectiveConfigs } from '@tidelog/config';
+import {
+  BucketError,
+  Chunks,
+  RateLimitedLog,
+  type Bucket,
+  type Logger,
+  type Metrics,
+  type Millis,
+  type World,
+} from '@tidelog/core';
+import {
+  maxStoredPayloadBytes,
+  type AbortedTransaction,
+  type PartitionLog,
+  type ReadOutcome,
+  type TimestampedOffset,
+} from '@tidelog/log';
+import type { MetadataImage } from '@tidelog/metadata';
+import { ErrorCode, ProtocolError } from '@tidelog/protocol';
+import {
+  Miss,
+  RemoteReader,
+  type Manifests,
+  type ReadContext,
+  type ReadWaiter,
+  type TimestampSearch,
+} from '@tidelog/remote';
+import type { Replica, ReplicaRead } from '../replication/replica.ts';
+import type { Replicas } from '../replication/replicas.ts';
+
+export interface RemoteReadsDeps {
+  readonly world: World;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly replicas: Replicas;
+  readonly config: { readonly nodeId: number; readonly staticConfig: ReadonlyMap<string, string> };
+  /** Undefined unless remote.storage.url is set. */
+  readonly remote?: { readonly bucket: Bucket; readonly manifests: Manifests } | undefined;
+}
+
+/** Records from the bucket bring their aborted transactions, because the local log no longer knows them. */
+export type TieredOutcome = ReadOutcome & { readonly abortedTransactions?: () => AbortedTransaction[] };
+
+type Attempt<T> = (reader: RemoteReader, context: ReadContext) => T | Miss;
+
+export class RemoteReads {
+  readonly #deps: RemoteReadsDeps;
+  readonly #log: RateLimitedLog;
+  readonly #reader: RemoteReader | undefined;
+  #settings: { readonly configs: MetadataImage['configs']; readonly effective: EffectiveConfigs } | undefined;
+
+  constructor(deps: RemoteReadsDeps) {
+    const { world, logger, metrics, replicas, remote } = deps;
+    this.#deps = deps;
+    this.#log = new RateLimitedLog(world, logger);
+    if (remote === undefined) return;
+    const reader = new RemoteReader({
+      ...remote,
+      world,
+      deadlines: replicas.deadlines,
+      cacheBytes: this.#setting('remote.fetch.cache.bytes'),
+      maxBytesPerSecond: () => this.#setting('remote.log.manager.fetch.max.bytes.per.second'),
+    });
+    this.#reader = reader;
+    const help = 'Memory that the cache for remote reads uses, including downloads in flight.';
+    metrics.gaugeOf({ name: 'tidelog_remote_fetch_cache_bytes', help }, () => reader.cachedBytes);
+  }
+
+  /** remote.list.offsets.request.timeout.ms */
+  get lookupTimeoutMs(): Millis {
+    return this.#setting('remote.list.offsets.request.timeout.ms');
+  }
+
+  /**
+   * Reads from the tier that has the offset, without waiting for the bucket. If remote records are not in memory yet,
+   * the result is empty and `waiter` is woken later. An outage is never an error, because OFFSET_OUT_OF_RANGE would
+   * reset consumers.
+   */
+  read(replica: Replica, options: ReplicaRead, waiter: ReadWaiter): TieredOutcome | Promise<ReadOutcome> {
+    const { log } = replica;
+    const { offset } = options;
+    if (log === undefined || !isOnlyRemote(log, offset)) return replica.read(options);
+    if (offset < (log.tier.remote?.startOffset ?? 0)) return { kind: 'outOfRange' };
+    const upTo = Math.min(replica.endOf(options.upTo), log.localLogStartOffset);
+    const found = this.#attempt(replica, waiter, (reader, context) => reader.read({ ...options, upTo }, context));
+    // The batches up to the local start were removed by compaction, or lost before they were uploaded.
+    if (found === undefined) return replica.read({ ...options, offset: log.localLogStartOffset });
+    const data = { kind: 'data', firstOffset: offset, logStartOffset: log.logStartOffset, fromMemory: false } as const;
+    if (found instanceof Miss) {
+      if (found.fault === undefined) return { ...data, records: Chunks.empty };
+      return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: found.fault.message };
+    }
+    const counts = this.#deps.replicas.topicMetrics.of(replica.topic);
+    counts.remoteFetchRequests++;
+    counts.remoteFetchBytes += found.records.byteLength;
+    return { ...data, ...found };
+  }
+
+  /**
+   * Finds the first remote-only record with a timestamp at or after `timestamp`. Rejects with a ProtocolError:
+   * REQUEST_TIMED_OUT, or KAFKA_STORAGE_ERROR if an object is missing or corrupt.
+   */
+  offsetForTimestamp(replica: Replica, timestamp: number, timeoutMs: Millis): Promise<TimestampedOffset | undefined> {
+    return this.#search(replica, timeoutMs, (reader, search, context) =>
+      reader.findByTimestamp(timestamp, search, context),
+    );
+  }
+
+  /** Finds the remote-only record with the largest timestamp, if that is at least `atLeast`. Rejects as above. */
+  maxTimestamp(replica: Replica, atLeast: number, timeoutMs: Millis): Promise<TimestampedOffset | undefined> {
+    return this.#search(replica, timeoutMs, (reader, search, context) =>
+      reader.findMaxTimestamp(atLeast, search, context),
+    );
+  }
+
+  async #search<T>(
+    replica: Replica,
+    timeoutMs: Millis,
+    find: (reader: RemoteReader, search: TimestampSearch, context: ReadContext) => T | Miss | undefined,
+  ): Promise<T | undefined> {
+    const { replicas, world } = this.#deps;
+    const expiresAt = world.clock.monotonic() + timeoutMs;
+    for (;;) {
+      const { log } = replica;
+      if (log === undefined) throw new ProtocolError(ErrorCode.KAFKA_STORAGE_ERROR, 'the log directory is offline');
+      if (replica.isClosed || !isOnlyRemote(log, log.logStartOffset)) return undefined;
+      const maxPayloadBytes = maxStoredPayloadBytes(log.config);
+      const search = { from: log.logStartOffset, upTo: log.localLogStartOffset, maxPayloadBytes };
+      const { promise: woken, resolve: wake } = Promise.withResolvers<void>();
+      const found = this.#attempt(replica, { wake }, (reader, context) => find(reader, search, context));
+      if (!(found instanceof Miss)) return found;
+      if (found.fault !== undefined) throw new ProtocolError(ErrorCode.KAFKA_STORAGE_ERROR, found.fault.message);
+      const leftMs = expiresAt - world.clock.monotonic();
+      if (leftMs <= 0) throw new ProtocolError(ErrorCode.REQUEST_TIMED_OUT, 'the object store did not respond in time');
+      const deadline = replicas.deadlines.after(leftMs, wake);
+      await woken;
+      replicas.deadlines.cancel(deadline);
+    }
+  }
+
+  #attempt<T>(replica: Replica, waiter: ReadWaiter, attempt: Attempt<T>): T | Miss | undefined {
+    const manifest = replica.log?.tier.remote?.manifest ?? '';
+    if (manifest === '') return undefined;
+    const onFailure = (error: BucketError): void => this.#onFailure(replica, error);
+    if (this.#reader !== undefined) return attempt(this.#reader, { log: { manifest, onFailure }, waiter });
+    const fault = new BucketError('noBucket', manifest, 'remote.storage.url is not set on this broker');
+    onFailure(fault);
+    return new Miss(fault);
+  }
+
+  #onFailure({ topic, partition }: Replica, error: BucketError): void {
+    this.#deps.replicas.topicMetrics.of(topic).remoteFetchErrors++;
+    const fields = { topic, partition, error: error.message };
+    if (!error.isObjectFault) {
+      return this.#log.write(
+        'warn',
+        'outage',
+        fields,
+        'cannot read from the object store; consumers of remote records wait',
+      );
+    }
+    const message =
+      'an object in the bucket is missing or corrupt; reads of its offsets fail with KAFKA_STORAGE_ERROR. Check the ' +
+      'bucket with "tidelog remote verify", then restore the object or move the consumers past it';
+    this.#log.write('error', 'fault', fields, message);
+  }
+
+  #setting(key: string): number {
+    const { replicas, config } = this.#deps;
+    const { configs } = replicas.image;
+    if (this.#settings?.configs !== configs) {
+      const effective = effectiveBrokerConfig({ configs, brokerId: config.nodeId, staticConfig: config.staticConfig });
+      this.#settings = { configs, effective };
+    }
+    return Number(this.#settings.effective.get(key)?.value);
+  }
+}
+
+export function isOnlyRemote(log: PartitionLog, offset: number): boolean {
+  return offset >= log.logStartOffset && offset < log.localLogStartOffset;
+}
