@@ -19,10 +19,10 @@ const timesPerRound: Readonly<Record<Product['name'], number>> = { tidelog: 4, k
 
 const gaps = [
   { name: 'leader stopped: producer stall', maxMs: 200 },
-  { name: 'leader killed: producer stall', maxMs: 3000 },
+  { name: 'leader killed: producer stall', maxMs: 200 },
   { name: 'controller killed: election time', maxMs: 1500 },
   { name: 'controller killed: producer stall, no replica on it', maxMs: 200 },
-  { name: 'controller killed: producer stall, replica on it', maxMs: 3000 },
+  { name: 'controller killed: producer stall, replica on it', maxMs: 600 },
 ] as const;
 
 type Gap = (typeof gaps)[number]['name'];

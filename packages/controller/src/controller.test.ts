@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { Chunks, zeroUuid } from '@tidelog/core';
 import { decodeRecord, encodeRecord } from '@tidelog/metadata';
 import { bind, handler } from '@tidelog/net';
@@ -210,6 +211,35 @@ describe('Controller', () => {
     harness.world.pass(2000);
     harness.quorum.commit();
     expect(harness.controller.image.cluster.broker(1)?.fenced).toBe(false);
+  });
+
+  describe('after a broker disconnects', () => {
+    async function isFencedEarly(listens: { before: boolean; after: boolean }): Promise<boolean | undefined> {
+      const harness = await active();
+      const pass = async (ms: number): Promise<void> => {
+        for (let passed = 0; passed < ms; passed += 10) await setImmediate(harness.world.pass(10));
+      };
+      await harness.bringUp(2);
+      if (listens.before) harness.world.listening.add('localhost:9092');
+      await pass(200);
+      if (!listens.after) harness.world.listening.clear();
+      harness.disconnect(2);
+      await pass(300);
+      harness.quorum.commit();
+      return harness.controller.image.cluster.broker(2)?.fenced;
+    }
+
+    it('fences it before the grace period ends if its listener refuses connections', async () => {
+      expect(await isFencedEarly({ before: true, after: false })).toBe(true);
+    });
+
+    it('waits for the grace period if its listener still accepts connections', async () => {
+      expect(await isFencedEarly({ before: true, after: true })).toBe(false);
+    });
+
+    it('waits for the grace period if its advertised address was never reachable', async () => {
+      expect(await isFencedEarly({ before: false, after: false })).toBe(false);
+    });
   });
 
   it('includes only committed records in a snapshot', async () => {

@@ -43,6 +43,7 @@ import type { Authorizer, ClientQuotas } from '@tidelog/security';
 import type { Reject } from './api/controller-deps.ts';
 import { envelopeHandler } from './api/envelope.ts';
 import { controllerHandlers } from './api/handlers.ts';
+import { BrokerProbes } from './broker-probes.ts';
 import { CommitQueue } from './commit-queue.ts';
 import { countElections, monitorLimits, publishMetrics, type ControllerCounters } from './controller-metrics.ts';
 import { BrokerSessions } from './core/broker-sessions.ts';
@@ -78,6 +79,7 @@ export class Controller {
   readonly #options: ControllerOptions;
   readonly #state = new ControllerState();
   readonly #sessions: BrokerSessions;
+  readonly #probes: BrokerProbes;
   readonly #commits = new CommitQueue();
   readonly #counters: ControllerCounters;
   readonly #onLimit: ReturnType<typeof monitorLimits>;
@@ -91,6 +93,15 @@ export class Controller {
   constructor(options: ControllerOptions) {
     this.#options = options;
     this.#sessions = new BrokerSessions(options.config);
+    this.#probes = new BrokerProbes({
+      world: options.world,
+      nodeId: options.nodeId,
+      isDisconnected: (brokerId) => this.#sessions.isDisconnected(brokerId),
+      onRefused: (brokerId, brokerEpoch) => {
+        this.#sessions.connectionRefused(brokerId, brokerEpoch, options.world.clock.monotonic());
+        this.#periodic.submit({ kind: 'sessionsChanged' });
+      },
+    });
     this.#periodic = new Driver({
       world: options.world,
       core: new PeriodicCore(options.config, this.#sessions),
@@ -136,6 +147,7 @@ export class Controller {
     this.#becomeStandby();
     for (const resolve of this.#awaitingActivation.splice(0)) resolve();
     this.#periodic.stop();
+    this.#probes.stop();
   }
 
   /**
@@ -207,6 +219,7 @@ export class Controller {
     if (!this.isActive) return;
     this.#sessions.connectionLost(brokerId, connectionId, this.#options.world.clock.monotonic());
     this.#periodic.submit({ kind: 'sessionsChanged' });
+    void this.#probes.probe(brokerId);
   }
 
   #decide<Response>(
@@ -302,6 +315,7 @@ export class Controller {
       this.#guarded(() => {
         this.#state.commitTo({ offset: lastOffset, epoch });
         this.#commits.committed(lastOffset);
+        this.#probes.onCluster(this.image.cluster);
       });
       return undefined;
     }
@@ -323,6 +337,7 @@ export class Controller {
         if (decoded.length % recordsPerStep === 0) yield;
       }
       this.#state.replay(decoded, { offset: lastOffset, epoch });
+      this.#probes.onCluster(this.image.cluster);
     } catch (error) {
       this.#options.onFatal(asError(error));
     }
@@ -331,6 +346,7 @@ export class Controller {
   #onSnapshot(snapshot: SnapshotReader): void {
     this.#becomeStandby();
     this.#state.reset(decoded(snapshot.records()), { offset: snapshot.offset - 1, epoch: snapshot.epoch });
+    this.#probes.onCluster(this.image.cluster);
   }
 
   #onLeaderChange({ isLeader, epoch, leaderId }: LeaderChange): void {
@@ -347,7 +363,9 @@ export class Controller {
     const { image } = this.#state;
     this.#sessions.clear({ beginAt: image.offset });
     for (const { id, epoch: brokerEpoch, fenced } of image.cluster.brokers.values()) {
-      if (!fenced) this.#sessions.expect({ brokerId: id, brokerEpoch }, now);
+      if (fenced) continue;
+      this.#sessions.expect({ brokerId: id, brokerEpoch }, now);
+      void this.#probes.probe(id);
     }
     logger.info({ epoch, offset: image.offset }, 'became the active controller');
     this.#append(decideBootstrap({ image, config }), false);

@@ -9,6 +9,8 @@
  *    heartbeat ─▶ live ──(no heartbeat for the session timeout)──▶ expired: fence
  *                   └──(connection closed)─▶ grace ──(no heartbeat)──▶ expired: fence
  *    new controller ─▶ expected ──(no heartbeat within the failover grace)──▶ expired: fence
+ *
+ * Both grace periods end early if the broker's listeners refuse connections (see `BrokerProbes`).
  */
 import type { Millis } from '@tidelog/core';
 import type { ControllerConfig } from './controller-config.ts';
@@ -83,6 +85,19 @@ export class BrokerSessions {
     if (session?.connectionId !== connectionId) return;
     session.connectionId = undefined;
     session.expiresAt = Math.min(session.expiresAt, now + this.#timeouts.brokerReconnectGraceMs);
+  }
+
+  /** Returns true if the broker has a session but no open heartbeat connection. */
+  isDisconnected(brokerId: number): boolean {
+    const session = this.#sessions.get(brokerId);
+    return session !== undefined && session.connectionId === undefined;
+  }
+
+  /** Ends the grace period of a disconnected broker whose listeners refuse connections. */
+  connectionRefused(brokerId: number, brokerEpoch: number, now: Millis): void {
+    const session = this.#sessions.get(brokerId);
+    if (session?.brokerEpoch !== brokerEpoch || session.connectionId !== undefined) return;
+    session.expiresAt = Math.min(session.expiresAt, now);
   }
 
   /**

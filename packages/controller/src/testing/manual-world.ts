@@ -1,8 +1,17 @@
 /**
- * A `World` with a manual clock for controller tests. `endOfTurn` callbacks run when `settle()` is called. It has no
- * network, and the controller does not use its disk.
+ * A `World` with a manual clock for controller tests. `endOfTurn` callbacks run when `settle()` is called. Its
+ * network only accepts or refuses connections, and the controller does not use its disk.
  */
-import { MemoryDisk, SeededRandom, type Millis, type Network, type Timer, type World } from '@tidelog/core';
+import {
+  MemoryDisk,
+  SeededRandom,
+  type Millis,
+  type Network,
+  type Socket,
+  type SocketHandlers,
+  type Timer,
+  type World,
+} from '@tidelog/core';
 
 interface Scheduled {
   readonly at: Millis;
@@ -27,9 +36,19 @@ export class ManualWorld implements World {
   #atEndOfTurn: (() => void)[] = [];
   #now: Millis = 0;
 
-  get network(): Network {
-    throw new Error('ManualWorld has no network');
-  }
+  /** The addresses that accept connections, as `host:port`. */
+  readonly listening = new Set<string>();
+  readonly network: Network = {
+    listen: () => Promise.reject(new Error('ManualWorld cannot listen')),
+    connect: ({ host, port }) => {
+      const refused = Object.assign(new Error('connection refused'), { code: 'ECONNREFUSED' });
+      const handle = (handlers: SocketHandlers): void => {
+        const accepts = this.listening.has(`${host}:${port}`);
+        this.timers.after(1, () => (accepts ? handlers.onOpen?.() : handlers.onClose(refused)));
+      };
+      return { handle, destroy: () => undefined } as Partial<Socket> as Socket;
+    },
+  };
 
   /** Runs `endOfTurn` callbacks until none are left. */
   settle(): void {

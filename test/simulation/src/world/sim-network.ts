@@ -188,7 +188,7 @@ export class SimNetwork {
     const back = this.link(to.host, from.host);
     const listener = this.#listeners.get(`${to.host}:${to.port}`);
     if (listener === undefined) {
-      const rejected = new Error(`ECONNREFUSED ${to.host}:${to.port}`);
+      const rejected = Object.assign(new Error(`ECONNREFUSED ${to.host}:${to.port}`), { code: 'ECONNREFUSED' });
       this.#scheduler.after(back.delayMs(0), undefined, 'packet', () => client.failed(rejected));
       return false;
     }

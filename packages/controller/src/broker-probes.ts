@@ -1,0 +1,102 @@
+/**
+ * Detects a dead broker process by connecting to its listeners. The kernel accepts connections for a process that is
+ * overloaded or paused, so a refused connection shows that the process is gone.
+ *
+ * An advertised address can also be refused because it is meant for other networks, such as `localhost` outside a
+ * container. Every controller, active or standby, therefore connects once to each broker that is unfenced, and later
+ * probes only the listeners that accepted that connection.
+ */
+import type { Millis, Socket, Timer, World } from '@tidelog/core';
+import type { ClusterImage, Endpoint } from '@tidelog/metadata';
+
+export interface BrokerProbesOptions {
+  readonly world: World;
+  /** The controller's node ID. A broker in the same process is never probed. */
+  readonly nodeId: number;
+  /** Returns true while the active controller is waiting for the broker to connect. */
+  readonly isDisconnected: (brokerId: number) => boolean;
+  readonly onRefused: (brokerId: number, brokerEpoch: number) => void;
+}
+
+interface ProbedBroker {
+  readonly epoch: number;
+  readonly reachable: Endpoint[];
+}
+
+type Outcome = 'accepted' | 'refused' | 'unknown';
+
+/** The time from a broker's unfencing to the first connection. It also skips registrations that are only replayed. */
+const settleMs: Millis = 100;
+const connectTimeoutMs: Millis = 1000;
+/** A dying process closes its sockets one by one, so its listener may still accept the first probe. */
+const retryDelaysMs: readonly Millis[] = [20, 100];
+
+export class BrokerProbes {
+  readonly #options: BrokerProbesOptions;
+  readonly #brokers = new Map<number, ProbedBroker>();
+  readonly #sockets = new Set<Socket>();
+  #cluster: ClusterImage | undefined;
+  #settleTimer: Timer | undefined;
+  #isStopped = false;
+
+  constructor(options: BrokerProbesOptions) {
+    this.#options = options;
+  }
+
+  /** Call this whenever the committed metadata changes. */
+  onCluster(cluster: ClusterImage): void {
+    if (cluster === this.#cluster) return;
+    this.#cluster = cluster;
+    this.#settleTimer?.cancel();
+    this.#settleTimer = this.#options.world.timers.after(settleMs, () => this.#findReachableListeners(cluster));
+  }
+
+  /** Calls `onRefused` if all reachable listeners of the broker refuse connections before the broker reconnects. */
+  async probe(brokerId: number): Promise<void> {
+    const { world, isDisconnected, onRefused } = this.#options;
+    const broker = this.#brokers.get(brokerId);
+    if (broker === undefined || broker.reachable.length === 0) return;
+    for (const delayMs of [0, ...retryDelaysMs]) {
+      if (delayMs > 0) await new Promise<void>((resolve) => void world.timers.after(delayMs, resolve));
+      if (this.#isStopped || !isDisconnected(brokerId)) return;
+      const outcomes = await Promise.all(broker.reachable.map((endpoint) => this.#connect(endpoint)));
+      if (outcomes.every((outcome) => outcome === 'refused')) return onRefused(brokerId, broker.epoch);
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#settleTimer?.cancel();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  #findReachableListeners({ brokers }: ClusterImage): void {
+    for (const id of this.#brokers.keys()) if (brokers.get(id)?.fenced !== false) this.#brokers.delete(id);
+    for (const { id, epoch, fenced, endpoints } of brokers.values()) {
+      if (fenced || id === this.#options.nodeId || this.#brokers.get(id)?.epoch === epoch) continue;
+      const reachable: Endpoint[] = [];
+      this.#brokers.set(id, { epoch, reachable });
+      for (const endpoint of endpoints.values()) {
+        void this.#connect(endpoint).then((outcome) => outcome === 'accepted' && reachable.push(endpoint));
+      }
+    }
+  }
+
+  #connect({ host, port }: Endpoint): Promise<Outcome> {
+    return new Promise((resolve) => {
+      const socket = this.#options.world.network.connect({ host, port, timeoutMs: connectTimeoutMs });
+      this.#sockets.add(socket);
+      socket.handle({
+        onOpen: () => {
+          resolve('accepted');
+          socket.destroy();
+        },
+        onData: () => undefined,
+        onClose: (error) => {
+          this.#sockets.delete(socket);
+          resolve(error !== undefined && 'code' in error && error.code === 'ECONNREFUSED' ? 'refused' : 'unknown');
+        },
+      });
+    });
+  }
+}
