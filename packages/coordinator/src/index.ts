@@ -4,7 +4,6 @@ export type { ClientIdentity } from './group/core/classic/classic-join.ts';
 export type { LeaveResponse } from './group/core/classic/classic-membership.ts';
 export { joinError, syncError, type JoinResponse, type SyncResponse } from './group/core/classic/classic-responses.ts';
 export type { DescribedConsumerGroup } from './group/core/consumer/consumer-groups.ts';
-export { assignmentIn } from './group/core/consumer/consumer-protocol-bytes.ts';
 export { heartbeatError, type ConsumerHeartbeatResponse } from './group/core/consumer/consumer-responses.ts';
 export { defaultConsumerGroupTimings, defaultGroupConfig, type MigrationPolicy } from './group/core/group-config.ts';
 export { GroupCore } from './group/core/group-core.ts';
@@ -12,6 +11,7 @@ export type { Group } from './group/core/group-host.ts';
 export type { CommitTopic, FetchGroup, FetchInput, GroupInput } from './group/core/group-inputs.ts';
 export { decodeGroupRecord } from './group/core/group-record-codec.ts';
 export type { GroupRecord } from './group/core/group-records.ts';
+export type { GroupType, MemberSummary } from './group/core/group-type.ts';
 export type { DescribedGroup } from './group/core/group-views.ts';
 export {
   commitFailure,

@@ -5,7 +5,7 @@
  */
 import type { Group, GroupCore, GroupOffsets } from '@tidelog/coordinator';
 import type { Millis, TopicPartition } from '@tidelog/core';
-import { membersOf, type AssignedMember } from './assigned-members.ts';
+import { assignedMemberOf, type AssignedMember } from './assigned-members.ts';
 import { LogEnds, type LogEndsDeps } from './log-ends.ts';
 
 /** The lag of a group on a partition for which it has committed an offset. */
@@ -41,7 +41,7 @@ export interface GroupLagsDeps extends LogEndsDeps {
 interface GroupSnapshot {
   readonly groupId: string;
   readonly group: Group | undefined;
-  readonly protocol: string;
+  readonly core: GroupCore;
   readonly offsets: GroupOffsets | undefined;
   readonly commits: number;
 }
@@ -74,20 +74,20 @@ export class GroupLags {
     for (const core of this.#deps.cores()) {
       const { groups, offsets } = core;
       for (const [groupId, group] of groups) {
-        const protocol = core.protocolOf(group);
-        yield { groupId, group, protocol, offsets: offsets.ofGroup(groupId), commits: offsets.commitsOf(groupId) };
+        yield { groupId, group, core, offsets: offsets.ofGroup(groupId), commits: offsets.commitsOf(groupId) };
       }
       for (const [groupId, ofGroup] of offsets.groups()) {
         if (groups.has(groupId) || !offsets.hasAny(groupId)) continue;
-        yield { groupId, group: undefined, protocol: '', offsets: ofGroup, commits: offsets.commitsOf(groupId) };
+        yield { groupId, group: undefined, core, offsets: ofGroup, commits: offsets.commitsOf(groupId) };
       }
     }
   }
 
-  #lagOf({ groupId, group, protocol, offsets = new Map(), commits }: GroupSnapshot): GroupLag {
+  #lagOf({ groupId, group, core, offsets = new Map(), commits }: GroupSnapshot): GroupLag {
     const { replicas, world } = this.#deps;
     const now = world.clock.monotonic();
-    const members = membersOf(group, replicas.image);
+    const members =
+      (group && core.typeOf(group).members(group))?.map((one) => assignedMemberOf(one, replicas.image)) ?? [];
     const partitions: PartitionLag[] = [];
     for (const [topic, committed] of offsets) {
       const reader = new Map<number, AssignedMember>();
@@ -109,9 +109,7 @@ export class GroupLags {
     return {
       groupId,
       state: group?.state ?? 'Empty',
-      epoch: group?.kind === 'consumer' ? group.groupEpoch : (group?.generationId ?? 0),
-      protocolType: group?.kind === 'consumer' ? 'consumer' : (group?.protocolType ?? ''),
-      protocol,
+      ...(group === undefined ? { epoch: 0, protocolType: '', protocol: '' } : core.typeOf(group).summarize(group)),
       members,
       partitions,
       commits,

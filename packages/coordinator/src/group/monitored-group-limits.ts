@@ -2,8 +2,9 @@
 import { monitoredLimit, type StateLimit } from '@tidelog/core';
 import type { GroupConfig } from './core/group-config.ts';
 import type { GroupCore } from './core/group-core.ts';
-import { groupBytes, membersBytes, type GroupLimits } from './core/group-limits.ts';
+import { groupBytes, type GroupLimits } from './core/group-limits.ts';
 import type { Group } from './core/group-host.ts';
+import type { GroupType } from './core/group-type.ts';
 
 export function monitoredGroupLimits(
   deps: Parameters<typeof monitoredLimit>[0],
@@ -14,14 +15,19 @@ export function monitoredGroupLimits(
     const setting = `max.${kind.replaceAll('_', '.')}.bytes`;
     return monitoredLimit(deps, { kind, unit: 'bytes', setting, max, measure: () => sum(cores(), bytesOf) });
   };
-  const perGroup = (bytesOf: (group: Group) => number) => (core: GroupCore) => sum(core.groups.values(), bytesOf);
+  const perGroup = (bytesOf: (group: Group, type: GroupType) => number) => (core: GroupCore) =>
+    sum(core.groups.values(), (group) => bytesOf(group, core.typeOf(group)));
   return {
     groups: limit(
       'groups',
       config.groupsMaxBytes,
       perGroup(({ groupId }) => groupBytes(groupId)),
     ),
-    members: limit('group_members', config.membersMaxBytes, perGroup(membersBytes)),
+    members: limit(
+      'group_members',
+      config.membersMaxBytes,
+      perGroup((group, type) => type.membersBytes(group)),
+    ),
     offsets: limit('committed_offsets', config.offsetsMaxBytes, ({ offsets }) => offsets.bytes),
   };
 }

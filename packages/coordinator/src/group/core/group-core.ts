@@ -4,6 +4,8 @@
  *
  *    classic/   the classic protocol            offsets/   committed offsets, expiry
  *    consumer/  the consumer protocol (KIP-848)
+ *
+ * Whatever depends on the type of a group goes through `GroupType`.
  */
 import type { Millis } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -12,11 +14,14 @@ import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/
 import { SoftDeadlines } from '../../runtime/core/soft-deadlines.ts';
 import type { Requester } from '../../runtime/core/step-context.ts';
 import { Timeline } from '../../runtime/core/timeline.ts';
+import { classicGroupType } from './classic/classic-group-type.ts';
 import { ClassicGroups } from './classic/classic-groups.ts';
 import { ClassicJoin, fitsStringLimits, type JoinInput, type StaticReplaced } from './classic/classic-join.ts';
 import { ClassicMembership, type AssignmentWritten } from './classic/classic-membership.ts';
 import { ClassicRebalance } from './classic/classic-rebalance.ts';
-import { joinError, syncError } from './classic/classic-responses.ts';
+import { joinError } from './classic/classic-responses.ts';
+import { noClassicMembers } from './classic/no-classic-members.ts';
+import { consumerGroupType } from './consumer/consumer-group-type.ts';
 import { ConsumerGroups } from './consumer/consumer-groups.ts';
 import type { GroupConfig } from './group-config.ts';
 import type { Group, GroupHost, TopicPatterns } from './group-host.ts';
@@ -25,6 +30,7 @@ import { noGroupLimits, rejectOverLimit, type GroupLimits } from './group-limits
 import { decodeGroupRecord, encodeGroupRecord } from './group-record-codec.ts';
 import type { GroupRecord } from './group-records.ts';
 import type { GroupContext, OnDue } from './group-timers.ts';
+import type { ClassicApis, GroupType, TypeOf } from './group-type.ts';
 import { describedClassic, listedGroup } from './group-views.ts';
 import { OffsetExpiry } from './offsets/offset-expiry.ts';
 import { OffsetRecordReader, offsetRecordTypes } from './offsets/offset-record-codec.ts';
@@ -58,10 +64,11 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   readonly groups = new Map<string, Group>();
   readonly offsets = new OffsetStore(this.timeline);
   readonly limits: GroupLimits;
+  readonly typeOf: TypeOf = (group) => this.#types[group.kind];
+  readonly #types: Readonly<Record<Group['kind'], GroupType>>;
   readonly #timers = new SoftDeadlines<OnDue>();
   readonly #config: GroupConfig;
   readonly #classic: ClassicGroups;
-  readonly #rebalance: ClassicRebalance;
   readonly #joins: ClassicJoin;
   readonly #membership: ClassicMembership;
   readonly #consumer: ConsumerGroups;
@@ -90,16 +97,22 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
       clockLeadMs,
       write: (record, ctx) => this.#write(record, ctx),
     };
-    this.#rebalance = new ClassicRebalance(host);
-    this.#classic = new ClassicGroups(host, this.#rebalance);
-    this.#joins = new ClassicJoin(host, this.#rebalance);
-    this.#membership = new ClassicMembership(this.#rebalance);
-    this.#consumer = new ConsumerGroups(host, this.#classic, this.#rebalance);
-    this.#expiry = new OffsetExpiry(host, (groupId, ctx) => this.#deleteIfUnused(groupId, ctx));
-    this.#offsetRequests = new OffsetRequests(host, (group, memberId, ctx) => {
-      const member = group.members.get(memberId);
-      if (member !== undefined) this.#rebalance.armSession(group, member, ctx);
-    });
+    const rebalance = new ClassicRebalance(host);
+    this.#classic = new ClassicGroups(host, rebalance);
+    this.#joins = new ClassicJoin(host, rebalance);
+    this.#membership = new ClassicMembership(rebalance);
+    this.#consumer = new ConsumerGroups(host, this.#classic, rebalance);
+    this.#types = {
+      classic: classicGroupType(host, {
+        groups: this.#classic,
+        rebalance,
+        joins: this.#joins,
+        membership: this.#membership,
+      }),
+      consumer: consumerGroupType(this.#consumer, (input, ctx) => this.#joinNewGroup(input, ctx)),
+    };
+    this.#expiry = new OffsetExpiry(host, this.typeOf, (groupId, ctx) => this.#deleteIfUnused(groupId, ctx));
+    this.#offsetRequests = new OffsetRequests(host, this.typeOf);
   }
 
   step(input: GroupInput, ctx: GroupContext): void {
@@ -109,17 +122,15 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
         return this.#join(input, ctx);
       case 'sync': {
         const group = this.groups.get(input.request.groupId);
-        if (group?.kind === 'classic') return this.#membership.sync(group, input, ctx);
-        if (group?.kind === 'consumer') return this.#consumer.bridge.sync(group, input, ctx);
-        return ctx.replyNow(input.to, syncError(ErrorCode.UNKNOWN_MEMBER_ID));
+        return this.#classicApisOf(group).sync(group, input, ctx);
       }
-      case 'heartbeat':
-        return ctx.replyNow(input.to, { errorCode: this.#heartbeat(input.request, ctx) });
+      case 'heartbeat': {
+        const group = this.groups.get(input.request.groupId);
+        return ctx.replyNow(input.to, { errorCode: this.#classicApisOf(group).heartbeat(group, input.request, ctx) });
+      }
       case 'leave': {
         const group = this.groups.get(input.groupId);
-        if (group?.kind === 'consumer')
-          return ctx.reply(input.to, this.#consumer.bridge.leave(group, input.members, ctx));
-        return ctx.reply(input.to, this.#membership.leave(group, input.members, ctx));
+        return ctx.reply(input.to, this.#classicApisOf(group).leave(group, input.members, ctx));
       }
       case 'commitOffsets':
         return this.#commit(input, ctx);
@@ -169,11 +180,6 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     else this.#membership.assignmentWritten(settled, error, ctx);
   }
 
-  /** Returns the selected protocol of a classic group, or the server-side assignor of a consumer group. */
-  protocolOf(group: Group): string {
-    return group.kind === 'classic' ? (group.protocolName ?? '') : this.#consumer.epochs.assignorOf(group);
-  }
-
   tick(ctx: GroupContext): void {
     for (let due = this.#timers.popDue(ctx.now); due !== undefined; due = this.#timers.popDue(ctx.now)) due(ctx);
   }
@@ -204,10 +210,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     this.#image = this.#newestImage();
     // A group that only stores offsets has no record of its own.
     for (const groupId of this.offsets.groupIds()) if (!this.groups.has(groupId)) this.#classic.create(groupId);
-    for (const group of this.groups.values()) {
-      if (group.kind === 'classic') this.#classic.loaded(group, ctx);
-      else this.#consumer.armTimers(group, ctx);
-    }
+    for (const group of this.groups.values()) this.typeOf(group).loaded(group, ctx);
     // Run offset expiration soon, because it also removes the offsets of topics that were deleted while these groups
     // had no coordinator.
     const delayMs = Math.min(firstExpiryMs, this.#config.offsetsRetentionCheckIntervalMs);
@@ -216,16 +219,12 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
 
   reverted(ctx: GroupContext): void {
     this.#classic.reverted(ctx);
-    for (const group of this.groups.values()) if (group.kind === 'consumer') this.#consumer.reverted(group, ctx);
+    for (const group of this.groups.values()) this.typeOf(group).reverted?.(group, ctx);
   }
 
   *unload(): Generator<Requester> {
     yield* this.#joins.waiting();
-    for (const group of this.groups.values()) {
-      if (group.kind !== 'classic') continue;
-      yield* this.#classic.waiting(group);
-      group.state = 'Dead';
-    }
+    for (const group of this.groups.values()) yield* this.typeOf(group).unload?.(group) ?? [];
   }
 
   #join(input: { readonly type: 'join' } & JoinInput, ctx: GroupContext): void {
@@ -235,23 +234,19 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     if (sessionTimeoutMs < this.#config.minSessionTimeoutMs || sessionTimeoutMs > this.#config.maxSessionTimeoutMs) {
       return ctx.replyNow(to, joinError(ErrorCode.INVALID_SESSION_TIMEOUT, memberId));
     }
-    let group = this.groups.get(groupId);
-    if (group?.kind === 'consumer') {
-      if (!group.isEmpty) return this.#consumer.bridge.join(group, input, ctx);
-      // Replace the empty consumer group only for a new member. A request with a member ID is rejected below.
-      if (memberId === '') this.#consumer.delete(group, ctx);
-      group = undefined;
-    }
-    if (group === undefined && memberId !== '')
-      return ctx.replyNow(to, joinError(ErrorCode.UNKNOWN_MEMBER_ID, memberId));
-    this.#joins.join(group ?? this.#classic.create(groupId), input, ctx);
+    const group = this.groups.get(groupId);
+    if (group === undefined) this.#joinNewGroup(input, ctx);
+    else this.typeOf(group).classicApis.join(group, input, ctx);
   }
 
-  #heartbeat(request: Extract<GroupInput, { type: 'heartbeat' }>['request'], ctx: GroupContext): ErrorCode {
-    const group = this.groups.get(request.groupId);
-    if (group === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-    if (group.kind === 'consumer') return this.#consumer.bridge.heartbeat(group, request, ctx);
-    return this.#membership.heartbeat(group, request, ctx);
+  #joinNewGroup(input: JoinInput, ctx: GroupContext): void {
+    const { groupId, memberId } = input.request;
+    if (memberId === '') this.#joins.join(this.#classic.create(groupId), input, ctx);
+    else ctx.replyNow(input.to, joinError(ErrorCode.UNKNOWN_MEMBER_ID, memberId));
+  }
+
+  #classicApisOf(group: Group | undefined): ClassicApis<Group | undefined> {
+    return group === undefined ? noClassicMembers : this.typeOf(group).classicApis;
   }
 
   #commit(input: Extract<GroupInput, { type: 'commitOffsets' }>, ctx: GroupContext): void {
@@ -268,18 +263,12 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     if (group === undefined && !this.offsets.hasAny(groupId)) return ErrorCode.GROUP_ID_NOT_FOUND;
     if (group !== undefined && !group.isEmpty) return ErrorCode.NON_EMPTY_GROUP;
     this.#offsetRequests.deleteAll(groupId, ctx);
-    if (group !== undefined) this.#removeGroup(group, ctx);
+    if (group !== undefined) this.typeOf(group).delete(group, ctx);
     return ErrorCode.NONE;
   }
 
-  #removeGroup(group: Group, ctx: GroupContext): void {
-    if (group.kind === 'consumer') return this.#consumer.delete(group, ctx);
-    if (group.isPersisted) ctx.append({ type: 'classicGroup', groupId: group.groupId, value: null });
-    this.#classic.markDead(group);
-  }
-
   #list(): unknown {
-    const listed = Array.from(this.groups.values(), listedGroup);
+    const listed = Array.from(this.groups.values(), (group) => listedGroup(group, this.typeOf(group).summarize(group)));
     for (const [groupId] of this.offsets.groups()) {
       if (this.groups.has(groupId) || !this.offsets.hasAny(groupId)) continue;
       listed.push({ groupId, protocolType: '', groupState: 'Empty', groupType: 'classic' });
@@ -290,7 +279,8 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   #onMetadata(input: Extract<GroupInput, { type: 'metadataChanged' }>, ctx: GroupContext): void {
     this.#image = input.image;
     if (input.deletedTopics.size > 0) this.#offsetRequests.deleteTopics(input.deletedTopics, ctx);
-    this.#consumer.onMetadata(input.changedTopics);
+    if (input.changedTopics.size === 0) return;
+    for (const group of this.groups.values()) this.typeOf(group).topicsChanged?.(group, ctx);
   }
 
   /** Runs the next part of an offset expiration pass, then schedules either the following part or the next pass. */
@@ -305,7 +295,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     this.offsets.forget(groupId);
     if (this.offsets.hasAny(groupId) || this.offsets.hasPending(groupId)) return;
     const group = this.groups.get(groupId);
-    if (group?.isEmpty === true) this.#removeGroup(group, ctx);
+    if (group?.isEmpty === true) this.typeOf(group).delete(group, ctx);
   }
 
   #write(record: GroupRecord, ctx: GroupContext): void {

@@ -2,21 +2,18 @@
 import { ErrorCode, type DescribeGroups, type ListGroups, type ResponseInputOf } from '@tidelog/protocol';
 import { emptyBytes, metadataOf, type ClassicGroup } from './classic/classic-group.ts';
 import type { Group } from './group-host.ts';
+import type { GroupSummary } from './group-type.ts';
 
 export type ListedGroup = ResponseInputOf<typeof ListGroups>['groups'][number];
 export type DescribedGroup = ResponseInputOf<typeof DescribeGroups>['groups'][number];
 
-export function listedGroup(group: Group): ListedGroup {
-  const { groupId } = group;
-  if (group.kind === 'consumer') {
-    return { groupId, protocolType: 'consumer', groupState: group.state, groupType: 'consumer' };
-  }
-  return { groupId, protocolType: group.protocolType ?? '', groupState: group.state, groupType: 'classic' };
+export function listedGroup({ groupId, state, kind }: Group, { protocolType }: GroupSummary): ListedGroup {
+  return { groupId, protocolType, groupState: state, groupType: kind };
 }
 
 export function describedClassic(groupId: string, group: Group | undefined): DescribedGroup {
   if (group === undefined || group.kind !== 'classic' || group.state === 'Dead') {
-    const what = group?.kind === 'consumer' ? 'is not a classic group' : 'not found';
+    const what = group === undefined || group.state === 'Dead' ? 'not found' : 'is not a classic group';
     return {
       errorCode: ErrorCode.GROUP_ID_NOT_FOUND,
       errorMessage: `Group ${groupId} ${what}.`,

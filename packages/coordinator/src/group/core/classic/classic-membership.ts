@@ -101,9 +101,9 @@ export class ClassicMembership {
     return group.state === 'PreparingRebalance' ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
   }
 
-  leave(group: ClassicGroup | undefined, members: readonly Leaving[], ctx: GroupContext): LeaveResponse {
+  leave(group: ClassicGroup, members: readonly Leaving[], ctx: GroupContext): LeaveResponse {
     const results = members.map(({ memberId, groupInstanceId }) => {
-      const isKnown = group !== undefined && group.state !== 'Dead';
+      const isKnown = group.state !== 'Dead';
       const errorCode = isKnown
         ? this.#leaveOne(group, { memberId, groupInstanceId }, ctx)
         : ErrorCode.UNKNOWN_MEMBER_ID;

@@ -152,12 +152,6 @@ export class ConsumerGroups {
     this.armTimers(group, ctx);
   }
 
-  /** Makes every consumer group recheck its subscribed topics on its next heartbeat. */
-  onMetadata(changedTopics: ReadonlySet<string>): void {
-    if (changedTopics.size === 0) return;
-    for (const group of this.#host.groups.values()) if (group.kind === 'consumer') group.metadataIsStale = true;
-  }
-
   describe(groupId: string): DescribedConsumerGroup {
     const group = this.#host.groups.get(groupId);
     if (group?.kind !== 'consumer') {

@@ -8,34 +8,16 @@
  * event loop.
  */
 import { zeroUuid } from '@tidelog/core';
-import type { Group, GroupHost } from '../group-host.ts';
-import type { CommittedOffset } from '../group-records.ts';
+import type { GroupHost } from '../group-host.ts';
 import type { GroupContext } from '../group-timers.ts';
-
-type ExpiresFrom = (topic: string, offset: CommittedOffset) => number | undefined;
+import type { ExpiresFrom, TypeOf } from '../group-type.ts';
 
 /** The number of offsets to check before yielding to the event loop. Checking this many takes a few milliseconds. */
 const offsetsPerSlice = 2000;
 
-/** Returns a function that gives the start of an offset's retention period, or undefined if it has not started. */
-function expiresFrom(group: Group | undefined): ExpiresFrom {
-  if (group === undefined || (group.kind === 'classic' && group.isSimple)) return (_, offset) => offset.commitTimestamp;
-  if (group.kind === 'consumer') {
-    const subscribed = group.subscribedTopics();
-    const emptySince = group.isEmpty ? group.assignmentTimestamp : 0;
-    return (topic, { commitTimestamp }) => (subscribed.has(topic) ? undefined : Math.max(commitTimestamp, emptySince));
-  }
-  if (group.state === 'Empty') {
-    const { stateTimestamp } = group;
-    return (_, { commitTimestamp }) => (stateTimestamp < 0 ? commitTimestamp : stateTimestamp);
-  }
-  const subscribed = group.state === 'Stable' ? group.subscribedTopics : undefined;
-  if (subscribed === undefined) return () => undefined;
-  return (topic, { commitTimestamp }) => (subscribed.has(topic) ? undefined : commitTimestamp);
-}
-
 export class OffsetExpiry {
   readonly #host: GroupHost;
+  readonly #typeOf: TypeOf;
   /** Called after all offsets of a group have been checked. */
   readonly #onPassed: (groupId: string, ctx: GroupContext) => void;
   /** The groups that the current pass has not checked yet, or undefined between passes. */
@@ -43,8 +25,9 @@ export class OffsetExpiry {
   #groupId: string | undefined;
   #topics: string[] = [];
 
-  constructor(host: GroupHost, onPassed: (groupId: string, ctx: GroupContext) => void) {
+  constructor(host: GroupHost, typeOf: TypeOf, onPassed: (groupId: string, ctx: GroupContext) => void) {
     this.#host = host;
+    this.#typeOf = typeOf;
     this.#onPassed = onPassed;
   }
 
@@ -62,7 +45,7 @@ export class OffsetExpiry {
       const groupId = this.#groupId;
       const topic = groupId === undefined || offsets.hasPending(groupId) ? undefined : this.#topics.pop();
       if (groupId !== undefined && topic !== undefined) {
-        from ??= expiresFrom(groups.get(groupId));
+        from ??= this.#expiresFrom(groupId);
         budget -= this.#expire({ groupId, topic, from }, ctx);
         continue;
       }
@@ -82,6 +65,12 @@ export class OffsetExpiry {
   runFullPass(ctx: GroupContext): void {
     this.#groups = this.#groupId = undefined;
     while (!this.advance(ctx));
+  }
+
+  #expiresFrom(groupId: string): ExpiresFrom {
+    const group = this.#host.groups.get(groupId);
+    if (group === undefined) return (_, offset) => offset.commitTimestamp;
+    return this.#typeOf(group).offsetRules.expiresFrom(group);
   }
 
   /** Deletes a group's expired offsets for one topic. Returns the number of offsets checked. */

@@ -11,13 +11,13 @@ import {
   type OffsetFetch,
   type ResponseInputOf,
 } from '@tidelog/protocol';
-import type { ClassicGroup } from '../classic/classic-group.ts';
+import { consumerProtocolSince } from '../consumer/consumer-offset-rules.ts';
 import type { Group, GroupHost } from '../group-host.ts';
 import type { CommitInput, CommitTopic, FetchInput, OffsetDeleteRequest } from '../group-inputs.ts';
 import type { CommittedOffset, OffsetRecord } from '../group-records.ts';
 import type { GroupContext } from '../group-timers.ts';
+import type { OffsetRules, TypeOf } from '../group-type.ts';
 import { fitsWire } from '../text-limit.ts';
-import { commitError, fetchError, isStaleAt } from './commit-check.ts';
 
 export type CommitResponse = ResponseInputOf<typeof OffsetCommit>;
 type WireGroup = NonNullable<ResponseInputOf<typeof OffsetFetch>['groups']>[number];
@@ -51,18 +51,17 @@ export function commitFailure(topics: readonly CommitTopic[], errorCode: ErrorCo
 
 export class OffsetRequests {
   readonly #host: GroupHost;
-  /** Called when a classic member commits, which resets its session timeout like a heartbeat. */
-  readonly #onCommitted: (group: ClassicGroup, memberId: string, ctx: GroupContext) => void;
+  readonly #rulesOf: (group: Group) => OffsetRules<Group>;
 
-  constructor(host: GroupHost, onCommitted: (group: ClassicGroup, memberId: string, ctx: GroupContext) => void) {
+  constructor(host: GroupHost, typeOf: TypeOf) {
     this.#host = host;
-    this.#onCommitted = onCommitted;
+    this.#rulesOf = (group) => typeOf(group).offsetRules;
   }
 
   commit(group: Group | undefined, input: CommitInput, ctx: GroupContext): void {
-    const error = commitError(group, input);
+    const error = group === undefined ? unknownGroupError(input) : this.#rulesOf(group).commitError(group, input);
     if (error !== ErrorCode.NONE) return ctx.replyNow(input.to, commitFailure(input.topics, error));
-    if (group?.kind === 'classic') this.#onCommitted(group, input.memberId, ctx);
+    if (group !== undefined) this.#rulesOf(group).committed?.(group, input.memberId, ctx);
     // Keep only the last entry per partition. Otherwise duplicates would amplify the request, because each takes 14
     // bytes in the request but up to 32 KiB as a log record.
     const records = new Map<string, OffsetRecord>();
@@ -96,7 +95,8 @@ export class OffsetRequests {
       return ErrorCode.OFFSET_METADATA_TOO_LARGE;
     }
     const { name, topicId } = topic;
-    if (isStaleAt(group, input, { topicId, partition: partitionIndex })) return ErrorCode.STALE_MEMBER_EPOCH;
+    const isStale = group && this.#rulesOf(group).isStaleAt?.(group, input, { topicId, partition: partitionIndex });
+    if (isStale === true) return ErrorCode.STALE_MEMBER_EPOCH;
     const { offsets, offsetLimit } = this.#host;
     const isPending = input.producer !== undefined;
     const growth = offsets.growthOf({
@@ -121,7 +121,7 @@ export class OffsetRequests {
 
   fetch(group: Group | undefined, input: FetchInput, ctx: GroupContext): void {
     const { groupId, to } = input;
-    const errorCode = fetchError(group, input);
+    const errorCode = group === undefined ? ErrorCode.NONE : this.#rulesOf(group).fetchError(group, input);
     if (errorCode !== ErrorCode.NONE) return ctx.replyNow(to, { groupId, topics: [], errorCode });
     const topics = input.topics === null ? this.#fetchAll(input) : this.#fetchNamed(input, input.topics);
     ctx.reply(to, { groupId, topics, errorCode } satisfies FetchResponseGroup);
@@ -174,8 +174,8 @@ export class OffsetRequests {
     const { groupId, topics } = request;
     const isKnown = group !== undefined || this.#host.offsets.hasAny(groupId);
     if (!isKnown) return { errorCode: ErrorCode.GROUP_ID_NOT_FOUND, topics: [] };
-    const subscribed = group === undefined ? noTopics : subscribedOf(group);
-    if (subscribed === undefined) return { errorCode: ErrorCode.NON_EMPTY_GROUP, topics: [] };
+    const subscribed = group === undefined ? new Set() : this.#rulesOf(group).protectedTopics(group);
+    if (typeof subscribed === 'number') return { errorCode: subscribed, topics: [] };
     const results = topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(({ partitionIndex }) => {
@@ -220,11 +220,10 @@ export class OffsetRequests {
   }
 }
 
-const noTopics: ReadonlySet<string> = new Set();
-
-/** Returns the topics that the group's members subscribe to, or undefined if they cannot be determined. */
-function subscribedOf(group: Group): ReadonlySet<string> | undefined {
-  if (group.kind === 'consumer') return group.subscribedTopics();
-  if (group.state === 'Empty' || group.state === 'Dead') return noTopics;
-  return group.usesConsumerProtocol ? (group.subscribedTopics ?? undefined) : undefined;
+function unknownGroupError({ generationIdOrMemberEpoch, apiVersion, producer }: CommitInput): ErrorCode {
+  // A client that does not use group membership may commit offsets without an existing group.
+  if (generationIdOrMemberEpoch < 0) return ErrorCode.NONE;
+  // The TxnOffsetCommit handler converts the error for older versions of that API.
+  const knowsNotFound = producer !== undefined || apiVersion >= consumerProtocolSince;
+  return knowsNotFound ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.ILLEGAL_GENERATION;
 }
