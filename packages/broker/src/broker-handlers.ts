@@ -65,7 +65,7 @@ export function brokerHandlers(parts: BrokerParts): BoundHandler[] {
     ...dataHandlers(parts, log),
     ...metadataHandlers(parts),
     ...forwardedHandlers({ ...parts, nodeId: parts.config.nodeId }),
-    ...groupHandlers({ coordinator, authorizer, log }),
+    ...groupHandlers({ coordinator, authorizer, log, shareState: parts.shareState }),
     ...shareStateHandlers({ coordinator: parts.shareState.coordinator, authorizer, image: () => parts.replicas.image }),
     ...transactionHandlers({ ...parts, log, offsetsTopic: offsetsTopicSpec(config.internalTopics) }),
   ];

@@ -141,10 +141,23 @@ export class Broker {
       waitMs: topicCreationWaitMs,
       image: () => this.replicas.image,
     });
-    this.shareState = new ShareStateService({ ...options, replicas, topicCreation: this.#topicCreation });
+    this.shareState = new ShareStateService({
+      ...options,
+      replicas,
+      groups: this.groups,
+      topicCreation: this.#topicCreation,
+    });
     this.lags = new GroupLags({ world, replicas, peers, nodeId, cores: () => this.groups.cores() });
     const settingsOf = (image: MetadataImage, topic: string): WaitSettings | undefined => this.#waitsOf(image, topic);
-    this.#retention = new GroupRetention({ logger, metrics, store, replicas, peers, settingsOf });
+    this.#retention = new GroupRetention({
+      logger,
+      metrics,
+      store,
+      replicas,
+      peers,
+      settingsOf,
+      shareState: this.shareState.persister,
+    });
     const brokerEpoch = (): number => this.#lifecycle?.brokerEpoch ?? -1;
     this.#eviction = new ProducerEviction({ ...options, config: config.producerEviction, replicas: this.replicas });
     this.#producerIds = new ProducerIds({ world, logger, controller, nodeId, brokerEpoch });

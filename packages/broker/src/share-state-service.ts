@@ -1,9 +1,15 @@
 /** Assembles the parts of a broker that store and access the persistent state of share groups (KIP-932). */
-import { ShareCoordinator, ShareStateClient } from '@tidelog/coordinator';
+import {
+  ShareCoordinator,
+  ShareGroupStateManager,
+  ShareStateClient,
+  type GroupCoordinator,
+} from '@tidelog/coordinator';
 import type { Logger, Metrics, World } from '@tidelog/core';
 import type { MetadataDelta } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
 import type { BrokerConfig } from './broker-config.ts';
+import { ShareGroupOffsets } from './lag/share-group-offsets.ts';
 import type { Replicas } from './replication/replicas.ts';
 import { shareStateTopicSpec } from './topics/coordinator-topics.ts';
 import type { TopicCreation } from './topics/topic-creation.ts';
@@ -15,6 +21,7 @@ export interface ShareStateServiceDeps {
   readonly peers: PeerConnections;
   readonly config: BrokerConfig;
   readonly replicas: Replicas;
+  readonly groups: GroupCoordinator;
   readonly topicCreation: Pick<TopicCreation, 'ensure'>;
 }
 
@@ -23,6 +30,9 @@ export class ShareStateService {
   readonly coordinator: ShareCoordinator;
   /** Accesses the state of any share-partition in the cluster. */
   readonly persister: ShareStateClient;
+  /** Changes the state of the share groups that this broker coordinates. */
+  readonly manager: ShareGroupStateManager;
+  readonly offsets: ShareGroupOffsets;
 
   constructor(deps: ShareStateServiceDeps) {
     const { config, replicas, topicCreation } = deps;
@@ -34,6 +44,8 @@ export class ShareStateService {
       createStateTopic: () => topicCreation.ensure(shareStateTopicSpec(config.internalTopics)),
       writeTimeoutMs: config.shareCoordinator.writeTimeoutMs,
     });
+    this.manager = new ShareGroupStateManager(deps.groups, this.persister);
+    this.offsets = new ShareGroupOffsets({ ...deps, client: this.persister });
   }
 
   /** Call it after the replicas have applied the change. */
@@ -43,6 +55,7 @@ export class ShareStateService {
   }
 
   close(): void {
+    this.offsets.close();
     this.persister.close();
     this.coordinator.close();
   }

@@ -12,7 +12,10 @@ export type { CommitTopic, FetchGroup, FetchInput, GroupInput } from './group/co
 export { decodeGroupRecord } from './group/core/group-record-codec.ts';
 export type { GroupRecord } from './group/core/group-records.ts';
 export type { GroupType, MemberSummary } from './group/core/group-type.ts';
-export type { DescribedGroup } from './group/core/group-views.ts';
+export { undescribedGroup, type DescribedGroup } from './group/core/group-views.ts';
+export type { DescribedShareGroup } from './group/core/share/share-groups.ts';
+export type { ShareHeartbeatResponse } from './group/core/share/share-heartbeat.ts';
+export { ShareGroupStateManager } from './group/share-group-state-manager.ts';
 export {
   commitFailure,
   type CommitResponse,

@@ -37,13 +37,17 @@ beforeAll(async () => {
   const world = createNodeWorld();
   const options = { world, logger: silentLogger, superUsers: [admin.principal], allowEveryoneIfNoAclFound: false };
   standalone = await StandaloneBroker.start(world, new StandardAuthorizer(options));
-  const internal = ['__consumer_offsets', '__transaction_state'].map((name) => ({ name, topicId: randomUuid(random) }));
+  const internal = ['__consumer_offsets', '__transaction_state', '__share_group_state'].map((name) => ({
+    name,
+    topicId: randomUuid(random),
+  }));
   for (const { name, topicId } of [orders, ...internal]) {
     standalone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
   }
   standalone.commit({ type: 'featureLevel', name: 'group.version', featureLevel: 1 });
+  standalone.commit({ type: 'featureLevel', name: 'share.version', featureLevel: 2 });
   await until(
-    () => [...standalone.broker.replicas.all()].filter(({ role }) => role === 'leader').length === 3,
+    () => [...standalone.broker.replicas.all()].filter(({ role }) => role === 'leader').length === 4,
     'the leaders',
   );
   const initialized = async (): Promise<boolean> => {

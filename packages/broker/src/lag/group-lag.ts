@@ -74,6 +74,8 @@ export class GroupLags {
     for (const core of this.#deps.cores()) {
       const { groups, offsets } = core;
       for (const [groupId, group] of groups) {
+        // A share group commits no offsets. `ShareGroupOffsets` computes its lag.
+        if (group.kind === 'share') continue;
         yield { groupId, group, core, offsets: offsets.ofGroup(groupId), commits: offsets.commitsOf(groupId) };
       }
       for (const [groupId, ofGroup] of offsets.groups()) {

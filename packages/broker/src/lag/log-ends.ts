@@ -3,12 +3,11 @@
  * broker has an in-sync replica of a partition, it reads the high watermark locally. For all other partitions, it sends
  * batched ListOffsets requests to their leaders.
  */
-import type { Millis, World } from '@tidelog/core';
-import type { PeerConnection, PeerConnections } from '@tidelog/net';
-import { ErrorCode, ListOffsets } from '@tidelog/protocol';
-import type { TopicPartition } from '../../../core/src/topic-partition.ts';
+import type { TopicPartition, World } from '@tidelog/core';
+import type { PeerConnections } from '@tidelog/net';
 import type { Replicas } from '../replication/replicas.ts';
 import { LogEndHistory } from './core/log-end-history.ts';
+import { RemoteEndOffsets } from './remote-end-offsets.ts';
 
 export interface LogEndsDeps {
   readonly world: World;
@@ -23,18 +22,11 @@ interface SampledPartition {
   round: number;
 }
 
-/**
- * The timeout of ListOffsets requests. A metrics scrape waits for these requests, so the timeout is short to keep an
- * unresponsive broker from stalling the scrape.
- */
-const requestTimeoutMs: Millis = 1000;
 const partitionsPerStep = 256;
-const partitionsPerRequest = 1000;
-const latest = -1;
 
 export class LogEnds {
   readonly #deps: LogEndsDeps;
-  readonly #connections = new Map<number, PeerConnection>();
+  readonly #remote: RemoteEndOffsets;
   /**
    * The sample histories, by topic ID and partition. The map is reused across rounds, because rebuilding it would
    * account for most of the memory that a scrape allocates.
@@ -44,6 +36,7 @@ export class LogEnds {
 
   constructor(deps: LogEndsDeps) {
     this.#deps = deps;
+    this.#remote = new RemoteEndOffsets(deps.peers);
   }
 
   /** Returns the partition's history, or undefined if the last sampling round did not include it. */
@@ -91,8 +84,7 @@ export class LogEnds {
   }
 
   close(): void {
-    for (const connection of this.#connections.values()) connection.close();
-    this.#connections.clear();
+    this.#remote.close();
   }
 
   #isSeen(topicId: string, partition: number, round: number): boolean {
@@ -108,29 +100,10 @@ export class LogEnds {
     return known.history;
   }
 
-  async #fetchEndOffsets(leader: number, partitions: readonly TopicPartition[]): Promise<void> {
-    let connection = this.#connections.get(leader);
-    if (connection === undefined) {
-      this.#connections.set(leader, (connection = this.#deps.peers.open(leader, 'lag')));
-    }
-    const options = { timeoutMs: requestTimeoutMs };
-    for (let from = 0; from < partitions.length; from += partitionsPerRequest) {
-      const topics = Array.from(
-        Map.groupBy(partitions.slice(from, from + partitionsPerRequest), ({ topic }) => topic),
-        ([name, of]) => ({
-          name,
-          partitions: of.map(({ partition }) => ({ partitionIndex: partition, timestamp: latest })),
-        }),
-      );
-      const request = { replicaId: -1, isolationLevel: 0, topics };
-      const response = await connection.send(ListOffsets, request, options);
-      const now = this.#deps.world.clock.monotonic();
-      for (const { name, partitions: results } of response.topics) {
-        for (const { partitionIndex, errorCode, offset } of results) {
-          if (errorCode !== ErrorCode.NONE || offset < 0) continue;
-          this.of({ topic: name, partition: partitionIndex })?.observe(offset, now);
-        }
-      }
-    }
+  #fetchEndOffsets(leader: number, partitions: readonly TopicPartition[]): Promise<void> {
+    const { clock } = this.#deps.world;
+    return this.#remote.fetch(leader, partitions, (partition, end) =>
+      this.of(partition)?.observe(end, clock.monotonic()),
+    );
   }
 }

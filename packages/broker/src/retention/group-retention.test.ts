@@ -28,6 +28,7 @@ async function startAfterRun(responseReady: Promise<void>): Promise<number | und
   const partitions = [{ partitionIndex: 0, committedOffset: 2, errorCode: ErrorCode.NONE }];
   const response = { groups: [{ errorCode: ErrorCode.NONE, topics: [{ name: 'events', partitions }] }] };
   await new GroupRetention({
+    shareState: { callAll: () => Promise.resolve([]) },
     logger: silentLogger,
     metrics: noMetrics,
     store,

@@ -1,12 +1,13 @@
 /**
- * Implements `retention.waits.for.groups`. Records that the listed consumer groups have not consumed are kept beyond
+ * Implements `retention.waits.for.groups`. Records that the listed groups have not consumed are kept beyond
  * `retention.ms` and `retention.bytes`, up to `retention.waits.max.bytes` per partition.
  *
- * The leader decides: before each retention run, it fetches the groups' committed offsets from their coordinators.
- * Followers do not apply time or size retention to these topics and only follow the leader's log start offset, so that
- * the next leader still has the records. DeleteRecords and compaction ignore this setting.
+ * The leader decides: before each retention run, it fetches the groups' committed offsets from their coordinators,
+ * or the start offsets of share groups from the share coordinators. Followers do not apply time or size retention to
+ * these topics and only follow the leader's log start offset, so that the next leader still has the records.
+ * DeleteRecords and compaction ignore this setting.
  */
-import { coordinatorOf, offsetsTopic } from '@tidelog/coordinator';
+import { coordinatorOf, offsetsTopic, type ShareStateClient } from '@tidelog/coordinator';
 import type { LogFields, Logger, Metrics, Millis } from '@tidelog/core';
 import type { LogStore, PartitionLog, RetentionHold, RetentionHoldStats } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -26,6 +27,7 @@ export interface GroupRetentionDeps {
   readonly store: LogStore;
   readonly replicas: Replicas;
   readonly peers: PeerConnections;
+  readonly shareState: Pick<ShareStateClient, 'callAll'>;
   /** Returns undefined for a topic without `retention.waits.for.groups`. */
   readonly settingsOf: (image: MetadataImage, topic: string) => WaitSettings | undefined;
 }
@@ -140,6 +142,9 @@ export class GroupRetention {
       const options = { version: offsetFetchVersion, timeoutMs: requestTimeoutMs };
       const { groups } = await this.#coordinatorOf(groupId).send(OffsetFetch, request, options);
       const [group] = groups;
+      // OffsetFetch returns this error only for a share group.
+      if (group?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND)
+        return [groupId, await this.#fetchStartOffsets(groupId, topics)];
       if (group === undefined || group.errorCode !== ErrorCode.NONE) throw new Error(errorName(group?.errorCode ?? -1));
       for (const { name, partitions } of group.topics) {
         const topicId = image.topics.get(name)?.id ?? '';
@@ -152,6 +157,25 @@ export class GroupRetention {
       this.#deps.logger.warn(fields, "failed to fetch the group's committed offsets; retention keeps its records");
     }
     return [groupId, committed];
+  }
+
+  /** Fetches a share group's start offsets, below which all records are finished. An unknown one is -1. */
+  async #fetchStartOffsets(
+    groupId: string,
+    topics: ReadonlyMap<string, number[]>,
+  ): Promise<ReadonlyMap<string, number>> {
+    const { replicas, shareState } = this.#deps;
+    const keys = [...topics].flatMap(([name, partitions]) => {
+      const topicId = replicas.image.topics.get(name)?.id;
+      return topicId === undefined ? [] : partitions.map((partition) => ({ groupId, topicId, partition }));
+    });
+    const summaries = await shareState.callAll(
+      keys.map((key) => ({ operation: 'summary', key })),
+      requestTimeoutMs,
+    );
+    return new Map(
+      keys.map(({ topicId, partition }, at) => [keyOf(topicId, partition), summaries[at]?.startOffset ?? -1]),
+    );
   }
 
   #coordinatorOf(groupId: string): PeerConnection {

@@ -7,10 +7,12 @@ import {
   AddOffsetsToTxn,
   AddPartitionsToTxn,
   AlterReplicaLogDirs,
+  AlterShareGroupOffsets,
   ConsumerGroupDescribe,
   ConsumerGroupHeartbeat,
   DeleteGroups,
   DeleteRecords,
+  DeleteShareGroupOffsets,
   DescribeAcls,
   DescribeClientQuotas,
   DescribeCluster,
@@ -18,6 +20,7 @@ import {
   DescribeGroups,
   DescribeLogDirs,
   DescribeProducers,
+  DescribeShareGroupOffsets,
   DescribeTopicPartitions,
   DescribeTransactions,
   DescribeUserScramCredentials,
@@ -39,6 +42,8 @@ import {
   OffsetFetch,
   OffsetForLeaderEpoch,
   Produce,
+  ShareGroupDescribe,
+  ShareGroupHeartbeat,
   SyncGroup,
   TxnOffsetCommit,
   WriteTxnMarkers,
@@ -147,7 +152,7 @@ export const accessTable: readonly Access[] = [
     permissionType: 1,
   })),
   ...groupAccess(),
-  ...shareStateAccess(),
+  ...shareGroupAccess(),
   ...transactionAccess(),
 ];
 
@@ -195,9 +200,25 @@ function groupAccess(): Access[] {
   ];
 }
 
-function shareStateAccess(): Access[] {
+function shareGroupAccess(): Access[] {
   const partitions = [{ partition: 0, stateEpoch: 0, leaderEpoch: 0, startOffset: 0, stateBatches: [] }];
   return [
+    access(ShareGroupHeartbeat, ['READ GROUP', 'DESCRIBE TOPIC'], ({ name }) => ({
+      groupId: name,
+      memberId: 'member',
+      memberEpoch: 0,
+      subscribedTopicNames: [name],
+    })),
+    access(ShareGroupDescribe, ['DESCRIBE GROUP'], ({ name }) => ({
+      groupIds: [name],
+      includeAuthorizedOperations: true,
+    })),
+    access(DescribeShareGroupOffsets, ['DESCRIBE GROUP', 'DESCRIBE TOPIC'], ({ name }) => ({
+      groups: [{ groupId: name, topics: [{ topicName: name, partitions: [0] }] }],
+    })),
+    // The group in these requests is a consumer group, so api/share-groups tests the topic permissions.
+    access(AlterShareGroupOffsets, ['READ GROUP'], ({ name }) => ({ groupId: name, topics: [] })),
+    access(DeleteShareGroupOffsets, ['DELETE GROUP'], ({ name }) => ({ groupId: name, topics: [] })),
     access(FindCoordinator, ['CLUSTER_ACTION CLUSTER'], ({ name, topicId }) => ({
       keyType: 2,
       coordinatorKeys: [`${name}:${topicId}:0`],

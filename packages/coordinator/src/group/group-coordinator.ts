@@ -4,7 +4,7 @@
  * group's shard is on another broker or still loading, the request gets NOT_COORDINATOR or
  * COORDINATOR_LOAD_IN_PROGRESS.
  */
-import { effectiveGroupConfig } from '@tidelog/config';
+import { effectiveGroupConfig, shareGroupConfigOf, type ConfigContext } from '@tidelog/config';
 import type { Logger, Metrics, World } from '@tidelog/core';
 import type { MetadataDelta, MetadataImage } from '@tidelog/metadata';
 import { ErrorCode, type Codec } from '@tidelog/protocol';
@@ -14,6 +14,7 @@ import type { Requester } from '../runtime/core/step-context.ts';
 import type { LocalReplicas } from '../runtime/local-replicas.ts';
 import type { ConsumerGroupTimings, GroupConfig } from './core/group-config.ts';
 import { GroupCore } from './core/group-core.ts';
+import type { GroupHost } from './core/group-host.ts';
 import type { GroupInput } from './core/group-inputs.ts';
 import type { GroupRecord } from './core/group-records.ts';
 import type { ListedGroup } from './core/group-views.ts';
@@ -71,7 +72,7 @@ export class GroupCoordinator {
       makeCore: () =>
         new GroupCore({
           config,
-          timingsOf: (groupId) => this.#timingsOf(groupId),
+          timingsOf: (group) => this.#timingsOf(group),
           patterns,
           limits,
           image: () => this.#image,
@@ -173,22 +174,28 @@ export class GroupCoordinator {
     this.#runtime.close();
   }
 
-  #timingsOf(groupId: string): ConsumerGroupTimings {
+  #timingsOf({ kind, groupId }: Parameters<GroupHost['timingsOf']>[0]): ConsumerGroupTimings {
     const { nodeId, staticConfig } = this.#deps;
     const { configs } = this.#image;
-    // All groups without dynamic configuration share one cache entry.
-    const key = configs.group(groupId).size === 0 ? '' : groupId;
+    // All groups of a type that have no dynamic configuration share one cache entry.
+    const key = configs.group(groupId).size === 0 ? kind : `${kind}/${groupId}`;
     let timings = this.#timings.get(key);
     if (timings === undefined) {
-      const effective = effectiveGroupConfig({ configs, brokerId: nodeId, staticConfig }, key);
-      const number = (name: string): number => Number(effective.get(name)?.value);
-      timings = {
-        sessionTimeoutMs: number('consumer.session.timeout.ms'),
-        heartbeatIntervalMs: number('consumer.heartbeat.interval.ms'),
-        assignmentIntervalMs: number('consumer.assignment.interval.ms'),
-      };
+      timings = timingsByKind[kind]({ configs, brokerId: nodeId, staticConfig }, groupId);
       this.#timings.set(key, timings);
     }
     return timings;
   }
+}
+
+const timingsByKind = { consumer: consumerTimingsOf, share: shareGroupConfigOf };
+
+function consumerTimingsOf(context: ConfigContext, groupId: string): ConsumerGroupTimings {
+  const effective = effectiveGroupConfig(context, groupId);
+  const number = (name: string): number => Number(effective.get(name)?.value);
+  return {
+    sessionTimeoutMs: number('consumer.session.timeout.ms'),
+    heartbeatIntervalMs: number('consumer.heartbeat.interval.ms'),
+    assignmentIntervalMs: number('consumer.assignment.interval.ms'),
+  };
 }

@@ -21,7 +21,7 @@ export function monitoredGroupLimits(
     groups: limit(
       'groups',
       config.groupsMaxBytes,
-      perGroup(({ groupId }) => groupBytes(groupId)),
+      perGroup((group, type) => groupBytes(group.groupId) + (type.externalStateBytes?.(group) ?? 0)),
     ),
     members: limit(
       'group_members',

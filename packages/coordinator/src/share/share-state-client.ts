@@ -57,6 +57,7 @@ const retriable: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 ]);
 
 const unavailable = emptyResult(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+const callsPerIteration = 250;
 const minBackoffMs: Millis = 5;
 const maxBackoffMs: Millis = 200;
 /** The time to keep retrying, as a multiple of the write timeout. */
@@ -105,6 +106,17 @@ export class ShareStateClient implements ShareStatePersister {
     }
     this.#pending--;
     return result;
+  }
+
+  /** Makes many calls without blocking the event loop, and returns their results in order. */
+  async callAll(calls: readonly ShareStateCall[], retryMs?: Millis): Promise<ShareStateResult[]> {
+    const results: Promise<ShareStateResult>[] = [];
+    for (const call of calls) {
+      results.push(this.call(call, retryMs));
+      if (results.length % callsPerIteration !== 0) continue;
+      await new Promise<void>((resolve) => void this.#deps.world.timers.after(0, resolve));
+    }
+    return await Promise.all(results);
   }
 
   /** Closes the connection to a fenced broker, so that the calls in flight to it are retried with its successor. */

@@ -5,14 +5,12 @@ import { heartbeatError, type ConsumerHeartbeatResponse } from '@tidelog/coordin
 import { handler } from '@tidelog/net';
 import { ConsumerGroupHeartbeat, ErrorCode, type RequestOf } from '@tidelog/protocol';
 import { logRejectedPattern } from '../rejected-pattern.ts';
-import { authorizeGroup, authorizeTopic } from './group-authorization.ts';
+import { authorizeTopic } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
+import { checkHeartbeat } from './heartbeat-check.ts';
 import { clientOf } from './join-group.ts';
 
 export const groupVersionFeature = 'group.version';
-
-/** The coordinator sorts and encodes a subscription in one step, so its length determines how long that step takes. */
-const maxSubscribedTopics = 10_000;
 
 export const consumerGroupHeartbeat = handler(
   ConsumerGroupHeartbeat,
@@ -22,23 +20,13 @@ export const consumerGroupHeartbeat = handler(
     request: RequestOf<typeof ConsumerGroupHeartbeat>,
     context,
   ): ConsumerHeartbeatResponse | Promise<ConsumerHeartbeatResponse> => {
-    const { groupId, subscribedTopicNames } = request;
+    const { groupId } = request;
     const failed = (error: ErrorCode): ConsumerHeartbeatResponse => heartbeatError(error, null);
     const isOn =
       coordinator.config.consumerProtocolEnabled && coordinator.image.features.get(groupVersionFeature) === 1;
     if (!isOn) return failed(ErrorCode.UNSUPPORTED_VERSION);
-    if (!authorizeGroup(authorizer, context, { operation: 'READ', groupId })) {
-      return failed(ErrorCode.GROUP_AUTHORIZATION_FAILED);
-    }
-    if (subscribedTopicNames !== null && subscribedTopicNames.length > maxSubscribedTopics) {
-      const reason = `a subscription exceeds the fixed limit of ${maxSubscribedTopics} topic names: use a pattern`;
-      log.write('warn', 'subscription', { principal: context.principal, groupId }, reason);
-      return heartbeatError(ErrorCode.INVALID_REQUEST, reason);
-    }
-    const hidden = subscribedTopicNames?.some(
-      (topic) => !authorizeTopic(authorizer, context, { operation: 'DESCRIBE', topic }),
-    );
-    if (hidden === true) return failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    const rejection = checkHeartbeat({ authorizer, log }, request, context);
+    if (rejection !== undefined) return rejection;
     const canDescribe = (topic: string): boolean =>
       authorizeTopic(authorizer, context, { operation: 'DESCRIBE', topic, purpose: 'filter' });
     const input = { type: 'consumerHeartbeat', request, apiVersion: context.apiVersion, canDescribe } as const;

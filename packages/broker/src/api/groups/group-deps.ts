@@ -2,9 +2,11 @@
 import type { GroupCoordinator } from '@tidelog/coordinator';
 import type { RateLimitedLog } from '@tidelog/core';
 import type { Authorizer } from '@tidelog/security';
+import type { ShareStateService } from '../../share-state-service.ts';
 
 export interface GroupDeps {
   readonly coordinator: GroupCoordinator;
+  readonly shareState: ShareStateService;
   readonly log: RateLimitedLog;
   readonly authorizer: Authorizer;
 }

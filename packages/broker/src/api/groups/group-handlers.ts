@@ -1,5 +1,10 @@
 /** Returns the handlers of the group and offset APIs, bound to the group coordinator. */
 import { bind, type BoundHandler } from '@tidelog/net';
+import { alterShareGroupOffsets } from '../share-groups/alter-share-group-offsets.ts';
+import { deleteShareGroupOffsets } from '../share-groups/delete-share-group-offsets.ts';
+import { describeShareGroupOffsets } from '../share-groups/describe-share-group-offsets.ts';
+import { shareGroupDescribe } from '../share-groups/share-group-describe.ts';
+import { shareGroupHeartbeat } from '../share-groups/share-group-heartbeat.ts';
 import { consumerGroupDescribe } from './consumer-group-describe.ts';
 import { consumerGroupHeartbeat } from './consumer-group-heartbeat.ts';
 import { deleteGroups } from './delete-groups.ts';
@@ -28,5 +33,10 @@ export function groupHandlers(deps: GroupDeps): BoundHandler[] {
     bind(describeGroups, deps),
     bind(consumerGroupHeartbeat, deps),
     bind(consumerGroupDescribe, deps),
+    bind(shareGroupHeartbeat, deps),
+    bind(shareGroupDescribe, deps),
+    bind(describeShareGroupOffsets, deps),
+    bind(deleteShareGroupOffsets, deps),
+    bind(alterShareGroupOffsets, deps),
   ];
 }

@@ -46,7 +46,7 @@ interface OffsetTopicsCheck {
 
 /** Splits the request's topics into valid ones, resolved to name and ID, and error results for the rest. */
 export function checkOffsetTopics(
-  { coordinator, authorizer }: Omit<GroupDeps, 'log'>,
+  { coordinator, authorizer }: Pick<GroupDeps, 'coordinator' | 'authorizer'>,
   { request, context, byId }: OffsetTopicsCheck,
 ): { topics: CommitTopic[]; rejected: TopicResult[] } {
   const topics: CommitTopic[] = [];

@@ -3,7 +3,7 @@ import type { Millis } from '@tidelog/core';
 
 export type MigrationPolicy = 'disabled' | 'upgrade' | 'downgrade' | 'bidirectional';
 
-/** The timeouts of one consumer group: the broker's `group.consumer.*` settings with the group's dynamic overrides. */
+/** The timeouts of a consumer or share group: the broker's settings with the group's dynamic overrides. */
 export interface ConsumerGroupTimings {
   readonly sessionTimeoutMs: Millis;
   readonly heartbeatIntervalMs: Millis;

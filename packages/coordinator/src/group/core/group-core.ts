@@ -2,8 +2,8 @@
  * The group coordinator's state machine for one partition of __consumer_offsets. It looks up the group for each input
  * and dispatches to the component that handles it:
  *
- *    classic/   the classic protocol            offsets/   committed offsets, expiry
- *    consumer/  the consumer protocol (KIP-848)
+ *    classic/   the classic protocol             offsets/   committed offsets, expiry
+ *    consumer/  the consumer protocol (KIP-848)  share/     share groups (KIP-932)
  *
  * Whatever depends on the type of a group goes through `GroupType`.
  */
@@ -36,6 +36,9 @@ import { OffsetExpiry } from './offsets/offset-expiry.ts';
 import { OffsetRecordReader, offsetRecordTypes } from './offsets/offset-record-codec.ts';
 import { OffsetRequests } from './offsets/offset-requests.ts';
 import { OffsetStore } from './offsets/offset-store.ts';
+import { ShareGroupType } from './share/share-group-type.ts';
+import type { ShareInput } from './share/share-inputs.ts';
+import { isShareRecord } from './share/share-records.ts';
 
 export interface GroupCoreOptions {
   readonly config: GroupConfig;
@@ -72,6 +75,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   readonly #joins: ClassicJoin;
   readonly #membership: ClassicMembership;
   readonly #consumer: ConsumerGroups;
+  readonly #share: ShareGroupType;
   readonly #offsetRequests: OffsetRequests;
   readonly #reader = new OffsetRecordReader();
   readonly #expiry: OffsetExpiry;
@@ -93,6 +97,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
       groups: this.groups,
       offsets: this.offsets,
       offsetLimit: limits.offsets,
+      groupLimit: limits.groups,
       image: () => this.#image,
       clockLeadMs,
       write: (record, ctx) => this.#write(record, ctx),
@@ -102,7 +107,9 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     this.#joins = new ClassicJoin(host, rebalance);
     this.#membership = new ClassicMembership(rebalance);
     this.#consumer = new ConsumerGroups(host, this.#classic, rebalance);
+    this.#share = new ShareGroupType(host);
     this.#types = {
+      share: this.#share,
       classic: classicGroupType(host, {
         groups: this.#classic,
         rebalance,
@@ -148,10 +155,12 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   }
 
   #administer(
-    input: Extract<
-      GroupInput,
-      { type: 'deleteOffsets' | 'deleteGroup' | 'describeClassic' | 'describeConsumer' | 'list' | 'expire' }
-    >,
+    input:
+      | Extract<
+          GroupInput,
+          { type: 'deleteOffsets' | 'deleteGroup' | 'describeClassic' | 'describeConsumer' | 'list' | 'expire' }
+        >
+      | ShareInput,
     ctx: GroupContext,
   ): void {
     const { to } = input;
@@ -171,6 +180,8 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
       case 'expire':
         this.#expiry.runFullPass(ctx);
         return ctx.reply(to, undefined);
+      default:
+        return this.#share.step(input, ctx);
     }
   }
 
@@ -261,10 +272,14 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   #deleteGroup(groupId: string, ctx: GroupContext): ErrorCode {
     const group = this.groups.get(groupId);
     if (group === undefined && !this.offsets.hasAny(groupId)) return ErrorCode.GROUP_ID_NOT_FOUND;
-    if (group !== undefined && !group.isEmpty) return ErrorCode.NON_EMPTY_GROUP;
+    if (group !== undefined && !this.#isDeletable(group)) return ErrorCode.NON_EMPTY_GROUP;
     this.#offsetRequests.deleteAll(groupId, ctx);
     if (group !== undefined) this.typeOf(group).delete(group, ctx);
     return ErrorCode.NONE;
+  }
+
+  #isDeletable(group: Group): boolean {
+    return group.isEmpty && (this.typeOf(group).externalStateBytes?.(group) ?? 0) === 0;
   }
 
   #list(): unknown {
@@ -295,7 +310,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     this.offsets.forget(groupId);
     if (this.offsets.hasAny(groupId) || this.offsets.hasPending(groupId)) return;
     const group = this.groups.get(groupId);
-    if (group?.isEmpty === true) this.typeOf(group).delete(group, ctx);
+    if (group !== undefined && this.#isDeletable(group)) this.typeOf(group).delete(group, ctx);
   }
 
   #write(record: GroupRecord, ctx: GroupContext): void {
@@ -306,6 +321,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   #replay(record: GroupRecord): void {
     if (record.type === 'offset') this.offsets.replay(record);
     else if (record.type === 'classicGroup') this.#classic.replay(record.groupId, record.value);
+    else if (isShareRecord(record)) this.#share.replay(record);
     else this.#consumer.replay(record);
   }
 }

@@ -12,8 +12,9 @@ import type { ConsumerGroupTimings, GroupConfig } from './group-config.ts';
 import type { GroupRecord } from './group-records.ts';
 import type { GroupContext, OnDue } from './group-timers.ts';
 import type { OffsetStore } from './offsets/offset-store.ts';
+import type { ShareGroup } from './share/share-group.ts';
 
-export type Group = ClassicGroup | ConsumerGroup;
+export type Group = ClassicGroup | ConsumerGroup | ShareGroup;
 
 /**
  * The names of all topics. A new object is created whenever any topic changes, so comparing references detects a
@@ -37,7 +38,7 @@ export interface TopicPatterns {
 
 export interface GroupHost {
   readonly config: GroupConfig;
-  readonly timingsOf: (groupId: string) => ConsumerGroupTimings;
+  readonly timingsOf: (group: ConsumerGroup | ShareGroup) => ConsumerGroupTimings;
   readonly patterns: TopicPatterns;
   readonly timeline: Timeline;
   readonly timers: SoftDeadlines<OnDue>;
@@ -45,6 +46,8 @@ export interface GroupHost {
   readonly offsets: OffsetStore;
   /** The broker's limit on the memory of committed offsets, in bytes. */
   readonly offsetLimit: StateLimit;
+  /** The broker's limit on the memory of groups, in bytes. */
+  readonly groupLimit: StateLimit;
   image(): MetadataImage;
   /**
    * Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Offset expiration

@@ -4,6 +4,7 @@ import type { ConsumerGroupHeartbeat, OffsetCommit, OffsetDelete, OffsetFetch, R
 import type { Requester, TransactionalProducer } from '../../runtime/core/step-context.ts';
 import type { ClientIdentity, JoinInput } from './classic/classic-join.ts';
 import type { HeartbeatRequest, LeaveRequest, SyncRequest } from './classic/classic-membership.ts';
+import type { ShareInput } from './share/share-inputs.ts';
 
 export type CommitRequest = RequestOf<typeof OffsetCommit>;
 export type FetchGroup = RequestOf<typeof OffsetFetch>['groups'][number];
@@ -80,6 +81,7 @@ export type GroupInput =
   | { readonly type: 'list'; readonly to: Requester }
   | { readonly type: 'expire'; readonly to: Requester }
   | ConsumerHeartbeatInput
+  | ShareInput
   | {
       readonly type: 'transactionEnded';
       readonly producerId: number;

@@ -9,11 +9,12 @@ import { joinError, syncError } from './classic/classic-responses.ts';
 import { joinEpoch } from './consumer/consumer-member.ts';
 import { heartbeatError } from './consumer/consumer-responses.ts';
 import type { Group } from './group-host.ts';
-import type { ConsumerHeartbeatInput, GroupInput } from './group-inputs.ts';
+import type { ConsumerHeartbeatRequest, GroupInput } from './group-inputs.ts';
 import type { GroupContext } from './group-timers.ts';
 import type { TypeOf } from './group-type.ts';
 import { allowanceBytes, memberBytes, type SizedMember } from './member-bytes.ts';
 import { commitFailure } from './offsets/offset-requests.ts';
+import type { ShareHeartbeatInput } from './share/share-inputs.ts';
 
 /** The limits that all shards of a broker share, in bytes. */
 export type GroupLimits = Readonly<Record<'groups' | 'members' | 'offsets', StateLimit>>;
@@ -56,7 +57,8 @@ function limitResponse({ limits, groups, typeOf }: LimitedGroups, input: GroupIn
       const growth = group && typeOf(group).classicApis.syncGrowth?.(group, input.request);
       return limits.members.admit(growth ?? 0, now) ? undefined : syncError(full);
     }
-    case 'consumerHeartbeat': {
+    case 'consumerHeartbeat':
+    case 'shareHeartbeat': {
       const { groupId, memberEpoch } = input.request;
       if (memberEpoch === joinEpoch && !hasGroup(groupId)) {
         return heartbeatError(full, 'The coordinator has no capacity for more groups (max.groups.bytes).');
@@ -89,8 +91,14 @@ function joinGrowth(
   return known === undefined ? bytes + allowanceBytes : bytes - memberBytes(known);
 }
 
-function heartbeatGrowth(group: Group | undefined, { request, client }: ConsumerHeartbeatInput): number {
-  const { memberId, memberEpoch, instanceId } = request;
+/** A ConsumerGroupHeartbeat, or a ShareGroupHeartbeat, which has fewer fields. */
+interface HeartbeatInput {
+  readonly request: ShareHeartbeatInput['request'] & Partial<ConsumerHeartbeatRequest>;
+  readonly client: ShareHeartbeatInput['client'];
+}
+
+function heartbeatGrowth(group: Group | undefined, { request, client }: HeartbeatInput): number {
+  const { memberId, memberEpoch, instanceId = null } = request;
   const member = group?.members.get(memberIdOf(group, memberId, instanceId));
   if (memberEpoch < joinEpoch || (member === undefined && memberEpoch > joinEpoch)) return 0;
   const known: SizedMember | undefined = member;

@@ -3,7 +3,7 @@
  * with an int16 version. Offset commits, which can number in the millions, have a faster decoder in
  * offset-record-codec.ts.
  */
-import { Chunks, unreachable } from '@tidelog/core';
+import { Chunks } from '@tidelog/core';
 import {
   ConsumerGroupCurrentMemberAssignmentKey,
   ConsumerGroupCurrentMemberAssignmentValue,
@@ -28,6 +28,7 @@ import type { EncodedRecord } from '../../runtime/core/shard-core.ts';
 import { assignmentOf, partitionsOf, type AssignedPartitions } from './consumer/assignment.ts';
 import type { MemberSubscription } from './consumer/consumer-member.ts';
 import type { CurrentAssignment, GroupRecord, OffsetRecord } from './group-records.ts';
+import { decodeShareRecord, encodeShareRecord } from './share/share-records.ts';
 
 export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
   const { groupId } = record;
@@ -64,7 +65,7 @@ export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
         key: keyOf(ConsumerGroupTargetAssignmentMemberKey, { groupId, memberId: record.memberId }),
         value:
           record.value &&
-          valueOf(ConsumerGroupTargetAssignmentMemberValue, { topicPartitions: mutable(partitionsOf(record.value)) }),
+          valueOf(ConsumerGroupTargetAssignmentMemberValue, { topicPartitions: partitionsOf(record.value) }),
       };
     case 'current':
       return {
@@ -79,7 +80,7 @@ export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
           valueOf(ConsumerGroupRegularExpressionValue, { ...record.value, topics: [...record.value.topics] }),
       };
     default:
-      return unreachable(record);
+      return encodeShareRecord(record);
   }
 }
 
@@ -122,7 +123,7 @@ export function decodeGroupRecord(key: Buffer, value: Buffer | null): GroupRecor
       return { type: 'regex', groupId, regex: regularExpression, value: decoded };
     }
     default:
-      return undefined;
+      return decodeShareRecord(key, value);
   }
 }
 
@@ -188,8 +189,4 @@ function assignedOf(topics: PartitionsOnDisk, memberEpoch: number): AssignedPart
     if (epochs.size > 0) out.set(topicId, epochs);
   }
   return out;
-}
-
-function mutable(topics: ReturnType<typeof partitionsOf>): { topicId: string; partitions: number[] }[] {
-  return topics.map(({ topicId, partitions }) => ({ topicId, partitions: [...partitions] }));
 }

@@ -6,6 +6,7 @@ import type { Uuid } from '@tidelog/core';
 import type { EncodeOf, GroupMetadataValue } from '@tidelog/protocol';
 import type { AssignedPartitions, Assignment } from './consumer/assignment.ts';
 import type { MemberSubscription } from './consumer/consumer-member.ts';
+import type { ShareRecord } from './share/share-records.ts';
 
 export type ClassicGroupValue = EncodeOf<typeof GroupMetadataValue>;
 
@@ -35,6 +36,7 @@ export interface OffsetRecord {
 
 export type GroupRecord =
   | OffsetRecord
+  | ShareRecord
   | { readonly type: 'classicGroup'; readonly groupId: string; readonly value: ClassicGroupValue | null }
   | {
       readonly type: 'groupEpoch';

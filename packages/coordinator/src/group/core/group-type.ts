@@ -20,6 +20,11 @@ export interface GroupType<G extends Group = Group> {
   members(group: G): MemberSummary[];
   /** Estimates the memory of the group's members, for `max.group.members.bytes`. */
   membersBytes(group: G): number;
+  /**
+   * Estimates the memory of the state that other coordinators keep for the group, for `max.groups.bytes`. A group with
+   * such state does not expire, and cannot be deleted until that state is.
+   */
+  externalStateBytes?(group: G): number;
   /** Deletes an empty group, and writes its tombstones. */
   delete(group: G, ctx: GroupContext): void;
   /** Called when the shard has replayed its log. */

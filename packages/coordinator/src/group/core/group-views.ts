@@ -46,3 +46,8 @@ function membersOf(group: ClassicGroup, isStable: boolean): DescribedGroup['memb
     memberAssignment: isStable ? member.assignment : emptyBytes,
   }));
 }
+
+/** Returns the entry of a ConsumerGroupDescribe or ShareGroupDescribe response for a group that cannot be described. */
+export function undescribedGroup(groupId: string, errorCode: ErrorCode) {
+  return { errorCode, groupId, groupState: '', groupEpoch: 0, assignmentEpoch: 0, assignorName: '', members: [] };
+}

@@ -1,7 +1,7 @@
 /** Estimates the memory of group members, for `max.group.members.bytes`. */
 import { textBytes } from '@tidelog/core';
 import type { ClassicProtocol } from './classic/classic-group.ts';
-import type { ConsumerMember } from './consumer/consumer-member.ts';
+import type { MemberSubscription } from './consumer/consumer-member.ts';
 
 const memberBaseBytes = 1024;
 const protocolBaseBytes = 160;
@@ -10,7 +10,7 @@ export const assignedPartitionBytes = 128;
 export const allowanceBytes = 512;
 
 /** The fields of variable size in a member of any protocol. */
-export interface SizedMember extends Partial<ConsumerMember> {
+export interface SizedMember extends Partial<MemberSubscription> {
   readonly memberId: string;
   readonly clientId: string;
   readonly groupInstanceId?: string | null;

@@ -3,6 +3,7 @@
  * which each partition was assigned.
  */
 import type { Uuid } from '@tidelog/core';
+import type { MetadataImage } from '@tidelog/metadata';
 
 /** Partition indexes by topic ID. It never contains an empty set. */
 export type Assignment = ReadonlyMap<Uuid, ReadonlySet<number>>;
@@ -25,12 +26,23 @@ export function assignmentOf(topics: readonly TopicPartitions[]): Assignment {
   return out;
 }
 
-export function partitionsOf(assignment: Assignment | AssignedPartitions): TopicPartitions[] {
-  const out: TopicPartitions[] = [];
+export function partitionsOf(assignment: Assignment | AssignedPartitions): { topicId: Uuid; partitions: number[] }[] {
+  const out = [];
   for (const [topicId, partitions] of assignment) {
     out.push({ topicId, partitions: Array.from(partitions.keys()).sort((a, b) => a - b) });
   }
   return out;
+}
+
+/** Like `partitionsOf`, but adds topic names and omits topics that have been deleted. */
+export function namedPartitionsOf(
+  assignment: Assignment | AssignedPartitions,
+  { topics }: MetadataImage,
+): { topicId: Uuid; topicName: string; partitions: number[] }[] {
+  return partitionsOf(assignment).flatMap(({ topicId, partitions }) => {
+    const topicName = topics.getById(topicId)?.name;
+    return topicName === undefined ? [] : [{ topicId, topicName, partitions }];
+  });
 }
 
 export function sameAssignment(a: Assignment | AssignedPartitions, b: Assignment | AssignedPartitions): boolean {

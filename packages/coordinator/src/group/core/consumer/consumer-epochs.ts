@@ -100,7 +100,7 @@ export class ConsumerEpochs {
   /** Computes the target assignment for the group epoch, at most once per `group.consumer.assignment.interval.ms`. */
   advanceTarget(group: ConsumerGroup, ctx: GroupContext): void {
     if (group.groupEpoch <= group.assignmentEpoch) return;
-    const { assignmentIntervalMs } = this.#host.timingsOf(group.groupId);
+    const { assignmentIntervalMs } = this.#host.timingsOf(group);
     const age = ctx.wall - group.assignmentTimestamp;
     if (group.targets.size > 0 && age >= 0 && age < assignmentIntervalMs) return;
     const { groupId } = group;

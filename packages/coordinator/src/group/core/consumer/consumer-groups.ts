@@ -6,7 +6,9 @@ import type { GroupHost } from '../group-host.ts';
 import type { ConsumerHeartbeatInput } from '../group-inputs.ts';
 import type { GroupRecord } from '../group-records.ts';
 import type { GroupContext } from '../group-timers.ts';
-import { partitionsOf, type AssignedPartitions, type Assignment } from './assignment.ts';
+import { undescribedGroup } from '../group-views.ts';
+import type { ShareRecord } from '../share/share-records.ts';
+import { namedPartitionsOf } from './assignment.ts';
 import { ClassicBridge } from './classic-bridge.ts';
 import { ConsumerEpochs } from './consumer-epochs.ts';
 import { ConsumerGroup } from './consumer-group.ts';
@@ -18,7 +20,7 @@ import { Migration } from './migration.ts';
 
 export type DescribedConsumerGroup = ResponseInputOf<typeof ConsumerGroupDescribe>['groups'][number];
 type DescribedMember = DescribedConsumerGroup['members'][number];
-type ConsumerRecord = Exclude<GroupRecord, { type: 'offset' | 'classicGroup' }>;
+type ConsumerRecord = Exclude<GroupRecord, { type: 'offset' | 'classicGroup' } | ShareRecord>;
 
 export class ConsumerGroups {
   readonly epochs: ConsumerEpochs;
@@ -66,7 +68,8 @@ export class ConsumerGroups {
     const { groupId, memberEpoch } = request;
     const group = this.#host.groups.get(groupId);
     if (group?.kind === 'consumer') return group;
-    if (memberEpoch !== joinEpoch) return `Group ${groupId} is not a consumer group.`;
+    if (memberEpoch !== joinEpoch || (group !== undefined && group.kind !== 'classic'))
+      return `Group ${groupId} is not a consumer group.`;
     if (group !== undefined) {
       if (group.members.size === 0) this.#host.write({ type: 'classicGroup', groupId, value: null }, ctx);
       else {
@@ -155,16 +158,8 @@ export class ConsumerGroups {
   describe(groupId: string): DescribedConsumerGroup {
     const group = this.#host.groups.get(groupId);
     if (group?.kind !== 'consumer') {
-      return {
-        errorCode: ErrorCode.GROUP_ID_NOT_FOUND,
-        errorMessage: `Group ${groupId} ${group === undefined ? 'not found' : 'is not a consumer group'}.`,
-        groupId,
-        groupState: '',
-        groupEpoch: 0,
-        assignmentEpoch: 0,
-        assignorName: '',
-        members: [],
-      };
+      const errorMessage = `Group ${groupId} ${group === undefined ? 'not found' : 'is not a consumer group'}.`;
+      return { ...undescribedGroup(groupId, ErrorCode.GROUP_ID_NOT_FOUND), errorMessage };
     }
     const { groupEpoch, assignmentEpoch, state: groupState } = group;
     return {
@@ -189,19 +184,9 @@ export class ConsumerGroups {
       clientHost,
       subscribedTopicNames: [...member.subscribedTopicNames],
       subscribedTopicRegex,
-      assignment: this.#named(member.assigned),
-      targetAssignment: this.#named(group.targetOf(memberId)),
+      assignment: { topicPartitions: namedPartitionsOf(member.assigned, this.#host.image()) },
+      targetAssignment: { topicPartitions: namedPartitionsOf(group.targetOf(memberId), this.#host.image()) },
       memberType: member.classic === null ? 1 : 0,
     };
-  }
-
-  /** Adds topic names to an assignment and omits topics that have been deleted. */
-  #named(assignment: Assignment | AssignedPartitions): DescribedMember['assignment'] {
-    const { topics } = this.#host.image();
-    const topicPartitions = partitionsOf(assignment).flatMap(({ topicId, partitions }) => {
-      const topicName = topics.getById(topicId)?.name;
-      return topicName === undefined ? [] : [{ topicId, topicName, partitions: [...partitions] }];
-    });
-    return { topicPartitions };
   }
 }

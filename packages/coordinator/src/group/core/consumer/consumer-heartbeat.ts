@@ -148,7 +148,7 @@ export class ConsumerHeartbeat {
 
   /** Returns the configured heartbeat interval, or a shorter one during a rebalance so that members converge faster. */
   #intervalOf(group: ConsumerGroup, member: ConsumerMember, ctx: GroupContext): number {
-    const { heartbeatIntervalMs } = this.#host.timingsOf(group.groupId);
+    const { heartbeatIntervalMs } = this.#host.timingsOf(group);
     const age = ctx.wall - group.assignmentTimestamp;
     const isSettled =
       group.groupEpoch === group.assignmentEpoch && group.isReconciled(member) && age >= 2 * heartbeatIntervalMs;

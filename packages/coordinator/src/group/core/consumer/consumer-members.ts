@@ -66,7 +66,7 @@ export class ConsumerMembers {
       };
       group.timers.set(memberId, own);
     }
-    const sessionTimeoutMs = member.classic?.sessionTimeoutMs ?? this.#host.timingsOf(group.groupId).sessionTimeoutMs;
+    const sessionTimeoutMs = member.classic?.sessionTimeoutMs ?? this.#host.timingsOf(group).sessionTimeoutMs;
     timers.arm(own.session, ctx.now + sessionTimeoutMs);
     if (member.classic === null) timers.cancel(own.rejoin);
     if (member.state !== MemberState.UNREVOKED_PARTITIONS) timers.cancel(own.rebalance);

@@ -1,7 +1,6 @@
-/** Builds ConsumerGroupHeartbeat responses. */
+/** Builds ConsumerGroupHeartbeat and ShareGroupHeartbeat responses, which have the same fields. */
 import { ErrorCode, type ConsumerGroupHeartbeat, type ResponseInputOf } from '@tidelog/protocol';
-import { partitionsOf } from './assignment.ts';
-import type { ConsumerMember } from './consumer-member.ts';
+import { partitionsOf, type AssignedPartitions, type Assignment } from './assignment.ts';
 
 export type ConsumerHeartbeatResponse = ResponseInputOf<typeof ConsumerGroupHeartbeat>;
 
@@ -21,18 +20,19 @@ export function leaveResponse(memberId: string, memberEpoch: number): ConsumerHe
 }
 
 export function heartbeatResponse(
-  member: ConsumerMember,
+  member: {
+    readonly memberId: string;
+    readonly memberEpoch: number;
+    readonly assigned: Assignment | AssignedPartitions;
+  },
   { heartbeatIntervalMs, includeAssignment }: { heartbeatIntervalMs: number; includeAssignment: boolean },
 ): ConsumerHeartbeatResponse {
-  const topicPartitions = includeAssignment
-    ? partitionsOf(member.assigned).map(({ topicId, partitions }) => ({ topicId, partitions: [...partitions] }))
-    : [];
   return {
     errorCode: ErrorCode.NONE,
     errorMessage: null,
     memberId: member.memberId,
     memberEpoch: member.memberEpoch,
     heartbeatIntervalMs,
-    assignment: includeAssignment ? { topicPartitions } : null,
+    assignment: includeAssignment ? { topicPartitions: partitionsOf(member.assigned) } : null,
   };
 }

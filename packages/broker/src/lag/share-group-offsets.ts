@@ -1,0 +1,93 @@
+/** Reads the start offsets and the lag (KIP-1226) of the share groups that this broker coordinates. */
+import type { GroupCoordinator, ShareStateClient } from '@tidelog/coordinator';
+import { must, type Millis, type TopicPartition, type Uuid } from '@tidelog/core';
+import type { PeerConnections } from '@tidelog/net';
+import { ErrorCode } from '@tidelog/protocol';
+import type { Replicas } from '../replication/replicas.ts';
+import { RemoteEndOffsets } from './remote-end-offsets.ts';
+
+export interface SharePartitionOffset extends TopicPartition {
+  readonly topicId: Uuid;
+  /** Set if the share coordinator is not available. */
+  readonly error: ErrorCode;
+  /** -1 until a member has fetched from the partition or an operator has set its offset. */
+  readonly startOffset: number;
+  readonly leaderEpoch: number;
+  /** The number of unfinished records below the high watermark, or -1 if that or the start offset is unknown. */
+  readonly lag: number;
+}
+
+export interface ShareGroupOffsetsResult {
+  readonly error: ErrorCode;
+  readonly partitions: readonly SharePartitionOffset[];
+}
+
+export interface ShareGroupOffsetsDeps {
+  readonly groups: GroupCoordinator;
+  readonly client: ShareStateClient;
+  readonly replicas: Replicas;
+  readonly peers: PeerConnections;
+}
+
+/** How long to wait for a share coordinator. It is short, because monitoring depends on the result. */
+const retryMs: Millis = 2000;
+
+export class ShareGroupOffsets {
+  readonly #deps: ShareGroupOffsetsDeps;
+  readonly #remote: RemoteEndOffsets;
+
+  constructor(deps: ShareGroupOffsetsDeps) {
+    this.#deps = deps;
+    this.#remote = new RemoteEndOffsets(deps.peers);
+  }
+
+  /** Returns the group's initialized partitions, optionally only of some topics. An unknown group has none. */
+  async describe(groupId: string, includes: (topic: string) => boolean = () => true): Promise<ShareGroupOffsetsResult> {
+    const { groups, client, replicas } = this.#deps;
+    const initialized = await groups.call<ReadonlyMap<Uuid, ReadonlySet<number>> | ErrorCode>(groupId, {
+      input: (to) => ({ type: 'listSharePartitions', groupId, to }),
+      failed: (error) => error,
+    });
+    if (typeof initialized === 'number') return { error: initialized, partitions: [] };
+    const keys = [...initialized].flatMap(([topicId, partitions]) => {
+      const topic = replicas.image.topics.getById(topicId)?.name;
+      if (topic === undefined || !includes(topic)) return [];
+      return Array.from(partitions, (partition) => ({ groupId, topic, topicId, partition }));
+    });
+    const summaries = await client.callAll(
+      keys.map((key) => ({ operation: 'summary', key })),
+      retryMs,
+    );
+    // Read the end offsets last. Otherwise records that were written and finished in between would hide unfinished ones.
+    const ends = await this.#endOffsets(keys);
+    const partitions = keys.map(({ topic, topicId, partition }, index) => {
+      const { error, startOffset, leaderEpoch, deliveryCompleteCount } = must(summaries[index]);
+      const end = ends.get(nameOf({ topic, partition }));
+      const lag = startOffset < 0 || end === undefined ? -1 : Math.max(0, end - startOffset - deliveryCompleteCount);
+      return { topic, topicId, partition, error, startOffset, leaderEpoch, lag };
+    });
+    return { error: ErrorCode.NONE, partitions };
+  }
+
+  close(): void {
+    this.#remote.close();
+  }
+
+  /** Omits the partitions whose leader is not available. */
+  async #endOffsets(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, number>> {
+    const { topics } = this.#deps.replicas.image;
+    const byLeader = Map.groupBy(
+      partitions,
+      ({ topic, partition }) => topics.get(topic)?.partitions.get(partition)?.leader ?? -1,
+    );
+    byLeader.delete(-1);
+    const ends = new Map<string, number>();
+    const onEnd = (partition: TopicPartition, end: number): void => void ends.set(nameOf(partition), end);
+    await Promise.allSettled(Array.from(byLeader, ([leader, led]) => this.#remote.fetch(leader, led, onEnd)));
+    return ends;
+  }
+}
+
+function nameOf({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`;
+}

@@ -1,0 +1,93 @@
+/** Creates, replays, describes and deletes the share groups of one `__consumer_offsets` partition. */
+import { must } from '@tidelog/core';
+import { ErrorCode, type ResponseInputOf, type ShareGroupDescribe } from '@tidelog/protocol';
+import { namedPartitionsOf } from '../consumer/assignment.ts';
+import { hashOfTopics } from '../consumer/subscribed-topics.ts';
+import type { GroupHost } from '../group-host.ts';
+import type { GroupContext } from '../group-timers.ts';
+import { undescribedGroup } from '../group-views.ts';
+import { ShareGroup } from './share-group.ts';
+import type { ShareRecord } from './share-records.ts';
+import { simpleAssignorName } from './simple-assignor.ts';
+
+export type DescribedShareGroup = ResponseInputOf<typeof ShareGroupDescribe>['groups'][number];
+
+export class ShareGroups {
+  readonly #host: GroupHost;
+
+  constructor(host: GroupHost) {
+    this.#host = host;
+  }
+
+  get(groupId: string): ShareGroup | undefined {
+    const group = this.#host.groups.get(groupId);
+    return group?.kind === 'share' ? group : undefined;
+  }
+
+  /** Returns undefined if a group of another type has this ID. Even an empty one is not replaced, as in Kafka. */
+  getOrCreate(groupId: string, ctx: GroupContext): ShareGroup | undefined {
+    if (!this.#isTaken(groupId))
+      this.#host.write({ type: 'shareEpoch', groupId, value: { epoch: 1, metadataHash: 0 } }, ctx);
+    return this.get(groupId);
+  }
+
+  /** Returns the message for GROUP_ID_NOT_FOUND. */
+  notFound(groupId: string): string {
+    return `Group ${groupId} ${this.#isTaken(groupId) ? 'is not a share group' : 'not found'}.`;
+  }
+
+  replay(record: ShareRecord): void {
+    const { groups, timeline } = this.#host;
+    const { groupId } = record;
+    if (this.get(groupId) === undefined) {
+      // Ignore a leftover tombstone for a group that was already deleted.
+      if (record.value === null) return;
+      timeline.set(groups, groupId, new ShareGroup(groupId, timeline));
+    }
+    if (record.type === 'shareEpoch' && record.value === null) timeline.delete(groups, groupId);
+    else must(this.get(groupId)).replay(record);
+  }
+
+  bumpEpoch(group: ShareGroup, ctx: GroupContext): void {
+    const metadataHash = hashOfTopics(this.#host.image(), group.subscribedTopics());
+    this.#host.write(
+      { type: 'shareEpoch', groupId: group.groupId, value: { epoch: group.groupEpoch + 1, metadataHash } },
+      ctx,
+    );
+    group.changedAt = ctx.now;
+    group.metadataIsStale = true;
+  }
+
+  /** Deletes an empty group whose state has been deleted from the share coordinator. */
+  delete({ groupId }: ShareGroup, ctx: GroupContext): void {
+    for (const type of ['sharePartitions', 'shareTargetEpoch', 'shareEpoch'] as const) {
+      this.#host.write({ type, groupId, value: null }, ctx);
+    }
+  }
+
+  describe(groupId: string): DescribedShareGroup {
+    const group = this.get(groupId);
+    if (group === undefined)
+      return { ...undescribedGroup(groupId, ErrorCode.GROUP_ID_NOT_FOUND), errorMessage: this.notFound(groupId) };
+    const { groupEpoch, assignmentEpoch, state: groupState } = group;
+    const members = Array.from(group.members.values(), ({ assigned, ...member }) => ({
+      ...member,
+      subscribedTopicNames: [...member.subscribedTopicNames],
+      assignment: { topicPartitions: namedPartitionsOf(assigned, this.#host.image()) },
+    }));
+    return {
+      errorCode: ErrorCode.NONE,
+      groupId,
+      groupState,
+      groupEpoch,
+      assignmentEpoch,
+      assignorName: simpleAssignorName,
+      members,
+    };
+  }
+
+  #isTaken(groupId: string): boolean {
+    const { groups, offsets } = this.#host;
+    return groups.has(groupId) || offsets.hasAny(groupId) || offsets.hasPending(groupId);
+  }
+}
