@@ -35,6 +35,7 @@ import type { BrokerConfig } from './broker-config.ts';
 import { brokerHandlers } from './broker-handlers.ts';
 import { RemoteReads, type RemoteReadsDeps } from './fetch/remote-reads.ts';
 import { ControllerForwarding } from './forwarding/controller-forwarding.ts';
+import { isInternalTopic } from './internal-topics.ts';
 import { GroupLags } from './lag/group-lag.ts';
 import { BrokerLifecycle, type BrokerIdentity } from './lifecycle/broker-lifecycle.ts';
 import type { LifecycleState } from './lifecycle/core/lifecycle-core.ts';
@@ -46,6 +47,7 @@ import type { ReplicationRates } from './replication/replication-quotas.ts';
 import { checkClockSkew, type ControllerTime } from './retention/clock-skew.ts';
 import { GroupRetention, type WaitSettings } from './retention/group-retention.ts';
 import { ShareStateService } from './share-state-service.ts';
+import type { RemoteStorage } from './tiering/tiering-deps.ts';
 import { TopicCreation } from './topics/topic-creation.ts';
 
 export interface BrokerOptions {
@@ -66,6 +68,8 @@ export interface BrokerOptions {
   readonly forwardingController: ControllerChannel;
   readonly peers: PeerConnections;
   readonly remote?: RemoteReadsDeps['remote'];
+  /** Undefined unless remote.storage.url is set. */
+  readonly remote?: RemoteStorage | undefined;
   /** Returns the controller's wall clock, or undefined if it is not known yet. If absent, clocks are not compared. */
   readonly controllerTime?: () => ControllerTime | undefined;
 }
@@ -114,6 +118,7 @@ export class Broker {
       store,
       controller,
       peers,
+      remoteStorage: options.remote,
       config: config.replication,
       brokerEpoch: () => this.#lifecycle?.brokerEpoch ?? -1,
       mayLead: () => this.#lifecycle?.mayLead ?? true,
@@ -327,6 +332,7 @@ export class Broker {
   #configure(image: MetadataImage): void {
     const { store } = this.#options;
     const effective = this.#effectiveConfig(image);
+    this.replicas.tiering?.configure(effective);
     store.cleaner.reconfigure(cleanerConfigOf(effective));
     Object.assign(store.producerRules, producerRulesOf(effective));
     store.logDirs.setMinFreeSpace(minFreeSpaceOf(effective));
@@ -368,7 +374,8 @@ export class Broker {
   #settingsOf(image: MetadataImage, topic: string): TopicSettings {
     const { nodeId, staticConfig } = this.#options.config;
     const effective = effectiveTopicConfig({ configs: image.configs, brokerId: nodeId, staticConfig }, topic);
-    return { log: logConfigOf(effective), minInsyncReplicas: Number(effective.get('min.insync.replicas')?.value ?? 1) };
+    const log = { ...logConfigOf(effective), ...(isInternalTopic(topic) && { keepsWholeLog: true }) };
+    return { log, minInsyncReplicas: Number(effective.get('min.insync.replicas')?.value ?? 1) };
   }
 
   #waitsOf({ configs }: MetadataImage, topic: string): WaitSettings | undefined {

@@ -23,3 +23,5 @@ export type { ReplicasDeps, ReplicationConfig, TopicSettings } from './replicati
 export { Replicas } from './replication/replicas.ts';
 export { wallClockKey, type ControllerTime } from './retention/clock-skew.ts';
 export type { TieredOutcome } from './fetch/remote-reads.ts';
+export { restartAtRemoteEnd, type RemoteRestart } from './tiering/remote-restart.ts';
+export type { RemoteStorage } from './tiering/tiering-deps.ts';

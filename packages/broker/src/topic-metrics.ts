@@ -1,13 +1,13 @@
 /**
  * Kafka's BrokerTopicMetrics: one series per existing topic, plus an unlabeled total.
  *
- * At most `maxTopics` topics get their own series, so a client that creates topics cannot grow the metrics without
+ * At most `maxTopicSeries` topics get their own series, so a client that creates topics cannot grow the metrics without
  * limit. Further topics count only in the total. Deleting a tracked topic frees its series for another topic.
  */
 import type { Labels, Metrics, Uuid } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 
-const maxTopics = 1000;
+export const maxTopicSeries = 1000;
 
 /** The counters of one topic, named as in Kafka. The metric name contains the field name in lowercase. */
 export class TopicCounts {
@@ -25,6 +25,9 @@ export class TopicCounts {
   remoteFetchBytes = 0;
   remoteFetchRequests = 0;
   remoteFetchErrors = 0;
+  remoteCopyBytes = 0;
+  remoteCopyRequests = 0;
+  remoteCopyErrors = 0;
   /** Always 0, because the broker stores and serves batches without converting their format. */
   produceMessageConversions = 0;
   fetchMessageConversions = 0;
@@ -47,6 +50,9 @@ const help: Readonly<Record<CounterName, string>> = {
   remoteFetchBytes: 'Bytes of record batches that fetches read from remote storage or its cache.',
   remoteFetchRequests: 'Reads that were served from remote storage or its cache, counted once per partition.',
   remoteFetchErrors: 'Downloads from remote storage that failed.',
+  remoteCopyBytes: 'Bytes of segments uploaded to remote storage.',
+  remoteCopyRequests: 'Segment uploads to remote storage, including failed ones.',
+  remoteCopyErrors: 'Uploads to remote storage that failed or were not committed.',
   produceMessageConversions: 'Produced records converted to another message format. Always 0.',
   fetchMessageConversions: 'Fetched records converted to another message format. Always 0.',
 };
@@ -62,7 +68,7 @@ const names = Object.keys(new TopicCounts()) as CounterName[];
 
 export class TopicMetrics {
   readonly #topics = new Map<string, TrackedTopic>();
-  /** Combined counts of deleted topics and of topics beyond `maxTopics`. */
+  /** Combined counts of deleted topics and of topics beyond `maxTopicSeries`. */
   readonly #others = new TopicCounts();
   readonly #image: () => MetadataImage;
   /** The topics image that was last checked for deleted topics. */
@@ -85,7 +91,7 @@ export class TopicMetrics {
     this.#forgetDeleted();
     const known = this.#topics.get(topic);
     if (known !== undefined) return known.counts;
-    if (this.#topics.size >= maxTopics) return this.#others;
+    if (this.#topics.size >= maxTopicSeries) return this.#others;
     const counts = new TopicCounts();
     this.#topics.set(topic, { id: this.#image().topics.get(topic)?.id, labels: { topic }, counts });
     return counts;

@@ -59,8 +59,6 @@ const reasons: readonly Reason[] = [
       'follower.fetch.last.tiered.offset.enable',
       'remote.fetch.max.wait.ms',
       'remote.log.index.*',
-      'remote.log.manager.copier.thread.pool.size',
-      'remote.log.manager.copy.max.bytes.per.second',
       'remote.log.manager.copy.quota.*',
       'remote.log.manager.expiration.*',
       'remote.log.manager.fetch.quota.*',

@@ -68,5 +68,6 @@ export type { CreateLog, LogStoreConfig, LogStoreOptions } from './store/store-o
 export { ProducerLimit } from './core/producer-limit.ts';
 export { defaultMaxOpenFiles } from './store/store-options.ts';
 export { decodeSnapshot as decodeProducerSnapshot } from './core/producer-snapshot.ts';
-export type { RemoteLog } from './core/remote-log.ts';
+export type { RetentionRun } from './partition/log-retention.ts';
+export type { RemoteLog, RemoteObject } from './core/remote-log.ts';
 export { SegmentChangedError, type SealedSegment } from './partition/sealed-segment.ts';

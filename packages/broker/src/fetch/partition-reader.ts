@@ -164,6 +164,9 @@ export class PartitionReader {
     const { log } = replica;
     if (log === undefined) return failed(partition, ErrorCode.KAFKA_STORAGE_ERROR);
     if (fetchOffset < log.logStartOffset) return outOfRange(partition, replica);
+    if (this.isFollower && fetchOffset < log.localLogStartOffset) {
+      return { ...failed(partition, ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE), logStartOffset: log.logStartOffset };
+    }
     if (lastFetchedEpoch >= 0) {
       const end = log.endOffsetForEpoch(lastFetchedEpoch);
       if (end.epoch < 0 || end.endOffset < 0) return outOfRange(partition, replica);

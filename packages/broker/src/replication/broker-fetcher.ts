@@ -9,6 +9,7 @@
 import type { Deadline, Deadlines, Logger, Millis, World } from '@tidelog/core';
 import type { PeerConnection } from '@tidelog/net';
 import { ErrorCode, errorName, Fetch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
+import type { RemoteStorage } from '../tiering/tiering-deps.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
 import { FetcherCore } from './core/fetcher-core.ts';
 import type { ApplyResult, SessionResponse, FetcherEffect, FetcherInput, FetchPlan } from './core/fetcher-events.ts';
@@ -26,6 +27,7 @@ export interface BrokerFetcherDeps {
   readonly deadlines: Deadlines;
   readonly quotas: ReplicationQuotas;
   readonly topicMetrics: TopicMetrics;
+  readonly remoteStorage: RemoteStorage | undefined;
   /** Called when a follower has replicated everything below the leader's high watermark. */
   readonly onCaughtUp: (replica: Replica) => void;
   /** Called when a follower cannot append fetched records because its disk is nearly full. */
@@ -181,6 +183,7 @@ export class BrokerFetcher {
     const result = applyFetched(followed, data, {
       sendToLeader: (up) => this.#connection.send(up.api, up.request),
       wallNow: world.clock.wall(),
+      remoteStorage: this.#deps.remoteStorage,
     });
     const applied = (as: ApplyResult): void => this.submit({ type: 'applied', followed, result: as });
     if (result.kind === 'appended') {

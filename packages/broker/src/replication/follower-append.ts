@@ -14,6 +14,8 @@ import {
   type Fetch,
   type ResponseOf,
 } from '@tidelog/protocol';
+import { restartAtRemoteEnd } from '../tiering/remote-restart.ts';
+import type { RemoteStorage } from '../tiering/tiering-deps.ts';
 import { planOutOfRange, planTruncation } from './core/truncation.ts';
 import type { FollowedPartition } from './core/followed-partition.ts';
 import { hasOffsetGap, isCopyComplete } from './core/full-copy.ts';
@@ -28,7 +30,7 @@ export type FetchedResult =
   | { readonly kind: 'failed'; readonly detail: string }
   /** The disk is too full to accept client records. */
   | { readonly kind: 'diskFull' }
-  | { readonly kind: 'repairing'; readonly done: Promise<void> }
+  | { readonly kind: 'repairing'; readonly done: Promise<unknown> }
   /** The leader has compacted records that this follower never received. The local log is being discarded. */
   | { readonly kind: 'refetching'; readonly done: Promise<void> };
 
@@ -38,14 +40,28 @@ export type SendToLeader = (call: {
   readonly request: EncodeOf<(typeof ListOffsets)['request']>;
 }) => Promise<ResponseOf<typeof ListOffsets>>;
 
+export interface ApplyContext {
+  readonly sendToLeader: SendToLeader;
+  readonly wallNow: Millis;
+  readonly remoteStorage: RemoteStorage | undefined;
+}
+
+/** After this many failures, an empty follower stops waiting for the bucket and copies what the leader has on disk. */
+const maxOptionalRestarts = 8;
+
 export function applyFetched(
   followed: Followed,
   data: FetchedPartitionData,
-  { sendToLeader, wallNow }: { readonly sendToLeader: SendToLeader; readonly wallNow: Millis },
+  { sendToLeader, wallNow, remoteStorage }: ApplyContext,
 ): FetchedResult {
   const { replica } = followed;
   const { log } = replica;
   if (log === undefined || replica.leaderEpoch !== followed.leaderEpoch) return { kind: 'idle' };
+  const pointer = log.tier.remote;
+  if (remoteStorage !== undefined && pointer !== undefined && skipsToRemoteEnd(followed, log, data.errorCode)) {
+    const done = restartAtRemoteEnd(log, { ...remoteStorage, pointer, unless: () => followed.removed });
+    return { kind: 'repairing', done };
+  }
   if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
     return { kind: 'repairing', done: handleOutOfRange(followed, log, sendToLeader) };
   if (data.errorCode !== ErrorCode.NONE) return { kind: 'failed', detail: errorName(data.errorCode) };
@@ -82,6 +98,18 @@ export function applyFetched(
   if (isCopyComplete(log.nextOffset, progress)) followed.isFullCopy = false;
   replica.followLeader(data);
   return { kind: 'appended', lastOffset: outcome.lastOffset, sizeInBytes: records.byteLength };
+}
+
+/**
+ * Returns true if the follower restarts at the remote end instead of copying the records below it. It must if the leader
+ * no longer has them on disk (KIP-405), and an empty follower does so in any case (KIP-1023).
+ */
+function skipsToRemoteEnd({ failures }: Followed, log: PartitionLog, error: number): boolean {
+  const { startOffset = 0, endOffset = 0 } = log.tier.remote ?? {};
+  if (startOffset === endOffset || log.nextOffset >= endOffset) return false;
+  if (error === ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) return true;
+  const isEmpty = log.nextOffset === log.logStartOffset;
+  return error === ErrorCode.NONE && isEmpty && !log.config.keepsWholeLog && failures < maxOptionalRestarts;
 }
 
 /**

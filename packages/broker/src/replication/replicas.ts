@@ -8,6 +8,7 @@ import { Deadlines, RateLimitedLog, type Millis, type Timer } from '@tidelog/cor
 import type { AppendOutcome } from '@tidelog/log';
 import { emptyMetadataImage, type MetadataDelta, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
+import { RemoteLogManager } from '../tiering/remote-log-manager.ts';
 import { TopicMetrics } from '../topic-metrics.ts';
 import { brokersOfPartition, brokerViewOf } from './broker-view.ts';
 import { CommitWaiter } from './commit-waiter.ts';
@@ -36,6 +37,8 @@ export class Replicas {
   readonly deadlines: Deadlines;
   readonly topicMetrics: TopicMetrics;
   readonly quotas: ReplicationQuotas;
+  /** Undefined unless remote.storage.url is set. */
+  readonly tiering: RemoteLogManager | undefined;
   readonly #deps: ReplicasDeps;
   readonly #table = new ReplicaTable();
   readonly #work: SlicedWork;
@@ -60,6 +63,7 @@ export class Replicas {
   constructor(deps: ReplicasDeps) {
     this.#deps = deps;
     const { world, logger, metrics, config, brokerEpoch, controller, peers, replicationRates } = deps;
+    const { remoteStorage: storage } = deps;
     this.deadlines = new Deadlines(world, { keepTimerUntilClose: true });
     this.#rateLimitedLog = new RateLimitedLog(world, logger);
     this.#work = new SlicedWork(world);
@@ -80,6 +84,7 @@ export class Replicas {
       topicMetrics: this.topicMetrics,
       deadlines: this.deadlines,
       quotas: this.quotas,
+      remoteStorage: storage,
       onCaughtUp: (replica) => this.degraded.onCaughtUp(replica),
       onDiskFull: (replica) => this.degraded.onDegraded(replica),
       onRefetch: ({ topic, partition, leaderId }, logEndOffset) => {
@@ -97,6 +102,8 @@ export class Replicas {
     this.#logs = new ReplicaLogs({ store, logger, nodeId: config.nodeId, assignments: this.#directories });
     store.moves.onMoved = (log) => this.#logs.onMoved(log, this.#image);
     deps.store.onDirectoryOffline((directory) => this.#onDirectoryOffline(directory.directoryId));
+    const reassign = (replica: Replica): void => this.#reassign(replica);
+    this.tiering = storage && new RemoteLogManager({ ...deps, storage, nodeId, replicas: this, reassign });
     exposeReplicas(deps.metrics, this.#table, world.timers);
     this.#scheduleIsrCheck();
   }
@@ -234,6 +241,7 @@ export class Replicas {
     this.#openRetryTimer?.cancel();
     this.#scrub?.close();
     this.#work.close();
+    this.tiering?.close();
     this.#fetchers.close();
     this.#isrSender.close();
     this.#directories.close();
@@ -258,10 +266,17 @@ export class Replicas {
     if (replica === former) this.degraded.onAssigned(replica, image);
     else this.#table.add(replica);
     this.#logs.onAssigned(assignedPartition);
-    replica.log?.tier.setRemote(image.remote);
-    const { leader, leaderEpoch, partitionEpoch, replicas, isr } = image;
+    if (this.tiering === undefined) replica.log?.tier.setRemote(image.remote);
+    const leader = this.tiering?.onAssigned(replica, image) === false ? -1 : image.leader;
+    const { leaderEpoch, partitionEpoch, replicas, isr } = image;
     const recovering = image.leaderRecoveryState !== 0;
     replica.assign({ leader, leaderEpoch, partitionEpoch, replicas, isr, recovering }, settings);
+  }
+
+  #reassign({ topicId: id, topic: name, partition }: Replica): void {
+    const image = this.#image.topics.partition(id, partition);
+    if (image !== undefined) this.#applyPartitions({ id, name }, [[partition, image]]);
+    this.#work.run();
   }
 
   #open(assignedPartition: AssignedPartition): Replica {

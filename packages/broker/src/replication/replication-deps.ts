@@ -3,6 +3,7 @@ import type { Logger, Metrics, Millis, World } from '@tidelog/core';
 import type { LogConfig, LogStore } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { ControllerChannel, PeerConnections } from '@tidelog/net';
+import type { RemoteStorage } from '../tiering/tiering-deps.ts';
 import type { ReplicationRates } from './replication-quotas.ts';
 
 /** The effective settings of a topic. Topic configs override broker configs, which override the defaults. */
@@ -46,6 +47,8 @@ export interface ReplicasDeps {
   readonly mayLead?: () => boolean;
   readonly controller: ControllerChannel;
   readonly peers: PeerConnections;
+  /** Undefined unless remote.storage.url is set. */
+  readonly remoteStorage?: RemoteStorage | undefined;
   readonly topicSettings: (image: MetadataImage, topic: string) => TopicSettings;
   readonly replicationRates: (image: MetadataImage) => ReplicationRates;
 }

@@ -86,7 +86,9 @@ export class GroupRetention {
       await Promise.all(Array.from(this.#readers(), (requested) => this.#fetchOffsets(...requested))),
     );
     const waiting = new Map<string, RetainedData>();
-    await this.#deps.store.runRetention((log) => this.#waitOf(log, waiting));
+    const holdOf = (log: PartitionLog): RetentionHold | undefined => this.#waitOf(log, waiting);
+    await this.#deps.store.runRetention(holdOf);
+    await this.#deps.replicas.tiering?.runRetention(holdOf);
     for (const [topic, { bytes, groupId, share }] of waiting) {
       if (share < warningShare || (this.#waiting.get(topic)?.share ?? 0) >= warningShare) continue;
       const fields = { topic, group: groupId, bytes };

@@ -35,6 +35,22 @@ export const tieredStorageConfigs = {
     importance: 'low',
     doc: 'Minimum time for which an object stays in the bucket after it has become unreferenced.',
   }),
+  'remote.segment.max.age.ms': long(3_600_000, {
+    min: 1,
+    update: 'cluster-wide',
+    doc: 'Age at which the active segment of a tiered partition is sealed and uploaded, even without new records.',
+  }),
+  'remote.compacted.upload.interval.ms': long(3_600_000, {
+    min: 0,
+    update: 'cluster-wide',
+    doc: 'Minimum time between two uploads of a whole compacted partition, which remove cleaned records from the bucket.',
+  }),
+  'remote.upload.check.interval.ms': long(1000, {
+    min: 1,
+    importance: 'low',
+    internal: true,
+    doc: 'Interval at which a broker checks for segments to seal and upload.',
+  }),
   'log.local.retention.bytes': long(-2, {
     min: -2,
     update: 'cluster-wide',

@@ -138,7 +138,7 @@ export class LogCleaner {
   async #clean({ state }: Candidate): Promise<boolean> {
     const { world, logger } = this.#options;
     // Plan the cleaning again, because the log may have changed while the cleaner was choosing among the logs.
-    const plan = state.isMoving ? undefined : planOf(state);
+    const plan = state.isMoving || state.isUploadingWhole ? undefined : planOf(state);
     if (plan === undefined || plan.cleanableBytes === 0) return false;
     const run = new CleaningRun(state, { throttler: this.#throttler, config: this.#config });
     const start = world.clock.monotonic();
@@ -182,13 +182,14 @@ export class LogCleaner {
 
 function isCleanable(state: LogState): boolean {
   const { config, configured, closed, offline, uncleanable, producers } = state;
-  if (producers.isLost || state.isMoving) return false;
+  if (producers.isLost || state.isMoving || state.isUploadingWhole) return false;
   return config.cleanupPolicy.includes('compact') && configured && !closed && !(offline ?? uncleanable);
 }
 
 /** Plans a cleaning. Returns undefined if a file cannot be read; normal reads will report that error. */
 function planOf(state: LogState): CleaningPlan | undefined {
-  const { offsets, cleanPoint, config, lastStableOffset } = state;
+  const { offsets, cleanPoint, config } = state;
+  const lastStableOffset = Math.min(state.lastStableOffset, uploadBound(state));
   const { wallNow, jumps } = state.context.aging.read();
   const segments = state.segments.all.map((segment) => ({
     baseOffset: segment.baseOffset,
@@ -206,6 +207,15 @@ function planOf(state: LogState): CleaningPlan | undefined {
     if (error instanceof DiskError) return undefined;
     throw error;
   }
+}
+
+/**
+ * Returns the offset from which the cleaner must wait for uploads. Records that are cleaned before their upload cannot be
+ * appended to the remote log, which must then be replaced as a whole. A filling disk justifies that cost.
+ */
+function uploadBound({ config, remote, directory }: LogState): number {
+  const waits = config.remoteStorageEnable && !config.remoteLogCopyDisable && !directory.freeSpace.isFilling;
+  return waits ? (remote?.endOffset ?? 0) : Infinity;
 }
 
 function countUncleanable(logs: Iterable<LogState>): [Record<string, string>, number][] {

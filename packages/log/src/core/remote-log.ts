@@ -1,6 +1,13 @@
 /** The part of a log that is in remote storage (KIP-405), and the decisions that a replica derives from it. */
+import { agingTimestamp, type ClockJumps } from './clock-jumps.ts';
 import type { LogConfig } from './log-config.ts';
-import { planRetention, type RetentionPlan, type RetentionState } from './retention.ts';
+import {
+  planRetention,
+  type RetainedSegment,
+  type RetentionPlan,
+  type RetentionRules,
+  type RetentionState,
+} from './retention.ts';
 
 /** The committed remote log. The controller owns it, and the fields are those of its RemotePointerRecord. */
 export interface RemoteLog {
@@ -11,6 +18,8 @@ export interface RemoteLog {
   readonly endOffset: number;
   /** The leader epoch of the last uploaded record. */
   readonly lastEpoch: number;
+  /** The size of the record batches that the manifest lists. */
+  readonly sizeInBytes: number;
   /** Changes whenever the remote log is discarded. */
   readonly incarnation: number;
 }
@@ -50,4 +59,40 @@ export function planLocalRetention(state: RetentionState, rules: LocalRetentionR
     : plan(config.localRetentionMs, config.localRetentionBytes);
   const half = needsSpace ? Math.ceil(plan(-1, 0).count / 2) : 0;
   return half > expired.count ? { ...expired, count: half, reason: 'free space' } : expired;
+}
+
+/** An object in remote storage, or a run of them. */
+export interface RemoteObject extends RetainedSegment {
+  readonly nextOffset: number;
+}
+
+export interface TotalRetentionPlan extends RetentionPlan {
+  /** The log start offset after the deletion. */
+  readonly startOffset: number;
+}
+
+/**
+ * Applies retention.ms and retention.bytes to both tiers. A record that is in both counts once: an object counts only
+ * with its share of the offsets before the first local segment.
+ */
+export function planTotalRetention(
+  state: RetentionState & { readonly objects: readonly RemoteObject[] },
+  rules: RetentionRules & { readonly jumps?: ClockJumps },
+): TotalRetentionPlan {
+  const { jumps = [] } = rules;
+  const localStart = state.segments[0]?.baseOffset ?? state.logEndOffset;
+  const remoteOnly = state.objects
+    .filter(({ baseOffset }) => baseOffset < localStart)
+    .map((object) => {
+      const share = Math.min(1, (localStart - object.baseOffset) / (object.nextOffset - object.baseOffset));
+      return { ...object, sizeInBytes: Math.round(object.sizeInBytes * share) };
+    });
+  const segments = [...remoteOnly, ...state.segments].map((one) => ({
+    ...one,
+    largestTimestamp: agingTimestamp(jumps, one.largestTimestamp, one.modifiedAt),
+    modifiedAt: agingTimestamp(jumps, one.modifiedAt, one.modifiedAt),
+  }));
+  const plan = planRetention({ ...state, segments }, rules);
+  const firstKept = plan.count === 0 ? 0 : (segments[plan.count]?.baseOffset ?? state.logEndOffset);
+  return { ...plan, startOffset: Math.max(state.logStartOffset, firstKept) };
 }

@@ -94,7 +94,7 @@ export function rollAtEnd(state: LogState): boolean {
 function onDiskFull(state: LogState, error: unknown): false {
   if (!(error instanceof DiskError) || !error.isResourceExhausted) throw error;
   const fields = { log: state.name, path: error.path, code: error.code };
-  state.context.logger.warn(fields, 'cannot delete the expired active segment: the disk is full. Free some disk space');
+  state.context.logger.warn(fields, 'cannot roll or delete the active segment: the disk is full. Free some disk space');
   return false;
 }
 

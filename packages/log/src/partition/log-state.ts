@@ -66,6 +66,8 @@ export class LogState {
   formerDirectory: DirectoryHealth | undefined;
   /** True while the log is being copied to another directory. The cleaner leaves it alone in the meantime. */
   isMoving = false;
+  /** True while all segments are being uploaded to replace the remote log. No cleaning starts in the meantime. */
+  isUploadingWhole = false;
   /** True while the cleaner is working on this log. */
   isCleaning = false;
   readonly offsets: LogOffsets = new LogOffsets();

@@ -3,9 +3,9 @@
  * sealed segments. The log itself never accesses remote storage.
  */
 import type { EpochStart } from '../core/leader-epochs.ts';
-import type { RemoteLog } from '../core/remote-log.ts';
+import { planTotalRetention, type RemoteLog, type RemoteObject, type TotalRetentionPlan } from '../core/remote-log.ts';
 import type { Segment } from '../segment/segment.ts';
-import { advanceStart, rollAtEnd } from './log-retention.ts';
+import { advanceStart, rollAtEnd, type RetentionRun } from './log-retention.ts';
 import type { LogState } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import type { LogTruncation, RemoteEnd, TruncateOptions } from './log-truncation.ts';
@@ -22,6 +22,9 @@ export interface TierHost {
   /** Runs an operation and handles its disk errors. */
   readonly attempt: (operation: () => void) => void;
 }
+
+/** `incomplete`: the log lacks records below the remote end. `diverged`: it has other records there. */
+export type RemoteComparison = 'complete' | 'incomplete' | 'diverged';
 
 export class LogTier {
   readonly #state: LogState;
@@ -47,16 +50,22 @@ export class LogTier {
     return this.#state.directory.freeSpace.isFilling;
   }
 
-  /** True if the log has all records up to the remote end, on disk or in remote storage, and has not diverged. */
-  get reachesRemoteEnd(): boolean {
+  /** True if the cleaner is working on the log. */
+  get isCleaning(): boolean {
+    return this.#state.isCleaning;
+  }
+
+  /** Compares the log with the remote log. It needs no access to remote storage. */
+  compareWithRemote(): RemoteComparison {
     const { remote, offsets, epochs, config } = this.#state;
-    if (remote === undefined) return true;
-    if (offsets.end < remote.endOffset) return false;
-    if (remote.endOffset <= Math.max(remote.startOffset, offsets.start)) return true;
-    if (config.keepsWholeLog && offsets.localStart === offsets.end) return false;
+    if (remote === undefined) return 'complete';
+    if (offsets.end < remote.endOffset) return 'incomplete';
+    if (remote.endOffset <= Math.max(remote.startOffset, offsets.start)) return 'complete';
+    if (config.keepsWholeLog && offsets.localStart === offsets.end) return 'incomplete';
     // The epoch is unknown if the leader epoch file was lost after the record was deleted from disk.
     const epoch = epochs.epochAt(remote.endOffset - 1);
-    return epoch === remote.lastEpoch || (epoch === -1 && offsets.localStart >= remote.endOffset);
+    const isSame = epoch === remote.lastEpoch || (epoch === -1 && offsets.localStart >= remote.endOffset);
+    return isSame ? 'complete' : 'diverged';
   }
 
   /**
@@ -122,6 +131,34 @@ export class LogTier {
     const { segments, remote, offsets } = this.#state;
     const waiting = segments.all.slice(segments.floorIndex(Math.max(remote?.endOffset ?? 0, offsets.start)), -1);
     return { segments: waiting.length, bytes: waiting.reduce((sum, { writtenBytes }) => sum + writtenBytes, 0) };
+  }
+
+  /** Returns the size of the segments that start below the offset. */
+  bytesBelow(offset: number): number {
+    return this.#state.segments.all.reduce((sum, one) => sum + (one.baseOffset < offset ? one.writtenBytes : 0), 0);
+  }
+
+  /** Runs a task during which no cleaning starts, so that the task can read all segments in one state. */
+  async withoutCleaning<T>(task: () => Promise<T>): Promise<T> {
+    this.#state.isUploadingWhole = true;
+    try {
+      return await task();
+    } finally {
+      this.#state.isUploadingWhole = false;
+    }
+  }
+
+  /** Plans the total retention. `objects` are the remote objects, of which only those before the local records count. */
+  planTotalRetention(objects: readonly RemoteObject[], run: RetentionRun): TotalRetentionPlan {
+    const { config, offsets, segments } = this.#state;
+    const local = segments.all.map(({ baseOffset, writtenBytes, maxTimestamp, modifiedAt }) => {
+      return { baseOffset, sizeInBytes: writtenBytes, largestTimestamp: maxTimestamp, modifiedAt };
+    });
+    const { start: logStartOffset, end: logEndOffset, highWatermark } = offsets;
+    return planTotalRetention(
+      { objects, segments: local, logStartOffset, logEndOffset, highWatermark },
+      { ...run, config },
+    );
   }
 
   /**

@@ -83,7 +83,9 @@ export class PartitionLog {
     });
     state.onFailure = (error) => this.#onFailed(error.message);
     state.onCorruption = (error) => this.observer?.onCorruption?.(error.message);
-    state.retainTombstonesFrom = () => this.observer?.retainTombstonesFrom?.() ?? Infinity;
+    // A tombstone must stay while the value that it deletes may be in remote storage, out of the cleaner's reach.
+    state.retainTombstonesFrom = () =>
+      state.offsets.start < state.offsets.localStart ? 0 : (this.observer?.retainTombstonesFrom?.() ?? Infinity);
   }
 
   get topicId(): Uuid {

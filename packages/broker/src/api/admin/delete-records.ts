@@ -1,7 +1,7 @@
 /**
  * Handles DeleteRecords v0-2. It advances the log start offset to the given offset (-1 means the high watermark) and
  * responds when every live replica has done the same. Internal topics are rejected, and so are compact-only topics,
- * which must keep the latest record of each key.
+ * which must keep the latest record of each key. In a tiered topic, the controller commits the offset first.
  */
 import type { Deadline, Deadlines, Millis } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
@@ -53,7 +53,7 @@ function* startDeletions(
   { replicas, authorizer }: DeleteRecordsDeps,
   { request, context, pending }: Deletions,
 ): Generator<void, DeleteRecordsResponse['topics']> {
-  const limits = { deadlines: replicas.deadlines, timeoutMs: request.timeoutMs };
+  const limits = { deadlines: replicas.deadlines, timeoutMs: request.timeoutMs, tiering: replicas.tiering };
   const topics: { name: string; partitions: PartitionResult[] }[] = [];
   for (const { name, partitions } of distinctPartitions(request.topics, ({ partitionIndex }) => partitionIndex)) {
     yield;
@@ -75,7 +75,7 @@ function* startDeletions(
 function deleteUpTo(
   replica: Replica,
   offset: number,
-  { deadlines, timeoutMs }: { readonly deadlines: Deadlines; readonly timeoutMs: Millis },
+  { deadlines, timeoutMs, tiering }: Pick<Replicas, 'deadlines' | 'tiering'> & { readonly timeoutMs: Millis },
 ): PartitionResult | Promise<PartitionResult> {
   const { topic, partition, log } = replica;
   if (isInternalTopic(topic)) return failed(partition, ErrorCode.INVALID_TOPIC_EXCEPTION);
@@ -87,14 +87,23 @@ function deleteUpTo(
   }
   const target = offset === -1 ? replica.highWatermark : offset;
   if (target < 0 || target > replica.highWatermark) return failed(partition, ErrorCode.OFFSET_OUT_OF_RANGE);
-  log.incrementLogStartOffset(target, 'DeleteRecords');
+  return new Promise((resolve) => {
+    const waiter = new DeleteWaiter(partition, resolve, { deadlines, timeoutMs });
+    if (tiering === undefined || !log.config.remoteStorageEnable) return moveLogStart(replica, target, waiter);
+    void tiering.commitLogStart(replica, target).then((commitError) => {
+      if (commitError === ErrorCode.NONE && replica.role === 'leader') moveLogStart(replica, target, waiter);
+      // Clients retry this error, also if the cause is a change of the controller.
+      else waiter.onLowWatermark(ErrorCode.NOT_LEADER_OR_FOLLOWER, -1);
+    });
+  });
+}
+
+function moveLogStart(replica: Replica, offset: number, waiter: LowWatermarkWaiter): void {
+  replica.log?.incrementLogStartOffset(offset, 'DeleteRecords');
   // Notify PartitionCore even if this request did not move the log start offset, because retention may have advanced
   // the offset earlier without notifying PartitionCore.
   replica.onLogStartMoved();
-  return new Promise((resolve) => {
-    const waiter = new DeleteWaiter(partition, resolve, { deadlines, timeoutMs });
-    replica.submit({ type: 'deleteParked', offset: target, waiter });
-  });
+  replica.submit({ type: 'deleteParked', offset, waiter });
 }
 
 class DeleteWaiter implements LowWatermarkWaiter {

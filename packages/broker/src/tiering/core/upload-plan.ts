@@ -1,0 +1,102 @@
+/** Decides what the leader of a tiered partition writes to the bucket next. */
+import type { EpochStart } from '@tidelog/log';
+import { hasRemoteData, type RemotePointer } from '@tidelog/metadata';
+
+export interface UploadableSegment {
+  readonly baseOffset: number;
+  readonly nextOffset: number;
+  readonly sizeInBytes: number;
+}
+
+/** The leader's log. */
+export interface UploadableLog<S extends UploadableSegment> {
+  readonly logStartOffset: number;
+  /** False if remote.log.copy.disable is set. */
+  readonly mayCopy: boolean;
+  /** True if the log is compacted and completely on disk, so that it can replace the remote log. */
+  readonly isWhole: boolean;
+  readonly isCleaning: boolean;
+  /** Yields the inactive segments from an offset up to the last stable offset. */
+  sealedSegments(from: number): Iterable<S>;
+  /** Returns the size of the segments that start below the offset. */
+  bytesBelow(offset: number): number;
+}
+
+/** What the leader has learned from its earlier steps. */
+export interface UploadHistory {
+  /** True if compaction has removed records above the remote end. */
+  readonly hasCleanedUnuploaded: boolean;
+  /** True if the remote log was not replaced within remote.compacted.upload.interval.ms. */
+  readonly mayReplace: boolean;
+  /** The manifest is known to list no object below this log start offset. */
+  readonly trimmedTo: number;
+}
+
+export interface UploadPlan<S extends UploadableSegment> {
+  /**
+   * `append` adds the segments to the manifest. `replace` starts a new manifest that has only the segments. `trim` drops
+   * the objects below the log start offset, if there are any.
+   */
+  readonly kind: 'append' | 'replace' | 'trim';
+  readonly segments: readonly S[];
+  readonly startOffset: number;
+}
+
+/** One commit covers at most this much, so that a backlog is committed in steps and partitions take turns. */
+const maxStepBytes = 128 * 1024 * 1024;
+const maxStepSegments = 16;
+
+/** Returns undefined if the bucket is up to date. */
+export function planUpload<S extends UploadableSegment>(
+  pointer: RemotePointer,
+  log: UploadableLog<S>,
+  history: UploadHistory,
+): UploadPlan<S> | undefined {
+  // If the log starts after the remote end, appending would leave a gap, so the remote log starts anew.
+  const isContinued = hasRemoteData(pointer) && log.logStartOffset <= pointer.endOffset;
+  const startOffset = isContinued ? pointer.startOffset : Math.max(pointer.startOffset, log.logStartOffset);
+  if (log.mayCopy && log.isWhole) {
+    // Objects from different cleanings must not be mixed: a tombstone could be gone while its value remains.
+    const mustReplace = !isContinued || history.hasCleanedUnuploaded;
+    const shouldReplace = history.mayReplace && log.bytesBelow(pointer.endOffset) < pointer.sizeInBytes;
+    if (!log.isCleaning && (mustReplace || shouldReplace)) {
+      const segments = [...log.sealedSegments(startOffset)];
+      const reachesEnd = (segments.at(-1)?.nextOffset ?? -1) >= pointer.endOffset;
+      if (reachesEnd) return { kind: 'replace', segments, startOffset };
+    }
+    if (mustReplace) return planTrim(pointer, history);
+  }
+  const segments = log.mayCopy ? firstStep(log.sealedSegments(Math.max(startOffset, pointer.endOffset))) : [];
+  if (segments.length === 0) return planTrim(pointer, history);
+  return { kind: isContinued ? 'append' : 'replace', segments, startOffset };
+}
+
+function planTrim({ sizeInBytes, startOffset }: RemotePointer, history: UploadHistory): UploadPlan<never> | undefined {
+  return sizeInBytes > 0 && startOffset > history.trimmedTo ? { kind: 'trim', segments: [], startOffset } : undefined;
+}
+
+function firstStep<S extends UploadableSegment>(sealed: Iterable<S>): S[] {
+  const segments: S[] = [];
+  let bytes = 0;
+  for (const segment of sealed) {
+    bytes += segment.sizeInBytes;
+    if (segments.length === maxStepSegments || (segments.length > 0 && bytes > maxStepBytes)) break;
+    segments.push(segment);
+  }
+  return segments;
+}
+
+/**
+ * Returns the leader epochs for a manifest. The earlier manifest has precedence, because a replica does not know the
+ * epochs from before its first record.
+ */
+export function manifestEpochs(
+  { uploaded, local }: { readonly uploaded: readonly EpochStart[]; readonly local: readonly EpochStart[] },
+  { startOffset, endOffset }: Pick<RemotePointer, 'startOffset' | 'endOffset'>,
+): EpochStart[] {
+  const latest = uploaded.at(-1)?.epoch ?? -1;
+  const all = [...uploaded, ...local.filter(({ epoch }) => epoch > latest)].filter(
+    (one) => one.startOffset < endOffset,
+  );
+  return all.filter((_, index) => (all[index + 1]?.startOffset ?? Infinity) > startOffset);
+}

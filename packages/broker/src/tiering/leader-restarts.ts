@@ -1,0 +1,87 @@
+/**
+ * Makes the bucket win over an elected replica that ends or diverges below the remote end, as after an unclean election
+ * or the loss of the only disk. The replica stays offline until it has restarted at the remote end. Otherwise it would
+ * assign offsets that the bucket already has to other records.
+ */
+import { RateLimitedLog, type Logger, type World } from '@tidelog/core';
+import { Semaphore, type PartitionLog } from '@tidelog/log';
+import { LeaderRecoveryState, type PartitionImage } from '@tidelog/metadata';
+import type { Replica } from '../replication/replica.ts';
+import { backoffMs } from './core/backoff.ts';
+import { restartAtRemoteEnd } from './remote-restart.ts';
+import type { RemoteStorage } from './tiering-deps.ts';
+
+export interface LeaderRestartsDeps {
+  readonly world: World;
+  readonly logger: Logger;
+  readonly storage: RemoteStorage;
+  /** Applies the replica's current metadata again. */
+  readonly reassign: (replica: Replica) => void;
+}
+
+/** Each restart holds up to 12 MiB of downloaded records. */
+const maxConcurrentRestarts = 8;
+
+export class LeaderRestarts {
+  readonly #deps: LeaderRestartsDeps;
+  readonly #log: RateLimitedLog;
+  readonly #slots = new Semaphore(maxConcurrentRestarts);
+  readonly #restarting = new WeakSet<Replica>();
+  /** The leader epoch for which each replica has completed a restart. */
+  readonly #restartedIn = new WeakMap<Replica, number>();
+
+  constructor(deps: LeaderRestartsDeps) {
+    this.#deps = deps;
+    this.#log = new RateLimitedLog(deps.world, deps.logger);
+  }
+
+  /** Returns true if an elected replica may lead now. Otherwise it restarts its log, and is then assigned again. */
+  mayLead(replica: Replica, { leaderEpoch, leaderRecoveryState, remote }: PartitionImage): boolean {
+    const { log } = replica;
+    if (log === undefined || remote === undefined || replica.role === 'leader') return true;
+    if (this.#restarting.has(replica)) return false;
+    const comparison = log.tier.compareWithRemote();
+    // Only an unclean election can choose a diverged replica. Compaction can blur the epoch boundaries of any other
+    // replica, which must not discard its acknowledged records for that.
+    const isUnclean =
+      leaderRecoveryState === LeaderRecoveryState.RECOVERING && this.#restartedIn.get(replica) !== leaderEpoch;
+    if (comparison === 'incomplete' || (comparison === 'diverged' && isUnclean)) {
+      void this.#restart(replica, { log, leaderEpoch });
+      return false;
+    }
+    // The uploaded records are committed, so the new leader reports the committed log start offset immediately.
+    log.updateHighWatermark(remote.endOffset);
+    log.tier.setRemote(remote);
+    return true;
+  }
+
+  async #restart(replica: Replica, { log, leaderEpoch }: { log: PartitionLog; leaderEpoch: number }): Promise<void> {
+    const { world, logger, storage, reassign } = this.#deps;
+    const { topic, partition } = replica;
+    const fields = { topic, partition, logEndOffset: log.logEndOffset, remoteEndOffset: log.tier.remote?.endOffset };
+    logger.warn(
+      fields,
+      'the elected replica lacks records that are in remote storage; restarting it at the remote end',
+    );
+    this.#restarting.add(replica);
+    const { remote: pointer } = log.tier;
+    // The caller assigns `leaderEpoch` after this method has started, so the replica's epoch can still be lower.
+    const unless = (): boolean => replica.isClosed || replica.leaderEpoch > leaderEpoch || log.tier.remote !== pointer;
+    for (let failures = 1; pointer !== undefined && !unless(); failures++) {
+      try {
+        const isDone = await this.#slots.run(
+          async () => !unless() && restartAtRemoteEnd(log, { ...storage, pointer, unless }),
+        );
+        if (isDone) this.#restartedIn.set(replica, leaderEpoch);
+        break;
+      } catch (error) {
+        const message =
+          'failed to restart the leader at the remote end; the partition is unavailable until this succeeds';
+        this.#log.write('error', 'failed', { topic, partition, reason: String(error) }, message);
+        await new Promise<void>((resolve) => void world.timers.after(backoffMs(failures), resolve));
+      }
+    }
+    this.#restarting.delete(replica);
+    if (!replica.isClosed) reassign(replica);
+  }
+}

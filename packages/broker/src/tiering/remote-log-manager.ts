@@ -1,0 +1,165 @@
+/**
+ * The write path of tiered storage on one broker, like Kafka's RemoteLogManager (KIP-405). On every replica it seals old
+ * segments and deletes uploaded ones from disk. On leaders it also uploads segments and applies the total retention. It
+ * never deletes from the bucket. See docs/design/tiered-storage.md.
+ */
+import { effectiveBrokerConfig, type EffectiveConfigs } from '@tidelog/config';
+import { BucketError, RateLimitedLog, type Logger, type Metrics, type Timer, type World } from '@tidelog/core';
+import type { LogStore, PartitionLog, RetentionHold } from '@tidelog/log';
+import { emptyMetadataImage, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
+import type { ControllerChannel } from '@tidelog/net';
+import { ErrorCode } from '@tidelog/protocol';
+import type { Replica } from '../replication/replica.ts';
+import { SlicedWork } from '../replication/sliced-work.ts';
+import type { TopicMetrics } from '../topic-metrics.ts';
+import { LeaderRestarts } from './leader-restarts.ts';
+import { PointerSender } from './pointer-sender.ts';
+import { applyTotalRetention, hasRetentionLimit, neededManifest } from './remote-retention.ts';
+import { tieringSettingsOf, type RemoteStorage, type TieringSettings } from './tiering-deps.ts';
+import { exposeTiering } from './tiering-metrics.ts';
+import { Uploader } from './uploader.ts';
+
+/** The replicas of the broker. */
+export interface TieredReplicas {
+  readonly image: MetadataImage;
+  readonly topicMetrics: TopicMetrics;
+  all(): Iterable<Replica>;
+}
+
+export interface RemoteLogManagerDeps {
+  readonly world: World;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly store: LogStore;
+  readonly storage: RemoteStorage;
+  readonly controller: ControllerChannel;
+  readonly nodeId: number;
+  readonly brokerEpoch: () => number;
+  readonly replicas: TieredReplicas;
+  /** Applies the replica's current metadata again. */
+  readonly reassign: (replica: Replica) => void;
+}
+
+const maxConcurrentRetentions = 16;
+
+export class RemoteLogManager {
+  readonly #deps: RemoteLogManagerDeps;
+  readonly #sender: PointerSender;
+  readonly #uploader: Uploader;
+  readonly #restarts: LeaderRestarts;
+  readonly #work: SlicedWork;
+  readonly #log: RateLimitedLog;
+  /** The logs whose pointer has moved, so that they may have segments to delete. */
+  readonly #moved = new WeakSet<PartitionLog>();
+  #settings: TieringSettings;
+  #timer: Timer | undefined;
+
+  constructor(deps: RemoteLogManagerDeps) {
+    const { replicas } = deps;
+    this.#deps = deps;
+    const defaults = { configs: emptyMetadataImage.configs, brokerId: -1, staticConfig: new Map<string, string>() };
+    this.#settings = tieringSettingsOf(effectiveBrokerConfig(defaults));
+    this.#sender = new PointerSender(deps);
+    this.#uploader = new Uploader({
+      ...deps,
+      sender: this.#sender,
+      topicMetrics: replicas.topicMetrics,
+      image: () => replicas.image,
+      settings: () => this.#settings,
+    });
+    this.#restarts = new LeaderRestarts(deps);
+    this.#work = new SlicedWork(deps.world);
+    this.#log = new RateLimitedLog(deps.world, deps.logger);
+    exposeTiering(deps.metrics, () => replicas.all());
+    this.#scheduleCheck();
+  }
+
+  /** Applies the broker's effective configuration. */
+  configure(effective: EffectiveConfigs): void {
+    this.#settings = tieringSettingsOf(effective);
+  }
+
+  /**
+   * Applies a partition's pointer, before the replica gets its role. Returns false if the replica is elected but must
+   * not lead yet.
+   */
+  onAssigned(replica: Replica, image: PartitionImage): boolean {
+    const { log } = replica;
+    if (log !== undefined && (image.remote === undefined || log.tier.remote !== image.remote)) {
+      log.tier.setRemote(image.remote);
+      if (image.remote !== undefined) this.#onMoved(replica, log);
+    }
+    return image.leader !== this.#deps.nodeId || this.#restarts.mayLead(replica, image);
+  }
+
+  /** Commits a new log start offset as the leader. It needs only the controller. Resolves with an error code. */
+  commitLogStart({ topicId, partition, leaderEpoch }: Replica, startOffset: number): Promise<number> {
+    return this.#sender.send({ topicId, partitionIndex: partition, leaderEpoch, startOffset });
+  }
+
+  /** Applies the total retention to the tiered partitions that this broker leads. */
+  async runRetention(holdOf: (log: PartitionLog) => RetentionHold | undefined): Promise<void> {
+    const { world, logger, store, storage, replicas } = this.#deps;
+    const leaders = [...replicas.all()].values();
+    // After one timeout, a run does not wait for another one for each partition.
+    let isBucketDown = false;
+    let isControllerDown = false;
+    const apply = async (replica: Replica): Promise<void> => {
+      const { log, topic, partition } = replica;
+      if (replica.role !== 'leader' || log?.config.remoteStorageEnable !== true || !hasRetentionLimit(log)) return;
+      const needed = neededManifest(log);
+      if (isBucketDown && needed !== undefined && storage.manifests.peek(needed) === undefined) return;
+      try {
+        const logStartOffset = await applyTotalRetention(log, {
+          manifests: storage.manifests,
+          readRun: () => ({ ...store.aging.read(), hold: holdOf(log) }),
+          commit: async (startOffset) => {
+            const error = await this.commitLogStart(replica, startOffset);
+            isControllerDown ||= error === ErrorCode.NETWORK_EXCEPTION;
+            return error;
+          },
+        });
+        if (logStartOffset !== undefined) logger.info({ topic, partition, logStartOffset }, 'deleted expired records');
+      } catch (error) {
+        if (!(error instanceof BucketError)) throw error;
+        isBucketDown ||= !error.isObjectFault;
+        const fields = { topic, partition, reason: error.message };
+        this.#log.write('warn', 'retention', fields, 'cannot read the manifest; retention keeps the records for now');
+      }
+      await new Promise<void>((resolve) => world.timers.endOfTurn(resolve));
+    };
+    const worker = async (): Promise<void> => {
+      for (const replica of leaders) if (!isControllerDown) await apply(replica);
+    };
+    await Promise.all(Array.from({ length: maxConcurrentRetentions }, worker));
+  }
+
+  /** Stops the checks. Uploads in flight end when their replicas are closed. */
+  close(): void {
+    this.#timer?.cancel();
+    this.#work.close();
+  }
+
+  #onMoved(replica: Replica, log: PartitionLog): void {
+    if (replica.role === 'leader') replica.onLogStartMoved();
+    this.#moved.add(log);
+    this.#deps.world.timers.endOfTurn(() => this.#check(replica));
+  }
+
+  #scheduleCheck(): void {
+    this.#timer = this.#deps.world.timers.after(this.#settings.checkIntervalMs, () => {
+      this.#work.addEach([...this.#deps.replicas.all()], (replica) => this.#check(replica));
+      this.#work.add(() => this.#scheduleCheck());
+      this.#work.run();
+    });
+  }
+
+  #check(replica: Replica): void {
+    const { log } = replica;
+    if (replica.isClosed || log?.config.remoteStorageEnable !== true) return;
+    if (!log.config.remoteLogCopyDisable) log.tier.rollIfOld(this.#settings.maxSegmentAgeMs);
+    // The periodic retention check is too rare for a busy partition or a filling disk.
+    if (this.#moved.delete(log) || log.tier.needsSpace) void log.runRetention(this.#deps.store.aging.read());
+    this.#uploader.check(replica);
+  }
+}

@@ -1,0 +1,54 @@
+/**
+ * Applies retention.ms and retention.bytes to a tiered partition on its leader. The new log start offset is committed
+ * first, and the replicas delete records when they receive it. No later leader can therefore name deleted records.
+ */
+import type { PartitionLog, RemoteObject, RetentionRun } from '@tidelog/log';
+import { ErrorCode } from '@tidelog/protocol';
+import type { Manifests } from '@tidelog/remote';
+
+export interface RemoteRetentionDeps {
+  readonly manifests: Manifests;
+  /** Returns the current time and the hold of `retention.waits.for.groups`. */
+  readonly readRun: () => RetentionRun;
+  readonly commit: (startOffset: number) => Promise<number>;
+}
+
+/** Returns true if planning the log's retention needs this manifest, because some records are only in the bucket. */
+export function neededManifest(log: PartitionLog): string | undefined {
+  const manifest = log.tier.remote?.manifest ?? '';
+  return manifest !== '' && log.logStartOffset < log.localLogStartOffset ? manifest : undefined;
+}
+
+export function hasRetentionLimit({ config }: PartitionLog): boolean {
+  return config.cleanupPolicy.includes('delete') && (config.retentionMs >= 0 || config.retentionBytes >= 0);
+}
+
+/** Returns the new log start offset, or undefined if it did not change. Rejects with BucketError. */
+export async function applyTotalRetention(log: PartitionLog, deps: RemoteRetentionDeps): Promise<number | undefined> {
+  let key: string | undefined;
+  let objects: RemoteObject[] = [];
+  // The objects must reach the local records, which they may not if the pointer has moved during the download.
+  while (key !== neededManifest(log)) {
+    key = neededManifest(log);
+    objects = key === undefined ? [] : await objectsOf(deps.manifests, key);
+  }
+  const run = deps.readRun();
+  const plan = log.tier.planTotalRetention(objects, run);
+  const hasMoved = plan.startOffset > log.logStartOffset;
+  if (hasMoved && (await deps.commit(plan.startOffset)) !== ErrorCode.NONE) return undefined;
+  run.hold?.onStats?.(plan);
+  return hasMoved ? plan.startOffset : undefined;
+}
+
+/** Loads only the first page. Each later page counts as one object, so it expires as a whole or in a later run. */
+async function objectsOf(manifests: Manifests, key: string): Promise<RemoteObject[]> {
+  const { pages, segments } = await manifests.load(key);
+  const first = pages[0] === undefined ? [] : await manifests.segmentsOfPage(pages[0]);
+  return [...first, ...pages.slice(1), ...segments].map((part) => ({
+    baseOffset: part.baseOffset,
+    nextOffset: part.nextOffset,
+    sizeInBytes: part.dataBytes,
+    largestTimestamp: part.maxTimestamp,
+    modifiedAt: 'appendedAt' in part ? part.appendedAt : Infinity,
+  }));
+}

@@ -1,0 +1,203 @@
+/**
+ * Uploads the sealed segments of the tiered partitions that this broker leads. Each partition has at most one step in
+ * flight. Partitions with work wait for a free slot in FIFO order, and a step is planned only when it gets its slot.
+ */
+import { BucketError, RateLimitedLog, type Bucket, type Logger, type Millis, type World } from '@tidelog/core';
+import { SegmentChangedError, type PartitionLog, type SealedSegment } from '@tidelog/log';
+import { initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
+import { ErrorCode, errorName } from '@tidelog/protocol';
+import { Stamps } from '@tidelog/remote';
+import type { Replica } from '../replication/replica.ts';
+import type { TopicMetrics } from '../topic-metrics.ts';
+import { CopyQuota } from './copy-quota.ts';
+import { backoffMs } from './core/backoff.ts';
+import { planUpload, type UploadPlan } from './core/upload-plan.ts';
+import type { PointerSender } from './pointer-sender.ts';
+import type { RemoteStorage, TieringSettings } from './tiering-deps.ts';
+import { CleanedRangeError, writeObjects } from './upload-step.ts';
+
+export interface UploaderDeps {
+  readonly world: World;
+  readonly logger: Logger;
+  readonly storage: RemoteStorage;
+  readonly sender: PointerSender;
+  readonly topicMetrics: TopicMetrics;
+  readonly image: () => MetadataImage;
+  readonly settings: () => TieringSettings;
+}
+
+interface UploadState {
+  isRunning: boolean;
+  failures: number;
+  retryAt: Millis;
+  /** The `manifestOffset` of the pointer that the last step moved. The next step waits for the new pointer. */
+  supersededManifest: number | undefined;
+  hasCleanedUnuploaded: boolean;
+  replacedAt: Millis;
+  trimmedTo: number;
+}
+
+/** A plan with the facts that fence it. */
+interface Attempt {
+  readonly plan: UploadPlan<SealedSegment>;
+  readonly log: PartitionLog;
+  readonly pointer: RemotePointer;
+  readonly leaderEpoch: number;
+  readonly generation: number;
+  /** The offset of the metadata image that `pointer` is from. */
+  readonly stampOffset: number;
+}
+
+class AbandonedError extends Error {}
+
+export class Uploader {
+  readonly #deps: UploaderDeps;
+  readonly #states = new WeakMap<Replica, UploadState>();
+  readonly #waiting = new Set<Replica>();
+  readonly #stamps: Stamps;
+  readonly #quota: CopyQuota;
+  readonly #bucket: Bucket;
+  readonly #log: RateLimitedLog;
+  #running = 0;
+
+  constructor(deps: UploaderDeps) {
+    this.#deps = deps;
+    this.#stamps = new Stamps(deps.world.random);
+    this.#quota = new CopyQuota(deps.world, () => deps.settings().maxBytesPerSecond);
+    this.#bucket = this.#quota.throttle(deps.storage.bucket);
+    this.#log = new RateLimitedLog(deps.world, deps.logger);
+  }
+
+  /** Starts or queues the next step of a replica, if it is a leader that has something to write. */
+  check(replica: Replica): void {
+    if (this.#waiting.has(replica) || this.#plan(replica) === undefined) return;
+    this.#waiting.add(replica);
+    this.#fillSlots();
+  }
+
+  #fillSlots(): void {
+    for (const replica of this.#waiting) {
+      if (this.#running >= this.#deps.settings().maxConcurrentUploads) return;
+      this.#waiting.delete(replica);
+      const attempt = this.#plan(replica);
+      if (attempt !== undefined) void this.#run(replica, attempt);
+    }
+  }
+
+  #plan(replica: Replica): Attempt | undefined {
+    const { log, leaderEpoch } = replica;
+    const { generation } = this.#deps.storage.ownership;
+    if (replica.role !== 'leader' || log?.config.remoteStorageEnable !== true || generation === undefined)
+      return undefined;
+    const image = this.#deps.image();
+    const partition = image.topics.partition(replica.topicId, replica.partition);
+    // A stamp claims that its writer knew the image, so wait until the replica has applied it.
+    if (partition?.leaderEpoch !== leaderEpoch || partition.remote !== log.tier.remote) return undefined;
+    const pointer = partition.remote ?? initialRemotePointer;
+    const state = this.#stateOf(replica);
+    const now = this.#deps.world.clock.monotonic();
+    if (state.isRunning || now < state.retryAt || state.supersededManifest === pointer.manifestOffset) return undefined;
+    const mayReplace = now - state.replacedAt >= this.#deps.settings().replaceIntervalMs;
+    const facts = {
+      logStartOffset: log.logStartOffset,
+      mayCopy: !log.config.remoteLogCopyDisable,
+      isWhole: isWhole(log),
+      isCleaning: log.tier.isCleaning,
+      sealedSegments: (from: number) => log.tier.sealedSegments(from),
+      bytesBelow: (offset: number) => log.tier.bytesBelow(offset),
+    };
+    const plan = planUpload(pointer, facts, { ...state, mayReplace });
+    return plan && { plan, log, pointer, leaderEpoch, generation, stampOffset: image.offset };
+  }
+
+  async #run(replica: Replica, attempt: Attempt): Promise<void> {
+    const state = this.#stateOf(replica);
+    state.isRunning = true;
+    this.#running++;
+    try {
+      if (attempt.plan.kind === 'replace' && isWhole(attempt.log)) {
+        state.replacedAt = this.#deps.world.clock.monotonic();
+        await attempt.log.tier.withoutCleaning(() => this.#upload(replica, attempt));
+      } else await this.#upload(replica, attempt);
+      state.failures = 0;
+      state.hasCleanedUnuploaded &&= attempt.plan.kind !== 'replace';
+      state.trimmedTo = attempt.plan.startOffset;
+    } catch (error) {
+      if (error instanceof CleanedRangeError) state.hasCleanedUnuploaded = true;
+      else this.#onFailed(replica, state, error);
+    }
+    state.isRunning = false;
+    this.#running--;
+    this.#fillSlots();
+    this.check(replica);
+  }
+
+  async #upload(replica: Replica, attempt: Attempt): Promise<void> {
+    const { world, logger, storage, sender, topicMetrics } = this.#deps;
+    const { plan, log, pointer, leaderEpoch, generation, stampOffset } = attempt;
+    const { topic, topicId, partition } = replica;
+    const checkWanted = (): void => {
+      const isLeader = replica.role === 'leader' && replica.leaderEpoch === leaderEpoch;
+      const { remoteStorageEnable, remoteLogCopyDisable } = log.config;
+      const isEnabled = remoteStorageEnable && (plan.kind === 'trim' || !remoteLogCopyDisable);
+      if (!isLeader || !isEnabled || storage.ownership.generation !== generation) throw new AbandonedError();
+    };
+    const commit = await writeObjects({
+      ...attempt,
+      rejectsGaps: plan.kind === 'append' && isWhole(log),
+      bucket: this.#bucket,
+      manifests: storage.manifests,
+      timers: world.timers,
+      nextStamp: () => this.#stamps.next({ generation, offset: stampOffset }),
+      counts: () => topicMetrics.of(topic),
+      checkWanted,
+    });
+    if (commit === undefined) return;
+    checkWanted();
+    const error = await sender.send({ topicId, partitionIndex: partition, leaderEpoch, stampOffset, ...commit });
+    if (error === ErrorCode.FENCED_LEADER_EPOCH) throw new AbandonedError();
+    if (error !== ErrorCode.NONE) throw new Error(`the controller did not commit the upload: ${errorName(error)}`);
+    this.#stateOf(replica).supersededManifest = pointer.manifestOffset;
+    logger.debug(
+      { topic, partition, step: plan.kind, segments: plan.segments.length, ...commit },
+      'committed a manifest',
+    );
+  }
+
+  #onFailed({ topic, partition }: Replica, state: UploadState, error: unknown): void {
+    const delayMs = backoffMs(++state.failures);
+    state.retryAt = this.#deps.world.clock.monotonic() + delayMs;
+    // The bucket reports an error of the upload's source as its own cause.
+    const cause = error instanceof BucketError ? (error.cause ?? error) : error;
+    if (cause instanceof AbandonedError || cause instanceof SegmentChangedError) return;
+    this.#deps.topicMetrics.of(topic).remoteCopyErrors++;
+    const fields = { topic, partition, reason: String(error), delayMs };
+    this.#log.write(
+      'warn',
+      'failed',
+      fields,
+      'failed to upload to remote storage; keeping the segments on disk and retrying',
+    );
+  }
+
+  #stateOf(replica: Replica): UploadState {
+    let state = this.#states.get(replica);
+    if (state === undefined) {
+      state = {
+        isRunning: false,
+        failures: 0,
+        retryAt: 0,
+        supersededManifest: undefined,
+        hasCleanedUnuploaded: false,
+        replacedAt: this.#deps.world.clock.monotonic(),
+        trimmedTo: 0,
+      };
+      this.#states.set(replica, state);
+    }
+    return state;
+  }
+}
+
+function isWhole({ config, logStartOffset, localLogStartOffset }: PartitionLog): boolean {
+  return config.keepsWholeLog && logStartOffset === localLogStartOffset;
+}
