@@ -33,7 +33,7 @@ import type { BoundHandler, ControllerChannel, PeerConnections } from '@tidelog/
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
 import type { BrokerConfig } from './broker-config.ts';
 import { brokerHandlers } from './broker-handlers.ts';
-import { RemoteReads, type RemoteReadsDeps } from './fetch/remote-reads.ts';
+import { RemoteReads } from './fetch/remote-reads.ts';
 import { ControllerForwarding } from './forwarding/controller-forwarding.ts';
 import { isInternalTopic } from './internal-topics.ts';
 import { GroupLags } from './lag/group-lag.ts';
@@ -67,7 +67,6 @@ export interface BrokerOptions {
    */
   readonly forwardingController: ControllerChannel;
   readonly peers: PeerConnections;
-  readonly remote?: RemoteReadsDeps['remote'];
   /** Undefined unless remote.storage.url is set. */
   readonly remote?: RemoteStorage | undefined;
   /** Returns the controller's wall clock, or undefined if it is not known yet. If absent, clocks are not compared. */

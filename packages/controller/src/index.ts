@@ -3,3 +3,4 @@ export { Controller, type ControllerOptions } from './controller.ts';
 export { quorumHandlers } from './api/quorum.ts';
 export { planRecovery, type Recovery, type RecoveryPlan } from './core/recovery-plan.ts';
 export { defaultControllerConfig, type ControllerConfig } from './core/controller-config.ts';
+export { decideAlterRemotePointers } from './core/decisions/alter-remote-pointers.ts';

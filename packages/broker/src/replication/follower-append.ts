@@ -43,7 +43,7 @@ export type SendToLeader = (call: {
 export interface ApplyContext {
   readonly sendToLeader: SendToLeader;
   readonly wallNow: Millis;
-  readonly remoteStorage: RemoteStorage | undefined;
+  readonly remoteStorage?: RemoteStorage | undefined;
 }
 
 /** After this many failures, an empty follower stops waiting for the bucket and copies what the leader has on disk. */

@@ -3,6 +3,7 @@
  * handlers. Requests and responses are encoded and decoded as on the wire.
  */
 import { tmpdir } from 'node:os';
+import { effectiveBrokerConfig, effectiveTopicConfig, logConfigOf, type ConfigContext } from '@tidelog/config';
 import { PartitionMarkers, ProducerIds, TransactionCoordinator, TransactionVerifier } from '@tidelog/coordinator';
 import {
   createNodeWorld,
@@ -16,7 +17,7 @@ import {
   type World,
 } from '@tidelog/core';
 import { defaultLogConfig, LogStore, type LogConfig } from '@tidelog/log';
-import type { MetadataImage } from '@tidelog/metadata';
+import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
 import {
   TimeSlicer,
   type BoundHandler,
@@ -31,8 +32,9 @@ import { allowAll, type Authorizer } from '@tidelog/security';
 import { dataPathHandlers } from '../api/data-path-handlers.ts';
 import { RemoteReads, type RemoteReadsDeps } from '../fetch/remote-reads.ts';
 import { Replicas } from '../replication/replicas.ts';
-import type { ReplicationConfig } from '../replication/replication-deps.ts';
 import type { ReplicationRates } from '../replication/replication-quotas.ts';
+import type { ReplicasDeps, ReplicationConfig } from '../replication/replication-deps.ts';
+import type { RemoteStorage } from '../tiering/tiering-deps.ts';
 import { faultyDisk, type FaultyDisk } from './faulty-disk.ts';
 import { quotasWith } from './quotas.ts';
 import { readableMetrics } from './readable-metrics.ts';
@@ -63,6 +65,8 @@ export interface TestBrokerOptions {
   readonly authorizer?: Authorizer;
   readonly logger?: Logger;
   readonly bucket?: Bucket;
+  /** Enables uploads to `bucket`. Topics then use their configs from the metadata instead of `log`. */
+  readonly tiering?: Pick<RemoteStorage, 'ownership'> & { readonly settings: ReadonlyMap<string, string> };
 }
 
 type FaultyWorld = Omit<World, 'disk'> & { readonly disk: FaultyDisk };
@@ -82,27 +86,15 @@ export class TestBroker {
   #correlationId = 0;
 
   private constructor(options: TestBrokerOptions, world: FaultyWorld, directory: string, store: LogStore) {
-    const { nodeId, controller, peers, minInsyncReplicas = 1, logger = silentLogger } = options;
+    const { nodeId, controller, peers, logger = silentLogger } = options;
     [this.nodeId, this.brokerEpoch] = [nodeId, nodeId * 100];
     this.world = world;
     this.#slices = new TimeSlicer(world);
     this.directory = directory;
     this.store = store;
-    const log = { ...defaultLogConfig, ...options.log };
     const config = { ...defaultReplicationConfig, nodeId, ...options.replication };
     const brokerEpoch = (): number => this.brokerEpoch;
-    this.replicas = new Replicas({
-      world,
-      store,
-      config,
-      controller,
-      peers,
-      brokerEpoch,
-      logger,
-      metrics: this.metrics,
-      replicationRates,
-      topicSettings: () => ({ log, minInsyncReplicas }),
-    });
+    this.replicas = createReplicas(options, { world, store, config, brokerEpoch, logger, metrics: this.metrics });
     const producerIds = new ProducerIds({ world, logger: silentLogger, controller, nodeId, brokerEpoch });
     const { replicas } = this;
     this.remoteReads = remoteReadsOf(options, { world, logger, metrics: this.metrics, replicas });
@@ -217,6 +209,29 @@ function replicationRates({ configs }: MetadataImage): ReplicationRates {
 function remoteReadsOf({ nodeId, bucket }: TestBrokerOptions, deps: Omit<RemoteReadsDeps, 'config'>): RemoteReads {
   const remote = bucket && { bucket, manifests: new Manifests(bucket) };
   return new RemoteReads({ ...deps, remote, config: { nodeId, staticConfig: new Map() } });
+}
+
+function createReplicas(
+  options: TestBrokerOptions,
+  deps: Pick<ReplicasDeps, 'world' | 'store' | 'config' | 'brokerEpoch' | 'logger' | 'metrics'>,
+): Replicas {
+  const { nodeId, controller, peers, minInsyncReplicas = 1, bucket, tiering } = options;
+  const log = { ...defaultLogConfig, ...options.log };
+  const staticConfig = tiering?.settings ?? new Map<string, string>();
+  const configContextOf = ({ configs }: MetadataImage): ConfigContext => ({ configs, brokerId: nodeId, staticConfig });
+  const replicas = new Replicas({
+    ...deps,
+    controller,
+    peers,
+    replicationRates,
+    topicSettings: (image, topic) => ({
+      log: tiering === undefined ? log : logConfigOf(effectiveTopicConfig(configContextOf(image), topic)),
+      minInsyncReplicas,
+    }),
+    remoteStorage: bucket && tiering && { ...tiering, bucket, manifests: new Manifests(bucket, { pageEntries: 4 }) },
+  });
+  replicas.tiering?.configure(effectiveBrokerConfig(configContextOf(emptyMetadataImage)));
+  return replicas;
 }
 
 /** Calls `callback` on abort, or immediately if already aborted, like the close callbacks of a connection. */

@@ -1,6 +1,6 @@
 /** An in-process cluster of test brokers that replicate from each other over links that a test can disconnect. */
 import type { ControllerChannel, PeerConnections } from '@tidelog/net';
-import { AllocateProducerIds, AlterPartition, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
+import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
 import { TestBroker, type TestBrokerOptions } from './test-broker.ts';
 import { TestController } from './test-controller.ts';
 
@@ -15,6 +15,8 @@ export class TestCluster {
   readonly #options: ClusterOptions;
   /** The number of inter-broker requests sent so far, which are mostly follower fetches. */
   fetches = 0;
+  /** The number of requests that the controller has handled. */
+  controllerRequests = 0;
   /** Called before each inter-broker request, so that a test can disconnect a link at an exact point. */
   beforeRequest: ((from: number, api: Api) => void) | undefined;
 
@@ -78,12 +80,8 @@ export class TestCluster {
         if (this.controller.isDown) throw new Error('the controller is down');
         const version = api.latestStable;
         const decoded = api.request.decode(api.request.encode(request, version), version);
-        const response =
-          api.key === AlterPartition.key
-            ? this.controller.alterPartition(decoded as never)
-            : api.key === AllocateProducerIds.key
-              ? this.controller.allocateProducerIds()
-              : this.controller.assignReplicasToDirs(decoded as never);
+        this.controllerRequests++;
+        const response = this.controller.handle(api, decoded as never);
         return api.response.decode(api.response.encode(response, version), version) as ResponseOf<A>;
       },
     };

@@ -2,6 +2,7 @@
  * A fake controller for broker tests. It keeps a list of metadata records and the resulting image, and handles
  * AlterPartition with Kafka's epoch checks. Each commit is published to all brokers synchronously.
  */
+import { decideAlterRemotePointers } from '@tidelog/controller';
 import {
   DirectoryId,
   MetadataDelta,
@@ -11,7 +12,15 @@ import {
   type MetadataImage,
 } from '@tidelog/metadata';
 import type { MetadataPublisher, PartitionImage } from '@tidelog/metadata';
-import { ErrorCode, type AlterPartition, type AssignReplicasToDirs, type RequestOf } from '@tidelog/protocol';
+import {
+  AllocateProducerIds,
+  AlterPartition,
+  AlterRemotePointers,
+  ErrorCode,
+  type Api,
+  type AssignReplicasToDirs,
+  type RequestOf,
+} from '@tidelog/protocol';
 
 type AlterRequest = RequestOf<typeof AlterPartition>;
 type RequestPartition = AlterRequest['topics'][number]['partitions'][number];
@@ -78,6 +87,16 @@ export class TestController {
   /** Elects a new leader for the partition and optionally replaces its ISR. */
   elect(topicId: string, partitionId: number, { leader, isr }: { leader: number; isr?: readonly number[] }): void {
     this.commit({ type: 'partitionChange', topicId, partitionId, leader, ...(isr !== undefined && { isr }) });
+  }
+
+  handle(api: Api, request: never): unknown {
+    if (api.key === AlterPartition.key) return this.alterPartition(request);
+    if (api.key === AllocateProducerIds.key) return this.allocateProducerIds();
+    if (api.key !== AlterRemotePointers.key) return this.assignReplicasToDirs(request);
+    const { image } = this;
+    const { records, response } = decideAlterRemotePointers({ image, nextOffset: image.offset + 1 }, request);
+    this.commit(...records);
+    return response;
   }
 
   alterPartition(request: AlterRequest): unknown {

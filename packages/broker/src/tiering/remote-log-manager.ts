@@ -53,6 +53,7 @@ export class RemoteLogManager {
   readonly #moved = new WeakSet<PartitionLog>();
   #settings: TieringSettings;
   #timer: Timer | undefined;
+  #isClosed = false;
 
   constructor(deps: RemoteLogManagerDeps) {
     const { replicas } = deps;
@@ -71,12 +72,12 @@ export class RemoteLogManager {
     this.#work = new SlicedWork(deps.world);
     this.#log = new RateLimitedLog(deps.world, deps.logger);
     exposeTiering(deps.metrics, () => replicas.all());
-    this.#scheduleCheck();
   }
 
-  /** Applies the broker's effective configuration. */
+  /** Applies the broker's effective configuration. The first call starts the periodic checks. */
   configure(effective: EffectiveConfigs): void {
     this.#settings = tieringSettingsOf(effective);
+    this.#scheduleCheck();
   }
 
   /**
@@ -136,6 +137,7 @@ export class RemoteLogManager {
 
   /** Stops the checks. Uploads in flight end when their replicas are closed. */
   close(): void {
+    this.#isClosed = true;
     this.#timer?.cancel();
     this.#work.close();
   }
@@ -147,6 +149,8 @@ export class RemoteLogManager {
   }
 
   #scheduleCheck(): void {
+    this.#timer?.cancel();
+    if (this.#isClosed) return;
     this.#timer = this.#deps.world.timers.after(this.#settings.checkIntervalMs, () => {
       this.#work.addEach([...this.#deps.replicas.all()], (replica) => this.#check(replica));
       this.#work.add(() => this.#scheduleCheck());

@@ -38,12 +38,12 @@ export const tieredStorageConfigs = {
   'remote.segment.max.age.ms': long(3_600_000, {
     min: 1,
     update: 'cluster-wide',
-    doc: 'Age at which the active segment of a tiered partition is sealed and uploaded, even without new records.',
+    doc: 'Age at which the active segment of a tiered partition is sealed and uploaded, even if it is idle.',
   }),
   'remote.compacted.upload.interval.ms': long(3_600_000, {
     min: 0,
     update: 'cluster-wide',
-    doc: 'Minimum time between two uploads of a whole compacted partition, which remove cleaned records from the bucket.',
+    doc: 'Minimum time between the uploads of a whole compacted partition that follow a cleaning.',
   }),
   'remote.upload.check.interval.ms': long(1000, {
     min: 1,

@@ -17,10 +17,11 @@ import type { Decision, DecisionContext } from '../decision.ts';
 import { isTiered } from '../tiering-configs.ts';
 
 type AlterRemotePointersRequest = RequestOf<typeof AlterRemotePointers>;
+type PointerContext = Pick<DecisionContext, 'image' | 'nextOffset'>;
 type PointerChange = AlterRemotePointersRequest['partitions'][number];
 
 export function decideAlterRemotePointers(
-  context: DecisionContext,
+  context: PointerContext,
   request: AlterRemotePointersRequest,
 ): Decision<ResponseInputOf<typeof AlterRemotePointers>> {
   const failure = checkBrokerEpoch(context, request);
@@ -43,7 +44,7 @@ export function decideAlterRemotePointers(
   return { records, response: { errorCode: ErrorCode.NONE, partitions }, divisible: true };
 }
 
-function checkLeader({ image }: DecisionContext, brokerId: number, change: PointerChange): ErrorCode {
+function checkLeader({ image }: PointerContext, brokerId: number, change: PointerChange): ErrorCode {
   const topic = image.topics.getById(change.topicId);
   if (topic === undefined) return ErrorCode.UNKNOWN_TOPIC_ID;
   const partition = topic.partitions.get(change.partitionIndex);
@@ -54,7 +55,7 @@ function checkLeader({ image }: DecisionContext, brokerId: number, change: Point
   return isEnabled ? ErrorCode.NONE : ErrorCode.INVALID_CONFIG;
 }
 
-function checkManifest({ nextOffset }: DecisionContext, current: RemotePointer, change: PointerChange): ErrorCode {
+function checkManifest({ nextOffset }: PointerContext, current: RemotePointer, change: PointerChange): ErrorCode {
   if (change.manifest === '') return ErrorCode.NONE;
   if (change.stampOffset < current.manifestOffset) return ErrorCode.INVALID_UPDATE_VERSION;
   // Replicas may have deleted everything below the remote end from their disks.

@@ -1,0 +1,171 @@
+/** A test cluster with one tiered partition and a bucket in memory. By default, every batch gets its own segment. */
+import { ConfigResourceType } from '@tidelog/config';
+import { BucketError, Chunks, must } from '@tidelog/core';
+import type { PartitionLog, RetentionHold } from '@tidelog/log';
+import { initialRemotePointer, remoteStorageFeature, type PartitionImage, type RemotePointer } from '@tidelog/metadata';
+import { batchesOf, buildBatch, ErrorCode, recordsOf, type BatchInput } from '@tidelog/protocol';
+import { Manifests, MemoryBucket, readSegment, type BucketRequest, type RemoteSegment } from '@tidelog/remote';
+import type { Replica } from '../replication/replica.ts';
+import { until } from './client.ts';
+import { TestCluster } from './test-cluster.ts';
+
+export const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
+export const producer = { producerId: 7, producerEpoch: 0 };
+
+type Settings = Readonly<Record<string, string | number | boolean>>;
+
+export interface TieredClusterOptions {
+  readonly replicas: number[];
+  readonly topic?: Settings;
+  readonly broker?: Settings;
+}
+
+export class TieredCluster {
+  readonly bucket: MemoryBucket;
+  readonly nodes: TestCluster;
+  readonly ownership: { generation: number | undefined };
+
+  private constructor(nodes: TestCluster, remote: Pick<TieredCluster, 'bucket' | 'ownership'>) {
+    this.nodes = nodes;
+    this.bucket = remote.bucket;
+    this.ownership = remote.ownership;
+  }
+
+  static async start({ replicas, topic, broker }: TieredClusterOptions): Promise<TieredCluster> {
+    const entries = Object.entries({ 'remote.upload.check.interval.ms': 5, ...broker });
+    const settings = new Map(entries.map(([key, value]) => [key, String(value)]));
+    const remote = { bucket: new MemoryBucket(), ownership: { generation: 1 }, settings };
+    const replication = { replicaFetchBackoffMs: 10, replicaFetchWaitMaxMs: 10, replicaFetchMaxBytes: 1 };
+    const cluster = new TieredCluster(
+      await TestCluster.start({ brokers: 2, replication, bucket: remote.bucket, tiering: remote }),
+      remote,
+    );
+    cluster.nodes.controller.commit({ type: 'featureLevel', name: remoteStorageFeature, featureLevel: 1 });
+    cluster.configure({ 'remote.storage.enable': true, 'internal.segment.bytes': 100, ...topic });
+    cluster.nodes.controller.createTopic({ name: 't', topicId, replicas: [replicas] });
+    await until(() => replicas.every((id) => cluster.nodes.broker(id).replicas.isSettled), 'the logs to open');
+    return cluster;
+  }
+
+  get partition(): PartitionImage {
+    return must(this.nodes.controller.image.topics.partition(topicId, 0));
+  }
+
+  get pointer(): RemotePointer {
+    return this.partition.remote ?? initialRemotePointer;
+  }
+
+  replica(id: number): Replica {
+    return must(this.nodes.broker(id).replicas.getById(topicId, 0));
+  }
+
+  log(id: number): PartitionLog {
+    return must(this.replica(id).log);
+  }
+
+  configure(settings: Settings): void {
+    const resource = { type: 'config', resourceType: ConfigResourceType.TOPIC, resourceName: 't' } as const;
+    const records = Object.entries(settings).map(([name, value]) => ({ ...resource, name, value: String(value) }));
+    this.nodes.controller.commit(...records);
+  }
+
+  /** Changes the partition, and waits until its leader serves. */
+  async change(change: {
+    leader?: number;
+    isr?: number[];
+    replicas?: number[];
+    leaderRecoveryState?: 1;
+  }): Promise<void> {
+    this.nodes.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, ...change });
+    const { leader, leaderEpoch } = this.partition;
+    const serves = (): boolean =>
+      this.replica(leader).role === 'leader' && this.replica(leader).leaderEpoch === leaderEpoch;
+    await until(() => this.nodes.broker(leader).replicas.isSettled && serves(), 'the leader to serve');
+  }
+
+  /** Appends a batch with acks=all. */
+  async append(batch: Buffer): Promise<void> {
+    const { leader } = this.partition;
+    const verificationGuard = this.log(leader).startVerification({
+      ...producer,
+      baseSequence: 0,
+      supportsEpochBump: false,
+    });
+    const target = { topic: 't', partition: 0, records: Chunks.of(batch), verificationGuard, timeoutMs: 20_000 };
+    const error = await this.nodes.broker(leader).replicas.appendAndCommit(target).committed;
+    if (error !== ErrorCode.NONE) throw new Error(`the append failed with error ${error}`);
+  }
+
+  /** Appends one batch for each entry, which is `key=value`, or only `key` for a tombstone. */
+  async put(
+    entries: string,
+    { timestamp = Date.now(), ...batch }: Partial<BatchInput> & { timestamp?: number } = {},
+  ): Promise<void> {
+    for (const [key = '', value] of entries.split(' ').map((entry) => entry.split('='))) {
+      const record = { key: Buffer.from(key), value: value === undefined ? null : Buffer.from(value), timestamp };
+      await this.append(buildBatch({ records: [record], ...batch }));
+    }
+  }
+
+  uploadedTo(offset: number): Promise<void> {
+    return until(() => this.pointer.endOffset === offset, `the remote end to be ${offset}`);
+  }
+
+  /** Fails the matching requests, and returns a function that waits until another one has failed. */
+  failRequests(matches: (request: BucketRequest) => boolean = () => true): () => Promise<void> {
+    let failures = 0;
+    this.bucket.intercept = (request) => {
+      if (!matches(request)) return;
+      failures++;
+      throw new BucketError('unavailable', request.key, 'the bucket is down');
+    };
+    return async () => {
+      await until(() => failures > 0, 'a request to fail');
+      failures = 0;
+    };
+  }
+
+  async runRetention(id: number, hold?: RetentionHold): Promise<void> {
+    const { store, replicas } = this.nodes.broker(id);
+    await store.runRetention(() => hold);
+    await replicas.tiering?.runRetention(() => hold);
+  }
+
+  /** Returns the objects of the committed manifest. */
+  async objects(): Promise<RemoteSegment[]> {
+    const manifests = new Manifests(this.bucket);
+    const objects: RemoteSegment[] = [];
+    for await (const object of manifests.segments(await manifests.load(this.pointer.manifest))) objects.push(object);
+    return objects;
+  }
+
+  /** Returns the records of the committed manifest in the format of `put`. */
+  async remoteRecords(): Promise<string> {
+    const entries: string[] = [];
+    for (const object of await this.objects()) {
+      for await (const chunk of readSegment(this.bucket, object)) entries.push(...entriesOf(chunk));
+    }
+    return entries.join(' ');
+  }
+
+  /** Returns the records on a broker's disk in the format of `put`. */
+  async localRecords(id: number): Promise<string> {
+    const log = this.log(id);
+    const entries: string[] = [];
+    for (let offset = log.localLogStartOffset; offset < log.logEndOffset;) {
+      const outcome = await log.read({ offset, maxBytes: 1, minOneBatch: true, upTo: Infinity });
+      if (outcome.kind !== 'data') throw new Error(`cannot read offset ${offset}: ${outcome.kind}`);
+      entries.push(...entriesOf(outcome.records));
+      offset = must([...batchesOf(outcome.records)].at(-1)).header.nextOffset;
+    }
+    return entries.join(' ');
+  }
+}
+
+function entriesOf(batches: Chunks): string[] {
+  return [...batchesOf(batches)].flatMap(({ header, bytes }) =>
+    header.isControl
+      ? ['marker']
+      : Array.from(recordsOf(bytes), ({ key, value }) => [key, value].filter((part) => part !== null).join('=')),
+  );
+}

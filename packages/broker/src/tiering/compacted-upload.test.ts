@@ -1,0 +1,65 @@
+import { afterEach, expect, test } from 'vitest';
+import { pause, until } from '../testing/client.ts';
+import { TieredCluster } from '../testing/tiered-cluster.ts';
+
+let cluster: TieredCluster;
+afterEach(() => cluster.nodes.stop());
+
+const topic = {
+  'cleanup.policy': 'compact',
+  'delete.retention.ms': 0,
+  'min.cleanable.dirty.ratio': 0,
+  'local.retention.bytes': 0,
+};
+const clean = (): Promise<boolean> => cluster.nodes.broker(1).store.cleaner.cleanFilthiest();
+
+test('a compacted partition stays whole on disk, and a new replica copies all of it', async () => {
+  cluster = await TieredCluster.start({ replicas: [1], topic });
+  await cluster.put('a=1 b=1 c=1');
+  await cluster.uploadedTo(2);
+  await cluster.runRetention(1);
+  await cluster.change({ replicas: [1, 2] });
+  await until(() => cluster.partition.isr.length === 2, 'the follower to join');
+  expect([await cluster.localRecords(1), await cluster.localRecords(2)]).toEqual(['a=1 b=1 c=1', 'a=1 b=1 c=1']);
+});
+
+test('the cleaner follows the remote end, and passes it only when the disk fills', async () => {
+  cluster = await TieredCluster.start({ replicas: [1], topic });
+  await cluster.put('a=1 a=2 a=3');
+  await cluster.uploadedTo(2);
+  cluster.failRequests();
+  await cluster.put('a=4 b=1');
+  await clean();
+  expect(await cluster.localRecords(1)).toBe('a=2 a=3 a=4 b=1');
+  const { store, world } = cluster.nodes.broker(1);
+  world.disk.free = 150;
+  store.logDirs.setMinFreeSpace(['100']);
+  store.directories();
+  await clean();
+  expect(await cluster.localRecords(1)).toBe('a=4 b=1');
+});
+
+test("Redpanda's manual: the old values of compacted keys leave the bucket", async () => {
+  cluster = await TieredCluster.start({ replicas: [1], topic, broker: { 'remote.compacted.upload.interval.ms': 0 } });
+  await cluster.put('a=1 b=1 a=2 c=1');
+  await cluster.uploadedTo(3);
+  const { sizeInBytes } = cluster.pointer;
+  await until(() => cluster.log(1).tier.remote === cluster.pointer, 'the pointer to be applied');
+  while (!(await clean())) await pause(1);
+  await until(() => cluster.pointer.sizeInBytes < sizeInBytes, 'the remote log to be replaced');
+  expect(await cluster.remoteRecords()).toBe('b=1 a=2');
+});
+
+test('a tombstone that was cleaned before its upload does not leave its value in the bucket', async () => {
+  cluster = await TieredCluster.start({ replicas: [1], topic });
+  await cluster.put('a=1 b=1');
+  await cluster.uploadedTo(1);
+  cluster.configure({ 'remote.log.copy.disable': true });
+  await cluster.put('a c=1 d=1');
+  await clean();
+  await cluster.put('e=1');
+  await clean();
+  cluster.configure({ 'remote.log.copy.disable': false });
+  await cluster.uploadedTo(5);
+  expect(await cluster.remoteRecords()).toBe('b=1 c=1 d=1');
+});

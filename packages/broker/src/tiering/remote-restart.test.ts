@@ -1,0 +1,87 @@
+import { ErrorCode } from '@tidelog/protocol';
+import { afterEach, expect, test } from 'vitest';
+import { fetch, until } from '../testing/client.ts';
+import { producer, TieredCluster, topicId } from '../testing/tiered-cluster.ts';
+
+let cluster: TieredCluster;
+afterEach(() => cluster.nodes.stop());
+
+const inSync = (id: number): Promise<void> => until(() => cluster.partition.isr.includes(id), 'the follower to join');
+
+test('a new replica starts at the remote end with the leader epochs and the producer state', async () => {
+  cluster = await TieredCluster.start({ replicas: [1] });
+  await cluster.put('a=1', { ...producer, baseSequence: 0 });
+  await cluster.change({ leader: 1 });
+  await cluster.put('b=1 c=1');
+  await cluster.uploadedTo(2);
+  await cluster.change({ replicas: [1, 2] });
+  await inSync(2);
+  await cluster.nodes.startBroker(2, await cluster.nodes.stopBroker(2));
+  await cluster.change({ leader: 2 });
+  expect([cluster.log(2).logStartOffset, await cluster.localRecords(2)]).toEqual([0, 'c=1']);
+  expect(cluster.log(2).endOffsetForEpoch(0)).toEqual({ epoch: 0, endOffset: 1 });
+  expect(cluster.log(2).activeProducers()).toMatchObject([{ producerId: 7, lastSequence: 0 }]);
+});
+
+test('a new replica copies the records from the leader if the bucket stays down', async () => {
+  cluster = await TieredCluster.start({ replicas: [1] });
+  await cluster.put('a=1 b=1');
+  await cluster.uploadedTo(1);
+  cluster.failRequests();
+  await cluster.change({ replicas: [1, 2] });
+  await inSync(2);
+  expect(await cluster.localRecords(2)).toBe('a=1 b=1');
+});
+
+test("a follower behind the leader's local log start gets OFFSET_MOVED_TO_TIERED_STORAGE and skips ahead", async () => {
+  cluster = await TieredCluster.start({ replicas: [1, 2], topic: { 'local.retention.bytes': 0 } });
+  await cluster.put('a=1');
+  cluster.nodes.disconnect(2, 1);
+  await cluster.change({ isr: [1], leader: 1 });
+  await cluster.put('b=1 c=1 d=1');
+  await until(() => cluster.log(1).localLogStartOffset === 3, 'the local deletion');
+  const replicaState = { replicaId: 2, replicaEpoch: 200 };
+  const { errorCode } = await fetch(cluster.nodes.broker(1), { topicId, offset: 1, replicaState });
+  expect(errorCode).toBe(ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE);
+  cluster.nodes.reconnect(2, 1);
+  await inSync(2);
+  expect([cluster.log(2).logStartOffset, await cluster.localRecords(2)]).toEqual([0, 'd=1']);
+});
+
+test.each([
+  ['ends below', 'x=1'],
+  ['diverges below', 'x=1 y=1 z=1'],
+])('KAFKA-15241: an unclean leader that %s the remote end restarts there before it serves', async (_, lost) => {
+  cluster = await TieredCluster.start({ replicas: [1, 2] });
+  cluster.nodes.disconnect(1, 2);
+  cluster.nodes.disconnect(2, 1);
+  cluster.ownership.generation = undefined;
+  await cluster.change({ leader: 2, isr: [2] });
+  await cluster.put(lost);
+  await cluster.change({ leader: 1, isr: [1], leaderRecoveryState: 1 });
+  cluster.ownership.generation = 1;
+  await cluster.put('a=1 b=1 c=1');
+  await cluster.uploadedTo(2);
+  const failure = cluster.failRequests();
+  const elected = cluster.change({ leader: 2, isr: [2], leaderRecoveryState: 1 });
+  await failure();
+  expect(cluster.replica(2).role).toBe('offline');
+  cluster.bucket.intercept = undefined;
+  await elected;
+  await cluster.put('d=1 e=1');
+  cluster.nodes.reconnect(1, 2);
+  await inSync(1);
+  await cluster.uploadedTo(3);
+  expect(await cluster.remoteRecords()).toBe('a=1 b=1 d=1');
+  expect(await cluster.localRecords(1)).toBe('a=1 b=1 d=1 e=1');
+});
+
+test('the only replica of a compacted partition downloads all records after the loss of its disk', async () => {
+  cluster = await TieredCluster.start({ replicas: [1], topic: { 'cleanup.policy': 'compact' } });
+  await cluster.put('a=1 b=1 c=1');
+  await cluster.uploadedTo(2);
+  (await cluster.nodes.stopBroker(1)).removeFiles();
+  await cluster.nodes.startBroker(1);
+  await cluster.change({ leader: 1 });
+  expect([await cluster.localRecords(1), cluster.log(1).highWatermark]).toEqual(['a=1 b=1', 2]);
+});
