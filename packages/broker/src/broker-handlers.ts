@@ -32,6 +32,8 @@ import type { BrokerConfig } from './broker-config.ts';
 import type { RemoteReads } from './fetch/remote-reads.ts';
 import type { ControllerForwarding } from './forwarding/controller-forwarding.ts';
 import type { Replicas } from './replication/replicas.ts';
+import { shareHandlers } from './share/share-handlers.ts';
+import type { SharePartitionManager } from './share/share-partition-manager.ts';
 import type { ShareStateService } from './share-state-service.ts';
 import { offsetsTopicSpec, shareStateTopicSpec, transactionTopicSpec } from './topics/coordinator-topics.ts';
 import type { TopicCreation, TopicSpec } from './topics/topic-creation.ts';
@@ -54,6 +56,7 @@ export interface BrokerParts {
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
   readonly shareState: ShareStateService;
+  readonly shares: SharePartitionManager;
   readonly verifier: TransactionVerifier;
   readonly markers: PartitionMarkers;
 }
@@ -66,6 +69,7 @@ export function brokerHandlers(parts: BrokerParts): BoundHandler[] {
     ...metadataHandlers(parts),
     ...forwardedHandlers({ ...parts, nodeId: parts.config.nodeId }),
     ...groupHandlers({ coordinator, authorizer, log, shareState: parts.shareState }),
+    ...shareHandlers({ ...parts, log }),
     ...shareStateHandlers({ coordinator: parts.shareState.coordinator, authorizer, image: () => parts.replicas.image }),
     ...transactionHandlers({ ...parts, log, offsetsTopic: offsetsTopicSpec(config.internalTopics) }),
   ];

@@ -46,6 +46,7 @@ import type { TopicSettings } from './replication/replication-deps.ts';
 import type { ReplicationRates } from './replication/replication-quotas.ts';
 import { checkClockSkew, type ControllerTime } from './retention/clock-skew.ts';
 import { GroupRetention, type WaitSettings } from './retention/group-retention.ts';
+import { SharePartitionManager } from './share/share-partition-manager.ts';
 import { ShareStateService } from './share-state-service.ts';
 import type { RemoteStorage } from './tiering/tiering-deps.ts';
 import { TopicCreation } from './topics/topic-creation.ts';
@@ -87,6 +88,7 @@ export class Broker {
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
   readonly shareState: ShareStateService;
+  readonly shares: SharePartitionManager;
   /** Computes the consumer lag of the groups that this broker coordinates, for monitoring. */
   readonly lags: GroupLags;
   readonly #retention: GroupRetention;
@@ -151,6 +153,7 @@ export class Broker {
       groups: this.groups,
       topicCreation: this.#topicCreation,
     });
+    this.shares = this.#createShares();
     this.lags = new GroupLags({ world, replicas, peers, nodeId, cores: () => this.groups.cores() });
     const settingsOf = (image: MetadataImage, topic: string): WaitSettings | undefined => this.#waitsOf(image, topic);
     this.#retention = new GroupRetention({
@@ -206,6 +209,7 @@ export class Broker {
       groups: this.groups,
       transactions: this.transactions,
       shareState: this.shareState,
+      shares: this.shares,
       verifier: this.#verifier,
       markers: this.#markers,
       producerIds: this.#producerIds,
@@ -256,6 +260,7 @@ export class Broker {
     this.#closed = true;
     for (const timer of this.#timers) timer.cancel();
     this.groups.close();
+    this.shares.close();
     this.shareState.close();
     this.lags.close();
     this.#retention.close();
@@ -301,6 +306,18 @@ export class Broker {
     return readiness.kind === 'catchingUp' ? readiness.reason : undefined;
   }
 
+  #createShares(): SharePartitionManager {
+    const { replicas, remoteReads, shareState } = this;
+    return new SharePartitionManager({
+      ...this.#options,
+      replicas,
+      remoteReads,
+      persister: shareState.persister,
+      topicCreation: this.#topicCreation,
+      logConfigOf: (topic) => this.#settingsOf(replicas.image, topic).log,
+    });
+  }
+
   #laggingReplicas(): readonly LaggingReplica[] {
     const { image } = this.replicas;
     return laggingReplicas(image, {
@@ -314,6 +331,7 @@ export class Broker {
     this.replicas.onMetadata(image, delta);
     this.groups.onMetadata(image, delta);
     this.shareState.onMetadata(delta);
+    this.shares.onMetadata(image);
     for (const brokerId of delta.changes.brokers.keys()) {
       this.transactions.onBrokerChanged(brokerId);
       this.#verifier.onBrokerChanged(brokerId);

@@ -25,3 +25,7 @@ export { wallClockKey, type ControllerTime } from './retention/clock-skew.ts';
 export type { TieredOutcome } from './fetch/remote-reads.ts';
 export { restartAtRemoteEnd, type RemoteRestart } from './tiering/remote-restart.ts';
 export type { RemoteStorage } from './tiering/tiering-deps.ts';
+export { DeliveryPolicy } from './share/core/delivery-policy.ts';
+export { SharePartitionCore } from './share/core/share-partition-core.ts';
+export { StateChanges } from './share/core/state-changes.ts';
+export type { SharePartitionStats } from './share/share-metrics.ts';

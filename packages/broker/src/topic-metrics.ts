@@ -19,6 +19,10 @@ export class TopicCounts {
   totalFetchRequests = 0;
   failedProduceRequests = 0;
   failedFetchRequests = 0;
+  totalShareFetchRequests = 0;
+  failedShareFetchRequests = 0;
+  totalShareAcknowledgementRequests = 0;
+  failedShareAcknowledgementRequests = 0;
   replicationBytesIn = 0;
   replicationBytesOut = 0;
   invalidMessageCrcRecords = 0;
@@ -44,6 +48,10 @@ const help: Readonly<Record<CounterName, string>> = {
   totalFetchRequests: 'Consumer fetch requests, counted once per partition.',
   failedProduceRequests: 'Produce requests that failed, counted once per partition.',
   failedFetchRequests: 'Fetch requests that failed, counted once per partition.',
+  totalShareFetchRequests: 'ShareFetch requests, counted once per partition.',
+  failedShareFetchRequests: 'ShareFetch requests that failed, counted once per partition.',
+  totalShareAcknowledgementRequests: 'Requests with share acknowledgements, counted once per partition.',
+  failedShareAcknowledgementRequests: 'Requests with share acknowledgements that failed, counted once per partition.',
   replicationBytesIn: 'Bytes of record batches fetched from leaders.',
   replicationBytesOut: 'Bytes of record batches sent to followers.',
   invalidMessageCrcRecords: 'Produced record batches that were rejected because of an invalid CRC.',

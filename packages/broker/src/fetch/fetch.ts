@@ -144,7 +144,7 @@ function admitFollower({ replicas, followers }: FetchDeps, { replicaId }: FetchR
 }
 
 /** Returns the response size limit under the consumer's quota. Small responses avoid long throttle pauses. */
-function quotaMaxBytes({ quotas }: FetchDeps, context: RequestContext): number {
+export function quotaMaxBytes({ quotas }: Pick<FetchDeps, 'quotas'>, context: RequestContext): number {
   return Math.ceil(quotas.quotaOf('consumer_byte_rate', context) / fetchesPerSecond);
 }
 

@@ -42,6 +42,8 @@ import {
   OffsetFetch,
   OffsetForLeaderEpoch,
   Produce,
+  ShareAcknowledge,
+  ShareFetch,
   ShareGroupDescribe,
   ShareGroupHeartbeat,
   SyncGroup,
@@ -153,6 +155,7 @@ export const accessTable: readonly Access[] = [
   })),
   ...groupAccess(),
   ...shareGroupAccess(),
+  ...shareConsumerAccess(),
   ...transactionAccess(),
 ];
 
@@ -229,6 +232,21 @@ function shareGroupAccess(): Access[] {
         topics: [{ topicId, partitions }],
       })),
     ),
+  ];
+}
+
+function shareConsumerAccess(): Access[] {
+  const request = ({ name, topicId }: TopicRef): RequestInputOf<typeof ShareAcknowledge> => ({
+    groupId: name,
+    memberId: 'member',
+    shareSessionEpoch: 0,
+    topics: [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: [] }] }],
+  });
+  const limits = { maxWaitMs: 0, minBytes: 0, maxRecords: 0, batchSize: 0, forgottenTopicsData: [] };
+  return [
+    access(ShareFetch, ['READ GROUP', 'READ TOPIC'], (named) => ({ ...request(named), ...limits }), { isById: true }),
+    // The topic permission is checked only within a session, which share/share-sessions.test.ts covers.
+    access(ShareAcknowledge, ['READ GROUP'], request),
   ];
 }
 

@@ -227,7 +227,7 @@ const config: BrokerConfig = {
     updatesPerSnapshot: 500,
     pruneIntervalMs: dayMs,
   },
-  maxShareSessions: 2000,
+  maxShareSessions: 20,
   transactions: transactionConfig,
   groups: {
     ...defaultGroupConfig,

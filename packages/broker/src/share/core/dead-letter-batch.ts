@@ -1,0 +1,118 @@
+/** Builds one record batch of dead letters (KIP-1191) that fits into the dead-letter topic's max.message.bytes. */
+import type { Millis, TopicPartition } from '@tidelog/core';
+import {
+  batchHeaderLength,
+  buildBatch,
+  maxSizeOfRecord,
+  type BatchRecord,
+  type Codec,
+  type HeaderInput,
+  type RecordInput,
+} from '@tidelog/protocol';
+
+export interface DeadLetterBatchOptions extends TopicPartition {
+  readonly groupId: string;
+  readonly deliveryCountLimit: number;
+  /** The dead-letter topic's max.message.bytes. */
+  readonly maxBytes: number;
+  /** The size of the largest record that the topic stores in compressed form, or 0 if it would recompress it. */
+  readonly maxDecompressedBytes: number;
+  readonly timestamp: Millis;
+}
+
+export interface FailedRecord {
+  readonly offset: number;
+  readonly deliveryCount: number;
+  /** The record to copy, the reason why it cannot be copied, or undefined if the group does not copy records. */
+  readonly original: BatchRecord | string | undefined;
+  /** The codec of the original's batch. */
+  readonly codec?: Codec;
+}
+
+const headerPrefix = '__dlq.errors.';
+/** A batch takes no further letter beyond this size, even if the topic allows it. */
+const preferredBytes = 256 * 1024;
+/** Limits on a record that is copied, which bound the time and memory that a copy takes. */
+const maxCompressionRatio = 8;
+const maxHeaders = 10_000;
+
+export class DeadLetterBatch {
+  readonly #options: DeadLetterBatchOptions;
+  readonly #letters: RecordInput[] = [];
+  readonly #offsets: number[] = [];
+  #bytes = batchHeaderLength;
+  #codec: Codec = 'none';
+  #omitted = 0;
+
+  constructor(options: DeadLetterBatchOptions) {
+    this.#options = options;
+  }
+
+  /** The source offsets of the letters. */
+  get offsets(): readonly number[] {
+    return this.#offsets;
+  }
+
+  /** The number of letters that should have had a copy of the record, but do not. */
+  get omitted(): number {
+    return this.#omitted;
+  }
+
+  /** Returns false if the batch is full. The first letter is always added, without the record if that cannot fit. */
+  add(failed: FailedRecord): boolean {
+    const { maxBytes } = this.#options;
+    const { original } = failed;
+    const isHuge =
+      typeof original === 'object' &&
+      (original.size > maxBytes * maxCompressionRatio || original.headerCount > maxHeaders);
+    if (isHuge) return this.#addWithoutRecord(failed);
+    const letter = this.#letterOf(failed);
+    const bytes = this.#bytes + maxSizeOfRecord(letter);
+    if (this.#letters.length > 0 && bytes > Math.min(maxBytes, preferredBytes)) return false;
+    if (bytes > maxBytes && typeof original === 'object') {
+      const codec = this.#codecThatFits(letter, failed.codec);
+      if (codec === undefined) return this.#addWithoutRecord(failed);
+      this.#codec = codec;
+    }
+    if (typeof original === 'string') this.#omitted++;
+    this.#letters.push(letter);
+    this.#offsets.push(failed.offset);
+    this.#bytes = bytes;
+    return true;
+  }
+
+  build(): Buffer {
+    return buildBatch({ records: this.#letters, codec: this.#codec });
+  }
+
+  #addWithoutRecord(failed: FailedRecord): boolean {
+    const reason = `it exceeds the dead-letter topic's max.message.bytes (${this.#options.maxBytes})`;
+    return this.add({ ...failed, original: reason });
+  }
+
+  #codecThatFits(letter: RecordInput, originalCodec: Codec = 'none'): Codec | undefined {
+    const { maxBytes, maxDecompressedBytes } = this.#options;
+    const mayCompress = maxSizeOfRecord(letter) <= maxDecompressedBytes;
+    const codecs: Codec[] = mayCompress ? ['none', originalCodec === 'none' ? 'gzip' : originalCodec] : ['none'];
+    return codecs.find((codec) => buildBatch({ records: [letter], codec }).length <= maxBytes);
+  }
+
+  #letterOf({ offset, deliveryCount, original }: FailedRecord): RecordInput {
+    const { topic, partition, groupId, deliveryCountLimit, timestamp } = this.#options;
+    // The cause is not persisted, so a rejection in the last delivery is reported as reaching the limit.
+    const cause =
+      deliveryCount >= deliveryCountLimit
+        ? `The record reached the delivery count limit of ${deliveryCountLimit}.`
+        : 'The record was rejected by a consumer.';
+    const message = typeof original === 'string' ? `${cause} It was not copied because ${original}.` : cause;
+    const fields = { topic, partition, offset, group: groupId, 'delivery.count': deliveryCount, message };
+    const headers: HeaderInput[] = Object.entries(fields).map(([name, value]) => ({
+      key: headerPrefix + name,
+      value: Buffer.from(String(value)),
+    }));
+    if (typeof original !== 'object') return { key: null, value: null, timestamp, headers };
+    // A record that was copied back from a dead-letter topic still has the headers of its previous failure.
+    const kept = Array.from(original.headers).filter(({ key }) => !key.toString().startsWith(headerPrefix));
+    return { key: original.key, value: original.value, timestamp, headers: [...kept, ...headers] };
+  }
+}

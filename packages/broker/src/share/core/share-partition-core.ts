@@ -1,0 +1,317 @@
+/**
+ * The delivery state of one share-partition on its leader (KIP-932), like Kafka's SharePartition. See
+ * docs/design/share-groups.md.
+ *
+ *    unread ──▶ available ──▶ acquired ◀──▶ acknowledging ──▶ finished
+ *       │           ▲            │               │               ▲
+ *       └──────▶ waiting ◀───────┴───────────────┴─▶ archiving ──┘
+ *          (delayed or backing off)
+ *
+ * An acknowledgement takes effect only when it has been persisted. The leader's own decisions take effect immediately.
+ * An acquisition is never persisted, so a new leader delivers acquired records again.
+ */
+import { DeliveryState, type StateBatch } from '@tidelog/coordinator';
+import type { Millis, Random } from '@tidelog/core';
+import { AcknowledgeType, type Acknowledgement } from './acknowledgements.ts';
+import { DeliveryPolicy, type SharePartitionConfig } from './delivery-policy.ts';
+import { LogScan, type LogBatch } from './log-scan.ts';
+import { ceilingIndex, lengthOf, type OffsetRange } from './range-list.ts';
+import { changed, maxOffset, newRange, RecordRanges, type RecordRange } from './record-ranges.ts';
+import { StateChanges } from './state-changes.ts';
+
+/** Locks expire by the monotonic clock, and delays end by the wall clock. */
+export interface Now {
+  readonly monotonic: Millis;
+  readonly wall: Millis;
+}
+
+export interface LoadedState {
+  readonly startOffset: number;
+  /** False if `startOffset` comes from share.auto.offset.reset. */
+  readonly isPersisted: boolean;
+  /** Ascending and without overlaps. */
+  readonly stateBatches: readonly StateBatch[];
+}
+
+export interface AcquireRequest {
+  readonly memberId: string;
+  /** The offset at which `batches` were read. */
+  readonly offset: number;
+  readonly batches: readonly LogBatch[];
+  readonly maxRecords: number;
+  /** If false, `maxRecords` is rounded up to the end of a batch (KIP-1206). */
+  readonly isRecordLimit: boolean;
+  /** True if the response already has records. */
+  readonly hasOtherRecords: boolean;
+}
+
+export interface AcquiredRecords extends OffsetRange {
+  readonly deliveryCount: number;
+}
+
+export interface Acquisition {
+  readonly acquired: readonly AcquiredRecords[];
+  /** True if the next records need a response of their own, or the acquired ones do. */
+  readonly needsIsolation: boolean;
+}
+
+export type AcknowledgeResult =
+  /** Nothing was applied. */
+  | { readonly kind: 'rejected'; readonly detail: string }
+  /** The outcome is that of the next write. */
+  | { readonly kind: 'provisional' }
+  | { readonly kind: 'applied' };
+
+/** The number of ranges that become available in one step, so that a common due time does not block the event loop. */
+const maxDuePerStep = 2048;
+
+export class SharePartitionCore {
+  /** Only this class and `scan` change the ranges. */
+  readonly ranges = new RecordRanges();
+  readonly changes: StateChanges;
+  readonly scan: LogScan;
+  readonly #random: Random;
+  #policy: DeliveryPolicy;
+  #logStartOffset = 0;
+  /** The largest difference between the wall clock and the monotonic clock so far. */
+  #wallLeadMs = -Infinity;
+
+  constructor(state: LoadedState, config: SharePartitionConfig, random: Random, now: Now) {
+    this.#random = random;
+    this.#policy = new DeliveryPolicy(config, random);
+    this.changes = new StateChanges(this.ranges, state.isPersisted ? state.startOffset : -1);
+    this.scan = new LogScan(this.ranges, this.changes);
+    let next = Math.min(state.startOffset, maxOffset);
+    for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of state.stateBatches) {
+      if (lastOffset < next || lastOffset >= maxOffset) continue;
+      // The records between persisted batches were acquired or delayed on the previous leader.
+      if (firstOffset > next) this.ranges.unread.add(newRange(next, firstOffset - 1));
+      const range = newRange(Math.max(next, firstOffset), lastOffset, deliveryCount);
+      this.#enter(range, deliveryState, now);
+      next = lastOffset + 1;
+    }
+    this.ranges.unread.add(newRange(next, maxOffset));
+  }
+
+  /** The log start offset that `onLogStart` has last applied. */
+  get logStartOffset(): number {
+    return this.#logStartOffset;
+  }
+
+  /** The number of records that count against share.partition.max.record.locks. */
+  get lockedCount(): number {
+    return this.ranges.acquired.count + this.ranges.acknowledging.count;
+  }
+
+  /**
+   * The number of records that may be acquired now. It is 0 while the state cannot be persisted, because records would
+   * use up their deliveries without any chance of being acknowledged.
+   */
+  get freeLocks(): number {
+    return this.changes.isPersisting ? Math.max(0, this.#policy.config.maxRecordLocks - this.lockedCount) : 0;
+  }
+
+  configure(config: SharePartitionConfig): void {
+    this.#policy = new DeliveryPolicy(config, this.#random);
+  }
+
+  /** Applies the result of a log read, and acquires records from it. */
+  acquire(request: AcquireRequest, now: Now): Acquisition {
+    const { memberId, offset, batches } = request;
+    const policy = this.#policy;
+    const { available } = this.ranges;
+    this.scan.onRead(offset, batches, policy, now.wall);
+    const acquired: AcquiredRecords[] = [];
+    let upTo = batches.at(-1)?.lastOffset ?? -1;
+    let wanted = request.maxRecords;
+    for (let first = available.nextOffset(offset); first <= upTo; first = available.nextOffset(first)) {
+      const range = available.ceiling(first) as RecordRange;
+      if (policy.isExhausted(range.deliveryCount)) {
+        // The limit has been lowered since the last delivery.
+        available.remove(range);
+        this.#release(range, now);
+        continue;
+      }
+      if (this.freeLocks === 0) break;
+      const isolationLimit = policy.isolationLimit(range);
+      const needsIsolation = isolationLimit < Infinity;
+      if (needsIsolation && (request.hasOtherRecords || acquired.length > 0)) return { acquired, needsIsolation };
+      if (wanted > 0 && first + wanted - 1 <= range.lastOffset)
+        upTo = Math.min(upTo, endOf(request, first + wanted - 1));
+      const last = Math.min(range.lastOffset, upTo, first + Math.min(this.freeLocks, isolationLimit) - 1);
+      for (const part of available.take(first, last)) appendAcquired(acquired, this.#lock(part, memberId, now));
+      if (needsIsolation) return { acquired, needsIsolation };
+      wanted -= last - first + 1;
+    }
+    return { acquired, needsIsolation: false };
+  }
+
+  /** Applies all of the acknowledgements or none. They must be ascending and must not overlap. */
+  acknowledge(memberId: string, acknowledgements: readonly Acknowledgement[], now: Now): AcknowledgeResult {
+    for (const acknowledgement of acknowledgements) {
+      const detail = this.#problemOf(memberId, acknowledgement);
+      if (detail !== undefined) return { kind: 'rejected', detail };
+    }
+    const { acquired, acknowledging } = this.ranges;
+    let kind: 'applied' | 'provisional' = 'applied';
+    for (const { firstOffset, lastOffset, type } of acknowledgements) {
+      for (const range of acquired.take(Math.max(firstOffset, this.#logStartOffset), lastOffset)) {
+        if (type === AcknowledgeType.RENEW) {
+          acquired.add(changed(range, { deadline: this.lockDeadline(now) }));
+          continue;
+        }
+        acknowledging.add(changed(range, { outcome: this.#policy.outcomeOf(type, range.deliveryCount) }));
+        this.changes.onAcknowledged();
+        kind = 'provisional';
+      }
+    }
+    return { kind };
+  }
+
+  /** Returns true if the member holds the lock of every offset between the inclusive bounds. */
+  holdsLocks(memberId: string, firstOffset: number, lastOffset: number): boolean {
+    for (let offset = firstOffset; offset <= lastOffset;) {
+      const range = this.ranges.acquired.ceiling(offset);
+      if (range === undefined || range.firstOffset > offset || range.memberId !== memberId) return false;
+      offset = range.lastOffset + 1;
+    }
+    return true;
+  }
+
+  /** Returns the monotonic time at which a lock expires if it is taken or renewed now. */
+  lockDeadline(now: Now): Millis {
+    return now.monotonic + this.#policy.config.recordLockDurationMs;
+  }
+
+  /** Ends the write that `changes.beginWrite` returned. If it failed, its acknowledgements are rolled back. */
+  onWritten(result: { readonly isPersisted: boolean }, now: Now): void {
+    const { acknowledging, acquired } = this.ranges;
+    for (const { firstOffset, lastOffset } of this.changes.endWrite(result)) {
+      for (const range of acknowledging.take(firstOffset, lastOffset)) {
+        if (result.isPersisted) this.#enter(range, range.outcome, now);
+        else acquired.add(range);
+      }
+    }
+  }
+
+  /** Releases the member's records without a backoff, because its session has closed. */
+  releaseMember(memberId: string): void {
+    const { acquired, acknowledging } = this.ranges;
+    for (const range of acquired.toArray().filter((one) => one.memberId === memberId)) {
+      acquired.remove(range);
+      this.#release(range, undefined);
+    }
+    // If the pending write fails, these locks expire immediately.
+    for (const range of acknowledging.toArray().filter((one) => one.memberId === memberId)) {
+      acknowledging.remove(range);
+      acknowledging.add(changed(range, { deadline: -Infinity }));
+    }
+  }
+
+  /** Expires locks and makes due records available. Returns the number of expired locks. */
+  onTime(now: Now): number {
+    const { acquired, delayed, backingOff, available } = this.ranges;
+    let expired = 0;
+    for (let range = acquired.takeDue(now.monotonic); range !== undefined; range = acquired.takeDue(now.monotonic)) {
+      expired += lengthOf(range);
+      this.#release(range, now);
+    }
+    for (let left = maxDuePerStep; left > 0; left--) {
+      const range = backingOff.takeDue(this.#backoffTime(now)) ?? delayed.takeDue(this.#delayTime(now));
+      if (range === undefined) break;
+      available.add(range);
+    }
+    return expired;
+  }
+
+  /** Returns the time until `onTime` has work to do, or Infinity. */
+  timeUntilDeadline(now: Now): Millis {
+    const { acquired, delayed, backingOff } = this.ranges;
+    return Math.min(
+      acquired.nextDeadline - now.monotonic,
+      backingOff.nextDeadline - this.#backoffTime(now),
+      delayed.nextDeadline - this.#delayTime(now),
+    );
+  }
+
+  /** Archives the deleted records. Archiving records still get their dead letters. */
+  onLogStart(logStartOffset: number): void {
+    this.#logStartOffset = logStartOffset;
+    this.scan.archive(0, logStartOffset - 1);
+    for (const range of this.ranges.acquired.take(0, logStartOffset - 1)) {
+      this.changes.onDecided(range, DeliveryState.ARCHIVED);
+    }
+  }
+
+  /** Finishes the archiving records between the inclusive bounds, whose dead letters have been written. */
+  onDeadLettered(firstOffset: number, lastOffset: number): void {
+    for (const range of this.ranges.archiving.take(firstOffset, lastOffset)) {
+      this.changes.onDecided(range, DeliveryState.ARCHIVED);
+    }
+  }
+
+  #lock(range: RecordRange, memberId: string, now: Now): RecordRange {
+    const deliveryCount = range.deliveryCount + 1;
+    const deadline = this.lockDeadline(now);
+    const locked = changed(range, { memberId, deliveryCount, deliverySize: lengthOf(range), deadline });
+    this.ranges.acquired.add(locked);
+    return locked;
+  }
+
+  #problemOf(memberId: string, { firstOffset, lastOffset, type }: Acknowledgement): string | undefined {
+    const isRenewal = type === AcknowledgeType.RENEW;
+    if (isRenewal && !this.#policy.config.renewEnabled) {
+      return 'the group does not allow lock renewal (share.renew.acknowledge.enable)';
+    }
+    // As in Kafka, acknowledging a record below the start offset succeeds. A renewal must report the lost lock.
+    const ignoredBelow = Math.max(this.#logStartOffset, isRenewal ? 0 : this.changes.persistedStartOffset);
+    if (this.holdsLocks(memberId, Math.max(firstOffset, ignoredBelow), lastOffset)) return undefined;
+    return (
+      `the member does not hold all of the records ${firstOffset}-${lastOffset}: they were never acquired, were ` +
+      'already acknowledged, or their lock expired (share.record.lock.duration.ms)'
+    );
+  }
+
+  /** Ends a delivery by the leader's decision. Without `now`, there is no backoff. */
+  #release(range: RecordRange, now: Now | undefined): void {
+    const outcome = this.#policy.outcomeOf(AcknowledgeType.RELEASE, range.deliveryCount);
+    this.changes.onDecided(range, outcome);
+    this.#enter(range, outcome, now);
+  }
+
+  /** Adds a range that is in no set to the set for its `DeliveryState`. A finished range is dropped. */
+  #enter(range: RecordRange, deliveryState: number, now: Now | undefined): void {
+    if (deliveryState === DeliveryState.ARCHIVING) return this.ranges.archiving.add(range);
+    if (deliveryState === DeliveryState.ACKNOWLEDGED || deliveryState === DeliveryState.ARCHIVED) return;
+    const backoffMs = now === undefined ? 0 : this.#policy.backoffMs(range.deliveryCount);
+    if (now === undefined || backoffMs === 0) this.ranges.available.add(range);
+    else this.ranges.backingOff.add(changed(range, { deadline: this.#backoffTime(now) + backoffMs }));
+  }
+
+  /** Follows the wall clock forward but never backward, so that a clock step cannot prolong a backoff. */
+  #backoffTime({ monotonic, wall }: Now): Millis {
+    this.#wallLeadMs = Math.max(this.#wallLeadMs, wall - monotonic);
+    return monotonic + this.#wallLeadMs;
+  }
+
+  /** All delayed records are due once share.deliver.at.timestamp has been turned off. */
+  #delayTime({ wall }: Now): Millis {
+    return this.#policy.config.deliverAtTimestamp ? wall : Number.MAX_VALUE;
+  }
+}
+
+/** Returns the last offset to acquire if the record at `offset` reaches the request's `maxRecords`. */
+function endOf({ batches, isRecordLimit }: AcquireRequest, offset: number): number {
+  return isRecordLimit ? offset : (batches[ceilingIndex(batches, offset)]?.lastOffset ?? offset);
+}
+
+/** Appends a range to the list, extending the previous one if possible. */
+export function appendAcquired(
+  list: AcquiredRecords[],
+  { firstOffset, lastOffset, deliveryCount }: AcquiredRecords,
+): void {
+  const previous = list.at(-1);
+  const isAdjacent = previous?.lastOffset === firstOffset - 1 && previous.deliveryCount === deliveryCount;
+  if (isAdjacent) list[list.length - 1] = { firstOffset: previous.firstOffset, lastOffset, deliveryCount };
+  else list.push({ firstOffset, lastOffset, deliveryCount });
+}

@@ -1,0 +1,108 @@
+/** Reads the archiving records of a share-partition from the log and adds them to a batch of dead letters. */
+import {
+  batchHeaderLength,
+  BatchRecord,
+  decompressAsync,
+  ErrorCode,
+  errorName,
+  ProtocolError,
+  RecordCursor,
+} from '@tidelog/protocol';
+import type { DeadLetterBatch, FailedRecord } from './core/dead-letter-batch.ts';
+import type { RangeSet } from './core/record-ranges.ts';
+import type { ShareBatch, ShareLog } from './share-log.ts';
+
+const readBytes = 256 * 1024;
+/** The records of a batch that decompresses to more than this are not copied. */
+const maxDecompressedBytes = 32 * 1024 * 1024;
+const deleted = 'it has been deleted from the log';
+
+/** Adds letters without a copy of the record, for the archiving offsets between the inclusive bounds. */
+export function addReferences(
+  letters: DeadLetterBatch,
+  archiving: RangeSet,
+  { from = 0, to = Infinity, reason }: { readonly from?: number; readonly to?: number; readonly reason?: string },
+): void {
+  for (const { offset, deliveryCount } of offsetsOf(archiving, from, to)) {
+    if (!letters.add({ offset, deliveryCount, original: reason })) return;
+  }
+}
+
+/** Adds letters for the first archiving records and returns their batch, or the reason why the log cannot be read. */
+export async function copyRecords(
+  letters: DeadLetterBatch,
+  archiving: RangeSet,
+  { log, logStartOffset }: { readonly log: ShareLog; readonly logStartOffset: number },
+): Promise<Buffer | string> {
+  const from = archiving.nextOffset();
+  if (from < logStartOffset) {
+    addReferences(letters, archiving, { from, to: logStartOffset - 1, reason: deleted });
+    return letters.build();
+  }
+  const { error, batches, release } = await log.read(from, readBytes, { readCommitted: false });
+  if (batches.length === 0) {
+    return `offset ${from} cannot be read ${error === ErrorCode.NONE ? 'yet' : `(${errorName(error)})`}`;
+  }
+  let next = from;
+  for (const batch of batches) {
+    if (archiving.nextOffset(next) > batch.lastOffset) continue;
+    const cursor = await cursorOf(batch);
+    const isComplete = addBatch(letters, { batch, cursor, offsets: offsetsOf(archiving, next, batch.lastOffset) });
+    // The letters refer to the decompressed bytes, so a second compressed batch would add to the memory in use.
+    if (!isComplete || batch.header.codec !== 'none') break;
+    next = batch.lastOffset + 1;
+  }
+  const bytes = letters.build();
+  release?.();
+  return bytes;
+}
+
+type ArchivingOffset = Pick<FailedRecord, 'offset' | 'deliveryCount'>;
+
+function* offsetsOf(archiving: RangeSet, from: number, to: number): Generator<ArchivingOffset> {
+  for (let offset = archiving.nextOffset(from); offset <= to && offset < Infinity;) {
+    yield { offset, deliveryCount: archiving.ceiling(offset)?.deliveryCount ?? 0 };
+    offset = archiving.nextOffset(offset + 1);
+  }
+}
+
+/** Returns the reason instead if the batch cannot be decompressed. */
+async function cursorOf({ header, bytes }: ShareBatch): Promise<RecordCursor | string> {
+  const { codec, sizeInBytes, recordCount } = header;
+  if (codec === 'unknown') return 'its batch has an unknown compression codec';
+  const payload = bytes.contiguous(batchHeaderLength, sizeInBytes - batchHeaderLength);
+  if (codec === 'none' || recordCount === 0) return new RecordCursor(payload, header);
+  try {
+    return new RecordCursor(await decompressAsync(codec, payload, maxDecompressedBytes), header);
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error;
+    return `its batch cannot be decompressed (${error.message})`;
+  }
+}
+
+interface SourceBatch {
+  readonly batch: ShareBatch;
+  readonly cursor: RecordCursor | string;
+  readonly offsets: Iterable<ArchivingOffset>;
+}
+
+/** Returns false if `letters` is full. */
+function addBatch(letters: DeadLetterBatch, { batch, cursor, offsets }: SourceBatch): boolean {
+  const codec = batch.header.codec === 'unknown' ? 'none' : batch.header.codec;
+  for (const failed of offsets) {
+    try {
+      const original = typeof cursor === 'string' ? cursor : seek(cursor, failed.offset);
+      if (!letters.add({ ...failed, original, codec })) return false;
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      letters.add({ ...failed, original: `it is malformed (${error.message})` });
+      return false;
+    }
+  }
+  return true;
+}
+
+function seek(cursor: RecordCursor, offset: number): BatchRecord | string {
+  while (cursor.offset < offset) if (!cursor.next()) return deleted;
+  return cursor.offset === offset ? new BatchRecord(cursor) : deleted;
+}

@@ -1,0 +1,185 @@
+/**
+ * Writes the archiving records of this broker's share-partitions to their dead-letter topics (KIP-1191). A record stays
+ * in the Archiving state until its dead letter is committed, however long that takes. A dead letter can be written
+ * twice, for example after a leader change.
+ */
+import { shareTopicConfigOf, type DeadLetterConfig } from '@tidelog/config';
+import type { SharePartitionKey } from '@tidelog/coordinator';
+import { Chunks, type Millis } from '@tidelog/core';
+import type { LogConfig } from '@tidelog/log';
+import type { TopicImage } from '@tidelog/metadata';
+import type { PeerConnection, PeerConnections } from '@tidelog/net';
+import { ErrorCode, errorName, Produce } from '@tidelog/protocol';
+import type { Replica } from '../replication/replica.ts';
+import type { TopicCreation } from '../topics/topic-creation.ts';
+import { DeadLetterBatch } from './core/dead-letter-batch.ts';
+import type { SharePartitionConfig } from './core/delivery-policy.ts';
+import type { SharePartitionCore } from './core/share-partition-core.ts';
+import { addReferences, copyRecords } from './dead-letter-source.ts';
+import { sleep, type ShareDeps } from './share-deps.ts';
+import { ShareLog } from './share-log.ts';
+
+export interface DeadLetterDeps extends ShareDeps {
+  readonly peers: PeerConnections;
+  readonly topicCreation: TopicCreation;
+  readonly logConfigOf: (topic: string) => LogConfig;
+}
+
+export interface ArchivingPartition {
+  readonly key: SharePartitionKey;
+  readonly replica: Replica;
+  readonly config: SharePartitionConfig;
+  readonly core: SharePartitionCore | undefined;
+  onStateChanged(): void;
+}
+
+interface Attempt {
+  readonly source: ArchivingPartition;
+  readonly core: SharePartitionCore;
+  readonly log: ShareLog;
+  readonly config: DeadLetterConfig;
+}
+
+const enableKey = 'errors.deadletterqueue.group.enable';
+const produceTimeoutMs: Millis = 10_000;
+const firstRetryMs: Millis = 100;
+const maxRetryMs: Millis = 5000;
+
+export class DeadLetterWriter {
+  readonly #deps: DeadLetterDeps;
+  readonly #connections = new Map<number, PeerConnection>();
+  /** Records are copied for one share-partition at a time, which bounds the memory for decompression. */
+  #copying: Promise<unknown> = Promise.resolve();
+
+  constructor(deps: DeadLetterDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Resolves when the share-partition has no archiving records or has discarded its state. `onAttempt` is called after
+   * each write, with the reason if it failed.
+   */
+  async drain(source: ArchivingPartition, onAttempt: (problem: string | undefined) => void): Promise<void> {
+    const log = new ShareLog(this.#deps, source.replica, () => undefined);
+    let retryMs = firstRetryMs;
+    for (let { core } = source; core !== undefined && core.ranges.archiving.count > 0; { core } = source) {
+      const config = source.config.deadLetters;
+      if (config === undefined) {
+        // The operator has removed the group's dead-letter topic.
+        core.onDeadLettered(0, Infinity);
+        break;
+      }
+      const problem = await this.#write({ source, core, log, config });
+      onAttempt(problem);
+      if (problem !== undefined && source.core !== undefined) {
+        this.#report(source, config, problem);
+        await sleep(this.#deps, retryMs);
+      }
+      retryMs = problem === undefined ? firstRetryMs : Math.min(maxRetryMs, 2 * retryMs);
+    }
+    log.close();
+  }
+
+  close(): void {
+    for (const connection of this.#connections.values()) connection.close();
+  }
+
+  /** Writes one batch. Returns the reason if that fails. */
+  async #write(attempt: Attempt): Promise<string | undefined> {
+    const { source, core, config } = attempt;
+    const { world, metrics, logConfigOf } = this.#deps;
+    const topic = await this.#findTopic(config);
+    if (typeof topic === 'string') return topic;
+    const { maxMessageBytes, maxDecompressedMessageBytes, compressionType } = logConfigOf(topic.name);
+    const letters = new DeadLetterBatch({
+      groupId: source.key.groupId,
+      topic: source.replica.topic,
+      partition: source.key.partition,
+      deliveryCountLimit: source.config.deliveryCountLimit,
+      maxBytes: maxMessageBytes,
+      maxDecompressedBytes: compressionType === 'producer' ? maxDecompressedMessageBytes : 0,
+      timestamp: world.clock.wall(),
+    });
+    const records = await this.#fill(letters, attempt);
+    if (typeof records === 'string') return records;
+    if (source.core !== core) return undefined;
+    const problem = await this.#produce(topic, source.key.partition % topic.partitions.size, records);
+    if (problem !== undefined) return problem;
+    for (const offset of letters.offsets) core.onDeadLettered(offset, offset);
+    source.onStateChanged();
+    metrics.deadLetters.add(letters.offsets.length);
+    if (letters.omitted > 0) this.#reportOmitted(source, config, letters.omitted);
+    return undefined;
+  }
+
+  async #findTopic({ topic: name, requiredPrefix, autoCreate }: DeadLetterConfig): Promise<TopicImage | string> {
+    const { replicas, topicCreation } = this.#deps;
+    if (!name.startsWith(requiredPrefix)) {
+      return `its name must start with "${requiredPrefix}" (errors.deadletterqueue.topic.name.prefix)`;
+    }
+    if (autoCreate) {
+      const configs = [{ name: enableKey, value: 'true' }];
+      await topicCreation.ensure({ name, numPartitions: -1, replicationFactor: -1, configs });
+    }
+    const topic = replicas.image.topics.get(name);
+    if (topic === undefined) return `the topic does not exist. Create it with ${enableKey}=true`;
+    return shareTopicConfigOf(replicas.image, name).acceptsDeadLetters ? topic : `the topic needs ${enableKey}=true`;
+  }
+
+  #fill(letters: DeadLetterBatch, { source, core, log, config }: Attempt): Buffer | Promise<Buffer | string> {
+    const { archiving } = core.ranges;
+    if (!config.copyRecord) {
+      addReferences(letters, archiving, {});
+      return letters.build();
+    }
+    const copied = this.#copying.then(() => {
+      return copyRecords(letters, archiving, { log, logStartOffset: source.replica.logStartOffset });
+    });
+    this.#copying = copied;
+    return copied;
+  }
+
+  async #produce(topic: TopicImage, index: number, records: Buffer): Promise<string | undefined> {
+    const leader = topic.partitions.get(index)?.leader ?? -1;
+    if (leader < 0) return `partition ${index} has no leader`;
+    let connection = this.#connections.get(leader);
+    if (connection === undefined) {
+      this.#connections.set(leader, (connection = this.#deps.peers.open(leader, 'dead-letters')));
+    }
+    const partitionData = [{ index, records: Chunks.of(records) }];
+    const topicData = [{ name: topic.name, topicId: topic.id, partitionData }];
+    try {
+      const request = { acks: -1, timeoutMs: produceTimeoutMs, topicData };
+      const { responses } = await connection.send(Produce, request, { timeoutMs: 2 * produceTimeoutMs });
+      const { errorCode = ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage } = responses[0]?.partitionResponses[0] ?? {};
+      if (errorCode === ErrorCode.NONE) return undefined;
+      const isDenied = errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+      const detail = isDenied ? "the brokers' principal needs the WRITE permission on the topic" : errorMessage;
+      return `broker ${leader} returned ${errorName(errorCode)}${typeof detail === 'string' ? `: ${detail}` : ''}`;
+    } catch (error) {
+      return `broker ${leader} is unreachable: ${String(error)}`;
+    }
+  }
+
+  #report({ key, replica }: ArchivingPartition, { topic }: DeadLetterConfig, problem: string): void {
+    this.#deps.metrics.deadLetterFailures.add();
+    const fields = { group: key.groupId, topic: replica.topic, partition: key.partition, deadLetterTopic: topic };
+    const message = `failed to write to the dead-letter topic; the records are kept and retried: ${problem}`;
+    this.#deps.log.write('warn', 'dead-letter-failure', fields, message);
+  }
+
+  #reportOmitted({ key, replica }: ArchivingPartition, { topic }: DeadLetterConfig, count: number): void {
+    this.#deps.metrics.deadLettersWithoutRecord.add(count);
+    const fields = {
+      group: key.groupId,
+      topic: replica.topic,
+      partition: key.partition,
+      deadLetterTopic: topic,
+      count,
+    };
+    const message =
+      'wrote dead letters without a copy of the record, which was deleted or too large. ' +
+      "See their __dlq.errors.message header, and check the dead-letter topic's max.message.bytes";
+    this.#deps.log.write('warn', 'dead-letter-omitted', fields, message);
+  }
+}

@@ -1,0 +1,47 @@
+/**
+ * Handles ShareAcknowledge v1-2 (KIP-932). It uses an epoch of the member's share session, and closes the session if
+ * the epoch is -1. The response is sent when the acknowledgements are persisted.
+ */
+import { handler, type RequestContext } from '@tidelog/net';
+import { ErrorCode, SessionEpoch, ShareAcknowledge, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import { LeaderHints } from '../leader-hints.ts';
+import {
+  acknowledge,
+  byTopic,
+  checkRequest,
+  currentLeaderOf,
+  errorResponse,
+  requestedPartitions,
+  type ShareRequestDeps,
+} from './share-request.ts';
+
+export const shareAcknowledge = handler(ShareAcknowledge, [1, 2], handleShareAcknowledge, { pipelined: true });
+
+async function handleShareAcknowledge(
+  deps: ShareRequestDeps,
+  request: RequestOf<typeof ShareAcknowledge>,
+  context: RequestContext,
+): Promise<ResponseInputOf<typeof ShareAcknowledge>> {
+  const { sessions, shares, replicas } = deps;
+  const { shareSessionEpoch: epoch, isRenewAck } = request;
+  const member = checkRequest(deps, request, context);
+  if ('errorCode' in member) return member;
+  if (epoch === SessionEpoch.BEGIN) {
+    return errorResponse(ErrorCode.INVALID_SHARE_SESSION_EPOCH, 'only ShareFetch can open a share session');
+  }
+  const session = sessions.resume(member, epoch);
+  if (typeof session === 'number') return errorResponse(session);
+  const scope = { ...member, isRenewAck, context };
+  const pending = Array.from(requestedPartitions(request).values(), (requested) => acknowledge(deps, requested, scope));
+  if (epoch === SessionEpoch.NONE) sessions.close(session);
+  const results = await Promise.all(pending);
+  const hints = new LeaderHints(replicas.image, context.listenerName);
+  const responses = byTopic(results, (result) => ({
+    partitionIndex: result.partition,
+    errorCode: result.error,
+    errorMessage: result.detail ?? null,
+    currentLeader: currentLeaderOf(deps, result, { errors: [result.error], hints }),
+  }));
+  const acquisitionLockTimeoutMs = shares.groupConfigOf(member.groupId).recordLockDurationMs;
+  return { errorCode: ErrorCode.NONE, acquisitionLockTimeoutMs, responses, nodeEndpoints: hints.nodes };
+}

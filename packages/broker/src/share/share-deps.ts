@@ -1,0 +1,25 @@
+/** The dependencies that all share-partitions of a broker have in common. */
+import type { ShareStatePersister } from '@tidelog/coordinator';
+import type { Millis, RateLimitedLog, World } from '@tidelog/core';
+import type { RemoteReads } from '../fetch/remote-reads.ts';
+import type { Replicas } from '../replication/replicas.ts';
+import type { Now } from './core/share-partition-core.ts';
+import type { ShareMetrics } from './share-metrics.ts';
+
+export interface ShareDeps {
+  readonly world: World;
+  readonly log: RateLimitedLog;
+  readonly metrics: ShareMetrics;
+  readonly replicas: Replicas;
+  readonly remoteReads: RemoteReads;
+  readonly persister: ShareStatePersister;
+}
+
+export function nowOf({ world: { clock } }: Pick<ShareDeps, 'world'>): Now {
+  return { monotonic: clock.monotonic(), wall: clock.wall() };
+}
+
+/** Resolves after the delay, or never if the broker shuts down first. */
+export function sleep({ replicas }: Pick<ShareDeps, 'replicas'>, delayMs: Millis): Promise<void> {
+  return new Promise((resolve) => void replicas.deadlines.after(delayMs, resolve));
+}

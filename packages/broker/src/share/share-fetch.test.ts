@@ -1,0 +1,296 @@
+import { Chunks } from '@tidelog/core';
+import { batchesOf, buildEndTxnMarker, DeleteRecords } from '@tidelog/protocol';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { until } from '../testing/client.ts';
+import { batchOf } from '../testing/records.ts';
+import { ShareBroker, type TestQueue } from '../testing/share-broker.ts';
+import { acknowledgement, summaryOf, type ShareFetchResponse } from '../testing/share-member.ts';
+
+let broker: ShareBroker;
+beforeAll(async () => void (broker = await ShareBroker.start()));
+afterEach(() => broker.disconnectAll());
+afterAll(() => broker.stop());
+
+const dayMs = 86_400_000;
+const delays = { 'share.deliver.at.timestamp': true };
+
+function baseOffsetsIn({ responses }: ShareFetchResponse): number[] {
+  return [...batchesOf(responses[0]?.partitions[0]?.records ?? Chunks.empty)].map(({ header }) => header.baseOffset);
+}
+
+/** Fails if the fetch completes before the event, and returns its result. The clock does not reach its max wait. */
+async function wokenBy(fetch: Promise<string>, event: () => unknown): Promise<string> {
+  expect(await Promise.race([fetch, broker.time.settle().then(() => 'parked')])).toBe('parked');
+  await event();
+  return fetch;
+}
+
+describe('acquisition', () => {
+  test('members of a group get different records, with only the batches that contain them', async () => {
+    const queue = await broker.createQueue();
+    for (let batch = 0; batch < 3; batch++) await queue.add(10);
+    const first = await queue.member('a').send({ maxRecords: 15 });
+    expect([summaryOf(first), baseOffsetsIn(first), first.acquisitionLockTimeoutMs]).toEqual([
+      '0-14#1',
+      [0, 10],
+      30_000,
+    ]);
+    const second = await queue.member('b').send({ maxRecords: 2, shareAcquireMode: 0 });
+    expect([summaryOf(second), baseOffsetsIn(second)]).toEqual(['15-19#1', [10]]);
+  });
+
+  test('an acknowledgement in a ShareFetch is persisted before the response', async () => {
+    const queue = await broker.createQueue();
+    await queue.add(4);
+    const member = queue.member('a');
+    await member.fetch({ maxRecords: 2 });
+    expect(await member.fetch({ acknowledge: [acknowledgement('ACCEPT', 0, 1)] })).toBe('2-3#1');
+    expect(await queue.persisted()).toMatchObject({ startOffset: 2, stateBatches: [] });
+  });
+
+  test('one response combines released records from distant batches', async () => {
+    const queue = await broker.createQueue();
+    for (let batch = 0; batch < 5; batch++) await queue.add(10);
+    const member = queue.member('a');
+    await member.fetch();
+    await member.acknowledge(
+      acknowledgement('RELEASE', 3),
+      acknowledgement('RELEASE', 7),
+      acknowledgement('RELEASE', 45),
+    );
+    const response = await member.send({ maxRecords: 3 });
+    expect([summaryOf(response), baseOffsetsIn(response)]).toEqual(['3-3#2 7-7#2 45-45#2', [0, 40]]);
+  });
+
+  test('KAFKA-19823: a fetch with fewer MaxBytes than partitions makes progress on all of them', async () => {
+    const queue = await broker.createQueue({ partitions: 3 });
+    for (let partition = 0; partition < 3; partition++) await queue.add(partition + 1, { partition });
+    const member = queue.member('a');
+    const results: string[] = [];
+    for (let round = 0; round < 3; round++) results.push(await member.fetch({ maxBytes: 2 }));
+    expect(results.toSorted()).toEqual(['0-0#1', '0-1#1', '0-2#1']);
+  });
+
+  test('a fetch acquires nothing until MinBytes are available or its max wait time has passed', async () => {
+    const queue = await broker.createQueue();
+    const member = queue.member('a');
+    await queue.add(1);
+    await member.fetch();
+    await queue.add(1);
+    const large = [{ value: Buffer.alloc(100_000) }];
+    expect(await wokenBy(member.fetch({ minBytes: 10_000 }), () => queue.add(large))).toBe('1-2#1');
+    await queue.add(1);
+    expect(await wokenBy(member.fetch({ minBytes: 500_000, maxWaitMs: 500 }), () => broker.time.advance(500))).toBe(
+      '3-3#1',
+    );
+  });
+
+  test('a consumer above its byte rate quota is throttled, but can still acknowledge', async () => {
+    const queue = await broker.createQueue();
+    const entity = [{ entityType: 'client-id', entityName: 'greedy' }];
+    broker.standalone.commit({ type: 'clientQuota', entity, key: 'consumer_byte_rate', value: 1000, remove: false });
+    for (let batch = 0; batch < 2; batch++) await queue.add([{ value: Buffer.alloc(50_000) }]);
+    const member = queue.member('a');
+    const throttled: number[] = [];
+    Object.assign(member.context, { clientId: 'greedy', throttle: (ms: number) => throttled.push(ms) });
+    expect(await member.fetch()).toBe('0-0#1');
+    expect(await member.fetch({ acknowledge: [acknowledgement('ACCEPT', 0)] })).toBe('');
+    expect(throttled.map((ms) => ms > 0)).toEqual([true, true]);
+    expect(queue.stats).toMatchObject({ startOffset: 1, acquired: 0 });
+  });
+});
+
+describe('share.auto.offset.reset', () => {
+  test.each([
+    ['earliest', '0-2#1', 0],
+    ['by_duration:PT1H', '1-2#1', 1],
+    ['latest', '2-2#1', 2],
+  ])('%s is applied once and persisted', async (reset, expected, startOffset) => {
+    const queue = await broker.createQueue({ startOffset: -1, group: { 'share.auto.offset.reset': reset } });
+    await queue.add([{ timestamp: broker.time.wall() - dayMs }, {}]);
+    await queue.member('a').fetch({ maxRecords: 0 });
+    await until(() => queue.stats !== undefined, 'the state');
+    await queue.add(1);
+    expect(await queue.member('b').fetch()).toBe(expected);
+    expect((await queue.persisted()).startOffset).toBe(startOffset);
+  });
+});
+
+describe('a parked fetch is woken', () => {
+  async function withLockedRecords(count: number, group = {}) {
+    const queue = await broker.createQueue({ group });
+    await queue.add(count);
+    const holder = queue.member('holder');
+    await holder.fetch();
+    return { queue, holder, parked: queue.member('parked').fetch() };
+  }
+
+  test('by new records', async () => {
+    const { queue, parked } = await withLockedRecords(1);
+    expect(await wokenBy(parked, () => queue.add(1))).toBe('1-1#1');
+  });
+
+  test('by a release', async () => {
+    const { holder, parked } = await withLockedRecords(1);
+    expect(await wokenBy(parked, () => holder.acknowledge(acknowledgement('RELEASE', 0)))).toBe('0-0#2');
+  });
+
+  test('by an expired lock, which a renewal postpones', async () => {
+    const { holder, parked } = await withLockedRecords(2);
+    broker.time.advance(20_000);
+    expect(await holder.acknowledge(acknowledgement('RENEW', 0))).toBe('NONE');
+    expect(await wokenBy(parked, () => broker.time.advance(10_000))).toBe('1-1#2');
+    expect(await holder.acknowledge(acknowledgement('ACCEPT', 0))).toBe('NONE');
+  });
+
+  test('by an acknowledgement that frees a lock (KAFKA-19227)', async () => {
+    const { holder, parked } = await withLockedRecords(150, { 'share.partition.max.record.locks': 100 });
+    expect(await wokenBy(parked, () => holder.acknowledge(acknowledgement('ACCEPT', 50, 59)))).toBe('100-109#1');
+  });
+
+  test('by a higher lock limit', async () => {
+    const { queue, parked } = await withLockedRecords(150, { 'share.partition.max.record.locks': 100 });
+    const raise = (): void => broker.configure('GROUP', queue.name, { 'share.partition.max.record.locks': 120 });
+    expect(await wokenBy(parked, raise)).toBe('100-119#1');
+  });
+
+  test('by the end of a backoff', async () => {
+    const { holder, parked } = await withLockedRecords(1, { 'share.retry.backoff.ms': 500 });
+    await holder.acknowledge(acknowledgement('RELEASE', 0));
+    expect(await wokenBy(parked, () => broker.time.advance(600))).toBe('0-0#2');
+  });
+
+  test('by the next request of its session', async () => {
+    const { holder } = await withLockedRecords(1);
+    expect(await wokenBy(holder.fetch(), () => holder.acknowledge(acknowledgement('ACCEPT', 0)))).toBe('');
+  });
+
+  test('when another fetch has finished reading from disk', async () => {
+    const queue = await broker.createQueue();
+    await queue.add(4);
+    const { replica } = queue;
+    const read = replica.read.bind(replica);
+    let reads = 0;
+    replica.read = (options) => (reads++, broker.time.settle().then(() => read(options)));
+    const fetches = ['a', 'b'].map((id) => queue.member(id).fetch({ maxRecords: 2 }));
+    expect([await Promise.all(fetches), reads]).toEqual([['0-1#1', '2-3#1'], 2]);
+  });
+
+  test('KAFKA-19567: by the loss of leadership, with the new leader as a hint', async () => {
+    const { queue, holder } = await withLockedRecords(1);
+    const parked = holder.send();
+    const { topicId } = queue;
+    broker.standalone.commit({
+      type: 'partitionChange',
+      topicId,
+      partitionId: 0,
+      replicas: [1, 2],
+      isr: [2],
+      leader: 2,
+    });
+    const response = await parked;
+    expect(summaryOf(response)).toBe('NOT_LEADER_OR_FOLLOWER');
+    expect(response.responses[0]?.partitions[0]?.currentLeader).toEqual({ leaderId: 2, leaderEpoch: 1 });
+    expect(await holder.acknowledge(acknowledgement('ACCEPT', 0))).toBe('NOT_LEADER_OR_FOLLOWER');
+    expect(queue.stats).toBeUndefined();
+  });
+
+  test('KAFKA-20533: by the deletion of its topic, with UNKNOWN_TOPIC_ID', async () => {
+    const { queue, holder, parked } = await withLockedRecords(1);
+    const remove = (): unknown => broker.standalone.commit({ type: 'removeTopic', topicId: queue.topicId });
+    expect(await wokenBy(parked, remove)).toBe('UNKNOWN_TOPIC_ID');
+    expect(await holder.acknowledge(acknowledgement('ACCEPT', 0))).toBe('UNKNOWN_TOPIC_ID');
+    expect(queue.stats).toBeUndefined();
+  });
+});
+
+describe('delayed delivery', () => {
+  test('a record is delivered at its timestamp, and does not hold up later records', async () => {
+    const queue = await broker.createQueue({ topic: delays });
+    const dueAt = broker.time.wall() + 700;
+    await queue.add([{}, { timestamp: dueAt }, {}], { codec: 'gzip' });
+    const member = queue.member('a');
+    expect(await member.fetch()).toBe('0-0#1 2-2#1');
+    const parked = member.fetch();
+    await broker.time.settle();
+    broker.time.advance(dueAt - broker.time.wall() - 10);
+    expect(await wokenBy(parked, () => broker.time.advance(10))).toBe('1-1#1');
+  });
+
+  test('a step of the wall clock makes records due within a second', async () => {
+    const queue = await broker.createQueue({ topic: delays });
+    await queue.add([{}, { timestamp: broker.time.wall() + dayMs }]);
+    const member = queue.member('a');
+    await member.fetch();
+    const step = (): void => (broker.time.stepWallClock(dayMs), broker.time.advance(1000));
+    expect(await wokenBy(member.fetch(), step)).toBe('1-1#1');
+  });
+
+  test('waiting records are read only once', async () => {
+    const queue = await broker.createQueue({ topic: delays });
+    const later = Array.from({ length: 1000 }, (_, index) => ({ timestamp: broker.time.wall() + dayMs + index }));
+    for (let batch = 0; batch < 5; batch++) await queue.add(later);
+    await queue.add(1);
+    const member = queue.member('a');
+    expect(await member.fetch()).toBe('5000-5000#1');
+    const { replica } = queue;
+    const read = replica.read.bind(replica);
+    const offsets: number[] = [];
+    replica.read = (options) => (offsets.push(options.offset), read(options));
+    await queue.add(1);
+    expect([await member.fetch(), await member.poll(), offsets]).toEqual(['5001-5001#1', '', [5001]]);
+    expect(queue.stats).toMatchObject({ startOffset: 0, waiting: 5000, acquired: 2 });
+  });
+
+  test('a batch that is too large to inspect waits for its largest timestamp', async () => {
+    const queue = await broker.createQueue({ topic: delays });
+    const value = Buffer.alloc(1_000_000);
+    await queue.add([...Array.from({ length: 9 }, () => ({ value })), { timestamp: broker.time.wall() + 500 }], {
+      codec: 'zstd',
+    });
+    await queue.add(1);
+    const member = queue.member('a');
+    expect(await member.fetch()).toBe('10-10#1');
+    expect(await wokenBy(member.fetch(), () => broker.time.advance(500))).toBe('0-9#1');
+  });
+});
+
+describe('records that are never delivered', () => {
+  async function appendTransactional(
+    queue: TestQueue,
+    producerId: number,
+    end?: { committed: boolean },
+  ): Promise<void> {
+    const producer = { producerId, producerEpoch: 0 };
+    const records =
+      end === undefined
+        ? batchOf(['x', 'y'], { ...producer, isTransactional: true, baseSequence: 0 })
+        : Chunks.of(buildEndTxnMarker({ ...producer, ...end, coordinatorEpoch: 0, timestamp: 0 }));
+    const append = { topic: queue.name, partition: 0, records, timeoutMs: 5000 };
+    expect(await broker.standalone.broker.replicas.appendAndCommit(append).committed).toBe(0);
+  }
+
+  test('read_committed skips aborted records and markers, and counts them as finished', async () => {
+    const queue = await broker.createQueue({ group: { 'share.isolation.level': 'read_committed' } });
+    Object.assign(broker.standalone.store.producerRules, { transactionVerification: false });
+    await appendTransactional(queue, 1);
+    await appendTransactional(queue, 2);
+    await appendTransactional(queue, 1, { committed: false });
+    const member = queue.member('a');
+    expect(await wokenBy(member.fetch(), () => appendTransactional(queue, 2, { committed: true }))).toBe('2-3#1');
+    await member.acknowledge(acknowledgement('ACCEPT', 2, 3));
+    await member.poll();
+    await until(() => queue.stats?.startOffset === 6, 'the markers to be archived');
+  });
+
+  test('deleted records are archived, and their acknowledgements are ignored', async () => {
+    const queue = await broker.createQueue();
+    await queue.add(10);
+    const member = queue.member('a');
+    await member.fetch({ maxRecords: 2 });
+    const topics = [{ name: queue.name, partitions: [{ partitionIndex: 0, offset: 6 }] }];
+    await broker.standalone.request(DeleteRecords, { topics, timeoutMs: 5000 });
+    expect(await member.fetch({ acknowledge: [acknowledgement('RELEASE', 0, 1)] })).toBe('6-9#1');
+    expect(queue.stats).toMatchObject({ startOffset: 6, acquired: 4 });
+  });
+});

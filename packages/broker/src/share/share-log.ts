@@ -1,0 +1,124 @@
+/** Reads a leader's log for a share-partition, through the same reader as a consumer's Fetch. */
+import { Chunks } from '@tidelog/core';
+import {
+  batchesOf,
+  ErrorCode,
+  ProtocolError,
+  recordCursor,
+  VisibleBatches,
+  type BatchHeader,
+  type BatchSlice,
+} from '@tidelog/protocol';
+import { FetchPartition, type FetchPosition } from '../fetch/fetch-partition.ts';
+import { PartitionReader, type PartitionReaderDeps, type PartitionResult } from '../fetch/partition-reader.ts';
+import type { Replica } from '../replication/replica.ts';
+import type { LogBatch, TimestampedRange } from './core/log-scan.ts';
+import type { ShareDeps } from './share-deps.ts';
+
+export interface ShareRead {
+  readonly error: ErrorCode;
+  readonly batches: readonly ShareBatch[];
+  /** True if the log has changed since the read began. */
+  readonly isOutdated: boolean;
+  /** Releases the batches' buffer for reuse. Call it after they have been sent or discarded. */
+  readonly release: (() => void) | undefined;
+}
+
+/** A batch that decompresses to more than this is not inspected. All its records wait for its largest timestamp. */
+const maxInspectedBytes = 8 * 1024 * 1024;
+
+export class ShareBatch implements LogBatch {
+  readonly firstOffset: number;
+  readonly lastOffset: number;
+  readonly isVisible: boolean;
+  readonly maxTimestamp: number;
+  readonly header: BatchHeader;
+  readonly bytes: Chunks;
+
+  constructor({ header, bytes }: BatchSlice, visible: VisibleBatches) {
+    this.firstOffset = header.baseOffset;
+    this.lastOffset = header.lastOffset;
+    this.isVisible = visible.has(header, bytes) && header.recordCount > 0;
+    this.maxTimestamp = header.maxTimestamp;
+    this.header = header;
+    this.bytes = bytes;
+  }
+
+  *timestamps(fromOffset: number): Generator<TimestampedRange> {
+    let run = { firstOffset: fromOffset, lastOffset: fromOffset - 1, timestamp: -1 };
+    try {
+      const cursor = recordCursor(this.bytes, this.header, { maxBytes: maxInspectedBytes });
+      while (cursor.next()) {
+        const { offset, timestamp } = cursor;
+        if (offset < fromOffset) continue;
+        if (timestamp === run.timestamp) run.lastOffset = offset;
+        else {
+          if (run.lastOffset >= run.firstOffset) yield run;
+          run = { firstOffset: offset, lastOffset: offset, timestamp };
+        }
+      }
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      run = { firstOffset: run.firstOffset, lastOffset: this.lastOffset, timestamp: this.maxTimestamp };
+    }
+    if (run.lastOffset >= run.firstOffset) yield run;
+  }
+}
+
+/** Supports one read at a time. */
+export class ShareLog {
+  readonly #deps: PartitionReaderDeps;
+  readonly #partition: FetchPartition;
+  readonly #leaderEpoch: number;
+  #closed = false;
+
+  /** `wake` is called when a consumer might see something new, including the loss of leadership. */
+  constructor({ replicas, remoteReads }: ShareDeps, replica: Replica, wake: () => void) {
+    this.#deps = { replicas, remoteReads, rackAwareReads: false };
+    this.#leaderEpoch = replica.leaderEpoch;
+    const owner = { isFollower: false, wakesForHighWatermark: false, onDirty: () => undefined, wake };
+    this.#partition = new FetchPartition(replica, this.#positionOf(0, 0), owner);
+    this.#partition.attach(replica);
+  }
+
+  /** Returns whole batches, and at least one if there is any. */
+  read(
+    offset: number,
+    maxBytes: number,
+    { readCommitted }: { readCommitted: boolean },
+  ): ShareRead | Promise<ShareRead> {
+    const reader = new PartitionReader(this.#deps, {
+      replicaId: -1,
+      replicaEpoch: -1,
+      isReadCommitted: readCommitted,
+      mayReadFollowers: false,
+      clientRack: '',
+      authorize: () => ErrorCode.NONE,
+    });
+    this.#partition.move(this.#positionOf(offset, maxBytes));
+    const result = reader.read(this.#partition, { maxBytes, minOneBatch: true });
+    return result instanceof Promise ? result.then((late) => this.#finish(late)) : this.#finish(result);
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#partition.attach(undefined);
+  }
+
+  #finish({ errorCode, records, abortedTransactions, changesAtRead, release }: PartitionResult): ShareRead {
+    // The reader attaches the partition again if the replica was replaced during the read.
+    if (this.#closed) this.#partition.attach(undefined);
+    const visible = new VisibleBatches(abortedTransactions);
+    const batches = Array.from(batchesOf(records), (slice) => new ShareBatch(slice, visible));
+    return { error: errorCode, batches, isOutdated: changesAtRead !== this.#partition.changes, release };
+  }
+
+  #positionOf(fetchOffset: number, partitionMaxBytes: number): FetchPosition {
+    const currentLeaderEpoch = this.#leaderEpoch;
+    return { fetchOffset, lastFetchedEpoch: -1, currentLeaderEpoch, logStartOffset: -1, partitionMaxBytes };
+  }
+}
+
+export function bytesOf(batches: readonly ShareBatch[]): Chunks {
+  return Chunks.join(batches.map(({ bytes }) => bytes));
+}

@@ -1,0 +1,142 @@
+/**
+ * The share-partitions that are loaded on this broker, like Kafka's SharePartitionManager. A share-partition is loaded
+ * by its first ShareFetch and dropped when the leader epoch ends or no member has used it for five minutes.
+ */
+import { shareGroupConfigOf, shareTopicConfigOf, type ShareGroupConfig } from '@tidelog/config';
+import { shareVersionOf } from '@tidelog/coordinator';
+import { RateLimitedLog, type Logger, type Metrics, type Millis } from '@tidelog/core';
+import type { MetadataImage } from '@tidelog/metadata';
+import { ErrorCode } from '@tidelog/protocol';
+import type { BrokerConfig } from '../broker-config.ts';
+import type { Replica } from '../replication/replica.ts';
+import type { SharePartitionConfig } from './core/delivery-policy.ts';
+import { DeadLetterWriter, type DeadLetterDeps } from './dead-letter-writer.ts';
+import type { ShareDeps } from './share-deps.ts';
+import { ShareMetrics, type SharePartitionStats } from './share-metrics.ts';
+import { SharePartition } from './share-partition.ts';
+
+export interface SharePartitionManagerOptions extends Omit<DeadLetterDeps, 'log' | 'metrics'> {
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly config: Pick<BrokerConfig, 'nodeId' | 'staticConfig'>;
+}
+
+const idleMs: Millis = 300_000;
+const evictionIntervalMs: Millis = 60_000;
+/** Clients choose group IDs, so the cache of their configurations is cleared at this size. */
+const maxCachedConfigs = 2000;
+
+export class SharePartitionManager {
+  readonly #options: SharePartitionManagerOptions;
+  readonly #deps: ShareDeps;
+  readonly #deadLetters: DeadLetterWriter;
+  readonly #groups = new Map<string, Map<Replica, SharePartition>>();
+  readonly #groupConfigs = new Map<string, ShareGroupConfig>();
+  #configuredImage: MetadataImage;
+  #isEvictionScheduled = false;
+
+  constructor(options: SharePartitionManagerOptions) {
+    this.#options = options;
+    const { world, logger, metrics, replicas, remoteReads, persister } = options;
+    const log = new RateLimitedLog(world, logger);
+    this.#deps = { world, log, metrics: new ShareMetrics(metrics, this), replicas, remoteReads, persister };
+    this.#deadLetters = new DeadLetterWriter({ ...options, ...this.#deps });
+    this.#configuredImage = replicas.image;
+  }
+
+  /** Returns the share-partition if it is loaded or loading for the replica's current leader epoch. */
+  get(groupId: string, replica: Replica): SharePartition | undefined {
+    const partition = this.#groups.get(groupId)?.get(replica);
+    if (partition === undefined || partition.error === ErrorCode.NONE) return partition;
+    partition.close(partition.error);
+    return undefined;
+  }
+
+  /** Returns the share-partition of a leader replica. A new one loads its state when `verify` is called. */
+  open(groupId: string, replica: Replica): SharePartition {
+    const known = this.get(groupId, replica);
+    if (known !== undefined) return known;
+    const group = this.#groups.get(groupId) ?? new Map<Replica, SharePartition>();
+    const partition = new SharePartition(this.#deps, {
+      key: { groupId, topicId: replica.topicId, partition: replica.partition },
+      replica,
+      config: this.#configOf(groupId, replica.topic),
+      deadLetters: this.#deadLetters,
+      onClosed: () => {
+        group.delete(replica);
+        if (group.size === 0) this.#groups.delete(groupId);
+      },
+    });
+    this.#groups.set(groupId, group.set(replica, partition));
+    this.#scheduleEviction();
+    return partition;
+  }
+
+  groupConfigOf(groupId: string): ShareGroupConfig {
+    const cached = this.#groupConfigs.get(groupId);
+    if (cached !== undefined) return cached;
+    const { replicas } = this.#options;
+    const { nodeId: brokerId, staticConfig } = this.#options.config;
+    const config = shareGroupConfigOf({ configs: replicas.image.configs, brokerId, staticConfig }, groupId);
+    const effective = shareVersionOf(replicas.image) >= 2 ? config : { ...config, deadLetters: undefined };
+    if (this.#groupConfigs.size >= maxCachedConfigs) this.#groupConfigs.clear();
+    this.#groupConfigs.set(groupId, effective);
+    return effective;
+  }
+
+  /** Releases all records that the member holds on this broker. */
+  releaseMember(groupId: string, memberId: string): void {
+    for (const partition of this.#groups.get(groupId)?.values() ?? []) partition.releaseMember(memberId);
+  }
+
+  /** Applies changed configurations. Call it after the replicas have received the image. */
+  onMetadata(image: MetadataImage): void {
+    const previous = this.#configuredImage;
+    this.#configuredImage = image;
+    if (image.configs === previous.configs && shareVersionOf(image) === shareVersionOf(previous)) return;
+    this.#groupConfigs.clear();
+    for (const partition of this.#all()) {
+      partition.configure(this.#configOf(partition.key.groupId, partition.replica.topic));
+    }
+  }
+
+  /** Delivers the records that a jump of the wall clock has made due, which otherwise takes up to a second. */
+  onClockChanged(): void {
+    for (const partition of this.#all()) {
+      partition.onTime();
+      partition.onStateChanged();
+    }
+  }
+
+  *stats(): Generator<SharePartitionStats> {
+    for (const partition of this.#all()) {
+      const stats = partition.stats();
+      if (stats !== undefined) yield stats;
+    }
+  }
+
+  close(): void {
+    for (const partition of this.#all()) partition.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    this.#deadLetters.close();
+  }
+
+  #configOf(groupId: string, topic: string): SharePartitionConfig {
+    const { deliverAtTimestamp } = shareTopicConfigOf(this.#options.replicas.image, topic);
+    return { ...this.groupConfigOf(groupId), deliverAtTimestamp };
+  }
+
+  *#all(): Generator<SharePartition> {
+    for (const group of this.#groups.values()) yield* group.values();
+  }
+
+  #scheduleEviction(): void {
+    if (this.#isEvictionScheduled || this.#groups.size === 0) return;
+    this.#isEvictionScheduled = true;
+    const { world, replicas } = this.#options;
+    replicas.deadlines.after(evictionIntervalMs, () => {
+      this.#isEvictionScheduled = false;
+      for (const partition of this.#all()) partition.evictIfIdle(world.clock.monotonic() - idleMs);
+      this.#scheduleEviction();
+    });
+  }
+}

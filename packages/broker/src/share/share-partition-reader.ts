@@ -1,0 +1,159 @@
+/** Reads the log at the offsets that a share-partition can deliver next, and acquires records from the result. */
+import { ErrorCode } from '@tidelog/protocol';
+import type { Replica } from '../replication/replica.ts';
+import type { SharePartitionConfig } from './core/delivery-policy.ts';
+import { ceilingIndex } from './core/range-list.ts';
+import type { AcquiredRecords, AcquireRequest, SharePartitionCore } from './core/share-partition-core.ts';
+import { nowOf, type ShareDeps } from './share-deps.ts';
+import { ShareLog, type ShareBatch, type ShareRead } from './share-log.ts';
+
+export interface ReadPartition {
+  readonly replica: Replica;
+  readonly config: SharePartitionConfig;
+  /** Undefined while no record may be acquired. */
+  readonly verifiedCore: SharePartitionCore | undefined;
+  onStateChanged(): void;
+}
+
+export interface FetchStep extends Omit<AcquireRequest, 'batches'> {
+  /** The read covers this many times the records that can be acquired. */
+  readonly growth: number;
+  /** The partition's share of the response. */
+  readonly preferredBytes: number;
+  /** The free space in the response. Only the first batch of a response may exceed it. */
+  readonly maxBytes: number;
+  /** Returns true if the records can no longer be delivered, so none must be acquired. */
+  readonly isAborted: () => boolean;
+}
+
+export interface FetchStepResult {
+  readonly error: ErrorCode;
+  readonly acquired: readonly AcquiredRecords[];
+  /** The batches that contain the acquired records. */
+  readonly batches: readonly ShareBatch[];
+  /** True if the response can take no more records from this partition. */
+  readonly isFull: boolean;
+  /** True if the response must contain no other records. */
+  readonly isExclusive: boolean;
+  /** Releases the batches' buffer after they have been sent. */
+  readonly release?: (() => void) | undefined;
+}
+
+const nothing: FetchStepResult = {
+  error: ErrorCode.NONE,
+  acquired: [],
+  batches: [],
+  isFull: false,
+  isExclusive: false,
+};
+
+/** A read is larger than the estimate by this factor, so that one read usually suffices. */
+const readMargin = 1.25;
+/** The maximum size of one read, which limits how long the leader takes to process its batches. */
+const maxReadBytes = 1024 * 1024;
+const maxReadOffsets = 10_000;
+
+export class SharePartitionReader {
+  readonly #deps: ShareDeps;
+  readonly #partition: ReadPartition;
+  readonly #log: ShareLog;
+  #isReading = false;
+  /** An offset at which the log had no data. It is read again when the log changes or another fetch arrives. */
+  #emptyAt = -1;
+  #bytesPerOffset: number | undefined;
+  /** The size of the log at the last read, if that read reached the end of the log. */
+  #sizeAtEnd = Infinity;
+
+  constructor(deps: ShareDeps, partition: ReadPartition) {
+    this.#deps = deps;
+    this.#partition = partition;
+    this.#log = new ShareLog(deps, partition.replica, () => {
+      this.allowRetry();
+      partition.onStateChanged();
+    });
+  }
+
+  allowRetry(): void {
+    this.#emptyAt = -1;
+  }
+
+  /** Returns the lowest offset from `from` on at which a read could acquire records now, or undefined. */
+  nextOffset(from: number): number | undefined {
+    const core = this.#partition.verifiedCore;
+    if (core === undefined || this.#isReading || core.freeLocks === 0) return undefined;
+    const offset = core.scan.nextOffset(from);
+    return offset < this.#endOffset && offset !== this.#emptyAt ? offset : undefined;
+  }
+
+  /** Estimates the size of the records that can be delivered. A fetch must decide on MinBytes before it acquires. */
+  deliverableBytes(): number {
+    const ranges = this.#partition.verifiedCore?.ranges;
+    if (ranges === undefined) return 0;
+    const unread = Math.max(0, this.#endOffset - ranges.unread.nextOffset());
+    const appendedBytes = (this.#partition.replica.log?.sizeInBytes ?? 0) - this.#sizeAtEnd;
+    return Math.max(appendedBytes, (ranges.available.count + unread) * this.#estimateBytesPerOffset());
+  }
+
+  /** `step.offset` must be a result of `nextOffset`. */
+  fetch(step: FetchStep): FetchStepResult | Promise<FetchStepResult> {
+    const { verifiedCore, config } = this.#partition;
+    const wanted = Math.min(step.maxRecords, verifiedCore?.freeLocks ?? 1) * step.growth;
+    const length = verifiedCore?.scan.readLength(step.offset, Math.min(wanted, maxReadOffsets)) ?? 1;
+    const maxBytes = Math.min(step.preferredBytes, maxReadBytes, length * this.#estimateBytesPerOffset() * readMargin);
+    const read = this.#log.read(step.offset, Math.max(1, Math.ceil(maxBytes)), config);
+    if (!(read instanceof Promise)) return this.#finish(step, read);
+    this.#isReading = true;
+    return read.finally(() => (this.#isReading = false)).then((late) => this.#finish(step, late));
+  }
+
+  close(): void {
+    this.#log.close();
+  }
+
+  get #endOffset(): number {
+    const { replica, config } = this.#partition;
+    return config.readCommitted ? replica.lastStableOffset : replica.highWatermark;
+  }
+
+  #estimateBytesPerOffset(): number {
+    const { log, logStartOffset, logEndOffset } = this.#partition.replica;
+    return this.#bytesPerOffset ?? Math.max(1, (log?.sizeInBytes ?? 0) / Math.max(1, logEndOffset - logStartOffset));
+  }
+
+  #finish(step: FetchStep, read: ShareRead): FetchStepResult {
+    const result = this.#acquire(step, read);
+    if (result.batches.length === 0) read.release?.();
+    // Parked fetches must not repeat a failed read in a loop.
+    if (result.error !== ErrorCode.NONE) this.#emptyAt = step.offset;
+    this.#partition.onStateChanged();
+    return result;
+  }
+
+  #acquire(step: FetchStep, { error, batches, isOutdated, release }: ShareRead): FetchStepResult {
+    const { verifiedCore: core, replica } = this.#partition;
+    if (core === undefined || step.isAborted()) return nothing;
+    if (step.offset < replica.logStartOffset) {
+      core.onLogStart(replica.logStartOffset);
+      return nothing;
+    }
+    if (error !== ErrorCode.NONE && error !== ErrorCode.OFFSET_OUT_OF_RANGE) return { ...nothing, error };
+    const [first] = batches;
+    if (first === undefined) {
+      if (!isOutdated) this.#emptyAt = step.offset;
+      return nothing;
+    }
+    if (step.hasOtherRecords && first.bytes.byteLength > step.maxBytes) return { ...nothing, isFull: true };
+    const bytes = batches.reduce((sum, batch) => sum + batch.bytes.byteLength, 0);
+    const endOffset = (batches.at(-1) ?? first).lastOffset + 1;
+    this.#bytesPerOffset = bytes / (endOffset - first.firstOffset);
+    this.#sizeAtEnd = endOffset === replica.logEndOffset ? (replica.log?.sizeInBytes ?? 0) : Infinity;
+    const { memberId, offset, maxRecords, isRecordLimit, hasOtherRecords } = step;
+    const request = { memberId, offset, batches, maxRecords, isRecordLimit, hasOtherRecords };
+    const { acquired, needsIsolation } = core.acquire(request, nowOf(this.#deps));
+    const needed = batches.filter(({ firstOffset, lastOffset }) => {
+      return (acquired[ceilingIndex(acquired, firstOffset)]?.firstOffset ?? Infinity) <= lastOffset;
+    });
+    if (acquired.length === 0) return { ...nothing, isFull: needsIsolation };
+    return { error: ErrorCode.NONE, acquired, batches: needed, isFull: false, isExclusive: needsIsolation, release };
+  }
+}

@@ -1,0 +1,180 @@
+/** The parts that ShareFetch and ShareAcknowledge have in common: request checks, acknowledgements and leader hints. */
+import { shareVersionOf } from '@tidelog/coordinator';
+import type { RateLimitedLog } from '@tidelog/core';
+import type { RequestContext } from '@tidelog/net';
+import { ErrorCode, SessionEpoch, type RequestOf, type ShareAcknowledge } from '@tidelog/protocol';
+import type { Authorizer, ClientQuotas } from '@tidelog/security';
+import { authorizeGroup, authorizeTopic } from '../api/groups/group-authorization.ts';
+import type { LeaderHint, LeaderHints } from '../leader-hints.ts';
+import type { Replica } from '../replication/replica.ts';
+import type { Replicas } from '../replication/replicas.ts';
+import { parseAcknowledgements, type AcknowledgementBatch } from './core/acknowledgements.ts';
+import type { SharePartitionManager } from './share-partition-manager.ts';
+import { notAcquired, type AcknowledgeOutcome } from './share-partition.ts';
+import { keyOf, type ShareMember, type ShareSessions, type TopicIdPartition } from './share-sessions.ts';
+
+export interface ShareRequestDeps {
+  readonly replicas: Replicas;
+  readonly shares: SharePartitionManager;
+  readonly sessions: ShareSessions;
+  readonly authorizer: Authorizer;
+  readonly quotas: ClientQuotas;
+  readonly log: RateLimitedLog;
+  /** fetch.max.bytes */
+  readonly fetchMaxBytes: number;
+}
+
+/** A ShareFetch request has all fields of a ShareAcknowledge request. */
+type ShareRequest = RequestOf<typeof ShareAcknowledge>;
+
+/** A response with only a top-level error, which is valid for both APIs. */
+export interface ErrorResponse {
+  readonly errorCode: ErrorCode;
+  readonly errorMessage: string | null;
+  readonly acquisitionLockTimeoutMs: number;
+  readonly responses: [];
+  readonly nodeEndpoints: [];
+}
+
+export function errorResponse(errorCode: ErrorCode, errorMessage: string | null = null): ErrorResponse {
+  return { errorCode, errorMessage, acquisitionLockTimeoutMs: 0, responses: [], nodeEndpoints: [] };
+}
+
+/** Logs a request that no correct client sends, and returns its response. */
+export function invalidRequest(deps: ShareRequestDeps, context: RequestContext, problem: string): ErrorResponse {
+  logInvalid(deps, context, problem);
+  return errorResponse(ErrorCode.INVALID_REQUEST, problem);
+}
+
+function logInvalid({ log }: ShareRequestDeps, { principal, clientId }: RequestContext, problem: string): void {
+  const message = `rejected a request of a share consumer: ${problem}. Fix or upgrade the client`;
+  log.write('warn', 'invalid-share-request', { principal, clientId }, message);
+}
+
+/** A request may name this many partitions more than the broker has replicas. */
+const maxSurplusPartitions = 10_000;
+
+/** Returns the member that sent the request, or the response if the request is rejected as a whole. */
+export function checkRequest(
+  deps: ShareRequestDeps,
+  { groupId, memberId, topics, shareSessionEpoch }: ShareRequest,
+  context: RequestContext,
+): ShareMember | ErrorResponse {
+  const { replicas, authorizer } = deps;
+  if (shareVersionOf(replicas.image) < 1) {
+    return errorResponse(ErrorCode.UNSUPPORTED_VERSION, 'share groups are disabled: the share.version feature is 0');
+  }
+  if (groupId === null || groupId === '') return invalidRequest(deps, context, 'the group ID is empty');
+  if (!authorizeGroup(authorizer, context, { operation: 'READ', groupId })) {
+    return errorResponse(ErrorCode.GROUP_AUTHORIZATION_FAILED);
+  }
+  if (memberId === null || memberId === '') return invalidRequest(deps, context, 'the member ID is empty');
+  if (shareSessionEpoch < SessionEpoch.NONE) return errorResponse(ErrorCode.INVALID_SHARE_SESSION_EPOCH);
+  const count = topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
+  if (count > replicas.size + maxSurplusPartitions) {
+    return invalidRequest(deps, context, `the request names ${count} partitions, but the broker has ${replicas.size}`);
+  }
+  return { groupId, memberId };
+}
+
+/** Returns the leader replica if the client may read it, and otherwise the error. */
+export function locate(
+  { replicas, authorizer }: ShareRequestDeps,
+  { topicId, partition }: TopicIdPartition,
+  context: RequestContext,
+): Replica | ErrorCode {
+  const topic = replicas.image.topics.getById(topicId)?.name;
+  if (topic === undefined) return ErrorCode.UNKNOWN_TOPIC_ID;
+  if (!authorizeTopic(authorizer, context, { operation: 'READ', topic })) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  const replica = replicas.getById(topicId, partition);
+  if (replica === undefined) return replicas.errorOf(topic, partition);
+  return replica.checkEpoch(-1, { leaderOnly: true }) || replica;
+}
+
+/** Returns UNKNOWN_TOPIC_ID instead of any other error if the topic has been deleted during the request. */
+export function currentError(
+  { replicas }: ShareRequestDeps,
+  { topicId }: TopicIdPartition,
+  error: ErrorCode,
+): ErrorCode {
+  const isDeleted = error !== ErrorCode.NONE && replicas.image.topics.getById(topicId) === undefined;
+  return isDeleted ? ErrorCode.UNKNOWN_TOPIC_ID : error;
+}
+
+const noLeader: LeaderHint = { leaderId: -1, leaderEpoch: -1 };
+
+export function currentLeaderOf(
+  { replicas }: ShareRequestDeps,
+  { topicId, partition }: TopicIdPartition,
+  { errors, hints }: { readonly errors: readonly ErrorCode[]; readonly hints: LeaderHints },
+): LeaderHint {
+  if (!errors.includes(ErrorCode.NOT_LEADER_OR_FOLLOWER)) return noLeader;
+  return hints.of(replicas.image.topics.getById(topicId)?.name ?? '', partition) ?? noLeader;
+}
+
+/** Groups the partitions of a response by topic. */
+export function byTopic<T extends TopicIdPartition, R>(
+  partitions: Iterable<T>,
+  responseOf: (partition: T) => R,
+): { topicId: string; partitions: R[] }[] {
+  const topics = Map.groupBy(partitions, ({ topicId }) => topicId);
+  return Array.from(topics, ([topicId, ofTopic]) => ({ topicId, partitions: ofTopic.map(responseOf) }));
+}
+
+export interface RequestedPartition extends TopicIdPartition {
+  readonly batches: AcknowledgementBatch[];
+}
+
+/** Returns the request's partitions by `keyOf`. The batches of a partition that is listed twice are concatenated. */
+export function requestedPartitions({ topics }: ShareRequest): Map<string, RequestedPartition> {
+  const requested = new Map<string, RequestedPartition>();
+  for (const { topicId, partitions } of topics) {
+    for (const { partitionIndex: partition, acknowledgementBatches } of partitions) {
+      const key = keyOf({ topicId, partition });
+      const entry = requested.get(key) ?? { topicId, partition, batches: [] };
+      for (const batch of acknowledgementBatches) entry.batches.push(batch);
+      requested.set(key, entry);
+    }
+  }
+  return requested;
+}
+
+export interface AcknowledgedPartition extends TopicIdPartition, AcknowledgeOutcome {}
+
+export interface AcknowledgeScope extends ShareMember {
+  readonly isRenewAck: boolean;
+  readonly context: RequestContext;
+}
+
+/** Applies the acknowledgements synchronously, and resolves when they are persisted or have failed. */
+export async function acknowledge(
+  deps: ShareRequestDeps,
+  requested: RequestedPartition,
+  scope: AcknowledgeScope,
+): Promise<AcknowledgedPartition> {
+  const { topicId, partition } = requested;
+  const replica = locate(deps, requested, scope.context);
+  if (typeof replica === 'number') return { topicId, partition, error: replica };
+  const outcome = await acknowledgeOn(deps, { replica, batches: requested.batches }, scope);
+  const error = currentError(deps, requested, outcome.error);
+  if (error !== ErrorCode.UNKNOWN_TOPIC_ID) {
+    const counts = deps.replicas.topicMetrics.of(replica.topic);
+    counts.totalShareAcknowledgementRequests++;
+    if (error !== ErrorCode.NONE) counts.failedShareAcknowledgementRequests++;
+  }
+  return { ...outcome, topicId, partition, error };
+}
+
+function acknowledgeOn(
+  deps: ShareRequestDeps,
+  { replica, batches }: { readonly replica: Replica; readonly batches: readonly AcknowledgementBatch[] },
+  scope: AcknowledgeScope,
+): AcknowledgeOutcome | Promise<AcknowledgeOutcome> {
+  const acknowledgements = parseAcknowledgements(batches, scope);
+  if (typeof acknowledgements === 'string') {
+    logInvalid(deps, scope.context, acknowledgements);
+    return { error: ErrorCode.INVALID_REQUEST, detail: acknowledgements };
+  }
+  if (acknowledgements.length === 0) return { error: ErrorCode.NONE };
+  return deps.shares.get(scope.groupId, replica)?.acknowledge(scope.memberId, acknowledgements) ?? notAcquired;
+}
