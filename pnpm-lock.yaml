@@ -754,6 +754,9 @@ importers:
       '@tidelog/raft':
         specifier: workspace:*
         version: link:../../packages/raft
+      '@tidelog/remote':
+        specifier: workspace:*
+        version: link:../../packages/remote
       '@tidelog/server':
         specifier: workspace:*
         version: link:../../packages/server

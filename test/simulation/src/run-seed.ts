@@ -29,6 +29,8 @@ import type { PartitionViews } from './oracle/partition-views.ts';
 import { VoterWatch } from './oracle/voter-watch.ts';
 import { checkLogs } from './oracle/final-check.ts';
 import { checkTransactionalReplicas } from './oracle/transactional-replicas.ts';
+import { bucketFaults } from './tiering/bucket-faults.ts';
+import { TieringChecks } from './tiering/tiering-checks.ts';
 import { stateTopic } from './transactions/state-topic.ts';
 import { copiesTopic, ledgerTopic, tableTopic } from './transactions/transaction-settings.ts';
 import { TransactionWorkload } from './transactions/transaction-workload.ts';
@@ -109,6 +111,7 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   if (settings.logDirMoves && settings.dataVolumes > 1 && faults === undefined) {
     nemeses.push(new Nemesis({ cluster, random: random.fork(), admin, faults: logDirMoveFaults }));
   }
+  if (settings.tiering) addNemesis(true, bucketFaults);
   const undo = options.mutation?.apply(cluster);
   const onRejection = (error: unknown): void => cluster.fail(error, cluster.scheduler.current);
   process.on('unhandledRejection', onRejection);
@@ -145,7 +148,7 @@ interface Parts {
   readonly faultMs: number;
 }
 
-function startWatches(cluster: SimCluster): void {
+function startWatches(cluster: SimCluster, tiering: TieringChecks | undefined): void {
   const watch = new ClusterWatch(cluster);
   const voters = new VoterWatch(cluster);
   cluster.onUp = (node) => {
@@ -154,6 +157,7 @@ function startWatches(cluster: SimCluster): void {
   };
   cluster.onStart = (node) => watch.onStart(node);
   repeat(cluster, () => {
+    tiering?.poll();
     watch.poll();
     voters.poll();
     cluster.replication.poll();
@@ -163,7 +167,9 @@ function startWatches(cluster: SimCluster): void {
 }
 
 async function phases({ cluster, workload, groups, transactions, nemeses, faultMs }: Parts): Promise<void> {
-  startWatches(cluster);
+  const historyOf = (name: string) => workload.histories.get(name) ?? groups.histories.get(name);
+  const tiering = cluster.settings.tiering ? new TieringChecks(cluster, historyOf) : undefined;
+  startWatches(cluster, tiering);
   for (const node of cluster.allNodes) node.start();
   await must(cluster, 'the cluster starts and creates the topics', workload.createTopics(), startWithinMs);
   await must(cluster, "the consumer groups' topics are created", groups.createTopics(), startWithinMs);
@@ -194,6 +200,11 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   const isRecovered = (): boolean => inSyncEverywhere(cluster) && cluster.corruption === undefined;
   await must(cluster, 'every replica is in sync', isRecovered, restWithinMs);
   await must(cluster, 'every controller is a voter', () => allControllersAreVoters(cluster), restWithinMs);
+  if (tiering !== undefined) {
+    await must(cluster, 'all records are uploaded and deleted locally', tiering.progress(), restWithinMs);
+    workload.readFromBeginning();
+  }
+  const garbage = tiering?.garbage();
   await must(cluster, 'the consumers reach the end of the log', () => workload.allRead(), restWithinMs);
   await must(cluster, 'every record is delivered to every group', () => groups.allDelivered(), restWithinMs);
   if (transactions.isPresent) await cluster.runUntil(() => false, lostFetchMs);
@@ -214,6 +225,8 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   await checkLogs(cluster, new Map([...workload.histories, ...groups.histories]));
   await transactions.check();
   await checkTransactionalReplicas(cluster, [ledgerTopic, copiesTopic, tableTopic, stateTopic, offsetsTopic]);
+  await tiering?.check();
+  if (garbage) await tiering?.checkCollected(garbage);
 }
 
 async function must(cluster: SimCluster, what: string, condition: () => boolean, withinMs: number): Promise<void> {

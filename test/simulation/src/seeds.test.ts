@@ -4,8 +4,8 @@ import { withAllFeatures, withoutExtendedFeatures } from './cluster/settings.ts'
 import { runSeed } from './run-seed.ts';
 
 test.each([1, 2, 3])('seed %i violates no invariant with all features', async (seed) => {
-  // log-dir-moves.test.ts covers these two features. Enabling them here would change what the fixed seeds do.
-  const settings = { ...withAllFeatures, controllerRegistration: false, logDirMoves: false };
+  // Other test files cover these features. Enabling them here would change what the fixed seeds do.
+  const settings = { ...withAllFeatures, controllerRegistration: false, logDirMoves: false, tiering: false };
   const { violation, state } = await runSeed({ seed, faultMs: 40_000, settings });
   expect(violation, state).toBeUndefined();
 });

@@ -6,6 +6,7 @@ import type { Properties } from '@tidelog/config';
 import { randomUuid, type SeededRandom } from '@tidelog/core';
 import type { InitialVoters } from '@tidelog/server';
 import { groupProperties, pickGroups, type GroupKind } from '../groups/group-settings.ts';
+import { tieringProperties } from '../tiering/tiering-settings.ts';
 import {
   pickTransactions,
   tableTopic,
@@ -96,6 +97,10 @@ export interface ClusterSettings {
   readonly controllerRegistration: boolean;
   /** Enables moves of replicas between log directories. Requires two data volumes. */
   readonly logDirMoves: boolean;
+  /** Gives the cluster a bucket, which enables tiered storage and continuous backup. */
+  readonly tiering: boolean;
+  /** With tiering, the local.retention.bytes of all topics that are not compacted. */
+  readonly localRetentionBytes: number;
 }
 
 /** The minimum segment size in runs with the bulk producer, whose batches must fit into one segment. */
@@ -141,6 +146,7 @@ export const withoutExtendedFeatures = {
   difficultHandlers: false,
   controllerRegistration: false,
   logDirMoves: false,
+  tiering: false,
   churn: false,
   bulk: false,
   retentionBytes: -1,
@@ -190,6 +196,7 @@ export const withAllFeatures = {
   difficultHandlers: true,
   controllerRegistration: true,
   logDirMoves: true,
+  tiering: true,
   ...defaultReplication,
 } satisfies Partial<ClusterSettings>;
 
@@ -256,6 +263,8 @@ export function pickSettings(random: SeededRandom): ClusterSettings {
     difficultHandlers: random.next() < 0.5,
     controllerRegistration: random.next() < 0.8,
     logDirMoves: random.next() < 0.6,
+    tiering: random.next() < 0.4,
+    localRetentionBytes: oneOf(1, 5000, 30_000),
   };
 }
 
@@ -307,6 +316,7 @@ export function propertiesOf(nodeId: number, settings: ClusterSettings): Propert
     ...(hasRetention && { 'log.retention.check.interval.ms': '3000' }),
     ...(settings.expiry && expiryProperties),
     ...(settings.replacesLost && settings.brokers > 3 && { 'replace.lost.replicas.after.ms': '3000' }),
+    ...(settings.tiering && tieringProperties(settings.localRetentionBytes)),
     ...settings.overrides,
   };
   return new Map(Object.entries(texts));

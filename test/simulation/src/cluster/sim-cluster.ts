@@ -12,6 +12,7 @@ import type { Exempt, Exemption } from '../oracle/exemptions.ts';
 import { PartitionViews } from '../oracle/partition-views.ts';
 import { ReplicationWatch } from '../oracle/replication-watch.ts';
 import { Scheduler, type Owner } from '../scheduler.ts';
+import { SimObjectStore } from '../tiering/sim-object-store.ts';
 import { Violation } from '../violation.ts';
 import { SimNetwork } from '../world/sim-network.ts';
 import type { Corruption } from './cluster-state.ts';
@@ -50,6 +51,8 @@ export class SimCluster {
   readonly scheduler = new Scheduler();
   readonly settings: ClusterSettings;
   readonly network: SimNetwork;
+  /** Undefined in a run without tiering. */
+  readonly objectStore: SimObjectStore | undefined;
   /** The brokers. */
   readonly nodes: readonly SimNode[];
   /** The brokers and the dedicated controllers. */
@@ -76,11 +79,13 @@ export class SimCluster {
     this.#onLine = onLine;
     this.budget = new LossBudget(this);
     this.network = new SimNetwork(this.scheduler, random.fork());
+    this.objectStore = settings.tiering ? new SimObjectStore(this.scheduler, random.fork()) : undefined;
     this.scheduler.onError = (error, owner) => this.fail(error, owner);
     const host: NodeHost = {
       settings,
       scheduler: this.scheduler,
       network: this.network,
+      objectStore: this.objectStore,
       clusterId,
       log: (line) => this.#line(line),
       onFatal: (node, error) => this.#onFatal(node, error),

@@ -20,6 +20,7 @@ import {
   type ServerLogger,
 } from '@tidelog/server';
 import { createOwner, type Owner, type Scheduler } from '../scheduler.ts';
+import type { SimObjectStore } from '../tiering/sim-object-store.ts';
 import { Volume, type VolumeHost } from '../world/sim-disk.ts';
 import type { SimNetwork } from '../world/sim-network.ts';
 import { epochMs, type WallClock } from '../world/sim-timers.ts';
@@ -33,6 +34,7 @@ export interface NodeHost {
   readonly scheduler: Scheduler;
   readonly network: SimNetwork;
   readonly clusterId: string;
+  readonly objectStore: SimObjectStore | undefined;
   log(line: { readonly node: number; readonly level: string; readonly message: string; fields: LogFields }): void;
   /** Called when the process exits with a fatal error. */
   onFatal(node: SimNode, error: Error): void;
@@ -183,6 +185,7 @@ export class SimNode {
       wall: this.wall,
       volumes: this.volumes,
       random: this.#random.fork(),
+      bucket: host.objectStore?.bucketOf(owner),
     });
     host.scheduler.after(0, owner, 'start', () => {
       this.#run(world, owner).then(

@@ -6,6 +6,7 @@
 import type { SeededRandom } from '@tidelog/core';
 import type { ClusterSettings } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
+import { bucketFaults } from '../tiering/bucket-faults.ts';
 import type { Admin } from '../workload/admin.ts';
 import { clusterFaults } from './cluster-faults.ts';
 import { connectionFaults } from './connection-faults.ts';
@@ -48,6 +49,7 @@ export const allFaults: readonly Fault[] = [
   ...dedicatedControllerFaults,
   ...emptyVoterFaults,
   ...logDirMoveFaults,
+  ...bucketFaults,
 ];
 
 export interface NemesisOptions {
@@ -99,6 +101,7 @@ export class Nemesis {
     this.stop();
     const { cluster } = this.#context;
     cluster.network.heal();
+    cluster.objectStore?.heal();
     for (const node of cluster.allNodes) {
       const hadDiskFault = node.activeDiskFaults > 0 || node.startedFull || node.hasFailedVolume;
       for (const volume of node.volumes) volume.heal();

@@ -92,7 +92,7 @@ export function retentionBoundary(segments: readonly SegmentFile[], { bytes, ms 
 }
 
 /** Returns the batch headers of a segment, up to the first one that is torn or corrupt. */
-function headersOf(content: Buffer): BatchHeader[] {
+export function headersOf(content: Buffer): BatchHeader[] {
   const headers: BatchHeader[] = [];
   try {
     for (const { header } of batchesOf(Chunks.of(content))) headers.push(header);

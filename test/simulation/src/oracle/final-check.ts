@@ -6,6 +6,7 @@ import { batchesOf, recordsOf, verifyCrc, type BatchSlice } from '@tidelog/proto
 import type { Replica } from '@tidelog/broker';
 import { isCompactedTopic } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
+import { remoteBatchesAt } from '../tiering/oracle/remote-log.ts';
 import { Violation } from '../violation.ts';
 import { nameOf } from '../workload/sim-consumer.ts';
 import type { PartitionHistory } from './partition-history.ts';
@@ -49,21 +50,16 @@ export async function contentOf(cluster: SimCluster, replica: Replica, node: num
 }
 
 /**
- * Yields a replica's batches in order. Checks their CRCs and leader epochs. Unless the log is compacted, it also checks
- * that there are no offset gaps.
+ * Yields a replica's batches in order, from both tiers. Checks their CRCs and leader epochs. Unless the log is
+ * compacted, it also checks that there are no offset gaps.
  */
 export async function* batchesIn(cluster: SimCluster, replica: Replica, node: number): AsyncGenerator<BatchSlice> {
   const where = `${replica.topic}-${replica.partition} on node ${node}`;
   const deletedEnd = cluster.deletedRecords.endOf(`${replica.topic}-${replica.partition}`);
   let offset = replica.logStartOffset;
   while (offset < replica.logEndOffset) {
-    const outcome = await settled(
-      cluster,
-      Promise.resolve(replica.read({ offset, maxBytes: readBytes, minOneBatch: true, upTo: 'logEnd' })),
-    );
-    if (outcome.kind !== 'data') throw new Violation('replica unreadable', `${where} at ${offset}: ${outcome.kind}`);
     const from = offset;
-    for (const batch of batchesOf(outcome.records)) {
+    for (const batch of await readFrom(cluster, replica, { offset, where })) {
       const { header, bytes } = batch;
       if (header.baseOffset > offset && !isCompactedTopic(replica.topic)) {
         throw new Violation('offset gap', `${where}: ${offset} is followed by ${header.baseOffset}`);
@@ -86,6 +82,25 @@ export async function* batchesIn(cluster: SimCluster, replica: Replica, node: nu
     if (offset === from)
       throw new Violation('replica unreadable', `${where} at ${offset}: the read returned no complete batch`);
   }
+}
+
+async function readFrom(
+  cluster: SimCluster,
+  replica: Replica,
+  { offset, where }: { readonly offset: number; readonly where: string },
+): Promise<Iterable<BatchSlice>> {
+  const { log } = replica;
+  const bucket = cluster.objectStore?.bucket;
+  if (bucket !== undefined && log !== undefined && offset < log.localLogStartOffset) {
+    const localStart = log.localLogStartOffset;
+    return (await remoteBatchesAt(bucket, log, offset)).filter(({ header }) => header.baseOffset < localStart);
+  }
+  const outcome = await settled(
+    cluster,
+    Promise.resolve(replica.read({ offset, maxBytes: readBytes, minOneBatch: true, upTo: 'logEnd' })),
+  );
+  if (outcome.kind !== 'data') throw new Violation('replica unreadable', `${where} at ${offset}: ${outcome.kind}`);
+  return batchesOf(outcome.records);
 }
 
 /** Advances virtual time until the promise settles. Simulated disk reads complete only while virtual time advances. */

@@ -11,6 +11,7 @@ import { must } from '@tidelog/core';
 import { readControlRecord, recordsOf } from '@tidelog/protocol';
 import { isCompactedTopic } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
+import { abortedIn } from '../tiering/oracle/remote-log.ts';
 import { Violation } from '../violation.ts';
 import { batchesIn } from './final-check.ts';
 
@@ -72,7 +73,7 @@ async function servedBy(cluster: SimCluster, { node, replica }: Held): Promise<S
     if (header.recordCount === 0) continue;
     const { producerId, producerEpoch, baseOffset: from, isControl } = header;
     const records = [...recordsOf(bytes)];
-    const aborted = must(replica.log).abortedTransactions({ from, to: header.nextOffset });
+    const aborted = await abortedIn(cluster.objectStore?.bucket, must(replica.log), header);
     const isAborted = aborted.some((one) => one.producerId === producerId);
     if (isControl) {
       const marker = readControlRecord(must(records[0]).key)?.name;

@@ -65,7 +65,7 @@ export class Workload {
     for (const client of [...this.#producers, ...this.#consumers]) client.start();
     this.#voterOperator?.start();
     this.#churn?.start();
-    if (!this.#cluster.settings.derivedFileFaults) return;
+    if (!this.#cluster.settings.derivedFileFaults && !this.#cluster.settings.tiering) return;
     const client = this.#client();
     client.spawn(() => probeTimestamps(this.#cluster, client));
   }
@@ -80,6 +80,15 @@ export class Workload {
     for (const producer of this.#producers) producer.stop();
     for (const consumer of this.#consumers) consumer.settle();
     this.#churn?.stop();
+  }
+
+  /** Adds a consumer for each partition that starts at offset 0. `allRead` includes it. */
+  readFromBeginning(): void {
+    this.#addConsumers(0);
+    for (const consumer of this.#consumers.slice(-this.#cluster.settings.partitions)) {
+      consumer.settle();
+      consumer.start();
+    }
   }
 
   allAcknowledged(): boolean {
@@ -147,7 +156,7 @@ export class Workload {
     const client = this.#client();
     const { settings } = this.#cluster;
     const rack = rackOf(index, settings);
-    const rereads = settings.machineFaults;
+    const rereads = settings.machineFaults || settings.tiering;
     for (let partition = 0; partition < this.#cluster.settings.partitions; partition++) {
       const toleratesCorruption = (): boolean => this.#cluster.toleratesFetchError();
       const history = this.#historyOf(partition);

@@ -1,5 +1,5 @@
 /** Creates the `World` of one process incarnation, through which production code does all its I/O. */
-import type { SeededRandom, World } from '@tidelog/core';
+import type { Bucket, SeededRandom, World } from '@tidelog/core';
 import type { Owner, Scheduler } from '../scheduler.ts';
 import { MountedDisk, type Volume } from './sim-disk.ts';
 import type { SimNetwork } from './sim-network.ts';
@@ -13,15 +13,17 @@ export interface SimWorldOptions {
   readonly wall: WallClock;
   readonly volumes: readonly Volume[];
   readonly random: SeededRandom;
+  readonly bucket?: Bucket | undefined;
 }
 
 export function createSimWorld(options: SimWorldOptions): World {
-  const { scheduler, owner, network, host, wall, volumes, random } = options;
+  const { scheduler, owner, network, host, wall, volumes, random, bucket } = options;
   return {
     timers: new SimTimers(scheduler, owner, { random: random.fork(), drift: wall.drift }),
     random: random.fork(),
     clock: new SimClock(scheduler, owner, { wall, random: random.fork() }),
     disk: new MountedDisk(volumes, owner),
     network: network.networkOf(host, owner),
+    ...(bucket !== undefined && { bucket }),
   };
 }

@@ -1,0 +1,69 @@
+/**
+ * Extends `DeletedRecords` to tiered logs. There, retention.bytes applies to both tiers together and takes effect
+ * without the removal of a file. This class therefore applies the limit whenever a leader's log changes.
+ */
+import type { Replica } from '@tidelog/broker';
+import { retentionOf } from '../../cluster/settings.ts';
+import type { SimCluster } from '../../cluster/sim-cluster.ts';
+import type { SimNode } from '../../cluster/sim-node.ts';
+import { headersOf, retentionBoundary, type SegmentFile } from '../../oracle/deleted-records.ts';
+import type { BucketWatch } from './bucket-watch.ts';
+
+export class TieredRetention {
+  readonly #cluster: SimCluster;
+  readonly #bucket: BucketWatch;
+  /** For each watched replica, the remote log at its last evaluation. */
+  readonly #evaluated = new WeakMap<Replica, unknown>();
+
+  constructor(cluster: SimCluster, bucket: BucketWatch) {
+    this.#cluster = cluster;
+    this.#bucket = bucket;
+  }
+
+  poll(): void {
+    for (const node of this.#cluster.nodes) {
+      for (const replica of node.node?.broker?.broker.replicas.all() ?? []) {
+        if (retentionOf(replica.topic, this.#cluster.settings).bytes < 0) continue;
+        const remote = this.#bucket.logOf(replica);
+        if (!this.#evaluated.has(replica)) replica.watch({ onReplicaChanged: () => this.#evaluate(node, replica) });
+        else if (this.#evaluated.get(replica) === remote) continue;
+        this.#evaluated.set(replica, remote);
+        this.#evaluate(node, replica);
+      }
+    }
+  }
+
+  #evaluate(node: SimNode, replica: Replica): void {
+    const { topic, partition, role, log, highWatermark } = replica;
+    if (role !== 'leader' || log === undefined) return;
+    const { pointer, segments = [] } = this.#bucket.logOf(replica) ?? {};
+    const { startOffset = 0, endOffset = 0 } = pointer ?? {};
+    const remote = segments.filter(({ nextOffset }) => nextOffset > startOffset);
+    const all = [
+      // Stands for the deleted segments, in case a leader that could not be inspected yet has moved the log start.
+      { sizeInBytes: 0, endOffset: startOffset, ageMs: 0 },
+      ...remote.map(({ dataBytes, nextOffset }) => ({ sizeInBytes: dataBytes, endOffset: nextOffset, ageMs: 0 })),
+      ...localSegments(node, log.path, endOffset),
+    ];
+    const boundary = retentionBoundary(all, retentionOf(topic, this.#cluster.settings));
+    this.#cluster.deletedRecords.allowBelow(`${topic}-${partition}`, Math.min(boundary, highWatermark));
+  }
+}
+
+/** Returns the parts of the segment files that are at or after an offset. */
+function localSegments({ dataVolumes }: SimNode, directory: string, from: number): SegmentFile[] {
+  const volume = dataVolumes.find(({ mountPoint }) => directory.startsWith(`${mountPoint}/`));
+  if (volume?.disk.stat(directory) === undefined) return [];
+  const { disk } = volume;
+  return volume.withoutFaults(() => {
+    const names = disk.list(directory).filter((name) => name.endsWith('.log'));
+    return names.sort().flatMap((name, index) => {
+      const path = `${directory}/${name}`;
+      const endOffset = index + 1 < names.length ? Number.parseInt(names[index + 1] ?? '', 10) : Infinity;
+      if (endOffset <= from) return [];
+      if (Number.parseInt(name, 10) >= from) return [{ sizeInBytes: disk.stat(path)?.size ?? 0, endOffset, ageMs: 0 }];
+      const headers = headersOf(disk.readFile(path)).filter(({ baseOffset }) => baseOffset >= from);
+      return [{ sizeInBytes: headers.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0), endOffset, ageMs: 0 }];
+    });
+  });
+}
