@@ -673,6 +673,9 @@ importers:
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      '@tidelog/remote':
+        specifier: workspace:*
+        version: link:../../packages/remote
       '@tidelog/security':
         specifier: workspace:*
         version: link:../../packages/security
@@ -703,6 +706,9 @@ importers:
 
   test/harness:
     dependencies:
+      '@aws-sdk/client-s3':
+        specifier: 3.1194.0
+        version: 3.1194.0
       '@tidelog/config':
         specifier: workspace:*
         version: link:../../packages/config

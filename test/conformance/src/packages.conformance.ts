@@ -1,7 +1,9 @@
 /** Installs the packages built by `npm run release` into an empty project and uses them as their READMEs describe. */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
@@ -9,8 +11,10 @@ import { build } from 'esbuild';
 import { checkManifest } from '../../../scripts/release/check-manifest.ts';
 import { packAll } from '../../../scripts/release/pack.ts';
 import { must } from '@tidelog/core';
+import { ProcessCluster } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
 import { sameTypesProgram } from './support/kafkajs-types-program.ts';
+import { runProgram } from './support/run-program.ts';
 import { isAll } from './support/scale.ts';
 import { passedTestsIn, recipeCount, writeRecipes } from './support/test-kit-recipes.ts';
 
@@ -258,6 +262,35 @@ test("the tutorial's tests pass with its service", () => {
 test('tidelog-testing passes the bootstrap servers to any command', () => {
   const program = `console.log(/^127.0.0.1:\\d+$/.test(process.env.KAFKA_BOOTSTRAP_SERVERS))`;
   expect(run(command('tidelog-testing'), '--', process.execPath, '-e', program)).toBe('true\n');
+});
+
+test('the libraries do not contain the AWS SDK', () => {
+  for (const name of ['client', 'kafkajs', 'testing']) {
+    const bundle = readFileSync(join(project, 'node_modules/@tidelog', name, 'index.js'), 'utf8');
+    expect([name, bundle.includes('AWS4-HMAC-SHA256')]).toEqual([name, false]);
+  }
+});
+
+test('the tidelog command signs requests with its bundled SDK, and reports rejected credentials', async () => {
+  const signatures: unknown[] = [];
+  await using store = createServer((request, response) => {
+    signatures.push(request.headers.authorization);
+    response.writeHead(403).end('<Error><Code>InvalidAccessKeyId</Code></Error>');
+  });
+  const [port = 0] = await freePorts(1);
+  await once(store.listen(port, '127.0.0.1'), 'listening');
+  await using cluster = await ProcessCluster.prepare({
+    brokers: 1,
+    settings: { 'remote.storage.url': 's3://backups', 'remote.storage.endpoint': `http://127.0.0.1:${port}` },
+  });
+  const environment = { AWS_ACCESS_KEY_ID: 'wrong', AWS_SECRET_ACCESS_KEY: 'secret', AWS_REGION: 'eu-west-1' };
+  const started = runProgram({
+    program: command('tidelog'),
+    args: ['server', cluster.node(1).propertiesFile],
+    environment,
+  });
+  await expect(started).rejects.toThrow(/cannot use remote.storage.url s3:..backups: InvalidAccessKeyId.*credentials/);
+  expect(signatures).toEqual([expect.stringMatching(/^AWS4-HMAC-SHA256 Credential=wrong\/\d+\/eu-west-1\//)]);
 });
 
 test('npx tidelog dev runs a cluster that stops when npx does', async () => {

@@ -1,6 +1,7 @@
 /** Infrastructure shared by tests and benchmarks. Product code must not import this package. */
 export { readFlags } from './flags.ts';
 export { clusterId, NodeProcess } from './node-process.ts';
+export { findObjectStore, ObjectStore, type ObjectStoreName } from './object-store.ts';
 export { ProcessCluster, type ProcessClusterOptions } from './process-cluster.ts';
 export { apacheKafka, repositoryRoot, tidelogBundle, tidelogCommand, tidelogSource, type Runtime } from './runtimes.ts';
 export {

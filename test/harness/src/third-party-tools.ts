@@ -5,7 +5,7 @@
  *  - from Maven Central: Apache Kafka
  *  - from PyPI: librdkafka with its Python module, and the Kubernetes schemas
  *  - from npm: the Prometheus Operator's schemas
- *  - from conda-forge: Helm
+ *  - from conda-forge: Helm, SeaweedFS and rclone
  *
  * All downloads except Debian's are kept in the user's cache directory, so all clones of the repository share them.
  *
@@ -72,11 +72,17 @@ export function findLibrdkafka(): string | { readonly missing: string } {
 
 /** Returns the Helm command, or the reason why it is unavailable. If necessary, installs it with micromamba. */
 export function findHelm(): string | { readonly missing: string } {
-  if (works('helm', ['version'])) return 'helm';
-  const prefix = cached('helm-4.2.0', 'micromamba', (work) => {
-    return ['create', '--yes', '--quiet', '--prefix', work, '--channel', 'conda-forge', 'kubernetes-helm=4.2.0'];
-  });
-  return typeof prefix === 'string' ? join(prefix, 'bin/helm') : { missing: `install Helm: ${prefix.missing}` };
+  return works('helm', ['version']) ? 'helm' : condaProgram('helm', 'kubernetes-helm', '4.2.0');
+}
+
+/** Returns the SeaweedFS command, or the reason why it is unavailable. If necessary, installs it with micromamba. */
+export function findSeaweedFs(): string | { readonly missing: string } {
+  return condaProgram('weed', 'seaweedfs', '4.18');
+}
+
+/** Returns the rclone command, or the reason why it is unavailable. If necessary, installs it with micromamba. */
+export function findRclone(): string | { readonly missing: string } {
+  return condaProgram('rclone', 'rclone', '1.73.3');
 }
 
 /** Returns the PYTHONPATH of `kubernetes_validate`, which bundles the schemas, or the reason why it is unavailable. */
@@ -96,6 +102,13 @@ export function findMonitoringSchemas(): string | { readonly missing: string } {
       '@kubernetes-models/prometheus-operator@6.0.0',
     ];
   });
+}
+
+function condaProgram(program: string, name: string, version: string): string | { readonly missing: string } {
+  const prefix = cached(`${program}-${version}`, 'micromamba', (work) => {
+    return ['create', '--yes', '--quiet', '--prefix', work, '--channel', 'conda-forge', `${name}=${version}`];
+  });
+  return typeof prefix === 'string' ? join(prefix, 'bin', program) : prefix;
 }
 
 function pythonPackage(name: string, version: string): string | { readonly missing: string } {

@@ -59,6 +59,17 @@ test('a download that is cut short fails instead of returning part of the object
   expect(requests[0]?.url).toMatch(/^\/backups\/prod\/eu\/key\b/);
 });
 
+test('the listing of a store that ignores the key order is completed and sorted', async () => {
+  const { bucket } = await openScripted(({ url = '' }, response) => {
+    const isFirst = !url.includes('continuation-token');
+    const objects = (isFirst ? ['b', 'd'] : ['c', 'a']).map((key) => `<Contents><Key>prod/eu/${key}</Key></Contents>`);
+    const rest = `<IsTruncated>${isFirst}</IsTruncated><NextContinuationToken>next</NextContinuationToken>`;
+    response.end(`<ListBucketResult>${objects.join('')}${rest}</ListBucketResult>`);
+  });
+  const { objects, hasMore } = await bucket.list('', { after: 'a' });
+  expect([objects.map(({ key }) => key), hasMore]).toEqual([['b', 'c', 'd'], false]);
+});
+
 test.each([
   ['confirms', ['crc md5', 'crc']],
   ['ignores', ['crc md5', 'md5']],

@@ -49,6 +49,8 @@ export class S3Bucket implements Bucket {
    * stores ignore or reject it. Uploads carry both until a response shows which one applies.
    */
   #checksum: 'crc32c' | 'md5' | undefined;
+  /** False for a store such as rclone, which lists by modification time. Its listings are then read completely. */
+  #listsInOrder: boolean | undefined;
 
   private constructor(client: S3Client, options: S3BucketOptions) {
     this.#client = client;
@@ -104,24 +106,17 @@ export class S3Bucket implements Bucket {
     }
   }
 
-  async list(prefix: string, { after, signal }: ListOptions = {}): Promise<ObjectPage> {
-    const { bucket: Bucket, prefix: root, pageSize: MaxKeys = 1000 } = this.#options;
-    const query = { Bucket, MaxKeys, Prefix: root + prefix, StartAfter: after ? root + after : undefined };
+  async list(prefix: string, { after = '', signal }: ListOptions = {}): Promise<ObjectPage> {
     try {
-      // A versioned bucket returns an empty page if it finds only delete markers.
-      for (let ContinuationToken: string | undefined; ;) {
-        const page = await this.#client.send(
-          new ListObjectsV2Command({ ...query, ContinuationToken }),
-          abortOn(signal),
-        );
-        const objects = (page.Contents ?? []).map(({ Key = '', Size = 0 }) => ({
-          key: Key.slice(root.length),
-          size: Size,
-        }));
-        const hasMore = page.IsTruncated === true;
-        ContinuationToken = page.NextContinuationToken;
-        if (objects.length > 0 || !hasMore) return { objects, hasMore };
-      }
+      const page = await this.#listPages(prefix, { after, signal, isComplete: false });
+      const dependsOnOrder = page.objects.length > 0 && (page.hasMore || after !== '');
+      if (!dependsOnOrder) return page;
+      // Tidelog's keys sort before a tilde, so a store that returns one of them does not list by key.
+      const probe = { after: `${prefix}~`, signal, isComplete: false };
+      this.#listsInOrder ??= (await this.#listPages(prefix, probe)).objects.every(({ key }) => key > probe.after);
+      if (this.#listsInOrder) return page;
+      const { objects } = await this.#listPages(prefix, { signal, isComplete: true });
+      return { objects: objects.filter(({ key }) => key > after), hasMore: false };
     } catch (error) {
       throw toBucketError(prefix, error);
     }
@@ -138,6 +133,22 @@ export class S3Bucket implements Bucket {
 
   close(): void {
     this.#client.destroy();
+  }
+
+  /** Returns all objects, or the first page that has any: a versioned bucket may have pages of delete markers. */
+  async #listPages(prefix: string, options: ListOptions & { readonly isComplete: boolean }): Promise<ObjectPage> {
+    const { after, signal, isComplete } = options;
+    const { bucket: Bucket, prefix: root, pageSize: MaxKeys = 1000 } = this.#options;
+    const query = { Bucket, MaxKeys, Prefix: root + prefix, StartAfter: after ? root + after : undefined };
+    const sizes = new Map<string, number>();
+    let ContinuationToken: string | undefined;
+    do {
+      const page = await this.#client.send(new ListObjectsV2Command({ ...query, ContinuationToken }), abortOn(signal));
+      for (const { Key = '', Size = 0 } of page.Contents ?? []) sizes.set(Key.slice(root.length), Size);
+      ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
+    } while (ContinuationToken !== undefined && (isComplete || sizes.size === 0));
+    const objects = Array.from(sizes, ([key, size]) => ({ key, size })).sort((a, b) => (a.key < b.key ? -1 : 1));
+    return { objects, hasMore: ContinuationToken !== undefined };
   }
 
   /** The body is always a stream, because the SDK would hash a buffer with SHA-256 in one blocking call. */

@@ -38,7 +38,10 @@ export function testBucketContract(open: () => Promise<Bucket>): void {
     expect(await keysIn('t/1/')).toEqual(['t/1/a', 't/1/b']);
     expect(await keysIn('none/')).toEqual([]);
     const objects = ['t/10/a', 't/2/a', 't/2/b'].map((key) => ({ key, size: key.length }));
-    expect(await bucket.list('t/', { after: 't/1/b' })).toEqual({ objects, hasMore: true });
+    for (const after of ['t/1/b', 't/1/missing']) {
+      expect((await bucket.list('t/', { after })).objects.slice(0, 3)).toEqual(objects);
+    }
+    expect(await bucket.list('t/', { after: 't/3' })).toEqual({ objects: [], hasMore: false });
   });
 
   test('a streamed body is stored', async () => {
