@@ -126,19 +126,10 @@ export class Broker {
       topicSettings: (image, topic) => this.#settingsOf(image, topic),
       replicationRates: (image) => this.#replicationRatesOf(image),
     });
+    const { replicas } = this;
     const { nodeId, groups, transactions, staticConfig } = config;
     const clockLeadMs = (since: number): number => store.aging.leadSince(since);
-    this.groups = new GroupCoordinator({
-      world,
-      logger,
-      metrics,
-      nodeId,
-      staticConfig,
-      config: groups,
-      replicas: this.replicas,
-      clockLeadMs,
-    });
-    const { replicas } = this;
+    this.groups = new GroupCoordinator({ ...options, nodeId, staticConfig, config: groups, replicas, clockLeadMs });
     this.remoteReads = new RemoteReads({ ...options, replicas });
     this.#topicCreation = new TopicCreation({
       world,
@@ -156,15 +147,7 @@ export class Broker {
     this.shares = this.#createShares();
     this.lags = new GroupLags({ world, replicas, peers, nodeId, cores: () => this.groups.cores() });
     const settingsOf = (image: MetadataImage, topic: string): WaitSettings | undefined => this.#waitsOf(image, topic);
-    this.#retention = new GroupRetention({
-      logger,
-      metrics,
-      store,
-      replicas,
-      peers,
-      settingsOf,
-      shareState: this.shareState.persister,
-    });
+    this.#retention = new GroupRetention({ ...options, replicas, settingsOf, shareState: this.shareState.persister });
     const brokerEpoch = (): number => this.#lifecycle?.brokerEpoch ?? -1;
     this.#eviction = new ProducerEviction({ ...options, config: config.producerEviction, replicas: this.replicas });
     this.#producerIds = new ProducerIds({ world, logger, controller, nodeId, brokerEpoch });

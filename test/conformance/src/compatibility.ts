@@ -92,6 +92,10 @@ const differences = `## Deliberate differences
   Kafka compares with the follower's own high watermark, so it reports 0.
 - **A KIP-848 consumer cannot convert a Kafka Streams group that has no assignment yet.** Kafka protects the group only
   while its assignments carry user data, but the conversion stops the application in either case.
+- **\`__share_group_state\` has fewer than three replicas by default** if \`offsets.topic.replication.factor\` is lower.
+  With Kafka's default, share groups never start on a small cluster.
+- **WriteShareGroupState** ignores \`DeliveryCompleteCount\`, which the coordinator derives from the state batches. It
+  also fences a state epoch that is higher than the stored one, because that epoch belongs to a deleted group.
 - **A record timestamp more than 270,000 years from 1970** can fail with \`INVALID_TIMESTAMP\`, because JavaScript
   numbers cannot represent all 64-bit integers.`;
 

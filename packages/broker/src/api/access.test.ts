@@ -10,8 +10,11 @@ import {
   AclPermissionType,
   AclResourceType,
   AddPartitionsToTxn,
+  AlterShareGroupOffsets,
   ConsumerGroupDescribe,
   ConsumerGroupHeartbeat,
+  DeleteShareGroupOffsets,
+  DescribeShareGroupOffsets,
   DescribeTransactions,
   ErrorCode,
   errorName,
@@ -19,6 +22,8 @@ import {
   InitProducerId,
   OffsetCommit,
   Produce,
+  ShareGroupDescribe,
+  ShareGroupHeartbeat,
   UnregisterBroker,
 } from '@tidelog/protocol';
 import { StandardAuthorizer, type Operation, type ResourceType } from '@tidelog/security';
@@ -209,6 +214,35 @@ test('ConsumerGroupDescribe is denied without DESCRIBE permission on the subscri
   ] as const;
   grant('User:alice', [{ needs: both, pattern: 'PREFIXED' }]);
   expect(await send()).toEqual([['NONE', 1]]);
+});
+
+test("the share group APIs check the permissions on a group's topics", async () => {
+  const groupId = 'orders-queue';
+  const alice = { principal: 'User:alice' };
+  const topics = [{ topicName: orders.name, partitions: [{ partitionIndex: 0, startOffset: 3 }] }];
+  const described = { groups: [{ groupId, topics: null }] };
+  const denied = ['TOPIC_AUTHORIZATION_FAILED'];
+  const rejectionsOf = async (response: Promise<unknown>): Promise<string[]> =>
+    rejections(JSON.stringify(await response));
+  await standalone.request(AlterShareGroupOffsets, { groupId, topics }, admin);
+  grant(alice.principal, [
+    {
+      needs: [
+        ['READ', 'GROUP'],
+        ['DELETE', 'GROUP'],
+      ],
+      pattern: 'PREFIXED',
+    },
+  ]);
+  expect(await rejectionsOf(standalone.request(AlterShareGroupOffsets, { groupId, topics }, alice))).toEqual(denied);
+  expect(await rejectionsOf(standalone.request(DeleteShareGroupOffsets, { groupId, topics }, alice))).toEqual(denied);
+  expect((await standalone.request(DescribeShareGroupOffsets, described, alice)).groups[0]?.topics).toEqual([]);
+  const { groups } = await standalone.request(DescribeShareGroupOffsets, described, admin);
+  expect(groups[0]?.topics[0]?.partitions).toMatchObject([{ startOffset: 3 }]);
+  const member = { groupId, memberId: 'm', memberEpoch: 0, subscribedTopicNames: [orders.name] };
+  await standalone.request(ShareGroupHeartbeat, member, admin);
+  const request = { groupIds: [groupId], includeAuthorizedOperations: false };
+  expect(await rejectionsOf(standalone.request(ShareGroupDescribe, request, alice))).toEqual(denied);
 });
 
 test('DescribeTransactions lists only the topics that the principal may describe', async () => {

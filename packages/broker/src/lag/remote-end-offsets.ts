@@ -3,7 +3,7 @@ import type { Millis, TopicPartition } from '@tidelog/core';
 import type { PeerConnection, PeerConnections } from '@tidelog/net';
 import { ErrorCode, ListOffsets } from '@tidelog/protocol';
 
-/** A metrics scrape waits for these requests, so the timeout is short to keep an unresponsive broker from stalling it. */
+/** The timeout is short, so that an unresponsive broker does not stall a metrics scrape. */
 const requestTimeoutMs: Millis = 1000;
 const partitionsPerRequest = 1000;
 const latest = -1;

@@ -58,7 +58,7 @@ export class ShareGroupOffsets {
       keys.map((key) => ({ operation: 'summary', key })),
       retryMs,
     );
-    // Read the end offsets last. Otherwise records that were written and finished in between would hide unfinished ones.
+    // Read the end offsets last. Otherwise, records written and finished in between would lower the lag.
     const ends = await this.#endOffsets(keys);
     const partitions = keys.map(({ topic, topicId, partition }, index) => {
       const { error, startOffset, leaderEpoch, deliveryCompleteCount } = must(summaries[index]);

@@ -219,7 +219,7 @@ function shareGroupAccess(): Access[] {
     access(DescribeShareGroupOffsets, ['DESCRIBE GROUP', 'DESCRIBE TOPIC'], ({ name }) => ({
       groups: [{ groupId: name, topics: [{ topicName: name, partitions: [0] }] }],
     })),
-    // The group in these requests is a consumer group, so api/share-groups tests the topic permissions.
+    // The group in these requests is a consumer group, so a separate test covers the topic permissions.
     access(AlterShareGroupOffsets, ['READ GROUP'], ({ name }) => ({ groupId: name, topics: [] })),
     access(DeleteShareGroupOffsets, ['DELETE GROUP'], ({ name }) => ({ groupId: name, topics: [] })),
     access(FindCoordinator, ['CLUSTER_ACTION CLUSTER'], ({ name, topicId }) => ({

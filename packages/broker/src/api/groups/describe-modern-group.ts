@@ -24,7 +24,7 @@ export async function describeModernGroup<Type extends keyof Described>(
     return undescribedGroup(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED);
   }
   const described = await coordinator.call<Described[Type]>(groupId, {
-    input: (to) => ({ type: type as keyof Described, groupId, to }),
+    input: (to) => ({ type, groupId, to }),
     failed: (error) => undescribedGroup(groupId, error),
   });
   if (!topicsOf(described).every((topic) => authorizeTopic(authorizer, context, { operation: 'DESCRIBE', topic }))) {

@@ -22,7 +22,7 @@ export function checkHeartbeat(
   }
   if (subscribedTopicNames === null) return undefined;
   if (subscribedTopicNames.length > maxSubscribedTopics) {
-    const reason = `a subscription exceeds the fixed limit of ${maxSubscribedTopics} topic names: use a pattern or several groups`;
+    const reason = `a subscription exceeds the fixed limit of ${maxSubscribedTopics} topic names: use a pattern`;
     log.write('warn', 'subscription', { principal: context.principal, groupId }, reason);
     return heartbeatError(ErrorCode.INVALID_REQUEST, reason);
   }

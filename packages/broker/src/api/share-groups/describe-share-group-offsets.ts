@@ -1,6 +1,6 @@
 /**
- * Handles DescribeShareGroupOffsets v0-1 (KIP-932, KIP-1226). As in OffsetFetch, an unknown group, topic or partition is
- * not an error: its start offset is -1.
+ * Handles DescribeShareGroupOffsets v0-1 (KIP-932, KIP-1226). As in OffsetFetch, an unknown group, topic or partition
+ * is not an error: its start offset is -1.
  */
 import { zeroUuid } from '@tidelog/core';
 import { handler, type RequestContext } from '@tidelog/net';

@@ -100,7 +100,7 @@ function accepted(firstOffset: number, lastOffset: number): Written['stateBatche
   return { firstOffset, lastOffset, deliveryState: DeliveryState.ACKNOWLEDGED, deliveryCount: 1 };
 }
 
-test('a group whose ID contains colons gets partitions, and its lag excludes finished records (KAFKA-20183)', async () => {
+test('a group with colons in its ID is initialized, and its lag excludes finished records (KAFKA-20183)', async () => {
   const groupId = 'team:mail:1';
   await joinUntilAssigned(groupId);
   const { stateEpoch, startOffset } = await read(groupId);

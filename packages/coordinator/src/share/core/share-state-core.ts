@@ -2,7 +2,7 @@
  * The share coordinator's state machine for one partition of `__share_group_state` (KIP-932). It stores the delivery
  * state that partition leaders write, and fences leaders whose leader epoch or state epoch is stale.
  */
-import type { Millis } from '@tidelog/core';
+import { unreachable, type Millis } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/shard-core.ts';
@@ -123,6 +123,8 @@ export class ShareStateCore implements ShardCore<ShareStateInput, ShareStateReco
         this.#update(state, call, ctx);
         return operation === 'write' ? emptyResult() : { ...resultOf(state), stateBatches: batchesOf(state) };
       }
+      default:
+        return unreachable(operation);
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * Handles ShareGroupHeartbeat (KIP-932) and the members' sessions. A member joins with epoch 0 and leaves with epoch -1.
+ * Handles ShareGroupHeartbeat (KIP-932) and the members' sessions. A member joins with epoch 0 and leaves with -1.
  * A heartbeat that changes nothing writes no records.
  */
 import { must, type Millis } from '@tidelog/core';

@@ -8,7 +8,7 @@
  *
  * Every plan includes the deletions that earlier ones left unfinished, for example because of a failover.
  */
-import type { Uuid } from '@tidelog/core';
+import { unreachable, type Uuid } from '@tidelog/core';
 import type { TopicImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { namedPartitionsOf, type Assignment } from '../consumer/assignment.ts';
@@ -72,6 +72,8 @@ export class ShareStateChanges {
       }
       case 'delete':
         return this.#planDeletion(group, change.topicIds, ctx);
+      default:
+        return unreachable(change);
     }
   }
 

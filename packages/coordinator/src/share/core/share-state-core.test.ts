@@ -1,0 +1,138 @@
+import { must } from '@tidelog/core';
+import { ErrorCode, errorName } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import type { EncodedRecord } from '../../runtime/core/shard-core.ts';
+import { StepContext } from '../../runtime/core/step-context.ts';
+import { GroupHarness, idOf } from '../../testing/group-harness.ts';
+import type { ShareStateCall, ShareStateOperation, ShareStateResult } from './share-state-calls.ts';
+import { ShareStateCore, type ShareStateInput } from './share-state-core.ts';
+import type { ShareStateRecord } from './share-state-records.ts';
+import { DeliveryState, type StateBatch } from './state-batches.ts';
+
+const key = { groupId: 'g', topicId: idOf('t'), partition: 0 };
+const to = { id: 1 };
+
+/** Runs a `ShareStateCore` with an in-memory log, whose appends commit immediately. */
+class TestShard {
+  /** Provides the metadata. */
+  readonly cluster = new GroupHarness();
+  log: EncodedRecord[] = [];
+  core = this.#newCore();
+
+  constructor() {
+    this.cluster.createTopic('t', 1);
+    this.call('initialize', { stateEpoch: 2, startOffset: 0 });
+  }
+
+  call(operation: ShareStateOperation, fields: Partial<ShareStateCall> = {}): ShareStateResult {
+    return this.step({ type: 'call', call: { operation, key, ...fields }, to }) as ShareStateResult;
+  }
+
+  write(fields: Partial<ShareStateCall>): string {
+    return errorName(this.call('write', { stateEpoch: 2, leaderEpoch: 0, ...fields }).error);
+  }
+
+  step(input: ShareStateInput): unknown {
+    return this.#run((ctx) => this.core.step(input, ctx));
+  }
+
+  failOver(): void {
+    this.core = this.#newCore();
+    for (const [offset, record] of this.log.entries()) this.core.load({ ...record, offset, producerId: -1 });
+    this.#run((ctx) => this.core.loaded(ctx));
+  }
+
+  get snapshots(): number {
+    return this.log.filter((record) => record.key.readInt16BE(0) === 0).length;
+  }
+
+  #newCore(): ShareStateCore {
+    return new ShareStateCore({ image: () => this.cluster.image, updatesPerSnapshot: 5 });
+  }
+
+  #run(step: (ctx: StepContext<ShareStateRecord>) => void): unknown {
+    const ctx = new StepContext<ShareStateRecord>(0, 1000);
+    step(ctx);
+    for (const effect of ctx.effects) if (effect.type === 'append') this.log.push(this.core.encode(effect.record));
+    return ctx.effects.find((effect) => effect.type === 'reply')?.response;
+  }
+}
+
+function accepted(firstOffset: number, lastOffset = firstOffset): StateBatch {
+  return { firstOffset, lastOffset, deliveryState: DeliveryState.ACKNOWLEDGED, deliveryCount: 1 };
+}
+
+test('a read fences the previous leader, also after a failover', () => {
+  const shard = new TestShard();
+  shard.call('read', { leaderEpoch: 4 });
+  shard.failOver();
+  expect(shard.write({ leaderEpoch: 3 })).toBe('FENCED_LEADER_EPOCH');
+  expect(shard.call('read', { leaderEpoch: 3 }).error).toBe(ErrorCode.FENCED_LEADER_EPOCH);
+  expect(shard.write({ leaderEpoch: 4 })).toBe('NONE');
+});
+
+test('every read appends a record, which a replaced coordinator could not commit', () => {
+  const shard = new TestShard();
+  shard.call('read', { leaderEpoch: 0 });
+  expect(shard.log).toHaveLength(2);
+});
+
+test('a delayed initialization or write does not undo progress', () => {
+  const shard = new TestShard();
+  shard.write({ startOffset: 5, stateBatches: [accepted(7, 8)] });
+  expect(shard.call('initialize', { stateEpoch: 2, startOffset: 0 }).error).toBe(ErrorCode.NONE);
+  expect(shard.call('initialize', { stateEpoch: 1, startOffset: 0 }).error).toBe(ErrorCode.FENCED_STATE_EPOCH);
+  shard.write({ startOffset: 1, stateBatches: [accepted(2)] });
+  expect(shard.call('read')).toMatchObject({ startOffset: 5, stateBatches: [accepted(7, 8)] });
+  expect(shard.call('summary')).toMatchObject({ startOffset: 5, deliveryCompleteCount: 2 });
+});
+
+test('writes with another state epoch, invalid ranges or no initialized state are rejected', () => {
+  const shard = new TestShard();
+  expect([1, 3].map((stateEpoch) => shard.write({ stateEpoch }))).toEqual(['FENCED_STATE_EPOCH', 'FENCED_STATE_EPOCH']);
+  for (const batch of [accepted(5, 4), accepted(-1, 4), accepted(0, 2 ** 63), { ...accepted(0), deliveryState: 5 }]) {
+    expect(shard.write({ stateBatches: [batch] })).toBe('INVALID_REQUEST');
+  }
+  expect(shard.write({ key: { ...key, groupId: 'other' } })).toBe('INVALID_REQUEST');
+  expect(shard.write({ key: { ...key, partition: 1 } })).toBe('UNKNOWN_TOPIC_OR_PARTITION');
+  expect(shard.log).toHaveLength(1);
+});
+
+test('the state stays small while one record is unfinished, and survives a failover', () => {
+  const shard = new TestShard();
+  for (let offset = 1; offset <= 20; offset++) shard.write({ stateBatches: [accepted(offset)] });
+  expect(shard.snapshots).toBe(4);
+  shard.failOver();
+  expect(shard.call('read')).toMatchObject({ startOffset: 0, stateBatches: [accepted(1, 20)] });
+});
+
+test('a large state is written again only when the updates outweigh it', () => {
+  const shard = new TestShard();
+  const scattered = Array.from({ length: 10_000 }, (_, index) => accepted(2 * index + 1));
+  shard.write({ stateBatches: scattered });
+  expect(shard.snapshots).toBe(2);
+  for (let write = 0; write < 100; write++) shard.write({ stateBatches: [accepted(1)] });
+  expect(shard.snapshots).toBe(2);
+  shard.write({ stateBatches: scattered });
+  expect(shard.snapshots).toBe(3);
+});
+
+test('pruning keeps an update that was written between its start and the new snapshot', () => {
+  const shard = new TestShard();
+  shard.write({ stateBatches: [accepted(1)] });
+  const end = shard.log.length;
+  const keys = shard.step({ type: 'listKeys', to }) as string[];
+  shard.write({ stateBatches: [accepted(2)] });
+  expect(shard.step({ type: 'snapshot', keys, to })).toEqual([]);
+  shard.log = shard.log.slice(end);
+  shard.failOver();
+  expect(shard.call('read').stateBatches).toEqual([accepted(1, 2)]);
+});
+
+test.each(['immediately', 'after a failover'])("a deleted topic's state is dropped %s", (when) => {
+  const shard = new TestShard();
+  shard.cluster.deleteTopic(key.topicId);
+  if (when === 'immediately') shard.step({ type: 'topicsDeleted' });
+  else shard.failOver();
+  expect([shard.core.size, must(shard.log.at(-1)).value]).toEqual([0, null]);
+});
