@@ -215,6 +215,9 @@ importers:
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@tidelog/remote':
+        specifier: workspace:*
+        version: link:../remote
       '@tidelog/security':
         specifier: workspace:*
         version: link:../security

@@ -7,7 +7,6 @@ import {
   ConfigResourceType,
   effectiveBrokerConfig,
   effectiveTopicConfig,
-  logConfigOf,
   minFreeSpaceOf,
   producerRulesOf,
   topicConfigValues,
@@ -35,20 +34,19 @@ import type { BrokerConfig } from './broker-config.ts';
 import { brokerHandlers } from './broker-handlers.ts';
 import { RemoteReads } from './fetch/remote-reads.ts';
 import { ControllerForwarding } from './forwarding/controller-forwarding.ts';
-import { isInternalTopic } from './internal-topics.ts';
 import { GroupLags } from './lag/group-lag.ts';
 import { BrokerLifecycle, type BrokerIdentity } from './lifecycle/broker-lifecycle.ts';
 import type { LifecycleState } from './lifecycle/core/lifecycle-core.ts';
 import { laggingReplicas, RestartReadiness, type LaggingReplica } from './lifecycle/core/restart-readiness.ts';
 import { ProducerEviction } from './produce/producer-eviction.ts';
 import { Replicas } from './replication/replicas.ts';
-import type { TopicSettings } from './replication/replication-deps.ts';
 import type { ReplicationRates } from './replication/replication-quotas.ts';
 import { checkClockSkew, type ControllerTime } from './retention/clock-skew.ts';
 import { GroupRetention, type WaitSettings } from './retention/group-retention.ts';
 import { SharePartitionManager } from './share/share-partition-manager.ts';
 import { ShareStateService } from './share-state-service.ts';
 import type { RemoteStorage } from './tiering/tiering-deps.ts';
+import { topicSettingsOf } from './topic-settings.ts';
 import { TopicCreation } from './topics/topic-creation.ts';
 
 export interface BrokerOptions {
@@ -123,7 +121,7 @@ export class Broker {
       config: config.replication,
       brokerEpoch: () => this.#lifecycle?.brokerEpoch ?? -1,
       mayLead: () => this.#lifecycle?.mayLead ?? true,
-      topicSettings: (image, topic) => this.#settingsOf(image, topic),
+      topicSettings: (image, topic) => topicSettingsOf(this.#options.config, image, topic),
       replicationRates: (image) => this.#replicationRatesOf(image),
     });
     const { replicas } = this;
@@ -297,7 +295,7 @@ export class Broker {
       remoteReads,
       persister: shareState.persister,
       topicCreation: this.#topicCreation,
-      logConfigOf: (topic) => this.#settingsOf(replicas.image, topic).log,
+      logConfigOf: (topic) => topicSettingsOf(this.#options.config, replicas.image, topic).log,
     });
   }
 
@@ -305,7 +303,7 @@ export class Broker {
     const { image } = this.replicas;
     return laggingReplicas(image, {
       nodeId: this.#options.config.nodeId,
-      minInsyncReplicas: (topic) => this.#settingsOf(image, topic).minInsyncReplicas,
+      minInsyncReplicas: (topic) => topicSettingsOf(this.#options.config, image, topic).minInsyncReplicas,
       logEndOffset: (topic, partition) => this.replicas.get(topic, partition)?.log?.logEndOffset,
     });
   }
@@ -369,13 +367,6 @@ export class Broker {
     if (store.directories().every(({ offline }) => offline)) {
       logger.error({}, 'all log directories are offline; this broker cannot serve any partition until it is restarted');
     }
-  }
-
-  #settingsOf(image: MetadataImage, topic: string): TopicSettings {
-    const { nodeId, staticConfig } = this.#options.config;
-    const effective = effectiveTopicConfig({ configs: image.configs, brokerId: nodeId, staticConfig }, topic);
-    const log = { ...logConfigOf(effective), ...(isInternalTopic(topic) && { keepsWholeLog: true }) };
-    return { log, minInsyncReplicas: Number(effective.get('min.insync.replicas')?.value ?? 1) };
   }
 
   #waitsOf({ configs }: MetadataImage, topic: string): WaitSettings | undefined {

@@ -29,3 +29,4 @@ export { DeliveryPolicy } from './share/core/delivery-policy.ts';
 export { SharePartitionCore } from './share/core/share-partition-core.ts';
 export { StateChanges } from './share/core/state-changes.ts';
 export type { SharePartitionStats } from './share/share-metrics.ts';
+export { topicSettingsOf } from './topic-settings.ts';

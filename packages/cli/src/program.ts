@@ -39,6 +39,7 @@ const subjects: Readonly<Record<string, Readonly<Record<string, CommandLoader>>>
     reassign: async () => (await import('./commands/reassign.ts')).addReassign,
     'leader-election': async () => (await import('./commands/leader-election.ts')).addLeaderElection,
     features: async () => (await import('./commands/features.ts')).addFeatures,
+    remote: async () => (await import('./commands/remote.ts')).addRemote,
   },
   Security: {
     users: async () => (await import('./commands/users.ts')).addUsers,
@@ -52,6 +53,7 @@ const subjects: Readonly<Record<string, Readonly<Record<string, CommandLoader>>>
     demo: async () => (await import('./commands/demo.ts')).addDemo,
     server: async () => (await import('./commands/server.ts')).addServer,
     storage: async () => (await import('./commands/storage.ts')).addStorage,
+    restore: async () => (await import('./commands/restore.ts')).addRestore,
   },
   Setup: {
     profile: async () => (await import('./commands/profile.ts')).addProfile,

@@ -1,12 +1,21 @@
 /** The object store for tiered storage and backup, and the formats of its objects. */
 export type { BackupController } from './backup/backup-context.ts';
-export type { OwnershipState, OwnershipStatus } from './backup/core/ownership.ts';
+export { BackupReader } from './backup/backup-reader.ts';
+export { listClaims, tryClaim } from './backup/claims.ts';
+export { latestGeneration, type OwnershipState, type OwnershipStatus } from './backup/core/ownership.ts';
+export { isBackedUp, isTiered, partitionId } from './backup/core/partitions.ts';
+export { pendingPartitions, type PendingPartition } from './backup/core/pending-restore.ts';
+export type { TailPiece } from './backup/core/tail-index.ts';
 export { NodeBackup } from './backup/node-backup.ts';
 export { PrefixOwnership } from './backup/prefix-ownership.ts';
+export { damageOf, hasGrown, readBackup, type Damage, type StoredBackup } from './backup/stored-backup.ts';
 export type { TailSource } from './backup/tail-uploader.ts';
+export { verifyBackup, type Verification } from './backup/verify-backup.ts';
 export { DeadlineBucket, type BucketFailure } from './bucket/deadline-bucket.ts';
 export { listAll } from './bucket/list-all.ts';
 export { checkBucket, openBucket, type BucketSettings } from './bucket/open-bucket.ts';
+export { loadAhead } from './bucket/load-ahead.ts';
+export { withRetries } from './bucket/retrying-bucket.ts';
 export { readBody } from './bucket/object-body.ts';
 export {
   generationKey,

@@ -13,6 +13,14 @@ export {
   type QuorumRecoveryPlan,
 } from './recovery/quorum-recovery.ts';
 export { adoptStray, findStrays } from './recovery/stray-adoption.ts';
+export { openConfiguredBucket } from './remote-storage.ts';
+export {
+  restoreCluster,
+  type RestoredCluster,
+  type RestoreOptions,
+  type RestoreReport,
+} from './restore/restore-cluster.ts';
+export type { RestoreProgress } from './restore/restore-progress.ts';
 export { formatStorage, openStorage, readIdentity, StorageError, type DirectoryIdentity } from './storage.ts';
 export { TidelogNode } from './tidelog-node.ts';
 export type { NodeOptions } from './node-parts.ts';

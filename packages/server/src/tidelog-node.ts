@@ -40,6 +40,7 @@ import { TableCollector } from './metrics/metric-tables.ts';
 import { exposeProcess } from './metrics/process-metrics.ts';
 import type { LinkOptions, NodeOptions, NodeParts } from './node-parts.ts';
 import { startRemoteStorage } from './remote-storage.ts';
+import { checkNoInterruptedRestore } from './restore/restore-marker.ts';
 import { startBackup } from './roles/backup.ts';
 import { startBroker, type RunningBroker } from './roles/broker-role.ts';
 import { startConsole } from './roles/console.ts';
@@ -157,6 +158,7 @@ async function assemble(
 ): Promise<NodeParts> {
   const { world, logger } = options;
   for (const warning of config.warnings) logger.warn({}, warning);
+  checkNoInterruptedRestore(world.disk, config);
   if (shouldBootstrapCluster(options, config)) {
     await formatNode({ world, config, clusterId: randomUuid(world.random), initialVoters: { kind: 'standalone' } });
   }

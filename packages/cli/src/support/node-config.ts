@@ -5,8 +5,9 @@ import { nodeConfigOf, type NodeConfig } from '@tidelog/server';
 
 export const configHelp = "the node's server.properties file; KAFKA_* variables take precedence";
 
-export function readConfig(path: string | undefined): NodeConfig {
-  const sources = { file: path === undefined ? undefined : readFileSync(path, 'utf8'), path, environment: process.env };
+export function readConfig(path: string | undefined, overrides: readonly string[] = []): NodeConfig {
+  const file = path === undefined ? undefined : readFileSync(path, 'utf8');
+  const sources = { file, path, environment: process.env, overrides };
   try {
     return nodeConfigOf(collectProperties(sources));
   } catch (error) {

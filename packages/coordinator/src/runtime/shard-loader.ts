@@ -72,7 +72,8 @@ function dataOf(outcome: ReadOutcome, replica: LocalReplica): Extract<ReadOutcom
   throw new Error(`cannot read partition ${replica.topic}-${replica.partition}: ${reason}`);
 }
 
-function loadBatch(core: Loadable, { header, bytes }: BatchSlice): number {
+/** Replays one batch and returns its number of records. */
+export function loadBatch(core: Loadable, { header, bytes }: BatchSlice): number {
   if (header.isControl) {
     for (const { key } of recordsOf(bytes, header)) {
       const type = key === null ? undefined : readControlRecord(key);

@@ -25,17 +25,20 @@ export interface RecoverLogOptions {
   readonly local: ReplicaKey;
   /** The new voter set of a dynamic quorum. Undefined for a static quorum, whose voters are in the configuration. */
   readonly voters: readonly Voter[] | undefined;
+  /** The latest epoch of the former quorum, if the log does not contain it. */
+  readonly formerEpoch?: number;
   /** The encoded metadata records to append. */
   readonly records: readonly Buffer[];
 }
 
 /** Appends a new epoch to the log, durably, and returns that epoch. It can be repeated after an interruption. */
-export async function recoverMetadataLog({ world, log, local, voters, records }: RecoverLogOptions): Promise<number> {
+export async function recoverMetadataLog(options: RecoverLogOptions): Promise<number> {
+  const { world, log, local, voters, records, formerEpoch = 0 } = options;
   const { disk } = world;
   const snapshots = new SnapshotStore(world, log.path);
   const { initial } = await loadLog({ log, snapshots, configuredVoters: VoterSet.none, committedOffset: 0 });
   const stateFile = new QuorumStateFile(disk, log.path, local.id);
-  const known = Math.max(stateFile.read()?.leaderEpoch ?? 0, log.latestEpoch, initial.baseEpoch);
+  const known = Math.max(stateFile.read()?.leaderEpoch ?? 0, log.latestEpoch, initial.baseEpoch, formerEpoch);
   // Add a random amount, so that two separate recoveries from the same log are unlikely to use the same epochs.
   const epoch = known + 2 * recoveryEpochGap + world.random.below(recoveryEpochGap);
   const append = (count: number, controls: ControlRecord[], payload: BatchPayload): void => {

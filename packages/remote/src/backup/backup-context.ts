@@ -28,6 +28,6 @@ export interface BackupController {
   readonly isActive: boolean;
   /** The committed metadata. */
   readonly image: MetadataImage;
-  /** Commits the records that `decide` returns for the latest metadata. Does nothing unless the controller is active. */
+  /** Commits the records that `decide` returns for the latest metadata. Does nothing on a standby. */
   commit(decide: (image: MetadataImage) => readonly MetadataRecord[]): Promise<void>;
 }

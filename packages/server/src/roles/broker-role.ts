@@ -11,6 +11,7 @@ import { ActiveController } from '../links/active-controller.ts';
 import { Peers } from '../links/peers.ts';
 import { localHostName } from '../local-host-name.ts';
 import type { NodeParts } from '../node-parts.ts';
+import { restoreBroker } from '../restore/broker-restore.ts';
 import { backUpBroker } from './backup.ts';
 import { controllerTime } from './controller-time.ts';
 import { createConnectionLimiter } from './dynamic-limits.ts';
@@ -72,7 +73,20 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
     check: (texts) => parts.security.checkSettings(texts),
   });
   const listeners = await startListeners(parts, afterFirstImage(handlers, firstImage), firstImage);
-  broker.start({
+  parts.onControllerChange(() => broker.controllerChanged());
+  parts.onStop(() => broker.shutdown());
+  backUpBroker(parts, broker);
+  const start = (): void => broker.start(identityOf(parts, listeners));
+  const restored = restoreBroker(parts)?.then(start);
+  if (restored === undefined) start();
+  const ready = restored?.then(() => broker.ready) ?? broker.ready;
+  ready.catch(() => undefined);
+  return { broker, ready, listeners, notReady: () => broker.notReady() };
+}
+
+function identityOf(parts: NodeParts, listeners: RunningBroker['listeners']): Parameters<Broker['start']>[0] {
+  const { config, store } = parts;
+  return {
     incarnationId: parts.incarnationId,
     rack: config.rack ?? null,
     listeners: config.advertised
@@ -87,11 +101,7 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
     // A dedicated metadata.log.dir holds only the metadata log and is not registered for partitions.
     logDirs: parts.identities.filter(({ path }) => config.logDirs.includes(path)).map(({ directoryId }) => directoryId),
     previousBrokerEpoch: store.previousBrokerEpoch,
-  });
-  parts.onControllerChange(() => broker.controllerChanged());
-  parts.onStop(() => broker.shutdown());
-  backUpBroker(parts, broker);
-  return { broker, ready: broker.ready, listeners, notReady: () => broker.notReady() };
+  };
 }
 
 async function startListeners(

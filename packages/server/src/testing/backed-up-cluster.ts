@@ -1,11 +1,14 @@
 /** A test fixture: combined nodes in this process, with in-memory disks and a bucket that other clusters can share. */
 import { Kafka } from '@tidelog/client';
 import { combinedNodeSettings, replicationSettings, toProperties, type NodeSettings } from '@tidelog/config';
-import { MemoryDisk, must, NodeTimers, silentLogger, type Disk, type World } from '@tidelog/core';
-import type { MemoryBucket } from '@tidelog/remote';
+import { createNodeWorld, MemoryDisk, must, NodeTimers, silentLogger, type Disk, type World } from '@tidelog/core';
+import type { PartitionImage } from '@tidelog/metadata';
+import { parseKey, type MemoryBucket, type ParsedKey } from '@tidelog/remote';
 import { freePorts, type LogLine } from '@tidelog/testing';
 import { Links, TestNode } from '@tidelog/testing/internal';
 import { expect } from 'vitest';
+import { nodeConfigOf } from '../config/node-config.ts';
+import { restoreCluster, type RestoreOptions, type RestoreReport } from '../restore/restore-cluster.ts';
 import type { TidelogNode } from '../tidelog-node.ts';
 
 const host = '127.0.0.1';
@@ -15,6 +18,14 @@ export const clusterId = 'AAAAAAAAAAAAAAAAAAAAAA';
 /** Retries an assertion until it passes. */
 export function eventually<T>(read: () => T): ReturnType<typeof expect.poll<T>> {
   return expect.poll(read, { interval: 5 });
+}
+
+/** A topic config with which every few records fill a segment, and no uploaded segment stays on disk. */
+export const smallSegments = { 'internal.segment.bytes': 300, 'local.retention.bytes': 1 } as const;
+
+/** Returns the numbers in [from, to) as text. */
+export function numbers(from: number, to: number): string[] {
+  return Array.from({ length: to - from }, (_, index) => String(from + index));
 }
 
 export class BackedUpCluster implements AsyncDisposable {
@@ -38,6 +49,14 @@ export class BackedUpCluster implements AsyncDisposable {
   /** Creates nodes 1 to `size` with empty disks, without starting them. */
   static async create(bucket: MemoryBucket, size = 1, settings: NodeSettings = {}): Promise<BackedUpCluster> {
     return new BackedUpCluster(bucket, await freePorts(2 * size), settings);
+  }
+
+  /** Restores a cluster from the bucket and starts it. */
+  static async restore(bucket: MemoryBucket, size = 1, options?: Partial<RestoreOptions>): Promise<BackedUpCluster> {
+    const cluster = await BackedUpCluster.create(bucket, size);
+    await cluster.restore(options);
+    await cluster.start();
+    return cluster;
   }
 
   /** Starts a new cluster and waits until it owns the bucket. */
@@ -85,6 +104,13 @@ export class BackedUpCluster implements AsyncDisposable {
     await Promise.all(nodes.map((node) => node.start()));
   }
 
+  /** Runs the restore on one node. By default, it does not wait for a running cluster to go quiet. */
+  restore(options: Partial<RestoreOptions> = {}, id = 1): Promise<RestoreReport> {
+    const world = { ...createNodeWorld(), disk: this.disk(id), bucket: this.bucket };
+    const config = nodeConfigOf(toProperties(this.#settingsOf(id)));
+    return restoreCluster({ world, config, logger: silentLogger, clusterId, isForced: true, ...options });
+  }
+
   /** Waits until every running node owns the prefix and has uploaded everything. */
   async backedUp(): Promise<void> {
     const isCurrent = ({ running }: TestNode): boolean =>
@@ -93,10 +119,28 @@ export class BackedUpCluster implements AsyncDisposable {
     await eventually(() => [...this.#nodes.values()].every(isCurrent)).toBe(true);
   }
 
+  /** Returns the keys of one kind of object in the bucket, in ascending order. */
+  keys(kind: ParsedKey['kind']): string[] {
+    return [...this.bucket.objects.keys()].filter((key) => parseKey(key)?.kind === kind).sort();
+  }
+
+  /** Returns the metadata of a partition as one node sees it. */
+  partition(topic: string, index = 0, id = 1): PartitionImage | undefined {
+    return this.node(id).broker?.broker.replicas.image.topics.get(topic)?.partitions.get(index);
+  }
+
   /** Sends each value in its own batch. */
   async produce(topic: string, values: readonly string[], partition = 0): Promise<void> {
     await using producer = this.kafka.producer();
     for (const value of values) await producer.send(topic, { partition, key: value, value });
+  }
+
+  /** Returns the values that a read_committed consumer receives from the log start to the log end. */
+  async consume(topic: string): Promise<string[]> {
+    const values: string[] = [];
+    await using consumer = this.kafka.consumer({ topics: [topic], stopAtEnd: true });
+    for await (const { value } of consumer) values.push(String(value));
+    return values;
   }
 
   async stop(id: number): Promise<void> {
@@ -126,6 +170,7 @@ export class BackedUpCluster implements AsyncDisposable {
       'log.retention.check.interval.ms': 20,
       'remote.storage.url': 's3://test/cluster',
       'remote.tail.interval.ms': 20,
+      'remote.upload.check.interval.ms': 20,
       ...this.settings,
     };
   }

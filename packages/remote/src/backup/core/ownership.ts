@@ -106,8 +106,8 @@ function messageOf(state: OwnershipState, generation: number | undefined, latest
       );
     case 'missing':
       return (
-        `remote.storage.url does not contain this cluster's claim to generation ${generation}: the URL has changed or ` +
-        `objects were deleted. ${effect}. Correct the URL, or ${takeOver} if the objects are lost permanently`
+        `remote.storage.url does not contain this cluster's claim to generation ${generation}: the URL has changed ` +
+        `or objects were deleted. ${effect}. Correct the URL, or ${takeOver} if the objects are lost permanently`
       );
   }
 }

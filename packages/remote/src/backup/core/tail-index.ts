@@ -78,12 +78,16 @@ export class TailIndex {
     const [newest] = leaders;
     const isNewer = newest !== undefined && compareStamps(newest.stamp, this.#imageStamp) > 0;
     const pointer = isNewer ? newest.entry.pointer : committed;
-    const startOffset = Math.max(pointer.startOffset, newest?.entry.logStartOffset ?? 0);
+    const limits = limitsOf(leaders);
+    const start = highestLogStart(leaders, limits);
+    const startOffset = Math.max(pointer.startOffset, start?.offset ?? 0);
     const from = Math.max(startOffset, pointer.endOffset);
     const entries = (tails?.entries ?? []).filter(({ entry }) => entry.pointer.incarnation === pointer.incarnation);
-    const { valid, truncatingKeys } = truncate(entries, leaders, from);
+    const { valid, truncatingKeys } = truncate(entries, limits, from);
     const pieces = link(valid, from);
-    const isNewestNeeded = newest !== undefined && (isNewer || startOffset > pointer.startOffset);
+    const neededKeys = [...valid.map(({ key }) => key), ...truncatingKeys];
+    if (isNewer) neededKeys.push(newest.key);
+    if (start !== undefined && start.offset > pointer.startOffset) neededKeys.push(...start.keys);
     return {
       pointer,
       startOffset,
@@ -91,7 +95,7 @@ export class TailIndex {
       pieces,
       highestOffset: valid.reduce((highest, { to }) => Math.max(highest, to), from),
       newest,
-      neededKeys: [...valid.map(({ key }) => key), ...truncatingKeys, ...(isNewestNeeded ? [newest.key] : [])],
+      neededKeys,
     };
   }
 }
@@ -101,18 +105,39 @@ export function leaderOf({ stamp, entry }: LocatedEntry): number {
   return stamp.generation * 2 ** 31 + entry.leaderEpoch;
 }
 
-/** Limits each entry to the offsets from `from` on that no later leader has discarded. `leaders` are latest first. */
-function truncate(
-  entries: readonly LocatedEntry[],
-  leaders: readonly LocatedEntry[],
-  from: number,
-): { readonly valid: TailPiece[]; readonly truncatingKeys: Set<string> } {
+/** For each leader, the later leader that was elected with the shortest log. */
+type Limits = ReadonlyMap<number, LocatedEntry | undefined>;
+
+function limitsOf(latestFirst: readonly LocatedEntry[]): Limits {
   const limits = new Map<number, LocatedEntry | undefined>();
   let lowest: LocatedEntry | undefined;
-  for (const leader of leaders) {
+  for (const leader of latestFirst) {
     limits.set(leaderOf(leader), lowest);
     if (leader.entry.epochStartOffset < (lowest?.entry.epochStartOffset ?? Infinity)) lowest = leader;
   }
+  return limits;
+}
+
+/** A new leader can have a lower log start offset than its predecessor, whose tails lack the records in between. */
+function highestLogStart(
+  leaders: readonly LocatedEntry[],
+  limits: Limits,
+): { readonly offset: number; readonly keys: readonly string[] } | undefined {
+  const starts = leaders.map((leader) => {
+    const { logStartOffset: offset } = leader.entry;
+    const limit = limits.get(leaderOf(leader));
+    if (limit === undefined || offset <= limit.entry.epochStartOffset) return { offset, keys: [leader.key] };
+    return { offset: limit.entry.epochStartOffset, keys: [leader.key, limit.key] };
+  });
+  return starts.sort((a, b) => b.offset - a.offset)[0];
+}
+
+/** Limits each entry to the offsets from `from` on that no later leader has discarded. */
+function truncate(
+  entries: readonly LocatedEntry[],
+  limits: Limits,
+  from: number,
+): { readonly valid: TailPiece[]; readonly truncatingKeys: Set<string> } {
   const valid: TailPiece[] = [];
   const truncatingKeys = new Set<string>();
   for (const located of entries) {

@@ -1,0 +1,26 @@
+/** `tidelog remote`: inspects tiered storage and the backup. */
+import type { Command } from 'commander';
+import type { VerifyFlags } from '../recovery/verify-backup.ts';
+
+const verifyHelp = `
+The command only reads the bucket, so the cluster may be running or lost. It exits with 1 if the backup is damaged.
+Credentials come from the AWS SDK's environment variables and files. See docs/backup.md.
+
+Examples:
+  tidelog remote verify -c server.properties
+  tidelog remote verify --url s3://backups/production --checksums --json`;
+
+export function addRemote(program: Command): void {
+  const remote = program.command('remote').description('inspect tiered storage and the backup');
+  remote
+    .command('verify')
+    .description('check that the bucket has every object that its manifests and its newest metadata refer to')
+    .option('-c, --config <file>', "a node's server.properties file; KAFKA_* variables take precedence")
+    .option('--url <url>', 'the bucket and prefix (default: remote.storage.url)')
+    .option('--endpoint <url>', 'an S3-compatible service (default: remote.storage.endpoint)')
+    .option('--region <name>', "the bucket's region (default: remote.storage.region)")
+    .option('--checksums', 'also download all records and check their checksums')
+    .option('--json', 'print the output as JSON')
+    .addHelpText('after', verifyHelp)
+    .action(async (flags: VerifyFlags) => await (await import('../recovery/verify-backup.ts')).verify(flags));
+}

@@ -1,0 +1,37 @@
+import type { LogFields, Logger } from '@tidelog/core';
+import { StatusLine } from './status-line.ts';
+
+const redrawMs = 100;
+const lineIntervalMs = 2000;
+
+/**
+ * Reports the progress of a command with several phases on standard error. A terminal gets a status line. Any other
+ * stream, such as a container's log, gets a line every few seconds. Both get a line for each finished phase.
+ */
+export class PhaseProgress implements Disposable {
+  readonly #status = new StatusLine();
+  #shownAt = performance.now();
+
+  /** Prints warnings and errors between the progress lines. */
+  readonly logger: Logger = {
+    debug: () => undefined,
+    info: () => undefined,
+    warn: (_: LogFields, message: string) => this.#status.printAbove(`Warning: ${message}`),
+    error: (_: LogFields, message: string) => this.#status.printAbove(`Error: ${message}`),
+  };
+
+  report(title: string, done: number, total: number, format: (amount: number) => string = String): void {
+    const isDone = done >= total;
+    const { isTTY } = process.stderr;
+    if (!isDone && performance.now() - this.#shownAt < (isTTY ? redrawMs : lineIntervalMs)) return;
+    this.#shownAt = performance.now();
+    const text = `${title}: ${format(done)} of ${format(total)}`;
+    if (isTTY && !isDone) return this.#status.show(text);
+    this.#status.clear();
+    this.#status.printAbove(text);
+  }
+
+  [Symbol.dispose](): void {
+    this.#status.clear();
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * Lowers the consumer positions in a restored coordinator log to the restored log ends. A position beyond the end would
+ * make the group skip the new records that are written at the lost offsets.
+ */
+import { zeroUuid, type Millis, type Uuid } from '@tidelog/core';
+import type { TopicsImage } from '@tidelog/metadata';
+import { encodeGroupRecord } from '../../group/core/group-record-codec.ts';
+import { OffsetRecordReader, offsetRecordTypes } from '../../group/core/offsets/offset-record-codec.ts';
+import { OffsetStore } from '../../group/core/offsets/offset-store.ts';
+import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/shard-core.ts';
+import { Timeline } from '../../runtime/core/timeline.ts';
+import { coordinatorKeyOf } from '../../share/core/share-partition-key.ts';
+import { decodeShareStateRecord, encodeShareStateRecord } from '../../share/core/share-state-records.ts';
+import { nextSnapshot, stateOfSnapshot, withUpdate, type StoredState } from '../../share/core/stored-state.ts';
+
+export interface RestoredEnds {
+  readonly topics: TopicsImage;
+  /** Returns undefined for a partition that was not restored. */
+  readonly endOf: (topicId: Uuid, partition: number) => number | undefined;
+  readonly wallNow: Millis;
+}
+
+/** Replays one partition of an internal topic. Every transaction in it must have ended before `records` is called. */
+export interface Rewind extends Pick<ShardCore<never, never>, 'load' | 'loadMarker'> {
+  /** Returns the records to append. */
+  records(ends: RestoredEnds): Iterable<EncodedRecord>;
+}
+
+/** The rewind of `__consumer_offsets`. It deletes the offsets of partitions that no longer exist. */
+export class OffsetRewind implements Rewind {
+  readonly #reader = new OffsetRecordReader();
+  readonly #offsets = new OffsetStore(Object.assign(new Timeline(), { recording: false }));
+
+  load({ key, value, producerId }: LoadedRecord): void {
+    if (key.length < 2 || !offsetRecordTypes.has(key.readInt16BE(0))) return;
+    this.#offsets.replay(this.#reader.read(key, value), producerId);
+  }
+
+  loadMarker({ producerId, isCommit }: { readonly producerId: number; readonly isCommit: boolean }): void {
+    this.#offsets.endTransaction(producerId, isCommit);
+  }
+
+  *records({ topics, endOf }: RestoredEnds): Generator<EncodedRecord> {
+    for (const [groupId, offsets] of this.#offsets.groups()) {
+      for (const [topic, partitions] of offsets) {
+        for (const [partition, committed] of partitions) {
+          const topicId = committed.topicId === zeroUuid ? topics.get(topic)?.id : committed.topicId;
+          const end = endOf(topicId ?? zeroUuid, partition);
+          if (end !== undefined && committed.offset <= end) continue;
+          const value = end === undefined ? null : { ...committed, offset: end, leaderEpoch: -1 };
+          yield encodeGroupRecord({ type: 'offset', groupId, topic, partition, value });
+        }
+      }
+    }
+  }
+}
+
+/** The rewind of `__share_group_state`. The share coordinator itself deletes the state of missing partitions. */
+export class ShareStateRewind implements Rewind {
+  readonly #states = new Map<string, StoredState>();
+
+  load({ key, value }: LoadedRecord): void {
+    const record = decodeShareStateRecord(key, value);
+    if (record === undefined) return;
+    const name = coordinatorKeyOf(record.key);
+    const known = this.#states.get(name);
+    if (record.value === null) this.#states.delete(name);
+    else if (record.type === 'snapshot') this.#states.set(name, stateOfSnapshot(record.key, record.value));
+    else if (known !== undefined) this.#states.set(name, withUpdate(known, record.value));
+  }
+
+  loadMarker(): void {}
+
+  *records({ endOf, wallNow }: RestoredEnds): Generator<EncodedRecord> {
+    for (const state of this.#states.values()) {
+      const { key } = state;
+      const end = endOf(key.topicId, key.partition) ?? Infinity;
+      const snapshot = nextSnapshot(state, wallNow);
+      if (snapshot.startOffset <= end && snapshot.stateBatches.every(({ lastOffset }) => lastOffset < end)) continue;
+      const stateBatches = snapshot.stateBatches
+        .filter(({ firstOffset }) => firstOffset < end)
+        .map((batch) => ({ ...batch, lastOffset: Math.min(batch.lastOffset, end - 1) }));
+      const value = { ...snapshot, startOffset: Math.min(snapshot.startOffset, end), stateBatches };
+      yield encodeShareStateRecord({ type: 'snapshot', key, value });
+    }
+  }
+}

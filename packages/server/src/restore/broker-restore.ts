@@ -1,0 +1,55 @@
+/** Delays the registration of an empty broker until it has downloaded the partitions that a restore assigned to it. */
+import { RemoteOwnerState, type MetadataImage, type MetadataLoader } from '@tidelog/metadata';
+import { RateLimitedLog } from '@tidelog/core';
+import { withRetries, type DeadlineBucket } from '@tidelog/remote';
+import type { NodeParts } from '../node-parts.ts';
+import { LogDownload } from './log-download.ts';
+import { readRestoreMarker, writeRestoreMarker } from './restore-marker.ts';
+
+/** Returns a promise that resolves when the broker may register, or undefined if it may do so now. */
+export function restoreBroker(parts: NodeParts): Promise<void> | undefined {
+  const { world, config, store, bucket, onStop } = parts;
+  if (bucket === undefined) return undefined;
+  const step = readRestoreMarker(world.disk, config)?.step;
+  const hasLogs = [...store.logs()].some(({ topic }) => topic !== '__cluster_metadata');
+  if (step === 'done' || (step === undefined && hasLogs)) return undefined;
+  const stop = new AbortController();
+  const restored = download(parts, bucket, stop.signal);
+  onStop(async () => {
+    stop.abort(new Error('the node is stopping'));
+    await restored.catch(() => undefined);
+  });
+  return restored;
+}
+
+async function download(parts: NodeParts, bucket: DeadlineBucket, signal: AbortSignal): Promise<void> {
+  const { world, logger, config, loader } = parts;
+  const image = await firstCompleteImage(loader, signal);
+  const { remoteRestore, remoteOwner } = image;
+  if (remoteRestore !== undefined && remoteOwner !== undefined) {
+    const marker = { generation: remoteOwner.generation, isReadOnly: remoteOwner.state === RemoteOwnerState.READ_ONLY };
+    writeRestoreMarker(world.disk, config, { ...marker, step: 'downloading' });
+    const log = new RateLimitedLog(world, logger);
+    const close = (): void => bucket.close();
+    // The node is not ready yet, so it can stop without the bucket. Closing it ends the requests in flight.
+    signal.addEventListener('abort', close);
+    await new LogDownload({
+      ...parts,
+      image,
+      signal,
+      bucket: withRetries(bucket, { world, logger, mayRetry: () => !signal.aborted }),
+      onProgress: (progress) => log.write('info', 'progress', { ...progress }, 'restoring partitions from the backup'),
+    }).run();
+    signal.removeEventListener('abort', close);
+    writeRestoreMarker(world.disk, config, { ...marker, step: 'done' });
+  }
+  signal.throwIfAborted();
+}
+
+/** The feature levels are the last records of a restore, and the first ones of any other cluster. */
+function firstCompleteImage(loader: MetadataLoader, signal: AbortSignal): Promise<MetadataImage> {
+  return new Promise((resolve, reject) => {
+    signal.addEventListener('abort', () => reject(signal.reason), { once: true });
+    loader.addPublisher({ name: 'restore', onMetadata: (image) => void (image.features.size > 0 && resolve(image)) });
+  });
+}

@@ -1,0 +1,212 @@
+import { BucketError, must } from '@tidelog/core';
+import { MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
+import { expect, test } from 'vitest';
+import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
+
+const authorizer = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+};
+
+/** Returns the bucket of a lost single-node cluster. The offsets 0 to 9 of `orders` are in segments and tails. */
+async function lostCluster(): Promise<MemoryBucket> {
+  await using lost = await BackedUpCluster.start(new MemoryBucket());
+  await lost.kafka.admin.createTopics({ orders: { config: smallSegments } });
+  await lost.produce('orders', numbers(0, 10));
+  await eventually(() => lost.partition('orders')?.remote?.endOffset).toBe(8);
+  // A change of pointers alone is uploaded later than other changes.
+  await lost.kafka.admin.alterClientQuotas({ user: 'alice' }, { producer_byte_rate: 1000 });
+  await lost.backedUp();
+  return lost.bucket;
+}
+
+let backup: Promise<MemoryBucket> | undefined;
+
+async function copyOfBackup(): Promise<MemoryBucket> {
+  const copy = new MemoryBucket();
+  for (const [key, bytes] of (await (backup ??= lostCluster())).objects) copy.objects.set(key, Buffer.from(bytes));
+  return copy;
+}
+
+test('three nodes are restored to one with their records, configs, ACLs, users, quotas and offsets', async () => {
+  const bucket = new MemoryBucket();
+  const acl = { principal: 'User:bob', operation: 'READ', resourceType: 'TOPIC', resourceName: 'orders' } as const;
+  await using lost = await BackedUpCluster.start(bucket, 3, authorizer);
+  const { admin } = lost.kafka;
+  await admin.createTopics({
+    orders: { partitions: 3, config: { ...smallSegments, 'min.insync.replicas': 2 } },
+    prices: { config: { 'cleanup.policy': 'compact', 'internal.segment.bytes': 300 } },
+    scratch: { config: { 'remote.storage.enable': false } },
+  });
+  await Promise.all([
+    ...[0, 1, 2].map((partition) => lost.produce('orders', numbers(10 * partition, 10 * partition + 10), partition)),
+    lost.produce('prices', numbers(0, 10)),
+    lost.produce('scratch', ['gone']),
+    admin.createAcls([acl]),
+    admin.alterUserScramCredentials({ alice: { password: 'secret' } }),
+    admin.alterClientQuotas({ user: 'alice' }, { producer_byte_rate: 1000 }),
+    admin.alterConsumerGroupOffsets('billing', { orders: { 1: 7 }, scratch: { 0: 1 } }),
+  ]);
+  await admin.deleteRecords({ orders: { 2: 9 } });
+  await eventually(() => lost.partition('prices')?.remote?.endOffset).toBe(8);
+  await eventually(() => lost.partition('orders', 2)?.remote?.startOffset).toBe(9);
+  await eventually(async () => (await verifyBackup(bucket))?.partitions).toContainEqual(
+    expect.objectContaining({ topic: 'orders', partition: 2, startOffset: 9 }),
+  );
+  await lost.backedUp();
+  lost.kill();
+
+  await using restored = await BackedUpCluster.create(bucket, 1, authorizer);
+  expect(await restored.restore()).toMatchObject({
+    generation: 2,
+    emptyTopics: ['scratch'],
+    reducedTopics: ['__consumer_offsets', 'orders', 'prices', 'scratch'],
+  });
+  await restored.start();
+  await restored.produce('orders', ['new'], 2);
+  expect((await restored.consume('orders')).toSorted()).toEqual([...numbers(0, 20), '29', 'new'].toSorted());
+  expect(await restored.consume('prices')).toEqual(numbers(0, 10));
+  expect(await restored.consume('scratch')).toEqual([]);
+  const { admin: after } = restored.kafka;
+  expect(await after.committedOffsets('billing')).toEqual({ orders: { 1: 7 }, scratch: { 0: 0 } });
+  expect(await after.describeAcls()).toMatchObject([acl]);
+  expect(await after.describeUserScramCredentials()).toHaveLength(1);
+  expect(await after.describeClientQuotas()).toHaveLength(1);
+  const { configs } = must(restored.node().broker).broker.replicas.image;
+  expect(Object.fromEntries(configs.topic('orders'))).toMatchObject({
+    'min.insync.replicas': '1',
+    'local.retention.bytes': '1',
+  });
+});
+
+test('a broker that starts late and crashes while downloading still gets all its records', async () => {
+  const bucket = new MemoryBucket();
+  await using lost = await BackedUpCluster.start(bucket, 3);
+  const config = { 'unclean.leader.election.enable': true };
+  await lost.kafka.admin.createTopics({ orders: { assignment: [[3, 1, 2]], config } });
+  await lost.produce('orders', numbers(0, 3));
+  await lost.backedUp();
+  lost.kill();
+
+  await using restored = await BackedUpCluster.create(bucket, 3);
+  expect(await restored.restore({}, 2)).toEqual({ kind: 'otherNode', nodeId: 1 });
+  await restored.restore();
+  await restored.start(1, 2);
+  expect(restored.partition('orders')?.leader).toBe(-1);
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'get' && key.startsWith('tails/')) restored.kill(3);
+  };
+  await expect(restored.start(3)).rejects.toThrow('killed');
+  bucket.intercept = undefined;
+  await restored.start(3);
+  await eventually(() => restored.partition('orders')?.isr).toHaveLength(3);
+  await restored.stop(3);
+  expect(await restored.consume('orders')).toEqual(numbers(0, 3));
+  await eventually(() => restored.node().broker?.broker.replicas.image.remoteRestore).toBeUndefined();
+});
+
+test('a restore downloads no segment data of a topic that is not compacted', async () => {
+  const bucket = await copyOfBackup();
+  await using _ = await BackedUpCluster.restore(bucket);
+  const positions = bucket.requests.flatMap(({ operation, key, range }) =>
+    operation === 'get' && parseKey(key)?.kind === 'segment' ? (range?.position ?? 0) : [],
+  );
+  expect(positions).toHaveLength(1);
+  expect(positions).not.toContain(0);
+});
+
+test('a second disaster loses nothing, whether or not the restored cluster has uploaded anything', async () => {
+  const bucket = await copyOfBackup();
+  await using neverStarted = await BackedUpCluster.create(bucket);
+  await neverStarted.restore();
+  await using second = await BackedUpCluster.restore(bucket);
+  await second.produce('orders', ['10']);
+  await second.backedUp();
+  second.kill();
+  await using third = await BackedUpCluster.restore(bucket);
+  expect(await third.consume('orders')).toEqual(numbers(0, 11));
+  await eventually(() => third.node().backup?.ownership.generation).toBe(4);
+});
+
+test('an interrupted restore prevents the start, and can be repeated', async () => {
+  const bucket = await copyOfBackup();
+  await using cluster = await BackedUpCluster.create(bucket);
+  bucket.intercept = ({ key }) => {
+    if (key.endsWith('.manifest')) throw new BucketError('denied', key, 'the credentials have expired');
+  };
+  await expect(cluster.restore()).rejects.toThrow('expired');
+  bucket.intercept = undefined;
+  await expect(cluster.start()).rejects.toThrow('"tidelog restore" has not finished');
+  expect(await cluster.restore()).toMatchObject({ kind: 'restored' });
+  expect(await cluster.restore()).toEqual({ kind: 'alreadyRestored', generation: 3 });
+  await cluster.start();
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 10));
+
+  await cluster.backedUp();
+  await using replacedDisk = await BackedUpCluster.create(bucket);
+  expect(await replacedDisk.restore({ fromGeneration: 1 })).toEqual({ kind: 'alreadyRestored', generation: 3 });
+});
+
+test('a drill serves and accepts records without changing the bucket', async () => {
+  const bucket = await copyOfBackup();
+  await using drill = await BackedUpCluster.restore(bucket, 1, { isReadOnly: true });
+  await drill.produce('orders', numbers(10, 15));
+  expect(await drill.consume('orders')).toEqual(numbers(0, 15));
+  expect(drill.state).toBe('readOnly');
+  await drill.stop(1);
+  expect(bucket.requests.filter(({ operation }) => operation === 'put' || operation === 'delete')).toEqual([]);
+});
+
+test('a restore neither overwrites a node that has data nor ends the backup of a running cluster', async () => {
+  const bucket = new MemoryBucket();
+  await using running = await BackedUpCluster.start(bucket);
+  await expect(running.restore()).rejects.toThrow('is not empty');
+
+  await using mistaken = await BackedUpCluster.create(bucket);
+  let listings = 0;
+  bucket.intercept = async ({ key }) => {
+    if (key !== 'tails/' || ++listings !== 2) return;
+    await running.produce('orders', ['a']);
+    await running.backedUp();
+  };
+  await expect(mistaken.restore({ isForced: false })).rejects.toThrow('a running cluster is still writing');
+  expect(running.keys('generation')).toHaveLength(1);
+});
+
+test('a corrupt tail stops a restore unless it skips damage, which keeps the lost offsets unused', async () => {
+  const bucket = await copyOfBackup();
+  for (const [key, bytes] of bucket.objects) {
+    if (key.startsWith('tails/') && bytes.includes('\x029\x029')) bytes.fill(7, bytes.length - 1);
+  }
+  expect((await verifyBackup(bucket))?.damage).toEqual([]);
+  expect((await verifyBackup(bucket, { checksums: true }))?.damage).toHaveLength(1);
+  await using cluster = await BackedUpCluster.create(bucket);
+  await expect(cluster.restore()).rejects.toThrow('--skip-damaged');
+  await cluster.restore({ skipsDamaged: true });
+  await cluster.start();
+  await using producer = cluster.kafka.producer();
+  expect(await producer.send('orders', { value: 'new' })).toMatchObject({ offset: 10 });
+  expect(await cluster.consume('orders')).toEqual(expect.arrayContaining([...numbers(0, 8), 'new']));
+});
+
+test('a restore aborts open transactions and fences their producers', async () => {
+  const bucket = new MemoryBucket();
+  await using lost = await BackedUpCluster.start(bucket);
+  const shop = lost.kafka.producer({ transactionalId: 'shop' });
+  await shop.transaction((transaction) => transaction.send('orders', { value: 'committed' }));
+  const { promise: isOpen, resolve } = Promise.withResolvers<unknown>();
+  const open = shop.transaction(async (transaction) => {
+    resolve(await transaction.send('orders', { value: 'open' }));
+    await new Promise(() => undefined);
+  });
+  open.catch(() => undefined);
+  await isOpen;
+  await lost.backedUp();
+  lost.kill();
+
+  await using restored = await BackedUpCluster.restore(bucket);
+  expect(await restored.kafka.admin.listTransactions()).toEqual([]);
+  await using successor = restored.kafka.producer({ transactionalId: 'shop' });
+  await successor.transaction((transaction) => transaction.send('orders', { value: 'after' }));
+  await eventually(() => restored.consume('orders')).toEqual(['committed', 'after']);
+});

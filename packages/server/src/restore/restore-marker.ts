@@ -1,0 +1,39 @@
+/** The `restore-state` file in metadata.log.dir, which makes each step of a restore safe to interrupt. */
+import { DiskError, type Disk } from '@tidelog/core';
+import type { NodeConfig } from '../config/node-config.ts';
+import { StorageError } from '../storage.ts';
+
+export interface RestoreMarker {
+  /**
+   * - `preparing`: `tidelog restore` is writing the metadata. Everything in the log directories is from that attempt.
+   * - `downloading`: the partition logs may be incomplete.
+   * - `done`: the logs are on disk.
+   */
+  readonly step: 'preparing' | 'downloading' | 'done';
+  readonly generation: number;
+  readonly isReadOnly: boolean;
+}
+
+const restoreMarkerName = 'restore-state';
+
+export function readRestoreMarker(disk: Disk, { metadataLogDir }: NodeConfig): RestoreMarker | undefined {
+  const path = `${metadataLogDir}/${restoreMarkerName}`;
+  return disk.stat(path) && (JSON.parse(disk.readFile(path).toString()) as RestoreMarker);
+}
+
+export function writeRestoreMarker(disk: Disk, { metadataLogDir }: NodeConfig, marker: RestoreMarker): void {
+  disk.makeDirectory(metadataLogDir);
+  disk.replaceFile(`${metadataLogDir}/${restoreMarkerName}`, Buffer.from(`${JSON.stringify(marker)}\n`));
+}
+
+/** Throws StorageError if a node would start with incomplete metadata. */
+export function checkNoInterruptedRestore(disk: Disk, config: NodeConfig): void {
+  try {
+    if (readRestoreMarker(disk, config)?.step !== 'preparing') return;
+  } catch (error) {
+    // Opening the log directories reports an unreadable one.
+    if (error instanceof DiskError) return;
+    throw error;
+  }
+  throw new StorageError(`"tidelog restore" has not finished in ${config.metadataLogDir}: run it again`);
+}

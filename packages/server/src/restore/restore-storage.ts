@@ -1,0 +1,71 @@
+/** Prepares the log directories of the node on which `tidelog restore` runs. */
+import { metadataTopicId, type Disk } from '@tidelog/core';
+import { defaultLogConfig, type LogStore } from '@tidelog/log';
+import { encodeRecord, type MetadataRecord } from '@tidelog/metadata';
+import { recoverMetadataLog, supportedKraftVersions } from '@tidelog/raft';
+import type { NodeConfig } from '../config/node-config.ts';
+import { controllerEndpoints } from '../controller-endpoints.ts';
+import { formatNode } from '../initial-voters.ts';
+import { metadataDirOf, type OfflineNode } from '../recovery/offline-storage.ts';
+import { readIdentity, StorageError } from '../storage.ts';
+
+export function directoriesOf({ logDirs, metadataLogDir }: NodeConfig): string[] {
+  return [...new Set([...logDirs, metadataLogDir])];
+}
+
+/**
+ * Throws StorageError if a node is running or a directory holds records. `isResumed` allows the records of an
+ * interrupted restore. Directories that are only formatted count as empty.
+ */
+export function checkUnused({ world: { disk }, config }: OfflineNode, { isResumed }: { isResumed: boolean }): void {
+  const hasRecords = (log: string): boolean =>
+    disk.list(log).some((name) => name.endsWith('.log') && disk.stat(`${log}/${name}`)?.size !== 0);
+  for (const path of directoriesOf(config).filter((one) => disk.stat(one) !== undefined)) {
+    if (!isResumed && logsIn(disk, path).some(hasRecords)) {
+      throw new StorageError(`${path} is not empty: stop all nodes and empty their log directories before a restore`);
+    }
+    if (!disk.lock(`${path}/.lock`)) throw new StorageError(`${path} is in use by another process: stop it first`);
+    disk.unlock(`${path}/.lock`);
+  }
+}
+
+/** Removes what formatting or an interrupted restore has written, and formats the directories again. */
+export async function formatForRestore({ world, config }: OfflineNode, clusterId: string): Promise<void> {
+  const { disk } = world;
+  for (const path of directoriesOf(config).filter((one) => disk.stat(one) !== undefined)) {
+    for (const log of logsIn(disk, path)) disk.removeDirectory(log);
+    for (const name of disk.list(path)) {
+      if (name === 'meta.properties' || name.endsWith('-checkpoint')) disk.remove(`${path}/${name}`);
+    }
+    await disk.syncDirectory(path);
+  }
+  const initialVoters = { kind: config.quorum.kind === 'static' ? 'none' : 'standalone' } as const;
+  const { failed } = await formatNode({ world, config, clusterId, initialVoters });
+  for (const { path, error } of failed) throw new StorageError(`cannot format ${path}: ${error.code}`);
+}
+
+/**
+ * Writes the metadata log as `tidelog quorum recover` does, so that the other voters, whose logs are empty, elect this
+ * node. `formerEpoch` is the quorum epoch of the backup.
+ */
+export async function writeMetadataLog(
+  { world, config }: OfflineNode,
+  store: LogStore,
+  { records, formerEpoch }: { readonly records: readonly MetadataRecord[]; readonly formerEpoch: number },
+): Promise<void> {
+  const directoryId = readIdentity(world.disk, config.metadataLogDir)?.directoryId ?? '';
+  const topic = { topic: '__cluster_metadata', topicId: metadataTopicId, partition: 0 };
+  const log = store.create({ ...topic, config: defaultLogConfig, directory: directoryId });
+  world.disk.makePrivate(metadataDirOf(config));
+  const local = { id: config.nodeId, directoryId };
+  const voter = { ...local, endpoints: controllerEndpoints(config), kraftVersions: supportedKraftVersions };
+  const voters = config.quorum.kind === 'static' ? undefined : [voter];
+  await recoverMetadataLog({ world, log, local, voters, formerEpoch, records: records.map(encodeRecord) });
+}
+
+/** Returns the partition directories in a log directory. Other directories are never touched. */
+function logsIn(disk: Disk, path: string): string[] {
+  const isLogFile = (name: string): boolean => /^(partition\.metadata|\d{20}\.log|[\d-]{31}\.checkpoint)$/.test(name);
+  const children = disk.list(path).flatMap((name) => (name === 'lost+found' ? [] : `${path}/${name}`));
+  return children.filter((child) => disk.stat(child)?.isDirectory === true && disk.list(child).some(isLogFile));
+}
