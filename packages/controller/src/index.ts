@@ -4,4 +4,3 @@ export { quorumHandlers } from './api/quorum.ts';
 export { planRecovery, type Recovery, type RecoveryPlan } from './core/recovery-plan.ts';
 export { planRestore, type RestorePlan } from './core/restore-plan.ts';
 export { defaultControllerConfig, type ControllerConfig } from './core/controller-config.ts';
-export { decideAlterRemotePointers } from './core/decisions/alter-remote-pointers.ts';

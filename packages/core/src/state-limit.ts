@@ -45,6 +45,17 @@ export class StateLimit {
     else onRejected?.();
     return fits;
   }
+
+  /** Returns true if over 90% of the limit is in use, so that the caller can free state before any is rejected. */
+  isNearlyFull(now: Millis): boolean {
+    const { max, measure } = this.#options;
+    if (max === Infinity) return false;
+    if (now - this.#measuredAt >= minAgeMs) {
+      this.#used = measure();
+      this.#measuredAt = now;
+    }
+    return this.#used > 0.9 * max;
+  }
 }
 
 export const noStateLimit = new StateLimit({ max: Infinity, measure: () => 0 });

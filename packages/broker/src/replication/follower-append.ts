@@ -101,8 +101,8 @@ export function applyFetched(
 }
 
 /**
- * Returns true if the follower restarts at the remote end instead of copying the records below it. It must if the leader
- * no longer has them on disk (KIP-405), and an empty follower does so in any case (KIP-1023).
+ * Returns true if the follower restarts at the remote end instead of copying the records below it. It must if the
+ * leader no longer has them on disk (KIP-405), and an empty follower does so in any case (KIP-1023).
  */
 function skipsToRemoteEnd({ failures }: Followed, log: PartitionLog, error: number): boolean {
   const { startOffset = 0, endOffset = 0 } = log.tier.remote ?? {};

@@ -102,7 +102,11 @@ export class Replicas {
     this.#logs = new ReplicaLogs({ store, logger, nodeId: config.nodeId, assignments: this.#directories });
     store.moves.onMoved = (log) => this.#logs.onMoved(log, this.#image);
     deps.store.onDirectoryOffline((directory) => this.#onDirectoryOffline(directory.directoryId));
-    const reassign = (replica: Replica): void => this.#reassign(replica);
+    const reassign = ({ topicId: id, topic: name, partition }: Replica): void => {
+      const image = this.#image.topics.partition(id, partition);
+      if (image !== undefined) this.#applyPartitions({ id, name }, [[partition, image]]);
+      this.#work.run();
+    };
     this.tiering = storage && new RemoteLogManager({ ...deps, storage, nodeId, replicas: this, reassign });
     exposeReplicas(deps.metrics, this.#table, world.timers);
     this.#scheduleIsrCheck();
@@ -271,12 +275,6 @@ export class Replicas {
     const { leaderEpoch, partitionEpoch, replicas, isr } = image;
     const recovering = image.leaderRecoveryState !== 0;
     replica.assign({ leader, leaderEpoch, partitionEpoch, replicas, isr, recovering }, settings);
-  }
-
-  #reassign({ topicId: id, topic: name, partition }: Replica): void {
-    const image = this.#image.topics.partition(id, partition);
-    if (image !== undefined) this.#applyPartitions({ id, name }, [[partition, image]]);
-    this.#work.run();
   }
 
   #open(assignedPartition: AssignedPartition): Replica {

@@ -2,11 +2,12 @@
  * A fake controller for broker tests. It keeps a list of metadata records and the resulting image, and handles
  * AlterPartition with Kafka's epoch checks. Each commit is published to all brokers synchronously.
  */
-import { decideAlterRemotePointers } from '@tidelog/controller';
 import {
   DirectoryId,
   MetadataDelta,
   emptyMetadataImage,
+  initialRemotePointer,
+  movedRemotePointer,
   newPartition,
   type AnyMetadataRecord,
   type MetadataImage,
@@ -92,11 +93,22 @@ export class TestController {
   handle(api: Api, request: never): unknown {
     if (api.key === AlterPartition.key) return this.alterPartition(request);
     if (api.key === AllocateProducerIds.key) return this.allocateProducerIds();
-    if (api.key !== AlterRemotePointers.key) return this.assignReplicasToDirs(request);
-    const { image } = this;
-    const { records, response } = decideAlterRemotePointers({ image, nextOffset: image.offset + 1 }, request);
-    this.commit(...records);
-    return response;
+    if (api.key === AlterRemotePointers.key) return this.#alterRemotePointers(request);
+    return this.assignReplicasToDirs(request);
+  }
+
+  #alterRemotePointers(request: RequestOf<typeof AlterRemotePointers>): unknown {
+    const partitions = request.partitions.map((change) => {
+      const { topicId, partitionIndex: partitionId, manifest, stampOffset } = change;
+      const { leaderEpoch, remote = initialRemotePointer } = this.image.topics.partition(topicId, partitionId) ?? {};
+      if (change.leaderEpoch !== leaderEpoch) return { errorCode: ErrorCode.FENCED_LEADER_EPOCH };
+      if (manifest !== '' && stampOffset < remote.manifestOffset)
+        return { errorCode: ErrorCode.INVALID_UPDATE_VERSION };
+      const pointer = movedRemotePointer(remote, change, this.image.offset + 1);
+      this.commit({ type: 'remotePointer', topicId, partitionId, ...pointer });
+      return { errorCode: ErrorCode.NONE };
+    });
+    return { errorCode: ErrorCode.NONE, partitions };
   }
 
   alterPartition(request: AlterRequest): unknown {

@@ -1,10 +1,17 @@
 /** A test cluster with one tiered partition and a bucket in memory. By default, every batch gets its own segment. */
 import { ConfigResourceType } from '@tidelog/config';
-import { BucketError, Chunks, must } from '@tidelog/core';
+import { BucketError, Chunks, must, NodeClock, type Timers } from '@tidelog/core';
 import type { PartitionLog, RetentionHold } from '@tidelog/log';
 import { initialRemotePointer, remoteStorageFeature, type PartitionImage, type RemotePointer } from '@tidelog/metadata';
 import { batchesOf, buildBatch, ErrorCode, recordsOf, type BatchInput } from '@tidelog/protocol';
-import { Manifests, MemoryBucket, readSegment, type BucketRequest, type RemoteSegment } from '@tidelog/remote';
+import {
+  DeadlineBucket,
+  Manifests,
+  MemoryBucket,
+  readSegment,
+  type BucketRequest,
+  type RemoteSegment,
+} from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
 import { until } from './client.ts';
 import { TestCluster } from './test-cluster.ts';
@@ -24,22 +31,34 @@ export class TieredCluster {
   readonly bucket: MemoryBucket;
   readonly nodes: TestCluster;
   readonly ownership: { generation: number | undefined };
+  /** The deadlines of the bucket requests in flight. They expire only when the test calls them. */
+  readonly deadlines: Set<() => void>;
 
-  private constructor(nodes: TestCluster, remote: Pick<TieredCluster, 'bucket' | 'ownership'>) {
+  private constructor(nodes: TestCluster, parts: Pick<TieredCluster, 'bucket' | 'ownership' | 'deadlines'>) {
     this.nodes = nodes;
-    this.bucket = remote.bucket;
-    this.ownership = remote.ownership;
+    this.bucket = parts.bucket;
+    this.ownership = parts.ownership;
+    this.deadlines = parts.deadlines;
   }
 
   static async start({ replicas, topic, broker }: TieredClusterOptions): Promise<TieredCluster> {
     const entries = Object.entries({ 'remote.upload.check.interval.ms': 5, ...broker });
     const settings = new Map(entries.map(([key, value]) => [key, String(value)]));
-    const remote = { bucket: new MemoryBucket(), ownership: { generation: 1 }, settings };
-    const replication = { replicaFetchBackoffMs: 10, replicaFetchWaitMaxMs: 10, replicaFetchMaxBytes: 1 };
-    const cluster = new TieredCluster(
-      await TestCluster.start({ brokers: 2, replication, bucket: remote.bucket, tiering: remote }),
-      remote,
-    );
+    const parts = { bucket: new MemoryBucket(), ownership: { generation: 1 }, deadlines: new Set<() => void>() };
+    const after: Timers['after'] = (_, expire) => {
+      parts.deadlines.add(expire);
+      return { cancel: () => void parts.deadlines.delete(expire) };
+    };
+    const nodes = await TestCluster.start({
+      brokers: 2,
+      replication: { replicaFetchBackoffMs: 10, replicaFetchWaitMaxMs: 10, replicaFetchMaxBytes: 1 },
+      bucket: new DeadlineBucket(parts.bucket, {
+        clock: new NodeClock(),
+        timers: { after, endOfTurn: (run) => run() },
+      }),
+      tiering: { ownership: parts.ownership, settings },
+    });
+    const cluster = new TieredCluster(nodes, parts);
     cluster.nodes.controller.commit({ type: 'featureLevel', name: remoteStorageFeature, featureLevel: 1 });
     cluster.configure({ 'remote.storage.enable': true, 'internal.segment.bytes': 100, ...topic });
     cluster.nodes.controller.createTopic({ name: 't', topicId, replicas: [replicas] });
@@ -99,7 +118,10 @@ export class TieredCluster {
   /** Appends one batch for each entry, which is `key=value`, or only `key` for a tombstone. */
   async put(
     entries: string,
-    { timestamp = Date.now(), ...batch }: Partial<BatchInput> & { timestamp?: number } = {},
+    {
+      timestamp = this.nodes.broker(this.partition.leader).world.clock.wall(),
+      ...batch
+    }: Partial<BatchInput> & { timestamp?: number } = {},
   ): Promise<void> {
     for (const [key = '', value] of entries.split(' ').map((entry) => entry.split('='))) {
       const record = { key: Buffer.from(key), value: value === undefined ? null : Buffer.from(value), timestamp };

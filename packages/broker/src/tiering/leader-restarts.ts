@@ -5,7 +5,7 @@
  */
 import { RateLimitedLog, type Logger, type World } from '@tidelog/core';
 import { Semaphore, type PartitionLog } from '@tidelog/log';
-import { LeaderRecoveryState, type PartitionImage } from '@tidelog/metadata';
+import { LeaderRecoveryState, type PartitionImage, type RemotePointer } from '@tidelog/metadata';
 import type { Replica } from '../replication/replica.ts';
 import { backoffMs } from './core/backoff.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';
@@ -17,6 +17,12 @@ export interface LeaderRestartsDeps {
   readonly storage: RemoteStorage;
   /** Applies the replica's current metadata again. */
   readonly reassign: (replica: Replica) => void;
+}
+
+interface Election {
+  readonly log: PartitionLog;
+  readonly leaderEpoch: number;
+  readonly pointer: RemotePointer;
 }
 
 /** Each restart holds up to 12 MiB of downloaded records. */
@@ -46,7 +52,7 @@ export class LeaderRestarts {
     const isUnclean =
       leaderRecoveryState === LeaderRecoveryState.RECOVERING && this.#restartedIn.get(replica) !== leaderEpoch;
     if (comparison === 'incomplete' || (comparison === 'diverged' && isUnclean)) {
-      void this.#restart(replica, { log, leaderEpoch });
+      void this.#restart(replica, { log, leaderEpoch, pointer: remote });
       return false;
     }
     // The uploaded records are committed, so the new leader reports the committed log start offset immediately.
@@ -55,19 +61,18 @@ export class LeaderRestarts {
     return true;
   }
 
-  async #restart(replica: Replica, { log, leaderEpoch }: { log: PartitionLog; leaderEpoch: number }): Promise<void> {
+  async #restart(replica: Replica, { log, leaderEpoch, pointer }: Election): Promise<void> {
     const { world, logger, storage, reassign } = this.#deps;
     const { topic, partition } = replica;
-    const fields = { topic, partition, logEndOffset: log.logEndOffset, remoteEndOffset: log.tier.remote?.endOffset };
+    const fields = { topic, partition, logEndOffset: log.logEndOffset, remoteEndOffset: pointer.endOffset };
     logger.warn(
       fields,
       'the elected replica lacks records that are in remote storage; restarting it at the remote end',
     );
     this.#restarting.add(replica);
-    const { remote: pointer } = log.tier;
     // The caller assigns `leaderEpoch` after this method has started, so the replica's epoch can still be lower.
     const unless = (): boolean => replica.isClosed || replica.leaderEpoch > leaderEpoch || log.tier.remote !== pointer;
-    for (let failures = 1; pointer !== undefined && !unless(); failures++) {
+    for (let failures = 1; !unless(); failures++) {
       try {
         const isDone = await this.#slots.run(
           async () => !unless() && restartAtRemoteEnd(log, { ...storage, pointer, unless }),

@@ -1,7 +1,7 @@
 /**
- * The write path of tiered storage on one broker, like Kafka's RemoteLogManager (KIP-405). On every replica it seals old
- * segments and deletes uploaded ones from disk. On leaders it also uploads segments and applies the total retention. It
- * never deletes from the bucket. See docs/design/tiered-storage.md.
+ * The write path of tiered storage on one broker, like Kafka's RemoteLogManager (KIP-405). On every replica it seals
+ * old segments and deletes uploaded ones from disk. On leaders it also uploads segments and applies the total
+ * retention. It never deletes from the bucket. See docs/design/tiered-storage.md.
  */
 import { effectiveBrokerConfig, type EffectiveConfigs } from '@tidelog/config';
 import { BucketError, RateLimitedLog, type Logger, type Metrics, type Timer, type World } from '@tidelog/core';

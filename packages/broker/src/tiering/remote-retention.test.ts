@@ -57,7 +57,7 @@ test('KAFKA-17062: uploads that were not committed do not count for retention.by
   expect(cluster.log(1).logStartOffset).toBe(0);
 });
 
-test('KAFKA-15351: the log start offset moves only once it is committed, so a new leader has the same one', async () => {
+test('KAFKA-15351: the log start moves only once it is committed, so a new leader has the same one', async () => {
   await startWithRemoteOnly([1, 2], 'a=1 b=1 c=1');
   cluster.configure({ 'retention.bytes': batchBytes });
   cluster.nodes.controller.isDown = true;
@@ -83,7 +83,7 @@ test('DeleteRecords deletes remote records while the bucket is down, and needs t
   expect([cluster.pointer.startOffset, cluster.log(2).logStartOffset]).toEqual([1, 1]);
 });
 
-test('uploads continue after DeleteRecords has moved the log start offset into a batch above the remote end', async () => {
+test('uploads continue after DeleteRecords has moved the log start into a batch above the remote end', async () => {
   await startWithRemoteOnly([1], 'a=1 b=1');
   const records = ['c', 'd'].map((key) => ({ key: Buffer.from(key), value: null, timestamp: Date.now() }));
   await cluster.append(buildBatch({ records }));

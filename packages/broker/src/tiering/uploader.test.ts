@@ -17,7 +17,7 @@ const ofTopic = (value: number): unknown => [
   [{ topic: 't' }, value],
 ];
 
-test('every replica deletes uploaded segments from disk, and keeps its log start offset and leader epochs', async () => {
+test('every replica deletes uploaded segments from disk, and keeps its log start and leader epochs', async () => {
   cluster = await TieredCluster.start({ replicas: [1, 2], topic: { 'local.retention.bytes': 0 } });
   await cluster.put('a=1 b=1');
   await cluster.change({ leader: 2 });
@@ -87,6 +87,16 @@ test('KAFKA-19530: while the bucket is down, the lag is reported and the segment
   expect(metric(1, 'remotecopylagbytes')).toEqual(ofTopic(0));
 });
 
+test('Aiven plugin #596: a request that never completes times out, and local deletion resumes', async () => {
+  cluster = await TieredCluster.start({ replicas: [1], topic: { 'local.retention.bytes': 0 } });
+  cluster.bucket.intercept = () => new Promise(() => undefined);
+  await cluster.put('a=1 b=1');
+  await until(() => cluster.bucket.requests.length > 0, 'the first request');
+  cluster.bucket.intercept = undefined;
+  for (const expire of cluster.deadlines) expire();
+  await until(() => cluster.log(1).localLogStartOffset === 1, 'the local deletion');
+});
+
 test('a former leader whose upload completes late changes nothing', async () => {
   cluster = await TieredCluster.start({ replicas: [1, 2] });
   const held = Promise.withResolvers<void>();
@@ -127,7 +137,7 @@ test('a filling disk loses uploaded segments regardless of the local retention, 
   expect(cluster.replica(1).hasDiskSpace).toBe(true);
 });
 
-test("Redpanda's manual: tiering that is enabled again starts a new manifest at the local log start, without a gap", async () => {
+test("Redpanda's manual: enabling tiering again starts a new manifest, without a gap", async () => {
   cluster = await TieredCluster.start({ replicas: [1], topic: { 'local.retention.bytes': 0 } });
   await cluster.put('a=1 b=1 c=1');
   await until(() => cluster.log(1).localLogStartOffset === 2, 'the local deletion');

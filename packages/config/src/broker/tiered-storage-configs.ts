@@ -1,6 +1,6 @@
 /**
- * Settings for tiered storage. `remote.storage.*` is specific to Tidelog, and the rest is Kafka's RemoteLogManagerConfig
- * (KIP-405). Kafka's settings for plugins, thread pools and the index cache are accepted but ignored.
+ * Settings for tiered storage. `remote.storage.*` is specific to Tidelog, and the rest is Kafka's
+ * RemoteLogManagerConfig (KIP-405). Kafka's settings for plugins and the index cache are accepted but ignored.
  */
 import { boolean, double, int, long, longMax, string } from '../config-spec.ts';
 

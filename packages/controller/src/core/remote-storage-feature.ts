@@ -34,7 +34,7 @@ export function withRemoteStorageEnabled<D extends Decision<unknown>>(
   return { ...decision, records: [...decision.records, ...planInternalTiering(context), level] };
 }
 
-/** Returns the records that tier the existing internal topics, without which a backup has no offsets or transactions. */
+/** Returns the records that tier the existing internal topics, so that the backup includes the group offsets. */
 export function planInternalTiering({ image }: DecisionContext): MetadataRecord[] {
   const setting = { type: 'config', resourceType: ConfigResourceType.TOPIC, name: tieringKey, value: 'true' } as const;
   const existing = [...coordinatorTopics].filter((topic) => image.topics.get(topic) !== undefined);

@@ -97,7 +97,7 @@ function checkCompaction(context: DecisionContext, { topic, current, next }: Top
   const partitions = [...(context.image.topics.get(topic)?.partitions.values() ?? [])];
   if (!partitions.some(({ remote }) => hasRemoteData(remote))) return undefined;
   return invalid(
-    `Cannot add compact to the cleanup.policy of ${topic}, because some of its records may be only in remote storage. ` +
+    `Cannot add compact to the cleanup.policy of ${topic}, because some records may be only in remote storage. ` +
       `Create a compacted topic instead, or first delete the remote records by disabling ${tieringKey}.`,
   );
 }

@@ -9,6 +9,7 @@ import { DiskError, noMetrics, type Logger, type Metrics, type World } from '@ti
 import { ProtocolError } from '@tidelog/protocol';
 import { agingTimestamp } from '../core/clock-jumps.ts';
 import { isDue, isFilthier, planCleaning, type CleaningPlan } from '../core/compaction/candidates.ts';
+import { cleaningBound } from '../core/remote-log.ts';
 import { CorruptLogError, reportCorruption } from '../partition/log-corruption.ts';
 import type { LogState } from '../partition/log-state.ts';
 import { toOfflineError, type DirectoryHealth } from '../shared/directory-health.ts';
@@ -189,7 +190,7 @@ function isCleanable(state: LogState): boolean {
 /** Plans a cleaning. Returns undefined if a file cannot be read; normal reads will report that error. */
 function planOf(state: LogState): CleaningPlan | undefined {
   const { offsets, cleanPoint, config } = state;
-  const lastStableOffset = Math.min(state.lastStableOffset, uploadBound(state));
+  const lastStableOffset = Math.min(state.lastStableOffset, cleaningBound(state));
   const { wallNow, jumps } = state.context.aging.read();
   const segments = state.segments.all.map((segment) => ({
     baseOffset: segment.baseOffset,
@@ -207,15 +208,6 @@ function planOf(state: LogState): CleaningPlan | undefined {
     if (error instanceof DiskError) return undefined;
     throw error;
   }
-}
-
-/**
- * Returns the offset from which the cleaner must wait for uploads. Records that are cleaned before their upload cannot be
- * appended to the remote log, which must then be replaced as a whole. A filling disk justifies that cost.
- */
-function uploadBound({ config, remote, directory }: LogState): number {
-  const waits = config.remoteStorageEnable && !config.remoteLogCopyDisable && !directory.freeSpace.isFilling;
-  return waits ? (remote?.endOffset ?? 0) : Infinity;
 }
 
 function countUncleanable(logs: Iterable<LogState>): [Record<string, string>, number][] {

@@ -2,10 +2,12 @@
  * Owns the offsets of one log and asserts their order when they change. A violation would lose records or expose
  * uncommitted ones.
  *
- *       start  ≤  localStart ≤ highWatermark  ≤  end  ≤  next            recoveryPoint ≤ end
+ *       start  ≤  localStart ≤ highWatermark  ≤  end  ≤  next
  *
- *   ──────┼───────────┼──────────────┼────────────┼───────┼──▶        everything below recoveryPoint is synced to disk
+ *   ──────┼───────────┼──────────────┼────────────┼───────┼──▶
  *   deleted  remote only  committed     written     accepted but not yet written
+ *
+ * Everything below recoveryPoint is synced to disk, and recoveryPoint ≤ end.
  */
 import { assert } from '@tidelog/core';
 
@@ -147,7 +149,8 @@ export class LogOffsets {
   }
 
   #describe(): string {
-    const committed = `log start offset ${this.#start} (local: ${this.#localStart}), high watermark ${this.#highWatermark}`;
+    const start = `log start offset ${this.#start} (local: ${this.#localStart})`;
+    const committed = `${start}, high watermark ${this.#highWatermark}`;
     const tail = `log end offset ${this.#end}, next offset ${this.#next}`;
     return `${committed}, ${tail}, recovery point ${this.#recoveryPoint}`;
   }

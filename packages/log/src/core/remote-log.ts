@@ -29,7 +29,7 @@ export interface LocalRetentionRules {
   readonly wallNow: number;
   /** The records below this offset are in remote storage. */
   readonly uploadedUpTo: number;
-  /** True if the disk is about to fill up. */
+  /** True if the disk or max.log.segments is about to fill up. */
   readonly needsSpace: boolean;
 }
 
@@ -95,4 +95,34 @@ export function planTotalRetention(
   const plan = planRetention({ ...state, segments }, rules);
   const firstKept = plan.count === 0 ? 0 : (segments[plan.count]?.baseOffset ?? state.logEndOffset);
   return { ...plan, startOffset: Math.max(state.logStartOffset, firstKept) };
+}
+
+export interface CompactedLog {
+  readonly config: LogConfig;
+  readonly remote: RemoteLog | undefined;
+  readonly offsets: { readonly start: number; readonly localStart: number };
+  readonly uploadLag: { readonly bytes: number };
+  readonly needsSpace: boolean;
+}
+
+/** The cleaner stops waiting for uploads at this lag, so that an outage cannot grow a log without bound. */
+const maxUncleanedLagBytes = 1024 ** 3;
+
+/**
+ * Returns the offset from which the cleaner waits for uploads. Records that are cleaned before their upload cannot be
+ * appended to the remote log, which must then be replaced as a whole.
+ */
+export function cleaningBound(log: CompactedLog): number {
+  const bound = uploadEndOf(log);
+  return bound === Infinity || log.needsSpace || log.uploadLag.bytes > maxUncleanedLagBytes ? Infinity : bound;
+}
+
+/** Returns the offset from which tombstones and markers must stay, because remote storage has what they delete. */
+export function tombstoneBound(log: CompactedLog): number {
+  return log.offsets.start < log.offsets.localStart ? 0 : uploadEndOf(log);
+}
+
+/** Returns Infinity if the log is not being uploaded. */
+function uploadEndOf({ config, remote }: CompactedLog): number {
+  return config.remoteStorageEnable && !config.remoteLogCopyDisable ? (remote?.endOffset ?? 0) : Infinity;
 }

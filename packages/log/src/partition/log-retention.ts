@@ -33,7 +33,7 @@ export async function applyRetention(state: LogState, run: RetentionRun): Promis
   const { start: logStartOffset, end: logEndOffset, highWatermark } = state.offsets;
   const facts = { logStartOffset, logEndOffset, highWatermark, segments };
   const uploadedUpTo = state.remoteMarker === undefined ? 0 : (remote?.endOffset ?? 0);
-  const rules = { config, wallNow, hold, uploadedUpTo, needsSpace: state.directory.freeSpace.isFilling };
+  const rules = { config, wallNow, hold, uploadedUpTo, needsSpace: isTiered && state.needsSpace };
   const planOf = isTiered ? planLocalRetention : planRetention;
   let plan = planOf(facts, rules);
   if (plan.count === segments.length) {
@@ -59,7 +59,7 @@ export async function applyRetention(state: LogState, run: RetentionRun): Promis
   else state.offsets.startMoved(Math.max(first, state.offsets.start));
   // Defer writing the leader epoch file, because a full disk has no space until the segments are deleted.
   if (state.epochs.truncateFromStart(state.offsets.start)) state.epochFile.onChange();
-  deleteSegmentFiles(state, expired, isTiered && rules.needsSpace ? 0 : config.fileDeleteDelayMs);
+  deleteSegmentFiles(state, expired, rules.needsSpace ? 0 : config.fileDeleteDelayMs);
   removeSnapshots(state, (offset) => offset < first);
   hold?.onStats?.(plan);
   const fields = { log: state.name, segments: plan.count, reason: plan.reason };

@@ -38,6 +38,11 @@ export interface CheckpointOffsets {
   readonly cleanPoint: number | undefined;
 }
 
+export interface UploadLag {
+  readonly segments: number;
+  readonly bytes: number;
+}
+
 export class LogState {
   identity: LogIdentity;
   /** The number of truncations so far. Asynchronous operations compare it to detect that their result is stale. */
@@ -148,6 +153,19 @@ export class LogState {
     let size = 0;
     for (const segment of this.segments.all) size += segment.writtenBytes;
     return size;
+  }
+
+  /** The inactive segments that are not completely in remote storage. */
+  get uploadLag(): UploadLag {
+    const { segments, remote, offsets } = this;
+    const waiting = segments.all.slice(segments.floorIndex(Math.max(remote?.endOffset ?? 0, offsets.start)), -1);
+    return { segments: waiting.length, bytes: waiting.reduce((sum, { writtenBytes }) => sum + writtenBytes, 0) };
+  }
+
+  /** True if the disk or max.log.segments is about to fill up. */
+  get needsSpace(): boolean {
+    const { segmentLimit, world } = this.context;
+    return this.directory.freeSpace.isFilling || segmentLimit.isNearlyFull(world.clock.monotonic());
   }
 
   get epochFile(): EpochFile {

@@ -10,6 +10,7 @@ import type { Segment } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
 import type { LogOfflineError } from '../shared/log-offline-error.ts';
 import type { LogState } from './log-state.ts';
+import type { SegmentStart } from './log-writer.ts';
 import { saveSnapshot } from './producer-files.ts';
 
 /** The retry interval while disk space or file descriptors are exhausted. */
@@ -198,6 +199,14 @@ export class LogSyncer {
     await this.#syncFile(`${this.#state.path}/${partitionMetadataFileName}`);
     await this.#syncDirectory(this.#state.directory.path);
     this.#state.metadataUnsynced = false;
+  }
+
+  /** Saves the producer state at the end of a segment that was rolled, and starts syncing the segment. */
+  onSealed(segment: Segment, { baseOffset, producers }: SegmentStart): void {
+    this.saveProducers(baseOffset, producers);
+    this.onWritten([segment]);
+    this.onNewFiles();
+    void this.request();
   }
 
   /** Resolves when the producer snapshots that were requested so far are saved or have failed. */

@@ -4,12 +4,11 @@
  */
 import type { EpochStart } from '../core/leader-epochs.ts';
 import { planTotalRetention, type RemoteLog, type RemoteObject, type TotalRetentionPlan } from '../core/remote-log.ts';
-import type { Segment } from '../segment/segment.ts';
 import { advanceStart, rollAtEnd, type RetentionRun } from './log-retention.ts';
-import type { LogState } from './log-state.ts';
+import type { LogState, UploadLag } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import type { LogTruncation, RemoteEnd, TruncateOptions } from './log-truncation.ts';
-import type { LogWriter, SegmentStart } from './log-writer.ts';
+import type { LogWriter } from './log-writer.ts';
 import { setRemoteMarker } from './remote-marker.ts';
 import { SealedSegment } from './sealed-segment.ts';
 
@@ -18,7 +17,6 @@ export interface TierHost {
   readonly writer: LogWriter;
   readonly syncer: LogSyncer;
   readonly truncation: LogTruncation;
-  readonly onSealed: (segment: Segment, next: SegmentStart) => void;
   /** Runs an operation and handles its disk errors. */
   readonly attempt: (operation: () => void) => void;
 }
@@ -45,9 +43,9 @@ export class LogTier {
     return this.#state.epochs.entries;
   }
 
-  /** True if the disk is about to fill up, so that retention deletes uploaded segments early. */
+  /** True if retention deletes uploaded segments early. */
   get needsSpace(): boolean {
-    return this.#state.directory.freeSpace.isFilling;
+    return this.#state.needsSpace;
   }
 
   /** True if the cleaner is working on the log. */
@@ -107,7 +105,7 @@ export class LogTier {
     if (segments.all.length > 1 && !context.segmentLimit.admit(1, context.world.clock.monotonic())) return;
     this.#host.attempt(() => {
       if (!rollAtEnd(state)) return;
-      this.#host.onSealed(active, { baseOffset: offsets.end, producers: [...state.producers.entries()] });
+      this.#host.syncer.onSealed(active, { baseOffset: offsets.end, producers: [...state.producers.entries()] });
     });
   }
 
@@ -127,10 +125,8 @@ export class LogTier {
   }
 
   /** Returns the inactive segments that are not completely uploaded. It does not depend on remote storage. */
-  lag(): { readonly segments: number; readonly bytes: number } {
-    const { segments, remote, offsets } = this.#state;
-    const waiting = segments.all.slice(segments.floorIndex(Math.max(remote?.endOffset ?? 0, offsets.start)), -1);
-    return { segments: waiting.length, bytes: waiting.reduce((sum, { writtenBytes }) => sum + writtenBytes, 0) };
+  lag(): UploadLag {
+    return this.#state.uploadLag;
   }
 
   /** Returns the size of the segments that start below the offset. */
@@ -148,7 +144,7 @@ export class LogTier {
     }
   }
 
-  /** Plans the total retention. `objects` are the remote objects, of which only those before the local records count. */
+  /** Plans the total retention. Only the remote objects before the local records count. */
   planTotalRetention(objects: readonly RemoteObject[], run: RetentionRun): TotalRetentionPlan {
     const { config, offsets, segments } = this.#state;
     const local = segments.all.map(({ baseOffset, writtenBytes, maxTimestamp, modifiedAt }) => {

@@ -25,6 +25,7 @@ import type {
   VerificationGuard,
 } from '../core/outcomes.ts';
 import type { EvictionPass, VerificationStart } from '../core/producers.ts';
+import { tombstoneBound } from '../core/remote-log.ts';
 import type { OffsetRange } from '../core/transaction-index.ts';
 import type { Segment } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
@@ -38,7 +39,7 @@ import type { LogState } from './log-state.ts';
 import { LogSyncer } from './log-syncer.ts';
 import { LogTier } from './log-tier.ts';
 import { LogTruncation, type TruncateOptions } from './log-truncation.ts';
-import { LogWriter, type SegmentStart } from './log-writer.ts';
+import { LogWriter } from './log-writer.ts';
 
 export class PartitionLog {
   readonly topic: string;
@@ -67,7 +68,7 @@ export class PartitionLog {
     });
     this.#writer = new LogWriter(state, {
       written: (segments) => this.#onWritten(segments),
-      sealed: (segment, next) => this.#onSealed(segment, next),
+      sealed: (segment, next) => this.#syncer.onSealed(segment, next),
       created: () => this.#syncer.onNewFiles(),
       failed: (error) =>
         this.#onFailed(`write to ${error.path} failed with ${error.code}; the pending appends were discarded`),
@@ -78,14 +79,12 @@ export class PartitionLog {
       writer: this.#writer,
       syncer: this.#syncer,
       truncation: this.#truncation,
-      onSealed: (segment, next) => this.#onSealed(segment, next),
       attempt: (operation) => this.#attempt(operation),
     });
     state.onFailure = (error) => this.#onFailed(error.message);
     state.onCorruption = (error) => this.observer?.onCorruption?.(error.message);
-    // A tombstone must stay while the value that it deletes may be in remote storage, out of the cleaner's reach.
     state.retainTombstonesFrom = () =>
-      state.offsets.start < state.offsets.localStart ? 0 : (this.observer?.retainTombstonesFrom?.() ?? Infinity);
+      Math.min(tombstoneBound(state), this.observer?.retainTombstonesFrom?.() ?? Infinity);
   }
 
   get topicId(): Uuid {
@@ -412,13 +411,6 @@ export class PartitionLog {
         if (!this.#state.closed) this.sync();
       });
     }
-  }
-
-  #onSealed(segment: Segment, { baseOffset, producers }: SegmentStart): void {
-    this.#syncer.saveProducers(baseOffset, producers);
-    this.#syncer.onWritten([segment]);
-    this.#syncer.onNewFiles();
-    this.sync();
   }
 
   #onFailed(detail: string): void {

@@ -23,3 +23,21 @@ export function sameRemotePointer(a: RemotePointer | undefined, b: RemotePointer
   // The remaining fields change only together with `manifestOffset` or `startOffset`.
   return a?.manifestOffset === b?.manifestOffset && a?.startOffset === b?.startOffset && a?.manifest === b?.manifest;
 }
+
+/**
+ * Returns the pointer after a leader's change that is recorded at `recordOffset`. A change without a manifest moves
+ * only the log start offset, which never moves backward.
+ */
+export function movedRemotePointer(
+  current: RemotePointer,
+  change: Omit<RemotePointer, 'manifestOffset' | 'incarnation'>,
+  recordOffset: number,
+): RemotePointer {
+  const { manifest, endOffset, lastEpoch, sizeInBytes } = change;
+  const next =
+    manifest === ''
+      ? current
+      : { ...current, manifest, endOffset, lastEpoch, sizeInBytes, manifestOffset: recordOffset };
+  const startOffset = Math.max(current.startOffset, change.startOffset);
+  return { ...next, startOffset, endOffset: Math.max(next.endOffset, startOffset) };
+}

@@ -90,11 +90,12 @@ function deleteUpTo(
   return new Promise((resolve) => {
     const waiter = new DeleteWaiter(partition, resolve, { deadlines, timeoutMs });
     if (tiering === undefined || !log.config.remoteStorageEnable) return moveLogStart(replica, target, waiter);
-    void tiering.commitLogStart(replica, target).then((commitError) => {
-      if (commitError === ErrorCode.NONE && replica.role === 'leader') moveLogStart(replica, target, waiter);
-      // Clients retry this error, also if the cause is a change of the controller.
-      else waiter.onLowWatermark(ErrorCode.NOT_LEADER_OR_FOLLOWER, -1);
-    });
+    // Clients retry NOT_LEADER_OR_FOLLOWER, which also suits a commit that failed because the controller changed.
+    const onCommitted = (commitError: number): void =>
+      commitError === ErrorCode.NONE && replica.role === 'leader'
+        ? moveLogStart(replica, target, waiter)
+        : waiter.onLowWatermark(ErrorCode.NOT_LEADER_OR_FOLLOWER, -1);
+    void tiering.commitLogStart(replica, target).then(onCommitted);
   });
 }
 

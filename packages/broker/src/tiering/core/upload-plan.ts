@@ -34,8 +34,8 @@ export interface UploadHistory {
 
 export interface UploadPlan<S extends UploadableSegment> {
   /**
-   * `append` adds the segments to the manifest. `replace` starts a new manifest that has only the segments. `trim` drops
-   * the objects below the log start offset, if there are any.
+   * `append` adds the segments to the manifest. `replace` starts a new manifest that has only the segments. `trim`
+   * drops the objects below the log start offset, if there are any.
    */
   readonly kind: 'append' | 'replace' | 'trim';
   readonly segments: readonly S[];
@@ -52,7 +52,7 @@ export function planUpload<S extends UploadableSegment>(
   log: UploadableLog<S>,
   history: UploadHistory,
 ): UploadPlan<S> | undefined {
-  // If the log starts after the remote end, appending would leave a gap, so the remote log starts anew.
+  // If the log starts after the remote end, appending would leave a gap, so a new manifest is started.
   const isContinued = hasRemoteData(pointer) && log.logStartOffset <= pointer.endOffset;
   const startOffset = isContinued ? pointer.startOffset : Math.max(pointer.startOffset, log.logStartOffset);
   if (log.mayCopy && log.isWhole) {

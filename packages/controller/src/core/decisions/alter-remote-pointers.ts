@@ -8,6 +8,7 @@
 import {
   initialRemotePointer,
   isRemoteStorageEnabled,
+  movedRemotePointer,
   type MetadataRecord,
   type RemotePointer,
 } from '@tidelog/metadata';
@@ -17,11 +18,10 @@ import type { Decision, DecisionContext } from '../decision.ts';
 import { isTiered } from '../tiering-configs.ts';
 
 type AlterRemotePointersRequest = RequestOf<typeof AlterRemotePointers>;
-type PointerContext = Pick<DecisionContext, 'image' | 'nextOffset'>;
 type PointerChange = AlterRemotePointersRequest['partitions'][number];
 
 export function decideAlterRemotePointers(
-  context: PointerContext,
+  context: DecisionContext,
   request: AlterRemotePointersRequest,
 ): Decision<ResponseInputOf<typeof AlterRemotePointers>> {
   const failure = checkBrokerEpoch(context, request);
@@ -36,7 +36,7 @@ export function decideAlterRemotePointers(
     const current = context.image.topics.partition(topicId, partitionId)?.remote ?? initialRemotePointer;
     const errorCode = checkLeader(context, request.brokerId, change) || checkManifest(context, current, change);
     if (errorCode === ErrorCode.NONE && (change.manifest !== '' || change.startOffset > current.startOffset)) {
-      const pointer = movedPointer(current, change, context.nextOffset + records.length);
+      const pointer = movedRemotePointer(current, change, context.nextOffset + records.length);
       records.push({ type: 'remotePointer', topicId, partitionId, ...pointer });
     }
     return { errorCode };
@@ -44,7 +44,7 @@ export function decideAlterRemotePointers(
   return { records, response: { errorCode: ErrorCode.NONE, partitions }, divisible: true };
 }
 
-function checkLeader({ image }: PointerContext, brokerId: number, change: PointerChange): ErrorCode {
+function checkLeader({ image }: DecisionContext, brokerId: number, change: PointerChange): ErrorCode {
   const topic = image.topics.getById(change.topicId);
   if (topic === undefined) return ErrorCode.UNKNOWN_TOPIC_ID;
   const partition = topic.partitions.get(change.partitionIndex);
@@ -55,21 +55,10 @@ function checkLeader({ image }: PointerContext, brokerId: number, change: Pointe
   return isEnabled ? ErrorCode.NONE : ErrorCode.INVALID_CONFIG;
 }
 
-function checkManifest({ nextOffset }: PointerContext, current: RemotePointer, change: PointerChange): ErrorCode {
+function checkManifest({ nextOffset }: DecisionContext, current: RemotePointer, change: PointerChange): ErrorCode {
   if (change.manifest === '') return ErrorCode.NONE;
   if (change.stampOffset < current.manifestOffset) return ErrorCode.INVALID_UPDATE_VERSION;
   // Replicas may have deleted everything below the remote end from their disks.
   const losesRecords = Math.max(change.endOffset, change.startOffset, current.startOffset) < current.endOffset;
   return losesRecords || change.stampOffset >= nextOffset ? ErrorCode.INVALID_REQUEST : ErrorCode.NONE;
-}
-
-/** Neither end of the remote log ever moves backward. */
-function movedPointer(current: RemotePointer, change: PointerChange, recordOffset: number): RemotePointer {
-  const { manifest, endOffset, lastEpoch, sizeInBytes } = change;
-  const next =
-    manifest === ''
-      ? current
-      : { ...current, manifest, endOffset, lastEpoch, sizeInBytes, manifestOffset: recordOffset };
-  const startOffset = Math.max(current.startOffset, change.startOffset);
-  return { ...next, startOffset, endOffset: Math.max(next.endOffset, startOffset) };
 }

@@ -1,0 +1,118 @@
+import { expect, test } from 'vitest';
+import type { RemoteLog } from '../core/remote-log.ts';
+import { LogFixture, type FixtureOptions } from '../testing/log-fixture.ts';
+import type { PartitionLog } from './partition-log.ts';
+
+const remote: RemoteLog = { manifest: 'm', startOffset: 0, endOffset: 4, lastEpoch: 1, sizeInBytes: 1, incarnation: 0 };
+const config = { remoteStorageEnable: true, segmentBytes: 100, localRetentionBytes: 0, retentionMs: -1 };
+
+/** Returns a log with one segment for each of the offsets 0 to 5. Epoch 1 starts at offset 2. */
+async function open(options: FixtureOptions = {}): Promise<{ fixture: LogFixture; log: PartitionLog }> {
+  const fixture = await LogFixture.open({ ...options, config: { ...config, ...options.config } });
+  const log = fixture.log();
+  for (let offset = 0; offset < 6; offset++) {
+    fixture.leaderEpoch = offset < 2 ? 0 : 1;
+    fixture.put(log, ['x'], { producerId: 7, producerEpoch: 0, baseSequence: offset });
+  }
+  await fixture.world.run(log.flush());
+  log.updateHighWatermark(4);
+  return { fixture, log };
+}
+
+async function openWithLocalDeletion(options?: FixtureOptions): ReturnType<typeof open> {
+  const { fixture, log } = await open(options);
+  log.tier.setRemote(remote);
+  await fixture.world.run(fixture.store.runRetention());
+  return { fixture, log };
+}
+
+function stateOf(log: PartitionLog): unknown {
+  const { logStartOffset: start, localLogStartOffset: localStart, logEndOffset: end } = log;
+  const lastSequence = log.activeProducers()[0]?.lastSequence;
+  return { start, localStart, end, epoch0End: log.endOffsetForEpoch(0).endOffset, lastSequence };
+}
+
+const afterDeletion = { start: 0, localStart: 4, end: 6, epoch0End: 2, lastSequence: 5 };
+
+test('nothing is deleted before it is uploaded, not even by the total retention', async () => {
+  const { fixture, log } = await open({ config: { retentionBytes: 0 } });
+  await fixture.world.run(fixture.store.runRetention());
+  expect(log.localLogStartOffset).toBe(0);
+});
+
+test.each(['restart', 'kill', 'crash'] as const)(
+  'a local deletion keeps the log start and epochs after a %s',
+  async (how) => {
+    const { fixture, log } = await openWithLocalDeletion();
+    expect(stateOf(log)).toEqual(afterDeletion);
+    await fixture.world.run(fixture.store.checkpoint());
+    await fixture.world.run(fixture.world.disk.syncDirectory(log.path));
+    expect(stateOf(await fixture[how]())).toEqual(afterDeletion);
+    expect([...fixture.store.logDirs.takeLostLogs()]).toEqual([]);
+  },
+);
+
+test('a log keeps its remote part when it moves to another directory', async () => {
+  const { fixture, log } = await openWithLocalDeletion({ directories: ['/a', '/b'] });
+  fixture.store.moves.start();
+  const moved = new Promise((resolve) => (fixture.store.moves.onMoved = resolve));
+  fixture.store.moves.request(log, '/b');
+  await fixture.world.run(moved);
+  expect(log.path).toBe('/b/t-0');
+  expect(stateOf(await fixture.restart())).toEqual(afterDeletion);
+});
+
+test('a log whose marker file is lost gets its log start offset back from the remote log', async () => {
+  const { fixture, log } = await openWithLocalDeletion();
+  fixture.world.disk.remove(`${log.path}/remote-log.0`);
+  const reopened = await fixture.restart();
+  reopened.tier.setRemote(remote);
+  expect(reopened.logStartOffset).toBe(0);
+});
+
+test('a discarded remote log moves the log start offset to the local records, permanently', async () => {
+  const { fixture, log } = await openWithLocalDeletion();
+  log.tier.setRemote({ ...remote, endOffset: 0, incarnation: 1 });
+  expect([log.logStartOffset, (await fixture.kill()).logStartOffset]).toEqual([4, 4]);
+});
+
+test('a truncation to the local log start keeps the state of the remote part, and one below it does not', async () => {
+  const { fixture, log } = await openWithLocalDeletion();
+  await fixture.world.run(log.truncateTo(4));
+  expect(stateOf(log)).toEqual({ ...afterDeletion, end: 4, lastSequence: 3 });
+  await fixture.world.run(log.truncateTo(3));
+  expect(stateOf(log)).toEqual({ start: 0, localStart: 0, end: 0, epoch0End: -1, lastSequence: undefined });
+});
+
+test('uploaded segments are deleted early when max.log.segments is nearly reached', async () => {
+  const { log } = await openWithLocalDeletion({ config: { localRetentionBytes: -1 }, store: { maxSegments: 6 } });
+  expect(log.localLogStartOffset).toBe(2);
+});
+
+test.each([3, 9])('a restart at remote end %i survives a power failure at every step', async (endOffset) => {
+  const batches = [{ lastSequence: 40, lastOffset: 1, offsetDelta: 0, timestamp: 1 }];
+  const entry = { producerId: 7, producerEpoch: 0, coordinatorEpoch: -1, lastTimestamp: 1, currentTxnFirstOffset: -1 };
+  const pointer = { ...remote, endOffset, lastEpoch: 5 };
+  const end = { remote: pointer, epochs: [{ epoch: 5, startOffset: 0 }], producers: [{ ...entry, batches }] };
+  for (let steps = 0, isDone = false; !isDone; steps++) {
+    expect(steps).toBeLessThan(500);
+    const { fixture, log } = await open({ seed: steps });
+    await fixture.world.run(fixture.store.checkpoint());
+    let hasEnded = false;
+    void log.tier
+      .restartAtRemoteEnd(end)
+      .then(() => log.flush())
+      .then(() => (hasEnded = true))
+      // The operations that the power failure interrupts are rejected.
+      .catch(() => undefined);
+    for (let step = 0; step < steps; step++) await Promise.resolve(fixture.world.turn());
+    isDone = hasEnded;
+    log.abandon();
+    const reopened = await fixture.crash(0.5);
+    reopened.tier.setRemote(pointer);
+    expect(reopened.offline).toBeUndefined();
+    // A log that claims to be complete must have the state of the remote end. Any other is restarted again.
+    if (!isDone && reopened.tier.compareWithRemote() !== 'complete') continue;
+    expect(stateOf(reopened)).toMatchObject({ start: 0, localStart: endOffset, end: endOffset, lastSequence: 40 });
+  }
+});
