@@ -158,9 +158,6 @@ importers:
       '@tidelog/config':
         specifier: workspace:*
         version: link:../config
-      '@tidelog/controller':
-        specifier: workspace:*
-        version: link:../controller
       '@tidelog/coordinator':
         specifier: workspace:*
         version: link:../coordinator

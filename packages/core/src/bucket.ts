@@ -30,8 +30,8 @@ export type ObjectBody = Chunks | ObjectSource;
 export interface ObjectSource {
   readonly size: number;
   readonly crc32c: number;
-  /** Yields the content from its start. It may be called more than once. */
-  read(): AsyncIterable<Chunks>;
+  /** Yields the content from its start. It may be called more than once. No quota applies to a read for a checksum. */
+  read(purpose?: 'checksum'): AsyncIterable<Chunks>;
 }
 
 export interface BucketCallOptions {

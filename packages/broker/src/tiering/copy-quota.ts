@@ -27,7 +27,11 @@ export class CopyQuota {
 
   #throttled(body: ObjectBody): ObjectBody {
     if (body instanceof Chunks) return body;
-    return { size: body.size, crc32c: body.crc32c, read: () => this.#paced(body.read()) };
+    return {
+      size: body.size,
+      crc32c: body.crc32c,
+      read: (purpose) => (purpose === 'checksum' ? body.read(purpose) : this.#paced(body.read())),
+    };
   }
 
   /** Splits the parts under a low rate, because an object store closes a connection that stays silent for long. */

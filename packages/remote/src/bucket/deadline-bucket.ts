@@ -130,10 +130,10 @@ function withProgress(body: ObjectBody, request: Request): ObjectBody {
   return {
     size: body.size,
     crc32c: body.crc32c,
-    async *read() {
+    async *read(purpose) {
       request.suspend();
       try {
-        for await (const part of body.read()) {
+        for await (const part of body.read(purpose)) {
           request.signal.throwIfAborted();
           request.extend(part.byteLength);
           yield part;

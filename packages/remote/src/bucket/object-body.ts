@@ -4,8 +4,8 @@ import { Chunks, type ObjectBody } from '@tidelog/core';
 /** A body in memory is split into parts of this size, so that hashing one part does not block the event loop. */
 const partBytes = 1024 * 1024;
 
-export async function* partsOf(body: ObjectBody): AsyncGenerator<Chunks> {
-  if (!(body instanceof Chunks)) return yield* body.read();
+export async function* partsOf(body: ObjectBody, purpose?: 'checksum'): AsyncGenerator<Chunks> {
+  if (!(body instanceof Chunks)) return yield* body.read(purpose);
   for (let at = 0; at < body.byteLength; at += partBytes) {
     yield body.slice(at, Math.min(at + partBytes, body.byteLength));
   }

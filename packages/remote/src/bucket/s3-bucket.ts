@@ -200,7 +200,7 @@ function crc32cHeader(body: ObjectBody): string {
 
 async function md5Header(body: ObjectBody): Promise<string> {
   const hash = createHash('md5');
-  for await (const part of partsOf(body)) {
+  for await (const part of partsOf(body, 'checksum')) {
     for (const piece of part.pieces) hash.update(piece);
     await yieldToEventLoop();
   }
