@@ -20,6 +20,8 @@ export interface BrokerConfig {
   readonly shareCoordinator: ShareCoordinatorConfig;
   /** group.share.max.share.sessions */
   readonly maxShareSessions: number;
+  /** max.share.waiting.records */
+  readonly maxShareWaitingRecords: number;
   readonly lifecycle: LifecycleTimings;
   /** auto.create.topics.enable */
   readonly autoCreateTopics: boolean;

@@ -43,6 +43,7 @@ interface Attempt {
 const enableKey = 'errors.deadletterqueue.group.enable';
 const produceTimeoutMs: Millis = 10_000;
 const firstRetryMs: Millis = 100;
+const firstLoggedRetryMs: Millis = 400;
 const maxRetryMs: Millis = 5000;
 
 export class DeadLetterWriter {
@@ -72,7 +73,9 @@ export class DeadLetterWriter {
       const problem = await this.#write({ source, core, log, config });
       onAttempt(problem);
       if (problem !== undefined && source.core !== undefined) {
-        this.#report(source, config, problem);
+        this.#deps.metrics.deadLetterFailures.add();
+        // The first attempts also fail for harmless reasons, such as a leader change or a download from remote storage.
+        if (retryMs >= firstLoggedRetryMs) this.#report(source, config, problem);
         await sleep(this.#deps, retryMs);
       }
       retryMs = problem === undefined ? firstRetryMs : Math.min(maxRetryMs, 2 * retryMs);
@@ -162,7 +165,6 @@ export class DeadLetterWriter {
   }
 
   #report({ key, replica }: ArchivingPartition, { topic }: DeadLetterConfig, problem: string): void {
-    this.#deps.metrics.deadLetterFailures.add();
     const fields = { group: key.groupId, topic: replica.topic, partition: key.partition, deadLetterTopic: topic };
     const message = `failed to write to the dead-letter topic; the records are kept and retried: ${problem}`;
     this.#deps.log.write('warn', 'dead-letter-failure', fields, message);

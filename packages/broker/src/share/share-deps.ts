@@ -4,6 +4,7 @@ import type { Millis, RateLimitedLog, World } from '@tidelog/core';
 import type { RemoteReads } from '../fetch/remote-reads.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import type { Now } from './core/share-partition-core.ts';
+import type { WaitingLimit } from './core/waiting-limit.ts';
 import type { ShareMetrics } from './share-metrics.ts';
 
 export interface ShareDeps {
@@ -12,6 +13,7 @@ export interface ShareDeps {
   readonly metrics: ShareMetrics;
   readonly replicas: Replicas;
   readonly remoteReads: RemoteReads;
+  readonly waitingLimit: WaitingLimit;
   readonly persister: ShareStatePersister;
 }
 

@@ -71,6 +71,18 @@ describe('acquisition', () => {
     expect(results.toSorted()).toEqual(['0-0#1', '0-1#1', '0-2#1']);
   });
 
+  test('a partition with a backlog does not starve another if fetches alternate with acknowledgements', async () => {
+    const queue = await broker.createQueue({ partitions: 2 });
+    for (let partition = 0; partition < 2; partition++) await queue.add(10, { partition });
+    const member = queue.member('a');
+    const served: (number | undefined)[] = [];
+    for (let round = 0; round < 6; round++) {
+      served.push((await member.send({ maxRecords: 1 })).responses[0]?.partitions[0]?.partitionIndex);
+      await member.acknowledge();
+    }
+    expect(new Set(served.slice(-2))).toEqual(new Set([0, 1]));
+  });
+
   test('a fetch acquires nothing until MinBytes are available or its max wait time has passed', async () => {
     const queue = await broker.createQueue();
     const member = queue.member('a');
@@ -240,6 +252,25 @@ describe('delayed delivery', () => {
     await queue.add(1);
     expect([await member.fetch(), await member.poll(), offsets]).toEqual(['5001-5001#1', '', [5001]]);
     expect(queue.stats).toMatchObject({ startOffset: 0, waiting: 5000, acquired: 2 });
+    broker.standalone.commit({ type: 'removeTopic', topicId: queue.topicId });
+  });
+
+  test('the waiting records of all share-partitions are limited by max.share.waiting.records', async () => {
+    const later = Array.from({ length: 12_000 }, () => ({ timestamp: broker.time.wall() + dayMs }));
+    const queues = [await broker.createQueue({ topic: delays }), await broker.createQueue({ topic: delays })];
+    const remove = ({ topicId }: TestQueue): unknown => broker.standalone.commit({ type: 'removeTopic', topicId });
+    for (const queue of queues) {
+      await queue.add(later);
+      void queue.member('a').fetch();
+      await until(() => queue.stats?.isReadAheadStopped === true, 'the limit');
+      await broker.time.settle();
+    }
+    expect(queues.map(({ stats }) => stats?.waiting)).toEqual([10_000, 1000]);
+    remove(queues[0] as TestQueue);
+    await broker.time.settle();
+    broker.time.advance(1000);
+    await until(() => queues[1]?.stats?.waiting === 10_000, 'read-ahead to resume');
+    remove(queues[1] as TestQueue);
   });
 
   test('a batch that is too large to inspect waits for its largest timestamp', async () => {

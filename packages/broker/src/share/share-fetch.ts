@@ -142,7 +142,7 @@ async function fetchRecords(deps: ShareRequestDeps, state: FetchState): Promise<
   if (throttleMs > 0) return context.throttle(throttleMs);
   const maxBytes = Math.min(request.maxBytes, deps.fetchMaxBytes, quotaMaxBytes(deps, context));
   // The first partition can use up MaxRecords, so each request starts with another one.
-  const first = request.shareSessionEpoch % partitions.length;
+  const first = session.fetchCount++ % partitions.length;
   const fetch = new DelayedShareFetch({
     deadlines: replicas.deadlines,
     memberId: session.memberId,

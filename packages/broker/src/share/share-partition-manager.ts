@@ -10,15 +10,16 @@ import { ErrorCode } from '@tidelog/protocol';
 import type { BrokerConfig } from '../broker-config.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { SharePartitionConfig } from './core/delivery-policy.ts';
+import { WaitingLimit } from './core/waiting-limit.ts';
 import { DeadLetterWriter, type DeadLetterDeps } from './dead-letter-writer.ts';
 import type { ShareDeps } from './share-deps.ts';
 import { ShareMetrics, type SharePartitionStats } from './share-metrics.ts';
 import { SharePartition } from './share-partition.ts';
 
-export interface SharePartitionManagerOptions extends Omit<DeadLetterDeps, 'log' | 'metrics'> {
+export interface SharePartitionManagerOptions extends Omit<DeadLetterDeps, 'log' | 'metrics' | 'waitingLimit'> {
   readonly logger: Logger;
   readonly metrics: Metrics;
-  readonly config: Pick<BrokerConfig, 'nodeId' | 'staticConfig'>;
+  readonly config: Pick<BrokerConfig, 'nodeId' | 'staticConfig' | 'maxShareWaitingRecords'>;
 }
 
 const idleMs: Millis = 300_000;
@@ -39,7 +40,9 @@ export class SharePartitionManager {
     this.#options = options;
     const { world, logger, metrics, replicas, remoteReads, persister } = options;
     const log = new RateLimitedLog(world, logger);
-    this.#deps = { world, log, metrics: new ShareMetrics(metrics, this), replicas, remoteReads, persister };
+    const waitingLimit = new WaitingLimit(options.config.maxShareWaitingRecords);
+    const shareMetrics = new ShareMetrics(metrics, { stats: () => this.stats(), waitingLimit });
+    this.#deps = { world, log, metrics: shareMetrics, replicas, remoteReads, persister, waitingLimit };
     this.#deadLetters = new DeadLetterWriter({ ...options, ...this.#deps });
     this.#configuredImage = replicas.image;
   }

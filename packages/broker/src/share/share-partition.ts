@@ -193,6 +193,7 @@ export class SharePartition {
     this.#error = error;
     this.#sync.close(error);
     this.reader.close();
+    this.#deps.waitingLimit.report(this, 0);
     this.#deps.replicas.deadlines.cancel(this.#timer);
     this.#options.onClosed();
     for (const fetch of this.#parked) fetch.wake();
@@ -201,6 +202,10 @@ export class SharePartition {
   #update(): void {
     const { core, error } = this;
     if (error !== ErrorCode.NONE) return this.close(error);
+    this.#deps.waitingLimit.report(
+      this,
+      core === undefined ? 0 : core.ranges.waitingCount + core.ranges.archiving.count,
+    );
     if (core === undefined) return;
     if (this.replica.logStartOffset > core.logStartOffset) {
       core.onLogStart(this.replica.logStartOffset);

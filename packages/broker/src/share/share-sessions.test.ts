@@ -7,11 +7,11 @@ import { acknowledgement, summaryOf, type ShareMember } from '../testing/share-m
 let broker: ShareBroker;
 let deniedTopic = '';
 
-const authorizer: Authorizer = Object.assign(Object.create(allowAll) as Authorizer, {
+const authorizer: Authorizer = {
+  ...allowAll,
   allowsAll: false,
-  authorize: ((_context, _operation, { type, name }) =>
-    type !== 'TOPIC' || name !== deniedTopic) as Authorizer['authorize'],
-});
+  authorize: (_context, _operation, { type, name }) => type !== 'TOPIC' || name !== deniedTopic,
+};
 
 beforeAll(async () => void (broker = await ShareBroker.start(authorizer)));
 afterEach(() => broker.disconnectAll());

@@ -32,6 +32,8 @@ export interface ShareSession extends ShareMember {
   /** By `keyOf`. */
   readonly partitions: Map<string, SessionPartition>;
   nextEpoch: number;
+  /** The number of requests that have tried to acquire records. */
+  fetchCount: number;
   /** The fetch that has not completed yet. */
   fetch: DelayedShareFetch | undefined;
 }
@@ -75,7 +77,15 @@ export class ShareSessions {
     if (this.#sessions.size >= this.#options.maxSessions) return undefined;
     const { groupId, memberId } = member;
     const { connectionId } = context;
-    const session = { groupId, memberId, connectionId, partitions: new Map(), nextEpoch: 1, fetch: undefined };
+    const session = {
+      groupId,
+      memberId,
+      connectionId,
+      partitions: new Map(),
+      nextEpoch: 1,
+      fetchCount: 0,
+      fetch: undefined,
+    };
     this.#sessions.set(memberKeyOf(member), session);
     const known = this.#byConnection.get(connectionId);
     this.#byConnection.set(connectionId, (known ?? new Set<ShareSession>()).add(session));

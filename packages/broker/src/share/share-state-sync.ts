@@ -102,14 +102,13 @@ export class ShareStateSync {
     return isRead;
   }
 
-  /** A group that was deleted and recreated can have the same state epoch again, but not the progress. */
-  #isCurrent({ stateEpoch, startOffset }: ShareState): boolean {
-    const changes = this.#core?.changes;
-    return changes !== undefined && stateEpoch === this.#stateEpoch && startOffset >= changes.persistedStartOffset;
+  #isCurrent(state: ShareState): boolean {
+    return state.stateEpoch === this.#stateEpoch && this.#core?.changes.explains(state) === true;
   }
 
   async #load({ stateEpoch, startOffset: persisted, stateBatches }: ShareState): Promise<boolean> {
-    const { world, metrics } = this.#deps;
+    const { world, metrics, waitingLimit, log } = this.#deps;
+    const { key, replica } = this.#partition;
     const isPersisted = persisted >= 0;
     this.#discard(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     const startOffset = isPersisted ? persisted : await this.#resetOffset();
@@ -118,7 +117,19 @@ export class ShareStateSync {
     if (this.#stateEpoch < 0) metrics.loadTimeMs.observe(now.monotonic - this.#createdAt);
     this.#stateEpoch = stateEpoch;
     const state = { startOffset, isPersisted, stateBatches };
-    this.#core = new SharePartitionCore(state, this.#partition.config, world.random, now);
+    const waitingCapacity = (count: number): number => waitingLimit.capacityOf(this.#partition, count);
+    this.#core = new SharePartitionCore(
+      state,
+      { config: this.#partition.config, random: world.random, waitingCapacity },
+      now,
+    );
+    if (startOffset > replica.logEndOffset) {
+      const fields = { group: key.groupId, topic: replica.topic, partition: key.partition };
+      const message =
+        `the share group starts at offset ${startOffset}, but the log ends at ${replica.logEndOffset}, so the next ` +
+        'records will be skipped. If the log was truncated, reset the offsets of the group';
+      log.write('warn', 'share-start', fields, message);
+    }
     return true;
   }
 

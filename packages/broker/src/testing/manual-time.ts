@@ -4,6 +4,8 @@
  */
 import { DeadlineQueue, NodeTimers, type Clock, type Millis, type Timer, type Timers } from '@tidelog/core';
 
+const pending = Symbol('pending');
+
 export class ManualTime implements Clock, Timers {
   readonly #real = new NodeTimers();
   readonly #queue = new DeadlineQueue<() => void>();
@@ -51,10 +53,7 @@ export class ManualTime implements Clock, Timers {
 
   /** Advances the clocks in steps until the promise settles. */
   async runUntil<T>(promise: Promise<T>, stepMs: Millis = 10): Promise<T> {
-    let isSettled = false;
-    const onSettled = (): void => void (isSettled = true);
-    promise.then(onSettled, onSettled);
-    for (await this.settle(); !isSettled; await this.settle()) this.advance(stepMs);
+    while ((await Promise.race([promise, this.settle().then(() => pending)])) === pending) this.advance(stepMs);
     return promise;
   }
 }

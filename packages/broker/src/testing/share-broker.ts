@@ -56,7 +56,10 @@ export class ShareBroker {
     return started;
   }
 
-  async createTopic(name: string, { partitions = 1, configs = {} as Configs } = {}): Promise<Uuid> {
+  async createTopic(
+    name: string,
+    { partitions = 1, configs = {} }: { readonly partitions?: number; readonly configs?: Configs } = {},
+  ): Promise<Uuid> {
     const topicId = randomUuid(this.#random);
     const ids = Array.from({ length: partitions }, (_, partitionId) => partitionId);
     this.standalone.commit(

@@ -228,6 +228,7 @@ const config: BrokerConfig = {
     pruneIntervalMs: dayMs,
   },
   maxShareSessions: 20,
+  maxShareWaitingRecords: 10_000,
   transactions: transactionConfig,
   groups: {
     ...defaultGroupConfig,

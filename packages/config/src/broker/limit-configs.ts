@@ -30,6 +30,10 @@ export const limitConfigs = {
     min: 1,
     doc: 'Segments on a broker above which rolls are postponed. If unset, one per 16 KiB of the heap limit.',
   }),
+  'max.share.waiting.records': long(null, {
+    min: 1,
+    doc: 'Waiting and archiving records of share groups on a broker. If unset, one per 2 KiB of the heap limit.',
+  }),
   'max.producer.ids': long(null, {
     min: 1,
     doc: 'Producer IDs on a broker, counted per replica. If unset, one per 4 KiB of the heap limit.',

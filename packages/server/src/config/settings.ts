@@ -241,6 +241,7 @@ export function brokerConfig(config: NodeConfig): BrokerConfig {
     },
     shareCoordinator: shareCoordinatorConfig(config),
     maxShareSessions: reader.number('group.share.max.share.sessions'),
+    maxShareWaitingRecords: stateLimit(reader, 'max.share.waiting.records', 2048),
     groups: groupConfig(config),
     transactions: transactionConfig(config),
     lifecycle: {

@@ -22,17 +22,20 @@ export interface LogBatch extends OffsetRange {
   timestamps(fromOffset: number): Iterable<TimestampedRange>;
 }
 
-/** A share-partition stops reading ahead while this many records are waiting or archiving. */
-export const maxWaitingRecords = 100_000;
+/** Returns how many more records may wait if `count` are waiting or archiving. */
+export type WaitingCapacity = (count: number) => number;
+
 /** The number of delayed ranges that one read may create, so that it does not block the event loop. */
 const maxDelaysPerRead = 2048;
 
 export class LogScan {
   readonly #ranges: RecordRanges;
   readonly #changes: StateChanges;
+  readonly #capacity: WaitingCapacity;
   #delaysLeft = 0;
 
-  constructor(ranges: RecordRanges, changes: StateChanges) {
+  constructor(ranges: RecordRanges, changes: StateChanges, capacity: WaitingCapacity) {
+    this.#capacity = capacity;
     this.#ranges = ranges;
     this.#changes = changes;
   }
@@ -104,6 +107,6 @@ export class LogScan {
   }
 
   #freeCapacity(): number {
-    return Math.max(0, maxWaitingRecords - this.#ranges.waitingCount - this.#ranges.archiving.count);
+    return this.#capacity(this.#ranges.waitingCount + this.#ranges.archiving.count);
   }
 }

@@ -14,7 +14,7 @@ import { DeliveryState, type StateBatch } from '@tidelog/coordinator';
 import type { Millis, Random } from '@tidelog/core';
 import { AcknowledgeType, type Acknowledgement } from './acknowledgements.ts';
 import { DeliveryPolicy, type SharePartitionConfig } from './delivery-policy.ts';
-import { LogScan, type LogBatch } from './log-scan.ts';
+import { LogScan, type LogBatch, type WaitingCapacity } from './log-scan.ts';
 import { ceilingIndex, lengthOf, type OffsetRange } from './range-list.ts';
 import { changed, maxOffset, newRange, RecordRanges, type RecordRange } from './record-ranges.ts';
 import { StateChanges } from './state-changes.ts';
@@ -31,6 +31,12 @@ export interface LoadedState {
   readonly isPersisted: boolean;
   /** Ascending and without overlaps. */
   readonly stateBatches: readonly StateBatch[];
+}
+
+export interface CoreOptions {
+  readonly config: SharePartitionConfig;
+  readonly random: Random;
+  readonly waitingCapacity: WaitingCapacity;
 }
 
 export interface AcquireRequest {
@@ -76,11 +82,11 @@ export class SharePartitionCore {
   /** The largest difference between the wall clock and the monotonic clock so far. */
   #wallLeadMs = -Infinity;
 
-  constructor(state: LoadedState, config: SharePartitionConfig, random: Random, now: Now) {
+  constructor(state: LoadedState, { config, random, waitingCapacity }: CoreOptions, now: Now) {
     this.#random = random;
     this.#policy = new DeliveryPolicy(config, random);
-    this.changes = new StateChanges(this.ranges, state.isPersisted ? state.startOffset : -1);
-    this.scan = new LogScan(this.ranges, this.changes);
+    this.changes = new StateChanges(this.ranges, { ...state, startOffset: state.isPersisted ? state.startOffset : -1 });
+    this.scan = new LogScan(this.ranges, this.changes, waitingCapacity);
     let next = Math.min(state.startOffset, maxOffset);
     for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of state.stateBatches) {
       if (lastOffset < next || lastOffset >= maxOffset) continue;

@@ -6,25 +6,31 @@ import type { RecordRange, RecordRanges } from './record-ranges.ts';
 export type StateUpdate = Omit<ShareState, 'stateEpoch'>;
 
 interface Write {
-  readonly startOffset: number;
+  readonly update: StateUpdate;
   readonly decided: StateBatch[];
   readonly acknowledged: readonly RecordRange[];
 }
 
 export class StateChanges {
   readonly #ranges: RecordRanges;
-  /** The leader's own decisions, such as lock expirations. They are in effect already, and a failed write is retried. */
+  /** The leader's decisions, such as lock expirations. They are in effect already, so a failed write is retried. */
   #decided: StateBatch[] = [];
   #inFlight: Write | undefined;
   #hasAcknowledgements = false;
   #persistedStartOffset: number;
+  /** The offset after the last one that the coordinator is known to have a state for. */
+  #persistedEndOffset: number;
+  /** The highest start offset of any write, including those with an unknown result. */
+  #sentStartOffset: number;
   #isFailing: boolean;
 
-  /** `persistedStartOffset` is -1 if the leader has chosen the start offset and must persist it. */
-  constructor(ranges: RecordRanges, persistedStartOffset: number) {
+  /** The persisted start offset is -1 if the leader has chosen the start offset and must persist it. */
+  constructor(ranges: RecordRanges, persisted: StateUpdate) {
     this.#ranges = ranges;
-    this.#persistedStartOffset = persistedStartOffset;
-    this.#isFailing = persistedStartOffset < 0;
+    this.#persistedStartOffset = persisted.startOffset;
+    this.#persistedEndOffset = endOffsetOf(persisted);
+    this.#sentStartOffset = persisted.startOffset;
+    this.#isFailing = persisted.startOffset < 0;
   }
 
   /** All offsets below this one are finished in the coordinator's state. */
@@ -39,6 +45,16 @@ export class StateChanges {
 
   get needsWrite(): boolean {
     return this.#isFailing || this.#hasAcknowledgements || this.#decided.length > 0;
+  }
+
+  /**
+   * Returns true if the coordinator's state can be the result of this leader's writes. The state epoch alone does not
+   * show that, because a group that was deleted and recreated can have the same epoch again.
+   */
+  explains(state: StateUpdate): boolean {
+    const { startOffset } = state;
+    const hasOwnStart = startOffset >= this.#persistedStartOffset && startOffset <= this.#sentStartOffset;
+    return hasOwnStart && endOffsetOf(state) >= this.#persistedEndOffset;
   }
 
   onDecided(range: RecordRange, deliveryState: number): void {
@@ -65,21 +81,29 @@ export class StateChanges {
       startOffset = this.#ranges.nextOffset(batch.lastOffset + 1);
     }
     const decided = mergeStateBatches([], this.#decided, 0);
-    this.#inFlight = { startOffset, decided, acknowledged };
+    const update = { startOffset, stateBatches: mergeStateBatches(decided, batches, startOffset) };
+    this.#inFlight = { update, decided, acknowledged };
+    this.#sentStartOffset = Math.max(this.#sentStartOffset, startOffset);
     this.#decided = [];
     this.#hasAcknowledgements = false;
-    return { startOffset, stateBatches: mergeStateBatches(decided, batches, startOffset) };
+    return update;
   }
 
   /** Returns the acknowledging ranges that the write contained. */
   endWrite({ isPersisted }: { readonly isPersisted: boolean }): readonly RecordRange[] {
-    const { startOffset, decided, acknowledged } = must(this.#inFlight, 'a state write in flight');
+    const { update, decided, acknowledged } = must(this.#inFlight, 'a state write in flight');
     this.#inFlight = undefined;
     this.#isFailing = !isPersisted;
-    if (isPersisted) this.#persistedStartOffset = startOffset;
-    else this.#decided = decided.concat(this.#decided);
+    if (isPersisted) {
+      this.#persistedStartOffset = update.startOffset;
+      this.#persistedEndOffset = Math.max(this.#persistedEndOffset, endOffsetOf(update));
+    } else this.#decided = decided.concat(this.#decided);
     return acknowledged;
   }
+}
+
+function endOffsetOf({ startOffset, stateBatches }: StateUpdate): number {
+  return Math.max(startOffset, (stateBatches.at(-1)?.lastOffset ?? -2) + 1);
 }
 
 function stateBatchOf({ firstOffset, lastOffset, deliveryCount }: RecordRange, deliveryState: number): StateBatch {

@@ -1,0 +1,209 @@
+import { DeliveryState } from '@tidelog/coordinator';
+import { describe, expect, test } from 'vitest';
+import { ShareCoreHarness, withDeadLetters, type CoreFetch } from '../../testing/share-core.ts';
+import { acknowledgement, rangesText } from '../../testing/share-member.ts';
+import type { SharePartitionConfig } from './delivery-policy.ts';
+import { maxWaitingRecords } from './waiting-limit.ts';
+
+const dayMs = 86_400_000;
+
+/** Returns a share-partition whose log has batches of the given sizes. */
+function partitionWith(batches: readonly number[], config: Partial<SharePartitionConfig> = {}) {
+  const harness = new ShareCoreHarness(config);
+  for (const size of batches) harness.append(size);
+  return { harness, fetch: (options?: CoreFetch) => rangesText(harness.fetch(options)) };
+}
+
+describe('the lock limit', () => {
+  test('counts only locked records, so one unfinished record does not stop the partition', () => {
+    const { harness, fetch } = partitionWith([1], { maxRecordLocks: 100 });
+    fetch({ memberId: 'slow' });
+    for (let first = 1; first < 5000; first += 99) {
+      harness.append(99);
+      expect(fetch()).toBe(`${first}-${first + 98}#1`);
+      harness.acknowledge(acknowledgement('ACCEPT', first, first + 98));
+    }
+    expect(harness.stored).toMatchObject({ startOffset: 0, stateBatches: [{ firstOffset: 1, lastOffset: 5049 }] });
+  });
+
+  test('KAFKA-19808: at the limit, only offsets that were read are acquired', () => {
+    const { harness, fetch } = partitionWith([50, 50, 50], { maxRecordLocks: 100 });
+    expect(fetch()).toBe('0-99#1');
+    harness.acknowledge(acknowledgement('RELEASE', 40, 99));
+    expect(fetch({ maxBatches: 1, isRecordLimit: false })).toBe('40-49#2');
+  });
+
+  test('KAFKA-19555: neither releases nor rollbacks lift a partition over its limit', () => {
+    const { harness, fetch } = partitionWith([300], { maxRecordLocks: 100 });
+    expect(fetch({ isRecordLimit: false })).toBe('0-99#1');
+    harness.submit('a', acknowledgement('RELEASE', 0, 9));
+    expect(fetch()).toBe('');
+    harness.write({ isPersisted: false });
+    harness.acknowledge(acknowledgement('RELEASE', 0, 9));
+    expect([fetch({ isRecordLimit: false }), harness.core.lockedCount]).toEqual(['0-9#2', 100]);
+  });
+});
+
+describe('acknowledgements', () => {
+  test('nothing is applied if the member does not hold one of the records', () => {
+    const { harness, fetch } = partitionWith([10]);
+    fetch({ maxRecords: 5 });
+    expect(harness.submit('a', acknowledgement('ACCEPT', 0, 1), acknowledgement('ACCEPT', 4, 5))).toBe('rejected');
+    expect(harness.submit('a', acknowledgement('ACCEPT', 0, 4))).toBe('provisional');
+    expect(harness.submit('a', acknowledgement('RELEASE', 0))).toBe('rejected');
+  });
+
+  test('a rolled back acknowledgement keeps the original lock deadline', () => {
+    const { harness, fetch } = partitionWith([1]);
+    fetch();
+    harness.submit('a', acknowledgement('ACCEPT', 0));
+    harness.advance(30_000);
+    expect(fetch()).toBe('');
+    harness.write({ isPersisted: false });
+    harness.advance(0);
+    harness.write();
+    expect(fetch()).toBe('0-0#2');
+  });
+
+  test('repeating an acknowledgement below the start offset succeeds, but a renewal reports the lost lock', () => {
+    const { harness, fetch } = partitionWith([1]);
+    fetch();
+    harness.acknowledge(acknowledgement('ACCEPT', 0));
+    expect(harness.submit('a', acknowledgement('ACCEPT', 0))).toBe('applied');
+    expect(harness.submit('a', acknowledgement('RENEW', 0))).toBe('rejected');
+  });
+
+  test('a renewal is rejected if the group disables it', () => {
+    const { harness, fetch } = partitionWith([1], { renewEnabled: false });
+    fetch();
+    expect(harness.submit('a', acknowledgement('RENEW', 0))).toBe('rejected');
+  });
+
+  test("KAFKA-19953: closing releases all of a member's records, also after another member's in the same batch", () => {
+    const { harness, fetch } = partitionWith([9]);
+    for (const memberId of ['a', 'b', 'a']) fetch({ memberId, maxRecords: 3 });
+    harness.core.releaseMember('a');
+    expect(fetch()).toBe('0-2#2 6-8#2');
+  });
+});
+
+describe('failing records', () => {
+  test('a record that kills every consumer is isolated, and only that record is archived', () => {
+    const { harness } = partitionWith([16], withDeadLetters);
+    const deliveries: string[] = [];
+    for (let acquired = harness.fetch(); acquired[0] !== undefined; acquired = harness.fetch()) {
+      const { firstOffset, lastOffset } = acquired[0];
+      if (firstOffset <= 5 && lastOffset >= 5) {
+        deliveries.push(rangesText(acquired));
+        harness.core.releaseMember('a');
+      } else harness.acknowledge(acknowledgement('ACCEPT', firstOffset, lastOffset));
+    }
+    expect(deliveries).toEqual(['0-15#1', '0-15#2', '0-15#3', '0-7#4', '5-5#5']);
+    expect(harness.core.ranges.archiving.toArray()).toMatchObject([{ firstOffset: 5, lastOffset: 5 }]);
+    expect(harness.core.lockedCount).toBe(0);
+  });
+
+  test('a record on its last delivery does not join a response that has other records', () => {
+    const { harness, fetch } = partitionWith([1], { deliveryCountLimit: 3 });
+    for (let delivery = 0; delivery < 2; delivery++) (fetch(), harness.advance(30_000));
+    harness.append(1);
+    expect([fetch({ hasOtherRecords: true }), fetch(), fetch()]).toEqual(['', '0-0#3', '1-1#1']);
+  });
+
+  test('a lowered delivery limit applies to records that are already available', () => {
+    const { harness, fetch } = partitionWith([1]);
+    for (let delivery = 0; delivery < 2; delivery++) (fetch(), harness.advance(30_000));
+    harness.configure({ deliveryCountLimit: 2 });
+    expect([fetch(), harness.core.ranges.nextOffset()]).toEqual(['', 1]);
+  });
+
+  test('the backoff doubles up to its maximum, with up to 20% jitter', () => {
+    const config = { retryBackoffMs: 1000, retryBackoffMaxMs: 3000, deliveryCountLimit: 10 };
+    const { harness, fetch } = partitionWith([1], config);
+    for (const [min, max] of [
+      [1000, 1200],
+      [2000, 2400],
+      [3000, 3000],
+    ] as const) {
+      fetch();
+      harness.acknowledge(acknowledgement('RELEASE', 0));
+      harness.advance(min - 1);
+      expect(harness.core.ranges.waitingCount).toBe(1);
+      harness.advance(max - min + 1);
+      expect(harness.core.ranges.waitingCount).toBe(0);
+    }
+  });
+
+  test('a closed session causes no backoff, and a wall clock that steps back does not prolong one', () => {
+    const { harness, fetch } = partitionWith([1], { retryBackoffMs: 1000 });
+    fetch();
+    harness.core.releaseMember('a');
+    expect(fetch()).toBe('0-0#2');
+    harness.advance(30_000);
+    expect(fetch()).toBe('');
+    harness.now.wall -= dayMs;
+    harness.advance(2400);
+    expect(fetch()).toBe('0-0#3');
+  });
+});
+
+describe('reloading', () => {
+  test('KAFKA-19954, KAFKA-19789: with the start offset inside a batch, no offset is acquired twice', () => {
+    const { harness, fetch } = partitionWith([20]);
+    const stateBatches = [
+      { firstOffset: 0, lastOffset: 6, deliveryState: DeliveryState.AVAILABLE, deliveryCount: 1 },
+      { firstOffset: 10, lastOffset: 11, deliveryState: DeliveryState.ACKNOWLEDGED, deliveryCount: 1 },
+    ];
+    harness.stored = { startOffset: 5, stateBatches };
+    harness.reload();
+    expect([fetch({ maxRecords: 3 }), fetch({ isRecordLimit: false, maxRecords: 1 }), fetch()]).toEqual([
+      '5-6#2 7-7#1',
+      '8-9#1 12-19#1',
+      '',
+    ]);
+  });
+
+  test('a state that was reset under the same state epoch is recognized', () => {
+    const { harness, fetch } = partitionWith([10]);
+    fetch();
+    harness.acknowledge(acknowledgement('ACCEPT', 0, 1), acknowledgement('ACCEPT', 5, 6));
+    const explains = (startOffset: number) => harness.core.changes.explains({ startOffset, stateBatches: [] });
+    expect(harness.core.changes.explains(harness.stored)).toBe(true);
+    expect([-1, 0, 2, 9].map(explains)).toEqual([false, false, false, false]);
+  });
+});
+
+test('offsets that compaction has removed are archived, so that the start offset moves past them', () => {
+  const { harness, fetch } = partitionWith([5, 5, 5, 5]);
+  harness.log.splice(2, 1);
+  harness.log.splice(0, 1);
+  expect(fetch()).toBe('5-9#1 15-19#1');
+  harness.acknowledge(acknowledgement('ACCEPT', 5, 9), acknowledgement('GAP', 15, 19));
+  expect(harness.stored).toEqual({ startOffset: 20, stateBatches: [] });
+});
+
+describe('delayed records', () => {
+  test('reading ahead stops at the limit of waiting records, and resumes when some are due', () => {
+    const { harness, fetch } = partitionWith([], { deliverAtTimestamp: true });
+    for (let first = 0; first < maxWaitingRecords + 3000; first += 3000) {
+      harness.append(Array.from({ length: 3000 }, (_, index) => dayMs + first + index));
+    }
+    while (!harness.core.scan.isReadAheadStopped) expect(fetch()).toBe('');
+    expect([harness.core.ranges.waitingCount, harness.core.scan.nextOffset(0)]).toEqual([maxWaitingRecords, Infinity]);
+    harness.advance(dayMs + 9);
+    expect(fetch()).toBe('0-9#1');
+    expect([harness.core.ranges.waitingCount, harness.core.ranges.unread.nextOffset()]).toEqual([
+      maxWaitingRecords,
+      maxWaitingRecords + 10,
+    ]);
+  });
+
+  test('turning off share.deliver.at.timestamp makes them available', () => {
+    const { harness, fetch } = partitionWith([], { deliverAtTimestamp: true });
+    harness.append([dayMs, 0]);
+    expect(fetch()).toBe('1-1#1');
+    harness.configure({ deliverAtTimestamp: false });
+    harness.advance(0);
+    expect(fetch()).toBe('0-0#1');
+  });
+});

@@ -1,0 +1,177 @@
+import { DeliveryState } from '@tidelog/coordinator';
+import { SeededRandom } from '@tidelog/core';
+import { DeleteRecords, type Record as LogRecord } from '@tidelog/protocol';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { until } from '../testing/client.ts';
+import { ShareBroker, type TestQueue } from '../testing/share-broker.ts';
+import { acknowledgement } from '../testing/share-member.ts';
+
+let broker: ShareBroker;
+beforeAll(async () => void (broker = await ShareBroker.start()));
+afterEach(() => broker.disconnectAll());
+afterAll(() => broker.stop());
+
+const enabled = { 'errors.deadletterqueue.group.enable': true };
+const topicKey = 'errors.deadletterqueue.topic.name';
+const copyKey = 'errors.deadletterqueue.copy.record.enable';
+
+/** Creates a queue that copies its dead letters to `dlq.<name>`, and that topic unless `configs` is undefined. */
+async function queueWith(configs: Readonly<Record<string, number | boolean>> | undefined, group = {}) {
+  const queue = await broker.createQueue();
+  const topic = `dlq.${queue.name}`;
+  broker.configure('GROUP', queue.name, { [topicKey]: topic, [copyKey]: true, ...group });
+  if (configs !== undefined) await broker.createTopic(topic, { configs });
+  return { queue, topic };
+}
+
+async function reject(queue: TestQueue, lastOffset: number): Promise<void> {
+  const member = queue.member('a');
+  await member.fetch({ maxRecords: lastOffset + 1 });
+  expect(await member.acknowledge(acknowledgement('REJECT', 0, lastOffset))).toBe('NONE');
+}
+
+/** Lets retries happen until no record is archiving, and returns the dead letters. */
+async function deadLetters(queue: TestQueue): Promise<LogRecord[]> {
+  await broker.time.runUntil(
+    until(() => queue.stats?.archiving === 0, 'the dead letters'),
+    20,
+  );
+  return broker.records(`dlq.${queue.name}`);
+}
+
+function headersOf({ headers }: LogRecord): Record<string, string> {
+  return Object.fromEntries(headers.map(({ key, value }) => [String(key).replace('__dlq.errors', ''), String(value)]));
+}
+
+function failure(queue: TestQueue, text: string): Promise<void> {
+  return broker.time.runUntil(
+    until(() => queue.stats?.deadLetterError?.includes(text) === true, text),
+    20,
+  );
+}
+
+test("a dead letter has the record's key, value and headers, and the headers of KIP-1191", async () => {
+  const { queue } = await queueWith(enabled);
+  const headers = [
+    { key: 'trace', value: Buffer.from('t1') },
+    { key: '__dlq.errors.offset', value: Buffer.from('from an earlier failure') },
+  ];
+  await queue.add([{ key: Buffer.from('k'), value: Buffer.from('v'), headers }, {}], { codec: 'lz4' });
+  await reject(queue, 0);
+  const letters = await deadLetters(queue);
+  expect(letters.map((one) => [String(one.key), String(one.value), one.headers.length, headersOf(one)])).toEqual([
+    [
+      'k',
+      'v',
+      7,
+      {
+        trace: 't1',
+        '.topic': queue.name,
+        '.partition': '0',
+        '.offset': '0',
+        '.group': queue.name,
+        '.delivery.count': '1',
+        '.message': 'The record was rejected by a consumer.',
+      },
+    ],
+  ]);
+  expect(queue.stats?.startOffset).toBe(1);
+});
+
+test('a record that kills every worker becomes a dead letter, which has no copy by default', async () => {
+  const { queue } = await queueWith(enabled, { [copyKey]: null, 'share.delivery.count.limit': 2 });
+  await queue.add(1);
+  for (const id of ['a', 'b']) {
+    const worker = queue.member(id);
+    await worker.fetch();
+    worker.disconnect();
+  }
+  expect((await deadLetters(queue)).map((letter) => [letter.value, headersOf(letter)['.message']])).toEqual([
+    [null, 'The record reached the delivery count limit of 2.'],
+  ]);
+});
+
+test('records stay archiving without a lock, also across a leader change, until the topic accepts them', async () => {
+  const { queue, topic } = await queueWith(undefined, { 'share.partition.max.record.locks': 100 });
+  await queue.add(200);
+  await reject(queue, 99);
+  await failure(queue, 'the topic does not exist');
+  expect((await queue.persisted()).stateBatches).toMatchObject([
+    { lastOffset: 99, deliveryState: DeliveryState.ARCHIVING },
+  ]);
+  await queue.elect();
+  expect(await queue.member('b').fetch()).toBe('100-199#1');
+  await broker.createTopic(topic);
+  await failure(queue, 'needs errors.deadletterqueue.group.enable=true');
+  broker.configure('TOPIC', topic, enabled);
+  expect(await deadLetters(queue)).toHaveLength(100);
+});
+
+test('a topic without the required prefix is not written, and removing the setting archives the records', async () => {
+  const { queue } = await queueWith(undefined, { [topicKey]: 'payments' });
+  await broker.createTopic('payments', { configs: enabled });
+  await queue.add(1);
+  await reject(queue, 0);
+  await failure(queue, 'errors.deadletterqueue.topic.name.prefix');
+  broker.configure('GROUP', queue.name, { [topicKey]: null });
+  await broker.time.runUntil(
+    until(() => queue.stats?.startOffset === 1, 'the record to be archived'),
+    100,
+  );
+  expect(await broker.records('payments')).toEqual([]);
+});
+
+test('a missing topic is created if errors.deadletterqueue.auto.create.topics.enable is set', async () => {
+  const key = 'errors.deadletterqueue.auto.create.topics.enable';
+  broker.configure('BROKER', '', { [key]: true });
+  const { queue, topic } = await queueWith(undefined);
+  await queue.add(1);
+  await reject(queue, 0);
+  const { requestedTopics } = broker.standalone;
+  await until(() => requestedTopics.length > 0, 'CreateTopics');
+  expect(requestedTopics[0]).toMatchObject({
+    name: topic,
+    configs: [{ name: Object.keys(enabled)[0], value: 'true' }],
+  });
+  broker.configure('BROKER', '', { [key]: null });
+});
+
+test('KAFKA-20771: dead letters respect max.message.bytes, by splitting, compressing or omitting the copy', async () => {
+  const { queue } = await queueWith({ ...enabled, 'max.message.bytes': 2000 });
+  const random = new SeededRandom(1);
+  const values = [random.bytes(900), random.bytes(900), Buffer.alloc(5000), random.bytes(5000), random.bytes(900)];
+  await queue.add(values.map((value) => ({ value })));
+  await reject(queue, 4);
+  const letters = await deadLetters(queue);
+  expect(letters.map(({ value }) => value?.length)).toEqual([900, 900, 5000, undefined, 900]);
+  expect(headersOf(letters[3] as LogRecord)['.message']).toContain('max.message.bytes (2000)');
+});
+
+test('KAFKA-20723: a batch is decompressed only up to a limit', async () => {
+  const { queue } = await queueWith(enabled);
+  const value = Buffer.alloc(1_000_000);
+  await queue.add([{}, ...Array.from({ length: 34 }, () => ({ value }))], { codec: 'zstd', level: 1 });
+  await reject(queue, 0);
+  expect((await deadLetters(queue)).map((letter) => [letter.value, headersOf(letter)['.message']])).toEqual([
+    [null, expect.stringContaining('its batch cannot be decompressed')],
+  ]);
+});
+
+test('a record that is deleted while it is archiving still gets a dead letter', async () => {
+  const { queue, topic } = await queueWith(undefined);
+  await queue.add(2);
+  await reject(queue, 1);
+  const topics = [{ name: queue.name, partitions: [{ partitionIndex: 0, offset: 1 }] }];
+  await broker.standalone.request(DeleteRecords, { topics, timeoutMs: 5000 });
+  await broker.createTopic(topic, { configs: enabled });
+  expect((await deadLetters(queue)).map(({ value }) => value?.toString())).toEqual([undefined, 'job']);
+});
+
+test('with share.version 1, a rejected record is archived without a dead letter', async () => {
+  const { queue, topic } = await queueWith(enabled);
+  broker.standalone.commit({ type: 'featureLevel', name: 'share.version', featureLevel: 1 });
+  await queue.add(1);
+  await reject(queue, 0);
+  expect([(await queue.persisted()).startOffset, await broker.records(topic)]).toEqual([1, []]);
+  broker.standalone.commit({ type: 'featureLevel', name: 'share.version', featureLevel: 2 });
+});
