@@ -69,7 +69,7 @@ export function brokerHandlers(parts: BrokerParts): BoundHandler[] {
     ...metadataHandlers(parts),
     ...forwardedHandlers({ ...parts, nodeId: parts.config.nodeId }),
     ...groupHandlers({ coordinator, authorizer, log, shareState: parts.shareState }),
-    ...shareHandlers({ ...parts, log }),
+    ...shareHandlers({ ...parts, coordinator, log }),
     ...shareStateHandlers({ coordinator: parts.shareState.coordinator, authorizer, image: () => parts.replicas.image }),
     ...transactionHandlers({ ...parts, log, offsetsTopic: offsetsTopicSpec(config.internalTopics) }),
   ];

@@ -94,6 +94,8 @@ const differences = `## Deliberate differences
   while its assignments carry user data, but the conversion stops the application in either case.
 - **\`__share_group_state\` has fewer than three replicas by default** if \`offsets.topic.replication.factor\` is lower.
   With Kafka's default, share groups never start on a small cluster.
+- **ShareFetch** counts only locked records against \`share.partition.max.record.locks\`, never exceeds that limit, and
+  never acquires transaction markers. See [Share groups](design/share-groups.md).
 - **WriteShareGroupState** ignores \`DeliveryCompleteCount\`, which the coordinator derives from the state batches. It
   also fences a state epoch that is higher than the stored one, because that epoch belongs to a deleted group.
 - **A record timestamp more than 270,000 years from 1970** can fail with \`INVALID_TIMESTAMP\`, because JavaScript

@@ -8,13 +8,12 @@ import {
   ProtocolError,
   RecordCursor,
 } from '@tidelog/protocol';
+import type { Replica } from '../replication/replica.ts';
 import type { DeadLetterBatch, FailedRecord } from './core/dead-letter-batch.ts';
 import type { RangeSet } from './core/record-ranges.ts';
 import type { ShareBatch, ShareLog } from './share-log.ts';
 
 const readBytes = 256 * 1024;
-/** The records of a batch that decompresses to more than this are not copied. */
-const maxDecompressedBytes = 32 * 1024 * 1024;
 const deleted = 'it has been deleted from the log';
 
 /** Adds letters without a copy of the record, for the archiving offsets between the inclusive bounds. */
@@ -32,8 +31,11 @@ export function addReferences(
 export async function copyRecords(
   letters: DeadLetterBatch,
   archiving: RangeSet,
-  { log, logStartOffset }: { readonly log: ShareLog; readonly logStartOffset: number },
+  { log, replica }: { readonly log: ShareLog; readonly replica: Replica },
 ): Promise<Buffer | string> {
+  const { logStartOffset } = replica;
+  // The limit of Produce, so that every batch can be copied unless the operator has lowered the limit since.
+  const maxBytes = replica.log?.config.maxDecompressedBatchBytes ?? 0;
   const from = archiving.nextOffset();
   if (from < logStartOffset) {
     addReferences(letters, archiving, { from, to: logStartOffset - 1, reason: deleted });
@@ -46,7 +48,7 @@ export async function copyRecords(
   let next = from;
   for (const batch of batches) {
     if (archiving.nextOffset(next) > batch.lastOffset) continue;
-    const cursor = await cursorOf(batch);
+    const cursor = await cursorOf(batch, maxBytes);
     const isComplete = addBatch(letters, { batch, cursor, offsets: offsetsOf(archiving, next, batch.lastOffset) });
     // The letters refer to the decompressed bytes, so a second compressed batch would add to the memory in use.
     if (!isComplete || batch.header.codec !== 'none') break;
@@ -67,13 +69,13 @@ function* offsetsOf(archiving: RangeSet, from: number, to: number): Generator<Ar
 }
 
 /** Returns the reason instead if the batch cannot be decompressed. */
-async function cursorOf({ header, bytes }: ShareBatch): Promise<RecordCursor | string> {
+async function cursorOf({ header, bytes }: ShareBatch, maxBytes: number): Promise<RecordCursor | string> {
   const { codec, sizeInBytes, recordCount } = header;
   if (codec === 'unknown') return 'its batch has an unknown compression codec';
   const payload = bytes.contiguous(batchHeaderLength, sizeInBytes - batchHeaderLength);
   if (codec === 'none' || recordCount === 0) return new RecordCursor(payload, header);
   try {
-    return new RecordCursor(await decompressAsync(codec, payload, maxDecompressedBytes), header);
+    return new RecordCursor(await decompressAsync(codec, payload, maxBytes), header);
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
     return `its batch cannot be decompressed (${error.message})`;

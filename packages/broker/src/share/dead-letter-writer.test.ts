@@ -150,7 +150,11 @@ test('KAFKA-20771: dead letters respect max.message.bytes, by splitting, compres
 test('KAFKA-20723: a batch is decompressed only up to a limit', async () => {
   const { queue } = await queueWith(enabled);
   const value = Buffer.alloc(1_000_000);
+  broker.configure('BROKER', '', { 'max.decompressed.message.bytes': 64_000_000 });
+  await until(() => queue.replica.log?.config.maxDecompressedBatchBytes === 64_000_000, 'the higher limit');
   await queue.add([{}, ...Array.from({ length: 34 }, () => ({ value }))], { codec: 'zstd', level: 1 });
+  broker.configure('BROKER', '', { 'max.decompressed.message.bytes': null });
+  await until(() => queue.replica.log?.config.maxDecompressedBatchBytes !== 64_000_000, 'the default limit');
   await reject(queue, 0);
   expect((await deadLetters(queue)).map((letter) => [letter.value, headersOf(letter)['.message']])).toEqual([
     [null, expect.stringContaining('its batch cannot be decompressed')],

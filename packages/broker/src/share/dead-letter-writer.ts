@@ -19,7 +19,7 @@ import { addReferences, copyRecords } from './dead-letter-source.ts';
 import { sleep, type ShareDeps } from './share-deps.ts';
 import { ShareLog } from './share-log.ts';
 
-export interface DeadLetterDeps extends ShareDeps {
+export interface DeadLetterServices {
   readonly peers: PeerConnections;
   readonly topicCreation: TopicCreation;
   readonly logConfigOf: (topic: string) => LogConfig;
@@ -47,12 +47,12 @@ const firstLoggedRetryMs: Millis = 400;
 const maxRetryMs: Millis = 5000;
 
 export class DeadLetterWriter {
-  readonly #deps: DeadLetterDeps;
+  readonly #deps: ShareDeps & DeadLetterServices;
   readonly #connections = new Map<number, PeerConnection>();
   /** Records are copied for one share-partition at a time, which bounds the memory for decompression. */
   #copying: Promise<unknown> = Promise.resolve();
 
-  constructor(deps: DeadLetterDeps) {
+  constructor(deps: ShareDeps & DeadLetterServices) {
     this.#deps = deps;
   }
 
@@ -136,7 +136,7 @@ export class DeadLetterWriter {
       return letters.build();
     }
     const copied = this.#copying.then(() => {
-      return copyRecords(letters, archiving, { log, logStartOffset: source.replica.logStartOffset });
+      return copyRecords(letters, archiving, { log, replica: source.replica });
     });
     this.#copying = copied;
     return copied;

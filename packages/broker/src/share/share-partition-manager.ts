@@ -11,12 +11,13 @@ import type { BrokerConfig } from '../broker-config.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { SharePartitionConfig } from './core/delivery-policy.ts';
 import { WaitingLimit } from './core/waiting-limit.ts';
-import { DeadLetterWriter, type DeadLetterDeps } from './dead-letter-writer.ts';
+import { DeadLetterWriter, type DeadLetterServices } from './dead-letter-writer.ts';
 import type { ShareDeps } from './share-deps.ts';
 import { ShareMetrics, type SharePartitionStats } from './share-metrics.ts';
 import { SharePartition } from './share-partition.ts';
 
-export interface SharePartitionManagerOptions extends Omit<DeadLetterDeps, 'log' | 'metrics' | 'waitingLimit'> {
+export interface SharePartitionManagerOptions
+  extends DeadLetterServices, Pick<ShareDeps, 'world' | 'replicas' | 'remoteReads' | 'persister'> {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly config: Pick<BrokerConfig, 'nodeId' | 'staticConfig' | 'maxShareWaitingRecords'>;

@@ -1,10 +1,10 @@
 /** The parts that ShareFetch and ShareAcknowledge have in common: request checks, acknowledgements and leader hints. */
-import { shareVersionOf } from '@tidelog/coordinator';
-import type { RateLimitedLog } from '@tidelog/core';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode, SessionEpoch, type RequestOf, type ShareAcknowledge } from '@tidelog/protocol';
-import type { Authorizer, ClientQuotas } from '@tidelog/security';
-import { authorizeGroup, authorizeTopic } from '../api/groups/group-authorization.ts';
+import type { ClientQuotas } from '@tidelog/security';
+import { authorizeTopic } from '../api/groups/group-authorization.ts';
+import type { GroupDeps } from '../api/groups/group-deps.ts';
+import { accessError, errorFields } from '../api/share-groups/share-errors.ts';
 import type { LeaderHint, LeaderHints } from '../leader-hints.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
@@ -13,13 +13,11 @@ import type { SharePartitionManager } from './share-partition-manager.ts';
 import { notAcquired, type AcknowledgeOutcome } from './share-partition.ts';
 import { keyOf, type ShareMember, type ShareSessions, type TopicIdPartition } from './share-sessions.ts';
 
-export interface ShareRequestDeps {
+export interface ShareRequestDeps extends GroupDeps {
   readonly replicas: Replicas;
   readonly shares: SharePartitionManager;
   readonly sessions: ShareSessions;
-  readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
-  readonly log: RateLimitedLog;
   /** fetch.max.bytes */
   readonly fetchMaxBytes: number;
 }
@@ -60,14 +58,10 @@ export function checkRequest(
   { groupId, memberId, topics, shareSessionEpoch }: ShareRequest,
   context: RequestContext,
 ): ShareMember | ErrorResponse {
-  const { replicas, authorizer } = deps;
-  if (shareVersionOf(replicas.image) < 1) {
-    return errorResponse(ErrorCode.UNSUPPORTED_VERSION, 'share groups are disabled: the share.version feature is 0');
-  }
+  const { replicas } = deps;
   if (groupId === null || groupId === '') return invalidRequest(deps, context, 'the group ID is empty');
-  if (!authorizeGroup(authorizer, context, { operation: 'READ', groupId })) {
-    return errorResponse(ErrorCode.GROUP_AUTHORIZATION_FAILED);
-  }
+  const { errorCode, errorMessage } = errorFields(accessError(deps, context, { operation: 'READ', groupId }));
+  if (errorCode !== ErrorCode.NONE) return errorResponse(errorCode, errorMessage);
   if (memberId === null || memberId === '') return invalidRequest(deps, context, 'the member ID is empty');
   if (shareSessionEpoch < SessionEpoch.NONE) return errorResponse(ErrorCode.INVALID_SHARE_SESSION_EPOCH);
   const count = topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
