@@ -38,6 +38,8 @@ const otherNames: Readonly<Record<string, readonly string[]>> = {
   maxRequestBytes: ['maxrequestsize'],
   deliveryTimeoutMs: ['retry', 'retries', 'messagetimeoutms'],
   partitions: ['numpartitions'],
+  maxRecords: ['maxpollrecords'],
+  acknowledgement: ['shareacknowledgementmode'],
   assignment: ['replicaassignment'],
 };
 
@@ -66,6 +68,13 @@ export function checkAtLeast(name: string, value: unknown, least: number): void 
   if (value === undefined || (typeof value === 'number' && value >= least)) return;
   const shown = typeof value === 'number' ? value : JSON.stringify(value);
   throw new KafkaError('INVALID_ARGUMENT', `Invalid ${name} ${shown}: expected a number of at least ${least}`);
+}
+
+/** Throws INVALID_ARGUMENT unless the option is undefined or a 32-bit integer of at least `least`. */
+export function checkInteger(name: string, value: unknown, least: number): void {
+  checkAtLeast(name, value, least);
+  if (typeof value !== 'number' || (value | 0) === value) return;
+  throw new KafkaError('INVALID_ARGUMENT', `Invalid ${name} ${value}: expected an integer from ${least} to 2147483647`);
 }
 
 function closestName(given: string, names: readonly string[]): string | undefined {

@@ -133,6 +133,23 @@ export type { Assignor, RawAssignor, MemberSubscription, RawSubscription } from 
 export { range } from './consumer/core/assignors/range.ts';
 export { roundRobin } from './consumer/core/assignors/round-robin.ts';
 export { cooperativeSticky, sticky } from './consumer/core/assignors/sticky.ts';
+export { ShareConsumer } from './share/share-consumer.ts';
+export type { ShareMessage } from './share/share-message.ts';
+export type {
+  CloseOptions,
+  ShareConsumerOptions,
+  ShareMessageOf,
+  ShareRunOptions,
+  ShareTopic,
+} from './share/options.ts';
+export type { Queue, DeadJob, QueueCounts } from './queue/queue.ts';
+export type { Worker } from './queue/worker.ts';
+export type { AddOptions, Job, JobHandler, QueueOptions, WorkerOptions } from './queue/options.ts';
+export type { RedriveOptions } from './queue/dead-jobs.ts';
+export type { Delay } from './queue/core/due-time.ts';
+export type { JobBackoff } from './queue/core/retry-policy.ts';
+export { RetryLater, UnrecoverableError } from './queue/core/job-errors.ts';
+export { queueNames, queueTopics, type QueueTopics } from './queue/core/names.ts';
 export { bytes, double, int32, int64, json, nullable, string, type Serde, type SerdeContext } from './serde/serde.ts';
 export {
   confluentRegistry,

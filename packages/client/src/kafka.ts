@@ -11,7 +11,12 @@ import { Consumer } from './consumer/consumer.ts';
 import type { ConsumerOptions, MessageOf, TopicSelector } from './consumer/options.ts';
 import type { ProducerOptions } from './producer/options.ts';
 import { Producer } from './producer/producer.ts';
+import type { QueueOptions } from './queue/options.ts';
+import { QueueClient } from './queue/queue-client.ts';
+import { Queue } from './queue/queue.ts';
 import { mechanismOf, type SaslOptions } from './sasl.ts';
+import type { ShareConsumerOptions, ShareMessageOf, ShareTopic } from './share/options.ts';
+import { ShareConsumer } from './share/share-consumer.ts';
 import { ClientMetrics, type Prometheus } from './telemetry/metrics.ts';
 import { tlsOf, type TlsOptions } from './tls.ts';
 
@@ -128,6 +133,7 @@ export class Kafka implements AsyncDisposable {
   readonly #metrics: ClientMetrics | undefined;
   /** The producers and consumers that have not been closed yet. */
   readonly #open = new Set<AsyncDisposable>();
+  #queues: QueueClient | undefined;
 
   /**
    * Creates a client from options or from the bootstrap addresses. Opens no connection.
@@ -200,15 +206,53 @@ export class Kafka implements AsyncDisposable {
   }
 
   /**
-   * Closes all consumers, then flushes and closes all producers, then closes the connections. A handler may await
-   * it; see `Consumer.close`.
+   * Creates a share consumer (KIP-932). It connects and joins its group when the application first reads from it.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` if an option is unknown or invalid, or `topics` is empty.
+   * @example
+   * ```ts
+   * const consumer = kafka.shareConsumer({ group: 'mailer', topics: ['emails'] });
+   * await consumer.run(async ({ value }) => await send(value), { concurrency: 20 });
+   * ```
+   */
+  shareConsumer<Choice extends ShareTopic>(
+    options: ShareConsumerOptions<Choice>,
+  ): ShareConsumer<ShareMessageOf<Choice>> {
+    const consumer = new ShareConsumer<ShareMessageOf<Choice>>(this.cluster, options, () => {
+      this.#open.delete(consumer);
+    });
+    this.#open.add(consumer);
+    return consumer;
+  }
+
+  /**
+   * Returns a handle for a job queue. Sends no request; the first `add` or `work` creates the queue on the cluster.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` if the name or an option is invalid.
+   * @example
+   * ```ts
+   * const emails = kafka.queue('emails', { value: json<Email>() });
+   * await emails.add({ to: 'ada@example.com' });
+   * emails.work(({ value }) => send(value));
+   * ```
+   */
+  queue<Value = unknown>(name: string, options: QueueOptions<Value> = {}): Queue<Value> {
+    this.#queues ??= new QueueClient(this.cluster, this.admin);
+    this.#open.add(this.#queues);
+    return new Queue(this.#queues, name, options);
+  }
+
+  /**
+   * Closes all consumers and queue workers, then flushes and closes all producers, then closes the connections. A
+   * handler may await it; see `Consumer.close`.
    *
    * @throws {KafkaError} After closing everything, if a record passed to `enqueue` was not delivered.
    */
   async close(): Promise<void> {
     const end = (some: readonly AsyncDisposable[]) => Promise.allSettled(some.map((one) => one[Symbol.asyncDispose]()));
+    const readers = [...this.#open].filter((one) => one instanceof Consumer || one instanceof ShareConsumer);
     // Close consumers first, because their running handlers may still produce.
-    const consumers = await end([...this.#open].filter((one) => one instanceof Consumer));
+    const consumers = await end([...readers, ...(this.#queues?.workers ?? [])]);
     const others = await end([...this.#open]);
     this.cluster.close();
     for (const one of [...consumers, ...others]) if (one.status === 'rejected') throw one.reason;

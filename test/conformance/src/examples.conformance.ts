@@ -20,6 +20,14 @@ test('exactly-once', async () => {
   ]);
 });
 
+test('job-queue', async () => {
+  expect((await runExample('job-queue')).trim().split('\n').sort()).toEqual([
+    'dead letter for carol: invalid address',
+    'sent to alice@example.com in attempt 1',
+    'sent to bob@example.com in attempt 2',
+  ]);
+});
+
 test('browser-push', async () => {
   const [port] = await freePorts(1);
   const example = startExample('browser-push', { PORT: String(port) });

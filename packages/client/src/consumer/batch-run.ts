@@ -154,7 +154,7 @@ export class BatchRun {
       let message: AnyMessage | undefined;
       const failure = await this.#failures.retry(lease, error, async () => {
         call.onProgress();
-        message = await messageOf(lease.buffer, record);
+        message = await messageOf(lease.buffer.source, record);
       });
       if (failure !== undefined) await this.#failures.recover(lease, record, failure);
       call.onProgress();

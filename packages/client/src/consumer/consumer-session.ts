@@ -1,24 +1,41 @@
-/** Group membership with the consumer protocol (KIP-848). Executes the effects of the ConsumerMember state machine. */
-import { Driver, randomUuid, type Millis } from '@tidelog/core';
-import { ConsumerGroupHeartbeat } from '@tidelog/protocol';
+/**
+ * Group membership with the consumer protocol (KIP-848), or in a share group. Executes the effects of the
+ * ConsumerMember state machine.
+ */
+import { Driver, randomUuid, type Millis, type Uuid } from '@tidelog/core';
+import { ConsumerGroupHeartbeat, type ShareGroupHeartbeat } from '@tidelog/protocol';
 import { CoordinatorChannel, type Session, type SessionHost } from './coordinator-channel.ts';
 import { ConsumerMember, type ConsumerMemberEffect, type ConsumerMemberInput } from './core/consumer-member.ts';
 
 const resolveDelayMs: Millis = 100;
 
+interface HeartbeatOptions {
+  /** ShareGroupHeartbeat has the same response, and ignores the request fields that it does not have. */
+  readonly api?: typeof ConsumerGroupHeartbeat | typeof ShareGroupHeartbeat;
+  readonly memberId?: Uuid;
+}
+
 export class ConsumerSession implements Session {
+  readonly #api: NonNullable<HeartbeatOptions['api']>;
   readonly #host: SessionHost;
   readonly #channel: CoordinatorChannel;
   readonly #driver: Driver<ConsumerMemberInput, ConsumerMemberEffect>;
   #topics: readonly string[] = [];
   #isResolving = false;
 
-  constructor(host: SessionHost) {
+  constructor(host: SessionHost, { api = ConsumerGroupHeartbeat, memberId }: HeartbeatOptions = {}) {
+    this.#api = api;
     this.#host = host;
     this.#channel = new CoordinatorChannel(host);
     const { groupId, instanceId, rackId, rebalanceTimeoutMs, cluster } = host;
     const { world } = cluster;
-    const identity = { groupId, instanceId, rackId, rebalanceTimeoutMs, memberId: randomUuid(world.random) };
+    const identity = {
+      groupId,
+      instanceId,
+      rackId,
+      rebalanceTimeoutMs,
+      memberId: memberId ?? randomUuid(world.random),
+    };
     this.#driver = new Driver({
       world,
       core: new ConsumerMember({ ...identity, serverAssignor: null, random: world.random }),
@@ -56,7 +73,7 @@ export class ConsumerSession implements Session {
     const driver = this.#driver;
     switch (effect.kind) {
       case 'heartbeat':
-        return this.#channel.send(ConsumerGroupHeartbeat, effect.request, {
+        return this.#channel.send(this.#api, effect.request, {
           onResponse: (response) => driver.submit({ kind: 'heartbeatResponse', response }),
           onNoResponse: () => driver.submit({ kind: 'noResponse' }),
         });

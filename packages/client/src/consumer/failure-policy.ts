@@ -95,7 +95,7 @@ export class FailurePolicy {
     const { handlers, options } = this.#runtime;
     const report = this.#options.onFailed ?? (error instanceof DeserializationError ? options.onInvalid : undefined);
     if (report === undefined && this.#deadLetters === undefined) throw error;
-    const failed = { ...bytesOf(lease.buffer, record), attempts };
+    const failed = { ...bytesOf(lease.buffer.source, record), attempts };
     if (report !== undefined) {
       const call = handlers.begin(lease);
       // The message is not processed until it is in the dead-letter topic.

@@ -29,7 +29,7 @@ export type InvalidRecordHandler = (error: unknown, record: BatchRecord) => Prom
 export function reportTo(onInvalid: InvalidMessageHandler | undefined, buffer: PartitionBuffer): InvalidRecordHandler {
   return async (error, record) => {
     if (onInvalid === undefined) throw error;
-    await onInvalid(error, bytesOf(buffer, record));
+    await onInvalid(error, bytesOf(buffer.source, record));
     return undefined;
   };
 }
@@ -45,7 +45,7 @@ export async function messagesOf(
   for (const record of records) {
     if (++count % recordsPerCheck === 0 && slice.isOver) await slice.next();
     try {
-      const message = messageOf(buffer, record);
+      const message = messageOf(buffer.source, record);
       messages.push(message instanceof Promise ? await message : message);
     } catch (error) {
       const message = await onInvalid(error, record);

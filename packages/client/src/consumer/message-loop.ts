@@ -75,7 +75,7 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
   #deliver(delivery: Delivery, record: BatchRecord): Promise<Result<M>> {
     delivery.call.currentOffset = record.offset;
     try {
-      const message = messageOf(delivery.lease.buffer, record) as M | Promise<M>;
+      const message = messageOf(delivery.lease.buffer.source, record) as M | Promise<M>;
       if (!(message instanceof Promise)) return Promise.resolve({ done: false, value: message });
       return message.then(
         (value) => ({ done: false, value }),
@@ -99,7 +99,7 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
       if (next === undefined) return await this.#nextLease();
       call.currentOffset = next.offset;
       try {
-        return { done: false, value: (await messageOf(lease.buffer, next)) as M };
+        return { done: false, value: (await messageOf(lease.buffer.source, next)) as M };
       } catch (failure) {
         [record, error] = [next, failure];
       }

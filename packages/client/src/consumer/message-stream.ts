@@ -107,7 +107,7 @@ export class ConsumerStream extends Readable {
       const ack = this.#track(lease);
       let message: Message<unknown, unknown>;
       try {
-        const reading = messageOf(lease.buffer, lease.records[0]);
+        const reading = messageOf(lease.buffer.source, lease.records[0]);
         message = reading instanceof Promise ? await reading : reading;
       } catch (error) {
         await reportTo(runtime.options.onInvalid, lease.buffer)(error, lease.records[0]);

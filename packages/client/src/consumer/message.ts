@@ -3,7 +3,33 @@ import type { BatchRecord } from '@tidelog/protocol';
 import { KafkaError } from '../kafka-error.ts';
 import { MessageHeaders, noHeaders } from '../message-headers.ts';
 import { sourcePartition } from '../producer/record.ts';
-import type { PartitionBuffer } from './partition-buffer.ts';
+import { textParserOf, type SerdeContext } from '../serde/serde.ts';
+import type { TypedTopic } from '../serde/topic.ts';
+
+/** The partition that records come from, with everything needed to deserialize them. */
+export interface RecordSource {
+  readonly topic: TypedTopic<unknown, unknown>;
+  readonly partition: number;
+  /** `<topic>-<partition>`, for messages and map keys. */
+  readonly name: string;
+  readonly keyContext: SerdeContext;
+  readonly valueContext: SerdeContext;
+  /** The fast-path parsers of text-based serdes. Undefined for serdes that need a Buffer. */
+  readonly parseKey: ((text: string) => unknown) | undefined;
+  readonly parseValue: ((text: string) => unknown) | undefined;
+}
+
+export function recordSourceOf(topic: TypedTopic<unknown, unknown>, partition: number): RecordSource {
+  return {
+    topic,
+    partition,
+    name: `${topic.name}-${partition}`,
+    keyContext: { topic: topic.name, part: 'key' },
+    valueContext: { topic: topic.name, part: 'value' },
+    parseKey: textParserOf(topic.key),
+    parseValue: textParserOf(topic.value),
+  };
+}
 
 /**
  * A consumed record. The key and value have the types of the topic's serdes, or are bytes for an untyped topic. A
@@ -36,15 +62,15 @@ class ReceivedMessage implements Message<unknown, unknown> {
   readonly headers: MessageHeaders;
   readonly [sourcePartition]: number;
 
-  constructor(buffer: PartitionBuffer, record: BatchRecord, key: unknown, value: unknown) {
-    this.topic = buffer.topic.name;
-    this.partition = buffer.partition;
+  constructor(source: RecordSource, record: BatchRecord, key: unknown, value: unknown) {
+    this.topic = source.topic.name;
+    this.partition = source.partition;
     this.offset = record.offset;
     this.timestamp = record.timestamp;
     this.key = key;
     this.value = value;
     this.headers = record.headerCount === 0 ? noHeaders : new MessageHeaders(record);
-    this[sourcePartition] = buffer.partition;
+    this[sourcePartition] = source.partition;
   }
 }
 
@@ -66,8 +92,8 @@ export class DeserializationError extends KafkaError {
 export type InvalidMessageHandler = (error: unknown, message: Message) => void | Promise<void>;
 
 /** Returns the record as a message without deserializing its key and value. */
-export function bytesOf(buffer: PartitionBuffer, record: BatchRecord): Message {
-  return new ReceivedMessage(buffer, record, record.key, record.value) as Message;
+export function bytesOf(source: RecordSource, record: BatchRecord): Message {
+  return new ReceivedMessage(source, record, record.key, record.value) as Message;
 }
 
 /**
@@ -75,30 +101,30 @@ export function bytesOf(buffer: PartitionBuffer, record: BatchRecord): Message {
  * serde fails.
  */
 export function messageOf(
-  buffer: PartitionBuffer,
+  source: RecordSource,
   record: BatchRecord,
 ): Message<unknown, unknown> | Promise<Message<unknown, unknown>> {
   try {
-    const key = keyOf(buffer, record);
-    const value = valueOf(buffer, record);
+    const key = keyOf(source, record);
+    const value = valueOf(source, record);
     if (!(key instanceof Promise) && !(value instanceof Promise))
-      return new ReceivedMessage(buffer, record, key, value);
+      return new ReceivedMessage(source, record, key, value);
     const reject = (cause: unknown): never => {
-      throw new DeserializationError(`offset ${record.offset} of ${buffer.name}`, { cause, isAsynchronous: true });
+      throw new DeserializationError(`offset ${record.offset} of ${source.name}`, { cause, isAsynchronous: true });
     };
-    return Promise.all([key, value]).then((both) => new ReceivedMessage(buffer, record, ...both), reject);
+    return Promise.all([key, value]).then((both) => new ReceivedMessage(source, record, ...both), reject);
   } catch (cause) {
-    throw new DeserializationError(`offset ${record.offset} of ${buffer.name}`, { cause, isAsynchronous: false });
+    throw new DeserializationError(`offset ${record.offset} of ${source.name}`, { cause, isAsynchronous: false });
   }
 }
 
-function keyOf({ topic, keyContext, parseKey }: PartitionBuffer, record: BatchRecord): unknown {
+function keyOf({ topic, keyContext, parseKey }: RecordSource, record: BatchRecord): unknown {
   const { memory, keyAt, keyLength } = record;
   if (keyLength < 0 || parseKey === undefined) return topic.key.deserialize(record.key, keyContext);
   return parseKey(memory.toString('utf8', keyAt, keyAt + keyLength));
 }
 
-function valueOf({ topic, valueContext, parseValue }: PartitionBuffer, record: BatchRecord): unknown {
+function valueOf({ topic, valueContext, parseValue }: RecordSource, record: BatchRecord): unknown {
   const { memory, valueAt, valueLength } = record;
   if (valueLength < 0 || parseValue === undefined) return topic.value.deserialize(record.value, valueContext);
   return parseValue(memory.toString('utf8', valueAt, valueAt + valueLength));

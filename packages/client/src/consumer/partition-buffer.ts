@@ -23,11 +23,11 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import { KafkaError } from '../kafka-error.ts';
-import { textParserOf, type SerdeContext } from '../serde/serde.ts';
 import type { TypedTopic } from '../serde/topic.ts';
 import { CommitState } from './core/commit-state.ts';
 import { FetchState } from './core/fetch-state.ts';
 import { Progress, type OffsetRange } from './core/progress.ts';
+import { recordSourceOf, type RecordSource } from './message.ts';
 
 export type FetchedPartition = ResponseOf<typeof Fetch>['responses'][number]['partitions'][number];
 
@@ -87,11 +87,7 @@ export class PartitionBuffer {
   readonly partition: number;
   /** `<topic>-<partition>`, for messages and map keys. */
   readonly name: string;
-  readonly keyContext: SerdeContext;
-  readonly valueContext: SerdeContext;
-  /** The fast-path parsers of text-based serdes. Undefined for serdes that need a Buffer. */
-  readonly parseKey: ((text: string) => unknown) | undefined;
-  readonly parseValue: ((text: string) => unknown) | undefined;
+  readonly source: RecordSource;
   readonly fetch: FetchState;
   readonly commits = new CommitState();
 
@@ -99,11 +95,8 @@ export class PartitionBuffer {
     this.topic = topic;
     this.partition = partition;
     this.fetch = new FetchState(now);
-    this.name = `${topic.name}-${partition}`;
-    this.keyContext = { topic: topic.name, part: 'key' };
-    this.valueContext = { topic: topic.name, part: 'value' };
-    this.parseKey = textParserOf(topic.key);
-    this.parseValue = textParserOf(topic.value);
+    this.source = recordSourceOf(topic, partition);
+    this.name = this.source.name;
   }
 
   /** The next offset to fetch. Undefined until `Positions` has determined where to start. */

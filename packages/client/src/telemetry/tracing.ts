@@ -91,3 +91,15 @@ export function callHandler<Input extends Message<unknown, unknown> | MessageBat
   const messages = 'messages' in given ? given.messages : [given];
   return processChannel.tracePromise(() => call.invoke(handler, input), { topic, partition, group, messages });
 }
+
+/** Calls a share consumer's handler, publishing to `tidelog:process` if the channel has subscribers. */
+export function traceMessage<M extends Message<unknown, unknown>>(
+  handler: (message: M) => unknown,
+  message: M,
+  group: string,
+): unknown {
+  if (!processChannel.hasSubscribers) return handler(message);
+  const { topic, partition } = message;
+  const call = async (): Promise<unknown> => await handler(message);
+  return processChannel.tracePromise(call, { topic, partition, group, messages: [message] });
+}

@@ -17,7 +17,13 @@ export function startKafka(brokers: number, settings: NodeSettings = {}): Promis
     runtime: apacheKafka(['-Xmx512m', '-cp', classPath]),
     // Raise the registration timeout, because the default of one minute can expire on a loaded machine. Kafka then
     // exits without logging an error.
-    settings: { ...replicationSettings(brokers), 'initial.broker.registration.timeout.ms': waitTimeoutMs, ...settings },
+    settings: {
+      ...replicationSettings(brokers),
+      'initial.broker.registration.timeout.ms': waitTimeoutMs,
+      'share.coordinator.state.topic.replication.factor': Math.min(3, brokers),
+      'share.coordinator.state.topic.min.isr': 1,
+      ...settings,
+    },
   });
 }
 

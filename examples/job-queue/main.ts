@@ -1,0 +1,29 @@
+import { json, Kafka, UnrecoverableError } from '@tidelog/client';
+
+interface Email {
+  readonly to: string;
+}
+
+await using kafka = new Kafka(process.env['KAFKA_BOOTSTRAP_SERVERS'] ?? 'localhost:9092');
+const emails = kafka.queue('emails', { value: json<Email>(), attempts: 3, backoff: { baseMs: 100 } });
+
+await emails.add({ to: 'alice@example.com' }, { delayMs: 200 });
+await emails.add([{ to: 'bob@example.com' }, { to: 'carol' }]);
+
+// A real worker runs until its process is stopped. This one closes after three jobs have ended.
+let ended = 0;
+function onEnded(): void {
+  if (++ended === 3) void worker.close();
+}
+
+const worker = emails.work(
+  ({ value: { to }, attempt }) => {
+    if (!to.includes('@')) throw new UnrecoverableError('invalid address');
+    if (to.startsWith('bob') && attempt === 1) throw new Error('the mail server is busy');
+    console.log(`sent to ${to} in attempt ${attempt}`);
+  },
+  { concurrency: 10, onCompleted: onEnded, onFailed: (_error, _job, { isDead }) => isDead && onEnded() },
+);
+await worker.closed;
+
+for await (const { value, error } of emails.dead()) console.log(`dead letter for ${value?.to}: ${error}`);

@@ -1,0 +1,36 @@
+/** Validates a delay and converts it to the timestamp of a delayed job. */
+import { inspect } from 'node:util';
+import { isDate } from 'node:util/types';
+import type { Millis } from '@tidelog/core';
+import { KafkaError } from '../../kafka-error.ts';
+
+/** When a job becomes due. Set at most one of the fields. */
+export interface Delay {
+  /** The delay from now, in milliseconds. */
+  readonly delayMs?: Millis | undefined;
+  /** The due time, as a date or in milliseconds since the Unix epoch. A time in the past means now. */
+  readonly at?: Date | number | undefined;
+}
+
+/** Half the range of a `Date`, so that the current time plus a delay is still a valid date. */
+const maxDelayMs: Millis = 4.32e15;
+
+export function isDelay(value: unknown): value is Millis {
+  return typeof value === 'number' && value >= 0 && value <= maxDelayMs;
+}
+
+/** Throws INVALID_ARGUMENT for a delay that is negative, infinite or not a number, or for an invalid date. */
+export function checkDelay({ delayMs, at }: Delay): void {
+  const invalid = (text: string): KafkaError => new KafkaError('INVALID_ARGUMENT', text);
+  if (delayMs !== undefined && at !== undefined) throw invalid('Set either delayMs or at, not both');
+  if (delayMs !== undefined && !isDelay(delayMs))
+    throw invalid(`Invalid delayMs ${inspect(delayMs)}: expected a finite number of at least 0`);
+  if (at !== undefined && !isDelay(isDate(at) ? Math.max(0, at.getTime()) : at))
+    throw invalid(`Invalid at ${inspect(at)}: expected a valid Date, or milliseconds since the Unix epoch`);
+}
+
+/** Returns the due time in whole milliseconds since the Unix epoch, or undefined if the job is due now. */
+export function dueTimeOf({ delayMs = 0, at }: Delay, now: Millis): Millis | undefined {
+  const due = at === undefined ? now + delayMs : Number(at);
+  return due > now ? Math.ceil(due) : undefined;
+}

@@ -1,0 +1,33 @@
+import { SeededRandom } from '@tidelog/core';
+import { expect, test } from 'vitest';
+import { planFailure, type JobBackoff } from './retry-policy.ts';
+
+const plan = (attempt: number, backoff: JobBackoff, error: unknown = new Error('failed')) =>
+  planFailure(error, attempt, { attempts: 10_000, backoff }, new SeededRandom(attempt));
+
+test.for([
+  [1, 800, 1200],
+  [3, 3200, 4800],
+  [9999, 8000, 10_000],
+] as const)('the backoff after attempt %i is between %i and %i ms', ([attempt, least, most]) => {
+  const inRange: unknown = expect.toSatisfy((delayMs: number) => delayMs >= least && delayMs <= most);
+  expect(plan(attempt, { baseMs: 1000, maxMs: 10_000 })).toMatchObject({ kind: 'retry', delay: { delayMs: inRange } });
+});
+
+test('a job is dead if its backoff function throws or returns no delay', () => {
+  const throwing = (): never => {
+    throw new Error('bug');
+  };
+  expect(plan(1, throwing)).toEqual({ kind: 'dead', reason: 'failed (the backoff function failed: bug)' });
+  expect(plan(1, () => NaN)).toEqual({
+    kind: 'dead',
+    reason: 'failed (the backoff function returned NaN, not a delay)',
+  });
+});
+
+test('describes thrown values that are not errors, and truncates long messages', () => {
+  const reasons = [null, Object.create(null), 'x'.repeat(5000)].map((error) => plan(10_000, {}, error));
+  expect(reasons).toMatchObject(
+    ['null', '[Object: null prototype] {}', 'x'.repeat(1000)].map((reason) => ({ reason })),
+  );
+});

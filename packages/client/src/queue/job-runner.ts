@@ -1,0 +1,143 @@
+/** Runs the jobs that a worker has acquired, and completes, retries or dead-letters each of them. */
+import { Deadlines } from '@tidelog/core';
+import type { Cluster } from '../cluster/cluster.ts';
+import { KafkaError } from '../kafka-error.ts';
+import type { MessageHeaders } from '../message-headers.ts';
+import { notify } from '../notify.ts';
+import type { Serde, SerdeContext } from '../serde/serde.ts';
+import type { AcquiredMessage } from '../share/share-message.ts';
+import { dueTimeOf } from './core/due-time.ts';
+import { UnrecoverableError } from './core/job-errors.ts';
+import { errorText, jobHeaders, jobStateOf, maxAttemptsOf, nextHeaders } from './core/job-headers.ts';
+import type { QueueTopics } from './core/names.ts';
+import { planFailure, type FailureOutcome, type RetryPolicy } from './core/retry-policy.ts';
+import type { Destination, JobForwarder } from './job-forwarder.ts';
+import type { Job, JobHandler, WorkerOptions } from './options.ts';
+
+export interface JobRunnerOptions<Value> extends Pick<WorkerOptions<Value>, 'timeoutMs' | 'onCompleted'> {
+  readonly cluster: Cluster;
+  readonly topics: QueueTopics;
+  readonly serde: Serde<Value>;
+  readonly policy: RetryPolicy;
+  readonly handler: JobHandler<Value>;
+  readonly forwarder: JobForwarder;
+  readonly onFailed: NonNullable<WorkerOptions<Value>['onFailed']>;
+  readonly onError: (error: unknown) => void;
+}
+
+class RunningJob<Value> implements Job<Value | undefined> {
+  readonly #message: AcquiredMessage;
+  readonly id: string;
+  value: Value | undefined = undefined;
+  readonly attempt: number;
+  readonly headers: MessageHeaders;
+
+  constructor(message: AcquiredMessage) {
+    this.#message = message;
+    ({ id: this.id, attempt: this.attempt } = jobStateOf(message));
+    this.headers = message.headers;
+  }
+
+  get signal(): AbortSignal {
+    return this.#message.signal;
+  }
+}
+
+export class JobRunner<Value> {
+  readonly #options: JobRunnerOptions<Value>;
+  readonly #context: SerdeContext;
+  /** All timeouts share one timer. */
+  readonly #timeouts: Deadlines;
+
+  constructor(options: JobRunnerOptions<Value>) {
+    this.#options = options;
+    this.#context = { topic: options.topics.jobs, part: 'value' };
+    this.#timeouts = new Deadlines(options.cluster.world, { keepTimerUntilClose: true });
+  }
+
+  /** Acknowledges the message unless its lock is lost. Rethrows a job's failure afterward, for tracing. */
+  async run(message: AcquiredMessage): Promise<void> {
+    const { cluster, timeoutMs = Infinity, onCompleted } = this.#options;
+    const job = new RunningJob<Value>(message);
+    try {
+      const result = this.#start(job, message);
+      await (timeoutMs === Infinity ? result : this.#limit(result, timeoutMs, job, message));
+    } catch (error) {
+      if ((await this.#onFailure(error, job, message)) === 'postpone') return;
+      throw error;
+    }
+    const accepted = message.accept();
+    if (onCompleted === undefined) return;
+    const report = (): void => notify(cluster.logger, 'onCompleted', () => onCompleted(job as Job<Value>));
+    // The share consumer reports a failed acknowledgement.
+    accepted.then(report, () => undefined);
+  }
+
+  close(): void {
+    this.#timeouts.close();
+  }
+
+  /** A synchronous deserializer would fail again. An asynchronous one may depend on a service, so it is retried. */
+  #start(job: RunningJob<Value>, message: AcquiredMessage): unknown {
+    const { serde, handler } = this.#options;
+    let value: Value | Promise<Value>;
+    try {
+      value = serde.deserialize(message.value, this.#context);
+    } catch (cause) {
+      throw new UnrecoverableError(`Cannot deserialize the job: ${errorText(cause)}`, { cause });
+    }
+    const call = (decoded: Value): unknown => {
+      job.value = decoded;
+      return handler(job as Job<Value>);
+    };
+    return value instanceof Promise ? value.then(call) : call(value);
+  }
+
+  async #limit(result: unknown, timeoutMs: number, job: RunningJob<Value>, message: AcquiredMessage): Promise<void> {
+    const { promise, resolve, reject } = Promise.withResolvers();
+    const timeout = this.#timeouts.after(timeoutMs, () => {
+      const error = new KafkaError('TIMED_OUT', `Job ${job.id} timed out after ${timeoutMs} ms (timeoutMs)`);
+      reject(error);
+      message.abort(error);
+    });
+    Promise.resolve(result).then(resolve, reject);
+    try {
+      await promise;
+    } finally {
+      this.#timeouts.cancel(timeout);
+    }
+  }
+
+  async #onFailure(
+    error: unknown,
+    job: RunningJob<Value>,
+    message: AcquiredMessage,
+  ): Promise<FailureOutcome['kind'] | 'lost'> {
+    const { cluster, policy, forwarder, onFailed, onError } = this.#options;
+    if (!message.isHeld) {
+      // The run was interrupted. The broker delivers the job again, with the same attempt number.
+      const reason: unknown = message.signal.reason;
+      if (!(reason instanceof KafkaError && reason.code === 'CLOSED')) onError(reason);
+      return 'lost';
+    }
+    const attempts = maxAttemptsOf(message) ?? policy.attempts;
+    const outcome = planFailure(error, job.attempt, { ...policy, attempts }, cluster.world.random);
+    const result = await forwarder.forward(message, this.#destinationOf(outcome, job.attempt, message));
+    if (result === 'lost') return result;
+    const isDead = outcome.kind === 'dead' || result === 'rejected';
+    if (outcome.kind !== 'postpone' || isDead)
+      notify(cluster.logger, 'onFailed', () => onFailed(error, job, { isDead }));
+    return outcome.kind;
+  }
+
+  #destinationOf(outcome: FailureOutcome, attempt: number, message: AcquiredMessage): Destination {
+    const { cluster, topics } = this.#options;
+    if (outcome.kind === 'dead') return { topic: topics.dead, headers: nextHeaders(message, attempt, outcome.reason) };
+    const timestamp = dueTimeOf(outcome.delay, cluster.world.clock.wall());
+    const headers =
+      outcome.kind === 'retry'
+        ? nextHeaders(message, attempt + 1, outcome.reason)
+        : nextHeaders(message, attempt, message.headers.get(jobHeaders.error) ?? undefined);
+    return { topic: timestamp === undefined ? topics.jobs : topics.delayed, headers, timestamp };
+  }
+}

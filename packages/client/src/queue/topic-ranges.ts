@@ -1,0 +1,69 @@
+/** Looks up and reads offset ranges of a queue's topics, without joining a group. */
+import type { Uuid } from '@tidelog/core';
+import type { Admin } from '../admin/admin.ts';
+import type { AdminOptions } from '../admin/items.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { within } from '../cluster/retry-deadline.ts';
+import { Consumer } from '../consumer/consumer.ts';
+import type { Message } from '../consumer/message.ts';
+import { hasCode } from './queue-setup.ts';
+import type { OffsetRange } from './core/offset-ranges.ts';
+
+export interface TopicExtent {
+  readonly topicId: Uuid;
+  /** The log start offset and high watermark, by partition number. */
+  readonly partitions: readonly OffsetRange[];
+}
+
+/** Returns undefined if the topic does not exist. */
+export async function extentOf(admin: Admin, topic: string, options: AdminOptions): Promise<TopicExtent | undefined> {
+  const described = await admin.describeTopics([topic], options).catch((error: unknown) => {
+    if (!hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
+  });
+  const found = described?.[topic];
+  if (found === undefined) return undefined;
+  const { [topic]: starts } = await admin.listOffsets({ [topic]: 'earliest' }, options);
+  const { [topic]: ends } = await admin.listOffsets({ [topic]: 'latest' }, options);
+  const partitions = found.partitions.map(
+    ({ partition }) => [starts?.[partition] ?? 0, ends?.[partition] ?? 0] as const,
+  );
+  return { topicId: found.topicId, partitions };
+}
+
+/** Yields the committed records of a partition that lie in the given ascending ranges. */
+export async function* readRanges(
+  cluster: Cluster,
+  { topic, partition }: { readonly topic: string; readonly partition: number },
+  ranges: readonly OffsetRange[],
+  { signal, timeoutMs }: AdminOptions,
+): AsyncGenerator<Message, void, undefined> {
+  const [first] = ranges;
+  if (first === undefined || first[0] >= first[1]) return;
+  const onAssigned = (): void => consumer.seek(topic, partition, first[0]);
+  const options = {
+    topics: [topic],
+    partitions: [partition],
+    stopAtEnd: true,
+    maxBufferedBytes: 1024 * 1024,
+    onAssigned,
+  };
+  const consumer: Consumer = new Consumer(cluster, options, () => undefined);
+  const batches = consumer.batches();
+  try {
+    let index = 0;
+    for (;;) {
+      // A consumer retries indefinitely, but the caller expects the client's time limit.
+      const deadline = cluster.retryDeadline({ timeoutMs, signal });
+      const next = await deadline.until(within(cluster.world, deadline.remainingMs, batches.next()));
+      if (next.done === true) return;
+      for (const message of next.value.messages) {
+        while ((ranges[index]?.[1] ?? Infinity) <= message.offset) index++;
+        const range = ranges[index];
+        if (range === undefined) return;
+        if (message.offset >= range[0]) yield message;
+      }
+    }
+  } finally {
+    await Promise.all([batches.return(), consumer.close()]);
+  }
+}

@@ -1,0 +1,194 @@
+/** A queue worker: one share consumer runs jobs, and a second one moves delayed jobs to the job topic when due. */
+import { setMaxListeners } from 'node:events';
+import { RateLimitedLog, type Millis } from '@tidelog/core';
+import type { AdminOptions } from '../admin/items.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { sleep } from '../cluster/retry-deadline.ts';
+import type { ConsumerHealth } from '../consumer/health.ts';
+import { isRetriableError, KafkaError } from '../kafka-error.ts';
+import { notify } from '../notify.ts';
+import type { Serde } from '../serde/serde.ts';
+import { checkCloseOptions, type CloseOptions } from '../share/options.ts';
+import { ShareConsumer } from '../share/share-consumer.ts';
+import type { AcquiredMessage } from '../share/share-message.ts';
+import { errorText } from './core/job-headers.ts';
+import type { QueueTopics } from './core/names.ts';
+import type { RetryPolicy } from './core/retry-policy.ts';
+import { JobForwarder } from './job-forwarder.ts';
+import { JobRunner } from './job-runner.ts';
+import type { JobHandler, WorkerOptions } from './options.ts';
+
+/** @internal What a worker needs from its queue. */
+export interface WorkerHost<Value> {
+  readonly cluster: Cluster;
+  readonly topics: QueueTopics;
+  readonly serde: Serde<Value>;
+  readonly policy: RetryPolicy;
+  readonly setUp: (options: AdminOptions) => Promise<{ readonly brokerDelays: boolean }>;
+  readonly onClosed: () => void;
+}
+
+/** How many delayed jobs a worker holds at once. It is the default of share.partition.max.record.locks. */
+const maxMovedJobs = 2000;
+/**
+ * Apache Kafka delivers delayed jobs immediately. A worker holds such a job for at most this long and then appends it
+ * again, so that the jobs after it get their turn.
+ */
+const maxHoldMs: Millis = 30_000;
+const setUpRetryMs: Millis = 1000;
+
+/**
+ * Runs the jobs of a queue until it is closed. Create one with `queue.work()`.
+ *
+ * The worker renews the locks of running jobs, and retries network errors and broker failures indefinitely. It never
+ * causes an unhandled rejection. To end the process when it stops because of an error, await {@link closed}.
+ *
+ * @example
+ * ```ts
+ * const worker = emails.work(({ value }) => send(value), { concurrency: 20 });
+ * process.once('SIGTERM', () => void worker.close({ graceMs: 25_000 }));
+ * await worker.closed;
+ * ```
+ */
+export class Worker implements AsyncDisposable {
+  /**
+   * Resolves when the worker has closed. Rejects with the `KafkaError` that stopped it, such as `UNSUPPORTED_VERSION`
+   * if the cluster has no share groups, `GROUP_MAX_SIZE_REACHED`, or an authentication or authorization error.
+   */
+  readonly closed: Promise<void>;
+  readonly #host: WorkerHost<unknown>;
+  readonly #onError: (error: unknown) => void;
+  readonly #jobs: ShareConsumer<AcquiredMessage>;
+  readonly #delayed: ShareConsumer<AcquiredMessage>;
+  readonly #forwarder: JobForwarder;
+  readonly #runner: JobRunner<unknown>;
+  readonly #stopping = new AbortController();
+  readonly #assigned = Promise.withResolvers<void>();
+  /** The error that has stopped the worker or is delaying its set-up. */
+  #problem: string | undefined;
+
+  /** @internal */
+  constructor(host: WorkerHost<unknown>, handler: JobHandler<unknown>, options: WorkerOptions) {
+    const { cluster, topics } = host;
+    const log = new RateLimitedLog(cluster.world, cluster.logger);
+    const {
+      onError = (err) => log.write('warn', 'error', { queue: topics.jobs, err }, 'queue worker error'),
+      onFailed = (err, { id, attempt }, { isDead }) => {
+        const text = isDead ? 'job failed and was moved to the dead letters' : 'job failed and will be retried';
+        log.write('warn', text, { queue: topics.jobs, id, attempt, err }, text);
+      },
+    } = options;
+    this.#host = host;
+    this.#onError = (error) => notify(cluster.logger, 'onError', () => onError(error));
+    const consumerOf = (name: string, onAssigned?: () => void): ShareConsumer<AcquiredMessage> => {
+      const listeners = { onAssigned, onAcknowledgeFailed: this.#onError };
+      return new ShareConsumer(cluster, { group: name, topics: [name], acknowledgement: 'explicit', ...listeners });
+    };
+    this.#jobs = consumerOf(topics.jobs, () => this.#assigned.resolve());
+    this.#delayed = consumerOf(topics.delayed);
+    const forwarder = (this.#forwarder = new JobForwarder(cluster, this.#onError));
+    this.#runner = new JobRunner({ ...options, ...host, handler, forwarder, onFailed, onError: this.#onError });
+    setMaxListeners(0, this.#stopping.signal);
+    this.closed = this.#run(options.concurrency);
+    this.closed.catch(() => undefined);
+  }
+
+  /**
+   * Resolves when the queue is set up and the worker has joined its share group. Awaiting it is optional.
+   *
+   * @throws {KafkaError} The error of {@link closed}, or `CLOSED` if the worker is closed first.
+   */
+  async ready(): Promise<void> {
+    const closed = this.closed.then(() => {
+      throw new KafkaError('CLOSED', 'The worker was closed before it was ready');
+    });
+    await Promise.race([this.#assigned.promise, closed]);
+  }
+
+  /** Reports problems that keep the worker from making progress, for use in a health check. Sends no request. */
+  health(): ConsumerHealth {
+    const reported = [this.#jobs, this.#delayed].flatMap((consumer) => consumer.health().problems);
+    const problems = this.#problem === undefined ? [...new Set(reported)] : [this.#problem];
+    return { isHealthy: problems.length === 0, problems };
+  }
+
+  /**
+   * Stops taking jobs and waits up to `graceMs` for the running ones. Then aborts their signals and releases them to
+   * other workers, which uses up no attempt. Leaving the group takes at most 5 more seconds. A second call can shorten
+   * the wait.
+   *
+   * If a handler calls this method, it resolves immediately, and closing waits for that handler as usual.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` if `graceMs` is negative or not a number.
+   */
+  async close(options: CloseOptions = {}): Promise<void> {
+    checkCloseOptions(options);
+    void this.#stop(options);
+    if (!this.#jobs.isCalledByHandler) await this.closed.catch(() => undefined);
+  }
+
+  /** Calls {@link close} at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #run(concurrency: number | undefined): Promise<void> {
+    try {
+      const { brokerDelays } = await this.#setUp();
+      await Promise.all([
+        this.#jobs.run((message) => this.#runner.run(message), { concurrency }),
+        this.#delayed.run((message) => this.#move(message, brokerDelays), { concurrency: maxMovedJobs }),
+      ]);
+    } catch (error) {
+      if (error === this.#stopping.signal.reason) return;
+      this.#problem = `The worker has stopped: ${errorText(error)}`;
+      this.#onError(error);
+      throw error;
+    } finally {
+      await this.#stop({});
+      this.#runner.close();
+      await this.#forwarder.close();
+      this.#host.onClosed();
+    }
+  }
+
+  async #stop(options: CloseOptions): Promise<void> {
+    this.#stopping.abort();
+    await Promise.all([this.#jobs.close(options), this.#delayed.close(options)]);
+  }
+
+  async #setUp(): ReturnType<WorkerHost<unknown>['setUp']> {
+    const { signal } = this.#stopping;
+    for (;;) {
+      try {
+        const result = await this.#host.setUp({ signal });
+        this.#problem = undefined;
+        return result;
+      } catch (error) {
+        signal.throwIfAborted();
+        // The replication factor is invalid while brokers are down, which is as temporary as a retriable error.
+        const isTemporary = error instanceof KafkaError && error.code === 'INVALID_REPLICATION_FACTOR';
+        if (!isTemporary && !isRetriableError(error)) throw error;
+        this.#problem = `Cannot set up the queue: ${errorText(error)}`;
+        this.#onError(error);
+        await sleep(this.#host.cluster.world, setUpRetryMs, signal);
+      }
+    }
+  }
+
+  /** If the broker delays delivery, its clock alone decides that a job is due. */
+  async #move(message: AcquiredMessage, brokerDelays: boolean): Promise<void> {
+    const { cluster, topics } = this.#host;
+    const { timestamp, headers } = message;
+    const { signal } = this.#stopping;
+    const { clock } = cluster.world;
+    const isEarly = (): boolean => !brokerDelays && clock.wall() < timestamp;
+    const holdUntil = clock.monotonic() + maxHoldMs;
+    while (isEarly() && clock.monotonic() < holdUntil && !signal.aborted) {
+      const waitMs = Math.ceil(Math.min(timestamp - clock.wall(), holdUntil - clock.monotonic()));
+      await sleep(cluster.world, waitMs, signal).catch(() => undefined);
+    }
+    const destination = isEarly() ? { topic: topics.delayed, timestamp } : { topic: topics.jobs };
+    await this.#forwarder.forward(message, { ...destination, headers });
+  }
+}

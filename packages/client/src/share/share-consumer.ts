@@ -1,0 +1,327 @@
+/** The public share consumer API (KIP-932). */
+import { RateLimitedLog, type Millis, type Timer } from '@tidelog/core';
+import { checkInteger, checkOptions } from '../check-options.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { callStack } from '../consumer/call-stack.ts';
+import { emptyAssignment, type Assignment } from '../consumer/core/assignment.ts';
+import type { ConsumerHealth } from '../consumer/health.ts';
+import { bytesOf, messageOf, recordSourceOf, type Message, type RecordSource } from '../consumer/message.ts';
+import { Subscription } from '../consumer/subscription.ts';
+import { TimeSlice } from '../consumer/time-slice.ts';
+import { Wakeup } from '../consumer/wakeup.ts';
+import { KafkaError } from '../kafka-error.ts';
+import { notify } from '../notify.ts';
+import { traceMessage } from '../telemetry/tracing.ts';
+import type { PartitionLocks } from './core/partition-locks.ts';
+import {
+  checkCloseOptions,
+  checkShareConsumerOptions,
+  type CloseOptions,
+  type ShareConsumerOptions,
+  type ShareRunOptions,
+} from './options.ts';
+import { ShareMember } from './share-member.ts';
+import { AcquiredMessage, type Delivery, type ShareMessage } from './share-message.ts';
+
+const defaultGraceMs: Millis = 30_000;
+let handlerNames = 0;
+
+/**
+ * Consumes topics as a member of a share group. Create one with `kafka.shareConsumer()`. Any number of members can read
+ * the same partition, and each record is locked for one member at a time and acknowledged on its own.
+ *
+ * Read with either `for await (const message of consumer)` or {@link run}. The consumer joins its group on the first
+ * read. Delivery is at least once and unordered. Retriable errors are retried indefinitely; see {@link health}.
+ *
+ * A new group starts at the end of each partition unless its share.auto.offset.reset is set.
+ *
+ * @example
+ * ```ts
+ * await using consumer = kafka.shareConsumer({ group: 'mailer', topics: ['emails'] });
+ * await consumer.run(async ({ value }) => await send(value), { concurrency: 20 });
+ * ```
+ */
+export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessage>
+  implements AsyncIterable<M>, AsyncDisposable
+{
+  readonly #cluster: Cluster;
+  readonly #options: ShareConsumerOptions;
+  readonly #onClosed: () => void;
+  readonly #subscription: Subscription;
+  readonly #sources = new WeakMap<PartitionLocks, RecordSource>();
+  readonly #log: RateLimitedLog;
+  readonly #slice: TimeSlice;
+  /** Wakes the reader when records arrive, a handler finishes or the consumer closes. */
+  readonly #changed = new Wakeup();
+  /** The acquired records that the application has not received yet. */
+  readonly #buffer: Delivery[] = [];
+  /** Resolves when `close` no longer waits for handlers. */
+  readonly #drained = Promise.withResolvers<void>();
+  #member: ShareMember | undefined;
+  /** The active loop or run. `caller` identifies its application code in a call stack. */
+  #reader: { readonly caller: string | undefined; capacity: number } | undefined;
+  /** The number of running handlers or loop bodies. */
+  #running = 0;
+  #failure: { readonly error: unknown } | undefined;
+  #closing: Promise<void> | undefined;
+
+  /** Applications call `kafka.shareConsumer()` instead. */
+  constructor(cluster: Cluster, options: ShareConsumerOptions, onClosed: () => void = () => undefined) {
+    checkShareConsumerOptions(options);
+    this.#cluster = cluster;
+    this.#options = options;
+    this.#onClosed = onClosed;
+    this.#subscription = new Subscription(options.topics);
+    this.#log = new RateLimitedLog(cluster.world, cluster.logger);
+    this.#slice = new TimeSlice(cluster.world);
+  }
+
+  /**
+   * Calls the handler for each message, in no particular order. If the handler throws, the consumer logs the error,
+   * releases the message and continues. Resolves when the consumer has closed.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer is already being read, or an error that closes the
+   *   consumer: `UNSUPPORTED_VERSION` if the cluster has no share groups, `GROUP_ID_NOT_FOUND` if the group is of
+   *   another type, `GROUP_MAX_SIZE_REACHED`, `GROUP_AUTHORIZATION_FAILED`, `TOPIC_AUTHORIZATION_FAILED`, `CLOSED` if
+   *   the client was closed first, or `INVALID_RECORD` if deserialization fails and `onInvalid` is not set.
+   */
+  async run(handler: (message: M) => unknown, options: ShareRunOptions = {}): Promise<void> {
+    checkOptions('run', options, { concurrency: true });
+    checkInteger('concurrency', options.concurrency, 1);
+    const { concurrency = 1 } = options;
+    const { group } = this.#options;
+    const handle = async (delivery: Delivery): Promise<void> => {
+      try {
+        const decoded = this.#decode(delivery);
+        const message = decoded instanceof Promise ? await decoded : decoded;
+        if (message !== undefined) await traceMessage(handler, message, group);
+        if (message !== undefined) this.#acknowledgeImplicitly(delivery, 'accept');
+      } catch (err) {
+        if (!delivery.channel.holds(delivery.lock)) return;
+        this.#log.write('warn', 'handler', { group, err }, 'message handler failed; releasing the message');
+        void delivery.channel.acknowledge(delivery.lock, 'release');
+      } finally {
+        this.#onFinished();
+      }
+    };
+    const caller = `handler of share consumer ${handlerNames++}`;
+    Object.defineProperty(handle, 'name', { value: caller });
+    this.#startReading({ caller, capacity: concurrency });
+    while (this.#closing === undefined) {
+      if (this.#slice.isOver) await this.#slice.next();
+      const delivery = this.#running < concurrency ? this.#take() : undefined;
+      if (delivery === undefined) await this.#changed.wait();
+      else void handle(delivery);
+    }
+    await this.#closed();
+  }
+
+  /**
+   * Iterates over messages. The consumer acquires up to `maxRecords` whenever the loop has used up the previous ones.
+   * The loop ends when the consumer has closed. After `break`, the remaining records stay locked for the next loop or
+   * until {@link close}.
+   *
+   * @throws {KafkaError} The codes listed for {@link run}.
+   * @example
+   * ```ts
+   * for await (const message of consumer) if (!(await deliver(message.value))) await message.release();
+   * ```
+   */
+  [Symbol.asyncIterator](): AsyncIterator<M, void, undefined> {
+    return this.#loop(callStack()[1]?.functionId);
+  }
+
+  /** The partitions currently assigned to this consumer. */
+  get assignment(): Assignment {
+    return this.#member?.fetcher.assignment ?? emptyAssignment;
+  }
+
+  /** Reports problems that keep the consumer from making progress, for use in a health check. Sends no request. */
+  health(): ConsumerHealth {
+    return this.#member?.health(this.#failure?.error) ?? { isHealthy: true, problems: [] };
+  }
+
+  /**
+   * Stops fetching and waits up to `graceMs` for running handlers. Then releases all unacknowledged records, and allows
+   * 5 seconds to send the remaining acknowledgements and leave the group. A release counts as a delivery.
+   *
+   * If a handler or loop body calls this method, it resolves immediately, and closing waits for that code as usual.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` if `graceMs` is negative or not a number.
+   */
+  async close(options: CloseOptions = {}): Promise<void> {
+    checkCloseOptions(options);
+    const { graceMs = this.#closing === undefined ? defaultGraceMs : Infinity } = options;
+    const closing = this.#beginClose(graceMs);
+    if (!this.isCalledByHandler) await closing;
+  }
+
+  /** Calls {@link close} at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  /** @internal True if a handler or loop body of this consumer is on the call stack. */
+  get isCalledByHandler(): boolean {
+    const caller = this.#running > 0 ? this.#reader?.caller : undefined;
+    return caller !== undefined && callStack().some((frame) => [frame.functionName, frame.functionId].includes(caller));
+  }
+
+  async *#loop(caller: string | undefined): AsyncGenerator<M, void, undefined> {
+    const reader = { caller, capacity: 0 };
+    this.#startReading(reader);
+    try {
+      while (this.#closing === undefined) {
+        if (this.#slice.isOver) await this.#slice.next();
+        const delivery = this.#take();
+        reader.capacity = delivery === undefined ? (this.#options.maxRecords ?? 100) : 0;
+        if (delivery === undefined) {
+          this.#member?.fetcher.wake();
+          await this.#changed.wait();
+          continue;
+        }
+        let outcome: 'accept' | 'release' = 'release';
+        try {
+          const message = await this.#decode(delivery);
+          if (message === undefined) continue;
+          yield message;
+          outcome = 'accept';
+        } finally {
+          this.#acknowledgeImplicitly(delivery, outcome);
+          this.#onFinished();
+        }
+      }
+    } finally {
+      this.#reader = undefined;
+    }
+    await this.#closed();
+  }
+
+  #startReading(reader: { readonly caller: string | undefined; capacity: number }): void {
+    if (this.#reader !== undefined) {
+      const text = 'The share consumer is already being read: only one loop or run can be active at a time';
+      throw new KafkaError('INVALID_ARGUMENT', text);
+    }
+    this.#reader = reader;
+    if (this.#closing === undefined) (this.#member ??= this.#join()).fetcher.wake();
+  }
+
+  #join(): ShareMember {
+    const { group, rack = null, autoRenew = true, maxFetchWaitMs = 500 } = this.#options;
+    const { onAssigned, onRevoked, onAcknowledgeFailed } = this.#options;
+    const { logger } = this.#cluster;
+    return new ShareMember({
+      cluster: this.#cluster,
+      groupId: group,
+      topics: this.#subscription.named,
+      rackId: rack,
+      autoRenew,
+      maxFetchWaitMs,
+      demand: (heldCount) => {
+        const capacity = this.#closing === undefined ? (this.#reader?.capacity ?? 0) : 0;
+        return capacity - Math.max(heldCount, this.#running + this.#buffer.length);
+      },
+      onRecords: (locks, channel) => {
+        for (const lock of locks) this.#buffer.push({ lock, channel });
+        if (this.#closing !== undefined) this.#releaseBuffered();
+        this.#slice.restart();
+        this.#changed.wake();
+      },
+      onAssigned: (partitions) => notify(logger, 'onAssigned', () => onAssigned?.(partitions)),
+      onRevoked: (partitions) => notify(logger, 'onRevoked', () => onRevoked?.(partitions)),
+      onAcknowledgeFailed: (err) => {
+        if (onAcknowledgeFailed !== undefined) notify(logger, 'onAcknowledgeFailed', () => onAcknowledgeFailed(err));
+        else this.#log.write('warn', 'ack', { group, err }, 'acknowledgement failed; records may be redelivered');
+      },
+      onFailure: (error) => this.#fail(error),
+    });
+  }
+
+  /** Takes the next buffered record whose lock is still valid. The caller must call `#onFinished` for it. */
+  #take(): Delivery | undefined {
+    for (let next = this.#buffer.shift(); next !== undefined; next = this.#buffer.shift()) {
+      if (next.channel.holds(next.lock)) {
+        this.#running++;
+        return next;
+      }
+      this.#member?.fetcher.wake();
+    }
+    return undefined;
+  }
+
+  #onFinished(): void {
+    if (--this.#running === 0 && this.#closing !== undefined) this.#drained.resolve();
+    this.#member?.fetcher.wake();
+    if (this.#buffer.length > 0) this.#changed.wake();
+  }
+
+  /** Deserializes a record. Gives undefined for an invalid one, after acknowledging it. */
+  #decode(delivery: Delivery): M | Promise<M | undefined> {
+    const { partition, record } = delivery.lock;
+    let source = this.#sources.get(partition);
+    if (source === undefined) {
+      source = recordSourceOf(this.#subscription.typed(partition.id.topic), partition.id.partition);
+      this.#sources.set(partition, source);
+    }
+    try {
+      const message = messageOf(source, record);
+      if (!(message instanceof Promise)) return acquired(message, delivery) as M;
+      const onInvalid = (error: unknown) => this.#onInvalid(error, delivery, source);
+      return message.then((decoded) => acquired(decoded, delivery) as M, onInvalid);
+    } catch (error) {
+      return this.#onInvalid(error, delivery, source);
+    }
+  }
+
+  async #onInvalid(error: unknown, delivery: Delivery, source: RecordSource): Promise<undefined> {
+    const { lock, channel } = delivery;
+    const { onInvalid } = this.#options;
+    try {
+      if (onInvalid === undefined) throw error;
+      await onInvalid(error, new AcquiredMessage(bytesOf(source, lock.record), delivery));
+      if (channel.holds(lock)) void channel.acknowledge(lock, 'reject');
+    } catch (failure) {
+      if (channel.holds(lock)) void channel.acknowledge(lock, 'release');
+      this.#fail(failure);
+    }
+    return undefined;
+  }
+
+  #acknowledgeImplicitly({ lock, channel }: Delivery, type: 'accept' | 'release'): void {
+    if (this.#options.acknowledgement === 'explicit' || lock.state === 'acknowledged') return;
+    void channel.acknowledge(lock, type);
+  }
+
+  #releaseBuffered(): void {
+    for (const { lock, channel } of this.#buffer.splice(0)) {
+      if (channel.holds(lock)) void channel.acknowledge(lock, 'release');
+    }
+  }
+
+  #fail(error: unknown): void {
+    if (this.#closing !== undefined) return;
+    this.#failure = { error };
+    void this.#beginClose(defaultGraceMs);
+  }
+
+  /** Starts closing. A later call can shorten the wait for running handlers. */
+  async #beginClose(graceMs: Millis): Promise<void> {
+    let timer: Timer | undefined;
+    if (this.#running === 0) this.#drained.resolve();
+    else if (graceMs < Infinity) timer = this.#cluster.world.timers.after(graceMs, this.#drained.resolve);
+    this.#closing ??= this.#drained.promise.then(() => this.#member?.close()).then(this.#onClosed);
+    this.#releaseBuffered();
+    this.#changed.wake();
+    await this.#closing;
+    timer?.cancel();
+  }
+
+  async #closed(): Promise<void> {
+    await this.#closing;
+    if (this.#failure !== undefined) throw this.#failure.error;
+  }
+}
+
+function acquired(message: Message<unknown, unknown>, delivery: Delivery): ShareMessage<unknown, unknown> {
+  return new AcquiredMessage(message, delivery);
+}
