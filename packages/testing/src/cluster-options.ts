@@ -32,8 +32,8 @@ export interface ClusterOptions {
    */
   readonly storage?: 'memory' | 'disk';
   /**
-   * Enables tiered storage, with a bucket in the cluster's `storage`. A topic with a small `segment.bytes` or
-   * `segment.ms` and a small `local.retention.bytes` or `local.retention.ms` is then read from the bucket.
+   * Enables tiered storage, with a bucket in the cluster's `storage`. The records of a topic with
+   * `'local.retention.ms': 1` move to the bucket within a fraction of a second, and are read from there.
    *
    * @defaultValue false
    */

@@ -40,7 +40,12 @@ const testSettings: NodeSettings = {
 };
 
 function tieredSettings({ directory }: ClusterStorage): NodeSettings {
-  return { 'remote.storage.url': pathToFileURL(`${directory}/bucket`).href, 'log.retention.check.interval.ms': 100 };
+  return {
+    'remote.storage.url': pathToFileURL(`${directory}/bucket`).href,
+    'log.retention.check.interval.ms': 100,
+    'remote.upload.check.interval.ms': 20,
+    'remote.tail.interval.ms': 100,
+  };
 }
 
 export class ClusterRuntime {

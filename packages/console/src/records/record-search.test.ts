@@ -221,3 +221,13 @@ test('a text search finds characters that the JSON serializer escaped', async ()
   }
   expect(await read({ topic: 'escaped', text: 'xé' })).toMatchObject({ records: [], unreadable: 1 });
 });
+
+test('records that are only in tiered storage are found in both directions', async () => {
+  const values = ['a', 'b', 'c'];
+  const topics = { tiered: { config: { 'local.retention.ms': 1 }, records: values.map((value) => ({ value })) } };
+  await using cluster = await createCluster({ tieredStorage: true, topics });
+  await using client = new Kafka(cluster.bootstrap);
+  await expect.poll(() => client.admin.listOffsets({ tiered: 'earliest-local' })).toEqual({ tiered: { 0: 3 } });
+  expect(textsOf([await read({ topic: 'tiered' }, Infinity, client)])).toEqual(values.toReversed());
+  expect(textsOf([await read({ topic: 'tiered', from: 'oldest' }, Infinity, client)])).toEqual(values);
+});
