@@ -132,6 +132,11 @@ export function isRetriableError(error: unknown): boolean {
   return error instanceof KafkaError && error.retriable;
 }
 
+/** Returns true for a KafkaError with this code. */
+export function hasCode(error: unknown, code: KafkaErrorCode): boolean {
+  return error instanceof KafkaError && error.code === code;
+}
+
 function codeNumber(code: KafkaErrorCode): number {
   return code in ErrorCode ? ErrorCode[code as ErrorName] : ErrorCode.UNKNOWN_SERVER_ERROR;
 }

@@ -244,15 +244,22 @@ export class Kafka implements AsyncDisposable {
 
   /**
    * Closes all consumers and queue workers, then flushes and closes all producers, then closes the connections. A
-   * handler may await it; see `Consumer.close`.
+   * handler may await it; see `Consumer.close` and `Worker.close`.
    *
    * @throws {KafkaError} After closing everything, if a record passed to `enqueue` was not delivered.
    */
   async close(): Promise<void> {
     const end = (some: readonly AsyncDisposable[]) => Promise.allSettled(some.map((one) => one[Symbol.asyncDispose]()));
-    const readers = [...this.#open].filter((one) => one instanceof Consumer || one instanceof ShareConsumer);
+    const shared = [...this.#open].filter((one) => one instanceof ShareConsumer);
+    const workers = [...shared, ...(this.#queues?.workers ?? [])];
+    if (workers.some((one) => one.isCalledByHandler)) {
+      // Closing must wait for the calling handler, so it continues outside of the handler's call stack.
+      void end(workers);
+      const report = (err: unknown): void => this.cluster.logger.warn({ err }, 'closing the client failed');
+      return this.cluster.world.timers.endOfTurn(() => void this.close().catch(report));
+    }
     // Close consumers first, because their running handlers may still produce.
-    const consumers = await end([...readers, ...(this.#queues?.workers ?? [])]);
+    const consumers = await end([...workers, ...[...this.#open].filter((one) => one instanceof Consumer)]);
     const others = await end([...this.#open]);
     this.cluster.close();
     for (const one of [...consumers, ...others]) if (one.status === 'rejected') throw one.reason;

@@ -84,3 +84,17 @@ test('every job is completed or dead while workers and brokers are killed', { ti
   expect(deadNumbers).toEqual(new Set(all.filter((number) => /^(failsAlways|killsWorker)$/.test(behaviorOf(number)))));
   console.log(`${completed().length} completed runs and ${dead.length} dead letters for ${all.length} jobs`);
 });
+
+test('a queue recreates its topics after they are deleted', async () => {
+  await using cluster = await startCluster({ brokers: 1 });
+  await using kafka = new Kafka(cluster.bootstrap);
+  const queue = kafka.queue<string>('jobs', { attempts: 1 });
+  await queue.add('deleted');
+  await kafka.admin.deleteTopics(['jobs', 'jobs.delayed', 'dlq.jobs']);
+  await queue.add('fails');
+  queue.work(async () => {
+    await kafka.admin.deleteTopics(['dlq.jobs']);
+    throw new Error('failed');
+  });
+  await expect.poll(() => queue.counts(), pollOptions).toEqual({ pending: 0, delayed: 0, dead: 1 });
+});

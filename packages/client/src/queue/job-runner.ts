@@ -1,14 +1,15 @@
 /** Runs the jobs that a worker has acquired, and completes, retries or dead-letters each of them. */
 import { Deadlines } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
-import { KafkaError } from '../kafka-error.ts';
+import { hasCode, KafkaError } from '../kafka-error.ts';
 import type { MessageHeaders } from '../message-headers.ts';
 import { notify } from '../notify.ts';
 import type { Serde, SerdeContext } from '../serde/serde.ts';
 import type { AcquiredMessage } from '../share/share-message.ts';
 import { dueTimeOf } from './core/due-time.ts';
 import { UnrecoverableError } from './core/job-errors.ts';
-import { errorText, jobHeaders, jobStateOf, maxAttemptsOf, nextHeaders } from './core/job-headers.ts';
+import { errorText } from './core/error-text.ts';
+import { jobHeaders, jobStateOf, maxAttemptsOf, nextHeaders } from './core/job-headers.ts';
 import type { QueueTopics } from './core/names.ts';
 import { planFailure, type FailureOutcome, type RetryPolicy } from './core/retry-policy.ts';
 import type { Destination, JobForwarder } from './job-forwarder.ts';
@@ -117,7 +118,7 @@ export class JobRunner<Value> {
     if (!message.isHeld) {
       // The run was interrupted. The broker delivers the job again, with the same attempt number.
       const reason: unknown = message.signal.reason;
-      if (!(reason instanceof KafkaError && reason.code === 'CLOSED')) onError(reason);
+      if (!hasCode(reason, 'CLOSED')) onError(reason);
       return 'lost';
     }
     const attempts = maxAttemptsOf(message) ?? policy.attempts;

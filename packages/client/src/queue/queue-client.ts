@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { Producer } from '../producer/producer.ts';
 import { jobProducerOptions } from './job-forwarder.ts';
 import { setUpForAdding, type QueueSpec } from './queue-setup.ts';
+import type { Worker } from './worker.ts';
 
 export class QueueClient {
   readonly cluster: Cluster;
@@ -12,7 +13,7 @@ export class QueueClient {
   /** The producer for `add`. */
   readonly producer: Producer;
   /** The workers that have not closed yet. */
-  readonly workers = new Set<AsyncDisposable>();
+  readonly workers = new Set<Worker>();
   /** The queues that jobs were added to, with their set-up if it is still in flight. */
   readonly #prepared = new Map<string, Promise<void> | undefined>();
   readonly #redrives = new Map<string, Promise<unknown>>();

@@ -11,7 +11,7 @@ import { settle, type AdminOptions } from '../admin/items.ts';
 import type { ConfigValue, NewTopic } from '../admin/topics.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { sleep } from '../cluster/retry-deadline.ts';
-import { KafkaError } from '../kafka-error.ts';
+import { hasCode, KafkaError } from '../kafka-error.ts';
 import { noShareGroups } from '../share/share-member.ts';
 import { queueTopics } from './core/names.ts';
 import { maxJobBytes } from './job-forwarder.ts';
@@ -168,8 +168,4 @@ function permissionHelp(name: string, { code }: KafkaError): string {
     grant(common, `--group ${jobs} --group ${delayed}`),
     'Create and AlterConfigs are not needed after an administrator has called queue.setUp().',
   ].join('\n');
-}
-
-export function hasCode(error: unknown, code: KafkaError['code']): boolean {
-  return error instanceof KafkaError && error.code === code;
 }

@@ -147,7 +147,7 @@ test.concurrent('concurrent redrives from several clients copy each job once', a
   await bury(queue, [0, 1, 2, 3, 4]);
   const counts = await Promise.all([one, other, one].map((kafka) => kafka.queue('race').redrive()));
   expect(counts.reduce((sum, count) => sum + count)).toBe(5);
-  const copies: unknown[] = [];
+  const copies: string[] = [];
   for await (const { value } of one.consumer({ topics: ['race'], stopAtEnd: true })) copies.push(String(value));
   expect(copies.slice(5).sort()).toEqual(['0', '1', '2', '3', '4']);
 });
@@ -170,7 +170,7 @@ test.concurrent('jobs that are added in a transaction run only if it commits', a
   await untilCounts(queue, {});
 });
 
-test.concurrent('close waits for running jobs, then aborts and releases the rest without using an attempt', async () => {
+test.concurrent('close waits for running jobs, then releases the rest without using an attempt', async () => {
   await using kafka = client();
   const queue = kafka.queue<string>('closing', { attempts: 1 });
   await queue.add(['finishes', 'hangs', 'waits']);
@@ -192,18 +192,22 @@ test.concurrent('close waits for running jobs, then aborts and releases the rest
   expect(rest.toSorted()).toEqual(['hangs 1', 'waits 1']);
 });
 
-test.concurrent('a handler may await close, and its job is still completed', async () => {
-  await using kafka = client();
-  const queue = kafka.queue('self');
-  await queue.add('stop');
-  const handler = async (): Promise<void> => {
-    await Promise.resolve();
-    await worker.close({ graceMs: Infinity });
-  };
-  const worker = queue.work(handler, { timeoutMs: 3_600_000 });
-  await worker.closed;
-  await untilCounts(queue, {});
-});
+test.concurrent.for(['worker', 'client'])(
+  'a handler may close its %s, and its job is still completed',
+  async (name) => {
+    await using kafka = client();
+    const queue = kafka.queue(`close-${name}`);
+    await queue.add('stop');
+    const handler = async (): Promise<void> => {
+      await Promise.resolve();
+      await (name === 'worker' ? worker.close({ graceMs: Infinity }) : kafka.close());
+      await shared.kafka.admin.listTopics();
+    };
+    const worker = queue.work(handler, { timeoutMs: 3_600_000 });
+    await worker.closed;
+    await untilCounts(shared.kafka.queue(queue.name), {});
+  },
+);
 
 test.concurrent('renews the lock of a running job, also while closing', async () => {
   let renewals = 0;

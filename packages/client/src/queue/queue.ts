@@ -1,8 +1,10 @@
 /** The public job queue API. */
 import type { AdminOptions } from '../admin/items.ts';
 import { checkInteger, checkOptions } from '../check-options.ts';
+import { hasCode } from '../kafka-error.ts';
 import { headerPairs, type MessageHeaders } from '../message-headers.ts';
 import { serialize, type PlainRecord } from '../producer/record.ts';
+import type { Transaction } from '../producer/transaction.ts';
 import { json } from '../serde/serde.ts';
 import { topic, type TypedTopic } from '../serde/topic.ts';
 import { countBacklog } from './backlog.ts';
@@ -21,7 +23,7 @@ import {
   type WorkerOptions,
 } from './options.ts';
 import type { QueueClient } from './queue-client.ts';
-import { hasCode, setUpQueue, type QueueSpec } from './queue-setup.ts';
+import { setUpQueue, type QueueSpec } from './queue-setup.ts';
 import { Worker } from './worker.ts';
 
 /** The result of `Queue.counts`. */
@@ -120,22 +122,22 @@ export class Queue<Value = unknown> {
     if (attempts !== undefined) common.push([jobHeaders.maxAttempts, String(attempts)]);
     const values: readonly unknown[] = Array.isArray(given) ? given : [given];
     const started = values.map((value) => serialize(this.#typed, 'value', value));
-    const isAsynchronous = started.some((bytes) => bytes instanceof Promise);
-    const serialized = isAsynchronous ? await Promise.all(started) : (started as PlainRecord['value'][]);
+    const serialized = started.some((bytes) => bytes instanceof Promise)
+      ? await Promise.all(started.map((bytes) => Promise.resolve(bytes)))
+      : (started as PlainRecord['value'][]);
     const ids = serialized.map(() => client.nextJobId());
     const records = serialized.map((value, index): PlainRecord => {
       return { value, timestamp, headers: [...common, [jobHeaders.id, ids[index] ?? null]] };
     });
     const target = timestamp === undefined ? this.#topics.jobs : this.#topics.delayed;
-    const settingUp = client.prepare(this.#spec);
-    if (settingUp !== undefined) await settingUp;
     try {
-      if (transaction === undefined) await client.producer.send(target, records);
-      else await Promise.all(records.map((record) => transaction.send(target, record)));
+      await this.#send(target, records, transaction);
     } catch (error) {
-      // The queue was deleted, so the next call creates it again.
-      if (hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION')) client.forget(this.name);
-      throw error;
+      if (!hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
+      // The queue was deleted, so create it again. A transaction cannot continue after a failed record.
+      client.forget(this.name);
+      if (transaction !== undefined) throw error;
+      await this.#send(target, records, undefined);
     }
     return Array.isArray(given) ? ids : (ids[0] ?? '');
   }
@@ -225,6 +227,13 @@ export class Queue<Value = unknown> {
     checkOptions('redrive', options, { max: true, jobs: true, timeoutMs: true, signal: true });
     if (options.max !== Infinity) checkInteger('max', options.max, 0);
     return await this.#client.serializeRedrive(this.name, () => this.#dead().redrive(options));
+  }
+
+  async #send(target: string, records: readonly PlainRecord[], transaction: Transaction | undefined): Promise<void> {
+    const settingUp = this.#client.prepare(this.#spec);
+    if (settingUp !== undefined) await settingUp;
+    if (transaction === undefined) await this.#client.producer.send(target, records);
+    else await Promise.all(records.map((record) => transaction.send(target, record)));
   }
 
   #dead(): DeadJobs {

@@ -6,7 +6,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { Consumer } from '../consumer/consumer.ts';
 import type { Message } from '../consumer/message.ts';
-import { hasCode } from './queue-setup.ts';
+import { hasCode } from '../kafka-error.ts';
 import type { OffsetRange } from './core/offset-ranges.ts';
 
 export interface TopicExtent {
@@ -17,17 +17,16 @@ export interface TopicExtent {
 
 /** Returns undefined if the topic does not exist. */
 export async function extentOf(admin: Admin, topic: string, options: AdminOptions): Promise<TopicExtent | undefined> {
-  const described = await admin.describeTopics([topic], options).catch((error: unknown) => {
-    if (!hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
-  });
-  const found = described?.[topic];
-  if (found === undefined) return undefined;
-  const { [topic]: starts } = await admin.listOffsets({ [topic]: 'earliest' }, options);
-  const { [topic]: ends } = await admin.listOffsets({ [topic]: 'latest' }, options);
-  const partitions = found.partitions.map(
-    ({ partition }) => [starts?.[partition] ?? 0, ends?.[partition] ?? 0] as const,
-  );
-  return { topicId: found.topicId, partitions };
+  try {
+    const { [topic]: found } = await admin.describeTopics([topic], options);
+    const { [topic]: starts } = await admin.listOffsets({ [topic]: 'earliest' }, options);
+    const { [topic]: ends } = await admin.listOffsets({ [topic]: 'latest' }, options);
+    const rangeOf = (partition: number): OffsetRange => [starts?.[partition] ?? 0, ends?.[partition] ?? 0];
+    return found && { topicId: found.topicId, partitions: found.partitions.map(({ partition }) => rangeOf(partition)) };
+  } catch (error) {
+    if (hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return undefined;
+    throw error;
+  }
 }
 
 /** Yields the committed records of a partition that lie in the given ascending ranges. */

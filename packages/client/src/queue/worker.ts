@@ -5,13 +5,13 @@ import type { AdminOptions } from '../admin/items.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { sleep } from '../cluster/retry-deadline.ts';
 import type { ConsumerHealth } from '../consumer/health.ts';
-import { isRetriableError, KafkaError } from '../kafka-error.ts';
+import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { notify } from '../notify.ts';
 import type { Serde } from '../serde/serde.ts';
 import { checkCloseOptions, type CloseOptions } from '../share/options.ts';
 import { ShareConsumer } from '../share/share-consumer.ts';
 import type { AcquiredMessage } from '../share/share-message.ts';
-import { errorText } from './core/job-headers.ts';
+import { errorText } from './core/error-text.ts';
 import type { QueueTopics } from './core/names.ts';
 import type { RetryPolicy } from './core/retry-policy.ts';
 import { JobForwarder } from './job-forwarder.ts';
@@ -28,8 +28,10 @@ export interface WorkerHost<Value> {
   readonly onClosed: () => void;
 }
 
-/** How many delayed jobs a worker holds at once. It is the default of share.partition.max.record.locks. */
-const maxMovedJobs = 2000;
+/** How many due jobs a worker moves at once. */
+const maxMovedJobs = 100;
+/** How many early jobs a worker holds at once. It is the default of share.partition.max.record.locks. */
+const maxHeldJobs = 2000;
 /**
  * Apache Kafka delivers delayed jobs immediately. A worker holds such a job for at most this long and then appends it
  * again, so that the jobs after it get their turn.
@@ -66,6 +68,7 @@ export class Worker implements AsyncDisposable {
   readonly #assigned = Promise.withResolvers<void>();
   /** The error that has stopped the worker or is delaying its set-up. */
   #problem: string | undefined;
+  #isRepairing = false;
 
   /** @internal */
   constructor(host: WorkerHost<unknown>, handler: JobHandler<unknown>, options: WorkerOptions) {
@@ -86,7 +89,7 @@ export class Worker implements AsyncDisposable {
     };
     this.#jobs = consumerOf(topics.jobs, () => this.#assigned.resolve());
     this.#delayed = consumerOf(topics.delayed);
-    const forwarder = (this.#forwarder = new JobForwarder(cluster, this.#onError));
+    const forwarder = (this.#forwarder = new JobForwarder(cluster, (error) => this.#onForwardFailed(error)));
     this.#runner = new JobRunner({ ...options, ...host, handler, forwarder, onFailed, onError: this.#onError });
     setMaxListeners(0, this.#stopping.signal);
     this.closed = this.#run(options.concurrency);
@@ -124,7 +127,7 @@ export class Worker implements AsyncDisposable {
   async close(options: CloseOptions = {}): Promise<void> {
     checkCloseOptions(options);
     void this.#stop(options);
-    if (!this.#jobs.isCalledByHandler) await this.closed.catch(() => undefined);
+    if (!this.isCalledByHandler) await this.closed.catch(() => undefined);
   }
 
   /** Calls {@link close} at the end of an `await using` block. */
@@ -132,12 +135,19 @@ export class Worker implements AsyncDisposable {
     return this.close();
   }
 
+  /** @internal True if a handler of this worker is on the call stack. */
+  get isCalledByHandler(): boolean {
+    return this.#jobs.isCalledByHandler;
+  }
+
   async #run(concurrency: number | undefined): Promise<void> {
     try {
       const { brokerDelays } = await this.#setUp();
       await Promise.all([
         this.#jobs.run((message) => this.#runner.run(message), { concurrency }),
-        this.#delayed.run((message) => this.#move(message, brokerDelays), { concurrency: maxMovedJobs }),
+        this.#delayed.run((message) => this.#move(message, brokerDelays), {
+          concurrency: brokerDelays ? maxMovedJobs : maxHeldJobs,
+        }),
       ]);
     } catch (error) {
       if (error === this.#stopping.signal.reason) return;
@@ -167,13 +177,30 @@ export class Worker implements AsyncDisposable {
       } catch (error) {
         signal.throwIfAborted();
         // The replication factor is invalid while brokers are down, which is as temporary as a retriable error.
-        const isTemporary = error instanceof KafkaError && error.code === 'INVALID_REPLICATION_FACTOR';
+        const isTemporary = hasCode(error, 'INVALID_REPLICATION_FACTOR');
         if (!isTemporary && !isRetriableError(error)) throw error;
         this.#problem = `Cannot set up the queue: ${errorText(error)}`;
         this.#onError(error);
         await sleep(this.#host.cluster.world, setUpRetryMs, signal);
       }
     }
+  }
+
+  #onForwardFailed(error: unknown): void {
+    this.#onError(error);
+    if (hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION') && !this.#isRepairing) void this.#repair();
+  }
+
+  /** Recreates a deleted dead-letter or delayed topic, because failed jobs would otherwise fill all slots. */
+  async #repair(): Promise<void> {
+    const { signal } = this.#stopping;
+    this.#isRepairing = true;
+    try {
+      await this.#host.setUp({ signal });
+    } catch (error) {
+      if (!signal.aborted) this.#onError(error);
+    }
+    this.#isRepairing = false;
   }
 
   /** If the broker delays delivery, its clock alone decides that a job is due. */

@@ -118,8 +118,8 @@ test.concurrent('an accept for a deleted topic fails and is not retried (KAFKA-2
   await expect(message?.accept()).rejects.toMatchObject({ code: expect.stringMatching(/^UNKNOWN_TOPIC_/) as string });
   await consumer.close();
   const shareRequests = sent.map(({ api }) => api.name).filter((api) => /^Share(Fetch|Acknowledge)/.test(api));
-  // The second request closes the session.
-  expect(shareRequests).toEqual(['ShareAcknowledge', 'ShareAcknowledge']);
+  // The member holds nothing else, so this request also closes its session.
+  expect(shareRequests).toEqual(['ShareAcknowledge']);
 });
 
 test.concurrent('after a leader change, the acknowledgement fails and the new leader delivers the record', async () => {

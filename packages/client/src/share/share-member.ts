@@ -10,7 +10,7 @@ import { within } from '../cluster/retry-deadline.ts';
 import { ConsumerSession } from '../consumer/consumer-session.ts';
 import { assignmentOf, pairsOf, without, type Assignment } from '../consumer/core/assignment.ts';
 import { healthOf, type ConsumerHealth } from '../consumer/health.ts';
-import { isRetriableError, KafkaError } from '../kafka-error.ts';
+import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { ShareFetcher, type ShareFetcherOptions } from './share-fetcher.ts';
 
 export interface ShareMemberOptions extends Omit<ShareFetcherOptions, 'memberId' | 'onFailure'> {
@@ -130,8 +130,7 @@ export class ShareMember {
   #onEnd(error: unknown): void {
     this.#left.resolve();
     if (error === undefined || this.#closing.signal.aborted) return;
-    const isUnsupported = error instanceof KafkaError && error.code === 'UNSUPPORTED_VERSION';
-    this.#options.onFailure(isUnsupported ? noShareGroups(error) : error);
+    this.#options.onFailure(hasCode(error, 'UNSUPPORTED_VERSION') ? noShareGroups(error) : error);
   }
 
   #missingTopics(): string[] {

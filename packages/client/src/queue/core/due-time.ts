@@ -1,6 +1,4 @@
 /** Validates a delay and converts it to the timestamp of a delayed job. */
-import { inspect } from 'node:util';
-import { isDate } from 'node:util/types';
 import type { Millis } from '@tidelog/core';
 import { KafkaError } from '../../kafka-error.ts';
 
@@ -24,9 +22,9 @@ export function checkDelay({ delayMs, at }: Delay): void {
   const invalid = (text: string): KafkaError => new KafkaError('INVALID_ARGUMENT', text);
   if (delayMs !== undefined && at !== undefined) throw invalid('Set either delayMs or at, not both');
   if (delayMs !== undefined && !isDelay(delayMs))
-    throw invalid(`Invalid delayMs ${inspect(delayMs)}: expected a finite number of at least 0`);
-  if (at !== undefined && !isDelay(isDate(at) ? Math.max(0, at.getTime()) : at))
-    throw invalid(`Invalid at ${inspect(at)}: expected a valid Date, or milliseconds since the Unix epoch`);
+    throw invalid(`Invalid delayMs ${String(delayMs)}: expected a finite number of at least 0`);
+  if (at !== undefined && !isDelay(typeof at === 'object' && at !== null ? Math.max(0, Number(at)) : at))
+    throw invalid(`Invalid at ${String(at)}: expected a valid Date, or milliseconds since the Unix epoch`);
 }
 
 /** Returns the due time in whole milliseconds since the Unix epoch, or undefined if the job is due now. */

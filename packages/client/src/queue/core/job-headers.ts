@@ -1,5 +1,4 @@
 /** The record headers that carry a job's state from one topic of its queue to the next. All values are text. */
-import { inspect } from 'node:util';
 import type { Message } from '../../consumer/message.ts';
 import type { HeaderValue } from '../../message-headers.ts';
 
@@ -15,8 +14,6 @@ export const jobHeaders = {
 
 /** The prefix of the headers that a broker adds to its dead letters (KIP-1191). */
 const brokerPrefix = '__dlq.errors.';
-/** Error messages are truncated to this length, because they can quote the whole job. */
-const maxErrorLength = 1000;
 /** A compressed record can contain more headers than would fit in memory once decoded. */
 const maxCopiedHeaders = 10_000;
 
@@ -63,12 +60,6 @@ export function nextHeaders(record: JobRecord, attempt: number, error: string | 
   if (attempt > 1) headers.push([jobHeaders.attempt, String(attempt)]);
   if (error !== undefined) headers.push([jobHeaders.error, error]);
   return headers;
-}
-
-/** Describes anything that a handler can throw. */
-export function errorText(error: unknown): string {
-  const text = error instanceof Error ? error.message || error.name : error;
-  return (typeof text === 'string' ? text : inspect(text, { breakLength: Infinity })).slice(0, maxErrorLength);
 }
 
 function countOf(text: string | null | undefined): number | undefined {

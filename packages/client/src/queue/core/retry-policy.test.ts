@@ -27,7 +27,5 @@ test('a job is dead if its backoff function throws or returns no delay', () => {
 
 test('describes thrown values that are not errors, and truncates long messages', () => {
   const reasons = [null, Object.create(null), 'x'.repeat(5000)].map((error) => plan(10_000, {}, error));
-  expect(reasons).toMatchObject(
-    ['null', '[Object: null prototype] {}', 'x'.repeat(1000)].map((reason) => ({ reason })),
-  );
+  expect(reasons).toMatchObject(['null', '{}', 'x'.repeat(1000)].map((reason) => ({ reason })));
 });

@@ -3,7 +3,7 @@ import type { Millis, Random } from '@tidelog/core';
 import { backoffMs } from '../../cluster/core/backoff.ts';
 import { isDelay, type Delay } from './due-time.ts';
 import { RetryLater, UnrecoverableError } from './job-errors.ts';
-import { errorText } from './job-headers.ts';
+import { errorText } from './error-text.ts';
 
 /**
  * The delay before a retry. With an object, it starts at `baseMs` and doubles after each failure, with 20% jitter, up
