@@ -16,6 +16,8 @@ export interface Mutation {
   readonly breaks: readonly string[];
   /** The first seed that currently detects the mutation. Defaults to 1. */
   readonly firstDetectingSeed?: number;
+  /** How long the mutation test injects faults, in virtual milliseconds. Defaults to a minute. */
+  readonly faultMs?: number;
   /** The exemptions that can apply in this mutation's runs and must not hide the bug. */
   readonly despite?: readonly Exemption[];
   /** True if detecting the mutation is too slow for `npm test`. Use `npm run simulate -- --mutation` instead. */

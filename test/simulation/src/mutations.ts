@@ -9,6 +9,7 @@ import { groupMutations } from './groups/group-mutations.ts';
 import { machineMutations } from './machine-mutations.ts';
 import { faultsNamed, onceSeen, redefine, replaceGetter, type Mutation } from './mutating.ts';
 import { retentionMutations } from './retention-mutations.ts';
+import { shareMutations } from './share/share-mutations.ts';
 import { storageMutations } from './storage-mutations.ts';
 import { transactionMutations } from './transactions/transaction-mutations.ts';
 import { voterMutations } from './voter-mutations.ts';
@@ -171,4 +172,5 @@ export const mutations: readonly Mutation[] = [
   ...failoverMutations,
   ...retentionMutations,
   ...storageMutations,
+  ...shareMutations,
 ];

@@ -31,6 +31,7 @@ import { checkLogs } from './oracle/final-check.ts';
 import { checkTransactionalReplicas } from './oracle/transactional-replicas.ts';
 import { bucketFaults } from './tiering/bucket-faults.ts';
 import { TieringChecks } from './tiering/tiering-checks.ts';
+import { ShareWorkload } from './share/share-workload.ts';
 import { stateTopic } from './transactions/state-topic.ts';
 import { copiesTopic, ledgerTopic, tableTopic } from './transactions/transaction-settings.ts';
 import { TransactionWorkload } from './transactions/transaction-workload.ts';
@@ -70,6 +71,8 @@ const pollIntervalMs = 50;
 const startWithinMs = 60_000;
 const progressWithinMs = 120_000;
 const restWithinMs = 120_000;
+/** A job that crashes its worker does so ten times, and each time the group must wait for a new process. */
+const drainWithinMs = 300_000;
 /**
  * How long a client waits for a lost fetch response before it abandons the fetch. The lag that the client reports may
  * be stale for this long.
@@ -87,7 +90,7 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   const { admin } = workload;
   const faults = options.faults ?? options.mutation?.faults;
   const nemeses = [new Nemesis({ cluster, random: random.fork(), admin, faults })];
-  const faultMs = options.faultMs ?? 60_000 + random.below(120_000);
+  const faultMs = options.faultMs ?? options.mutation?.faultMs ?? 60_000 + random.below(120_000);
   const groups = new GroupWorkload(cluster, random.fork());
   const addNemesis = (isOn: boolean, family: readonly Fault[]): void => {
     const draw = random.fork();
@@ -112,11 +115,12 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
     nemeses.push(new Nemesis({ cluster, random: random.fork(), admin, faults: logDirMoveFaults }));
   }
   if (settings.tiering) addNemesis(true, bucketFaults);
+  const shares = settings.shareGroups ? new ShareWorkload(cluster, random.fork()) : undefined;
   const undo = options.mutation?.apply(cluster);
   const onRejection = (error: unknown): void => cluster.fail(error, cluster.scheduler.current);
   process.on('unhandledRejection', onRejection);
   try {
-    await phases({ cluster, workload, groups, transactions, nemeses, faultMs });
+    await phases({ cluster, workload, groups, transactions, shares, nemeses, faultMs });
   } catch (error) {
     cluster.fail(error);
   } finally {
@@ -126,7 +130,7 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   return {
     seed: options.seed,
     violation: cluster.violation,
-    state: [cluster.violationState, groups.describe(), transactions.describe()].join('\n'),
+    state: [cluster.violationState, groups.describe(), transactions.describe(), shares?.describe()].join('\n'),
     traceHash: cluster.scheduler.traceHash,
     virtualMs: cluster.scheduler.now,
     realMs: performance.now() - startedAt,
@@ -144,6 +148,7 @@ interface Parts {
   readonly workload: Workload;
   readonly groups: GroupWorkload;
   readonly transactions: TransactionWorkload;
+  readonly shares: ShareWorkload | undefined;
   readonly nemeses: readonly Nemesis[];
   readonly faultMs: number;
 }
@@ -166,7 +171,7 @@ function startWatches(cluster: SimCluster, tiering: TieringChecks | undefined): 
   });
 }
 
-async function phases({ cluster, workload, groups, transactions, nemeses, faultMs }: Parts): Promise<void> {
+async function phases({ cluster, workload, groups, transactions, shares, nemeses, faultMs }: Parts): Promise<void> {
   const historyOf = (name: string) => workload.histories.get(name) ?? groups.histories.get(name);
   const tiering = cluster.settings.tiering ? new TieringChecks(cluster, historyOf) : undefined;
   startWatches(cluster, tiering);
@@ -174,15 +179,13 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   await must(cluster, 'the cluster starts and creates the topics', workload.createTopics(), startWithinMs);
   await must(cluster, "the consumer groups' topics are created", groups.createTopics(), startWithinMs);
   await must(cluster, 'the transactional topics are created', transactions.createTopics(), startWithinMs);
-  workload.start();
-  groups.start();
-  transactions.start();
+  if (shares !== undefined) await must(cluster, 'the share groups are set up', shares.createTopics(), startWithinMs);
+  for (const clients of [workload, groups, transactions, shares]) clients?.start();
   for (const nemesis of nemeses) nemesis.start();
   await cluster.runUntil(() => false, faultMs);
   cluster.note('the safety phase ends; healing all faults');
   for (const nemesis of nemeses) nemesis.heal();
-  groups.heal();
-  transactions.heal();
+  for (const clients of [groups, transactions, shares]) clients?.heal();
   repeat(cluster, () => {
     for (const node of cluster.allNodes) node.start();
     const isElecting = workload.admin.electUnclean(cluster.views.emptyWithoutLeader());
@@ -191,7 +194,7 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   await must(cluster, 'every producer gets an acknowledgment', workload.progress(), progressWithinMs);
   await must(cluster, 'every writer commits transactions', transactions.progress(), progressWithinMs);
   await must(cluster, 'every partition has one owner in every group', () => groups.allAssigned(), progressWithinMs);
-  for (const clients of [workload, groups, transactions]) clients.stopProducing();
+  for (const clients of [workload, groups, transactions, shares]) clients?.stopProducing();
   const allAcknowledged = (): boolean => workload.allAcknowledged() && groups.allAcknowledged();
   await must(cluster, 'every record sent is acknowledged', allAcknowledged, restWithinMs);
   await must(cluster, 'corrupt replicas are rebuilt', () => cluster.corruption === undefined, restWithinMs);
@@ -215,6 +218,7 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
     restWithinMs,
   );
   await must(cluster, 'every replica of the cleaned topics is scanned', transactions.scanReplicas(), restWithinMs);
+  if (shares !== undefined) await must(cluster, 'the share groups finish all records', shares.drain(), drainWithinMs);
   await must(cluster, 'the offsets with a short retention time expire', () => groups.allExpired(), restWithinMs);
   await must(cluster, 'every group becomes stable', () => groups.allQuiescent(), restWithinMs);
   // This wait also lets the followers learn the final high watermark.
@@ -224,6 +228,7 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   await workload.check();
   await checkLogs(cluster, new Map([...workload.histories, ...groups.histories]));
   await transactions.check();
+  await shares?.check();
   await checkTransactionalReplicas(cluster, [ledgerTopic, copiesTopic, tableTopic, stateTopic, offsetsTopic]);
   await tiering?.check();
   if (garbage) await tiering?.checkCollected(garbage);

@@ -5,7 +5,13 @@ import { runSeed } from './run-seed.ts';
 
 test.each([1, 2, 3])('seed %i violates no invariant with all features', async (seed) => {
   // Other test files cover these features. Enabling them here would change what the fixed seeds do.
-  const settings = { ...withAllFeatures, controllerRegistration: false, logDirMoves: false, tiering: false };
+  const settings = {
+    ...withAllFeatures,
+    controllerRegistration: false,
+    logDirMoves: false,
+    tiering: false,
+    shareGroups: false,
+  };
   const { violation, state } = await runSeed({ seed, faultMs: 40_000, settings });
   expect(violation, state).toBeUndefined();
 });

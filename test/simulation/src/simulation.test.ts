@@ -35,7 +35,11 @@ test.each(quick)('detects the mutation: $name', { timeout: 600_000 }, async (mut
   const { seed, virtualMs } = await firstFound(mutation);
   const without = { ...mutation, apply: () => () => undefined };
   // Without the mutation, the same faults must cause no violation.
-  const { violation, state } = await runSeed({ seed, mutation: without, faultMs: Math.min(virtualMs, mutatedMs) });
+  const { violation, state } = await runSeed({
+    seed,
+    mutation: without,
+    faultMs: Math.min(virtualMs, mutation.faultMs ?? mutatedMs),
+  });
   expect(violation, state).toBeUndefined();
 });
 
@@ -57,7 +61,7 @@ async function firstFound(mutation: Mutation): Promise<Found> {
   const { firstDetectingSeed = 1 } = mutation;
   const others = new Set<string>();
   for (let seed = firstDetectingSeed; seed < firstDetectingSeed + 25; seed++) {
-    const { violation, virtualMs } = await runSeed({ seed, mutation, faultMs: mutatedMs });
+    const { violation, virtualMs } = await runSeed({ seed, mutation, faultMs: mutation.faultMs ?? mutatedMs });
     if (violation === undefined) continue;
     if (!(violation instanceof Violation)) throw violation;
     if (mutation.breaks.includes(violation.invariant)) return { seed, virtualMs };

@@ -7,6 +7,7 @@ import { randomUuid, type SeededRandom } from '@tidelog/core';
 import type { InitialVoters } from '@tidelog/server';
 import { groupProperties, pickGroups, type GroupKind } from '../groups/group-settings.ts';
 import { tieringProperties } from '../tiering/tiering-settings.ts';
+import { shareProperties } from '../share/share-settings.ts';
 import {
   pickTransactions,
   tableTopic,
@@ -64,6 +65,8 @@ export interface ClusterSettings {
   readonly retentionBytes: number;
   /** The number of racks, or 0 for none. With racks, consumers fetch from the replica in their own rack (KIP-392). */
   readonly racks: number;
+  /** Adds share consumers and the workers of a job queue. */
+  readonly shareGroups: boolean;
   readonly transactions: TransactionKind;
   /** True if the transactional IDs start with producer epochs close to the maximum, so that the epochs overflow. */
   readonly epochOverflow: boolean;
@@ -149,6 +152,7 @@ export const withoutExtendedFeatures = {
   tiering: false,
   churn: false,
   bulk: false,
+  shareGroups: false,
   retentionBytes: -1,
   ...defaultReplication,
 } as const;
@@ -183,6 +187,7 @@ export const withAllFeatures = {
   churn: true,
   retentionBytes: 50_000,
   racks: 2,
+  shareGroups: true,
   transactions: 'mixed',
   epochOverflow: true,
   replacesLost: true,
@@ -265,6 +270,7 @@ export function pickSettings(random: SeededRandom): ClusterSettings {
     logDirMoves: random.next() < 0.6,
     tiering: random.next() < 0.4,
     localRetentionBytes: oneOf(1, 5000, 30_000),
+    shareGroups: random.next() < 0.4,
   };
 }
 
@@ -311,7 +317,8 @@ export function propertiesOf(nodeId: number, settings: ClusterSettings): Propert
       'broker.rack': rackOf(nodeId, settings),
       'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector',
     }),
-    ...((settings.groups.length > 0 || settings.transactions !== 'none') && groupProperties()),
+    ...((settings.groups.length > 0 || settings.transactions !== 'none' || settings.shareGroups) && groupProperties()),
+    ...(settings.shareGroups && shareProperties()),
     ...(settings.transactions !== 'none' && transactionProperties()),
     ...(hasRetention && { 'log.retention.check.interval.ms': '3000' }),
     ...(settings.expiry && expiryProperties),

@@ -111,6 +111,7 @@ const clockJump: Fault = {
     const ms = Math.round((random.next() - 0.5) * 2 * hourMs);
     note(`the wall clock of node ${node.id} jumps by ${ms} ms`);
     node.wall.offsetMs += ms;
+    cluster.clocks.poll();
     return true;
   },
 };

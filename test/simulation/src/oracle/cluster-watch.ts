@@ -12,6 +12,7 @@ import { crc32c, type Millis } from '@tidelog/core';
 import type { Replica } from '@tidelog/broker';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
+import { shareStateTopic } from '../share/share-settings.ts';
 import { Violation } from '../violation.ts';
 import { partitionKey } from './partition-key.ts';
 
@@ -135,7 +136,8 @@ export class ClusterWatch {
   }
 
   #checkLogStart({ id }: SimNode, { topic, partition, logStartOffset }: Replica): void {
-    if (logStartOffset <= 0) return;
+    // The share coordinator prunes its own topic. If it pruned too much, finished records would be delivered again.
+    if (logStartOffset <= 0 || topic === shareStateTopic) return;
     const name = `${topic}-${partition}`;
     const boundary = this.#cluster.deletedRecords.endOf(name);
     if (logStartOffset <= boundary) return;

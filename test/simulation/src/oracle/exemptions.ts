@@ -35,6 +35,9 @@ export const exemptions = [
   'delayed heartbeat',
   // A producer is fenced by its own delayed InitProducerId request.
   'delayed InitProducerId',
+  // A deposed leader that has not learned of its successor delivers a record that was acknowledged there. Acquiring a
+  // record needs no write, so nothing fences the delivery, as in Kafka.
+  'delivery by a deposed leader',
   // An offset or a tombstone expires too early or too late, by no more than the error of the nodes' wall clocks.
   'expiry by a wrong clock',
 ] as const;

@@ -13,7 +13,7 @@ import { Admin } from '../workload/admin.ts';
 import { Application } from '../workload/application.ts';
 import { auditWithDifficulties } from '../workload/difficult-handlers.ts';
 import { SimClient } from '../workload/sim-client.ts';
-import { Slot, type SlotOptions } from '../workload/slot.ts';
+import { injectApplicationFaults, Slot, type SlotOptions } from '../workload/slot.ts';
 import { CleanedTopics } from './cleaned-topics.ts';
 import { copy } from './copier.ts';
 import { ageTransactionalIds } from './epoch-overflow.ts';
@@ -53,7 +53,7 @@ export class TransactionWorkload {
   #cleanedTopics: CleanedTopics | undefined;
   #applications = firstApplication;
   #isStopped = false;
-  #injectsFaults = true;
+  #stopFaults: (() => void) | undefined;
 
   constructor(cluster: SimCluster, random: SeededRandom) {
     this.#cluster = cluster;
@@ -127,7 +127,7 @@ export class TransactionWorkload {
     for (const slot of this.#slots) slot.start();
     if (!this.isPresent) return;
     this.#cleanedTopics?.start();
-    this.#next();
+    this.#stopFaults = injectApplicationFaults(this.#cluster, this.#random, this.#slots, this.#meanMs);
     const number = this.#applications++;
     const random = this.#random.fork();
     const inspector = new Application({ cluster: this.#cluster, random, name: 'inspector', number });
@@ -138,7 +138,7 @@ export class TransactionWorkload {
   }
 
   heal(): void {
-    this.#injectsFaults = false;
+    this.#stopFaults?.();
     for (const slot of this.#slots) slot.heal();
     if (this.isPresent) this.#stableOffsets.watch();
   }
@@ -236,14 +236,5 @@ export class TransactionWorkload {
     const slot = new Slot({ cluster: this.#cluster, random, name, program, nextNumber: () => this.#applications++ });
     this.#slots.push(slot);
     return slot;
-  }
-
-  #next(): void {
-    const delayMs = -Math.log(1 - this.#random.next()) * this.#meanMs;
-    this.#cluster.scheduler.after(delayMs, undefined, 'application', () => {
-      if (!this.#injectsFaults) return;
-      this.#slots[this.#random.below(this.#slots.length)]?.injectFault();
-      this.#next();
-    });
   }
 }

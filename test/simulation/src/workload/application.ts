@@ -2,7 +2,14 @@
  * A simulated application process that uses `@tidelog/client`. It can be paused, resumed and killed. Its host can also
  * fail with it.
  */
-import { Kafka, type Assignment, type Consumer, type ConsumerOptions, type RequestEvent } from '@tidelog/client';
+import {
+  Kafka,
+  type Assignment,
+  type Consumer,
+  type ConsumerOptions,
+  type RequestEvent,
+  type RequestListener,
+} from '@tidelog/client';
 import type { Logger, Millis, SeededRandom } from '@tidelog/core';
 import { InitProducerId } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
@@ -28,6 +35,8 @@ export class Application {
   readonly random: SeededRandom;
   /** The application's group consumer, if it has joined a group. */
   member: Consumer | undefined;
+  /** Observes the requests of the application's client. */
+  requestListener: RequestListener | undefined;
   readonly #cluster: SimCluster;
   readonly #owner: Owner;
   /** The time at which the process was killed, or Infinity while it is alive. */
@@ -55,17 +64,24 @@ export class Application {
       random: random.fork(),
     });
     const brokers = nodes.map(({ hostName }) => `${hostName}:9092`);
-    const onCompleted = ({ api, sentAt, error }: RequestEvent): void => {
+    const onCompleted = (event: RequestEvent): void => {
+      const { api, sentAt, error } = event;
+      this.requestListener?.onCompleted?.(event);
       if (api === InitProducerId && sentAt !== undefined && error !== undefined) this.lostInitAt = scheduler.now;
     };
     this.kafka = new Kafka({
       ...timeouts,
-      requestListener: { onCompleted },
+      requestListener: { onSent: (event) => this.requestListener?.onSent?.(event), onCompleted },
       brokers,
       clientId: name,
       world,
       logger: this.#logger(),
     });
+  }
+
+  /** The virtual time since the start of the run. */
+  get now(): Millis {
+    return this.#cluster.scheduler.now;
   }
 
   get isPaused(): boolean {

@@ -6,7 +6,6 @@
 import type { Millis, SeededRandom } from '@tidelog/core';
 import { KafkaError } from '@tidelog/client';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
-import { Violation } from '../violation.ts';
 import { Application } from './application.ts';
 
 export interface SlotOptions {
@@ -20,6 +19,28 @@ export interface SlotOptions {
 
 const maxFaultMs: Millis = 20_000;
 const longestRestartMs: Millis = 2000;
+
+/** Thrown by a program to end its process. */
+export class SimulatedCrash extends Error {}
+
+/** Injects faults into the slots' processes at random times, until the returned function is called. */
+export function injectApplicationFaults(
+  cluster: SimCluster,
+  random: SeededRandom,
+  slots: readonly Slot[],
+  meanMs: Millis,
+): () => void {
+  let isActive = true;
+  const next = (): void => {
+    cluster.scheduler.after(-Math.log(1 - random.next()) * meanMs, undefined, 'application', () => {
+      if (!isActive) return;
+      slots[random.below(slots.length)]?.injectFault();
+      next();
+    });
+  };
+  next();
+  return () => void (isActive = false);
+}
 
 export class Slot {
   readonly name: string;
@@ -139,7 +160,7 @@ export class Slot {
 
   #onEnd(application: Application, error: unknown): void {
     const { cluster, random } = this.#options;
-    if (error instanceof Violation || (error !== undefined && !(error instanceof KafkaError))) throw error;
+    if (error !== undefined && !(error instanceof KafkaError || error instanceof SimulatedCrash)) throw error;
     cluster.note(`${application.name} exits: ${error === undefined ? 'done' : error.message}`);
     application.kill({ announced: true });
     if (application !== this.#application) return;

@@ -1,0 +1,68 @@
+/** The applications that add jobs to a queue and run them. */
+import { RetryLater, UnrecoverableError, type Job, type Queue, type Transaction } from '@tidelog/client';
+import type { Application } from '../workload/application.ts';
+import { SimulatedCrash } from '../workload/slot.ts';
+import type { JobHistory, SimJob } from './oracle/job-history.ts';
+import { jobAttempts, lockDurationMs, longestDelayMs, queueName } from './share-settings.ts';
+import { inTransaction, type LoadOptions } from './tasks.ts';
+
+/** The behaviors other than success, with their probabilities. */
+const behaviors: readonly (readonly [SimJob['behavior'], number])[] = [
+  ['crashes', 0.005],
+  ['unrecoverable', 0.03],
+  ['fails', 0.04],
+  ['slow', 0.04],
+  ['postpones', 0.05],
+  ['flaky', 0.1],
+];
+
+export function queueOf({ kafka }: Application, replicationFactor?: number): Queue<SimJob> {
+  const backoff = { baseMs: 300, maxMs: 2000 };
+  return kafka.queue<SimJob>(queueName, { attempts: jobAttempts, backoff, partitions: 2, replicationFactor });
+}
+
+export async function addJobs(options: LoadOptions, history: JobHistory): Promise<void> {
+  const { application, usesTransactions, isStopped } = options;
+  const { kafka, random } = application;
+  const queue = queueOf(application);
+  const producer = kafka.producer({ transactionalId: 'job-adder', transactionTimeoutMs: 8000 });
+  for (let count = 0; !isStopped(); count++) {
+    await application.sleep(1500 * random.next());
+    const behavior = behaviors.find(([, probability]) => random.next() < probability)?.[0] ?? 'succeeds';
+    const delayMs = random.next() < 0.3 ? random.below(longestDelayMs) : 0;
+    const job = { name: `${application.name}/${count}`, behavior, delayMs, addedAt: Math.floor(application.now) - 1 };
+    const add = (transaction: Transaction | undefined, prefix: string): Promise<unknown> =>
+      queue.add({ ...job, name: prefix + job.name }, { delayMs, transaction });
+    const draw = usesTransactions ? random.next() : 1;
+    if (draw < 0.3) await inTransaction(producer, draw < 0.1, add);
+    else await add(undefined, '');
+    if (draw >= 0.1) history.onAdded(job);
+  }
+}
+
+/** Runs a worker, which is occasionally shut down and replaced. A job that crashes ends the process. */
+export async function runJobs(application: Application, history: JobHistory): Promise<void> {
+  const { random } = application;
+  const crash = Promise.withResolvers<never>();
+  const handle = async ({ value: job, attempt }: Job<SimJob>): Promise<void> => {
+    const { behavior } = job;
+    history.onStarted(job, attempt);
+    await application.sleep(behavior === 'slow' ? 1.5 * lockDurationMs : 200 * random.next() ** 3);
+    if (behavior === 'crashes') {
+      crash.reject(new SimulatedCrash(`${job.name} crashed the worker`));
+      return await crash.promise;
+    }
+    if (behavior === 'unrecoverable') throw new UnrecoverableError('cannot succeed');
+    if (behavior === 'postpones' && random.next() < 0.5) throw new RetryLater({ delayMs: 500 });
+    if (behavior === 'fails' || (behavior === 'flaky' && attempt === 1)) throw new Error('failed deliberately');
+    history.onCompleted(job);
+  };
+  const work = async (): Promise<void> => {
+    for (;;) {
+      const worker = queueOf(application).work(handle, { concurrency: 1 + random.below(6) });
+      await Promise.race([worker.closed, application.sleep(60_000 * random.next())]);
+      await worker.close({ graceMs: random.below(2000) });
+    }
+  };
+  await Promise.race([work(), crash.promise]);
+}

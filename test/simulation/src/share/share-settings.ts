@@ -1,0 +1,33 @@
+/** The topics, groups and broker settings of the share group workload. Locks are short, so that they often expire. */
+import type { Millis } from '@tidelog/core';
+
+export const shareStateTopic = '__share_group_state';
+
+/** The topic that the share consumers read. Its records are delivered at their timestamps. */
+export const tasksTopic = 'tasks';
+export const tasksGroup = 'task-runners';
+export const deadTasksTopic = 'dlq.tasks';
+export const taskDeliveryLimit = 4;
+
+export const queueName = 'mail';
+/** The share.delivery.count.limit that a queue sets for its groups. */
+export const queueDeliveryLimit = 10;
+export const jobAttempts = 3;
+
+export const lockDurationMs: Millis = 3000;
+export const longestDelayMs: Millis = 15_000;
+
+export function shareProperties(): Readonly<Record<string, string>> {
+  return {
+    'group.share.min.record.lock.duration.ms': String(lockDurationMs),
+    'group.share.record.lock.duration.ms': String(lockDurationMs),
+    'group.share.min.session.timeout.ms': '6000',
+    'group.share.session.timeout.ms': '6000',
+    'group.share.min.heartbeat.interval.ms': '1000',
+    'group.share.heartbeat.interval.ms': '1000',
+    // These settings make the share coordinator write snapshots and prune its log many times per run.
+    'share.coordinator.state.topic.num.partitions': '2',
+    'share.coordinator.state.topic.prune.interval.ms': '5000',
+    'share.coordinator.snapshot.update.records.per.snapshot': '10',
+  };
+}
