@@ -19,6 +19,8 @@ import { freePorts } from '@tidelog/testing';
 import { Links, TestNode } from '@tidelog/testing/internal';
 import { Command } from 'commander';
 import { addQuorum } from '../commands/quorum.ts';
+import { addRemote } from '../commands/remote.ts';
+import { addRestore } from '../commands/restore.ts';
 import { addStorage } from '../commands/storage.ts';
 import { addTopics } from '../commands/topics.ts';
 
@@ -114,7 +116,7 @@ export class RecoveryCluster implements AsyncDisposable {
   /** Runs a `tidelog` command in this process. */
   async run(...args: readonly string[]): Promise<void> {
     const program = new Command('tidelog').exitOverride();
-    for (const add of [addQuorum, addStorage, addTopics]) add(program);
+    for (const add of [addQuorum, addRemote, addRestore, addStorage, addTopics]) add(program);
     await program.parseAsync(args, { from: 'user' });
   }
 

@@ -1,4 +1,4 @@
-import { MetadataDelta, type MetadataImage, type PartitionRecord } from '@tidelog/metadata';
+import { MetadataDelta, RemoteOwnerState, type MetadataImage, type PartitionRecord } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
 import { planRecovery } from './recovery-plan.ts';
 
@@ -65,4 +65,11 @@ test('after a restore, the recovered node takes over only the partitions for whi
   const restored = { nodeId: 1, lostBrokers: [], isRestored: true };
   expect(planRecovery(imageWith({}), restored).records[1]).toMatchObject({ isr: [1] });
   expect(planRecovery(imageWith({ isr: [2, 3] }), restored).records[1]).toMatchObject({ isr: [2, 3] });
+});
+
+test('a cluster that is restored from volume snapshots stops writing to its bucket', () => {
+  const image = { ...imageWith({}), remoteOwner: { generation: 1, ownerId: topicId, state: RemoteOwnerState.OWNER } };
+  const outdated = expect.objectContaining({ type: 'remoteOwner', state: RemoteOwnerState.OUTDATED });
+  expect(planRecovery(image, { nodeId: 1, lostBrokers: [], isRestored: true }).records).toContainEqual(outdated);
+  expect(planRecovery(image, lostMajority).records).not.toContainEqual(outdated);
 });

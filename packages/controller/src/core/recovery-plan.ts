@@ -7,7 +7,7 @@
  * contain them.
  */
 import type { TopicPartition } from '@tidelog/core';
-import type { MetadataImage, MetadataRecord, PartitionImage } from '@tidelog/metadata';
+import { RemoteOwnerState, type MetadataImage, type MetadataRecord, type PartitionImage } from '@tidelog/metadata';
 import { without } from './lists.ts';
 import { noLeader } from './partition-change.ts';
 import { isElrEnabled } from './topic-settings.ts';
@@ -37,6 +37,10 @@ type ReplicaSets = Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr'>;
 export function planRecovery(image: MetadataImage, recovery: Recovery): RecoveryPlan {
   const nextProducerId = image.nextProducerId + skippedProducerIds;
   const records: MetadataRecord[] = [{ type: 'producerIds', brokerId: -1, brokerEpoch: -1, nextProducerId }];
+  // The bucket has moved on since the snapshots, and the cluster that they were taken from may even be running.
+  if (recovery.isRestored && image.remoteOwner?.state === RemoteOwnerState.OWNER) {
+    records.push({ type: 'remoteOwner', ...image.remoteOwner, state: RemoteOwnerState.OUTDATED });
+  }
   const outOfSync: TopicPartition[] = [];
   const lost: TopicPartition[] = [];
   for (const topic of image.topics) {

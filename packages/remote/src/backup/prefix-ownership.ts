@@ -67,7 +67,7 @@ export class PrefixOwnership {
     return this.#listing;
   }
 
-  /** Registers a listener for every new listing. */
+  /** Registers a listener for every new listing, and for every new image while the state is `checking`. */
   onCheck(listener: () => void): void {
     this.#checkListeners.push(listener);
   }
@@ -83,6 +83,7 @@ export class PrefixOwnership {
     this.#image = image;
     if (before === emptyMetadataImage || !isSameOwner(before.remoteOwner, image.remoteOwner)) this.#task.wake();
     this.#update();
+    if (this.#status.state === 'checking') for (const listener of this.#checkListeners) listener();
   }
 
   /** Lists the prefix now and updates the status. */

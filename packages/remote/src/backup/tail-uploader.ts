@@ -39,6 +39,7 @@ type View = LeaderView & TailLeader;
 
 /** A tail exceeds this size by at most one read. */
 const maxTailBytes = 16 * 1024 * 1024;
+const probeBytes = 64 * 1024;
 const readBytes = 1024 * 1024;
 /** Bounds the time for encoding a header. */
 const maxTailEntries = 4096;
@@ -50,6 +51,8 @@ export class TailUploader {
   readonly #task: BackgroundTask;
   readonly #uploadedBytes: Counter;
   #observedAt: Millis;
+  /** After a failure, the next tail is small, so that an outage does not cause a large read for each attempt. */
+  #hasFailed = false;
 
   constructor(options: TailUploaderOptions) {
     const { world, metrics, config, ownership } = options;
@@ -64,7 +67,10 @@ export class TailUploader {
       ...options,
       step: () => this.#step(),
       retryMs: Math.min(config.intervalMs, 1000),
-      onBucketError: (error) => options.onBucketError('tail', error),
+      onBucketError: (error) => {
+        this.#hasFailed = true;
+        options.onBucketError('tail', error);
+      },
     });
     ownership.onChange(() => this.#task.wake());
     this.#task.wake();
@@ -95,6 +101,7 @@ export class TailUploader {
     const isComplete = pending.every(({ view }) => (parts.get(view)?.range.nextOffset ?? -1) >= view.highWatermark);
     const body = encodeTail({ capturedAt, isConsistent: isWholeCluster && isComplete }, [...parts.values()]);
     await bucket.put(tailKey(source.brokerId, this.#stamps.next({ generation, offset: image.offset })), body);
+    this.#hasFailed = false;
     this.#uploadedBytes.add(body.byteLength);
     for (const [view, { range }] of parts) this.#progress.onWritten(view, range.nextOffset, now);
     return isFull ? 0 : now + config.intervalMs - world.clock.monotonic();
@@ -132,7 +139,7 @@ export class TailUploader {
 
   async #readAll(pending: readonly PendingRange<View>[]): Promise<{ parts: Map<View, TailPart>; isFull: boolean }> {
     const parts = new Map<View, TailPart>();
-    let leftBytes = maxTailBytes;
+    let leftBytes = this.#hasFailed ? probeBytes : maxTailBytes;
     for (const range of pending) {
       if (leftBytes <= 0 || parts.size >= maxTailEntries) return { parts, isFull: true };
       const part = await this.#read(range, leftBytes);
@@ -154,7 +161,7 @@ export class TailUploader {
         return undefined;
       const offset = Math.max(nextOffset, log.localLogStartOffset);
       // The memory is never released for reuse, because a request that has timed out may still be sending it.
-      const outcome = await log.read({ offset, maxBytes: readBytes, minOneBatch: true, upTo });
+      const outcome = await log.read({ offset, maxBytes: Math.min(readBytes, maxBytes), minOneBatch: true, upTo });
       if (outcome.kind !== 'data') return undefined;
       let length = 0;
       nextOffset = upTo;

@@ -1,6 +1,7 @@
 import { BucketError, must } from '@tidelog/core';
-import { MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
-import { expect, test } from 'vitest';
+import { ErrorCode } from '@tidelog/protocol';
+import { encodeTail, MemoryBucket, parseKey, tailKey, verifyBackup } from '@tidelog/remote';
+import { expect, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
 const authorizer = {
@@ -209,4 +210,30 @@ test('a restore aborts open transactions and fences their producers', async () =
   await using successor = restored.kafka.producer({ transactionalId: 'shop' });
   await successor.transaction((transaction) => transaction.send('orders', { value: 'after' }));
   await eventually(() => restored.consume('orders')).toEqual(['committed', 'after']);
+});
+
+test.each([
+  { brokers: 'one broker', isConsistent: true, visible: ['committing'], uncertainTransactions: [] },
+  { brokers: 'tails of different instants', isConsistent: false, visible: [], uncertainTransactions: ['shop'] },
+])('a transaction whose markers were lost, with $brokers', async ({ isConsistent, visible, uncertainTransactions }) => {
+  const bucket = new MemoryBucket();
+  await using lost = await BackedUpCluster.start(bucket);
+  await lost.kafka.producer({ transactionalId: 'shop' }).transaction(async (transaction) => {
+    await transaction.send('orders', { value: 'committing' });
+    const replica = must(lost.node().broker?.broker.replicas.get('orders', 0));
+    const error = ErrorCode.NOT_ENOUGH_REPLICAS;
+    vi.spyOn(replica, 'append').mockReturnValue({ kind: 'rejected', error, detail: '', recordErrors: [] });
+  });
+  await lost.backedUp();
+  lost.kill();
+  if (!isConsistent) {
+    const stamp = { generation: 1, offset: 1_000_000, counter: 0, writer: '00000000' };
+    await bucket.put(tailKey(2, stamp), encodeTail({ capturedAt: Date.now(), isConsistent }, []));
+  }
+
+  await using restored = await BackedUpCluster.create(bucket);
+  expect(await restored.restore()).toMatchObject({ uncertainTransactions });
+  await restored.start();
+  await restored.produce('orders', ['after']);
+  expect(await restored.consume('orders')).toEqual([...visible, 'after']);
 });

@@ -101,7 +101,7 @@ function messageOf(state: OwnershipState, generation: number | undefined, latest
       );
     case 'outdated':
       return (
-        'remote.storage.url has newer metadata than this cluster, which was probably started from volume snapshots. ' +
+        'remote.storage.url is ahead of this cluster, which was probably started from volume snapshots. ' +
         `${effect}. Run "tidelog restore" to get the newer state, or ${takeOver} to discard it`
       );
     case 'missing':

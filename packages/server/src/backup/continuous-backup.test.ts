@@ -1,0 +1,108 @@
+import { BucketError, must } from '@tidelog/core';
+import { MemoryBucket, parseKey, segmentKey, verifyBackup } from '@tidelog/remote';
+import { expect, test } from 'vitest';
+import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
+
+const mebibyte = 1024 * 1024;
+
+function fail({ key }: { readonly key: string }): never {
+  throw new BucketError('unavailable', key, 'the store is down');
+}
+
+async function endOf(bucket: MemoryBucket, topic: string): Promise<number | undefined> {
+  return (await verifyBackup(bucket))?.partitions.find((partition) => partition.topic === topic)?.endOffset;
+}
+
+test('the recovery point ages across a restart during an outage, and tails catch up in bounded parts', async () => {
+  const bucket = new MemoryBucket();
+  await using cluster = await BackedUpCluster.start(bucket);
+  const ageMs = (): number => must(cluster.node().backup?.recoveryPointAgeMs());
+  await cluster.produce('orders', ['before']);
+  await cluster.backedUp();
+  bucket.intercept = fail;
+  await eventually(() => cluster.node().backup?.ownership.blockedSince).toBeDefined();
+  expect(ageMs()).toBe(0);
+
+  await using producer = cluster.kafka.producer({ compression: 'none' });
+  await producer.send(
+    'orders',
+    Array.from({ length: 38 }, () => ({ value: Buffer.alloc(mebibyte / 2) })),
+  );
+  await eventually(() => cluster.disk(1).list(cluster.node().config.metadataLogDir)).toContain('backup-stalled-since');
+  const ageBeforeRestart = ageMs();
+  const stoppedAt = performance.now();
+  await cluster.stop(1);
+  await cluster.start();
+  const downtimeMs = performance.now() - stoppedAt;
+  expect(ageMs()).toBeGreaterThan(ageBeforeRestart + downtimeMs - 5);
+
+  bucket.intercept = undefined;
+  await cluster.backedUp();
+  expect(await endOf(bucket, 'orders')).toBe(39);
+  const tails = cluster.keys('tail').map((key) => must(bucket.objects.get(key)));
+  expect(Math.max(...tails.map(({ length }) => length))).toBeLessThan(18 * mebibyte);
+  expect(tails.filter((tail) => tail.includes('before'))).toHaveLength(1);
+});
+
+test('a controlled shutdown uploads the last records and metadata without waiting for the interval', async () => {
+  const bucket = new MemoryBucket();
+  await using cluster = await BackedUpCluster.create(bucket, 1, { 'remote.tail.interval.ms': 3_600_000 });
+  await cluster.start();
+  await eventually(() => cluster.state).toBe('owner');
+  await cluster.produce('orders', numbers(0, 3));
+  await cluster.stop(1);
+  expect(await endOf(bucket, 'orders')).toBe(3);
+});
+
+test('garbage collection leaves exactly what a restore needs', async () => {
+  const bucket = new MemoryBucket({ pageSize: 4 });
+  bucket.objects.set('topics/notes.txt', Buffer.from('of another program'));
+  await using cluster = await BackedUpCluster.start(bucket, 1, { 'remote.gc.delay.ms': 30 });
+  await cluster.kafka.admin.createTopics({ orders: { config: smallSegments } });
+  await cluster.produce('orders', numbers(0, 10));
+  await cluster.kafka.admin.deleteRecords({ orders: { 0: 4 } });
+  const counts = (): number[] =>
+    (['metadata', 'manifest', 'segment'] as const).map((kind) => cluster.keys(kind).length);
+  await eventually(() => cluster.partition('orders')?.remote).toMatchObject({ startOffset: 4, endOffset: 8 });
+  await eventually(counts).toEqual([1, 1, 1]);
+  await eventually(() => cluster.keys('tail').length).toBeLessThanOrEqual(2);
+  await cluster.backedUp();
+  cluster.kill();
+
+  expect(bucket.objects.has('topics/notes.txt')).toBe(true);
+  expect((await verifyBackup(bucket, { checksums: true }))?.damage).toEqual([]);
+  await using restored = await BackedUpCluster.restore(bucket);
+  expect(await restored.consume('orders')).toEqual(numbers(4, 10));
+});
+
+test('Redpanda #6683: a deleted topic leaves no objects, not even an upload that lands afterward', async () => {
+  const bucket = new MemoryBucket();
+  await using cluster = await BackedUpCluster.start(bucket, 1, { 'remote.gc.delay.ms': 10 });
+  await cluster.kafka.admin.createTopics({ orders: { config: smallSegments } });
+  await cluster.produce('orders', numbers(0, 6));
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(4);
+  const uploaded = must(parseKey(must(cluster.keys('segment')[0])));
+  await cluster.kafka.admin.deleteTopics(['orders']);
+  const left = (): string[] => [...bucket.objects.keys()].filter((key) => /^(topics|tails)\//.test(key));
+  await eventually(left).toEqual([]);
+
+  if (uploaded.kind === 'segment') bucket.objects.set(segmentKey(uploaded, 4, uploaded.stamp), Buffer.alloc(1));
+  expect(left()).toHaveLength(1);
+  await eventually(left).toEqual([]);
+});
+
+test('nothing of a partition is collected while its manifest is damaged, and verify reports the damage', async () => {
+  const bucket = new MemoryBucket();
+  await using cluster = await BackedUpCluster.start(bucket, 1, { 'remote.gc.delay.ms': 10 });
+  bucket.intercept = (request) => (request.key === 'topics/' ? fail(request) : undefined);
+  await cluster.kafka.admin.createTopics({ orders: { config: smallSegments } });
+  await cluster.produce('orders', numbers(0, 6));
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(4);
+  const manifest = must(cluster.partition('orders')?.remote).manifest;
+  bucket.objects.set(manifest, Buffer.from('overwritten'));
+  await cluster.kafka.admin.createTopics({ 'causes-an-image-upload': {} });
+  bucket.intercept = undefined;
+  await eventually(() => cluster.lines.some(({ message }) => message.includes(manifest))).toBe(true);
+  expect(cluster.keys('segment')).toHaveLength(1);
+  expect((await verifyBackup(bucket))?.damage).toMatchObject([{ key: manifest }]);
+});
