@@ -28,7 +28,7 @@ export async function withOfflineLogs<T>(
   const store = await LogStore.open({
     world,
     logger: silentLogger,
-    logDirs: identities,
+    logDirs: identities.map((identity) => ({ ...identity, explicitOnly: !config.logDirs.includes(identity.path) })),
     config: logStoreConfig(config),
   });
   try {
