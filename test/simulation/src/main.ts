@@ -8,8 +8,11 @@ import type { LogLine } from './cluster/sim-cluster.ts';
 import type { Fault } from './faults/fault.ts';
 import { allFaults } from './faults/nemesis.ts';
 import type { Mutation } from './mutating.ts';
-import { mutations } from './mutations.ts';
+import { mutations as otherMutations } from './mutations.ts';
 import { runSeed, type RunResult } from './run-seed.ts';
+import { tieringMutations } from './tiering/tiering-mutations.ts';
+
+const mutations = [...otherMutations, ...tieringMutations];
 
 const flags = readFlags(help(), {
   seed: { type: 'string' },

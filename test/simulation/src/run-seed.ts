@@ -23,13 +23,13 @@ import { chooseSome, Nemesis } from './faults/nemesis.ts';
 import { offsetsTopic } from './groups/group-settings.ts';
 import { GroupWorkload } from './groups/group-workload.ts';
 import type { Mutation } from './mutating.ts';
-import { ClusterWatch } from './oracle/cluster-watch.ts';
 import type { Exemption } from './oracle/exemptions.ts';
 import type { PartitionViews } from './oracle/partition-views.ts';
-import { VoterWatch } from './oracle/voter-watch.ts';
 import { checkLogs } from './oracle/final-check.ts';
 import { checkTransactionalReplicas } from './oracle/transactional-replicas.ts';
+import { must, repeat, startWatches } from './run-steps.ts';
 import { bucketFaults } from './tiering/bucket-faults.ts';
+import { Disaster } from './tiering/disaster.ts';
 import { TieringChecks } from './tiering/tiering-checks.ts';
 import { ShareWorkload } from './share/share-workload.ts';
 import { stateTopic } from './transactions/state-topic.ts';
@@ -67,7 +67,6 @@ export interface RunResult {
   readonly settings: ClusterSettings;
 }
 
-const pollIntervalMs = 50;
 const startWithinMs = 60_000;
 const progressWithinMs = 120_000;
 const restWithinMs = 120_000;
@@ -116,11 +115,12 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   }
   if (settings.tiering) addNemesis(true, bucketFaults);
   const shares = settings.shareGroups ? new ShareWorkload(cluster, random.fork()) : undefined;
+  const disaster = settings.restore && settings.tiering ? new Disaster(cluster, random.fork(), faultMs) : undefined;
   const undo = options.mutation?.apply(cluster);
   const onRejection = (error: unknown): void => cluster.fail(error, cluster.scheduler.current);
   process.on('unhandledRejection', onRejection);
   try {
-    await phases({ cluster, workload, groups, transactions, shares, nemeses, faultMs });
+    await phases({ cluster, workload, groups, transactions, shares, nemeses, faultMs, disaster });
   } catch (error) {
     cluster.fail(error);
   } finally {
@@ -151,27 +151,10 @@ interface Parts {
   readonly shares: ShareWorkload | undefined;
   readonly nemeses: readonly Nemesis[];
   readonly faultMs: number;
+  readonly disaster: Disaster | undefined;
 }
 
-function startWatches(cluster: SimCluster, tiering: TieringChecks | undefined): void {
-  const watch = new ClusterWatch(cluster);
-  const voters = new VoterWatch(cluster);
-  cluster.onUp = (node) => {
-    watch.onUp(node);
-    voters.onUp(node);
-  };
-  cluster.onStart = (node) => watch.onStart(node);
-  repeat(cluster, () => {
-    tiering?.poll();
-    watch.poll();
-    voters.poll();
-    cluster.replication.poll();
-    cluster.views.poll();
-    cluster.clocks.poll();
-  });
-}
-
-async function phases({ cluster, workload, groups, transactions, shares, nemeses, faultMs }: Parts): Promise<void> {
+async function phases({ cluster, workload, groups, transactions, shares, nemeses, faultMs, disaster }: Parts): Promise<void> {
   const historyOf = (name: string) => workload.histories.get(name) ?? groups.histories.get(name);
   const tiering = cluster.settings.tiering ? new TieringChecks(cluster, historyOf) : undefined;
   startWatches(cluster, tiering);
@@ -194,6 +177,7 @@ async function phases({ cluster, workload, groups, transactions, shares, nemeses
   await must(cluster, 'every producer gets an acknowledgment', workload.progress(), progressWithinMs);
   await must(cluster, 'every writer commits transactions', transactions.progress(), progressWithinMs);
   await must(cluster, 'every partition has one owner in every group', () => groups.allAssigned(), progressWithinMs);
+  await disaster?.awaitBackup();
   for (const clients of [workload, groups, transactions, shares]) clients?.stopProducing();
   const allAcknowledged = (): boolean => workload.allAcknowledged() && groups.allAcknowledged();
   await must(cluster, 'every record sent is acknowledged', allAcknowledged, restWithinMs);
@@ -232,18 +216,5 @@ async function phases({ cluster, workload, groups, transactions, shares, nemeses
   await checkTransactionalReplicas(cluster, [ledgerTopic, copiesTopic, tableTopic, stateTopic, offsetsTopic]);
   await tiering?.check();
   if (garbage) await tiering?.checkCollected(garbage);
-}
-
-async function must(cluster: SimCluster, what: string, condition: () => boolean, withinMs: number): Promise<void> {
-  if (cluster.violation !== undefined) return;
-  cluster.note(`waiting until ${what}`);
-  if ((await cluster.runUntil(condition, withinMs)) || cluster.violation !== undefined) return;
-  throw new Violation('liveness', `timed out after ${withinMs / 1000} virtual seconds waiting until ${what}`);
-}
-
-function repeat(cluster: SimCluster, run: () => void): void {
-  cluster.scheduler.after(pollIntervalMs, undefined, 'poll', () => {
-    run();
-    repeat(cluster, run);
-  });
+  await disaster?.restore();
 }

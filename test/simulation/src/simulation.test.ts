@@ -9,6 +9,7 @@ import type { Mutation } from './mutating.ts';
 import { mutations } from './mutations.ts';
 import { regressionSeeds, settingsOf } from './regression-seeds.ts';
 import { runSeed } from './run-seed.ts';
+import { tieringMutations } from './tiering/tiering-mutations.ts';
 import { Violation } from './violation.ts';
 
 const faultMs = 12_000;
@@ -44,7 +45,7 @@ test.each(quick)('detects the mutation: $name', { timeout: 600_000 }, async (mut
 });
 
 test.each(exemptions)('a mutation is detected despite the exemption: %s', (exemption) => {
-  expect(quick.flatMap(({ despite = [] }) => despite)).toContain(exemption);
+  expect([...quick, ...tieringMutations].flatMap(({ despite = [] }) => despite)).toContain(exemption);
 });
 
 interface Found {

@@ -102,6 +102,8 @@ export interface ClusterSettings {
   readonly logDirMoves: boolean;
   /** Gives the cluster a bucket, which enables tiered storage and continuous backup. */
   readonly tiering: boolean;
+  /** With tiering, ends the run with the restore of a second cluster from an earlier copy of the bucket. */
+  readonly restore: boolean;
   /** With tiering, the local.retention.bytes of all topics that are not compacted. */
   readonly localRetentionBytes: number;
 }
@@ -150,6 +152,7 @@ export const withoutExtendedFeatures = {
   controllerRegistration: false,
   logDirMoves: false,
   tiering: false,
+  restore: false,
   churn: false,
   bulk: false,
   shareGroups: false,
@@ -202,6 +205,7 @@ export const withAllFeatures = {
   controllerRegistration: true,
   logDirMoves: true,
   tiering: true,
+  restore: true,
   ...defaultReplication,
 } satisfies Partial<ClusterSettings>;
 
@@ -220,7 +224,7 @@ export function dedicatedControllerIdsOf({ dedicatedControllers, quorum }: Clust
 
 function controllerIdsOf(settings: ClusterSettings): number[] {
   const dedicated = dedicatedControllerIdsOf(settings);
-  return dedicated.length > 0 ? dedicated : [1, 2, 3];
+  return dedicated.length > 0 ? dedicated : [1, 2, 3].slice(0, settings.brokers);
 }
 
 export function pickSettings(random: SeededRandom): ClusterSettings {
@@ -271,6 +275,7 @@ export function pickSettings(random: SeededRandom): ClusterSettings {
     tiering: random.next() < 0.4,
     localRetentionBytes: oneOf(1, 5000, 30_000),
     shareGroups: random.next() < 0.4,
+    restore: random.next() < 0.75,
   };
 }
 

@@ -70,13 +70,13 @@ export class SimCluster {
   onStart: (node: SimNode) => void = () => undefined;
   /** A description of all nodes at the time of the violation. */
   violationState = '';
-  readonly #onLine: (line: LogLine) => void;
+  readonly onLine: (line: LogLine) => void;
   #corruption: Corruption | undefined;
   #violation: Error | undefined;
 
   constructor({ random, settings, onLine }: SimClusterOptions) {
     this.settings = settings;
-    this.#onLine = onLine;
+    this.onLine = onLine;
     this.budget = new LossBudget(this);
     this.network = new SimNetwork(this.scheduler, random.fork());
     this.objectStore = settings.tiering ? new SimObjectStore(this.scheduler, random.fork()) : undefined;
@@ -192,7 +192,7 @@ export class SimCluster {
   }
 
   #line(line: Omit<LogLine, 'time'>): void {
-    this.#onLine({ ...line, time: this.scheduler.now });
+    this.onLine({ ...line, time: this.scheduler.now });
     if (line.message === shardFailureMessage) this.#onBrokenShard(line);
   }
 

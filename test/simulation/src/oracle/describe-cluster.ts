@@ -24,7 +24,7 @@ export function describeCluster(cluster: ClusterState): string {
           `${replica.inSyncReplicas.join(',')}; metadata: leader ${image?.leader} in ` +
           `${image?.leaderEpoch}/${image?.partitionEpoch}, ISR ${image?.isr.join(',')} of ` +
           `${image?.replicas.join(',')}${eligibleOf(image)}` +
-          `${lostOf(broker?.replicas.image, image)}${progressOf(replica)}`,
+          `${lostOf(broker?.replicas.image, image)}${progressOf(replica)}${tiersOf(replica)}`,
       );
     }
   }
@@ -55,4 +55,10 @@ function progressOf({ core }: Replica): string {
   });
   const pending = leader.inSync.pending?.isr.map(({ brokerId }) => brokerId).join(',');
   return `; followers ${ends.join(', ')}${pending === undefined ? '' : `; proposes ${pending}`}`;
+}
+
+function tiersOf({ log }: Replica): string {
+  const remote = log?.tier.remote;
+  if (log === undefined || remote === undefined) return '';
+  return `; start ${log.logStartOffset}, local start ${log.localLogStartOffset}, remote ${remote.startOffset}..${remote.endOffset}`;
 }

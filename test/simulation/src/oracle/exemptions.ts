@@ -11,6 +11,8 @@ export const exemptions = [
   'retry of a deleted batch',
   // A segment that was deleted just before a power loss reappears without its leader epoch entries, as in Kafka.
   'epoch of a deleted record',
+  // A replica rebuilds a lost leader epoch checkpoint from its disk, so it lacks the epochs of remote records.
+  'epoch of a remote record',
   // A deposed leader rejects a sequence number because it lacks batches that its successor acknowledged.
   'sequence error from a deposed leader',
   // The leader may be a node that is still starting, so the oracle counts replicas instead of checking the ISR.

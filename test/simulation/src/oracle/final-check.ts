@@ -70,7 +70,9 @@ export async function* batchesIn(cluster: SimCluster, replica: Replica, node: nu
       // power loss may reappear without its entries.
       const isForgotten = epoch === -1 && header.lastOffset < deletedEnd;
       if (isForgotten) cluster.exempt('epoch of a deleted record');
-      else if (epoch !== header.partitionLeaderEpoch) {
+      else if (epoch === -1 && mayLackEpoch(cluster, replica, header.lastOffset)) {
+        cluster.exempt('epoch of a remote record');
+      } else if (epoch !== header.partitionLeaderEpoch) {
         const detail =
           `${where}: offset ${header.lastOffset} has epoch ${header.partitionLeaderEpoch} in its batch and ` +
           `${epoch} in the checkpoint`;
@@ -82,6 +84,10 @@ export async function* batchesIn(cluster: SimCluster, replica: Replica, node: nu
     if (offset === from)
       throw new Violation('replica unreadable', `${where} at ${offset}: the read returned no complete batch`);
   }
+}
+
+function mayLackEpoch({ settings }: SimCluster, { log }: Replica, offset: number): boolean {
+  return settings.tiering && settings.derivedFileFaults && offset < (log?.localLogStartOffset ?? 0);
 }
 
 async function readFrom(

@@ -1,4 +1,5 @@
 /** The checks of a run with tiering: continuous ones, and the liveness conditions and comparisons at its end. */
+import type { Replica } from '@tidelog/broker';
 import { must } from '@tidelog/core';
 import { recordsOf, type BatchSlice } from '@tidelog/protocol';
 import { generationsPrefix, metadataPrefix } from '@tidelog/remote';
@@ -6,6 +7,7 @@ import { isCompactedTopic } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { batchesIn } from '../oracle/final-check.ts';
 import type { PartitionHistory } from '../oracle/partition-history.ts';
+import { partitionKey } from '../oracle/partition-key.ts';
 import { Violation } from '../violation.ts';
 import { nameOf } from '../workload/sim-consumer.ts';
 import { BucketWatch, referencedKeys, type CommittedLog } from './oracle/bucket-watch.ts';
@@ -42,23 +44,22 @@ export class TieringChecks {
   }
 
   /**
-   * Returns a function that reports whether the segments that are sealed now have been uploaded, and whether every
+   * Returns a function that reports whether the records that are committed now have been uploaded, and whether every
    * replica has applied the local retention to them. It also waits for the late writes.
    */
   progress(): () => boolean {
     const { nodes, settings } = this.#cluster;
-    const replicas = nodes.flatMap(({ node }) => [...(node?.broker?.broker.replicas.all() ?? [])]);
-    const targets = replicas
-      .filter(({ topic }) => !isCompactedTopic(topic))
-      .map((replica) => ({ replica, end: replica.logEndOffset }));
-    const maxLocalBytes = (segmentBytes: number): number => settings.localRetentionBytes + segmentBytes;
-    return () =>
-      this.#store.lateWrites === 0 &&
-      targets.every(({ replica: { log, role }, end }) => {
-        if (log === undefined || role === 'offline') return true;
-        const isUploaded = Math.max(log.tier.remote?.endOffset ?? 0, log.logStartOffset) >= end;
-        return isUploaded && log.sizeInBytes <= maxLocalBytes(log.config.segmentBytes);
-      });
+    const replicas = (): Replica[] => nodes.flatMap(({ node }) => [...(node?.broker?.broker.replicas.all() ?? [])]);
+    const ends = new Map(replicas().map((replica) => [partitionKey(replica), replica.highWatermark]));
+    const isDone = (replica: Replica): boolean => {
+      const { log, topic } = replica;
+      if (log === undefined) return true;
+      if ((log.tier.remote?.endOffset ?? 0) < (ends.get(partitionKey(replica)) ?? 0)) return false;
+      const [oldest] = log.tier.sealedSegments(log.localLogStartOffset);
+      const isExpired = oldest !== undefined && log.sizeInBytes - oldest.sizeInBytes >= settings.localRetentionBytes;
+      return isCompactedTopic(topic) || !isExpired;
+    };
+    return throttled(this.#cluster, () => this.#store.lateWrites === 0 && replicas().every(isDone));
   }
 
   /**
@@ -105,4 +106,15 @@ export class TieringChecks {
       }
     }
   }
+}
+
+/** The scheduler evaluates a condition after every event. This one is evaluated a few times per virtual second. */
+export function throttled({ scheduler }: SimCluster, condition: () => boolean): () => boolean {
+  let nextTime = 0;
+  let holds = false;
+  return () => {
+    if (scheduler.now < nextTime || holds) return holds;
+    nextTime = scheduler.now + 250;
+    return (holds = condition());
+  };
 }

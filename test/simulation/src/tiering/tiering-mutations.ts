@@ -1,0 +1,130 @@
+/** Bugs that are injected on purpose (mutations) into runs with tiering. tiering.test.ts checks that each is detected. */
+import { Chunks } from '@tidelog/core';
+import { PartitionLog, type SealedSegment } from '@tidelog/log';
+import { DeadlineBucket, Manifests, Stamps, tailsPrefix } from '@tidelog/remote';
+import type { ClusterSettings } from '../cluster/settings.ts';
+import { onceSeen, wrap, type Mutation } from '../mutating.ts';
+
+type LogTier = PartitionLog['tier'];
+
+/** The position of the last byte of a batch's partition leader epoch, which the CRC does not cover. */
+const epochPosition = 15;
+
+const small = { brokers: 3, partitions: 1, segmentMs: 2000, tiering: true, localRetentionBytes: 1 } as const;
+
+export function tieredRun(more: Partial<ClusterSettings> = {}): Pick<Mutation, 'faults' | 'settings'> {
+  return { faults: [], settings: (picked) => ({ ...picked, ...small, ...more }) };
+}
+
+function wrapTier<K extends keyof LogTier>(name: K, wrapped: (original: LogTier[K]) => LogTier[K]): Mutation['apply'] {
+  return (cluster) =>
+    onceSeen(
+      cluster,
+      (replica) => replica.log?.tier,
+      (tier) => wrap(Object.getPrototypeOf(tier) as LogTier, name, wrapped),
+    );
+}
+
+/** Changes the batches of every segment on their way to the bucket. */
+function changeUploads(change: (batches: Buffer) => Buffer): Mutation['apply'] {
+  return wrapTier('sealedSegments', (original) => {
+    return function* sealedSegments(this: LogTier, from): Generator<SealedSegment> {
+      for (const segment of original.call(this, from)) {
+        const read = segment.batches.bind(segment);
+        segment.batches = async function* batches() {
+          for await (const part of read()) yield Chunks.of(change(Buffer.concat(part.pieces)));
+        };
+        yield segment;
+      }
+    };
+  });
+}
+
+const wrongEpoch = changeUploads((batches) => batches.fill(99, epochPosition, epochPosition + 1));
+
+export const tieringMutations: readonly Mutation[] = [
+  {
+    name: 'a node reuses object keys',
+    breaks: ['object overwritten'],
+    ...tieredRun(),
+    apply: () =>
+      wrap(Stamps.prototype, 'next', (original) => {
+        return function next(this: Stamps, position) {
+          return { ...original.call(this, position), counter: 0, offset: position.offset | 15 };
+        };
+      }),
+  },
+  {
+    name: 'the garbage collector overlooks the segments of a manifest',
+    breaks: ['referenced object missing'],
+    ...tieredRun(),
+    apply: () =>
+      wrap(Manifests.prototype, 'referencedKeys', () => {
+        return async function* referencedKeys({ key }) {
+          yield await Promise.resolve(key);
+        };
+      }),
+  },
+  {
+    name: 'the garbage collector never deletes a manifest',
+    breaks: ['garbage not collected'],
+    ...tieredRun(),
+    apply: () =>
+      wrap(DeadlineBucket.prototype, 'delete', (original) => {
+        return async function remove(this: DeadlineBucket, key) {
+          if (!key.endsWith('.manifest')) await original.call(this, key);
+        };
+      }),
+  },
+  {
+    name: 'a replica treats all committed records as uploaded',
+    breaks: ['deleted before upload'],
+    ...tieredRun(),
+    apply: wrapTier('setRemote', (original) => {
+      return function setRemote(this: LogTier, remote) {
+        original.call(this, remote && { ...remote, endOffset: Number.MAX_SAFE_INTEGER });
+      };
+    }),
+  },
+  {
+    name: 'an upload omits the first batch of a segment',
+    breaks: ['offset skipped', 'offset gap'],
+    ...tieredRun(),
+    apply: changeUploads((batches) => batches.subarray(12 + batches.readInt32BE(8))),
+  },
+  {
+    name: 'an upload has a wrong leader epoch, and the replicas still have the segment',
+    breaks: ['tiers differ'],
+    ...tieredRun({ localRetentionBytes: 1_000_000 }),
+    apply: wrongEpoch,
+  },
+  {
+    name: 'an upload has a wrong leader epoch, and the replicas have deleted the segment',
+    breaks: ['epoch checkpoint differs from batches'],
+    despite: ['epoch of a remote record'],
+    ...tieredRun({ derivedFileFaults: true }),
+    apply: wrongEpoch,
+  },
+  {
+    name: 'a broker treats a failed upload of a tail as successful',
+    breaks: ['restore lost records'],
+    ...tieredRun({ restore: true, segmentMs: 604_800_000 }),
+    apply: () =>
+      wrap(DeadlineBucket.prototype, 'put', (original) => {
+        return async function put(this: DeadlineBucket, key, body) {
+          if (!key.startsWith(tailsPrefix())) await original.call(this, key, body);
+        };
+      }),
+  },
+  {
+    name: 'the local retention also deletes remote records',
+    breaks: ['records deleted unexpectedly', 'committed record lost'],
+    ...tieredRun({ retentionBytes: 50_000 }),
+    apply: () =>
+      wrap(PartitionLog.prototype, 'reconfigure', (original) => {
+        return function reconfigure(this: PartitionLog, config) {
+          original.call(this, { ...config, retentionBytes: config.localRetentionBytes });
+        };
+      }),
+  },
+];
