@@ -98,3 +98,51 @@ tests:
               summary: a deleted records that a group in retention.waits.for.groups had not read
               description: Let the group catch up or raise retention.waits.max.bytes. The broker log names the topic and the group.
       - { eval_time: 29m, alertname: TidelogUnreadRecordsDeleted }
+
+  - name: a bucket outage raises TidelogBucketUnavailable, and no alerts for its consequences
+    interval: 15s
+    input_series:
+      - { series: 'tidelog_health_findings{instance="a",cause="bucket-unavailable"}', values: '1x160' }
+      - { series: 'kafka_server_brokertopicmetrics_remotecopylagbytes{instance="a",topic="t"}', values: '2e9+1e8x160' }
+      - { series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="a",topic="t"}', values: '0+1x160' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: TidelogBucketUnavailable }
+      - eval_time: 6m
+        alertname: TidelogBucketUnavailable
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: The bucket is unavailable, so uploads and remote reads wait
+              description: Check remote.storage.endpoint, the network and the object store. Watch the free disk space until uploads resume.
+      - { eval_time: 30m, alertname: TidelogUploadLagHigh }
+      - { eval_time: 30m, alertname: TidelogRemoteFetchErrors }
+
+  - name: slow uploads and a missing object raise alerts although the bucket is available
+    interval: 15s
+    input_series:
+      - { series: 'tidelog_health_findings{instance="a",cause="backup-lag"}', values: '1x80' }
+      - { series: 'kafka_server_brokertopicmetrics_remotecopylagbytes{instance="a",topic="t"}', values: '2147483648x80' }
+      - { series: 'kafka_server_brokertopicmetrics_remotecopylagbytes{instance="b",topic="t"}', values: '0x20 4e9x60' }
+      - { series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="a",topic="t"}', values: '0+1x80' }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: TidelogBackupLag
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: The recovery point is older than remote.tail.interval.ms allows
+              description: Check the latency of the object store, the bandwidth to it, and the log of the node.
+      - eval_time: 15m
+        alertname: TidelogUploadLagHigh
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: a has 2GiB of segments that wait for their upload
+              description: Check remote.log.manager.copy.max.bytes.per.second, the bandwidth to the bucket and open transactions. These segments stay on disk.
+      - eval_time: 15m
+        alertname: TidelogRemoteFetchErrors
+        exp_alerts:
+          - exp_labels: { severity: warning, topic: t }
+            exp_annotations:
+              summary: Reads of topic t from the bucket keep failing
+              description: The broker log names the object. "tidelog remote verify" finds missing and corrupt objects.

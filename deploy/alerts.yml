@@ -110,6 +110,26 @@ groups:
         annotations:
           summary: '{{ $labels.instance }}: A broker rejects clients because a limit is reached'
           description: Stop the client that uses up the limit, or raise the limit.
+      - alert: TidelogBucketNotOwned
+        expr: max(tidelog_health_findings{cause="bucket-not-owned"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: The cluster does not own its prefix in the bucket, so it is not backed up
+          description: Run "tidelog doctor" for the reason, and see docs/troubleshooting.md#prefix-not-owned.
+      - alert: TidelogBucketDenied
+        expr: max(tidelog_health_findings{cause="bucket-denied"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The bucket rejects the credentials or does not exist
+          description: Check remote.storage.url, the credentials and the bucket policy. Uploads resume automatically.
+      - alert: TidelogBucketUnavailable
+        expr: max(tidelog_health_findings{cause="bucket-unavailable"}) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: The bucket is unavailable, so uploads and remote reads wait
+          description: Check remote.storage.endpoint, the network and the object store. Watch the free disk space until uploads resume.
       - alert: TidelogCorruptLog
         expr: max by (instance) (tidelog_health_findings{cause="corrupt-log"}) > 0
         for: 5m
@@ -141,6 +161,13 @@ groups:
         annotations:
           summary: Partitions are under-replicated
           description: Replicas catch up automatically. If they do not, check the disk, network and throttle of their broker.
+      - alert: TidelogBackupLag
+        expr: max(tidelog_health_findings{cause="backup-lag"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The recovery point is older than remote.tail.interval.ms allows
+          description: Check the latency of the object store, the bandwidth to it, and the log of the node.
       - alert: TidelogLongTransaction
         expr: max(tidelog_health_findings{cause="open-transaction"}) > 0
         for: 15m
@@ -228,6 +255,25 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} deleted records that a group in retention.waits.for.groups had not read'
           description: Let the group catch up or raise retention.waits.max.bytes. The broker log names the topic and the group.
+      # The minimum ignores the segments that wait briefly for their upload.
+      - alert: TidelogUploadLagHigh
+        expr: >-
+          sum by (instance) (min_over_time(kafka_server_brokertopicmetrics_remotecopylagbytes{topic!=""}[10m])) > 2^30
+          unless on() max(tidelog_health_findings{cause=~"bucket-.*"}) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has {{ $value | humanize1024 }}B of segments that wait for their upload'
+          description: Check remote.log.manager.copy.max.bytes.per.second, the bandwidth to the bucket and open transactions. These segments stay on disk.
+      - alert: TidelogRemoteFetchErrors
+        expr: >-
+          sum by (topic) (increase(kafka_server_brokertopicmetrics_remotefetcherrors_total{topic!=""}[5m])) > 0
+          unless on() max(tidelog_health_findings{cause=~"bucket-(denied|unavailable)"}) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Reads of topic {{ $labels.topic }} from the bucket keep failing'
+          description: The broker log names the object. "tidelog remote verify" finds missing and corrupt objects.
       - alert: TidelogUncleanElection
         expr: sum(increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m])) > 0
         labels: { severity: critical }

@@ -3,6 +3,7 @@
  * these definitions.
  */
 import type { Dashboard } from './dashboard.ts';
+import { remoteDashboard } from './remote-panels.ts';
 
 const topic = 'topic=~"$topic",topic!=""';
 const ofTopic = (name: string): string =>
@@ -402,4 +403,5 @@ export const dashboards: readonly Dashboard[] = [
       },
     ],
   },
+  remoteDashboard,
 ];

@@ -7,7 +7,7 @@ export { readDirectories, readLogDirs, type BrokerDisk } from './cluster/log-dir
 export { dateOf, readOffsets } from './cluster/offsets.ts';
 export { isOffline, isUnderReplicated } from './cluster/partition-health.ts';
 export { commitOffsetReset, planOffsetReset } from './cluster/reset-offsets.ts';
-export { partitionsOfTopic, readTopic, readTopics, fetchTopic } from './cluster/topics.ts';
+export { partitionsOfTopic, readTopic, readTopics, fetchTopic, type RemoteLogLookup } from './cluster/topics.ts';
 export {
   readOpenTransactions,
   transactionsView,
@@ -36,9 +36,11 @@ export {
   type MetadataSummary,
   type NodeReport,
   type Peer,
+  type RemoteReport,
 } from './health/core/node-report.ts';
 export { summarizePartitions } from './health/core/partition-summary.ts';
 export { probeResultOf, type Address, type ProbeResult } from './health/core/probe.ts';
+export { remoteFindings, remoteStorageOf } from './health/core/remote-storage.ts';
 export { examineCluster, queryBroker, type AddressReport } from './health/examine.ts';
 export { balancedAssignment, type Assignment } from './reassignment/core/balanced-assignment.ts';
 export type { Finding } from './views/health.ts';

@@ -2,9 +2,11 @@
  * Scrapes a cluster with a real Prometheus. Every panel of Tidelog's dashboards must have data. So must the metrics and
  * public dashboards that docs/monitoring.md lists. Stopping a broker must fire exactly one alert.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readdirSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
 import { Kafka } from '@tidelog/client';
 import { findPrometheus, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -14,6 +16,7 @@ import { startCluster } from './support/start-cluster.ts';
 
 const prometheus = findPrometheus();
 const dashboards = join(import.meta.dirname, '../../../deploy/grafana/dashboards');
+const bucket = mkdtempDisposableSync(join(tmpdir(), 'tidelog-bucket-'));
 
 interface Panel {
   readonly title: string;
@@ -52,7 +55,8 @@ async function read(group: string): Promise<void> {
 beforeAll(async () => {
   const names = 'kafka,kafka-exporter,kminion,kafka-lag-exporter';
   const settings = { 'broker.rack': 'here', 'min.insync.replicas': 2, 'prometheus.names': names, 'num.partitions': 3 };
-  cluster = await startCluster({ brokers: 3, settings });
+  const tiered = { 'remote.storage.url': pathToFileURL(bucket.path).href };
+  cluster = await startCluster({ brokers: 3, settings: { ...settings, ...tiered } });
   kafka = new Kafka(cluster.bootstrap);
   traffic = generateTraffic();
   watcher = await Prometheus.start(cluster);
@@ -65,6 +69,7 @@ afterAll(async () => {
   await kafka?.[Symbol.asyncDispose]();
   await watcher?.[Symbol.asyncDispose]();
   await cluster?.[Symbol.asyncDispose]();
+  bucket.remove();
 });
 
 /** Substitutes Grafana's template variables in a query. */

@@ -154,7 +154,16 @@ interface Parts {
   readonly disaster: Disaster | undefined;
 }
 
-async function phases({ cluster, workload, groups, transactions, shares, nemeses, faultMs, disaster }: Parts): Promise<void> {
+async function phases({
+  cluster,
+  workload,
+  groups,
+  transactions,
+  shares,
+  nemeses,
+  faultMs,
+  disaster,
+}: Parts): Promise<void> {
   const historyOf = (name: string) => workload.histories.get(name) ?? groups.histories.get(name);
   const tiering = cluster.settings.tiering ? new TieringChecks(cluster, historyOf) : undefined;
   startWatches(cluster, tiering);

@@ -26,7 +26,12 @@ export function startWatches(cluster: SimCluster, tiering: TieringChecks | undef
 }
 
 /** Runs the cluster until the condition holds. Throws a liveness violation if that takes longer than `withinMs`. */
-export async function must(cluster: SimCluster, what: string, condition: () => boolean, withinMs: number): Promise<void> {
+export async function must(
+  cluster: SimCluster,
+  what: string,
+  condition: () => boolean,
+  withinMs: number,
+): Promise<void> {
   if (cluster.violation !== undefined) return;
   cluster.note(`waiting until ${what}`);
   if ((await cluster.runUntil(condition, withinMs)) || cluster.violation !== undefined) return;

@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
 import { createCluster } from '@tidelog/testing';
 import { afterEach, expect, test, vi } from 'vitest';
+import { adminToken, BreakableCluster } from '../testing/breakable-cluster.ts';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 import { addDoctor } from './doctor.ts';
+import { addRemote } from './remote.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -104,4 +106,24 @@ test('doctor reports a missing quorum for a broker that waits for it at startup'
   await expect
     .poll(() => findings(cluster.bootstrapBrokers[0] ?? '', '--timeout', '500'))
     .toMatch(/has not received the cluster metadata[^]*Start the controllers/);
+});
+
+test('doctor, remote status and the console show the recovery point and the size per tier', async () => {
+  const settings = { 'remote.storage.url': 's3://backups/test', 'remote.upload.check.interval.ms': 20 };
+  await using cluster = await BreakableCluster.start({ settings: () => settings });
+  const { port, adminPort } = cluster.node(1);
+  await cluster.kafka.admin.createTopics({ orders: { config: { 'segment.ms': 1 } } });
+  await cluster.kafka.producer().send('orders', { value: 'x'.repeat(3000) });
+  const total = /cluster +ok +\d+\.\d s ago +0 B +3\.0 KiB +3\.0 KiB/;
+  await expect.poll(() => findings(`127.0.0.1:${port}`), { timeout: 60_000 }).toMatch(total);
+
+  const log = vi.spyOn(console, 'log').mockClear();
+  await runCommand(addRemote, 'remote', 'status', '--bootstrap-server', `127.0.0.1:${port}`);
+  expect(String(log.mock.calls[0])).toMatch(total);
+
+  const headers = { authorization: `Bearer ${adminToken}` };
+  const get = async (path: string): Promise<unknown> =>
+    await (await fetch(`http://127.0.0.1:${adminPort}/api/${path}`, { headers })).json();
+  expect(await get('cluster')).toMatchObject({ remoteStorage: { bucket: 'ok', remoteBytes: 3070 } });
+  expect(await get('topics/orders')).toMatchObject({ partitionList: [{ remoteBytes: 3070, remoteEndOffset: 1 }] });
 });

@@ -3,23 +3,25 @@
  */
 import { addressText, counted } from '@tidelog/core';
 import {
-  abridged,
   brokerState,
   diagnose,
   newestReport,
+  remoteStorageOf,
   type Examination,
   type Finding,
   type ProbeResult,
 } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { examine } from '../doctor/examine.ts';
+import { printFindings } from '../doctor/findings.ts';
+import { printRemoteStorage } from '../doctor/remote-storage.ts';
 import { withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
 
 const examples = `
 The command connects like a client: first to the bootstrap servers, then to every address that the brokers advertise.
 Run it on the machine or in the container where the failing client runs. It also reads each broker's health report,
-which covers the quorum, disks, partitions, transactions, consumer groups, quotas, certificates and clocks.
+which covers the quorum, disks, partitions, transactions, consumer groups, quotas, certificates, clocks and the bucket.
 
 The exit code is 1 if the command finds an error, 2 if it finds none but part of the state is unknown, and otherwise 0.
 
@@ -32,15 +34,12 @@ export function addDoctor(program: Command): void {
     .action(async (flags: CommonFlags) => {
       const examination = await examine(flags);
       const findings = diagnose(examination);
-      if (flags.json === true) printJson({ ...examination, findings });
+      if (flags.json === true) printJson({ ...examination, remoteStorage: remoteStorageOf(examination), findings });
       else print(examination, findings);
       if (findings[0]?.severity === 'error') process.exitCode = 1;
       if (findings[0]?.severity === 'unknown') process.exitCode = 2;
     });
 }
-
-const labels = { error: 'Error', unknown: 'Unknown', warning: 'Warning', info: 'Note' } as const;
-const shownPerCause = 5;
 
 function print(examination: Examination, findings: readonly Finding[]): void {
   const { bootstrap, brokers, clusterId } = examination;
@@ -53,9 +52,12 @@ function print(examination: Examination, findings: readonly Finding[]): void {
     { title: 'ADDRESS', value: ({ address }) => addressText(address) },
     { title: 'STATE', value: ({ state }) => state },
   ]);
-  for (const { severity, problem, remedy } of abridged(findings, shownPerCause)) {
-    console.log(`\n${labels[severity]}: ${problem}\n  ${remedy}`);
+  const storage = remoteStorageOf(examination);
+  if (storage !== undefined) {
+    console.log();
+    printRemoteStorage(storage);
   }
+  printFindings(findings);
   if (findings.some(({ severity }) => severity !== 'info')) return;
   const partitions = newestReport(examination)?.metadata.partitions.all ?? 0;
   const size = `${counted(brokers.length, 'broker')}, ${counted(partitions, 'partition')}`;

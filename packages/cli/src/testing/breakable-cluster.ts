@@ -6,6 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
 import { combinedNodeSettings, replicationSettings, toProperties, type NodeSettings } from '@tidelog/config';
 import { DiskError, must, silentLogger, type DiskFile, type World } from '@tidelog/core';
+import { MemoryBucket } from '@tidelog/remote';
 import { freePorts } from '@tidelog/testing';
 import { Links, TestNode } from '@tidelog/testing/internal';
 
@@ -35,6 +36,8 @@ const clusterId = 'AAAAAAAAAAAAAAAAAAAAAA';
 export class BreakableCluster implements AsyncDisposable {
   readonly kafka: Kafka;
   readonly links: Links;
+  /** The store of the nodes that have a remote.storage.url. */
+  readonly bucket: MemoryBucket = new MemoryBucket();
   readonly #directory = mkdtempSync(join(tmpdir(), 'tidelog-health-'));
   readonly #nodes: readonly (Ports & { readonly process: TestNode; readonly faults: Faults })[];
 
@@ -60,7 +63,7 @@ export class BreakableCluster implements AsyncDisposable {
         ...settings?.({ ...address, directory }),
       });
       const faults: Faults = { clockLeadMs: 0, disk: undefined };
-      const wrapWorld = (world: World): World => withFaults(world, faults);
+      const wrapWorld = (world: World): World => ({ ...withFaults(world, faults), bucket: this.bucket });
       const process = new TestNode({ nodeId, texts, clusterId, links, wrapWorld, onLog: () => undefined });
       return { ...address, faults, process };
     });

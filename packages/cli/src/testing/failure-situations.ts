@@ -2,10 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Kafka, routeTo } from '@tidelog/client';
-import { Chunks } from '@tidelog/core';
-import { testCa, testNode } from '@tidelog/core';
+import { BucketError, Chunks, metadataTopicId, testCa, testNode } from '@tidelog/core';
 import type { Cause } from '@tidelog/operations';
 import { buildBatch, JoinGroup, Produce, SyncGroup } from '@tidelog/protocol';
+import { generationKey } from '@tidelog/remote';
 import type { BreakableCluster, BreakableOptions } from './breakable-cluster.ts';
 
 export interface Expected {
@@ -311,4 +311,25 @@ const clientSituations: readonly Situation[] = [
   },
 ];
 
-export const situations: readonly Situation[] = [...nodeSituations, ...clientSituations];
+const withBucket = () => ({ 'remote.storage.url': 's3://backups/test', 'remote.tail.interval.ms': 50 });
+
+const bucketSituations: readonly Situation[] = [
+  {
+    name: 'a bucket that rejects the credentials',
+    settings: withBucket,
+    inflict: ({ bucket }) => {
+      bucket.intercept = ({ key }) => Promise.reject(new BucketError('denied', key, 'the token has expired'));
+    },
+    expected: [is('bucket-denied', /rejects the requests of node 1: .*the token has expired/, /bucket policy/)],
+  },
+  {
+    name: 'a prefix that a restored cluster has taken over',
+    settings: withBucket,
+    inflict: ({ bucket }) => {
+      bucket.objects.set(generationKey({ generation: 2, ownerId: metadataTopicId }, Buffer.of(1)), Buffer.alloc(0));
+    },
+    expected: [is('bucket-not-owned', /Uploads are disabled on node 1: .* so it has no backup/, /prefix-not-owned/)],
+  },
+];
+
+export const situations: readonly Situation[] = [...nodeSituations, ...clientSituations, ...bucketSituations];

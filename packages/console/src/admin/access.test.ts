@@ -238,6 +238,7 @@ async function start(
       history,
       health,
       drained: () => new Set(),
+      remoteLogOf: () => undefined,
       trafficIntervalMs: 20,
     });
     done();

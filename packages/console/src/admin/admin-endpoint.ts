@@ -6,6 +6,7 @@
 import type { Kafka } from '@tidelog/client';
 import { addressText, isLoopback, silentLogger, type Logger, type World } from '@tidelog/core';
 import type { ConnectionSecurity } from '@tidelog/net';
+import type { RemoteLogLookup } from '@tidelog/operations';
 import {
   httpsOptions,
   listen,
@@ -35,6 +36,7 @@ export interface AdminOptions {
   readonly history: EventHistory;
   /** Returns the IDs of the brokers that are being drained or have been drained. */
   readonly drained: () => ReadonlySet<number>;
+  readonly remoteLogOf: RemoteLogLookup;
   /** The TLS and SASL settings for connecting to the broker. */
   readonly security: ConnectionSecurity;
   /** The registry for decoding Avro, Protobuf and JSON Schema records. */

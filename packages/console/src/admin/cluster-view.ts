@@ -8,6 +8,7 @@ import {
   isUnderReplicated,
   newestReport,
   readLogDirs,
+  remoteStorageOf,
   type BrokerDisk,
 } from '@tidelog/operations';
 import type { BrokerView, ClusterView, PartitionList } from '@tidelog/operations/views';
@@ -60,6 +61,7 @@ export async function readCluster(context: AdminContext, viewer: Viewer): Promis
     partitions: partitions.length,
     offline: isCurrent ? listOf(topics, isOffline) : undefined,
     underReplicated: isCurrent ? listOf(topics, isUnderReplicated) : undefined,
+    remoteStorage: remoteStorageOf(examination),
     findings: abridged(visibleFindings(findings, viewer), shownFindingsPerCause),
   };
 }

@@ -24,7 +24,14 @@ test('the OpenAPI document has a summary and responses for every route', async (
     document = () => api.swagger();
     const access = { authorizer: allowAll, callerOf: () => ({ principal: 'User:ANONYMOUS', isValid: () => true }) };
     const health = new ClusterHealth({ bootstrap: 'localhost:1', world: kafka.cluster.world, security: {} });
-    addRoutes(api, { kafka, ...access, history: new EventHistory(), health, drained: () => new Set() });
+    addRoutes(api, {
+      kafka,
+      ...access,
+      history: new EventHistory(),
+      health,
+      drained: () => new Set(),
+      remoteLogOf: () => undefined,
+    });
   });
   await app.ready();
   const { openapi, paths = {} } = document() as Described;

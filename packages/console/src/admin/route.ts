@@ -2,7 +2,7 @@
  * Declares a route's OpenAPI description and the permission that the route requires. Every route needs both, or the
  * admin API fails at startup.
  */
-import type { Drains, GroupReader } from '@tidelog/operations';
+import type { Drains, GroupReader, RemoteLogLookup } from '@tidelog/operations';
 import type { AuthenticatedUser } from '@tidelog/security';
 import type { FastifyRequest, RouteShorthandOptions } from 'fastify';
 import { Type, type TObject, type TSchema } from 'typebox';
@@ -31,6 +31,7 @@ export interface AdminContext extends GroupReader {
   readonly health: ClusterHealth;
   /** Returns the IDs of the brokers that are being drained or have been drained. */
   readonly drained: () => ReadonlySet<number>;
+  readonly remoteLogOf: RemoteLogLookup;
   readonly drains: Drains;
   readonly groupEvents: GroupEvents;
   readonly callerOf: (request: FastifyRequest) => AuthenticatedUser;

@@ -42,6 +42,7 @@ export interface RoutesOptions {
   readonly history: EventHistory;
   readonly health: AdminContext['health'];
   readonly drained: () => ReadonlySet<number>;
+  readonly remoteLogOf: AdminContext['remoteLogOf'];
   readonly schemaRegistry?: SchemaRegistryOptions | undefined;
   /** The interval between throughput samples. Defaults to 5 seconds. */
   readonly trafficIntervalMs?: number;
@@ -50,14 +51,14 @@ export interface RoutesOptions {
 }
 
 export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
-  const { kafka, authorizer, callerOf, history, health, drained } = options;
+  const { kafka, authorizer, callerOf } = options;
   const times = new RecordTimestampCache(kafka.cluster);
   const traffic = new Traffic({ kafka, times }, options.trafficIntervalMs);
   const groupEvents = new GroupEvents(kafka);
   const viewerOf: AdminContext['viewerOf'] = (request) =>
     new Viewer({ authorizer, principal: callerOf(request).principal }, request.ip);
   const drains = new Drains(kafka);
-  const context = { kafka, traffic, times, history, health, drained, drains, groupEvents, callerOf, viewerOf };
+  const context = { ...options, traffic, times, drains, groupEvents, viewerOf };
   app.addHook('onListen', async () => traffic.sampleWhileIdle(options.idleIntervalMs ?? 0));
   app.addHook('onClose', async () => {
     traffic.close();

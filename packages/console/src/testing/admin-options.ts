@@ -18,6 +18,7 @@ export function adminOptions(): AdminOptions {
     unreadResponses: new UnreadResponses({ world, logger: silentLogger, metrics: noMetrics, maxBytes: Infinity }),
     history: new EventHistory(),
     drained: () => new Set(),
+    remoteLogOf: () => undefined,
     security: {},
   };
 }

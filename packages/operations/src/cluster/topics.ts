@@ -27,8 +27,18 @@ export async function fetchTopic(cluster: Cluster, name: string): Promise<Topic>
   );
 }
 
+/** Returns the committed remote log of a partition. The Kafka protocol has no request for its size. */
+export type RemoteLogLookup = (
+  topicId: string,
+  partition: number,
+) => { readonly sizeInBytes: number; readonly endOffset: number } | undefined;
+
 /** @throws {KafkaError} `UNKNOWN_TOPIC_OR_PARTITION` if the topic does not exist. */
-export async function readTopic({ admin, cluster }: Kafka, name: string): Promise<TopicView> {
+export async function readTopic(
+  { admin, cluster }: Kafka,
+  name: string,
+  remoteLogOf: RemoteLogLookup,
+): Promise<TopicView> {
   const topic = await fetchTopic(cluster, name);
   const all = partitionsOfTopic(topic);
   const [disks, starts, ends] = await Promise.all([
@@ -40,8 +50,9 @@ export async function readTopic({ admin, cluster }: Kafka, name: string): Promis
     const { partition, leaderId, leaderEpoch, replicas, inSyncReplicas } = one;
     const key = partitionName({ topic: name, partition });
     const [startOffset, endOffset] = [starts.get(key), ends.get(key)];
-    const bytes = bytesOf(name, one, disks);
-    return { partition, leaderId, leaderEpoch, replicas, inSyncReplicas, startOffset, endOffset, bytes };
+    const { sizeInBytes: remoteBytes, endOffset: remoteEndOffset } = remoteLogOf(topic.topicId, partition) ?? {};
+    const sizes = { bytes: bytesOf(name, one, disks), remoteBytes, remoteEndOffset };
+    return { partition, leaderId, leaderEpoch, replicas, inSyncReplicas, startOffset, endOffset, ...sizes };
   });
   return { ...summaryOf(topic, disks), topicId: topic.topicId, partitionList };
 }

@@ -1,6 +1,7 @@
 /** Schemas of the cluster-wide views: brokers, log directories, drains, the metadata quorum and throughput. */
 import { Type } from 'typebox';
 import { Finding } from './health.ts';
+import { RemoteStorageView } from './remote-storage.ts';
 import { count, oneOf, orNull, time, type Shape } from './shape.ts';
 
 const PartitionList = Type.Object({
@@ -74,6 +75,7 @@ export const ClusterView = Type.Object({
       description: 'Partitions whose ISR is smaller than their replica set. Absent if unknown',
     }),
   ),
+  remoteStorage: Type.Optional(RemoteStorageView),
   findings: Type.Array(Finding, { description: 'The problems of the cluster, most severe first' }),
 });
 export type ClusterView = Shape<typeof ClusterView>;

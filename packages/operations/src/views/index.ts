@@ -20,6 +20,7 @@ export {
   type GroupOffset,
 } from './groups.ts';
 export { Finding } from './health.ts';
+export { RemoteStorageView, type RemoteStorageSummary } from './remote-storage.ts';
 export { count, oneOf, orNull, textOrNull, time, type Shape } from './shape.ts';
 export {
   ConfigChanges,

@@ -23,6 +23,8 @@ const PartitionView = Type.Object({
   startOffset: Type.Optional(count('The log start offset. Absent while the partition has no leader')),
   endOffset: Type.Optional(count()),
   bytes: count('The size of the largest replica in bytes'),
+  remoteBytes: Type.Optional(count('The size in the bucket in bytes. Absent if nothing has been uploaded')),
+  remoteEndOffset: Type.Optional(count('The offset after the last record in an uploaded segment')),
 });
 export type PartitionView = Shape<typeof PartitionView>;
 

@@ -13,6 +13,7 @@ import { UnchangedSince } from './core/unchanged-since.ts';
 import { summarizeMetadata, type Summarized } from './metadata-summary.ts';
 import { PeerProbes } from './peer-probes.ts';
 import type { RecentLog } from './recent-log.ts';
+import { observeRemoteStorage } from './remote-report.ts';
 
 /** The time for which a report is reused, which limits the work that requests can cause. */
 const reuseMs: Millis = 200;
@@ -111,11 +112,13 @@ export class HealthMonitor {
     const { metadata, reassignments, replicationThrottle } = this.#summarize(loader.image);
     const { pendingWrites, ...observed } =
       role === undefined ? noBrokerObservation : await this.#run(role.observer.observePartitions(reassignments));
+    const remote = await this.#run(observeRemoteStorage(this.#parts, role?.broker));
     const { isLeaderConfirmed, leaderId } = raft.state();
     return {
       ...observed,
       ...this.#fromMetrics(),
       groups,
+      remote,
       voters,
       brokers: brokers.map((one) => ({ ...one, isFenced: loader.image.cluster.broker(one.id)?.fenced ?? true })),
       replicationThrottle,

@@ -1,5 +1,6 @@
 import { openAdmin } from '@tidelog/console';
-import { drainedBrokers } from '@tidelog/operations';
+import { hasRemoteData } from '@tidelog/metadata';
+import { drainedBrokers, type RemoteLogLookup } from '@tidelog/operations';
 import type { UnreadResponses } from '@tidelog/security';
 import { localHostName } from '../local-host-name.ts';
 import type { NodeParts } from '../node-parts.ts';
@@ -38,6 +39,10 @@ export function startConsole(
   ];
   const listener = config.adminListener && { ...parts.security.http(config.adminListener, 'admin'), killSignal };
   const drained = (): ReadonlySet<number> => drainedBrokers(parts.loader.image);
+  const remoteLogOf: RemoteLogLookup = (topicId, partition) => {
+    const remote = parts.loader.image.topics.partition(topicId, partition)?.remote;
+    return hasRemoteData(remote) ? remote : undefined;
+  };
   const options = {
     world,
     logger,
@@ -49,6 +54,7 @@ export function startConsole(
     unreadResponses,
     history,
     drained,
+    remoteLogOf,
     security,
     schemaRegistry: config.schemaRegistry,
     idleIntervalMs: reader.number('admin.chart.idle.interval.ms'),

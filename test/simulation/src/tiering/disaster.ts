@@ -52,7 +52,12 @@ export class Disaster {
   async awaitBackup(): Promise<void> {
     const { scheduler } = this.#cluster;
     const isRecent = (): boolean => scheduler.now - this.#recoveryPoint.time < 2 * tailIntervalMs + sampleIntervalMs;
-    await must(this.#cluster, 'the recovery point is less than two intervals old', throttled(this.#cluster, isRecent), withinMs);
+    await must(
+      this.#cluster,
+      'the recovery point is less than two intervals old',
+      throttled(this.#cluster, isRecent),
+      withinMs,
+    );
     this.#lossTime = 0;
     this.#poll();
   }
@@ -83,7 +88,7 @@ export class Disaster {
 
   #createCluster({ time, objects }: Loss): SimCluster {
     const random = this.#random;
- const { onLine } = this.#cluster;
+    const { onLine } = this.#cluster;
     const brokers = defined(pick(random, [1, 3, 3, 4]));
     const settings = { ...this.#cluster.settings, brokers, quorum: 'static', dedicatedControllers: false } as const;
     const cluster = new SimCluster({ random: random.fork(), settings, onLine });
@@ -105,11 +110,13 @@ export class Disaster {
     const tiering = new TieringChecks(cluster, () => undefined);
     startWatches(cluster, tiering);
     for (const node of cluster.nodes) node.start();
-    const isServing = (): boolean => inSyncEverywhere(cluster) && leadersOf(cluster).length === [...cluster.views.all()].length;
+    const isServing = (): boolean =>
+      inSyncEverywhere(cluster) && leadersOf(cluster).length === [...cluster.views.all()].length;
     await must(cluster, 'every restored replica is in sync', throttled(cluster, isServing), withinMs);
     if (cluster.violation !== undefined) return;
     const restored = await contentsOf(cluster);
-    for (const [key, original] of expected) checkRestoredLog(original, restored.get(key), this.#loss?.promised.get(key));
+    for (const [key, original] of expected)
+      checkRestoredLog(original, restored.get(key), this.#loss?.promised.get(key));
     const { scheduler, network, settings } = cluster;
     const random = this.#random.fork();
     const client = new SimClient({ scheduler, network, random, id: 1, brokers: settings.brokers, topics: [loadTopic] });
@@ -160,7 +167,9 @@ function checkGroupOffsets(client: SimClient, logs: readonly CommittedContent[])
 async function fetchOffsets(client: SimClient, groupId: string) {
   for (;;) {
     const to = { nodeId: 1 + client.random.below(client.brokers), channel: 'offsets', maxVersion: 9 };
-    const response = await client.send(to, OffsetFetch, { groups: [{ groupId, topics: null }] }).catch(onlyNetworkErrors);
+    const response = await client
+      .send(to, OffsetFetch, { groups: [{ groupId, topics: null }] })
+      .catch(onlyNetworkErrors);
     const [group] = response?.groups ?? [];
     if (group?.errorCode === ErrorCode.NONE) return group.topics;
     await client.sleep(50);

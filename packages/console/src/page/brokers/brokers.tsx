@@ -1,4 +1,4 @@
-/** The brokers page: drains, the metadata quorum and log directories. */
+/** The brokers page: drains, the metadata quorum, log directories and the bucket. */
 import type { BrokerView, ClusterView, Finding, LogDirectory, QuorumView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { bytesText, countText } from '../../core/format.ts';
@@ -13,15 +13,18 @@ import { useFindings, useIsOutdated } from '../health/use-findings.ts';
 import { BrokerTabs } from './broker-tabs.tsx';
 import { Drains } from './drains.tsx';
 import { Quorum } from './quorum.tsx';
+import { RemoteStorageTable } from './remote-storage.tsx';
 
 /** The causes that this page shows although they concern no single node. */
-const shownCauses = ['no-quorum', 'unknown', 'stuck-reassignment'];
+const shownCauses = ['no-quorum', 'unknown', 'stuck-reassignment', 'backup-lag'];
 
 export function Brokers(): JSX.Element {
   const quorum = useResource<QuorumView>('/quorum', { everyMs: 2000 });
   const directories = useResource<LogDirectory[]>('/log-dirs');
-  const { data: cluster } = useResource<ClusterView>('/cluster');
-  const findings = useFindings()?.filter(({ nodeId, cause }) => nodeId !== undefined || shownCauses.includes(cause));
+  const { data: cluster, problem } = useResource<ClusterView>('/cluster');
+  const findings = useFindings()?.filter(({ nodeId, cause }) => {
+    return nodeId !== undefined || shownCauses.includes(cause) || cause.startsWith('bucket-');
+  });
   const isQuorumLost = useIsOutdated();
   return (
     <>
@@ -53,6 +56,7 @@ export function Brokers(): JSX.Element {
           <Command text="log-dirs" />
         </footer>
       </section>
+      <RemoteStorageTable storage={cluster?.remoteStorage} isStale={problem !== undefined} />
     </>
   );
 }

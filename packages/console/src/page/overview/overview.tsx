@@ -4,6 +4,7 @@ import type { JSX } from 'preact';
 import type { EventPage } from '../../api/events.ts';
 import { bytesText, countOf, countText, rateText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
+import { RemoteStorageCard } from '../brokers/remote-storage.tsx';
 import { Command } from '../components/command.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { State } from '../components/state.tsx';
@@ -32,6 +33,7 @@ export function Overview(): JSX.Element {
                 isController={broker.nodeId === data.controllerId}
               />
             ))}
+            <RemoteStorageCard storage={data.remoteStorage} isStale={isStale} />
           </section>
           <Throughput isPartial={isIncomplete(data)} />
           <section class="part two">

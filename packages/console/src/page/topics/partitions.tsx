@@ -13,6 +13,7 @@ import { useIsOutdated } from '../health/use-findings.ts';
 
 export function Partitions({ topic }: { topic: TopicView }): JSX.Element {
   const [isAdding, setAdding] = useState(false);
+  const isTiered = topic.partitionList.some(({ remoteBytes }) => remoteBytes !== undefined);
   return (
     <>
       {isAdding ? (
@@ -30,15 +31,17 @@ export function Partitions({ topic }: { topic: TopicView }): JSX.Element {
             <th>Partition</th>
             <th>State</th>
             <th>Replicas</th>
-            <th class="number medium">Size</th>
+            <th class="number medium">{isTiered ? 'Local size' : 'Size'}</th>
+            {isTiered && <th class="number medium">Remote size</th>}
             <th class="number">Records</th>
             <th class="number wide">Start offset</th>
+            {isTiered && <th class="number wide">Uploaded up to</th>}
             <th class="number wide">End offset</th>
           </tr>
         </thead>
         <tbody>
           {topic.partitionList.map((partition) => (
-            <PartitionRow key={partition.partition} topic={topic.name} partition={partition} />
+            <PartitionRow key={partition.partition} topic={topic.name} partition={partition} isTiered={isTiered} />
           ))}
         </tbody>
       </table>
@@ -49,8 +52,14 @@ export function Partitions({ topic }: { topic: TopicView }): JSX.Element {
   );
 }
 
-function PartitionRow({ topic, partition: one }: { topic: string; partition: PartitionView }): JSX.Element {
-  const { partition, leaderId, replicas, inSyncReplicas, startOffset, endOffset, bytes } = one;
+interface PartitionRowProps {
+  readonly topic: string;
+  readonly partition: PartitionView;
+  readonly isTiered: boolean;
+}
+
+function PartitionRow({ topic, partition: one, isTiered }: PartitionRowProps): JSX.Element {
+  const { partition, leaderId, replicas, inSyncReplicas, startOffset, endOffset, bytes, remoteBytes = 0 } = one;
   const missing = replicas.filter((nodeId) => !inSyncReplicas.includes(nodeId));
   const isOutdated = useIsOutdated();
   const isKnown = startOffset !== undefined && endOffset !== undefined;
@@ -81,8 +90,10 @@ function PartitionRow({ topic, partition: one }: { topic: string; partition: Par
       <td class="number medium">
         {leaderId < 0 && bytes === 0 ? <span class="quiet">unknown</span> : bytesText(bytes)}
       </td>
+      {isTiered && <td class="number medium">{bytesText(remoteBytes)}</td>}
       <td class="number">{isKnown ? countText(endOffset - startOffset) : ''}</td>
       <td class="number wide mono">{startOffset}</td>
+      {isTiered && <td class="number wide mono">{one.remoteEndOffset}</td>}
       <td class="number wide mono">{endOffset}</td>
     </tr>
   );

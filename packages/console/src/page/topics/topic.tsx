@@ -53,6 +53,7 @@ function Facts({ topic }: { topic: TopicView }): JSX.Element {
     (sum, { startOffset = NaN, endOffset = NaN }) => sum + endOffset - startOffset,
     0,
   );
+  const remoteBytes = partitionList.reduce((sum, one) => sum + (one.remoteBytes ?? 0), 0);
   const bound = isCompacted ? 'at most ' : 'about ';
   const facts = [
     countOf(partitions, 'partition'),
@@ -60,7 +61,8 @@ function Facts({ topic }: { topic: TopicView }): JSX.Element {
     // Compaction and transaction markers make the number of records smaller than the number of offsets.
     Number.isNaN(offsets) ? 'record count unknown' : `${offsets > 0 ? bound : ''}${countOf(offsets, 'record')}`,
     // The size omits the partitions that are unavailable.
-    ...(Number.isNaN(offsets) ? [] : [bytesText(bytes)]),
+    ...(Number.isNaN(offsets) ? [] : [remoteBytes === 0 ? bytesText(bytes) : `${bytesText(bytes)} local`]),
+    ...(remoteBytes === 0 ? [] : [`${bytesText(remoteBytes)} remote`]),
     ...(retention ? [retention === 'no limit' ? 'no time limit' : `retention ${retention}`] : []),
     ...(isCompacted ? ['compacted'] : []),
   ];

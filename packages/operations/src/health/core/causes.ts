@@ -106,6 +106,26 @@ export const causes = {
     advice: 'Stop the client that uses up the limit, or raise the limit.',
     isSensitive: true,
   },
+  'bucket-not-owned': {
+    severity: 'error',
+    summary: 'The cluster does not own its prefix in the bucket, so it is not backed up',
+    advice: 'Run "tidelog doctor" for the reason, and see docs/troubleshooting.md#prefix-not-owned.',
+    isSensitive: true,
+  },
+  'bucket-denied': {
+    severity: 'error',
+    summary: 'The bucket rejects the credentials or does not exist',
+    advice: 'Check remote.storage.url, the credentials and the bucket policy. Uploads resume automatically.',
+    isSensitive: true,
+  },
+  'bucket-unavailable': {
+    severity: 'error',
+    summary: 'The bucket is unavailable, so uploads and remote reads wait',
+    advice:
+      'Check remote.storage.endpoint, the network and the object store. ' +
+      'Watch the free disk space until uploads resume.',
+    isSensitive: true,
+  },
   unknown: {
     severity: 'unknown',
     summary: 'The state of the cluster is not fully known',
@@ -133,6 +153,11 @@ export const causes = {
     summary: 'Partitions are under-replicated',
     advice: 'Replicas catch up automatically. If they do not, check the disk, network and throttle of their broker.',
     isSensitive: true,
+  },
+  'backup-lag': {
+    severity: 'warning',
+    summary: 'The recovery point is older than remote.tail.interval.ms allows',
+    advice: 'Check the latency of the object store, the bandwidth to it, and the log of the node.',
   },
   'open-transaction': {
     severity: 'warning',
@@ -179,6 +204,11 @@ export const causes = {
     summary: 'A node recently logged an error',
     advice: 'See the log of the node for the full entry.',
     isSensitive: true,
+  },
+  'bucket-read-only': {
+    severity: 'info',
+    summary: 'The cluster was restored with --read-only and is not backed up',
+    advice: 'Use it only for a drill. To take over the bucket, restore again without --read-only.',
   },
   'group-without-members': {
     severity: 'info',

@@ -3,9 +3,10 @@ import { expect, test } from 'vitest';
 import { finding, redacted } from './causes.ts';
 import { abridged, diagnose, diagnoseNode } from './diagnosis.ts';
 import type { Examination, ExaminedBroker } from './examination.ts';
-import type { NodeReport } from './node-report.ts';
+import type { NodeReport, RemoteReport } from './node-report.ts';
 import { summarizePartitions } from './partition-summary.ts';
 import type { ProbeResult } from './probe.ts';
+import { remoteStorageOf } from './remote-storage.ts';
 
 const ids = [1, 2, 3];
 const ok = { kind: 'ok' } as const;
@@ -129,4 +130,41 @@ test('redaction removes the names of groups, and abridging counts the omitted fi
     'Group secret is stalled.',
     expect.stringContaining('2 more cases'),
   ]);
+});
+
+const remote = {
+  bucket: 'ok',
+  recoveryPointAgeMs: 4000,
+  localBytes: 10,
+  remoteBytes: 200,
+  lagBytes: 3,
+  tailIntervalMs: 5000,
+} as const;
+const tiered = (id: number, more: Partial<RemoteReport> = {}) => report(id, { remote: { ...remote, ...more } });
+
+test('a bucket outage is one finding that names the nodes, the error and the oldest recovery point', () => {
+  const down = { bucket: 'unavailable', error: 'ECONNREFUSED' } as const;
+  const reports = [tiered(1), tiered(2, down), tiered(3, { ...down, recoveryPointAgeMs: 600_000 })];
+  expect(problems({ reports })).toEqual([
+    expect.stringMatching(/^bucket-unavailable: .* nodes 2 and 3: ECONNREFUSED\. The recovery point is 10 minutes old/),
+  ]);
+});
+
+test('an old recovery point is a finding even if all requests succeed', () => {
+  const reports = [tiered(1), tiered(2, { recoveryPointAgeMs: 41_000 }), tiered(3)];
+  expect(problems({ reports })).toEqual([expect.stringMatching(/^backup-lag: The backup of node 2 lags.*41 seconds/)]);
+});
+
+test('the totals of tiered storage are unknown unless every leader reports them', () => {
+  const reports = [tiered(1), tiered(2, { recoveryPointAgeMs: 7000 })];
+  const totals = (third: ExaminedBroker, all = reports) => {
+    const { bucket, recoveryPointAgeMs, remoteBytes } =
+      remoteStorageOf({ bootstrap: [], brokers: [broker(1), broker(2), third], reports: all }) ?? {};
+    return [bucket, recoveryPointAgeMs, remoteBytes];
+  };
+  const fenced = broker(3, { isFenced: true });
+  expect(totals(fenced)).toEqual(['ok', 7000, 400]);
+  expect(totals(broker(3))).toEqual(['unknown', undefined, undefined]);
+  const withoutQuorum = reports.map((one) => ({ ...one, leaderId: -1 }));
+  expect(totals(fenced, withoutQuorum)).toEqual(['unknown', undefined, undefined]);
 });

@@ -12,6 +12,7 @@ import { hostFindings } from './host-findings.ts';
 import { nodeFindings } from './node-findings.ts';
 import type { NodeReport } from './node-report.ts';
 import { partitionFindings } from './partition-findings.ts';
+import { remoteFindings } from './remote-storage.ts';
 
 const severities: readonly string[] = ['error', 'unknown', 'warning', 'info'];
 const causeOrder = Object.keys(causes);
@@ -25,6 +26,7 @@ export function diagnose(examination: Examination): Finding[] {
     ...ofNodes,
     ...partitionFindings(examination, ofNodes),
     ...clientFindings(examination),
+    ...remoteFindings(examination.reports),
   ].toSorted(
     (a, b) =>
       severities.indexOf(a.severity) - severities.indexOf(b.severity) ||

@@ -4,6 +4,7 @@
  *
  * All durations are in milliseconds. They are lower bounds, because a node measures them from its first observation.
  */
+import type { RemoteStorageSummary } from '../../views/remote-storage.ts';
 import type { Address, ProbeResult } from './probe.ts';
 
 /** The DescribeConfigs key of the report. A broker returns it only when it is requested by name. */
@@ -36,6 +37,16 @@ export interface NodeReport {
   readonly throttledClients: readonly ThrottledClient[];
   readonly certificates: readonly { readonly listener: string; readonly expiresInMs: number }[];
   readonly recentLog: readonly LogEntry[];
+  /** Absent if the node has no bucket. */
+  readonly remote?: RemoteReport | undefined;
+}
+
+/** The state of the bucket as the node sees it. The other values cover the partitions that the node leads. */
+export interface RemoteReport extends RemoteStorageSummary {
+  /** The last error, if the node's requests fail. */
+  readonly error?: string | undefined;
+  /** The value of `remote.tail.interval.ms`. */
+  readonly tailIntervalMs: number;
 }
 
 /** The maximum length of each list of partitions, transactions or groups in a report. */

@@ -1,0 +1,11 @@
+/** Prints the findings of the health model. */
+import { abridged, type Finding } from '@tidelog/operations';
+
+const labels = { error: 'Error', unknown: 'Unknown', warning: 'Warning', info: 'Note' } as const;
+const shownPerCause = 5;
+
+export function printFindings(findings: readonly Finding[]): void {
+  for (const { severity, problem, remedy } of abridged(findings, shownPerCause)) {
+    console.log(`\n${labels[severity]}: ${problem}\n  ${remedy}`);
+  }
+}

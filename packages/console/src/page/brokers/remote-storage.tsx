@@ -1,0 +1,97 @@
+/** The state of tiered storage and of the backup: a summary for the overview, and a table for the brokers page. */
+import type { RemoteStorageSummary, RemoteStorageView } from '@tidelog/operations/views';
+import type { JSX } from 'preact';
+import { bytesText, durationText } from '../../core/format.ts';
+import { linkTo } from '../app/route.ts';
+import { Command } from '../components/command.tsx';
+import { State, type Tone } from '../components/state.tsx';
+
+interface Props {
+  readonly storage: RemoteStorageView | undefined;
+  /** True if the last request failed, so that the values are outdated. */
+  readonly isStale: boolean;
+}
+
+const states: Readonly<Record<RemoteStorageSummary['bucket'], readonly [Tone, string]>> = {
+  ok: ['good', 'available'],
+  unavailable: ['bad', 'unavailable'],
+  denied: ['bad', 'access denied'],
+  'not-owned': ['bad', 'prefix not owned'],
+  'read-only': ['warn', 'read-only'],
+  unknown: ['quiet', 'unknown'],
+};
+
+const unknown: RemoteStorageSummary = { bucket: 'unknown' };
+const sizeText = (bytes: number | undefined): string => (bytes === undefined ? 'unknown' : bytesText(bytes));
+const ageText = (ms: number | undefined): string => (ms === undefined ? 'unknown' : `${durationText(ms)} ago`);
+
+function BucketState({ bucket }: Pick<RemoteStorageSummary, 'bucket'>): JSX.Element {
+  const [tone, text] = states[bucket];
+  return <State tone={tone}>{text}</State>;
+}
+
+export function RemoteStorageCard({ storage, isStale }: Props): JSX.Element | null {
+  if (storage === undefined) return null;
+  const { bucket, recoveryPointAgeMs, lagBytes, localBytes, remoteBytes } = isStale ? unknown : storage;
+  return (
+    <article class="card">
+      <h2>
+        <a href={linkTo(['brokers'])}>Bucket</a>
+        <BucketState bucket={bucket} />
+      </h2>
+      <dl>
+        <dt>Recovery point</dt>
+        <dd>{ageText(recoveryPointAgeMs)}</dd>
+        <dt>Upload lag</dt>
+        <dd>{sizeText(lagBytes)}</dd>
+        <dt>Local size</dt>
+        <dd>{sizeText(localBytes)}</dd>
+        <dt>Remote size</dt>
+        <dd>{sizeText(remoteBytes)}</dd>
+      </dl>
+    </article>
+  );
+}
+
+export function RemoteStorageTable({ storage, isStale }: Props): JSX.Element | null {
+  if (storage === undefined) return null;
+  return (
+    <section class="part">
+      <h2>Tiered storage and backup</h2>
+      <table>
+        <thead>
+          <tr>
+            <th>Broker</th>
+            <th>Bucket</th>
+            <th class="number">Recovery point</th>
+            <th class="number medium">Upload lag</th>
+            <th class="number medium">Local size</th>
+            <th class="number medium">Remote size</th>
+          </tr>
+        </thead>
+        <tbody>
+          {storage.brokers.map(({ nodeId, ...reported }) => {
+            const { bucket, recoveryPointAgeMs, lagBytes, localBytes, remoteBytes } = isStale ? unknown : reported;
+            return (
+              <tr key={nodeId}>
+                <td>
+                  <a href={linkTo(['brokers', String(nodeId)])}>Broker {nodeId}</a>
+                </td>
+                <td>
+                  <BucketState bucket={bucket} />
+                </td>
+                <td class="number">{ageText(recoveryPointAgeMs)}</td>
+                <td class="number medium">{sizeText(lagBytes)}</td>
+                <td class="number medium">{sizeText(localBytes)}</td>
+                <td class="number medium">{sizeText(remoteBytes)}</td>
+              </tr>
+            );
+          })}
+        </tbody>
+      </table>
+      <footer>
+        <Command text="remote status" />
+      </footer>
+    </section>
+  );
+}

@@ -1,0 +1,70 @@
+/** Diagnoses and summarizes tiered storage and the backup, from the reports of the nodes. */
+import type { Finding } from '../../views/health.ts';
+import type { RemoteStorageSummary, RemoteStorageView } from '../../views/remote-storage.ts';
+import { finding, type Cause } from './causes.ts';
+import { hasQuorum, newestReport, type Examination } from './examination.ts';
+import type { NodeReport, RemoteReport } from './node-report.ts';
+import { duration, numbered } from './phrases.ts';
+
+type NodeRemoteReport = RemoteReport & Pick<NodeReport, 'nodeId' | 'stallMs'>;
+type BucketState = RemoteStorageSummary['bucket'];
+
+const worstFirst: readonly BucketState[] = ['not-owned', 'denied', 'unavailable', 'read-only', 'unknown'];
+
+/** Returns one finding per problem, however many nodes have it. */
+export function remoteFindings(reports: readonly NodeReport[]): Finding[] {
+  const all = reports.flatMap(({ nodeId, stallMs, remote }) => (remote ? [{ nodeId, stallMs, ...remote }] : []));
+  const inState = (state: BucketState): NodeRemoteReport[] => all.filter(({ bucket }) => bucket === state);
+  const lagging = all.filter(({ bucket, recoveryPointAgeMs = 0, tailIntervalMs, stallMs }) => {
+    return (bucket === 'ok' || bucket === 'unknown') && recoveryPointAgeMs > 2 * tailIntervalMs + stallMs;
+  });
+  return [
+    ...describe('bucket-not-owned', inState('not-owned'), (nodes) => `Uploads are disabled on ${nodes}`),
+    ...describe('bucket-denied', inState('denied'), (nodes) => `The bucket rejects the requests of ${nodes}`),
+    ...describe('bucket-unavailable', inState('unavailable'), (nodes) => `The bucket is unavailable to ${nodes}`),
+    ...describe('bucket-read-only', inState('read-only'), () => {
+      return 'The cluster was restored with --read-only, so new records are neither tiered nor backed up';
+    }),
+    ...describe('backup-lag', lagging, (nodes) => `The backup of ${nodes} lags`),
+  ];
+}
+
+function describe(cause: Cause, affected: readonly NodeRemoteReport[], problem: (nodes: string) => string): Finding[] {
+  if (affected.length === 0) return [];
+  const ids = affected.map(({ nodeId }) => nodeId);
+  const error = affected.find((one) => one.error !== undefined)?.error;
+  const ageMs = maximum(affected.map(({ recoveryPointAgeMs }) => recoveryPointAgeMs));
+  const effect = ageMs === undefined ? '' : ` The recovery point is ${duration(ageMs)} old.`;
+  return [finding(cause, `${problem(numbered('node', ids))}${error === undefined ? '' : `: ${error}`}.${effect}`)];
+}
+
+/** Returns undefined if no broker reports a bucket. A total is absent unless it covers every partition. */
+export function remoteStorageOf(examination: Examination): RemoteStorageView | undefined {
+  const { reports } = examination;
+  if (reports.every(({ remote }) => remote === undefined)) return undefined;
+  const brokers = examination.brokers.map(({ id: nodeId }): RemoteStorageView['brokers'][number] => {
+    const remote = reports.find((report) => report.nodeId === nodeId)?.remote;
+    const { bucket = 'unknown', recoveryPointAgeMs, localBytes, remoteBytes, lagBytes } = remote ?? {};
+    return { nodeId, bucket, recoveryPointAgeMs, localBytes, remoteBytes, lagBytes };
+  });
+  // A fenced broker leads no partitions, so the totals do not depend on it.
+  const leaders = brokers.filter((_, i) => examination.brokers[i]?.isFenced === false);
+  const bucket = worstFirst.find((state) => leaders.some((one) => one.bucket === state)) ?? 'ok';
+  const newest = newestReport(examination);
+  const isComplete = newest !== undefined && hasQuorum(newest) && newest.metadata.partitions.offline.count === 0;
+  if (!isComplete || leaders.length === 0) return { bucket: bucket === 'ok' ? 'unknown' : bucket, brokers };
+  return {
+    bucket,
+    brokers,
+    recoveryPointAgeMs: maximum(leaders.map((one) => one.recoveryPointAgeMs)),
+    localBytes: sum(leaders.map((one) => one.localBytes)),
+    remoteBytes: sum(leaders.map((one) => one.remoteBytes)),
+    lagBytes: sum(leaders.map((one) => one.lagBytes)),
+  };
+}
+
+type Values = readonly (number | undefined)[];
+
+const areKnown = (values: Values): values is readonly number[] => !values.includes(undefined);
+const maximum = (values: Values): number | undefined => (areKnown(values) ? Math.max(...values) : undefined);
+const sum = (values: Values): number | undefined => (areKnown(values) ? values.reduce((a, b) => a + b) : undefined);
