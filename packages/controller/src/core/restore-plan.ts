@@ -9,7 +9,9 @@ import { randomUuid, zeroUuid, type Random, type Uuid } from '@tidelog/core';
 import {
   DirectoryId,
   imageToRecords,
+  initialRemotePointer,
   newPartition,
+  sameRemotePointer,
   type ConfigRecord,
   type MetadataImage,
   type MetadataRecord,
@@ -137,15 +139,10 @@ function topicRecords(
         leaderEpoch: restore.leaderEpoch,
       }),
     );
-    if (isRecreated) continue;
+    const pointer = isRecreated ? initialRemotePointer : restore.pointerOf(id, partitionId);
+    if (sameRemotePointer(pointer, initialRemotePointer)) continue;
     // The new metadata log starts at offset 0 again.
-    records.push({
-      type: 'remotePointer',
-      topicId,
-      partitionId,
-      ...restore.pointerOf(id, partitionId),
-      manifestOffset: 0,
-    });
+    records.push({ type: 'remotePointer', topicId, partitionId, ...pointer, manifestOffset: 0 });
   }
   return records;
 }
