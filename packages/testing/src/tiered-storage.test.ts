@@ -65,3 +65,25 @@ test('a node does not start if its bucket is missing', async () => {
   const settings = { 'remote.storage.url': 'file:///not/mounted/bucket' };
   await expect(createCluster({ settings })).rejects.toThrow(/cannot use remote.storage.url .* does not exist/);
 });
+
+test('a share group starts by duration in the bucket, and copies a dead letter from there', async () => {
+  await cluster.createTopics({
+    jobs: { config },
+    'dlq.jobs': { config: { 'errors.deadletterqueue.group.enable': true } },
+  });
+  await kafka.admin.alterConfig(
+    { group: 'jobs' },
+    {
+      'share.auto.offset.reset': 'by_duration:PT1H',
+      'errors.deadletterqueue.topic.name': 'dlq.jobs',
+      'errors.deadletterqueue.copy.record.enable': true,
+    },
+  );
+  await cluster.produce('jobs', [{ value: 'old', timestamp: Date.now() - 7_200_000 }, { value: 'recent' }]);
+  await untilRemote('jobs', 2);
+  for await (const job of kafka.shareConsumer({ group: 'jobs', topics: ['jobs'], acknowledgement: 'explicit' })) {
+    await job.reject();
+    break;
+  }
+  expect((await cluster.waitForRecords('dlq.jobs')).map(({ value }) => String(value))).toEqual(['recent']);
+});

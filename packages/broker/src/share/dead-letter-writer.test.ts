@@ -136,7 +136,7 @@ test('a missing topic is created if errors.deadletterqueue.auto.create.topics.en
   broker.configure('BROKER', '', { [key]: null });
 });
 
-test('KAFKA-20771: dead letters respect max.message.bytes, by splitting, compressing or omitting the copy', async () => {
+test('KAFKA-20771: dead letters are split, compressed or reduced to fit max.message.bytes', async () => {
   const { queue } = await queueWith({ ...enabled, 'max.message.bytes': 2000 });
   const random = new SeededRandom(1);
   const values = [random.bytes(900), random.bytes(900), Buffer.alloc(5000), random.bytes(5000), random.bytes(900)];

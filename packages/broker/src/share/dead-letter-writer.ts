@@ -16,7 +16,7 @@ import { DeadLetterBatch } from './core/dead-letter-batch.ts';
 import type { SharePartitionConfig } from './core/delivery-policy.ts';
 import type { SharePartitionCore } from './core/share-partition-core.ts';
 import { addReferences, copyRecords } from './dead-letter-source.ts';
-import { sleep, type ShareDeps } from './share-deps.ts';
+import { fieldsOf, sleep, type ShareDeps } from './share-deps.ts';
 import { ShareLog } from './share-log.ts';
 
 export interface DeadLetterServices {
@@ -164,18 +164,16 @@ export class DeadLetterWriter {
     }
   }
 
-  #report({ key, replica }: ArchivingPartition, { topic }: DeadLetterConfig, problem: string): void {
-    const fields = { group: key.groupId, topic: replica.topic, partition: key.partition, deadLetterTopic: topic };
+  #report(source: ArchivingPartition, { topic }: DeadLetterConfig, problem: string): void {
+    const fields = { ...fieldsOf(source), deadLetterTopic: topic };
     const message = `failed to write to the dead-letter topic; the records are kept and retried: ${problem}`;
     this.#deps.log.write('warn', 'dead-letter-failure', fields, message);
   }
 
-  #reportOmitted({ key, replica }: ArchivingPartition, { topic }: DeadLetterConfig, count: number): void {
+  #reportOmitted(source: ArchivingPartition, { topic }: DeadLetterConfig, count: number): void {
     this.#deps.metrics.deadLettersWithoutRecord.add(count);
     const fields = {
-      group: key.groupId,
-      topic: replica.topic,
-      partition: key.partition,
+      ...fieldsOf(source),
       deadLetterTopic: topic,
       count,
     };

@@ -1,7 +1,8 @@
 /** The dependencies that all share-partitions of a broker have in common. */
-import type { ShareStatePersister } from '@tidelog/coordinator';
-import type { Millis, RateLimitedLog, World } from '@tidelog/core';
+import type { SharePartitionKey, ShareStatePersister } from '@tidelog/coordinator';
+import type { LogFields, Millis, RateLimitedLog, World } from '@tidelog/core';
 import type { RemoteReads } from '../fetch/remote-reads.ts';
+import type { Replica } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import type { Now } from './core/share-partition-core.ts';
 import type { WaitingLimit } from './core/waiting-limit.ts';
@@ -15,6 +16,11 @@ export interface ShareDeps {
   readonly remoteReads: RemoteReads;
   readonly waitingLimit: WaitingLimit;
   readonly persister: ShareStatePersister;
+}
+
+/** Returns the log fields that identify a share-partition. */
+export function fieldsOf({ key, replica }: { readonly key: SharePartitionKey; readonly replica: Replica }): LogFields {
+  return { group: key.groupId, topic: replica.topic, partition: key.partition };
 }
 
 export function nowOf({ world: { clock } }: Pick<ShareDeps, 'world'>): Now {

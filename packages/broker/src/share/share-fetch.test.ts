@@ -1,6 +1,6 @@
 import { Chunks } from '@tidelog/core';
 import { batchesOf, buildEndTxnMarker, DeleteRecords } from '@tidelog/protocol';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { until } from '../testing/client.ts';
 import { batchOf } from '../testing/records.ts';
 import { ShareBroker, type TestQueue } from '../testing/share-broker.ts';
@@ -186,6 +186,18 @@ describe('a parked fetch is woken', () => {
     replica.read = (options) => (reads++, broker.time.settle().then(() => read(options)));
     const fetches = ['a', 'b'].map((id) => queue.member(id).fetch({ maxRecords: 2 }));
     expect([await Promise.all(fetches), reads]).toEqual([['0-1#1', '2-3#1'], 2]);
+  });
+
+  test('when records that were missing have arrived from remote storage', async () => {
+    const queue = await broker.createQueue();
+    await queue.add(1);
+    const { remoteReads } = broker.standalone.broker;
+    const miss = { kind: 'data', records: Chunks.empty, firstOffset: 0, logStartOffset: 0, fromMemory: false } as const;
+    const read = vi.spyOn(remoteReads, 'read').mockReturnValueOnce(miss);
+    const parked = queue.member('a').fetch();
+    await until(() => read.mock.calls.length > 0, 'the first read');
+    expect(await wokenBy(parked, () => read.mock.calls[0]?.[2].wake())).toBe('0-0#1');
+    read.mockRestore();
   });
 
   test('KAFKA-19567: by the loss of leadership, with the new leader as a hint', async () => {

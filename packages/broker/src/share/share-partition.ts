@@ -11,7 +11,7 @@ import type { Acknowledgement } from './core/acknowledgements.ts';
 import type { SharePartitionConfig } from './core/delivery-policy.ts';
 import type { SharePartitionCore } from './core/share-partition-core.ts';
 import type { DeadLetterWriter } from './dead-letter-writer.ts';
-import { nowOf, type ShareDeps } from './share-deps.ts';
+import { fieldsOf, nowOf, type ShareDeps } from './share-deps.ts';
 import type { SharePartitionStats } from './share-metrics.ts';
 import { SharePartitionReader } from './share-partition-reader.ts';
 import { ShareStateSync } from './share-state-sync.ts';
@@ -40,6 +40,14 @@ export const notAcquired: AcknowledgeOutcome = {
 
 /** The wall clock can jump, so the leader checks it at least this often while records are waiting. */
 const wallClockCheckMs: Millis = 1000;
+const warningIntervalMs: Millis = 600_000;
+
+const locksExpired =
+  'record locks expired before the member acknowledged them. If it needs more time, renew the locks or raise ' +
+  'share.record.lock.duration.ms';
+const readAheadStopped =
+  'a share group gets no later records of this partition, because too many are delayed, backing off or waiting for ' +
+  'the dead-letter topic. Add partitions, or check max.share.waiting.records and the dead-letter topic';
 
 export class SharePartition {
   readonly #deps: ShareDeps;
@@ -54,6 +62,7 @@ export class SharePartition {
   #isArchiving = false;
   #lastUsedAt: Millis;
   #lockTimeouts = 0;
+  #nextWarningAt: Millis = -Infinity;
   #deadLetterError: string | undefined;
   readonly key: SharePartitionKey;
   readonly replica: Replica;
@@ -147,6 +156,7 @@ export class SharePartition {
     const available = core.ranges.available.count;
     const expired = core.onTime(nowOf(this.#deps));
     this.#lockTimeouts += expired;
+    if (expired > 0) this.#deps.log.write('info', 'share-lock', { ...fieldsOf(this), expired }, locksExpired);
     if (expired > 0 || core.ranges.available.count !== available) this.onStateChanged();
   }
 
@@ -214,6 +224,10 @@ export class SharePartition {
     for (const fetch of this.#parked) {
       if (this.reader.nextOffset(0) === undefined) break;
       fetch.wake();
+    }
+    if (core.scan.isReadAheadStopped && this.#deps.world.clock.monotonic() >= this.#nextWarningAt) {
+      this.#nextWarningAt = this.#deps.world.clock.monotonic() + warningIntervalMs;
+      this.#deps.log.write('warn', 'share-read-ahead', fieldsOf(this), readAheadStopped);
     }
     this.#armTimer(core);
     if (core.ranges.archiving.count > 0 && !this.#isArchiving) void this.#archive();

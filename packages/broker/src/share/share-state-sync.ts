@@ -8,7 +8,7 @@ import { ErrorCode, errorName, ProtocolError } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import type { SharePartitionConfig } from './core/delivery-policy.ts';
 import { SharePartitionCore } from './core/share-partition-core.ts';
-import { nowOf, sleep, type ShareDeps } from './share-deps.ts';
+import { fieldsOf, nowOf, sleep, type ShareDeps } from './share-deps.ts';
 
 export interface SyncedPartition {
   readonly key: SharePartitionKey;
@@ -21,6 +21,18 @@ export interface SyncedPartition {
 }
 
 const retryMs: Millis = 200;
+
+const adviceByClientError: ReadonlyMap<ErrorCode, string> = new Map([
+  [
+    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+    'the partition delivers no records until a retry succeeds. Check that the partitions of __share_group_state ' +
+      'have leaders and enough in-sync replicas',
+  ],
+  [
+    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+    'the group has no state for the partition. A consumer must join the group and fetch only its assigned partitions',
+  ],
+]);
 
 export class ShareStateSync {
   readonly #deps: ShareDeps;
@@ -108,7 +120,7 @@ export class ShareStateSync {
 
   async #load({ stateEpoch, startOffset: persisted, stateBatches }: ShareState): Promise<boolean> {
     const { world, metrics, waitingLimit, log } = this.#deps;
-    const { key, replica } = this.#partition;
+    const { replica } = this.#partition;
     const isPersisted = persisted >= 0;
     this.#discard(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     const startOffset = isPersisted ? persisted : await this.#resetOffset();
@@ -124,7 +136,7 @@ export class ShareStateSync {
       now,
     );
     if (startOffset > replica.logEndOffset) {
-      const fields = { group: key.groupId, topic: replica.topic, partition: key.partition };
+      const fields = fieldsOf(this.#partition);
       const message =
         `the share group starts at offset ${startOffset}, but the log ends at ${replica.logEndOffset}, so the next ` +
         'records will be skipped. If the log was truncated, reset the offsets of the group';
@@ -135,7 +147,7 @@ export class ShareStateSync {
 
   /** Applies share.auto.offset.reset. Returns undefined if the log cannot be read. */
   async #resetOffset(): Promise<number | undefined> {
-    const { replica, config, key } = this.#partition;
+    const { replica, config } = this.#partition;
     const reset = config.autoOffsetReset;
     const end = config.readCommitted ? replica.lastStableOffset : replica.highWatermark;
     if (reset.kind !== 'byDuration') return reset.kind === 'earliest' ? replica.logStartOffset : end;
@@ -147,7 +159,7 @@ export class ShareStateSync {
       return (remote ?? local)?.offset ?? end;
     } catch (error) {
       if (!(error instanceof DiskError || error instanceof ProtocolError)) throw error;
-      const fields = { group: key.groupId, topic: replica.topic, partition: key.partition, err: error };
+      const fields = { ...fieldsOf(this.#partition), err: error };
       this.#deps.log.write('warn', 'share-reset', fields, 'failed to apply share.auto.offset.reset; retrying');
       return undefined;
     }
@@ -170,19 +182,16 @@ export class ShareStateSync {
 
   #onFailed(operation: 'read' | 'write', error: ErrorCode): void {
     if (this.#closed) return;
-    const { key, replica } = this.#partition;
     const clientError = clientErrorOf(error);
+    const advice = adviceByClientError.get(clientError);
+    if (advice !== undefined) {
+      const fields = { ...fieldsOf(this.#partition), error: errorName(error) };
+      this.#deps.log.write('warn', 'share-state', fields, `failed to ${operation} share group state: ${advice}`);
+    }
     if (error === ErrorCode.FENCED_STATE_EPOCH) {
       this.#discard(clientError);
       this.#needsRead = true;
     } else if (clientError !== ErrorCode.COORDINATOR_NOT_AVAILABLE) this.#partition.close(clientError);
-    else {
-      const fields = { group: key.groupId, topic: replica.topic, partition: key.partition, error: errorName(error) };
-      const message =
-        `failed to ${operation} the state of a share-partition; it delivers no records until a retry succeeds. ` +
-        'Check that the partitions of __share_group_state have leaders and enough in-sync replicas';
-      this.#deps.log.write('warn', 'share-state', fields, message);
-    }
   }
 
   /** Drops the state, and fails the acknowledgements that have not been sent. */

@@ -26,7 +26,7 @@ export interface LogBatch extends OffsetRange {
 export type WaitingCapacity = (count: number) => number;
 
 /** The number of delayed ranges that one read may create, so that it does not block the event loop. */
-const maxDelaysPerRead = 2048;
+const maxDelaysPerRead = 1024;
 
 export class LogScan {
   readonly #ranges: RecordRanges;

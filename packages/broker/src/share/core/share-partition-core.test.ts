@@ -105,14 +105,20 @@ describe('failing records', () => {
 
   test('a record on its last delivery does not join a response that has other records', () => {
     const { harness, fetch } = partitionWith([1], { deliveryCountLimit: 3 });
-    for (let delivery = 0; delivery < 2; delivery++) (fetch(), harness.advance(30_000));
+    for (let delivery = 0; delivery < 2; delivery++) {
+      fetch();
+      harness.advance(30_000);
+    }
     harness.append(1);
     expect([fetch({ hasOtherRecords: true }), fetch(), fetch()]).toEqual(['', '0-0#3', '1-1#1']);
   });
 
   test('a lowered delivery limit applies to records that are already available', () => {
     const { harness, fetch } = partitionWith([1]);
-    for (let delivery = 0; delivery < 2; delivery++) (fetch(), harness.advance(30_000));
+    for (let delivery = 0; delivery < 2; delivery++) {
+      fetch();
+      harness.advance(30_000);
+    }
     harness.configure({ deliveryCountLimit: 2 });
     expect([fetch(), harness.core.ranges.nextOffset()]).toEqual(['', 1]);
   });

@@ -69,7 +69,7 @@ export type AcknowledgeResult =
   | { readonly kind: 'applied' };
 
 /** The number of ranges that become available in one step, so that a common due time does not block the event loop. */
-const maxDuePerStep = 2048;
+const maxDuePerStep = 1024;
 
 export class SharePartitionCore {
   /** Only this class and `scan` change the ranges. */
