@@ -34,8 +34,9 @@ RUN set -e; \
     for tool in acls broker-api-versions client-metrics cluster configs console-consumer console-producer \
       console-share-consumer consumer-groups consumer-perf-test delegation-tokens delete-records dump-log \
       e2e-latency features get-offsets groups leader-election log-dirs metadata-quorum metadata-shell \
-      producer-perf-test reassign-partitions replica-verification run-class server-start server-stop share-groups \
-      storage streams-application-reset streams-groups topics transactions verifiable-consumer verifiable-producer; do \
+      producer-perf-test reassign-partitions replica-verification run-class server-start server-stop \
+      share-consumer-perf-test share-groups storage streams-application-reset streams-groups topics transactions \
+      verifiable-consumer verifiable-producer; do \
       ln -s kafka-tool "/opt/kafka/bin/kafka-$tool.sh"; \
       ln -s /opt/kafka/bin/kafka-tool "/usr/bin/kafka-$tool"; \
     done; \

@@ -146,3 +146,53 @@ tests:
             exp_annotations:
               summary: Reads of topic t from the bucket keep failing
               description: The broker log names the object. "tidelog remote verify" finds missing and corrupt objects.
+
+  - name: a new dead letter raises TidelogDeadLettersWritten for 15 minutes
+    interval: 15s
+    input_series:
+      - { series: 'kafka_log_log_logendoffset{instance="a",topic="dlq.emails",partition="0"}', values: '7x80 8x80' }
+      # A replica that catches up has not received a new dead letter.
+      - { series: 'kafka_log_log_logendoffset{instance="b",topic="dlq.emails",partition="0"}', values: '0x64 7x15 8x80' }
+      - { series: 'kafka_log_log_logendoffset{instance="a",topic="emails",partition="0"}', values: '0+100x160' }
+    alert_rule_test:
+      - { eval_time: 19m, alertname: TidelogDeadLettersWritten }
+      - eval_time: 22m
+        alertname: TidelogDeadLettersWritten
+        exp_alerts:
+          - exp_labels: { severity: warning, topic: dlq.emails }
+            exp_annotations:
+              summary: Dead-letter topic dlq.emails received records in the last 15 minutes
+              description: For a job queue, "tidelog queues dead" shows the errors, and "tidelog queues redrive" runs the jobs again.
+      - { eval_time: 38m, alertname: TidelogDeadLettersWritten }
+
+  - name: the queue alerts ignore conditions that last only a few minutes
+    interval: 15s
+    input_series:
+      - { series: 'tidelog_health_findings{instance="a",cause="queue-without-workers"}', values: '1x12 0x4 1x64' }
+      - { series: 'tidelog_health_findings{instance="a",cause="dead-letters-failing"}', values: '1x12 0x4 1x64' }
+      - { series: 'tidelog_share_partition_read_ahead_stopped{group="g",topic="t",partition="0"}', values: '1x12 0x4 1x64' }
+    alert_rule_test:
+      - { eval_time: 3m, alertname: TidelogQueueWithoutWorkers }
+      - { eval_time: 3m, alertname: TidelogDeadLettersFailing }
+      - { eval_time: 3m, alertname: TidelogTooManyWaitingRecords }
+      - eval_time: 18m
+        alertname: TidelogQueueWithoutWorkers
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: A job queue has pending jobs but no workers
+              description: Start its workers, or check their logs. "tidelog queues list" shows the job counts.
+      - eval_time: 18m
+        alertname: TidelogDeadLettersFailing
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: A share group cannot write its dead letters
+              description: Check that the topic in errors.deadletterqueue.topic.name exists, is available and has errors.deadletterqueue.group.enable=true. The broker keeps the records and retries.
+      - eval_time: 18m
+        alertname: TidelogTooManyWaitingRecords
+        exp_alerts:
+          - exp_labels: { severity: warning, group: g, topic: t }
+            exp_annotations:
+              summary: Share group g has reached the limit of delayed records in a partition of t
+              description: Newer records are not delivered until some of the delayed ones are due. Add partitions to the topic.

@@ -196,6 +196,20 @@ groups:
         annotations:
           summary: A consumer group has lag but commits no progress
           description: Look for a blocked handler, a record that the consumer cannot process, or an open transaction.
+      - alert: TidelogDeadLettersFailing
+        expr: max(tidelog_health_findings{cause="dead-letters-failing"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: A share group cannot write its dead letters
+          description: Check that the topic in errors.deadletterqueue.topic.name exists, is available and has errors.deadletterqueue.group.enable=true. The broker keeps the records and retries.
+      - alert: TidelogQueueWithoutWorkers
+        expr: max(tidelog_health_findings{cause="queue-without-workers"}) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: A job queue has pending jobs but no workers
+          description: Start its workers, or check their logs. "tidelog queues list" shows the job counts.
       - alert: TidelogClientThrottled
         expr: max(tidelog_health_findings{cause="client-throttled"}) > 0
         for: 30m
@@ -249,6 +263,23 @@ groups:
         annotations:
           summary: 'Group {{ $labels.group }} lags by {{ $value | humanizeDuration }} on topic {{ $labels.topic }}'
           description: Check that its consumers are running and making progress (tidelog groups describe). If they are, add consumers.
+      - alert: TidelogDeadLettersWritten
+        expr: >-
+          sum by (topic) (
+            max by (topic, partition) (kafka_log_log_logendoffset{topic=~"dlq[.].+"})
+            - max by (topic, partition) (kafka_log_log_logendoffset{topic=~"dlq[.].+"} offset 15m)
+          ) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Dead-letter topic {{ $labels.topic }} received records in the last 15 minutes'
+          description: For a job queue, "tidelog queues dead" shows the errors, and "tidelog queues redrive" runs the jobs again.
+      - alert: TidelogTooManyWaitingRecords
+        expr: max by (group, topic) (tidelog_share_partition_read_ahead_stopped) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Share group {{ $labels.group }} has reached the limit of delayed records in a partition of {{ $labels.topic }}'
+          description: Newer records are not delivered until some of the delayed ones are due. Add partitions to the topic.
       - alert: TidelogUnreadRecordsDeleted
         expr: increase(tidelog_retention_unread_bytes_total[15m]) > 0
         labels: { severity: critical }

@@ -4,6 +4,7 @@
  */
 import type { Dashboard } from './dashboard.ts';
 import { remoteDashboard } from './remote-panels.ts';
+import { shareGroupsDashboard } from './share-group-panels.ts';
 
 const topic = 'topic=~"$topic",topic!=""';
 const ofTopic = (name: string): string =>
@@ -222,6 +223,7 @@ export const dashboards: readonly Dashboard[] = [
       },
     ],
   },
+  shareGroupsDashboard,
   {
     name: 'quorum',
     title: 'Tidelog: quorum',

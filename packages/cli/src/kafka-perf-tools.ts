@@ -31,6 +31,12 @@ export function consumerPerfArguments(args: readonly string[]): string[] {
   return renamed(args).filter((one, i, all) => !ignored.has(one) && !ignored.has(all[i - 1] ?? ''));
 }
 
+/** Translates the arguments of kafka-share-consumer-perf-test, whose default group is `perf-share-consumer`. */
+export function shareConsumerPerfArguments(args: readonly string[]): string[] {
+  const translated = consumerPerfArguments(args).map((one) => (one === '--group' ? '--share-group' : one));
+  return translated.includes('--share-group') ? translated : [...translated, '--share-group', 'perf-share-consumer'];
+}
+
 /**
  * Translates the arguments of kafka-e2e-latency. Up to Kafka 4.1, they are positional: brokers, topic, count, acks,
  * size and properties file.

@@ -14,6 +14,19 @@ test.each([
     'consume --topic t --format %k\\t%s\\n --from earliest --isolation-level read_uncommitted',
   ],
   ['kafka-console-consumer --topic t', 'consume --topic t --from latest --isolation-level read_uncommitted'],
+  ['kafka-console-share-consumer --topic t', 'consume --topic t --share-group console-share-consumer'],
+  [
+    'kafka-console-share-consumer --group g --topic t --reject --formatter-property print.delivery=true',
+    'consume --topic t --reject --format Delivery:%d\\t%s\\n --share-group g',
+  ],
+  ['kafka-share-groups --list', 'share-groups list --names'],
+  ['kafka-share-groups --group g --describe --members', 'share-groups describe --group g --members'],
+  [
+    'kafka-share-consumer-perf-test --topic t --messages 9 --threads 2',
+    'perf consume --topic t --num-records 9 --share-group perf-share-consumer',
+  ],
+  ['kafka-groups --list', 'groups list --type classic,consumer,share'],
+  ['kafka-groups --list --share', 'groups list --type share'],
   ['kafka-console-producer --broker-list a:1 --topic t', 'produce --bootstrap-server a:1 --topic t'],
   [
     'kafka-transactions --bootstrap-server a:1 forceTerminateTransaction --transactionalId t',

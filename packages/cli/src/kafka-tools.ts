@@ -7,8 +7,13 @@
  * translation turns that action into a leading subcommand. Most other options need no translation.
  */
 import { clientConfigArguments } from './kafka-client-configs.ts';
-import { consumeArguments } from './kafka-console-consumer.ts';
-import { consumerPerfArguments, latencyArguments, producerPerfArguments } from './kafka-perf-tools.ts';
+import { consumeArguments, shareConsumeArguments } from './kafka-console-consumer.ts';
+import {
+  consumerPerfArguments,
+  latencyArguments,
+  producerPerfArguments,
+  shareConsumerPerfArguments,
+} from './kafka-perf-tools.ts';
 
 interface Tool {
   /** The `tidelog` command, including the subcommand if the tool has only one action. */
@@ -36,17 +41,29 @@ const olderNames: Readonly<Record<string, string>> = {
   '--producer.config': '--command-config',
 };
 
+const groupActions = options('list', 'describe', 'delete', 'reset-offsets', 'delete-offsets');
+
+const groupTypeOptions: Readonly<Record<string, readonly string[]>> = {
+  '--consumer': ['--type', 'classic,consumer'],
+  '--share': ['--type', 'share'],
+  '--group-type': ['--type'],
+};
+
+/** Unlike `tidelog groups list`, kafka-groups lists the groups of all types by default. */
+function groupTypeArguments(args: readonly string[]): string[] {
+  const translated = args.flatMap((one) => groupTypeOptions[one] ?? one);
+  return translated.includes('--type') ? translated : [...translated, '--type', 'classic,consumer,share'];
+}
+
 const tools: Readonly<Record<string, Tool>> = {
   'kafka-acls': { command: 'acls', subcommands: { '--list': 'list', '--add': 'create', '--remove': 'delete' } },
   'kafka-broker-api-versions': { command: 'api-versions' },
   'kafka-cluster': { command: 'cluster', subcommands: { 'cluster-id': 'id', unregister: 'unregister' } },
   'kafka-configs': { command: 'configs', subcommands: options('describe', 'alter'), redirect: clientConfigArguments },
-  'kafka-consumer-groups': {
-    command: 'groups',
-    subcommands: options('list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'),
-  },
+  'kafka-consumer-groups': { command: 'groups', subcommands: groupActions },
   'kafka-console-consumer': { command: 'consume', options: consumeArguments },
   'kafka-console-producer': { command: 'produce', options: (args) => args.map((one) => olderNames[one] ?? one) },
+  'kafka-console-share-consumer': { command: 'consume', options: shareConsumeArguments },
   'kafka-consumer-perf-test': { command: 'perf consume', options: consumerPerfArguments },
   'kafka-delegation-tokens': {
     command: 'tokens',
@@ -57,7 +74,7 @@ const tools: Readonly<Record<string, Tool>> = {
   'kafka-e2e-latency': { command: 'perf latency', options: latencyArguments },
   'kafka-features': { command: 'features', subcommands: words('describe', 'upgrade', 'downgrade', 'disable') },
   'kafka-get-offsets': { command: 'offsets', options: (args) => args.map((one) => olderNames[one] ?? one) },
-  'kafka-groups': { command: 'groups', subcommands: options('list') },
+  'kafka-groups': { command: 'groups', subcommands: options('list'), options: groupTypeArguments },
   'kafka-leader-election': { command: 'leader-election' },
   'kafka-log-dirs': {
     command: 'log-dirs',
@@ -77,6 +94,8 @@ const tools: Readonly<Record<string, Tool>> = {
     command: 'server',
     options: (args) => args.map((one) => (one === '-daemon' ? '--daemon' : one)),
   },
+  'kafka-share-consumer-perf-test': { command: 'perf consume', options: shareConsumerPerfArguments },
+  'kafka-share-groups': { command: 'share-groups', subcommands: groupActions },
   'kafka-storage': { command: 'storage', subcommands: words('format', 'info', 'random-uuid') },
   'kafka-transactions': {
     command: 'transactions',
@@ -89,7 +108,7 @@ const tools: Readonly<Record<string, Tool>> = {
   'kafka-topics': { command: 'topics', subcommands: options('create', 'list', 'describe', 'alter', 'delete') },
 };
 
-const nameListers = new Set(['kafka-topics', 'kafka-consumer-groups']);
+const nameListers = new Set(['kafka-topics', 'kafka-consumer-groups', 'kafka-share-groups']);
 
 /** Translates an invocation of a Kafka tool to `tidelog` arguments. Other invocations are returned unchanged. */
 export function translateKafkaTool(args: readonly string[]): readonly string[] {

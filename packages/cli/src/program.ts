@@ -18,8 +18,10 @@ const subjects: Readonly<Record<string, Readonly<Record<string, CommandLoader>>>
     'delete-records': async () => (await import('./commands/delete-records.ts')).addDeleteRecords,
     configs: async () => (await import('./commands/configs.ts')).addConfigs,
   },
-  'Consumer groups and transactions': {
+  'Groups, queues and transactions': {
     groups: async () => (await import('./commands/groups.ts')).addGroups,
+    'share-groups': async () => (await import('./commands/share-groups.ts')).addShareGroups,
+    queues: async () => (await import('./commands/queues.ts')).addQueues,
     transactions: async () => (await import('./commands/transactions.ts')).addTransactions,
   },
   Diagnostics: {

@@ -1,11 +1,14 @@
 /** Cluster health, consumer lag, offset resets and broker draining, shared by the CLI and the console. */
-export { readConsumerLag } from './cluster/consumer-lag.ts';
+export { readConsumerLag, readListedLag, readShareLag } from './cluster/consumer-lag.ts';
+export { groupRequests, kindOf, readGroupKind, type GroupKind } from './cluster/group-kinds.ts';
 export type { ResetTarget } from './cluster/core/reset-offset.ts';
 export { hangingAmong, type KnownTransactions, type PartitionProducer } from './cluster/core/hanging-transactions.ts';
 export { readGroup, readGroups, type GroupReader } from './cluster/groups.ts';
 export { readDirectories, readLogDirs, type BrokerDisk } from './cluster/log-dirs.ts';
 export { dateOf, readOffsets } from './cluster/offsets.ts';
 export { isOffline, isUnderReplicated } from './cluster/partition-health.ts';
+export { queueNames, queueTopics } from '@tidelog/client';
+export { checkQueueExists, listQueues, readQueues } from './cluster/queues.ts';
 export { commitOffsetReset, planOffsetReset } from './cluster/reset-offsets.ts';
 export { partitionsOfTopic, readTopic, readTopics, fetchTopic, type RemoteLogLookup } from './cluster/topics.ts';
 export {
@@ -37,6 +40,8 @@ export {
   type NodeReport,
   type Peer,
   type RemoteReport,
+  type SharePartitionReport,
+  type UnattendedShareGroup,
 } from './health/core/node-report.ts';
 export { summarizePartitions } from './health/core/partition-summary.ts';
 export { probeResultOf, type Address, type ProbeResult } from './health/core/probe.ts';

@@ -2,12 +2,19 @@
 import { pathToFileURL } from 'node:url';
 import type { Broker } from '@tidelog/broker';
 import { Kafka, type Producer } from '@tidelog/client';
-import { combinedNodeSettings, replicationSettings, toProperties, type NodeSettings } from '@tidelog/config';
+import {
+  combinedNodeSettings,
+  replicationSettings,
+  shareTopicConfigOf,
+  toProperties,
+  type NodeSettings,
+} from '@tidelog/config';
 import { NodeRandom, randomUuid, silentLogger, type Timers } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { BoundHandler, RequestContext } from '@tidelog/net';
 import type { Produce, RequestOf } from '@tidelog/protocol';
 import { Activity } from './activity.ts';
+import { topicOf } from './client-request.ts';
 import type { BrokerAddress, ClusterOptions } from './cluster-options.ts';
 import { diskStorage, memoryStorage, type ClusterStorage } from './cluster-storage.ts';
 import { ClusterTime } from './cluster-time.ts';
@@ -202,9 +209,12 @@ export class ClusterRuntime {
   }
 
   #onProduce(request: RequestOf<typeof Produce>): void {
-    this.time.restamp(request);
+    const { image } = this;
+    this.time.restamp(request, (topic) => {
+      return image !== undefined && shareTopicConfigOf(image, topicOf(topic, image) ?? '').deliverAtTimestamp;
+    });
     const { transactionalId } = request;
-    if (!transactionalId || this.image?.topics.get('__transaction_state') !== undefined) return;
+    if (!transactionalId || image?.topics.get('__transaction_state') !== undefined) return;
     // This producer has outlived a reset and would retry until its delivery timeout, because only FindCoordinator
     // creates the topic. Once a coordinator exists, it rejects the old producer ID and the producer can recover.
     this.kafka.admin.describeTransactions([transactionalId]).catch(() => undefined);

@@ -1,15 +1,12 @@
-/** Implements `cluster.waitForGroup`, and describes consumer groups for the message of a timeout. */
-import type { ByPartition, ConsumerGroupDescription } from '@tidelog/client';
+/** Implements `cluster.waitForGroup`, and describes groups for the message of a timeout. */
+import type { ByPartition, MemberDescription } from '@tidelog/client';
 import type { ClusterRuntime } from './cluster-runtime.ts';
+import type { GroupProgress } from './group-progress.ts';
 import { leadersOf, readCommitted } from './log-reader.ts';
 import { checkOptionNames } from './option-checks.ts';
 import type { WaitForGroupOptions } from './records.ts';
+import { readShareGroupProgress } from './share-group-progress.ts';
 import { section, waitUntil } from './wait.ts';
-
-interface GroupProgress {
-  readonly description: ConsumerGroupDescription;
-  readonly partitions: readonly PartitionProgress[];
-}
 
 interface PartitionProgress {
   readonly topic: string;
@@ -32,10 +29,9 @@ export async function waitForGroup(
   const check = async (): Promise<true | undefined> => {
     const progress = await readProgress(runtime, groupId);
     if (typeof progress === 'string') return undefined;
-    const { description, partitions } = progress;
-    if (!['Stable', 'Empty'].includes(description.state)) return undefined;
-    if (members !== undefined && description.members.length !== members) return undefined;
-    return partitions.length > 0 && partitions.every(({ lag }) => lag === 0) ? true : undefined;
+    if (!['Stable', 'Empty'].includes(progress.state)) return undefined;
+    if (members !== undefined && progress.members.length !== members) return undefined;
+    return progress.isDone || undefined;
   };
   await waitUntil(runtime, {
     what: `the group "${groupId}" to have ${members === undefined ? '' : `${members} members and `}no lag`,
@@ -46,33 +42,40 @@ export async function waitForGroup(
 }
 
 export async function describeAllGroups(runtime: ClusterRuntime): Promise<string[]> {
-  const groups = await Promise.all((await groupIdsOf(runtime)).map((groupId) => describeGroup(runtime, groupId)));
+  const groupIds = [...(await groupTypesOf(runtime)).keys()].toSorted();
+  const groups = await Promise.all(groupIds.map((groupId) => describeGroup(runtime, groupId)));
   return groups.flat();
 }
 
-async function groupIdsOf(runtime: ClusterRuntime): Promise<string[]> {
+/** Returns the type of each group, by group ID. */
+async function groupTypesOf(runtime: ClusterRuntime): Promise<Map<string, string | undefined>> {
   const lists = await Promise.all(runtime.responsiveBrokers().map((broker) => broker.groups.list()));
-  return lists.flatMap(({ groups }) => groups.map(({ groupId }) => groupId)).toSorted();
+  return new Map(lists.flatMap(({ groups }) => groups.map(({ groupId, groupType }) => [groupId, groupType])));
 }
 
 /** Returns the group's progress, or a sentence that says why it is unknown. */
 async function readProgress(runtime: ClusterRuntime, groupId: string): Promise<GroupProgress | string> {
-  const groupIds = await groupIdsOf(runtime);
-  if (!groupIds.includes(groupId)) {
-    return `No running broker knows the group "${groupId}". Known groups: ${groupIds.join(', ') || 'none'}.`;
+  const types = await groupTypesOf(runtime);
+  if (!types.has(groupId)) {
+    const known = [...types.keys()].toSorted().join(', ');
+    return `No running broker knows the group "${groupId}". Known groups: ${known || 'none'}.`;
   }
   try {
-    const description = await runtime.kafka.admin.describeGroup(groupId, requestOptions);
-    const offsets = await runtime.kafka.admin.committedOffsets(groupId, requestOptions);
-    const assigned = description.members.flatMap(({ assignment }) => Object.keys(assignment));
-    const topics = [...new Set([...assigned, ...Object.keys(offsets)])].toSorted();
-    return {
-      description,
-      partitions: (await Promise.all(topics.map((topic) => readLag(runtime, topic, offsets)))).flat(),
-    };
+    if (types.get(groupId) === 'share') return await readShareGroupProgress(runtime, groupId, requestOptions);
+    return await readConsumerGroupProgress(runtime, groupId);
   } catch (error) {
     return `Cannot describe the group "${groupId}": ${error instanceof Error ? error.message : String(error)}`;
   }
+}
+
+async function readConsumerGroupProgress(runtime: ClusterRuntime, groupId: string): Promise<GroupProgress> {
+  const { state, members } = await runtime.kafka.admin.describeGroup(groupId, requestOptions);
+  const offsets = await runtime.kafka.admin.committedOffsets(groupId, requestOptions);
+  const assigned = members.flatMap(({ assignment }) => Object.keys(assignment));
+  const topics = [...new Set([...assigned, ...Object.keys(offsets)])].toSorted();
+  const partitions = (await Promise.all(topics.map((topic) => readLag(runtime, topic, offsets)))).flat();
+  const isDone = partitions.length > 0 && partitions.every(({ lag }) => lag === 0);
+  return { state, members, isDone, lines: partitions.map((one) => describePartition(runtime, one, members)) };
 }
 
 async function readLag(
@@ -90,21 +93,26 @@ async function readLag(
   );
 }
 
+function describePartition(
+  { activity }: ClusterRuntime,
+  { topic, partition, committed, lag }: PartitionProgress,
+  members: readonly MemberDescription[],
+): string {
+  const owner = members.find(({ assignment }) => assignment[topic]?.includes(partition));
+  const position = owner && activity.positionOf(owner.clientId, topic, partition);
+  const facts = [
+    committed === undefined ? 'no committed offset' : `committed offset ${committed}`,
+    `lag ${Number.isNaN(lag) ? 'unknown (no leader)' : lag}`,
+    owner === undefined ? 'not assigned' : `assigned to "${owner.clientId}"`,
+    ...(owner === undefined ? [] : [position === undefined ? 'never fetched' : `fetching at offset ${position}`]),
+  ];
+  return `${topic}-${partition}: ${facts.join(', ')}`;
+}
+
 async function describeGroup(runtime: ClusterRuntime, groupId: string): Promise<string[]> {
   const progress = await readProgress(runtime, groupId);
   if (typeof progress === 'string') return [progress];
-  const { state, members } = progress.description;
-  const lines = progress.partitions.map(({ topic, partition, committed, lag }) => {
-    const owner = members.find(({ assignment }) => assignment[topic]?.includes(partition));
-    const position = owner && runtime.activity.positionOf(owner.clientId, topic, partition);
-    const facts = [
-      committed === undefined ? 'no committed offset' : `committed offset ${committed}`,
-      `lag ${Number.isNaN(lag) ? 'unknown (no leader)' : lag}`,
-      owner === undefined ? 'not assigned' : `assigned to "${owner.clientId}"`,
-      ...(owner === undefined ? [] : [position === undefined ? 'never fetched' : `fetching at offset ${position}`]),
-    ];
-    return `${topic}-${partition}: ${facts.join(', ')}`;
-  });
+  const { state, members, lines } = progress;
   const names = members.map(({ clientId, memberId }) => `"${clientId}" (${memberId})`).join(', ');
   return section(`Group "${groupId}" (${state})`, [`members: ${names || 'none'}`, ...lines]);
 }

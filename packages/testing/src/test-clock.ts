@@ -24,8 +24,10 @@ export interface TestClock {
   /**
    * Moves the cluster's time forward, and resolves when the brokers have finished the work that became due: aborting
    * timed-out transactions, expiring offsets, groups, transactional IDs and producer IDs, retention and compaction.
+   * Delayed jobs and retry backoffs that became due are delivered to the workers, which may happen after it resolves.
    *
-   * Heartbeats, sessions, elections and request timeouts keep using real time, so no broker or group member is evicted.
+   * Heartbeats, sessions, elections, request timeouts and the record locks of share groups keep using real time, so no
+   * broker or group member is evicted, and no running job is interrupted.
    * Records that are produced afterward with the default timestamp get the cluster's time.
    *
    * A broker that is down does the work when it is restarted. A paused or isolated broker does it in the first advance
@@ -82,6 +84,7 @@ export async function runDueWork(runtime: ClusterRuntime): Promise<void> {
     what: 'the brokers to abort timed-out transactions and delete expired data',
     check: async () => {
       const brokers = runtime.responsiveBrokers();
+      for (const broker of brokers) broker.shares.onClockChanged();
       await Promise.all(brokers.map(expireTransactions));
       // An open transaction holds back compaction and offset expiration, so its markers must be written first.
       const lists = await Promise.all(brokers.map((broker) => broker.transactions.list()));

@@ -178,6 +178,9 @@ export class TestCluster implements AsyncDisposable {
    * Waits until the group is not rebalancing and has committed every record of its topics, so that its lag is 0. Its
    * topics are those that are assigned to a member or have committed offsets. The group does not have to exist yet.
    *
+   * For a share group, waits until every record that is due has been finished. With the name of a job queue, it
+   * therefore waits until no job is pending or running, and the only delayed jobs are those that are not due yet.
+   *
    * @throws {Error} On a timeout. The message describes the members, their positions and the latest errors.
    */
   waitForGroup(groupId: string, options: WaitForGroupOptions = {}): Promise<void> {

@@ -150,7 +150,7 @@ describe.skipIf(typeof program !== 'string')('web console', () => {
     await kafka.admin.alterConsumerGroupOffsets('billing', { menu: 'earliest' });
     const paths = ['', 'topics', 'topics/menu', 'topics/menu/partitions', 'topics/menu/groups'];
     const others = ['topics/menu/settings', 'groups', 'groups/billing', 'brokers', 'brokers/1', 'events'];
-    const onDemand = ['transactions', 'brokers/reassignments', 'security/quotas'];
+    const onDemand = ['queues', 'transactions', 'brokers/reassignments', 'security/quotas'];
     for (const colorScheme of scaled(['light'] as const, ['light', 'dark'] as const)) {
       await page.emulateMedia({ colorScheme });
       for (const path of [...paths, ...others, ...onDemand]) {

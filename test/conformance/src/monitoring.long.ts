@@ -35,7 +35,7 @@ let kafka: Kafka;
 let traffic: Promise<void> | undefined;
 const end = new AbortController();
 
-/** Generates activity for the dashboards: records, groups that keep up, and a group that lags. */
+/** Generates activity for the dashboards: records, groups that keep up, a group that lags, and a job queue. */
 async function generateTraffic(): Promise<void> {
   const producer = kafka.producer();
   for (let i = 0; !end.signal.aborted; i++) {
@@ -43,6 +43,11 @@ async function generateTraffic(): Promise<void> {
     await Promise.all(values.map((value) => producer.send('orders', { key: value, value }))).catch(() => undefined);
     if (i === 5) await read('slow');
     if (i === 6) void kafka.consumer({ group: 'steady', topics: ['orders'] }).run(() => Promise.resolve());
+    if (i === 7) {
+      const queue = kafka.queue<string>('emails', { attempts: 1 });
+      await queue.add('undeliverable');
+      queue.work(() => Promise.reject(new Error('no such address')), { onFailed: () => undefined });
+    }
     if (i % 10 === 9) await read('quick');
     await sleep(50);
   }

@@ -59,7 +59,7 @@ export class ShareGroupOffsets {
       retryMs,
     );
     // Read the end offsets last. Otherwise, records written and finished in between would lower the lag.
-    const ends = await this.#endOffsets(keys);
+    const ends = await this.endOffsets(keys);
     const partitions = keys.map(({ topic, topicId, partition }, index) => {
       const { error, startOffset, leaderEpoch, deliveryCompleteCount } = must(summaries[index]);
       const end = ends.get(nameOf({ topic, partition }));
@@ -73,8 +73,8 @@ export class ShareGroupOffsets {
     this.#remote.close();
   }
 
-  /** Omits the partitions whose leader is not available. */
-  async #endOffsets(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, number>> {
+  /** Returns high watermarks by partition name. Omits the partitions whose leader is not available. */
+  async endOffsets(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, number>> {
     const { topics } = this.#deps.replicas.image;
     const byLeader = Map.groupBy(
       partitions,

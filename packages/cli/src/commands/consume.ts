@@ -1,4 +1,4 @@
-/** `tidelog consume`: prints records from topics, like kafka-console-consumer and kcat. */
+/** `tidelog consume`: prints records from topics, like kcat and Kafka's console consumers. */
 import {
   flattenPartitions,
   Kafka,
@@ -13,6 +13,7 @@ import { Option, type Command } from 'commander';
 import { collect, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { parseDate } from '../support/dates.ts';
 import { LineOutput } from '../support/line-output.ts';
+import { printFailures } from '../support/output.ts';
 import { formatPrinter, jsonLine, visible } from '../support/record-format.ts';
 import { durationMs, milliseconds } from '../support/units.ts';
 import { WaitNotices } from '../support/wait-notices.ts';
@@ -22,6 +23,9 @@ interface ConsumeFlags extends CommonFlags {
   readonly from: string;
   readonly partition: readonly string[];
   readonly group?: string;
+  readonly shareGroup?: string;
+  readonly release?: boolean;
+  readonly reject?: boolean;
   readonly maxMessages?: string;
   readonly timeoutMs?: string;
   readonly exit?: boolean;
@@ -38,7 +42,11 @@ Examples:
   tidelog consume orders --from 10m --key         start ten minutes ago and print keys
   tidelog consume orders --from latest --json     print new records as JSON lines
   tidelog consume orders --group billing          consume in a group, from its committed offsets
+  tidelog consume orders --share-group packers    share the records with the other members, and accept each one
   tidelog consume orders --format '%p@%o %k %s\\n'  use a custom output format`;
+
+/** The start position and the isolation level of a share group are part of the group's configuration. */
+const notInShareGroups = ['group', 'from', 'fromBeginning', 'partition', 'exit', 'isolationLevel'];
 
 export function addConsume(program: Command): void {
   const command = program
@@ -61,13 +69,21 @@ export function addConsume(program: Command): void {
       [],
     )
     .option('-g, --group <id>', 'join this consumer group and commit offsets')
+    .addOption(
+      new Option('--share-group <id>', 'join this share group and accept each printed record').conflicts(
+        notInShareGroups,
+      ),
+    )
+    .addOption(new Option('--release', 'with --share-group, release each record for redelivery').conflicts('reject'))
+    .option('--reject', 'with --share-group, reject each record')
     .option('-n, --max-messages <n>', 'exit after this many records', wholeNumber)
     .option('--timeout-ms <ms>', 'exit if no record arrives for this long', milliseconds)
     .option('-e, --exit', 'exit after reaching the end offsets that the partitions had at startup')
     .option('--key', 'print the key before the value, separated by a tab')
     .option(
       '--format <text>',
-      'output format: %t topic, %p partition, %o offset, %k key, %s value, %T timestamp, %h headers',
+      'output format: %t topic, %p partition, %o offset, %k key, %s value, %T timestamp, %h headers, ' +
+        '%d delivery count',
     )
     .addOption(
       new Option('--isolation-level <level>', 'read_uncommitted includes records of open and aborted transactions')
@@ -81,11 +97,57 @@ export function addConsume(program: Command): void {
 async function consume(names: readonly string[], flags: ConsumeFlags): Promise<void> {
   const topics = [...names, ...flags.topic];
   if (topics.length === 0) throw new Error('no topic specified. Example: tidelog consume orders');
+  const { bootstrapServer: brokers, clientId = 'tidelog-consume', tls, sasl, shareGroup } = flags;
+  if (shareGroup === undefined && (flags.release ?? flags.reject) === true) {
+    throw new Error('--release and --reject require --share-group <id>');
+  }
   const print = printerFor(flags);
-  const output = new LineOutput();
-  const { bootstrapServer: brokers, clientId = 'tidelog-consume', tls, sasl } = flags;
   await using kafka = new Kafka({ brokers, clientId, tls, sasl, requestListener: new WaitNotices() });
   await checkTopicsExist(kafka, topics, flags);
+  // As in kafka-console-consumer, -1 means no limit.
+  const limit = Number(flags.maxMessages ?? -1) < 0 ? Infinity : Number(flags.maxMessages);
+  // With --max-messages, take one record at a time so that the group consumes only the records that were printed.
+  const selection = { topics, batchSize: limit === Infinity ? 500 : 1 };
+  const source =
+    shareGroup === undefined
+      ? await consumerSource(kafka, selection, flags)
+      : shareSource(kafka, selection, shareGroup, flags);
+  if (limit > 0) await printRecords(source, { print, limit }, flags);
+}
+
+interface Selection {
+  readonly topics: readonly string[];
+  readonly batchSize: number;
+}
+
+interface RecordSource {
+  /** Ends after `close`. The caller runs `onPrinted` once it has written the messages. */
+  batches(): AsyncIterable<{ readonly messages: readonly Message[]; readonly onPrinted?: () => void }>;
+  close(): Promise<void>;
+}
+
+function shareSource(kafka: Kafka, { topics, batchSize }: Selection, group: string, flags: ConsumeFlags): RecordSource {
+  const outcome = flags.release === true ? 'release' : flags.reject === true ? 'reject' : 'accept';
+  const consumer = kafka.shareConsumer({
+    group,
+    topics,
+    acknowledgement: 'explicit',
+    maxRecords: batchSize,
+    onAcknowledgeFailed: (error) => printFailures([error]),
+  });
+  return {
+    async *batches() {
+      for await (const message of consumer) yield { messages: [message], onPrinted: () => void message[outcome]() };
+    },
+    close: () => consumer.close(),
+  };
+}
+
+async function consumerSource(
+  kafka: Kafka,
+  { topics, batchSize }: Selection,
+  flags: ConsumeFlags,
+): Promise<RecordSource> {
   const starts = await startOffsets(kafka, topics, flags);
   const positioned = new Set<string>();
   const consumer = kafka.consumer({
@@ -108,11 +170,17 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
     stopAtEnd: flags.exit,
     isolation: flags.isolationLevel,
   });
-  // As in kafka-console-consumer, -1 means no limit.
-  const maxMessages = Number(flags.maxMessages ?? -1);
-  let left = maxMessages < 0 ? Infinity : maxMessages;
-  if (left === 0) return;
-  const stop = (): void => void consumer.close();
+  return { batches: () => consumer.batches({ maxMessages: batchSize }), close: () => consumer.close() };
+}
+
+async function printRecords(
+  source: RecordSource,
+  { print, limit }: { readonly print: (message: Message) => string | Buffer; readonly limit: number },
+  flags: ConsumeFlags,
+): Promise<void> {
+  const output = new LineOutput();
+  let left = limit;
+  const stop = (): void => void source.close();
   process.once('SIGINT', stop).once('SIGTERM', stop);
   let isPrinting = false;
   // Time spent waiting for a slow pipe reader does not count toward the timeout.
@@ -120,12 +188,12 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
   const idleTimer = flags.timeoutMs === undefined ? undefined : setTimeout(onIdle, Number(flags.timeoutMs)).unref();
   const notice =
     process.stderr.isTTY && flags.exit !== true ? setTimeout(printIdleNotice, idleNoticeMs).unref() : undefined;
-  // With --max-messages, take one record at a time so that the group commits only the records that were printed.
-  for await (const { messages } of consumer.batches({ maxMessages: left === Infinity ? 500 : 1 })) {
+  for await (const { messages, onPrinted } of source.batches()) {
     clearTimeout(notice);
     isPrinting = true;
     for (const message of messages) output.text(print(message));
     await output.flush({ all: true });
+    onPrinted?.();
     isPrinting = false;
     idleTimer?.refresh();
     left -= messages.length;

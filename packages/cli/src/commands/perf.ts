@@ -1,7 +1,7 @@
 /** `tidelog perf`: measures producer and consumer throughput and end-to-end latency, like Kafka's performance tools. */
 import { readFileSync } from 'node:fs';
 import type { Kafka } from '@tidelog/client';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import type { Summary } from '../perf/core/tally.ts';
 import { measureConsuming } from '../perf/measure-consuming.ts';
 import { measureLatency } from '../perf/measure-latency.ts';
@@ -34,6 +34,7 @@ interface ProduceFlags extends PerfFlags {
 interface ConsumeFlags extends Omit<PerfFlags, 'topic'> {
   readonly topic: readonly string[];
   readonly group?: string;
+  readonly shareGroup?: string;
   readonly fromLatest?: boolean;
   readonly hideHeader?: boolean;
 }
@@ -51,7 +52,8 @@ Examples:
   consume: `
 Examples:
   tidelog perf consume test                                            consume all existing records
-  tidelog perf consume test --num-records 1000000 --group measured`,
+  tidelog perf consume test --num-records 1000000 --group measured
+  tidelog perf consume test --num-records 1000000 --share-group shared`,
   latency: `
 Example:
   tidelog perf latency test --num-records 10000`,
@@ -70,6 +72,12 @@ export function addPerf(program: Command): void {
     .option('--topic <name>', 'topic to consume (repeatable)', collect, [])
     .option('--num-records <n>', 'number of records to consume (default: all existing records)', wholeNumber)
     .option('--group <id>', 'consume as a member of this group')
+    .addOption(
+      new Option('--share-group <id>', 'consume as a member of this share group; requires --num-records').conflicts([
+        'group',
+        'fromLatest',
+      ]),
+    )
     .option('--from-latest', 'start at the latest offset instead of the earliest')
     .option('--hide-header', 'omit the header line')
     .addHelpText('after', examples.consume)
@@ -108,6 +116,8 @@ async function produce(name: string | undefined, flags: ProduceFlags): Promise<v
 async function consume(names: readonly string[], flags: ConsumeFlags): Promise<void> {
   const topics = [...names, ...flags.topic];
   if (topics.length === 0) throw new Error('no topic specified. Example: tidelog perf consume test');
+  if (flags.shareGroup !== undefined && flags.numRecords === undefined)
+    throw new Error('--share-group requires --num-records <n>');
   await measured(flags, async (kafka) => {
     await kafka.cluster.metadata.refresh(topics);
     const missing = topics.find((topic) => kafka.cluster.metadata.topic(topic) === undefined);
@@ -115,6 +125,7 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
     return await measureConsuming(kafka, {
       topics,
       group: flags.group,
+      shareGroup: flags.shareGroup,
       from: flags.fromLatest === true ? 'latest' : 'earliest',
       records: flags.numRecords === undefined ? undefined : Number(flags.numRecords),
       idleTimeoutMs: Number(flags.timeout),

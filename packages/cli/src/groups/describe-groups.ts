@@ -1,4 +1,4 @@
-/** `tidelog groups describe`: prints the offsets and lag, the members, or the state of consumer groups. */
+/** The `describe` subcommand of `tidelog groups` and `tidelog share-groups`: offsets and lag, members, or state. */
 import {
   routeTo,
   settle,
@@ -6,15 +6,17 @@ import {
   type ConsumerGroupDescription,
   type Coordinator,
   type Kafka,
+  type KafkaError,
   type MemberDescription,
 } from '@tidelog/client';
 import { addressText, type TopicPartition } from '@tidelog/core';
-import { readConsumerLag } from '@tidelog/operations';
+import { readConsumerLag, readShareLag, type GroupKind } from '@tidelog/operations';
 import { ErrorCode, FindCoordinator } from '@tidelog/protocol';
 import type { CommonFlags } from '../support/common-options.ts';
 import { printFailures, printJson, printTable } from '../support/output.ts';
+import type { GroupFlags, SelectedGroups } from './group-options.ts';
 
-export interface DescribeFlags extends CommonFlags {
+export interface DescribeFlags extends GroupFlags {
   readonly offsets?: boolean;
   readonly members?: boolean;
   readonly verbose?: boolean;
@@ -38,33 +40,88 @@ interface MemberRow extends Omit<MemberDescription, 'assignment'> {
   readonly assignment: readonly TopicPartition[];
 }
 
-interface StateRow extends Omit<ConsumerGroupDescription, 'members'> {
+/** A group of either kind. */
+interface Group extends Omit<ConsumerGroupDescription, 'type'> {
+  readonly type: string;
+}
+
+interface StateRow extends Omit<Group, 'members'> {
   readonly coordinator: Coordinator;
   readonly members: number;
 }
 
-export async function describe(kafka: Kafka, flags: DescribeFlags, names: readonly string[]): Promise<void> {
+export async function describe(kafka: Kafka, flags: DescribeFlags, selected: SelectedGroups): Promise<void> {
+  const { kind, groupIds } = selected;
   const views = [flags.offsets, flags.members, flags.state].filter((view) => view === true);
   if (views.length > 1) throw new Error('specify only one of --offsets, --members and --state');
-  const { results, failures } = await settle(kafka.admin.describeConsumerGroups(names));
-  const groups = names.flatMap((name) => (Object.hasOwn(results, name) ? (results[name] ?? []) : []));
-  const errors = Object.values(failures);
-  printFailures(errors);
-  if (groups.length === 0 && errors.length > 0) return;
+  const { groups, failures } = await describeGroups(kafka, selected);
+  printFailures(await withCommandAdvice(kafka, kind, failures));
+  if (groups.length === 0 && groupIds.length > 0) return;
   if (flags.state === true) return await showState(kafka, groups, flags);
   // Print a note for each group without members. Otherwise the user might mistake an empty table for a coordinator that
   // did not respond.
   for (const { groupId, members } of groups) {
-    if (members.length === 0) console.error(`Consumer group '${groupId}' has no active members.`);
+    if (members.length > 0) continue;
+    console.error(`${kind === 'share' ? 'Share' : 'Consumer'} group '${groupId}' has no active members.`);
   }
-  if (flags.members === true) return printMembers(groups, flags);
+  if (flags.members === true) return printMembers(groups, flags, kind);
+  if (kind === 'share') return await showShareOffsets(kafka, groups, flags);
   printOffsets(await offsetRows(kafka, groups), flags);
+}
+
+type Failures = Readonly<Record<string, KafkaError>>;
+
+async function describeGroups(
+  { admin }: Kafka,
+  { kind, groupIds }: SelectedGroups,
+): Promise<{ groups: Group[]; failures: Failures }> {
+  const inOrder = <T>(results: Readonly<Record<string, T>>): T[] =>
+    groupIds.flatMap((groupId) => (Object.hasOwn(results, groupId) ? (results[groupId] ?? []) : []));
+  if (kind === 'consumer') {
+    const { results, failures } = await settle(admin.describeConsumerGroups(groupIds));
+    return { groups: inOrder(results), failures };
+  }
+  const { results, failures } = await settle(admin.describeShareGroups(groupIds));
+  const groups = inOrder(results).map(({ members, ...group }) => {
+    return { ...group, type: 'share', members: members.map((member) => ({ ...member, instanceId: null })) };
+  });
+  return { groups, failures };
+}
+
+/** The broker reports a group of the other kind as not found. Replaces that error with the command to use. */
+async function withCommandAdvice(kafka: Kafka, kind: GroupKind, failures: Failures): Promise<Error[]> {
+  const groupIds = Object.keys(failures).filter((groupId) => failures[groupId]?.code === 'GROUP_ID_NOT_FOUND');
+  const [other, command] = kind === 'share' ? (['consumer', 'groups'] as const) : (['share', 'share-groups'] as const);
+  const { groups } = await describeGroups(kafka, { kind: other, groupIds });
+  return Object.entries(failures).map(([groupId, error]) => {
+    if (!groups.some((group) => group.groupId === groupId)) return error;
+    return new Error(`${groupId} is a ${other} group: use "tidelog ${command} describe"`);
+  });
+}
+
+async function showShareOffsets({ admin }: Kafka, groups: readonly Group[], flags: CommonFlags): Promise<void> {
+  const { results, failures } = await settle(admin.listShareGroupOffsets(groups.map(({ groupId }) => groupId)));
+  printFailures(Object.values(failures));
+  const lags = await readShareLag(admin, Object.values(results));
+  const rows = Object.keys(results).flatMap((group, index) =>
+    (lags[index] ?? []).map(({ topic, partition, committed = null, end = null, lag = null }) => {
+      return { group, topic, partition, startOffset: committed, logEndOffset: end, lag };
+    }),
+  );
+  if (flags.json === true) return printJson(rows);
+  printTable(rows, [
+    { title: 'GROUP', value: ({ group }) => group },
+    { title: 'TOPIC', value: ({ topic }) => topic },
+    { title: 'PARTITION', value: ({ partition }) => partition, right: true },
+    { title: 'START-OFFSET', value: ({ startOffset }) => orDash(startOffset), right: true },
+    { title: 'LAG', value: ({ lag }) => orDash(lag), right: true },
+  ]);
 }
 
 /**
  * Returns one row per group and partition, for the partitions that have a committed offset or are assigned to a member.
  */
-async function offsetRows({ admin }: Kafka, groups: readonly ConsumerGroupDescription[]): Promise<OffsetRow[]> {
+async function offsetRows({ admin }: Kafka, groups: readonly Group[]): Promise<OffsetRow[]> {
   const { results: committed, failures } = await settle(
     admin.listConsumerGroupOffsets(groups.map(({ groupId }) => groupId)),
   );
@@ -97,7 +154,7 @@ function printOffsets(rows: readonly OffsetRow[], flags: CommonFlags): void {
   ]);
 }
 
-function printMembers(groups: readonly ConsumerGroupDescription[], flags: DescribeFlags): void {
+function printMembers(groups: readonly Group[], flags: DescribeFlags, kind: GroupKind): void {
   const rows = groups.flatMap(({ groupId, members }) =>
     members.map((member) => ({ group: groupId, ...member, assignment: topicPartitions(member.assignment) })),
   );
@@ -105,11 +162,11 @@ function printMembers(groups: readonly ConsumerGroupDescription[], flags: Descri
   printTable(rows, [
     { title: 'GROUP', value: ({ group }) => group },
     { title: 'CONSUMER-ID', value: ({ memberId }) => memberId },
-    { title: 'GROUP-INSTANCE-ID', value: ({ instanceId }) => orDash(instanceId) },
+    ...(kind === 'share' ? [] : [{ title: 'GROUP-INSTANCE-ID', value: (row: MemberRow) => orDash(row.instanceId) }]),
     { title: 'HOST', value: ({ host }) => host },
     { title: 'CLIENT-ID', value: ({ clientId }) => clientId },
     { title: '#PARTITIONS', value: ({ assignment }) => assignment.length, right: true },
-    ...(flags.verbose === true
+    ...(flags.verbose === true || kind === 'share'
       ? [
           { title: 'MEMBER-EPOCH', value: ({ epoch }: MemberRow) => orDash(epoch), right: true },
           { title: 'ASSIGNMENT', value: ({ assignment }: MemberRow) => orDash(assignmentText(assignment)) },
@@ -134,7 +191,7 @@ export async function coordinatorsOf({ cluster }: Kafka, groupIds: string[]): Pr
   return new Map(found.map(({ key, nodeId, host, port }) => [key, { nodeId, host, port }]));
 }
 
-async function showState(kafka: Kafka, groups: readonly ConsumerGroupDescription[], flags: CommonFlags): Promise<void> {
+async function showState(kafka: Kafka, groups: readonly Group[], flags: CommonFlags): Promise<void> {
   const known = await coordinatorsOf(
     kafka,
     groups.map(({ groupId }) => groupId),

@@ -1,18 +1,19 @@
 /**
- * `tidelog groups reset-offsets`: computes and prints the new offset of each partition, and commits it with --execute.
- * The coordinator accepts these commits only while the group has no members.
+ * The `reset-offsets` subcommand of `tidelog groups` and `tidelog share-groups`. It computes and prints the new offset
+ * of each partition, and commits it with --execute. The coordinator accepts that only while the group has no members.
  */
 import { readFileSync } from 'node:fs';
-import { partitionName, settle, type Kafka } from '@tidelog/client';
+import { KafkaError, partitionName, settle, type Kafka } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
-import { commitOffsetReset, planOffsetReset, type ResetTarget } from '@tidelog/operations';
-import type { CommonFlags } from '../support/common-options.ts';
+import { commitOffsetReset, planOffsetReset, type GroupKind, type ResetTarget } from '@tidelog/operations';
+import type { OffsetChange } from '@tidelog/operations/views';
 import { printFailures, printJson, printTable } from '../support/output.ts';
+import type { GroupFlags, SelectedGroups } from './group-options.ts';
 import { csvLine, parseOffsetsCsv } from './offsets-csv.ts';
 import { durationMs, timeMs } from './reset-times.ts';
 import { partitionsOf } from './topic-specs.ts';
 
-export interface ResetFlags extends CommonFlags {
+export interface ResetFlags extends GroupFlags {
   readonly topic: string[];
   readonly allTopics?: boolean;
   readonly toEarliest?: boolean;
@@ -35,37 +36,53 @@ interface ResetRow extends TopicPartition {
   readonly error: string | null | undefined;
 }
 
-export async function reset(kafka: Kafka, flags: ResetFlags, names: readonly string[]): Promise<void> {
+export async function reset(kafka: Kafka, flags: ResetFlags, groups: SelectedGroups): Promise<void> {
+  const { kind, groupIds } = groups;
   if (flags.execute === true && flags.dryRun === true) throw new Error('specify only one of --execute and --dry-run');
   if (flags.export === true && flags.json === true) throw new Error('specify only one of --export and --json');
   // Plan all groups first, so that an invalid reset is rejected before any offset is committed.
   const plans = await (flags.fromFile === undefined
-    ? planFromOptions(kafka, flags, names)
-    : planFromFile(kafka, flags.fromFile, names));
+    ? planFromOptions(kafka, flags, groups)
+    : planFromFile(kafka, flags.fromFile, groups));
   const rows: ResetRow[] = [];
   for (const [group, plan] of plans) {
-    const result = flags.execute === true ? await settle(commitOffsetReset(kafka.admin, group, plan)) : undefined;
+    const errorOf = flags.execute === true ? await commit(kafka, { kind, groupId: group }, plan) : undefined;
     for (const { topic, partition, after: newOffset } of plan) {
-      const error = result && (result.failures[partitionName({ topic, partition })]?.message ?? null);
-      rows.push({ group, topic, partition, newOffset, error });
+      rows.push({ group, topic, partition, newOffset, error: errorOf?.({ topic, partition }) });
     }
   }
-  if (flags.export === true) printCsv(rows, names);
+  if (flags.export === true) printCsv(rows, groupIds);
   else print(rows, flags);
   if (rows.some(({ error }) => typeof error === 'string')) process.exitCode = 1;
 }
 
-type Plans = Awaited<ReturnType<typeof planOffsetReset>>;
+type Plans = Map<string, OffsetChange[]>;
 
-async function planFromOptions(kafka: Kafka, flags: ResetFlags, groupIds: readonly string[]): Promise<Plans> {
+/** Commits a plan. Returns a function that gives the error of a partition, or null if its offset was committed. */
+async function commit(
+  { admin }: Kafka,
+  group: { readonly kind: GroupKind; readonly groupId: string },
+  plan: readonly OffsetChange[],
+): Promise<(partition: TopicPartition) => string | null> {
+  try {
+    const { failures } = await settle(commitOffsetReset(admin, group, plan));
+    return (partition) => failures[partitionName(partition)]?.message ?? null;
+  } catch (error) {
+    // A failure of one group must not hide the results of the groups that were already reset.
+    if (error instanceof KafkaError) return () => error.message;
+    throw error;
+  }
+}
+
+async function planFromOptions(kafka: Kafka, flags: ResetFlags, groups: SelectedGroups): Promise<Plans> {
   const target = targetOf(flags, Date.now());
   if ((flags.allTopics === true) === flags.topic.length > 0) throw new Error('specify either --topic or --all-topics');
   const partitions = flags.allTopics === true ? undefined : await partitionsOf(kafka, flags.topic);
-  return await planOffsetReset(kafka.admin, { groupIds, target, partitions });
+  return await planOffsetReset(kafka.admin, { ...groups, target, partitions });
 }
 
 /** Plans the offsets in a CSV file. Like `--to-offset`, it clamps each of them to the available range. */
-async function planFromFile({ admin }: Kafka, path: string, groupIds: readonly string[]): Promise<Plans> {
+async function planFromFile({ admin }: Kafka, path: string, { kind, groupIds }: SelectedGroups): Promise<Plans> {
   const lines = parseOffsetsCsv(readFileSync(path, 'utf8'), path);
   if (groupIds.length > 1 && lines.some(({ group }) => group === undefined)) {
     throw new Error(`${path}: to reset several groups, every line must be group,topic,partition,offset`);
@@ -78,7 +95,8 @@ async function planFromFile({ admin }: Kafka, path: string, groupIds: readonly s
       continue;
     }
     const wanted = new Map(own.map((line) => [partitionName(line), line]));
-    const request = { groupIds: [groupId], target: { kind: 'earliest' }, partitions: [...wanted.values()] } as const;
+    const partitions = [...wanted.values()];
+    const request = { kind, groupIds: [groupId], target: { kind: 'earliest' }, partitions } as const;
     const toStart = (await planOffsetReset(admin, request)).get(groupId) ?? [];
     const plan = toStart.map((change) => {
       const offset = wanted.get(partitionName(change))?.offset ?? change.after;

@@ -1,6 +1,6 @@
 /** Formats records for `tidelog consume`, with a kcat-style format string or as one line of JSON. */
 import { isUtf8 } from 'node:buffer';
-import type { Message } from '@tidelog/client';
+import type { Message, ShareMessage } from '@tidelog/client';
 import { printedHeaders } from './printed-headers.ts';
 
 /**
@@ -19,6 +19,7 @@ const fields: Readonly<Record<string, Printer>> = {
   K: ({ key }) => String(key?.length ?? -1),
   S: ({ value }) => String(value?.length ?? -1),
   T: ({ timestamp }) => String(timestamp),
+  d: (message) => String(deliveryCountOf(message) ?? ''),
   h: ({ headers }) =>
     joined(
       printedHeaders(headers.stored)
@@ -39,12 +40,17 @@ export function formatPrinter(format: string): Printer {
     if (field === undefined) {
       throw new Error(
         `unknown placeholder ${part} in --format. Supported: %t topic, %p partition, %o offset, %k key, %s value, ` +
-          '%K key size, %S value size, %T timestamp, %h headers, %% percent sign',
+          '%K key size, %S value size, %T timestamp, %h headers, %d delivery count, %% percent sign',
       );
     }
     return field;
   });
   return (message) => joined(parts.map((part) => part(message)));
+}
+
+/** Only the messages of a share group have a delivery count. */
+function deliveryCountOf(message: Message): number | undefined {
+  return (message as Partial<ShareMessage>).deliveryCount;
 }
 
 function printed(part: Printed): Printed {
@@ -57,23 +63,26 @@ function joined(parts: readonly Printed[]): Printed {
 }
 
 /** Formats a record as JSON. Data that is not valid UTF-8 is base64-encoded in `keyBase64` or `valueBase64`. */
-export function jsonLine({ topic, partition, offset, timestamp, key, value, headers }: Message): string {
+export function jsonLine(message: Message): string {
+  const { topic, partition, offset, timestamp, key, value, headers } = message;
   const pairs = printedHeaders(headers.stored).map(({ key: name, value: text }) => ({
     key: name.toString('utf8'),
-    ...shown('value', text),
+    ...jsonBytes('value', text),
   }));
   return JSON.stringify({
     topic,
     partition,
     offset,
     timestamp,
-    ...shown('key', key),
-    ...shown('value', value),
+    deliveryCount: deliveryCountOf(message),
+    ...jsonBytes('key', key),
+    ...jsonBytes('value', value),
     headers: pairs,
   });
 }
 
-function shown(name: string, bytes: Buffer | null): Record<string, string | null> {
+/** Returns a JSON field for bytes: `name` with the text, or `<name>Base64` if they are not valid UTF-8. */
+export function jsonBytes(name: string, bytes: Buffer | null): Record<string, string | null> {
   if (bytes === null) return { [name]: null };
   const text = bytes.toString('utf8');
   return Buffer.from(text, 'utf8').equals(bytes) ? { [name]: text } : { [`${name}Base64`]: bytes.toString('base64') };

@@ -60,6 +60,7 @@ export class BreakableCluster implements AsyncDisposable {
         'group.initial.rebalance.delay.ms': 0,
         'offsets.topic.num.partitions': 1,
         'transaction.state.log.num.partitions': 1,
+        'share.coordinator.state.topic.num.partitions': 1,
         ...settings?.({ ...address, directory }),
       });
       const faults: Faults = { clockLeadMs: 0, disk: undefined };

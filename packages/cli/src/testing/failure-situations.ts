@@ -195,8 +195,11 @@ const nodeSituations: readonly Situation[] = [
   },
   {
     name: 'too few brokers for the offsets topic',
-    settings: () => ({ 'offsets.topic.replication.factor': 3 }),
-    expected: [is('internal-topic', /Consumer groups cannot work/, /offsets.topic.replication.factor=1/)],
+    settings: () => ({ 'offsets.topic.replication.factor': 3, 'share.coordinator.state.topic.replication.factor': 2 }),
+    expected: [
+      is('internal-topic', /Consumer groups cannot work/, /offsets.topic.replication.factor=1/),
+      is('internal-topic', /Share groups cannot work/, /share.coordinator.state.topic.replication.factor=1/),
+    ],
   },
 ];
 
@@ -254,6 +257,29 @@ const clientSituations: readonly Situation[] = [
     name: 'a group without members',
     inflict: lagBehind,
     expected: [is('group-without-members', /billing has no members and a lag of 3 records/, /Start its consumers/)],
+  },
+  {
+    name: 'a queue whose workers never started',
+    inflict: async ({ kafka }) => void (await kafka.queue('emails').add(['a', 'b'])),
+    expected: [
+      is('queue-without-workers', /Queue emails has 2 pending jobs and has had no workers/, /Start its workers/),
+    ],
+  },
+  {
+    name: 'a share group with a missing dead-letter topic, whose only member has left',
+    inflict: async (cluster) => {
+      const { kafka } = cluster;
+      await createOrders(cluster);
+      await produce(cluster, 3);
+      const config = { 'share.auto.offset.reset': 'earliest', 'errors.deadletterqueue.topic.name': 'dlq.orders' };
+      await kafka.admin.alterConfig({ group: 'packers' }, config);
+      await using consumer = kafka.shareConsumer({ group: 'packers', topics: ['orders'], acknowledgement: 'explicit' });
+      for await (const message of consumer) return await message.reject();
+    },
+    expected: [
+      is('dead-letters-failing', /packers cannot write 1 record of orders-0 .*does not exist/, /keeps the records/),
+      is('group-without-members', /Share group packers has no members and a lag of 3 records/, /Start its consumers/),
+    ],
   },
   {
     name: 'a throttled client',

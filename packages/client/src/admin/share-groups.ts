@@ -10,7 +10,7 @@ import {
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
-import { throwIfError } from '../kafka-error.ts';
+import { throwIfError, type KafkaErrorCode } from '../kafka-error.ts';
 import { resolveNewOffsets, type NewOffsets } from './group-offsets.ts';
 import { groupBatch, namedAssignment } from './groups.ts';
 import { asRecord, asVoid, outcomeOf, runBatch, unwrap, type AdminOptions, type ItemResponse } from './items.ts';
@@ -68,7 +68,7 @@ export interface SharePartitionOffset {
    */
   readonly lag: number | undefined;
   /** The name of the error code that the broker returned for this partition, for example if it has no leader. */
-  readonly error: string | undefined;
+  readonly error: KafkaErrorCode | undefined;
 }
 
 export async function describeShareGroups(
@@ -120,7 +120,8 @@ function offsetsOf(
     return ofTopic.map((entry) => ({ ...entry, topic, partition: entry.partitionIndex }));
   });
   const result = nestPartitions(partitions, ({ startOffset, lag, errorCode }): SharePartitionOffset => {
-    if (errorCode !== ErrorCode.NONE) return { startOffset: undefined, lag: undefined, error: errorName(errorCode) };
+    if (errorCode !== ErrorCode.NONE)
+      return { startOffset: undefined, lag: undefined, error: errorName(errorCode) as KafkaErrorCode };
     return { startOffset: startOffset < 0 ? undefined : startOffset, lag: lag < 0 ? undefined : lag, error: undefined };
   });
   const { errorCode, errorMessage } = partitions.find((entry) => coordinatorErrors.has(entry.errorCode)) ?? group;

@@ -1,6 +1,6 @@
 /** Counts the unfinished jobs of a topic from the lag of its share group. */
 import type { AdminOptions } from '../admin/items.ts';
-import { KafkaError, type KafkaErrorCode } from '../kafka-error.ts';
+import { KafkaError } from '../kafka-error.ts';
 import type { QueueSpec } from './queue-setup.ts';
 import { extentOf, readRanges } from './topic-ranges.ts';
 
@@ -18,7 +18,7 @@ export async function countBacklog(
   const counts = (extent?.partitions ?? []).map(async ([logStart, end], partition) => {
     const { startOffset = logStart, lag = end - startOffset, error } = offsets[partition] ?? {};
     if (error !== undefined)
-      throw new KafkaError(error as KafkaErrorCode, `Cannot read the lag of partition ${topic}-${partition}: ${error}`);
+      throw new KafkaError(error, `Cannot read the lag of partition ${topic}-${partition}: ${error}`);
     const start = Math.max(startOffset, logStart);
     // Reading shows which offsets are jobs, but not which jobs are finished. It therefore helps only if none is.
     if (lag < end - start || end - start > maxReadOffsets) return Math.min(lag, end - start);

@@ -115,6 +115,7 @@ const table: readonly Route[] = [
     body: { to: 'earliest', dryRun: true },
     needs: ['READ', 'GROUP'],
   },
+  { route: 'GET /queues/:queue', url: '/queues/ordinary', needs: ['DESCRIBE', 'TOPIC'], status: 404 },
   { route: 'POST /topics', url: '/topics', body: { name: 'orders' }, needs: ['CREATE', 'TOPIC'], status: 409 },
   { route: 'GET /topics/:topic', url: '/topics/orders', needs: ['DESCRIBE', 'TOPIC'] },
   { route: 'GET /groups/:group/history', url: '/groups/orders/history', needs: ['DESCRIBE', 'GROUP'] },
@@ -395,6 +396,10 @@ test('the authorization table covers every route', async () => {
     'GET /findings',
     'GET /transactions',
     'POST /topics/:topic/resend',
+    // See queue-routes.test.ts.
+    'GET /queues',
+    'GET /queues/:queue/dead',
+    'POST /queues/:queue/redrive',
   ];
   const known = new Set([...table.map(({ route }) => route), ...testedAbove]);
   expect(served.filter((route) => !route.startsWith('HEAD') && !known.has(route))).toEqual([]);

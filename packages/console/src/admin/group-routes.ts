@@ -1,4 +1,4 @@
-/** Admin API routes for consumer groups and their offsets. */
+/** Admin API routes for consumer groups and share groups, and their offsets. */
 import { KafkaError } from '@tidelog/client';
 import { readGroup, readGroups } from '@tidelog/operations';
 import { GroupHistory, GroupSummary, GroupView, OffsetChange, OffsetReset } from '@tidelog/operations/views';
@@ -16,7 +16,7 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
   app.get(
     '/groups',
     describe({
-      summary: 'List consumer groups, highest lag first',
+      summary: 'List consumer groups and share groups, highest lag first',
       needs: 'nothing',
       response: Type.Array(GroupSummary),
     }),
@@ -25,7 +25,7 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
   app.get<OfGroup>(
     '/groups/:group',
     describe({
-      summary: 'Describe a consumer group with its members, offsets and lag',
+      summary: 'Describe a group with its members, offsets and lag',
       needs: 'DESCRIBE GROUP',
       response: GroupView,
     }),
@@ -34,7 +34,7 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
   app.get<OfGroup>(
     '/groups/:group/history',
     describe({
-      summary: 'Get the recent lag history of a consumer group',
+      summary: 'Get the recent lag history of a group',
       needs: 'DESCRIBE GROUP',
       response: GroupHistory,
     }),
@@ -43,7 +43,7 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
   app.delete<OfGroup>(
     '/groups/:group',
     describe({
-      summary: 'Delete a consumer group that has no members',
+      summary: 'Delete a group that has no members',
       needs: 'DELETE GROUP',
       response: emptyResponse,
     }),
@@ -56,7 +56,7 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
     '/groups/:group/offsets',
     {
       ...describe({
-        summary: 'Reset the offsets of a consumer group, or preview the reset',
+        summary: 'Reset the offsets of a group, or preview the reset',
         needs: 'READ GROUP',
         body: OffsetReset,
         response: Type.Array(OffsetChange),

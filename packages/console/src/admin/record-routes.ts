@@ -16,7 +16,6 @@ import { RequestError } from '../api/request-error.ts';
 import { RecordDecoder } from '../decoders/record-decoder.ts';
 import type { SchemaRegistryOptions } from '../decoders/schema-registry.ts';
 import { readRecord, readRecords } from '../records/record-search.ts';
-import { SearchLimiter } from '../records/search-limiter.ts';
 import { LiveRecords } from './live-records.ts';
 import { sendProblem } from './problems.ts';
 import { countCopiedBytes } from './request-quotas.ts';
@@ -28,8 +27,6 @@ interface OfTopic {
 
 interface RecordContext extends AdminContext {
   readonly decoder: RecordDecoder;
-  /** Runs a read within the limits on concurrent searches. The signal aborts when the client disconnects. */
-  readonly limited: <T>(reply: FastifyReply, read: (signal: AbortSignal) => Promise<T>) => Promise<T>;
 }
 
 const expired = { title: 'AUTHENTICATION_FAILED', status: 401, detail: 'The credentials are no longer valid' };
@@ -39,16 +36,9 @@ const maxResentHeaders = 1000;
 export function addRecordRoutes(app: FastifyInstance, context: AdminContext, registry?: SchemaRegistryOptions): void {
   const decoder = new RecordDecoder(registry);
   app.addHook('onClose', () => decoder.close());
-  const limiter = new SearchLimiter();
-  const limited: RecordContext['limited'] = ({ request, raw }, read) => {
-    const client = new AbortController();
-    if (raw.destroyed) client.abort();
-    raw.once('close', () => client.abort());
-    return limiter.run(context.callerOf(request).principal, client.signal, () => read(client.signal));
-  };
-  addReadRoutes(app, { ...context, decoder, limited });
-  addLiveRoute(app, { ...context, decoder, limited });
-  addWriteRoutes(app, { ...context, decoder, limited });
+  addReadRoutes(app, { ...context, decoder });
+  addLiveRoute(app, { ...context, decoder });
+  addWriteRoutes(app, { ...context, decoder });
 }
 
 function addReadRoutes(app: FastifyInstance, { kafka, decoder, limited }: RecordContext): void {

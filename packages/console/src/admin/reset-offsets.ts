@@ -2,7 +2,9 @@
 import { KafkaError, type Kafka } from '@tidelog/client';
 import {
   commitOffsetReset,
+  groupRequests,
   partitionsOfTopic,
+  readGroupKind,
   planOffsetReset,
   fetchTopic,
   type ResetTarget,
@@ -16,17 +18,20 @@ export async function resetOffsets(
   viewer: Viewer,
 ): Promise<OffsetChange[]> {
   const target = targetOf(reset);
+  const kind = await readGroupKind(admin, groupId);
   const names =
     reset.topics ??
-    Object.keys(await admin.committedOffsets(groupId)).filter((name) => viewer.canDescribe('TOPIC', name));
+    Object.keys((await groupRequests[kind].listOffsets(admin, [groupId]))[groupId] ?? {}).filter((name) =>
+      viewer.canDescribe('TOPIC', name),
+    );
   const denied = names.find((name) => !viewer.may('READ', { type: 'TOPIC', name }));
   if (denied !== undefined) {
     throw new KafkaError('TOPIC_AUTHORIZATION_FAILED', `Resetting offsets requires READ permission on topic ${denied}`);
   }
   const topics = await Promise.all([...new Set(names)].map((name) => fetchTopic(cluster, name)));
   const partitions = topics.flatMap(partitionsOfTopic);
-  const plan = (await planOffsetReset(admin, { groupIds: [groupId], target, partitions })).get(groupId) ?? [];
-  if (!reset.dryRun) await commitOffsetReset(admin, groupId, plan);
+  const plan = (await planOffsetReset(admin, { kind, groupIds: [groupId], target, partitions })).get(groupId) ?? [];
+  if (!reset.dryRun) await commitOffsetReset(admin, { kind, groupId }, plan);
   return plan;
 }
 

@@ -4,7 +4,7 @@
  */
 import type { Drains, GroupReader, RemoteLogLookup } from '@tidelog/operations';
 import type { AuthenticatedUser } from '@tidelog/security';
-import type { FastifyRequest, RouteShorthandOptions } from 'fastify';
+import type { FastifyReply, FastifyRequest, RouteShorthandOptions } from 'fastify';
 import { Type, type TObject, type TSchema } from 'typebox';
 import { Problem } from '../api/problem.ts';
 import type { EventHistory } from '../events/event-history.ts';
@@ -34,6 +34,8 @@ export interface AdminContext extends GroupReader {
   readonly remoteLogOf: RemoteLogLookup;
   readonly drains: Drains;
   readonly groupEvents: GroupEvents;
+  /** Runs a read within the limits on concurrent searches. The signal aborts when the client disconnects. */
+  readonly limited: <T>(reply: FastifyReply, read: (signal: AbortSignal) => Promise<T>) => Promise<T>;
   readonly callerOf: (request: FastifyRequest) => AuthenticatedUser;
   readonly viewerOf: (request: FastifyRequest) => Viewer;
 }

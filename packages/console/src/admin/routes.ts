@@ -18,6 +18,7 @@ import { Type } from 'typebox';
 import { EventQuery, EventPage } from '../api/events.ts';
 import type { SchemaRegistryOptions } from '../decoders/schema-registry.ts';
 import type { EventHistory } from '../events/event-history.ts';
+import { SearchLimiter } from '../records/search-limiter.ts';
 import { visibleFindings } from './cluster-health.ts';
 import { readCluster } from './cluster-view.ts';
 import { readConfigs } from './configs.ts';
@@ -25,6 +26,7 @@ import { readEvents } from './events.ts';
 import { GroupEvents } from './group-events.ts';
 import { addGroupRoutes } from './group-routes.ts';
 import { sendProblem } from './problems.ts';
+import { addQueueRoutes } from './queue-routes.ts';
 import { readQuorum } from './quorum.ts';
 import { addReassignmentRoutes } from './reassignment-routes.ts';
 import { addRecordRoutes } from './record-routes.ts';
@@ -58,7 +60,14 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   const viewerOf: AdminContext['viewerOf'] = (request) =>
     new Viewer({ authorizer, principal: callerOf(request).principal }, request.ip);
   const drains = new Drains(kafka);
-  const context = { ...options, traffic, times, drains, groupEvents, viewerOf };
+  const limiter = new SearchLimiter();
+  const limited: AdminContext['limited'] = ({ request, raw }, read) => {
+    const client = new AbortController();
+    if (raw.destroyed) client.abort();
+    raw.once('close', () => client.abort());
+    return limiter.run(callerOf(request).principal, client.signal, () => read(client.signal));
+  };
+  const context = { ...options, traffic, times, drains, groupEvents, limited, viewerOf };
   app.addHook('onListen', async () => traffic.sampleWhileIdle(options.idleIntervalMs ?? 0));
   app.addHook('onClose', async () => {
     traffic.close();
@@ -73,8 +82,8 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   });
   app.addHook('preHandler', (request, reply, done) => {
     const { needs = 'nothing' } = request.routeOptions.config;
-    const { topic, group, transactionalId } = request.params as Readonly<Record<string, string | undefined>>;
-    const name = topic ?? group ?? transactionalId ?? (request.body as NewTopic | undefined)?.name;
+    const { topic, queue, group, transactionalId } = request.params as Readonly<Record<string, string | undefined>>;
+    const name = topic ?? queue ?? group ?? transactionalId ?? (request.body as NewTopic | undefined)?.name;
     const rejection = needs === 'nothing' ? undefined : context.viewerOf(request).reject(needs, name);
     if (rejection === undefined) done();
     else sendProblem(reply, rejection);
@@ -84,6 +93,7 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   addTopicRoutes(app, context);
   addRecordRoutes(app, context, options.schemaRegistry);
   addGroupRoutes(app, context);
+  addQueueRoutes(app, context);
   addTransactionRoutes(app, context);
   addReassignmentRoutes(app, context);
   addSecurityRoutes(app, context);

@@ -18,7 +18,7 @@ const anyPayload = {
   decodeError: Type.Optional(Type.String({ description: 'The reason why a decoder failed' })),
 };
 
-const Payload = Type.Union(
+export const Payload = Type.Union(
   [Type.Object({ ...anyPayload, text: Type.String() }), Type.Object({ ...anyPayload, base64: Type.String() })],
   { description: 'Text if the bytes are valid UTF-8, otherwise base64. Long payloads are truncated' },
 );

@@ -28,6 +28,7 @@ const Reassignments = lazyView(
   'reassignments',
   async () => (await import('./brokers/reassignments.tsx')).Reassignments,
 );
+const Queues = lazyView('queues', async () => (await import('./queues/queues.tsx')).Queues);
 const Security = lazyView('security', async () => (await import('./security/security.tsx')).Security);
 
 const sessionPath = '/session';
@@ -68,6 +69,7 @@ function View({ route }: { route: Route }): JSX.Element {
   if (section === undefined) return <Overview />;
   if (section === 'topics') return name === undefined ? <Topics route={route} /> : <Topic route={route} name={name} />;
   if (section === 'groups') return name === undefined ? <Groups /> : <Group groupId={name} />;
+  if (section === 'queues') return <Queues route={route} />;
   if (section === 'transactions') return <Transactions route={route} />;
   if (section === 'security') return <Security route={route} />;
   if (section === 'brokers' && name === 'reassignments') return <Reassignments route={route} />;

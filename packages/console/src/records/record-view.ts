@@ -39,12 +39,12 @@ function withDecoding(payload: Payload | null, decoding: Decoding | undefined): 
   return { ...payload, decoded: { ...decoding, json: decoding.json.slice(0, shownBytes), isTruncated: true } };
 }
 
-function payloadOf(bytes: Buffer | null): Payload | null {
+export function payloadOf(bytes: Buffer | null, maxBytes = shownBytes): Payload | null {
   if (bytes === null) return null;
   const size = bytes.length;
-  const start = bytes.subarray(0, shownBytes);
+  const start = bytes.subarray(0, maxBytes);
   // Truncation can split a UTF-8 character, so allow up to three trailing bytes to be dropped when decoding.
-  const maxTrim = size > shownBytes ? 3 : 0;
+  const maxTrim = size > maxBytes ? 3 : 0;
   for (let trim = 0; trim <= maxTrim; trim++) {
     const bytesOfText = start.subarray(0, start.length - trim);
     if (!isUtf8(bytesOfText)) continue;

@@ -1,26 +1,31 @@
-/** Computes consumer lag per partition from committed offsets and end offsets. */
+/** Computes the lag of consumer groups and share groups per partition. */
 import {
   flattenPartitions,
   partitionName,
+  settle,
   topicPartitions,
   type Admin,
+  type AdminOptions,
   type ByPartition,
+  type GroupListing,
   type MemberDescription,
   type OffsetAndMetadata,
+  type SharePartitionOffset,
 } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
+import { kindOf, type GroupKind } from './group-kinds.ts';
 import { readOffsets } from './offsets.ts';
 import { allVisible, type Visibility } from './visibility.ts';
 
 /** A group's position in one partition. */
 export interface PartitionLag extends TopicPartition {
-  /** Undefined if the partition is assigned but the group has not committed an offset for it. */
+  /** The committed offset, or the start offset of a share group. Undefined if the group has none for the partition. */
   readonly committed: number | undefined;
   /** The high watermark, or undefined if the leader is unavailable. */
   readonly end: number | undefined;
-  /** The number of records between the committed offset and the end, or undefined if either is unknown. */
+  /** The number of records that the group has not finished, or undefined if it is unknown. */
   readonly lag: number | undefined;
-  /** The member that the partition is currently assigned to, if any. */
+  /** The member that the partition is currently assigned to, if any. Always undefined in a share group. */
   readonly member: MemberDescription | undefined;
 }
 
@@ -62,7 +67,47 @@ function positionsOf({ members, offsets = {} }: GroupPositions): Omit<PartitionL
       positions.set(partitionName(one), { ...one, committed: positions.get(partitionName(one))?.committed, member });
     }
   }
-  return [...positions.values()].toSorted((a, b) => {
-    return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1;
-  });
+  return [...positions.values()].toSorted(byPartition);
+}
+
+function byPartition(a: TopicPartition, b: TopicPartition): number {
+  return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1;
+}
+
+/** Like `readConsumerLag` for share groups, whose lag is computed by the brokers. */
+export async function readShareLag(
+  admin: Admin,
+  groups: readonly (ByPartition<SharePartitionOffset> | undefined)[],
+  visibility: Visibility = allVisible,
+): Promise<PartitionLag[][]> {
+  const positions = groups.map((offsets = {}) =>
+    flattenPartitions(offsets).filter(({ topic }) => visibility.canDescribe('TOPIC', topic)),
+  );
+  const ends = await readOffsets(admin, positions.flat(), 'latest');
+  return positions.map((partitions) =>
+    partitions.toSorted(byPartition).map(({ value: { startOffset: committed, lag }, ...partition }) => {
+      return { ...partition, committed, lag, end: ends.get(partitionName(partition)), member: undefined };
+    }),
+  );
+}
+
+/** Returns the lag of groups of any type, by group ID. Omits the groups whose offsets cannot be read. */
+export async function readListedLag(
+  admin: Admin,
+  groups: readonly GroupListing[],
+  { visibility, ...options }: AdminOptions & { readonly visibility?: Visibility },
+): Promise<Map<string, PartitionLag[]>> {
+  const idsOf = (kind: GroupKind): string[] =>
+    groups.filter((group) => kindOf(group) === kind).map(({ groupId }) => groupId);
+  const [{ results: committed }, { results: started }] = await Promise.all([
+    settle(admin.listConsumerGroupOffsets(idsOf('consumer'), options)),
+    settle(admin.listShareGroupOffsets(idsOf('share'), options)),
+  ]);
+  const positions = Object.values(committed).map((offsets) => ({ members: [], offsets }));
+  const [consumerLags, shareLags] = await Promise.all([
+    readConsumerLag(admin, positions, visibility),
+    readShareLag(admin, Object.values(started), visibility),
+  ]);
+  const lags = [...consumerLags, ...shareLags];
+  return new Map([...Object.keys(committed), ...Object.keys(started)].map((id, index) => [id, lags[index] ?? []]));
 }

@@ -1,7 +1,9 @@
-/** Builds the views of consumer groups, with their lag in records and in time. */
-import { settle, type Kafka } from '@tidelog/client';
+/** Builds the views of consumer groups and share groups, with their lag in records and in time. */
+import type { Admin, Kafka, MemberDescription } from '@tidelog/client';
+import { must } from '@tidelog/core';
 import type { GroupOffset, GroupSummary, GroupView } from '../views/groups.ts';
-import { readConsumerLag, type PartitionLag } from './consumer-lag.ts';
+import { readConsumerLag, readListedLag, readShareLag, type PartitionLag } from './consumer-lag.ts';
+import { kindOf, readGroupKind, type GroupKind } from './group-kinds.ts';
 import type { RecordPosition, RecordTimestampCache } from './record-timestamp-cache.ts';
 import type { Visibility } from './visibility.ts';
 
@@ -16,15 +18,13 @@ export async function readGroups(
   visibility: Visibility,
 ): Promise<GroupSummary[]> {
   const groups = (await admin.listGroups()).filter(({ groupId }) => visibility.canDescribe('GROUP', groupId));
-  const { results } = await settle(admin.listConsumerGroupOffsets(groups.map(({ groupId }) => groupId)));
-  const positions = groups.map(({ groupId }) => ({ members: [], offsets: results[groupId] }));
-  const lags = await readConsumerLag(admin, positions, visibility);
-  await times.load(lags.flat().flatMap(firstUnread));
+  const lags = await readListedLag(admin, groups, { visibility });
+  await times.load([...lags.values()].flat().flatMap(firstUnread));
   return groups
-    .map(({ groupId, type, state }, index) => {
-      const offsets = (lags[index] ?? []).map((one) => offsetView(one, times));
+    .map(({ groupId, type, state }) => {
+      const offsets = lags.get(groupId)?.map((one) => offsetView(one, times));
       // Without a response from the coordinator, the group's offsets are unknown, and so is its lag.
-      const totals = Object.hasOwn(results, groupId) ? totalsOf(offsets) : { topics: [] };
+      const totals = offsets === undefined ? { topics: [] } : totalsOf(offsets, kindOf({ type }));
       return { groupId, type: type.toLowerCase(), state, ...totals };
     })
     .toSorted(byLag);
@@ -42,9 +42,9 @@ function byLag(a: GroupSummary, b: GroupSummary): number {
 /** @throws {KafkaError} `GROUP_ID_NOT_FOUND` if the group does not exist. */
 export async function readGroup(reader: GroupReader, groupId: string, visibility: Visibility): Promise<GroupView> {
   const { admin } = reader.kafka;
-  const { type, state, assignor, members } = await admin.describeGroup(groupId);
-  const committed = await admin.listConsumerGroupOffsets([groupId]);
-  const [lags = []] = await readConsumerLag(admin, [{ members, offsets: committed[groupId] }], visibility);
+  const kind = await readGroupKind(admin, groupId);
+  const describe = kind === 'share' ? describeShareGroup : describeConsumerGroup;
+  const { type, state, assignor, members, lags } = await describe(admin, groupId, visibility);
   await reader.times.load(lags.flatMap(firstUnread));
   const offsets = lags.map((one) => offsetView(one, reader.times));
   return {
@@ -52,13 +52,32 @@ export async function readGroup(reader: GroupReader, groupId: string, visibility
     type,
     state,
     assignor,
-    ...totalsOf(offsets),
+    ...totalsOf(offsets, kind),
     members: members.map(({ memberId, clientId, host, assignment }) => {
       const visible = Object.entries(assignment).filter(([topic]) => visibility.canDescribe('TOPIC', topic));
       return { memberId, clientId, host, partitions: visible.map(([topic, partitions]) => ({ topic, partitions })) };
     }),
     offsets,
   };
+}
+
+interface DescribedGroup extends Pick<GroupView, 'type' | 'state' | 'assignor'> {
+  readonly members: readonly Pick<MemberDescription, 'memberId' | 'clientId' | 'host' | 'assignment'>[];
+  readonly lags: readonly PartitionLag[];
+}
+
+async function describeConsumerGroup(admin: Admin, groupId: string, visibility: Visibility): Promise<DescribedGroup> {
+  const group = await admin.describeGroup(groupId);
+  const offsets = (await admin.listConsumerGroupOffsets([groupId]))[groupId];
+  const [lags = []] = await readConsumerLag(admin, [{ members: group.members, offsets }], visibility);
+  return { ...group, lags };
+}
+
+async function describeShareGroup(admin: Admin, groupId: string, visibility: Visibility): Promise<DescribedGroup> {
+  const group = must((await admin.describeShareGroups([groupId]))[groupId]);
+  const offsets = (await admin.listShareGroupOffsets([groupId]))[groupId];
+  const [lags = []] = await readShareLag(admin, [offsets], visibility);
+  return { ...group, type: 'share', lags };
 }
 
 /** Returns the position of the first unconsumed record, or nothing if the group has no lag in the partition. */
@@ -74,17 +93,18 @@ function offsetView(position: PartitionLag, times: RecordTimestampCache): GroupO
 }
 
 /** Sums the lag by topic and overall. `offsets` must be sorted by topic. */
-function totalsOf(offsets: readonly GroupOffset[]): Pick<GroupSummary, 'lag' | 'lagMs' | 'topics'> {
-  const withCommit = offsets.filter(({ committed }) => committed !== undefined);
+function totalsOf(offsets: readonly GroupOffset[], kind: GroupKind): Pick<GroupSummary, 'lag' | 'lagMs' | 'topics'> {
+  // A share group also lacks a start offset if the partition is unavailable, which must make the total unknown.
+  const counted = offsets.filter(({ committed }) => kind === 'share' || committed !== undefined);
   const topics = Array.from(
-    Map.groupBy(withCommit, ({ topic }) => topic),
+    Map.groupBy(counted, ({ topic }) => topic),
     ([name, partitions]) => ({
       name,
       committed: sumOf(partitions.map(({ committed }) => committed)),
       ...combinedLag(partitions),
     }),
   );
-  return { ...combinedLag(withCommit), topics };
+  return { ...combinedLag(counted), topics };
 }
 
 /** The combined lag is unknown if the lag of any partition is, because a partial sum would hide a backlog. */

@@ -1,4 +1,4 @@
-/** Plans and commits offset resets for `tidelog groups reset-offsets` and the admin API. */
+/** Plans and commits offset resets of consumer groups and share groups, for the CLI and the admin API. */
 import {
   flattenPartitions,
   KafkaError,
@@ -10,9 +10,11 @@ import {
 import type { TopicPartition } from '@tidelog/core';
 import type { OffsetChange } from '../views/groups.ts';
 import { offsetAfter, type ResetTarget } from './core/reset-offset.ts';
+import { groupRequests, type GroupKind } from './group-kinds.ts';
 import { dateOf } from './offsets.ts';
 
 export interface ResetRequest {
+  readonly kind: GroupKind;
   readonly groupIds: readonly string[];
   readonly target: ResetTarget;
   /** If undefined, each group's reset covers the partitions that it has committed offsets for. */
@@ -26,12 +28,16 @@ export interface ResetRequest {
  */
 export async function planOffsetReset(admin: Admin, request: ResetRequest): Promise<Map<string, OffsetChange[]>> {
   const { groupIds, target } = request;
-  const committed = await admin.listConsumerGroupOffsets(groupIds);
+  const requests = groupRequests[request.kind];
+  const committed = await requests.listOffsets(admin, groupIds);
   const partitionsOf = (groupId: string): readonly TopicPartition[] =>
     request.partitions ?? flattenPartitions(committed[groupId] ?? {});
-  // OffsetFetch reports no error for an unknown group, so describe the groups that have nothing to reset. A reset of
-  // explicit partitions may create its group, as in Kafka.
-  await admin.describeConsumerGroups(groupIds.filter((groupId) => partitionsOf(groupId).length === 0));
+  // Listing offsets reports no error for an unknown group, so describe the groups that have nothing to reset. A reset
+  // of explicit partitions may create its group, as in Kafka.
+  await requests.describe(
+    admin,
+    groupIds.filter((groupId) => partitionsOf(groupId).length === 0),
+  );
   const all = groupIds.flatMap(partitionsOf);
   const list = (spec: OffsetSpec) =>
     admin.listOffsets(
@@ -45,7 +51,7 @@ export async function planOffsetReset(admin: Admin, request: ResetRequest): Prom
   ]);
   const plan = (groupId: string, { topic, partition }: TopicPartition): OffsetChange => {
     const [start = 0, end = 0, atTime] = [starts, ends, atTimes].map((offsets) => offsets?.[topic]?.[partition]);
-    const before = committed[groupId]?.[topic]?.[partition]?.offset;
+    const before = committed[groupId]?.[topic]?.[partition];
     const after = offsetAfter(target, { start, end, atTime, committed: before });
     if (after !== undefined) return { topic, partition, before: before ?? null, after, end };
     const problem = `Cannot shift the offset of ${partitionName({ topic, partition })}`;
@@ -55,11 +61,12 @@ export async function planOffsetReset(admin: Admin, request: ResetRequest): Prom
   return new Map(groupIds.map((groupId) => [groupId, partitionsOf(groupId).map((one) => plan(groupId, one))]));
 }
 
-/** @throws {ItemsFailedError} `NON_EMPTY_GROUP` if the group has members. */
-export async function commitOffsetReset(admin: Admin, groupId: string, plan: readonly OffsetChange[]): Promise<void> {
-  if (plan.length > 0)
-    await admin.alterConsumerGroupOffsets(
-      groupId,
-      nestPartitions(plan, ({ after }) => after),
-    );
+/** @throws {KafkaError} `NON_EMPTY_GROUP` if the group has members. */
+export async function commitOffsetReset(
+  admin: Admin,
+  { kind, groupId }: { readonly kind: GroupKind; readonly groupId: string },
+  plan: readonly OffsetChange[],
+): Promise<void> {
+  const offsets = nestPartitions(plan, ({ after }) => after);
+  if (plan.length > 0) await groupRequests[kind].alterOffsets(admin, groupId, offsets);
 }

@@ -1,11 +1,11 @@
-/** Schemas of the consumer group views: members, offsets, lag and offset resets. */
+/** Schemas of the views of consumer groups and share groups: members, offsets, lag and offset resets. */
 import { Type } from 'typebox';
 import { count, oneOf, orNull, time, type Shape } from './shape.ts';
 
 const lagFields = {
   lag: Type.Optional(
     count(
-      'The consumer lag: the number of records between the committed offset and the end offset. Absent if it is ' +
+      'The consumer lag: the number of records that the group has not committed or acknowledged. Absent if it is ' +
         'unknown, for example because a partition is offline',
     ),
   ),
@@ -15,7 +15,7 @@ const lagFields = {
 const committed = count('The sum of the committed offsets of all partitions');
 const summary = {
   groupId: Type.String(),
-  type: Type.String(),
+  type: Type.String({ description: 'The group type: classic, consumer or share' }),
   state: Type.String(),
   ...lagFields,
   topics: Type.Array(Type.Object({ name: Type.String(), committed, ...lagFields })),
@@ -41,7 +41,9 @@ export type GroupMemberView = Shape<typeof GroupMemberView>;
 const GroupOffset = Type.Object({
   topic: Type.String(),
   partition: count(),
-  committed: Type.Optional(count('The committed offset. Absent before the first commit')),
+  committed: Type.Optional(
+    count('The committed offset, or the start offset of a share group. Absent if there is none'),
+  ),
   end: Type.Optional(count()),
   ...lagFields,
   memberId: Type.Optional(Type.String({ description: 'The member that the partition is assigned to' })),

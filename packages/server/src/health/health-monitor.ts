@@ -14,6 +14,8 @@ import { summarizeMetadata, type Summarized } from './metadata-summary.ts';
 import { PeerProbes } from './peer-probes.ts';
 import type { RecentLog } from './recent-log.ts';
 import { observeRemoteStorage } from './remote-report.ts';
+import { ShareGroupLags } from './share-group-lags.ts';
+import { ShareObserver } from './share-observer.ts';
 
 /** The time for which a report is reused, which limits the work that requests can cause. */
 const reuseMs: Millis = 200;
@@ -22,13 +24,21 @@ const sliceMs: Millis = 2;
 const minUsableBytes = 2 ** 20;
 const maxThrottledClients = 20;
 
+interface BrokerRole {
+  readonly broker: Broker;
+  readonly observer: BrokerObserver;
+  readonly probes: PeerProbes;
+  readonly shareLags: ShareGroupLags;
+  readonly shareObserver: ShareObserver;
+}
+
 export class HealthMonitor {
   readonly #parts: NodeParts;
   readonly #log: RecentLog;
   readonly #stallMs: Millis;
   readonly #voterProbes: PeerProbes;
   readonly #failing = new UnchangedSince();
-  #role: { readonly broker: Broker; readonly observer: BrokerObserver; readonly probes: PeerProbes } | undefined;
+  #role: BrokerRole | undefined;
   #summarized: (Summarized & { readonly image: MetadataImage }) | undefined;
   #inFlight: Promise<NodeReport> | undefined;
   #latest: { readonly report: NodeReport; readonly findings: readonly Finding[]; readonly at: Millis } | undefined;
@@ -58,10 +68,18 @@ export class HealthMonitor {
   }
 
   addBroker(broker: Broker): void {
-    const { world, config, security } = this.#parts;
+    const { world, config, security, metrics } = this.#parts;
     const toBrokers = security.outbound(config.interBrokerListenerName);
     const probes = new PeerProbes({ world, nodeId: config.nodeId, security: toBrokers });
-    this.#role = { broker, probes, observer: new BrokerObserver(broker, world.clock, this.#stallMs) };
+    const observer = new BrokerObserver(broker, world.clock, this.#stallMs);
+    const shareLags = new ShareGroupLags(broker, metrics);
+    this.#role = {
+      broker,
+      probes,
+      observer,
+      shareLags,
+      shareObserver: new ShareObserver(broker, shareLags, world.clock),
+    };
   }
 
   /** Starts the periodic reports. The Raft node must be running. */
@@ -69,6 +87,9 @@ export class HealthMonitor {
     const { world, logger } = this.#parts;
     if (this.#isClosed) return;
     this.#timer = world.timers.after(Math.min(5000, Math.max(reuseMs, this.#stallMs / 6)), () => {
+      this.#role?.shareLags
+        .sample()
+        .catch((error: unknown) => logger.error({ err: error }, 'failed to sample the lag of share groups'));
       void this.report()
         .catch((error: unknown) => logger.error({ err: error }, 'failed to build the health report'))
         .then(() => this.start());
@@ -116,6 +137,7 @@ export class HealthMonitor {
     const { isLeaderConfirmed, leaderId } = raft.state();
     return {
       ...observed,
+      ...role?.shareObserver.observe(),
       ...this.#fromMetrics(),
       groups,
       remote,

@@ -1,6 +1,6 @@
 /** Derives the parts of a health report that come from the cluster metadata. */
 import { effectiveBrokerConfig } from '@tidelog/config';
-import { offsetsTopic, transactionTopic } from '@tidelog/coordinator';
+import { offsetsTopic, shareStateTopic, transactionTopic } from '@tidelog/coordinator';
 import { addressFindings, type AdvertisedAddress, type ClusterImage, type MetadataImage } from '@tidelog/metadata';
 import { checkedSettings, summarizePartitions, type MetadataSummary } from '@tidelog/operations';
 
@@ -42,7 +42,7 @@ export function summarizeMetadata({ topics, configs, cluster }: MetadataImage, o
         adding: addingReplicas.filter((id) => !isr.includes(id)),
       });
     }
-    if (topic === offsetsTopic || topic === transactionTopic) internalTopics[topic] = offline;
+    if ([offsetsTopic, transactionTopic, shareStateTopic].includes(topic)) internalTopics[topic] = offline;
   }
   const throttle = Math.min(...['leader', 'follower'].map((side) => numberOf(`${side}.replication.throttled.rate`)));
   return {

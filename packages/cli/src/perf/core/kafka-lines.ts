@@ -39,19 +39,32 @@ export function consumerSummaryLine({ total, startedAt, endedAt, rebalanceMs }: 
   const elapsedMs = Math.max(1, endedAt.getTime() - startedAt.getTime());
   const fetchMs = Math.max(1, elapsedMs - rebalanceMs);
   const mb = total.bytes / 2 ** 20;
-  const perSecond = (amount: number, ms: Millis): string => ((amount * 1000) / ms).toFixed(4);
   return [
     timeText(startedAt),
     timeText(endedAt),
     mb.toFixed(4),
-    perSecond(mb, elapsedMs),
+    rateText(mb, elapsedMs),
     total.count,
-    perSecond(total.count, elapsedMs),
+    rateText(total.count, elapsedMs),
     Math.round(rebalanceMs),
     Math.round(fetchMs),
-    perSecond(mb, fetchMs),
-    perSecond(total.count, fetchMs),
+    rateText(mb, fetchMs),
+    rateText(total.count, fetchMs),
   ].join(', ');
+}
+
+export const shareConsumedHeader =
+  'start.time, end.time, data.consumed.in.MB, MB.sec, nMsg.sec, data.consumed.in.nMsg, fetch.time.ms';
+
+export function shareConsumerSummaryLine({ total, startedAt, endedAt }: ConsumerResult): string {
+  const elapsedMs = Math.max(1, endedAt.getTime() - startedAt.getTime());
+  const mb = total.bytes / 2 ** 20;
+  const rates = [rateText(mb, elapsedMs), rateText(total.count, elapsedMs)];
+  return [timeText(startedAt), timeText(endedAt), mb.toFixed(4), ...rates, total.count, elapsedMs].join(', ');
+}
+
+function rateText(amount: number, ms: Millis): string {
+  return ((amount * 1000) / ms).toFixed(4);
 }
 
 /** Formats end-to-end latency. Unlike Kafka, it prints fractions, because most values are below one millisecond. */

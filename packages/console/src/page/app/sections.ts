@@ -3,6 +3,7 @@ export const sections = [
   { path: '', title: 'Overview', key: 'o' },
   { path: 'topics', title: 'Topics', key: 't' },
   { path: 'groups', title: 'Groups', key: 'g' },
+  { path: 'queues', title: 'Queues', key: 'q' },
   { path: 'transactions', title: 'Transactions', key: 'x' },
   { path: 'brokers', title: 'Brokers', key: 'b' },
   { path: 'security', title: 'Security', key: 's' },
@@ -11,6 +12,7 @@ export const sections = [
 
 /** The tabs that the search dialog finds in addition to the sections. */
 export const subsections = [
+  { path: 'queues', title: 'Share groups' },
   { path: 'brokers/reassignments', title: 'Reassignments' },
   { path: 'security', title: 'ACLs' },
   { path: 'security/users', title: 'Users' },

@@ -8,6 +8,8 @@ const problems: Readonly<Record<string, string>> = {
   'group-blocked': 'blocked',
   'group-stalled': 'stalled',
   'group-rebalancing': 'rebalancing',
+  'dead-letters-failing': 'dead letters failing',
+  'queue-without-workers': 'not consuming',
   'group-without-members': 'not consuming',
 };
 

@@ -8,13 +8,13 @@ import { LagText } from './lag-text.tsx';
 /** The maximum number of rows. Other groups can be found with the search. */
 const shownRows = 500;
 
-export function GroupTable({ groups }: { groups: readonly GroupSummary[] }): JSX.Element {
+export function GroupTable({ groups, title }: { groups: readonly GroupSummary[]; title: string }): JSX.Element {
   return (
     <>
       <table>
         <thead>
           <tr>
-            <th>Consumer group</th>
+            <th>{title}</th>
             <th class="medium">State</th>
             <th class="number">Lag (time)</th>
             <th class="number">Lag (records)</th>

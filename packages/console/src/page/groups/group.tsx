@@ -1,8 +1,9 @@
-/** The page of one consumer group: its lag per partition, its members, and the offset reset form. */
-import type { GroupHistory, GroupMemberView, GroupOffset, GroupView } from '@tidelog/operations/views';
+/** The page of one consumer group or share group: its lag per partition, its members and the offset reset form. */
+import type { GroupHistory, GroupMemberView, GroupView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { countOf, countText, durationText } from '../../core/format.ts';
+import { termsOf } from '../../core/group-terms.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { goTo, linkTo } from '../app/route.ts';
 import { Command } from '../components/command.tsx';
@@ -22,16 +23,17 @@ import { ResetOffsets } from './reset-offsets.tsx';
 export function Group({ groupId }: { groupId: string }): JSX.Element {
   const group = useResource<GroupView>(pathOf('groups', groupId), { everyMs: 3000 });
   const findings = useFindings()?.filter((one) => one.group === groupId);
+  const terms = termsOf(group.data?.type);
   const [isMoving, setMoving] = useState(false);
   const remove = useAction(
     () => fetchJson(pathOf('groups', groupId), { method: 'DELETE' }),
-    () => goTo(['groups']),
+    () => goTo([terms.section]),
   );
   return (
     <>
       <header class="bar">
         <h1>
-          <a href={linkTo(['groups'])}>Consumer groups</a> <span class="mono">{groupId}</span>
+          <a href={linkTo([terms.section])}>{terms.sectionTitle}</a> <span class="mono">{groupId}</span>
         </h1>
         {group.data !== undefined && <GroupState group={group.data} />}
       </header>
@@ -47,17 +49,17 @@ export function Group({ groupId }: { groupId: string }): JSX.Element {
             </div>
             {isMoving && <ResetOffsets group={data} />}
             <LagHistory groupId={groupId} />
-            <Offsets offsets={data.offsets} members={data.members} />
-            {data.members.length > 0 && <Members group={data} />}
+            <Offsets group={data} />
+            {data.members.length > 0 && <Members group={data} noun="member" />}
             <footer>
-              <Command text={`groups describe --group ${shellWord(groupId)}`} />
+              <Command text={`${terms.command} describe --group ${shellWord(groupId)}`} />
               <ConfirmByName
                 label="Delete group"
                 name={groupId}
-                command={`groups delete ${shellWord(groupId)}`}
+                command={`${terms.command} delete ${shellWord(groupId)}`}
                 action={remove}
               >
-                This deletes the group's committed offsets. Consumers that rejoin start according to auto.offset.reset.
+                {terms.deletion}
               </ConfirmByName>
             </footer>
           </>
@@ -67,10 +69,11 @@ export function Group({ groupId }: { groupId: string }): JSX.Element {
   );
 }
 
-function verdictOn({ lag, lagMs, members, offsets }: GroupView): string {
+function verdictOn({ type, lag, lagMs, members, offsets }: GroupView): string {
   const isRead = members.length > 0 ? '' : ' The group has no active members.';
-  if (offsets.length === 0) return `No committed offsets.${isRead}`;
-  if (lag === undefined) return `Consumer lag is unknown, because a partition is unavailable.${isRead}`;
+  if (offsets.length === 0) return `No ${termsOf(type).offset.toLowerCase()}s.${isRead}`;
+  const reason = `a partition is unavailable${type === 'share' ? ' or has not been fetched yet' : ''}`;
+  if (lag === undefined) return `Consumer lag is unknown, because ${reason}.${isRead}`;
   if (lag === 0) return `No consumer lag.${isRead}`;
   const since = lagMs === undefined ? '' : ` (${durationText(lagMs)})`;
   return `Consumer lag: ${countOf(lag, 'record')}${since}.${isRead}`;
@@ -108,13 +111,10 @@ const lagSteps = [
 ].map((seconds) => seconds * 1000);
 const lagTimeText = (ms: number): string => (ms === 0 ? '0 s' : durationText(ms));
 
-interface OffsetsProps {
-  readonly offsets: readonly GroupOffset[];
-  readonly members: readonly GroupMemberView[];
-}
-
-function Offsets({ offsets, members }: OffsetsProps): JSX.Element {
-  if (offsets.length === 0) return <Empty title="This group has no committed offsets and no assigned partitions." />;
+function Offsets({ group: { type, offsets, members } }: { group: GroupView }): JSX.Element {
+  if (offsets.length === 0) return <Empty title="This group has no offsets and no assigned partitions." />;
+  // The members of a share group have no partitions of their own.
+  const hasOwners = type !== 'share';
   const most = Math.max(1, ...offsets.map(({ lag = 0 }) => lag));
   const names = new Map(members.map((member) => [member.memberId, nameOf(member, members)]));
   return (
@@ -124,9 +124,9 @@ function Offsets({ offsets, members }: OffsetsProps): JSX.Element {
           <th>Partition</th>
           <th class="number">Lag (time)</th>
           <th class="lag">Lag (records)</th>
-          <th class="number wide">Committed offset</th>
+          <th class="number wide">{termsOf(type).offset}</th>
           <th class="number wide">End offset</th>
-          <th class="medium">Consumer</th>
+          {hasOwners && <th class="medium">Consumer</th>}
         </tr>
       </thead>
       <tbody>
@@ -148,9 +148,11 @@ function Offsets({ offsets, members }: OffsetsProps): JSX.Element {
             </td>
             <td class="number wide mono">{committed}</td>
             <td class="number wide mono">{end}</td>
-            <td class="medium">
-              {memberId === undefined ? <span class="quiet">unassigned</span> : names.get(memberId)}
-            </td>
+            {hasOwners && (
+              <td class="medium">
+                {memberId === undefined ? <span class="quiet">unassigned</span> : names.get(memberId)}
+              </td>
+            )}
           </tr>
         ))}
       </tbody>
@@ -167,10 +169,12 @@ function nameOf({ clientId, memberId }: GroupMemberView, all: readonly GroupMemb
   return isOnly ? clientId : `${clientId} \u2026${memberId.slice(-4)}`;
 }
 
-function Members({ group: { members, assignor, type } }: { group: GroupView }): JSX.Element {
+const protocols: Readonly<Record<string, string>> = { classic: 'Classic', consumer: 'Consumer', share: 'Share' };
+
+export function Members({ group: { members, assignor, type }, noun }: { group: GroupView; noun: string }): JSX.Element {
   return (
     <section class="part">
-      <h2>{countOf(members.length, 'member')}</h2>
+      <h2>{countOf(members.length, noun)}</h2>
       <table>
         <thead>
           <tr>
@@ -194,7 +198,7 @@ function Members({ group: { members, assignor, type } }: { group: GroupView }): 
         </tbody>
       </table>
       <p class="quiet after">
-        {type === 'consumer' ? 'Consumer' : 'Classic'} protocol{assignor !== '' && `, assignor ${assignor}`}.
+        {protocols[type]} protocol{assignor !== '' && `, assignor ${assignor}`}.
       </p>
     </section>
   );

@@ -1,7 +1,8 @@
-/** The consumer groups page, sorted by lag. */
+/** The consumer groups page, sorted by lag. Share groups are on the queues page. */
 import type { GroupSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { countOf, durationText } from '../../core/format.ts';
+import { linkTo } from '../app/route.ts';
 import { Command } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
@@ -15,16 +16,18 @@ const shownFindings = 5;
 export function Groups(): JSX.Element {
   const groups = useResource<GroupSummary[]>('/groups');
   const findings = useFindings() ?? [];
-  const ofGroups = findings.filter(({ group, cause }) => group !== undefined || cause.endsWith('-transaction'));
+  const ofGroups = findings.filter(({ cause }) => cause.startsWith('group-') || cause.endsWith('-transaction'));
   const hasOffline = findings.some(({ cause }) => cause === 'offline-partitions' || cause === 'no-quorum');
   return (
     <>
       <header class="bar">
         <h1>Consumer groups</h1>
+        {groups.data?.some(({ type }) => type === 'share') && <a href={linkTo(['queues'])}>Share groups</a>}
       </header>
       <Findings findings={ofGroups.slice(0, shownFindings)} />
       <Loaded resource={groups}>
-        {(data) => {
+        {(all) => {
+          const data = all.filter(({ type }) => type !== 'share');
           if (data.length === 0) {
             if (hasOffline) return <Empty title="No group is listed, but a group coordinator may be unavailable." />;
             const title = 'No consumer groups yet. A group appears when its first consumer joins, for example:';
@@ -33,7 +36,7 @@ export function Groups(): JSX.Element {
           return (
             <>
               <p class="verdict before">{verdictOn(data)}</p>
-              <GroupTable groups={data} />
+              <GroupTable groups={data} title="Consumer group" />
               <footer>
                 <Command text="groups list" />
               </footer>

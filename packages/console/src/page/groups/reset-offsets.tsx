@@ -3,6 +3,7 @@ import type { GroupView, OffsetChange, OffsetReset } from '@tidelog/operations/v
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { countOf, countText } from '../../core/format.ts';
+import { termsOf } from '../../core/group-terms.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { Command } from '../components/command.tsx';
 import { ProblemNote } from '../components/problem-note.tsx';
@@ -40,6 +41,7 @@ export function ResetOffsets({ group }: { group: GroupView }): JSX.Element {
     move.reset();
   };
   const topicOption = topic === '' ? '--all-topics' : `--topic ${topic}`;
+  const command = `${termsOf(group.type).command} reset-offsets ${shellWord(groupId)} ${topicOption}`;
   return (
     <form class="panel" onSubmit={submit}>
       <div class="fields">
@@ -53,13 +55,14 @@ export function ResetOffsets({ group }: { group: GroupView }): JSX.Element {
           Offsets can be reset only while the group is empty: stop its {countOf(members.length, 'member')} first.
         </p>
       )}
+      {group.type === 'share' && (
+        <p class="quiet">Every record after the new start offset is delivered again, even if it was acknowledged.</p>
+      )}
       {move.outcome !== undefined && (
         <ResetResult {...move.outcome} onMove={() => move.run(false)} isBlocked={members.length > 0} />
       )}
       {move.problem !== undefined && <ProblemNote problem={move.problem} />}
-      {isReady && (
-        <Command text={`groups reset-offsets ${shellWord(groupId)} ${topicOption} ${strategies[to].option(at)}`} />
-      )}
+      {isReady && <Command text={`${command} ${strategies[to].option(at)}`} />}
     </form>
   );
 }

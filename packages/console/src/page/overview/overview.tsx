@@ -129,7 +129,9 @@ function LatestEvents(): JSX.Element | null {
 }
 
 function SlowestGroups({ isPartial }: { isPartial: boolean }): JSX.Element | null {
-  const { data = [], problem } = useResource<GroupSummary[]>('/groups');
+  const { data: all = [], problem } = useResource<GroupSummary[]>('/groups');
+  // The lag of a share group can consist of records that are not due yet.
+  const data = all.filter(({ type }) => type !== 'share');
   if (data.length === 0 && !isPartial && problem === undefined) return null;
   return (
     <div>

@@ -15,7 +15,7 @@ export function TopicGroups({ topic }: { topic: string }): JSX.Element {
           const of = group.topics.find(({ name }) => name === topic);
           return of === undefined ? [] : [{ ...group, lag: of.lag, lagMs: of.lagMs }];
         });
-        if (readers.length > 0) return <GroupTable groups={readers} />;
+        if (readers.length > 0) return <GroupTable groups={readers} title="Group" />;
         const title = 'No consumer groups for this topic yet. A group appears when it commits an offset, for example:';
         return <Empty title={title} command={`consume ${topic} --group first`} />;
       }}

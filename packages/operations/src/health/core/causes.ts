@@ -183,6 +183,20 @@ export const causes = {
     advice: 'Look for a blocked handler, a record that the consumer cannot process, or an open transaction.',
     isSensitive: true,
   },
+  'dead-letters-failing': {
+    severity: 'warning',
+    summary: 'A share group cannot write its dead letters',
+    advice:
+      'Check that the topic in errors.deadletterqueue.topic.name exists, is available and has ' +
+      'errors.deadletterqueue.group.enable=true. The broker keeps the records and retries.',
+    isSensitive: true,
+  },
+  'queue-without-workers': {
+    severity: 'warning',
+    summary: 'A job queue has pending jobs but no workers',
+    advice: 'Start its workers, or check their logs. "tidelog queues list" shows the job counts.',
+    isSensitive: true,
+  },
   'client-throttled': {
     severity: 'warning',
     summary: 'A client exceeds its quota and is throttled',
@@ -212,7 +226,7 @@ export const causes = {
   },
   'group-without-members': {
     severity: 'info',
-    summary: 'A consumer group has lag but no members',
+    summary: 'A group has lag but no members',
     advice: 'Start its consumers, or delete the group if it is no longer used.',
     isSensitive: true,
   },

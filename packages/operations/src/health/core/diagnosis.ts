@@ -13,6 +13,7 @@ import { nodeFindings } from './node-findings.ts';
 import type { NodeReport } from './node-report.ts';
 import { partitionFindings } from './partition-findings.ts';
 import { remoteFindings } from './remote-storage.ts';
+import { shareFindings } from './share-findings.ts';
 
 const severities: readonly string[] = ['error', 'unknown', 'warning', 'info'];
 const causeOrder = Object.keys(causes);
@@ -27,6 +28,7 @@ export function diagnose(examination: Examination): Finding[] {
     ...partitionFindings(examination, ofNodes),
     ...clientFindings(examination),
     ...remoteFindings(examination.reports),
+    ...shareFindings(examination.reports),
   ].toSorted(
     (a, b) =>
       severities.indexOf(a.severity) - severities.indexOf(b.severity) ||

@@ -34,6 +34,10 @@ export interface NodeReport {
   readonly heldPartitions: readonly HeldPartition[];
   /** The groups that this broker coordinates and that have lag, lack a commit or are rebalancing. */
   readonly groups: readonly GroupReport[];
+  /** The share-partitions that this broker leads and that have acquired records or unwritten dead letters. */
+  readonly sharePartitions?: readonly SharePartitionReport[] | undefined;
+  /** The share groups that this broker coordinates and that have lag but no members. */
+  readonly unattendedShareGroups?: readonly UnattendedShareGroup[] | undefined;
   readonly throttledClients: readonly ThrottledClient[];
   readonly certificates: readonly { readonly listener: string; readonly expiresInMs: number }[];
   readonly recentLog: readonly LogEntry[];
@@ -100,6 +104,7 @@ export interface MetadataSummary {
 export const checkedSettings = [
   'offsets.topic.replication.factor',
   'transaction.state.log.replication.factor',
+  'share.coordinator.state.topic.replication.factor',
   'min.insync.replicas',
   'default.replication.factor',
 ] as const;
@@ -162,6 +167,26 @@ export interface LaggingPartition {
   readonly stalledMs: number;
   /** The client ID and host of the member that the partition is assigned to. */
   readonly member?: string | undefined;
+}
+
+export interface SharePartitionReport {
+  readonly groupId: string;
+  readonly partition: string;
+  /** The number of records that members have locked. */
+  readonly acquired: number;
+  /** The number of records that wait to be written to the dead-letter topic. */
+  readonly archiving: number;
+  /** The reason why dead letters cannot be written, and for how long that has been so. */
+  readonly deadLetterFailure?: { readonly reason: string; readonly failingMs: number } | undefined;
+}
+
+export interface UnattendedShareGroup {
+  readonly groupId: string;
+  /** True if the group runs the jobs of the queue of the same name. */
+  readonly isQueue: boolean;
+  readonly lag: number;
+  /** The time for which the group has had lag and no members. */
+  readonly unattendedMs: number;
 }
 
 export interface ThrottledClient {

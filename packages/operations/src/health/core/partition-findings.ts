@@ -85,6 +85,7 @@ function reassignmentFindings(
 const internalTopics = [
   { topic: '__consumer_offsets', key: 'offsets.topic.replication.factor', feature: 'Consumer groups' },
   { topic: '__transaction_state', key: 'transaction.state.log.replication.factor', feature: 'Transactions' },
+  { topic: '__share_group_state', key: 'share.coordinator.state.topic.replication.factor', feature: 'Share groups' },
 ] as const;
 
 function settingFindings(report: NodeReport, ofNodes: readonly Finding[]): Finding[] {

@@ -1,0 +1,110 @@
+/** Tests the commands for share groups and job queues on one cluster. */
+import { Kafka, UnrecoverableError } from '@tidelog/client';
+import { silentLogger } from '@tidelog/core';
+import { createCluster, type TestCluster } from '@tidelog/testing';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { runCommand } from '../testing/formatted-nodes.ts';
+import { addConsume } from './consume.ts';
+import { addGroups } from './groups.ts';
+import { addPerf } from './perf.ts';
+import { addQueues } from './queues.ts';
+import { addShareGroups } from './share-groups.ts';
+
+let cluster: TestCluster;
+let kafka: Kafka;
+beforeAll(async () => {
+  cluster = await createCluster({ topics: { orders: { records: ['a', 'b', 'c'].map((value) => ({ value })) } } });
+  kafka = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger });
+  await kafka.admin.alterConsumerGroupOffsets('billing', { orders: 'earliest' });
+});
+afterAll(async () => {
+  await kafka.close();
+  await cluster.close();
+});
+
+/** Returns a command's standard output and error, followed by its exit code if it sets one. */
+async function run(line: string): Promise<string> {
+  let output = '';
+  const append = (text: unknown): void => void (output += `${String(text)}\n`);
+  using _log = vi.spyOn(console, 'log').mockImplementation(append);
+  using _error = vi.spyOn(console, 'error').mockImplementation(append);
+  using _write = vi.spyOn(process.stdout, 'write').mockImplementation((piece) => Boolean((output += String(piece))));
+  const commands = [addConsume, addGroups, addPerf, addQueues, addShareGroups];
+  await runCommand(
+    (program) => commands.forEach((add) => add(program)),
+    ...line.split(' '),
+    '--bootstrap-server',
+    cluster.bootstrap,
+  );
+  const { exitCode } = process;
+  process.exitCode = undefined;
+  return exitCode === undefined ? output : `${output}exit ${exitCode}`;
+}
+
+const json = async (line: string): Promise<unknown> => JSON.parse(await run(`${line} --json`));
+const start = (group: string) => run(`share-groups reset-offsets ${group} --topic orders --to-earliest --execute`);
+
+test('consume acknowledges the printed records and uses no delivery of the others', async () => {
+  await start('packers');
+  const consume = (options: string) => run(`consume orders --share-group packers --format %s%d, ${options}`);
+  expect(await consume('-n 1 --release')).toBe('a1,');
+  expect(await consume('-n 2')).toBe('a2,b1,');
+  expect(await run('share-groups describe packers')).toMatch(/packers +orders +0 +2 +1/);
+  expect(await consume('-n 1 --reject')).toBe('c1,');
+  expect(await json('share-groups list')).toContainEqual(expect.objectContaining({ groupId: 'packers', lag: 0 }));
+});
+
+test('perf consume prints the summary line of kafka-share-consumer-perf-test', async () => {
+  await start('measured');
+  const [header, summary] = (await run('perf consume orders --share-group measured --num-records 3')).split('\n');
+  expect([header, summary].map((line) => line?.split(', ')[5])).toEqual(['data.consumed.in.nMsg', '3']);
+});
+
+test('reset-offsets changes the start offset only with --execute, and delete-offsets removes it', async () => {
+  await start('reset');
+  const offsets = () => run('share-groups describe reset');
+  await run('share-groups reset-offsets reset --all-topics --shift-by 2');
+  expect(await offsets()).toMatch(/orders +0 +0 +3/);
+  await run('share-groups reset-offsets reset --all-topics --shift-by 2 --execute');
+  expect(await offsets()).toMatch(/orders +0 +2 +1/);
+  await run('share-groups delete-offsets reset --topic orders');
+  expect(await offsets()).not.toContain('orders');
+  expect(await run('share-groups delete reset')).toBe('Deleted share group reset.\n');
+});
+
+test('a group with members shows them, and cannot be reset or deleted', async () => {
+  await start('active');
+  await using consumer = kafka.shareConsumer({ group: 'active', topics: ['orders'] });
+  void consumer.run(() => undefined);
+  await cluster.waitForGroup('active', { members: 1 });
+  expect(await run('share-groups describe active --members')).toContain('orders:0');
+  expect(await json('share-groups describe active --state')).toMatchObject([{ state: 'Stable', members: 1 }]);
+  expect(await start('active')).toMatch(/NON_EMPTY_GROUP.*exit 1$/s);
+  expect(await run('share-groups delete active')).toMatch(/NON_EMPTY_GROUP.*exit 1$/s);
+});
+
+test('each command selects only its own kind of group', async () => {
+  await start('shared');
+  expect(await json('groups list --names')).toEqual(['billing']);
+  expect(await json('share-groups list --names')).not.toContain('billing');
+  expect(await json('groups list --type share')).toContainEqual(expect.objectContaining({ groupId: 'shared', lag: 3 }));
+  expect(await run('groups describe --all-groups')).not.toContain('shared');
+  expect(await run('groups describe shared')).toContain('shared is a share group: use "tidelog share-groups describe"');
+  expect(await run('share-groups delete billing')).toMatch(/GROUP_ID_NOT_FOUND.*exit 1$/s);
+  expect(await kafka.admin.committedOffsets('billing')).toEqual({ orders: { 0: 0 } });
+});
+
+test('queues lists the counts and the dead jobs of a queue, and redrives them', async () => {
+  const queue = kafka.queue<string>('emails');
+  const [id] = await queue.add(['first', 'second']);
+  await queue.add('later', { delayMs: 3_600_000 });
+  const worker = queue.work(({ value }) => Promise.reject(new UnrecoverableError(`cannot send ${value}`)));
+  await cluster.waitForGroup('emails');
+  await worker.close();
+  expect(await json('queues list')).toMatchObject([{ name: 'emails', pending: 0, delayed: 1, dead: 2, workers: 0 }]);
+  expect(await run('queues dead emails')).toMatch(new RegExp(`${id} .* 1 +"first" +.*cannot send first`));
+  await expect(run('queues redrive emails --id typo')).rejects.toThrow('has no dead job with ID typo');
+  expect(await json(`queues redrive emails --id ${id}`)).toEqual({ redriven: 1 });
+  await expect.poll(() => json('queues dead emails'), { timeout: 30_000 }).toMatchObject([{ value: '"second"' }]);
+  await expect(run('queues dead orders')).rejects.toThrow('Cannot find topic orders.delayed of queue orders');
+});

@@ -1,0 +1,99 @@
+/** Tests the routes for job queues, and the group routes with a share group. */
+import { Kafka, UnrecoverableError } from '@tidelog/client';
+import { silentLogger } from '@tidelog/core';
+import { allowAll, type Authorizer } from '@tidelog/security';
+import { createCluster, type TestCluster } from '@tidelog/testing';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import type { DeadJobPage } from '../api/queues.ts';
+import { adminOptions } from '../testing/admin-options.ts';
+import { openAdmin, type AdminEndpoint } from './admin-endpoint.ts';
+
+let cluster: TestCluster;
+let kafka: Kafka;
+let admin: AdminEndpoint | undefined;
+/** The one permission that the user lacks, such as `READ TOPIC emails`. */
+let denied = '';
+const finished = Promise.withResolvers<void>();
+
+beforeAll(async () => {
+  cluster = await createCluster();
+  kafka = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger });
+  const authorize: Authorizer['authorize'] = (_, operation, { type, name }) =>
+    denied !== `${operation} ${type} ${name}`;
+  admin = await openAdmin({ ...adminOptions(), authorizer: { ...allowAll, authorize } }, cluster.bootstrap);
+  // The queue ends up with two dead jobs, one running job, one pending job and one delayed job.
+  const queue = kafka.queue<string>('emails');
+  await queue.add(['bad 1', 'bad 2', 'slow', 'waiting']);
+  await queue.add('later', { delayMs: 3_600_000 });
+  const started = Promise.withResolvers<void>();
+  const handler = async ({ value }: { readonly value: string }): Promise<void> => {
+    if (value.startsWith('bad')) throw new UnrecoverableError(`cannot send ${value}`);
+    started.resolve();
+    await finished.promise;
+  };
+  queue.work(handler, { concurrency: 1 });
+  await started.promise;
+});
+
+beforeEach(() => void (denied = ''));
+
+afterAll(async () => {
+  finished.resolve();
+  await admin?.close();
+  await kafka.close();
+  await cluster.close();
+});
+
+function send(path: string, body?: object): Promise<Response> {
+  const init = body && { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+  return fetch(`http://127.0.0.1:${admin?.port}/api${path}`, init);
+}
+
+const read = async (path: string, body?: object): Promise<unknown> => await (await send(path, body)).json();
+const eventually = (path: string) => expect.poll(() => read(path), { timeout: 60_000 });
+
+test('a queue has its job counts, except those that the user may not describe', async () => {
+  const visible = { name: 'emails', pending: 1, running: 1, delayed: 1, workers: 1 };
+  await eventually('/queues').toEqual([{ ...visible, dead: 2 }]);
+  denied = 'DESCRIBE TOPIC dlq.emails';
+  expect(await read('/queues/emails')).toEqual(visible);
+  denied = 'DESCRIBE GROUP emails';
+  expect(await read('/queues')).toEqual([]);
+  expect(await read('/queues/emails')).toEqual({ name: 'emails', delayed: 1, dead: 2 });
+});
+
+test('the group routes report the lag and members of a share group, and reset its offsets', async () => {
+  const offsets = [{ topic: 'emails', committed: 2, end: 4, lag: 2 }];
+  await eventually('/groups/emails').toMatchObject({ type: 'share', lag: 2, members: [{}], offsets });
+  expect(await read('/groups')).toContainEqual(expect.objectContaining({ groupId: 'emails', type: 'share', lag: 2 }));
+  await kafka.admin.alterShareGroupOffsets('audit', { emails: 'earliest' });
+  expect(await read('/groups/audit/offsets', { to: 'latest', dryRun: false })).toMatchObject([{ before: 0, after: 4 }]);
+  expect(await read('/groups/audit')).toMatchObject({ lag: 0 });
+});
+
+test.each([
+  ['READ TOPIC emails', '/queues/emails/dead', undefined],
+  ['READ TOPIC dlq.emails', '/queues/emails/dead', undefined],
+  ['WRITE TOPIC emails', '/queues/emails/redrive', { max: 1 }],
+  ['READ TOPIC dlq.emails', '/queues/emails/redrive', { max: 1 }],
+  ['WRITE TOPIC emails.redriven', '/queues/emails/redrive', { max: 1 }],
+])('%s is required for %s', async (permission, path, body) => {
+  denied = permission;
+  expect((await send(path, body)).status).toBe(403);
+});
+
+test('a redrive needs a bounded selection of an existing queue', async () => {
+  for (const body of [{}, { max: 1001 }, { jobs: [] }])
+    expect((await send('/queues/emails/redrive', body)).status).toBe(400);
+  expect((await send('/queues/typo/redrive', { max: 1 })).status).toBe(404);
+});
+
+test('dead jobs have their errors and values, and a job is redriven only once', async () => {
+  const page = (await read('/queues/emails/dead?limit=1')) as DeadJobPage;
+  const first = { error: expect.stringContaining('cannot send bad 1'), attempts: 1, value: { text: '"bad 1"' } };
+  expect(page).toMatchObject({ topic: 'dlq.emails', jobs: [first], isComplete: false });
+  const jobs = page.jobs.map(({ partition, offset }) => ({ partition, offset }));
+  expect(await read('/queues/emails/redrive', { jobs })).toEqual({ redriven: 1 });
+  expect(await read('/queues/emails/redrive', { jobs })).toEqual({ redriven: 0 });
+  await eventually('/queues/emails/dead').toMatchObject({ jobs: [{ value: { text: '"bad 2"' } }], isComplete: true });
+});
