@@ -30,6 +30,7 @@ import { simulate } from './benchmarks/simulate.ts';
 import { tail } from './benchmarks/tail.ts';
 import { takeover } from './benchmarks/takeover.ts';
 import { fetchThroughput, produceThroughput } from './benchmarks/throughput.ts';
+import { tieredProduce } from './benchmarks/tiered-produce.ts';
 import { tls } from './benchmarks/tls.ts';
 import { transactionalIds } from './benchmarks/transactional-ids.ts';
 import { transactions } from './benchmarks/transactions.ts';
@@ -44,6 +45,7 @@ const benchmarks: readonly Benchmark[] = [
   produceThroughput,
   fetchThroughput,
   tls,
+  tieredProduce,
   authentication,
   authorization,
   tail,
