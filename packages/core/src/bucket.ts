@@ -30,7 +30,10 @@ export type ObjectBody = Chunks | ObjectSource;
 export interface ObjectSource {
   readonly size: number;
   readonly crc32c: number;
-  /** Yields the content from its start. It may be called more than once. No quota applies to a read for a checksum. */
+  /**
+   * Yields the content from its start. It may be called more than once. A read for a checksum is not throttled, and
+   * each of its parts is valid only until the next one is requested.
+   */
   read(purpose?: 'checksum'): AsyncIterable<Chunks>;
 }
 

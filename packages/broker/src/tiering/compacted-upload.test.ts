@@ -63,3 +63,13 @@ test('a tombstone that was cleaned before its upload does not leave its value in
   await cluster.uploadedTo(5);
   expect(await cluster.remoteRecords()).toBe('b=1 c=1 d=1');
 });
+
+test('a whole log that its coordinator has pruned replaces the remote log from its new start', async () => {
+  cluster = await TieredCluster.start({ replicas: [1], topic, broker: { 'remote.compacted.upload.interval.ms': 0 } });
+  await cluster.put('a=1 b=1 c=1 d=1');
+  await cluster.uploadedTo(3);
+  cluster.log(1).incrementLogStartOffset(2, 'pruning');
+  await cluster.runRetention(1);
+  await until(() => cluster.pointer.startOffset === 2, 'the remote log to be replaced');
+  expect(await cluster.remoteRecords()).toBe('c=1');
+});

@@ -85,14 +85,14 @@ async function uploadSegment(step: UploadStep, segment: SealedSegment): Promise<
     appendedAt: Math.round(segment.modifiedAt),
     aborted: segment.abortedTransactions(),
     producerSnapshot: await withinReadTimeout(step, segment.producerSnapshot()),
-    batches: () => readBatches(step, segment),
+    batches: (purpose) => readBatches(step, segment, purpose),
   });
   step.counts().remoteCopyBytes += objectSizeOf(uploaded);
   return uploaded;
 }
 
-async function* readBatches(step: UploadStep, segment: SealedSegment): AsyncGenerator<Chunks> {
-  const parts = segment.batches();
+async function* readBatches(step: UploadStep, segment: SealedSegment, purpose?: 'checksum'): AsyncGenerator<Chunks> {
+  const parts = segment.batches({ reusesBuffer: purpose === 'checksum' });
   const cleaned = (): Error => new CleanedRangeError(`segment ${segment.baseOffset} was compacted before its upload`);
   let expected = segment.baseOffset;
   for (;;) {

@@ -18,8 +18,8 @@ import type { MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
-import { rejection, type Rejection, type MaybeRejection } from './rejection.ts';
-import { checkTiering, isTieredByDefault, planTieringDisabled, tieringKey } from './tiering-configs.ts';
+import { rejection, type MaybeRejection, type Rejection } from './rejection.ts';
+import { checkTiering, isTieredByDefault, planTieringDisabled, tieringKey } from './tiering-rules.ts';
 import { checkConfigPolicy } from './topic-policy.ts';
 import { isElrEnabled, minInSyncReplicasKey } from './topic-settings.ts';
 

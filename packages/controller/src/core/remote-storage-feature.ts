@@ -10,7 +10,7 @@ import {
   type SupportedFeature,
 } from '@tidelog/metadata';
 import type { Decision, DecisionContext } from './decision.ts';
-import { tieringKey } from './tiering-configs.ts';
+import { tieringKey } from './tiering-rules.ts';
 import { coordinatorTopics } from './topic-policy.ts';
 
 /** Adds the feature level to the decision for a registration, if every broker and controller now supports it. */

@@ -22,8 +22,9 @@ export interface LogCheckpoints {
 }
 
 /** Opens the log. It does not yield to the event loop if the shutdown was clean and all derived files are intact. */
-export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<{ readonly hasLostSegments: boolean }> {
+export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<void> {
   const names = finishInterruptedOperations(state, state.context.world.disk.list(state.path));
+  state.hasLostSegments = !names.some((name) => parseFileName(name)?.suffix === suffixes.log);
   try {
     await load(state, facts, names);
   } catch (error) {
@@ -31,7 +32,6 @@ export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<{
     state.failure = error;
     state.context.logger.error({ log: state.name, path: error.path, position: error.position }, error.message);
   }
-  return { hasLostSegments: !names.some((name) => parseFileName(name)?.suffix === suffixes.log) };
 }
 
 async function load(state: LogState, facts: LogCheckpoints, names: readonly string[]): Promise<void> {

@@ -51,6 +51,8 @@ export class LogState {
   pendingTruncation: PlannedTruncation | undefined;
   /** True if recovery ran, so the files may have changes that are only in the page cache. */
   recovered = false;
+  /** True if startup found no segment, until the log is restarted at another offset. */
+  hasLostSegments = false;
   /** True if closing must save derived state, such as indexes. If false, the log closes without touching its files. */
   hasUnsavedState = false;
   /** The offset where the last compaction ended. The log has no duplicate keys below it. */

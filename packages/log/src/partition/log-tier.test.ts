@@ -116,3 +116,27 @@ test.each([3, 9])('a restart at remote end %i survives a power failure at every 
     expect(stateOf(reopened)).toMatchObject({ start: 0, localStart: endOffset, end: endOffset, lastSequence: 40 });
   }
 });
+
+test('a whole log starts at its first local record after a crash, although the remote log starts earlier', async () => {
+  const { fixture, log } = await openWithLocalDeletion({ config: { keepsWholeLog: true } });
+  log.incrementLogStartOffset(2, 'pruning');
+  await fixture.world.run(fixture.store.runRetention());
+  const reopened = await fixture.kill();
+  reopened.tier.setRemote(remote);
+  expect([reopened.logStartOffset, reopened.localLogStartOffset]).toEqual([2, 2]);
+});
+
+test.each([
+  [true, 'incomplete', 6],
+  [false, 'complete', 0],
+])(
+  'with keepsWholeLog=%s, the loss of all segments does not lose the remote log',
+  async (keepsWholeLog, ...expected) => {
+    const { fixture, log } = await openWithLocalDeletion({ config: { keepsWholeLog } });
+    await fixture.world.run(fixture.store.checkpoint());
+    for (const { path } of log.segments()) fixture.world.disk.remove(path);
+    const reopened = await fixture.kill();
+    reopened.tier.setRemote(remote);
+    expect([reopened.tier.compareWithRemote(), reopened.logStartOffset]).toEqual(expected);
+  },
+);

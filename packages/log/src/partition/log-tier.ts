@@ -55,11 +55,13 @@ export class LogTier {
 
   /** Compares the log with the remote log. It needs no access to remote storage. */
   compareWithRemote(): RemoteComparison {
-    const { remote, offsets, epochs, config } = this.#state;
+    const { remote, offsets, epochs, config, hasLostSegments } = this.#state;
     if (remote === undefined) return 'complete';
     if (offsets.end < remote.endOffset) return 'incomplete';
-    if (remote.endOffset <= Math.max(remote.startOffset, offsets.start)) return 'complete';
-    if (config.keepsWholeLog && offsets.localStart === offsets.end) return 'incomplete';
+    if (remote.startOffset === remote.endOffset) return 'complete';
+    const lacksRecords = hasLostSegments || offsets.start < offsets.localStart;
+    if (config.keepsWholeLog && lacksRecords && offsets.localStart === offsets.end) return 'incomplete';
+    if (remote.endOffset <= offsets.start) return 'complete';
     // The epoch is unknown if the leader epoch file was lost after the record was deleted from disk.
     const epoch = epochs.epochAt(remote.endOffset - 1);
     const isSame = epoch === remote.lastEpoch || (epoch === -1 && offsets.localStart >= remote.endOffset);
@@ -83,6 +85,8 @@ export class LogTier {
       if (remote === undefined) return;
       const { startOffset, endOffset, incarnation } = remote;
       if (startOffset > offsets.start && startOffset <= offsets.highWatermark) advanceStart(state, startOffset);
+      // A whole log starts at its first local record, even if its owner has deleted records that the bucket still has.
+      if (state.config.keepsWholeLog) return;
       if (state.remoteMarker !== undefined || startOffset === endOffset || offsets.localStart > endOffset) return;
       offsets.remoteAttached(startOffset);
       setRemoteMarker(state, incarnation);

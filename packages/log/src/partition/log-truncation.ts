@@ -261,6 +261,7 @@ function restartLog(state: LogState, truncation: PlannedTruncation, remoteEnd?: 
   removeSegments(state, segments, 0);
   if (!isBeyond) fresh.create();
   state.segments.resetTo(fresh);
+  state.hasLostSegments = false;
   state.tail.clear();
   state.producers.clear();
   removeSnapshots(state, (snapshot) => snapshot !== keptSnapshot);

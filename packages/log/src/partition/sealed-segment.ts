@@ -48,16 +48,21 @@ export class SealedSegment {
     this.#snapshotsSaved = range.snapshotsSaved;
   }
 
-  /** Yields the batches that end at or after `baseOffset`, in chunks of whole batches of about 1 MiB. */
-  async *batches(): AsyncGenerator<Chunks> {
+  /**
+   * Yields the batches that end at or after `baseOffset`, in chunks of whole batches of about 1 MiB. With
+   * `reusesBuffer`, each chunk overwrites the previous one, which saves garbage collections.
+   */
+  async *batches({ reusesBuffer = false }: { readonly reusesBuffer?: boolean } = {}): AsyncGenerator<Chunks> {
     const segment = this.#segment;
     const { checked } = segment;
     let position = await this.#whileUnchanged(() => verifiedPositionBefore(segment, this.baseOffset));
+    const reused = reusesBuffer ? Buffer.allocUnsafe(Math.min(chunkBytes, this.sizeInBytes)) : undefined;
     let length = chunkBytes;
     while (position < this.sizeInBytes) {
       const from = position;
       const wanted = Math.min(length, this.sizeInBytes - from);
-      const bytes = await this.#whileUnchanged(() => segment.use('read', (file) => file.readAsync(from, wanted)));
+      const into = wanted <= chunkBytes ? reused : undefined;
+      const bytes = await this.#whileUnchanged(() => segment.use('read', (file) => file.readAsync(from, wanted, into)));
       const isChecked = checked.has(from, from + bytes.length);
       const scan = new BatchScan(bytes);
       let start = 0;

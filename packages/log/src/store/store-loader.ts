@@ -86,14 +86,14 @@ export async function loadOne(load: LoadDirectory, log: TopicPartition): Promise
   const metadata = readIfExists(context.world.disk, `${health.path}/${name}/${partitionMetadataFileName}`);
   const topicId = decodePartitionMetadata(metadata ?? '') ?? zeroUuid;
   const state = new LogState({ ...log, topicId }, load.config, context, health);
-  const { hasLostSegments } = await loadLog(state, {
+  await loadLog(state, {
     clean: facts.cleanBrokerEpoch !== undefined,
     recoveryPoint: facts.recoveryPoints.get(name),
     logStartOffset: facts.logStarts.get(name),
     highWatermark: facts.highWatermarks.get(name),
   });
   for (const segment of state.segments.all) segment.close();
-  if (topicId === zeroUuid || hasLostSegments) noteLoss(load, name, state.offsets.end);
+  if (topicId === zeroUuid || state.hasLostSegments) noteLoss(load, name, state.offsets.end);
   // Formatting creates the metadata log's directory without a topic ID, and that log never becomes a stray.
   if (topicId === zeroUuid && state.sizeInBytes > 0 && log.topic !== '__cluster_metadata') {
     const path = `${state.path}/${partitionMetadataFileName}`;

@@ -14,8 +14,11 @@ import {
 } from './segment-format.ts';
 
 export interface SegmentUpload extends Pick<RemoteSegment, 'key' | 'baseOffset' | 'nextOffset' | 'appendedAt'> {
-  /** Yields whole batches, the same ones on every call. The buffers must not be reused while the upload runs. */
-  batches(): AsyncIterable<Chunks>;
+  /**
+   * Yields whole batches, the same ones on every call. The buffers must not be reused while the upload runs, except in
+   * a read for a checksum, which is done with each part when it requests the next.
+   */
+  batches(purpose?: 'checksum'): AsyncIterable<Chunks>;
   readonly aborted: readonly AbortedRange[];
   /** The producer state at `nextOffset`, in the format of a `.snapshot` file. */
   readonly producerSnapshot: Buffer;
@@ -25,7 +28,7 @@ export interface SegmentUpload extends Pick<RemoteSegment, 'key' | 'baseOffset' 
 export async function writeSegment(bucket: Bucket, upload: SegmentUpload): Promise<RemoteSegment> {
   const { key, baseOffset, nextOffset, appendedAt, aborted } = upload;
   const index = new ChunkIndexer(upload);
-  for await (const part of upload.batches()) index.add(part);
+  for await (const part of upload.batches('checksum')) index.add(part);
   const { chunks, size: dataBytes } = index;
   const footer = footerFormat.encode({ baseOffset, nextOffset, chunks, aborted });
   const snapshot = snapshotFormat.encode({ snapshot: upload.producerSnapshot });
@@ -33,7 +36,12 @@ export async function writeSegment(bucket: Bucket, upload: SegmentUpload): Promi
   await bucket.put(key, {
     size: dataBytes + trailer.byteLength,
     crc32c: continueCrc(index.crc, trailer),
-    async *read() {
+    async *read(purpose) {
+      if (purpose === 'checksum') {
+        yield* upload.batches(purpose);
+        yield trailer;
+        return;
+      }
       let crc = 0;
       let size = 0;
       for await (const part of upload.batches()) {

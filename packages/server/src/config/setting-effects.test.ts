@@ -133,6 +133,10 @@ const freeForm = [
   // The inline key in `secured` takes precedence. Otherwise the files are read at startup.
   'ssl.keystore.location',
   'ssl.keystore.key.location',
+  // The node validates these when it opens the bucket.
+  'remote.storage.url',
+  'remote.storage.endpoint',
+  'remote.storage.region',
   // `collectProperties` validates the providers before the configuration is parsed.
   'config.providers',
 ];

@@ -54,15 +54,16 @@ export function planUpload<S extends UploadableSegment>(
 ): UploadPlan<S> | undefined {
   // If the log starts after the remote end, appending would leave a gap, so a new manifest is started.
   const isContinued = hasRemoteData(pointer) && log.logStartOffset <= pointer.endOffset;
-  const startOffset = isContinued ? pointer.startOffset : Math.max(pointer.startOffset, log.logStartOffset);
+  const localStart = Math.max(pointer.startOffset, log.logStartOffset);
+  const startOffset = isContinued ? pointer.startOffset : localStart;
   if (log.mayCopy && log.isWhole) {
     // Objects from different cleanings must not be mixed: a tombstone could be gone while its value remains.
     const mustReplace = !isContinued || history.hasCleanedUnuploaded;
     const shouldReplace = history.mayReplace && log.bytesBelow(pointer.endOffset) < pointer.sizeInBytes;
     if (!log.isCleaning && (mustReplace || shouldReplace)) {
-      const segments = [...log.sealedSegments(startOffset)];
+      const segments = [...log.sealedSegments(localStart)];
       const reachesEnd = (segments.at(-1)?.nextOffset ?? -1) >= pointer.endOffset;
-      if (reachesEnd) return { kind: 'replace', segments, startOffset };
+      if (reachesEnd) return { kind: 'replace', segments, startOffset: localStart };
     }
     if (mustReplace) return planTrim(pointer, history);
   }

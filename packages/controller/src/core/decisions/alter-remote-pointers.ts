@@ -15,7 +15,7 @@ import {
 import { ErrorCode, type AlterRemotePointers, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { checkBrokerEpoch } from '../broker-epoch.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
-import { isTiered } from '../tiering-configs.ts';
+import { isTopicTiered } from '../tiering-rules.ts';
 
 type AlterRemotePointersRequest = RequestOf<typeof AlterRemotePointers>;
 type PointerChange = AlterRemotePointersRequest['partitions'][number];
@@ -51,7 +51,7 @@ function checkLeader({ image }: DecisionContext, brokerId: number, change: Point
   if (partition === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   if (change.leaderEpoch !== partition.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
   if (brokerId !== partition.leader) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
-  const isEnabled = isRemoteStorageEnabled(image) && isTiered(image.configs.topic(topic.name));
+  const isEnabled = isRemoteStorageEnabled(image) && isTopicTiered(image, topic.name);
   return isEnabled ? ErrorCode.NONE : ErrorCode.INVALID_CONFIG;
 }
 

@@ -18,7 +18,7 @@ import { checkListElements } from '../metadata-limits.ts';
 import { newPartitionRecord, placementOf } from '../new-partition.ts';
 import { PlacementError } from '../placement.ts';
 import { rejection, type MaybeRejection, type Rejection } from '../rejection.ts';
-import { checkTiering, isTieredByDefault, tieringKey } from '../tiering-configs.ts';
+import { checkTiering, isTieredByDefault, tieringKey } from '../tiering-rules.ts';
 import { checkTopicName, TopicCollisions } from '../topic-names.ts';
 import { checkConfigPolicy, checkPartitionPolicy, checkReplicationPolicy, coordinatorTopics } from '../topic-policy.ts';
 

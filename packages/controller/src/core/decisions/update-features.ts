@@ -14,10 +14,10 @@ import { ErrorCode, type RequestOf, type ResponseInputOf, type UpdateFeatures } 
 import type { Decision, DecisionContext } from '../decision.ts';
 import { hasDuplicates } from '../lists.ts';
 import { topicsOf } from '../partition-changes.ts';
-import { rejection, type Rejection, type MaybeRejection } from '../rejection.ts';
+import { rejection, type MaybeRejection, type Rejection } from '../rejection.ts';
 import { planInternalTiering } from '../remote-storage-feature.ts';
 import { MetadataLevel, metadataLevelOf } from '../supported-features.ts';
-import { isTiered } from '../tiering-configs.ts';
+import { isTopicTiered } from '../tiering-rules.ts';
 import { elrFeature, isElrEnabled } from '../topic-settings.ts';
 import { planElrSafety } from './bootstrap.ts';
 
@@ -125,7 +125,7 @@ function checkRemoteStorageLevel({ image, voterIds = [] }: UpdateFeaturesContext
       ? undefined
       : invalid(`Controller ${unregistered} has not registered. Upgrade and start it.`);
   }
-  const tiered = [...image.topics].find(({ name }) => isTiered(image.configs.topic(name)));
+  const tiered = [...image.topics].find(({ name }) => isTopicTiered(image, name));
   return tiered && invalid(`Topic ${tiered.name} is tiered. First set remote.storage.enable=false on every topic.`);
 }
 

@@ -19,7 +19,11 @@ export interface TopicConfigChange {
   readonly next: ConfigTexts;
 }
 
-export function isTiered(texts: ConfigTexts | undefined): boolean {
+export function isTopicTiered({ configs }: MetadataImage, topic: string): boolean {
+  return isTiered(configs.topic(topic));
+}
+
+function isTiered(texts: ConfigTexts | undefined): boolean {
   return isTrue(texts, tieringKey);
 }
 
