@@ -1,6 +1,7 @@
 /**
  * Performs a rolling upgrade under load, by default from the last commit without transactions to the working tree. No
- * acknowledged record may be lost, groups must resume from their offsets, and transactions must work afterwards.
+ * acknowledged record may be lost, groups must resume from their offsets, and transactions and share groups must
+ * work afterwards.
  *
  * TIDELOG_UPGRADE_FROM selects another commit, or the directory of an installed checkout.
  */
@@ -53,6 +54,23 @@ async function consume(kafka: Kafka, wanted = Infinity): Promise<string[]> {
   return values;
 }
 
+async function shareVersionOf(kafka: Kafka): Promise<number> {
+  return (await kafka.admin.describeFeatures())['share.version']?.level ?? 0;
+}
+
+/** Consumes and accepts records as a member of a share group, until it has seen `wanted` distinct ones. */
+async function consumeShared(kafka: Kafka, wanted: number): Promise<Set<string>> {
+  await kafka.admin.alterConfig({ group: 'workers' }, { 'share.auto.offset.reset': 'earliest' });
+  const values = new Set<string>();
+  await using consumer = kafka.shareConsumer({ group: 'workers', topics: ['orders'] });
+  for await (const message of consumer) {
+    values.add(`${message.partition}:${String(message.value)}`);
+    void message.accept();
+    if (values.size === wanted) break;
+  }
+  return values;
+}
+
 test(`a rolling upgrade from ${from} under load loses no records`, { timeout: testMs }, async () => {
   using checkout = existsSync(join(from, 'package.json')) ? undefined : new Checkout(from);
   const old = checkout?.path ?? resolve(from);
@@ -63,8 +81,11 @@ test(`a rolling upgrade from ${from} under load loses no records`, { timeout: te
   const load = new SteadyWriter({ kafka, topic: 'orders', partitions });
   await expect.poll(() => load.count, { timeout: testMs }).toBeGreaterThan(5000);
   const seen = await consume(kafka, 2000);
+  const hadShareGroups = (await shareVersionOf(kafka)) > 0;
+  const enableShareGroups = (): Promise<void> => kafka.admin.updateFeatures({ 'share.version': 2 });
 
   for (const node of cluster.nodes) {
+    if (!hadShareGroups) await expect(enableShareGroups()).rejects.toMatchObject({ code: 'INVALID_UPDATE_VERSION' });
     expect(await node.signal('SIGTERM')).toBe(0);
     node.runtime = tidelogSource();
     node.configure({ 'admin.listeners': '' });
@@ -73,12 +94,15 @@ test(`a rolling upgrade from ${from} under load loses no records`, { timeout: te
     const before = load.count;
     await expect.poll(() => load.count, { timeout: testMs }).toBeGreaterThan(before + 2000);
   }
+  if (!hadShareGroups) await expect(consumeShared(kafka, 1)).rejects.toMatchObject({ code: 'UNSUPPORTED_VERSION' });
+  await enableShareGroups();
   const count = await load.stop();
   expect(await numbersIn(kafka, 'orders', partitions)).toEqual(numbersBy(partitions, count));
   // The group resumes after its committed offsets, without duplicates or gaps.
   const all = seen.concat(await consume(kafka));
   expect(all).toHaveLength(count);
   expect(new Set(all).size).toBe(count);
+  expect(await consumeShared(kafka, count)).toEqual(new Set(all));
 
   const producer = kafka.producer({ transactionalId: 'copier' });
   await kafka.admin.createTopics({ copies: { partitions } });

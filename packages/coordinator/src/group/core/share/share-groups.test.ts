@@ -231,6 +231,16 @@ test('a topic whose deletion was interrupted is deleted before it is initialized
   expect(plan.stateEpoch).toBeGreaterThan(stateEpoch);
 });
 
+test('a recreated group does not reuse a state epoch, even after a failover', () => {
+  const group = new TestGroup();
+  const alter = { kind: 'alter', offsets: new Map([[topicId, new Map([[0, 0]])]]) } as const;
+  const { stateEpoch } = group.change(alter);
+  group.change({ kind: 'delete', topicIds: null });
+  expect(group.delete()).toBe('NONE');
+  group.harness.failOver();
+  expect(group.change(alter).stateEpoch).toBeGreaterThan(stateEpoch);
+});
+
 test("altering one partition of a new topic leaves the others to the group's reset policy", () => {
   const group = new TestGroup();
   const plan = group.change({ kind: 'alter', offsets: new Map([[topicId, new Map([[1, 7]])]]) });

@@ -14,6 +14,11 @@ export type DescribedShareGroup = ResponseInputOf<typeof ShareGroupDescribe>['gr
 
 export class ShareGroups {
   readonly #host: GroupHost;
+  /**
+   * The highest epoch of a deleted group. New groups start above it, so that a leader cannot mistake the state of a
+   * recreated group for the state that it has cached.
+   */
+  #deletedEpoch = 0;
 
   constructor(host: GroupHost) {
     this.#host = host;
@@ -27,7 +32,7 @@ export class ShareGroups {
   /** Returns undefined if a group of another type has this ID. Even an empty one is not replaced, as in Kafka. */
   getOrCreate(groupId: string, ctx: GroupContext): ShareGroup | undefined {
     if (!this.#isTaken(groupId))
-      this.#host.write({ type: 'shareEpoch', groupId, value: { epoch: 1, metadataHash: 0 } }, ctx);
+      this.#host.write({ type: 'shareEpoch', groupId, value: { epoch: this.#deletedEpoch + 1, metadataHash: 0 } }, ctx);
     return this.get(groupId);
   }
 
@@ -44,8 +49,10 @@ export class ShareGroups {
       if (record.value === null) return;
       timeline.set(groups, groupId, new ShareGroup(groupId, timeline));
     }
-    if (record.type === 'shareEpoch' && record.value === null) timeline.delete(groups, groupId);
-    else must(this.get(groupId)).replay(record);
+    const group = must(this.get(groupId));
+    if (record.type !== 'shareEpoch' || record.value !== null) return group.replay(record);
+    this.#deletedEpoch = Math.max(this.#deletedEpoch, group.groupEpoch);
+    timeline.delete(groups, groupId);
   }
 
   bumpEpoch(group: ShareGroup, ctx: GroupContext): void {
