@@ -346,7 +346,7 @@ const bucketSituations: readonly Situation[] = [
     inflict: ({ bucket }) => {
       bucket.intercept = ({ key }) => Promise.reject(new BucketError('denied', key, 'the token has expired'));
     },
-    expected: [is('bucket-denied', /rejects the requests of node 1: .*the token has expired/, /bucket policy/)],
+    expected: [is('bucket-denied', /rejects the requests of node 1: the token has expired/, /bucket policy/)],
   },
   {
     name: 'a prefix that a restored cluster has taken over',

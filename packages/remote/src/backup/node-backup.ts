@@ -48,10 +48,15 @@ export class NodeBackup {
     this.#stallFile = new StallFile(options);
     this.#context = {
       ...options,
-      onBucketError: (operation, { kind, message, isTransient, isObjectFault }) => {
+      onBucketError: (operation, { kind, key, detail, isTransient, isObjectFault }) => {
         errors.add(1, { operation });
         const advice = isObjectFault ? 'run "tidelog remote verify"' : 'retrying';
-        log.write(isTransient ? 'warn' : 'error', operation, { kind }, `${failures[operation]}: ${message}; ${advice}`);
+        log.write(
+          isTransient ? 'warn' : 'error',
+          operation,
+          { kind, key },
+          `${failures[operation]}: ${detail}; ${advice}`,
+        );
         this.#recordStall();
       },
     };

@@ -119,7 +119,7 @@ export class DeadlineBucket implements Bucket {
     }
   }
 
-  #onError({ kind, message, isObjectFault }: BucketError): void {
+  #onError({ kind, detail: message, isObjectFault }: BucketError): void {
     const since = this.#failure?.since ?? this.#world.clock.wall();
     this.#failure = isObjectFault ? undefined : { kind, message, since };
   }

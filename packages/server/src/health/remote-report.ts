@@ -1,4 +1,4 @@
-/** The part of the health report that describes the bucket, the backup and the tiered partitions that a broker leads. */
+/** Observes the bucket, the backup and the tiered partitions that a broker leads, for the health report. */
 import type { Broker } from '@tidelog/broker';
 import type { RemoteReport } from '@tidelog/operations';
 import type { OwnershipState } from '@tidelog/remote';

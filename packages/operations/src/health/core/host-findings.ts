@@ -73,7 +73,7 @@ const loggedCauses: readonly (readonly [RegExp, Cause | undefined])[] = [
     /^the metadata quorum has no|^fenced a broker|^the certificate of|^the disk is (nearly full|not completing)/,
     undefined,
   ],
-  [/log director(y|ies are) offline/, undefined],
+  [/log director(y|ies are) offline|^cannot (back up|check who owns) .*; retrying$/, undefined],
 ];
 
 /** Returns one finding per message, however many nodes logged it. */
