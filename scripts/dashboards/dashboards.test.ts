@@ -1,8 +1,10 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { grafanaDashboard } from './grafana.ts';
-import { dashboards } from './panels.ts';
+import { dashboards as coreDashboards } from './panels.ts';
+import { remoteDashboard } from './remote-panels.ts';
 
+const dashboards = [...coreDashboards, remoteDashboard];
 const directory = join(import.meta.dirname, '../../deploy/grafana/dashboards');
 
 test.each(dashboards)('the JSON file of dashboard "$name" matches panels.ts (update with vitest -u)', async (one) => {

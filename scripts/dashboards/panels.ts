@@ -3,7 +3,6 @@
  * these definitions.
  */
 import type { Dashboard } from './dashboard.ts';
-import { remoteDashboard } from './remote-panels.ts';
 import { shareGroupsDashboard } from './share-group-panels.ts';
 
 const topic = 'topic=~"$topic",topic!=""';
@@ -405,5 +404,4 @@ export const dashboards: readonly Dashboard[] = [
       },
     ],
   },
-  remoteDashboard,
 ];

@@ -154,16 +154,8 @@ interface Parts {
   readonly disaster: Disaster | undefined;
 }
 
-async function phases({
-  cluster,
-  workload,
-  groups,
-  transactions,
-  shares,
-  nemeses,
-  faultMs,
-  disaster,
-}: Parts): Promise<void> {
+async function phases(parts: Parts): Promise<void> {
+  const { cluster, workload, groups, transactions, shares, nemeses, faultMs, disaster } = parts;
   const historyOf = (name: string) => workload.histories.get(name) ?? groups.histories.get(name);
   const tiering = cluster.settings.tiering ? new TieringChecks(cluster, historyOf) : undefined;
   startWatches(cluster, tiering);
@@ -218,12 +210,16 @@ async function phases({
   const rebalanced = await cluster.runUntil(() => !groups.allOwned(), 2000);
   if (rebalanced) throw new Violation('stable group rebalanced', groups.describe());
   if (cluster.violation !== undefined) return;
+  await verify(parts);
+  await tiering?.check();
+  if (garbage) await tiering?.checkCollected(garbage);
+  await disaster?.restore();
+}
+
+async function verify({ cluster, workload, groups, transactions, shares }: Parts): Promise<void> {
   await workload.check();
   await checkLogs(cluster, new Map([...workload.histories, ...groups.histories]));
   await transactions.check();
   await shares?.check();
   await checkTransactionalReplicas(cluster, [ledgerTopic, copiesTopic, tableTopic, stateTopic, offsetsTopic]);
-  await tiering?.check();
-  if (garbage) await tiering?.checkCollected(garbage);
-  await disaster?.restore();
 }

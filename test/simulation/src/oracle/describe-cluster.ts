@@ -60,5 +60,6 @@ function progressOf({ core }: Replica): string {
 function tiersOf({ log }: Replica): string {
   const remote = log?.tier.remote;
   if (log === undefined || remote === undefined) return '';
-  return `; start ${log.logStartOffset}, local start ${log.localLogStartOffset}, remote ${remote.startOffset}..${remote.endOffset}`;
+  const starts = `start ${log.logStartOffset}, local start ${log.localLogStartOffset}`;
+  return `; ${starts}, remote ${remote.startOffset}..${remote.endOffset}`;
 }

@@ -1,6 +1,7 @@
 /**
  * Simulates the loss of all disks. At a random moment of the run, it copies the bucket. The original cluster continues,
- * so that its final logs show what was committed. A second cluster is then restored from the copy and compared with them.
+ * so that its final logs show what was committed. A second cluster is then restored from the copy, and its logs
+ * are compared with the original ones.
  */
 import type { Replica } from '@tidelog/broker';
 import { must as defined, silentLogger, type Millis, type SeededRandom } from '@tidelog/core';
@@ -48,7 +49,7 @@ export class Disaster {
     repeat(cluster, () => this.#poll(), sampleIntervalMs);
   }
 
-  /** Waits until the healed cluster has a recent recovery point under load. If the disks are not lost yet, they are now. */
+  /** Waits for a recent recovery point under load, and then copies the bucket if that has not happened yet. */
   async awaitBackup(): Promise<void> {
     const { scheduler } = this.#cluster;
     const isRecent = (): boolean => scheduler.now - this.#recoveryPoint.time < 2 * tailIntervalMs + sampleIntervalMs;

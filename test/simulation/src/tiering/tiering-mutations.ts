@@ -1,4 +1,4 @@
-/** Bugs that are injected on purpose (mutations) into runs with tiering. tiering.test.ts checks that each is detected. */
+/** Bugs that are injected on purpose (mutations) into runs with tiering. tiering.test.ts runs them. */
 import { Chunks } from '@tidelog/core';
 import { PartitionLog, type SealedSegment } from '@tidelog/log';
 import { DeadlineBucket, Manifests, Stamps, tailsPrefix } from '@tidelog/remote';
