@@ -11,6 +11,10 @@ test('all ports are published only on the loopback address', () => {
   expect(ports.filter((port) => !port.startsWith('127.0.0.1:'))).toEqual([]);
 });
 
+test('the object store, which has default credentials, publishes no port', () => {
+  expect(readFileSync(new URL('../docker-compose.tiered.yml', import.meta.url), 'utf8')).not.toContain('ports:');
+});
+
 test('the admin token has no fixed default', () => {
   expect(compose.match(/KAFKA_ADMIN_TOKEN:.*/g)).toEqual(['KAFKA_ADMIN_TOKEN: ${ADMIN_TOKEN:-}']);
 });

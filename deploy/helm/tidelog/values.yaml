@@ -25,6 +25,29 @@ storage:
   # By default, the cluster's default storage class is used.
   className: ''
 
+# Tiered storage and continuous backup in an S3-compatible bucket.
+remoteStorage:
+  # s3://<bucket>/<prefix>. Every cluster needs its own prefix.
+  url: ''
+  # The URL of a store other than Amazon S3.
+  endpoint: ''
+  region: ''
+  # A secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Omit it to use the service account's role.
+  secretName: ''
+  restore:
+    # Restores the cluster from this generation of the backup before the nodes start. Requires empty volumes.
+    # "tidelog remote verify" shows the generation. A restore raises it, so it happens only once.
+    generation: null
+    # For a drill: the restored cluster reads the bucket and never writes to it.
+    readOnly: false
+
+serviceAccount:
+  # Creates a service account for the pods, for example for IRSA or EKS Pod Identity.
+  create: false
+  # By default, the name of the release if `create` is true, and otherwise the namespace's default account.
+  name: ''
+  annotations: {}
+
 # The nodes derive their buffer budgets from the memory limit.
 resources:
   requests:

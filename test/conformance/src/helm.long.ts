@@ -58,8 +58,19 @@ const mutualTls = {
   podSecurityContext: { runAsUser: null, runAsGroup: null, fsGroup: null },
 };
 
+const restoring = {
+  remoteStorage: {
+    url: 's3://bucket/prefix',
+    endpoint: 'https://s3.example.com',
+    secretName: 'credentials',
+    restore: { generation: 1, readOnly: true },
+  },
+  serviceAccount: { create: true, annotations: { 'eks.amazonaws.com/role-arn': 'arn' } },
+};
+
 test.each([
   ['the defaults', {}],
+  ['a restore from a bucket', restoring],
   ['all features', secured],
   ['a single node with mutual TLS', mutualTls],
   [
@@ -111,6 +122,7 @@ test.each([
   [{ external: { enabled: true, type: 'NodePort' } }, 'requires authentication'],
   [{ sasl: { secretName: 'users' }, external: { enabled: true } }, 'requires external.hosts'],
   [{ authorization: { enabled: true } }, 'requires sasl.secretName'],
+  [{ remoteStorage: { restore: { generation: 1 } } }, 'requires remoteStorage.url'],
   [{ tls: { misspelled: 'secret' } }, 'misspelled'],
 ])('the chart rejects the values %j', async (values, message) => {
   await expect(render(values)).rejects.toThrow(message);
@@ -121,6 +133,21 @@ test('adding brokers does not restart the existing pods or change their settings
   const find = (manifests: Manifest[], kind: string): Manifest => must(manifests.find((one) => one.kind === kind));
   expect(find(five, 'StatefulSet').spec).toEqual({ ...find(three, 'StatefulSet').spec, replicas: 5 });
   expect(find(five, 'ConfigMap').data).toMatchObject(must(find(three, 'ConfigMap').data));
+});
+
+test('the restore and the node get the settings and credentials of the bucket', async () => {
+  const manifests = await render(restoring);
+  const envFrom = [{ secretRef: { name: 'credentials' } }];
+  expect(manifests.find(({ kind }) => kind === 'StatefulSet')?.spec?.template?.spec).toMatchObject({
+    serviceAccountName: 'tidelog',
+    initContainers: [
+      { envFrom, args: expect.arrayContaining(['restore', '--brokers=0,1,2', '--from-generation=1', '--read-only']) },
+    ],
+    containers: [{ envFrom }],
+  });
+  expect(manifests.find(({ kind }) => kind === 'ConfigMap')?.data?.['tidelog-0.properties']).toContain(
+    'remote.storage.endpoint=https://s3.example.com\nremote.storage.url=s3://bucket/prefix\n',
+  );
 });
 
 async function startAll(pods: StatefulSetPods, ordinals: readonly number[]): Promise<void> {

@@ -37,6 +37,10 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- $controllers }}
 {{- end }}
 
+{{- define "tidelog.serviceAccount" -}}
+{{ .Values.serviceAccount.name | default (ternary (include "tidelog.name" .) "" .Values.serviceAccount.create) }}
+{{- end }}
+
 {{- define "tidelog.protocol" -}}
 {{ if .Values.sasl.secretName }}SASL_{{ end }}{{ if .Values.tls.secretName }}SSL{{ else }}PLAINTEXT{{ end }}
 {{- end }}

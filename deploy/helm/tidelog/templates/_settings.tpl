@@ -50,6 +50,10 @@ cluster forms only if all voters are empty (see "First start" in docs/deployment
 {{- $_ := set $managed "super.users" (prepend .Values.authorization.superUsers (printf "User:%s" $sasl.nodeUser) | join ";") }}
 {{- end }}
 
+{{- range $name, $value := pick .Values.remoteStorage "url" "endpoint" "region" }}
+{{- if $value }}{{ $_ := set $managed (printf "remote.storage.%s" $name) $value }}{{ end }}
+{{- end }}
+
 {{- $isSingle := eq (int .Values.replicas) 1 }}
 {{- $settings := dict
   "default.replication.factor" (ternary 1 3 $isSingle)

@@ -21,6 +21,10 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
+      {{- with include "tidelog.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
+      # The nodes do not use the Kubernetes API. IRSA and EKS Pod Identity mount a token of their own.
       automountServiceAccountToken: false
       # A Service whose name starts with "kafka" would otherwise define KAFKA_* variables.
       enableServiceLinks: false
@@ -37,20 +41,25 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{- include "tidelog.selector" . | nindent 14 }}
+      {{- if .Values.remoteStorage.restore.generation }}
+      {{- if not .Values.remoteStorage.url }}{{ fail "remoteStorage.restore.generation requires remoteStorage.url" }}{{ end }}
+      # The command restores on the first controller only, and only once.
+      initContainers:
+        - name: restore
+          args:
+            - restore
+            - --config=/etc/tidelog/config/$(POD_NAME).properties
+            - --brokers={{ until (int .Values.replicas) | join "," }}
+            - --from-generation={{ .Values.remoteStorage.restore.generation }}
+            {{- if .Values.remoteStorage.restore.readOnly }}
+            - --read-only
+            {{- end }}
+          {{- include "tidelog.container" . | nindent 10 }}
+      {{- end }}
       containers:
         - name: tidelog
-          image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
-          command: [tidelog]
           args: [server, '/etc/tidelog/config/$(POD_NAME).properties']
-          env:
-            - name: POD_NAME
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            - name: HOST_IP
-              valueFrom: { fieldRef: { fieldPath: status.hostIP } }
-            {{- with .Values.env }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+          {{- include "tidelog.container" . | nindent 10 }}
           ports:
             - { name: internal, containerPort: 9091 }
             - { name: client, containerPort: 9092 }
@@ -73,18 +82,6 @@ spec:
             httpGet: { path: /readyz, port: http }
             periodSeconds: 2
             timeoutSeconds: 2
-          resources: {{- toYaml .Values.resources | nindent 12 }}
-          securityContext: {{- toYaml .Values.securityContext | nindent 12 }}
-          volumeMounts:
-            - { name: data, mountPath: /var/lib/kafka/data }
-            - { name: tmp, mountPath: /tmp }
-            - { name: config, mountPath: /etc/tidelog/config, readOnly: true }
-            {{- if .Values.tls.secretName }}
-            - { name: tls, mountPath: /etc/tidelog/tls, readOnly: true }
-            {{- end }}
-            {{- if .Values.sasl.secretName }}
-            - { name: sasl, mountPath: /etc/tidelog/sasl, readOnly: true }
-            {{- end }}
       volumes:
         # Holds the compile cache, which shortens restarts.
         - name: tmp
