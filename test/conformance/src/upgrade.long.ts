@@ -5,34 +5,17 @@
  *
  * TIDELOG_UPGRADE_FROM selects another commit, or the directory of an installed checkout.
  */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { spawnSync } from 'node:child_process';
 import { Kafka } from '@tidelog/client';
-import { repositoryRoot, tidelogSource } from '@tidelog/harness';
+import { tidelogSource } from '@tidelog/harness';
 import { expect, test } from 'vitest';
+import { Checkout } from './support/checkout.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { numbersBy, numbersIn, SteadyWriter } from './support/steady-writer.ts';
 
 const from = process.env['TIDELOG_UPGRADE_FROM'] ?? '6ff44ad';
 const partitions = 6;
 const testMs = 3_600_000;
-
-/** A temporary git worktree of a commit, with its dependencies installed. */
-class Checkout implements Disposable {
-  readonly path: string = join(mkdtempSync(join(tmpdir(), 'tidelog-upgrade-')), 'tidelog');
-
-  constructor(commit: string) {
-    execFileSync('git', ['-C', repositoryRoot, 'worktree', 'add', '--quiet', '--detach', this.path, commit]);
-    execFileSync(process.execPath, ['scripts/run.mjs', 'tidelog', '--version'], { cwd: this.path });
-  }
-
-  [Symbol.dispose](): void {
-    execFileSync('git', ['-C', repositoryRoot, 'worktree', 'remove', '--force', this.path]);
-    rmSync(join(this.path, '..'), { recursive: true, force: true });
-  }
-}
 
 /**
  * Returns true if the checked-out version supports the `admin.listeners` setting. Versions without the web console
@@ -72,8 +55,8 @@ async function consumeShared(kafka: Kafka, wanted: number): Promise<Set<string>>
 }
 
 test(`a rolling upgrade from ${from} under load loses no records`, { timeout: testMs }, async () => {
-  using checkout = existsSync(join(from, 'package.json')) ? undefined : new Checkout(from);
-  const old = checkout?.path ?? resolve(from);
+  using checkout = new Checkout(from);
+  const old = checkout.path;
   const settings = { 'min.insync.replicas': 2, 'admin.listeners': supportsAdminListeners(old) ? '' : undefined };
   await using cluster = await startCluster({ brokers: 3, settings, runtime: tidelogSource(old) });
   await using kafka = new Kafka(cluster.bootstrap);
