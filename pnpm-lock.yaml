@@ -110,6 +110,9 @@ importers:
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../packages/protocol
+      '@tidelog/remote':
+        specifier: workspace:*
+        version: link:../packages/remote
       '@tidelog/security':
         specifier: workspace:*
         version: link:../packages/security

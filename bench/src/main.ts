@@ -31,6 +31,7 @@ import { tail } from './benchmarks/tail.ts';
 import { takeover } from './benchmarks/takeover.ts';
 import { fetchThroughput, produceThroughput } from './benchmarks/throughput.ts';
 import { tieredProduce } from './benchmarks/tiered-produce.ts';
+import { tieredStorage } from './benchmarks/tiered-storage.ts';
 import { tls } from './benchmarks/tls.ts';
 import { transactionalIds } from './benchmarks/transactional-ids.ts';
 import { transactions } from './benchmarks/transactions.ts';
@@ -64,6 +65,7 @@ const benchmarks: readonly Benchmark[] = [
   takeover,
   groups,
   compaction,
+  tieredStorage,
   offsetsReload,
   scrapes,
   consolePage,

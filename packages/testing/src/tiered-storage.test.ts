@@ -61,6 +61,20 @@ test('the admin client looks up offsets in the bucket, and ignores deleted recor
   expect(await lookUp()).toEqual([1, 2, 2, 3, 4]);
 });
 
+test('a share group finds its start by time in the bucket, and gets a released record again', async () => {
+  const records = [{ value: 'old', timestamp: 1000 }, { value: 'a' }, { value: 'b' }];
+  await cluster.createTopics({ jobs: { config, records } });
+  await untilRemote('jobs', 3);
+  await kafka.admin.alterConfig({ group: 'workers' }, { 'share.auto.offset.reset': 'by_duration:P1D' });
+  await using consumer = kafka.shareConsumer({ group: 'workers', topics: ['jobs'] });
+  const values: string[] = [];
+  for await (const message of consumer) {
+    if (values.push(String(message.value)) === 1) await message.release();
+    if (values.length === 3) break;
+  }
+  expect(values.toSorted()).toEqual(['a', 'a', 'b']);
+});
+
 test('a node does not start if its bucket is missing', async () => {
   const settings = { 'remote.storage.url': 'file:///not/mounted/bucket' };
   await expect(createCluster({ settings })).rejects.toThrow(/cannot use remote.storage.url .* does not exist/);
