@@ -112,7 +112,8 @@ async function lookUp(
   const version = context.apiVersion;
   const unknown = version >= offsetNotAvailableSince ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE;
   const upTo = replica.endOf(bound);
-  const timeoutMs = (): number => (request.timeoutMs > 0 ? request.timeoutMs : remoteReads.lookupTimeoutMs);
+  const timeoutMs = (): number =>
+    Math.min(request.timeoutMs > 0 ? request.timeoutMs : Infinity, remoteReads.lookupTimeoutMs);
   // The disk is searched first, so that a segment that is deleted meanwhile is then found in the bucket.
   switch (requested.timestamp) {
     case latest:

@@ -27,6 +27,8 @@ test('the offsets, delete-records and log-dirs commands report and change the st
   expect(await printed(addOffsets, 'offsets', 'orders:0', '--time', '1970-01-01T00:00:02Z')).toEqual(['orders:0:1']);
   // As in kafka-get-offsets, the offset is empty if no record is at or after the timestamp.
   expect(await printed(addOffsets, 'offsets', 'orders:0', '--time', '9000')).toEqual(['orders:0:']);
+  expect(await printed(addOffsets, 'offsets', 'orders:0', '--time', 'earliest-local')).toEqual(['orders:0:0']);
+  expect(await printed(addOffsets, 'offsets', 'orders:0', '--time', 'latest-tiered')).toEqual(['orders:0:']);
   expect(await printed(addOffsets, 'offsets', 'orders', '--partitions', '1,7')).toEqual(['orders:1:0']);
   const unknownPartition = printed(addOffsets, 'offsets', 'orders', '--partitions', '7');
   await expect(unknownPartition).rejects.toThrow('partition 7 does not exist');

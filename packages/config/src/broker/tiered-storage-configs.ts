@@ -71,7 +71,7 @@ export const tieredStorageConfigs = {
   'remote.list.offsets.request.timeout.ms': long(30_000, {
     min: 1,
     update: 'cluster-wide',
-    doc: 'Time that a timestamp lookup waits for the bucket, unless the request has its own timeout.',
+    doc: 'Maximum time that a timestamp lookup waits for the bucket. A request can set a shorter timeout.',
   }),
   'remote.log.index.file.cache.total.size.bytes': long(1_073_741_824, {
     min: 1,

@@ -25,8 +25,10 @@ export interface BucketFailure {
 }
 
 export const requestTimeoutMs: Millis = 30_000;
-/** A download may be as slow as 256 KiB/s, on top of the request timeout. */
+/** A transfer may be as slow as 256 KiB/s, on top of the request timeout. */
 const minBytesPerMs = (256 * 1024) / 1000;
+/** The part of a streamed body that may still be in socket buffers when its source ends. */
+const maxBufferedBytes = 8 * 1024 * 1024;
 
 interface Request {
   readonly signal: AbortSignal;
@@ -140,7 +142,7 @@ function withProgress(body: ObjectBody, request: Request): ObjectBody {
           request.suspend();
         }
       } finally {
-        request.extend(body.size);
+        request.extend(Math.min(body.size, maxBufferedBytes));
       }
     },
   };

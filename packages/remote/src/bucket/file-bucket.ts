@@ -2,7 +2,7 @@
  * A bucket in a directory, for `file:` URLs. Each object is a file at its key. An upload is written to `.uploads/`,
  * synced and renamed, so that readers in any process see either the whole object or none.
  */
-import { dirname, join } from 'node:path';
+import { dirname, join, normalize } from 'node:path';
 import {
   BucketError,
   DiskError,
@@ -32,7 +32,7 @@ export class FileBucket implements Bucket {
   constructor(world: Pick<World, 'clock' | 'disk' | 'random'>, root: string, { pageSize = 1000 } = {}) {
     this.#world = world;
     this.#disk = world.disk;
-    this.#root = root;
+    this.#root = normalize(root);
     this.#pageSize = pageSize;
   }
 

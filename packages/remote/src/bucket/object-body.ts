@@ -5,7 +5,10 @@ import { Chunks, type ObjectBody } from '@tidelog/core';
 const partBytes = 1024 * 1024;
 
 export async function* partsOf(body: ObjectBody, purpose?: 'checksum'): AsyncGenerator<Chunks> {
-  if (!(body instanceof Chunks)) return yield* body.read(purpose);
+  if (!(body instanceof Chunks)) {
+    yield* body.read(purpose);
+    return;
+  }
   for (let at = 0; at < body.byteLength; at += partBytes) {
     yield body.slice(at, Math.min(at + partBytes, body.byteLength));
   }

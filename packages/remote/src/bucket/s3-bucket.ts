@@ -108,14 +108,14 @@ export class S3Bucket implements Bucket {
 
   async list(prefix: string, { after = '', signal }: ListOptions = {}): Promise<ObjectPage> {
     try {
-      const page = await this.#listPages(prefix, { after, signal, isComplete: false });
+      const page = await this.#listPages(prefix, { after, signal });
       const dependsOnOrder = page.objects.length > 0 && (page.hasMore || after !== '');
       if (!dependsOnOrder) return page;
       // Tidelog's keys sort before a tilde, so a store that returns one of them does not list by key.
-      const probe = { after: `${prefix}~`, signal, isComplete: false };
+      const probe = { after: `${prefix}~`, signal };
       this.#listsInOrder ??= (await this.#listPages(prefix, probe)).objects.every(({ key }) => key > probe.after);
       if (this.#listsInOrder) return page;
-      const { objects } = await this.#listPages(prefix, { signal, isComplete: true });
+      const { objects } = await this.#listPages(prefix, { signal, minObjects: Infinity });
       return { objects: objects.filter(({ key }) => key > after), hasMore: false };
     } catch (error) {
       throw toBucketError(prefix, error);
@@ -135,9 +135,9 @@ export class S3Bucket implements Bucket {
     this.#client.destroy();
   }
 
-  /** Returns all objects, or the first page that has any: a versioned bucket may have pages of delete markers. */
-  async #listPages(prefix: string, options: ListOptions & { readonly isComplete: boolean }): Promise<ObjectPage> {
-    const { after, signal, isComplete } = options;
+  /** Reads pages until it has `minObjects` objects. A versioned bucket may have pages of only delete markers. */
+  async #listPages(prefix: string, options: ListOptions & { readonly minObjects?: number }): Promise<ObjectPage> {
+    const { after, signal, minObjects = 1 } = options;
     const { bucket: Bucket, prefix: root, pageSize: MaxKeys = 1000 } = this.#options;
     const query = { Bucket, MaxKeys, Prefix: root + prefix, StartAfter: after ? root + after : undefined };
     const sizes = new Map<string, number>();
@@ -146,7 +146,7 @@ export class S3Bucket implements Bucket {
       const page = await this.#client.send(new ListObjectsV2Command({ ...query, ContinuationToken }), abortOn(signal));
       for (const { Key = '', Size = 0 } of page.Contents ?? []) sizes.set(Key.slice(root.length), Size);
       ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
-    } while (ContinuationToken !== undefined && (isComplete || sizes.size === 0));
+    } while (ContinuationToken !== undefined && sizes.size < minObjects);
     const objects = Array.from(sizes, ([key, size]) => ({ key, size })).sort((a, b) => (a.key < b.key ? -1 : 1));
     return { objects, hasMore: ContinuationToken !== undefined };
   }

@@ -3,7 +3,7 @@
  * are read twice: once to build the footer, and once to send them.
  */
 import { BucketError, Chunks, crc32c, type Bucket } from '@tidelog/core';
-import { batchesOf, verifyCrc } from '@tidelog/protocol';
+import { BatchScan } from '@tidelog/log';
 import {
   footerFormat,
   maxChunkBytes,
@@ -28,7 +28,7 @@ export interface SegmentUpload extends Pick<RemoteSegment, 'key' | 'baseOffset' 
 export async function writeSegment(bucket: Bucket, upload: SegmentUpload): Promise<RemoteSegment> {
   const { key, baseOffset, nextOffset, appendedAt, aborted } = upload;
   const index = new ChunkIndexer(upload);
-  for await (const part of upload.batches('checksum')) index.add(part);
+  for await (const part of upload.batches('checksum')) index.add(part.toBuffer());
   const { chunks, size: dataBytes } = index;
   const footer = footerFormat.encode({ baseOffset, nextOffset, chunks, aborted });
   const snapshot = snapshotFormat.encode({ snapshot: upload.producerSnapshot });
@@ -71,36 +71,34 @@ class ChunkIndexer {
     this.#upload = upload;
   }
 
-  add(part: Chunks): void {
+  add(batches: Buffer): void {
     const { key, baseOffset, nextOffset } = this.#upload;
+    const scan = new BatchScan(batches);
     let chunk = this.chunks.at(-1);
-    // The bytes of `part` in [start, end) belong to `chunk` and are not yet in its checksum.
+    // The batches from this position on belong to `chunk` and are not yet in its checksum.
     let start = 0;
-    let end = 0;
-    for (const { header, bytes } of batchesOf(part)) {
+    for (; scan.readHeader() && scan.isComplete; scan.skip()) {
       const expected = chunk?.nextOffset ?? baseOffset;
-      if (header.baseOffset < expected || header.nextOffset > nextOffset) {
+      if (scan.baseOffset < expected || scan.lastOffset >= nextOffset) {
         const range = `${expected} to ${nextOffset - 1}`;
-        throw invalidSource(key, `the batch at offset ${header.baseOffset} is outside the offsets ${range}`);
+        throw invalidSource(key, `the batch at offset ${scan.baseOffset} is outside the offsets ${range}`);
       }
-      if (!verifyCrc(bytes, 0, header)) {
-        throw invalidSource(key, `the batch at offset ${header.baseOffset} has an invalid CRC`);
-      }
-      if (chunk === undefined || chunk.size + header.sizeInBytes > maxChunkBytes) {
-        if (chunk !== undefined) chunk.crc = continueCrc(chunk.crc, part.slice(start, end));
-        start = end;
-        chunk = { nextOffset: 0, position: this.size + end, size: 0, maxTimestamp: -1, crc: 0 };
+      if (!scan.hasValidCrc) throw invalidSource(key, `the batch at offset ${scan.baseOffset} has an invalid CRC`);
+      if (chunk === undefined || chunk.size + scan.sizeInBytes > maxChunkBytes) {
+        if (chunk !== undefined) chunk.crc = crc32c(batches.subarray(start, scan.at), chunk.crc);
+        start = scan.at;
+        chunk = { nextOffset: 0, position: this.size + start, size: 0, maxTimestamp: -1, crc: 0 };
         this.chunks.push(chunk);
       }
-      chunk.nextOffset = header.nextOffset;
-      chunk.size += header.sizeInBytes;
-      chunk.maxTimestamp = Math.max(chunk.maxTimestamp, header.maxTimestamp);
-      end += header.sizeInBytes;
+      chunk.nextOffset = scan.lastOffset + 1;
+      chunk.size += scan.sizeInBytes;
+      chunk.maxTimestamp = Math.max(chunk.maxTimestamp, scan.maxTimestamp);
     }
-    if (end !== part.byteLength) throw invalidSource(key, `the batch at position ${this.size + end} is incomplete`);
-    if (chunk !== undefined) chunk.crc = continueCrc(chunk.crc, part.slice(start, end));
-    this.size += end;
-    this.crc = continueCrc(this.crc, part);
+    if (scan.at < batches.length)
+      throw invalidSource(key, `the batch at position ${this.size + scan.at} is incomplete`);
+    if (chunk !== undefined) chunk.crc = crc32c(batches.subarray(start), chunk.crc);
+    this.size += batches.length;
+    this.crc = crc32c(batches, this.crc);
   }
 }
 

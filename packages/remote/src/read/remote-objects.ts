@@ -57,6 +57,11 @@ export class RemoteObjects {
     maxWeight: 256 * 1024,
     weigh: ({ chunks, aborted }) => 8 + chunks.length + aborted.length,
   });
+  /**
+   * The segment that was last read through each manifest. A consumer of many long partitions would otherwise need more
+   * manifests than their cache holds, and download them again for every chunk.
+   */
+  readonly #currentSegments = new ObjectCache<RemoteSegment>({ maxWeight: 16 * 1024, weigh: () => 1 });
 
   constructor({ world, deadlines, bucket, manifests, cacheBytes, maxBytesPerSecond }: RemoteObjectsOptions) {
     this.cache = new ChunkCache(cacheBytes, world.clock, deadlines);
@@ -83,11 +88,20 @@ export class RemoteObjects {
 
   /** Yields the matching segments in order. A Miss stands for a page or the manifest. */
   *segments(filter: ChunkFilter, context: ReadContext): Generator<RemoteSegment | Miss> {
-    const { from, upTo, timestamp = -Infinity } = filter;
+    const { upTo, timestamp = -Infinity } = filter;
+    let { from } = filter;
     const matches = (part: Bounds): boolean =>
       part.nextOffset > from && part.baseOffset < upTo && part.maxTimestamp >= timestamp;
+    const current = this.#currentSegments.peek(context.log.manifest);
+    if (current !== undefined && current.baseOffset <= from && matches(current)) {
+      yield current;
+      from = current.nextOffset;
+    }
     const manifest = this.manifest(context);
-    if (manifest instanceof Miss) return yield manifest;
+    if (manifest instanceof Miss) {
+      yield manifest;
+      return;
+    }
     for (const page of manifest.pages) {
       const segments = matches(page) ? this.page(page, context) : [];
       if (segments instanceof Miss) yield segments;
@@ -100,9 +114,15 @@ export class RemoteObjects {
   *chunks(filter: ChunkFilter, context: ReadContext): Generator<ChunkRef | Miss> {
     const { from, upTo, timestamp = -Infinity } = filter;
     for (const segment of this.segments(filter, context)) {
-      const footer = segment instanceof Miss ? segment : this.footer(segment, context);
-      if (segment instanceof Miss || footer instanceof Miss) {
-        yield footer as Miss;
+      if (segment instanceof Miss) {
+        yield segment;
+        continue;
+      }
+      const isBeingRead = context.waiter !== undefined && segment.baseOffset <= from;
+      if (isBeingRead) this.#currentSegments.add(context.log.manifest, segment);
+      const footer = this.footer(segment, context);
+      if (footer instanceof Miss) {
+        yield footer;
         continue;
       }
       for (const chunk of footer.chunks) {

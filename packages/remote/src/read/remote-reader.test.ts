@@ -1,7 +1,7 @@
-import { BucketError, Chunks, Deadlines, must } from '@tidelog/core';
+import { BucketError, Deadlines, must } from '@tidelog/core';
 import type { ReadOptions } from '@tidelog/log';
 import { batchesOf } from '@tidelog/protocol';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { TestWorld } from '../../../log/src/testing/test-world.ts';
 import type { RemoteSegment } from '../format/segment-format.ts';
 import { Manifests } from '../manifests.ts';
@@ -18,6 +18,7 @@ const chunkValueBytes = 1_000_000;
 class Fixture {
   readonly world = new TestWorld();
   readonly bucket = new MemoryBucket();
+  readonly manifests = new Manifests(this.bucket);
   readonly failures: BucketError[] = [];
   readonly reader: RemoteReader;
   segments: readonly RemoteSegment[] = [];
@@ -26,7 +27,7 @@ class Fixture {
 
   constructor(cacheBytes = 64 * mebibyte) {
     const { world, bucket } = this;
-    const options = { world, bucket, cacheBytes, deadlines: new Deadlines(world), manifests: new Manifests(bucket) };
+    const options = { world, bucket, cacheBytes, deadlines: new Deadlines(world), manifests: this.manifests };
     this.reader = new RemoteReader({ ...options, maxBytesPerSecond: () => this.maxBytesPerSecond });
   }
 
@@ -154,6 +155,14 @@ test('readers that have left release their memory and their place in the queue',
   expect(fixture.downloads).toHaveLength(3);
 });
 
+test('a reader continues in its segment after the manifest has been evicted', async () => {
+  const fixture = await new Fixture().commitEven(2, 2, chunkValueBytes);
+  await fixture.read(0);
+  await fixture.world.settle();
+  vi.spyOn(fixture.manifests, 'peek').mockReturnValue(undefined);
+  expect(fixture.tryRead(1)).not.toBeInstanceOf(Miss);
+});
+
 test('a batch that is larger than the cache is served', async () => {
   const fixture = await new Fixture(mebibyte).commitEven(1, 2, 2 * chunkValueBytes);
   expect([await fixture.read(0), await fixture.read(1)]).toEqual([[0], [1]]);
@@ -200,7 +209,7 @@ test('the quota spaces out downloads, and a raised quota applies to those that w
 test('timestamp lookups agree with a scan for every start offset, also if timestamps are out of order', async () => {
   const fixture = new Fixture();
   const timestamps = [5, 90, 7, 30, 80, 20, 80, 10, 70, 15, 60, 40, 3, 50, 2, 1];
-  const batches: Chunks[] = timestamps.map((timestamp, offset) => batchAt(offset, { timestamp }));
+  const batches = timestamps.map((timestamp, offset) => batchAt(offset, { timestamp }));
   const starts = [0, 2, 4, 6, 8, 10, 12, 14];
   await fixture.commit(...starts.map((at) => uploadSegment(fixture.bucket, [at, at + 2], batches.slice(at, at + 2))));
   for (let from = 0; from < timestamps.length; from++) {

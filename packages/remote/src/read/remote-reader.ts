@@ -49,9 +49,11 @@ export class RemoteReader {
     let isSequential = false;
     let [size, next] = [0, offset];
     for (const ref of this.#objects.chunks({ from: offset, upTo }, context)) {
-      const content = ref instanceof Miss ? ref : this.#objects.content(ref, context);
-      if (ref instanceof Miss || content instanceof Miss) {
-        if (first === undefined) return content as Miss;
+      // The loop ends with its first object, so only the first item can lack its index.
+      if (ref instanceof Miss) return ref;
+      const content = this.#objects.content(ref, context);
+      if (content instanceof Miss) {
+        if (first === undefined) return content;
         break;
       }
       first ??= ref;
@@ -63,8 +65,8 @@ export class RemoteReader {
       if (nextOffset >= upTo && size === 0) return undefined;
       next = Math.max(next, nextOffset);
       if (next >= Math.min(ref.chunk.nextOffset, upTo)) this.#objects.onConsumed(ref);
-      if (next < ref.chunk.nextOffset || ref.chunk === ref.footer.chunks.at(-1) || maxBytes - size < minSharedBytes)
-        break;
+      const isFull = next < ref.chunk.nextOffset || maxBytes - size < minSharedBytes;
+      if (isFull || ref.chunk === ref.footer.chunks.at(-1)) break;
     }
     if (first === undefined) return undefined;
     if (size > 0) this.#readAhead({ from: next, upTo }, { log: context.log, waiter: undefined }, { isSequential });
