@@ -509,9 +509,6 @@ importers:
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../protocol
-      fauxqs:
-        specifier: 2.8.0
-        version: 2.8.0(typescript@7.0.2)
 
   packages/security:
     dependencies:
@@ -691,6 +688,9 @@ importers:
       axe-core:
         specifier: 4.14.1
         version: 4.14.1
+      fauxqs:
+        specifier: 2.8.0
+        version: 2.8.0(typescript@7.0.2)
       jest:
         specifier: 30.5.2
         version: 30.5.2(@types/node@26.6.6)(supports-color@8.1.1)

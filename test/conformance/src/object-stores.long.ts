@@ -2,9 +2,8 @@
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { findObjectStore, ObjectStore } from '@tidelog/harness';
 import { checkBucket, openBucket } from '@tidelog/remote';
+import { S3Bucket, testBucketContract } from '@tidelog/remote/testing';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { S3Bucket } from '../../../packages/remote/src/bucket/s3-bucket.ts';
-import { testBucketContract } from '../../../packages/remote/src/testing/bucket-contract.ts';
 
 const world = createNodeWorld();
 
