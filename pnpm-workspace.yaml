@@ -8,6 +8,7 @@ allowBuilds:
   node: true
   protobufjs: false
   esbuild: false
+  msgpackr-extract: false
   '@parcel/watcher': false
 onlyBuiltDependencies:
   - node

@@ -23,6 +23,7 @@ import { kafkaClients } from './benchmarks/kafka-clients.ts';
 import { kafkaJs } from './benchmarks/kafkajs.ts';
 import { manyPartitions } from './benchmarks/many-partitions.ts';
 import { offsetsReload } from './benchmarks/offsets-reload.ts';
+import { queues } from './benchmarks/queues.ts';
 import { quotas } from './benchmarks/quotas.ts';
 import { replication } from './benchmarks/replication.ts';
 import { scrapes } from './benchmarks/scrapes.ts';
@@ -64,6 +65,7 @@ const benchmarks: readonly Benchmark[] = [
   failover,
   takeover,
   groups,
+  queues,
   compaction,
   tieredStorage,
   offsetsReload,

@@ -2,7 +2,7 @@
  * Adds 200,000 jobs to a queue with three replicas while worker processes are killed 30 times and brokers 10 times.
  * Some jobs are delayed, some fail, and one kills every worker that runs it. Every job must end up completed or dead.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, type DeadJob, type Queue } from '@tidelog/client';
@@ -17,6 +17,8 @@ import { pollOptions } from './support/timeouts.ts';
 const rounds = 40;
 const jobsPerRound = 5000;
 const delayMs = 500;
+/** The length of each line that the workers write. */
+const lineBytes = 7;
 
 function behaviorOf(number: number): TestJob['behavior'] {
   if (number === 12_345) return 'killsWorker';
@@ -55,7 +57,7 @@ test('every job is completed or dead while workers and brokers are killed', { ti
   for (let round = 0; round < rounds; round++) {
     const adding = addRound(queue, round);
     const progress = (round + 0.1 + random.next() / 2) * jobsPerRound;
-    await expect.poll(() => completed().length, pollOptions).toBeGreaterThan(progress);
+    await expect.poll(() => statSync(file).size / lineBytes, pollOptions).toBeGreaterThan(progress);
     if (round % 4 < 3) must(workers[round % 4]).kill();
     else {
       // Alternate between the leader of the jobs and any broker, which may hold a coordinator or the delayed jobs.
@@ -78,7 +80,7 @@ test('every job is completed or dead while workers and brokers are killed', { ti
   };
   await expect.poll(() => queue.counts(), { ...pollOptions, interval: 1000 }).toMatchObject({ pending: 0, delayed: 0 });
   await expect.poll(unfinished, { ...pollOptions, interval: 1000 }).toEqual([]);
-  expect(completed()).not.toContain('early');
+  expect(completed()).not.toContain(' early');
   // Other jobs are interrupted together with the one that kills its worker, but the broker must isolate that one.
   const deadNumbers = new Set(dead.map(({ value }) => value?.number));
   expect(deadNumbers).toEqual(new Set(all.filter((number) => /^(failsAlways|killsWorker)$/.test(behaviorOf(number)))));

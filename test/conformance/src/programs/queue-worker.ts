@@ -20,7 +20,7 @@ const worker = queue.work(
     if (behavior === 'killsWorker') process.kill(process.pid, 'SIGKILL');
     await sleep(number % 20);
     if (behavior === 'failsAlways' || (behavior === 'failsOnce' && attempt === 1)) throw new Error(behavior);
-    appendFileSync(file, isEarly ? 'early\n' : `${number}\n`);
+    appendFileSync(file, `${String(isEarly ? 'early' : number).padStart(6)}\n`);
   },
   { concurrency: 50, onFailed: () => undefined },
 );
