@@ -7,7 +7,7 @@
  * All redrives of a queue use one transactional ID, and each reads the list after it has fenced the previous one. Two
  * redrives therefore never copy the same dead letter.
  */
-import type { Uuid } from '@tidelog/core';
+import { randomUuid, type Uuid } from '@tidelog/core';
 import type { Admin } from '../admin/admin.ts';
 import type { AdminOptions } from '../admin/items.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -21,7 +21,7 @@ import { nextHeaders } from './core/job-headers.ts';
 import { queueTopics, type QueueTopics } from './core/names.ts';
 import { OffsetRanges, type OffsetRange } from './core/offset-ranges.ts';
 import { jobProducerOptions } from './job-forwarder.ts';
-import { createIfMissing, type QueueSpec } from './queue-setup.ts';
+import { toleratingErrors, type QueueSpec } from './queue-setup.ts';
 import { extentOf, readRanges } from './topic-ranges.ts';
 
 /** Options for `Queue.redrive`. */
@@ -40,6 +40,8 @@ export interface RedriveOptions extends Pick<AdminOptions, 'timeoutMs' | 'signal
 
 /** A record of the `redriven` topic. The topic ID keeps it from applying to a recreated dead-letter topic. */
 interface RedrivenOffsets {
+  /** Identifies the transaction, so that a redrive can find out whether its unconfirmed commit has succeeded. */
+  readonly commitId: Uuid;
   readonly topicId: Uuid;
   readonly partition: number;
   readonly ranges: readonly OffsetRange[];
@@ -49,17 +51,27 @@ interface DeadOffsets {
   readonly topicId: Uuid;
   /** The offsets of the dead jobs, by partition number. */
   readonly partitions: readonly OffsetRanges[];
+  readonly commitIds: ReadonlySet<Uuid>;
+}
+
+interface RedriveProgress {
+  readonly max: number;
+  count: number;
+  /** The last transaction, until its outcome is known. */
+  unconfirmed?: { readonly commitId: Uuid; readonly count: number } | undefined;
 }
 
 /** Each transaction copies at most this much, which bounds memory use and keeps it from holding up the workers. */
 const maxTransactionJobs = 1000;
 const maxTransactionBytes = 8 * 1024 * 1024;
-/** The errors with which a transaction certainly did not commit because another redrive has started. */
+/** The errors with which a transaction fails when another redrive has started. */
 const fencingErrors: ReadonlySet<string> = new Set([
   'PRODUCER_FENCED',
   'INVALID_PRODUCER_EPOCH',
   'TRANSACTION_ABORTABLE',
   'INVALID_TXN_STATE',
+  'INVALID_PRODUCER_ID_MAPPING',
+  'COMMIT_UNKNOWN',
 ]);
 
 export class DeadJobs {
@@ -95,7 +107,7 @@ export class DeadJobs {
     }
     if (selected === undefined || sizeOf(selected) === 0 || max === 0) return 0;
     await this.#createRedrivenTopic(options);
-    const progress = { left: max, count: 0 };
+    const progress: RedriveProgress = { max, count: 0 };
     let deadline = this.#cluster.retryDeadline(options);
     for (;;) {
       const before = progress.count;
@@ -112,33 +124,42 @@ export class DeadJobs {
   }
 
   /** Copies those of the selected jobs that are still dead, until another redrive fences this one. */
-  async #copy(selected: DeadOffsets, progress: { left: number; count: number }, options: AdminOptions): Promise<void> {
+  async #copy(selected: DeadOffsets, progress: RedriveProgress, options: AdminOptions): Promise<void> {
     const transactionalId = `${this.#spec.name}.redrive`;
     await using producer = new Producer(this.#cluster, { ...jobProducerOptions, transactionalId });
     // The first transaction fences earlier redrives and waits until their transactions have ended.
     await producer.transaction(() => undefined);
     const current = await this.#offsets(options, { isRedrivenKnown: true });
     if (current?.topicId !== selected.topicId) return;
+    const { unconfirmed } = progress;
+    if (unconfirmed !== undefined && current.commitIds.has(unconfirmed.commitId)) progress.count += unconfirmed.count;
+    progress.unconfirmed = undefined;
     const letters = this.#read(
       restrict(selected, (partition) => current.partitions[partition]),
       options,
     );
-    for await (const chunk of chunksOf(letters, progress.left)) {
-      await producer.transaction((transaction) => this.#write(transaction, chunk, selected.topicId));
-      progress.left -= chunk.length;
+    for await (const chunk of chunksOf(letters, progress.max - progress.count)) {
+      const ids = { commitId: randomUuid(this.#cluster.world.random), topicId: selected.topicId };
+      progress.unconfirmed = { commitId: ids.commitId, count: chunk.length };
+      await producer.transaction((transaction) => this.#write(transaction, chunk, ids));
+      progress.unconfirmed = undefined;
       progress.count += chunk.length;
     }
     await this.#awaitMarkers(transactionalId, options);
   }
 
-  #write(transaction: Transaction, letters: readonly Message[], topicId: Uuid): void {
+  #write(
+    transaction: Transaction,
+    letters: readonly Message[],
+    ids: Pick<RedrivenOffsets, 'commitId' | 'topicId'>,
+  ): void {
     for (const letter of letters) {
       const { key, value } = letter;
       void transaction.send(this.#topics.jobs, { key, value, headers: nextHeaders(letter, 1, undefined) });
     }
     for (const [partition, some] of Map.groupBy(letters, (letter) => letter.partition)) {
       const { ranges } = OffsetRanges.of(some.map(({ offset }) => offset));
-      void transaction.send(this.#redriven, { value: { topicId, partition, ranges }, partition: 0 });
+      void transaction.send(this.#redriven, { value: { ...ids, partition, ranges }, partition: 0 });
     }
   }
 
@@ -157,7 +178,8 @@ export class DeadJobs {
     const { partitions } = await this.#cluster.topicMetadata(dead, options);
     const config = { 'cleanup.policy': 'delete', 'retention.ms': -1, 'retention.bytes': -1 };
     const replicationFactor = partitions[0]?.replicas.length;
-    await createIfMissing(this.#admin, redriven, { partitions: 1, replicationFactor, config }, options);
+    const creating = this.#admin.createTopics({ [redriven]: { partitions: 1, replicationFactor, config } }, options);
+    await toleratingErrors(['TOPIC_ALREADY_EXISTS'], creating);
   }
 
   /** Returns undefined if the dead-letter topic does not exist. */
@@ -166,17 +188,19 @@ export class DeadJobs {
     const extent = await extentOf(this.#admin, dead, options);
     if (extent === undefined) return undefined;
     const listed = extent.partitions.map((): OffsetRange[] => []);
+    const commitIds = new Set<Uuid>();
     // During a redrive, a broker with stale metadata must not make the list appear empty.
     const exists = isRedrivenKnown || (await extentOf(this.#admin, redriven, options)) !== undefined;
     const all: OffsetRange[] = exists ? [[0, Infinity]] : [];
     for await (const { value } of readRanges(this.#cluster, { topic: redriven, partition: 0 }, all, options)) {
-      const { topicId, partition, ranges } = JSON.parse(String(value)) as RedrivenOffsets;
+      const { commitId, topicId, partition, ranges } = JSON.parse(String(value)) as RedrivenOffsets;
+      commitIds.add(commitId);
       if (topicId === extent.topicId) listed[partition]?.push(...ranges);
     }
     const partitions = extent.partitions.map((range, partition) => {
       return new OffsetRanges([range]).without(new OffsetRanges(listed[partition] ?? []));
     });
-    return { topicId: extent.topicId, partitions };
+    return { topicId: extent.topicId, partitions, commitIds };
   }
 
   async *#read(offsets: DeadOffsets | undefined, options: AdminOptions): AsyncGenerator<Message, void, undefined> {

@@ -4,7 +4,7 @@ import type { Admin } from '../admin/admin.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { Producer } from '../producer/producer.ts';
 import { jobProducerOptions } from './job-forwarder.ts';
-import { setUpForAdding, type QueueSpec } from './queue-setup.ts';
+import { canAddJobs, setUpQueue, type QueueFeatures, type QueueSpec } from './queue-setup.ts';
 import type { Worker } from './worker.ts';
 
 export class QueueClient {
@@ -16,6 +16,7 @@ export class QueueClient {
   readonly workers = new Set<Worker>();
   /** The queues that jobs were added to, with their set-up if it is still in flight. */
   readonly #prepared = new Map<string, Promise<void> | undefined>();
+  readonly #setUps = new Map<string, Promise<QueueFeatures>>();
   readonly #redrives = new Map<string, Promise<unknown>>();
   readonly #idPrefix: string;
   #jobCount = 0;
@@ -32,11 +33,18 @@ export class QueueClient {
     return `${this.#idPrefix}-${++this.#jobCount}`;
   }
 
+  /** Sets up a queue. Concurrent calls share their requests. */
+  setUp(spec: QueueSpec): Promise<QueueFeatures> {
+    const setUp = this.#setUps.get(spec.name) ?? setUpQueue(spec, {}).finally(() => this.#setUps.delete(spec.name));
+    this.#setUps.set(spec.name, setUp);
+    return setUp;
+  }
+
   /** Sets up a queue for adding jobs, once. Returns undefined if that has completed. */
   prepare(spec: QueueSpec): Promise<void> | undefined {
     const { name } = spec;
     if (this.#prepared.has(name)) return this.#prepared.get(name);
-    const setUp = setUpForAdding(spec);
+    const setUp = this.#setUpIfMissing(spec);
     this.#prepared.set(name, setUp);
     setUp.then(
       () => this.#prepared.set(name, undefined),
@@ -60,5 +68,9 @@ export class QueueClient {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.allSettled([...this.#prepared.values()].filter((setUp) => setUp !== undefined));
     await this.producer.close();
+  }
+
+  async #setUpIfMissing(spec: QueueSpec): Promise<void> {
+    if (!(await canAddJobs(spec))) await this.setUp(spec);
   }
 }

@@ -6,12 +6,11 @@
  * knows a topic also knows that its group starts at the earliest offset.
  */
 import type { Admin } from '../admin/admin.ts';
-import type { ConfigEntry, ConfigResource } from '../admin/configs.ts';
+import type { ConfigSource, ConfigUpdate } from '../admin/configs.ts';
 import { settle, type AdminOptions } from '../admin/items.ts';
 import type { ConfigValue, NewTopic } from '../admin/topics.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { sleep } from '../cluster/retry-deadline.ts';
-import { hasCode, KafkaError } from '../kafka-error.ts';
+import { hasCode, KafkaError, type KafkaErrorCode } from '../kafka-error.ts';
 import { noShareGroups } from '../share/share-member.ts';
 import { queueTopics } from './core/names.ts';
 import { maxJobBytes } from './job-forwarder.ts';
@@ -25,6 +24,11 @@ export interface QueueSpec {
   readonly replicationFactor: number | undefined;
 }
 
+export interface QueueFeatures {
+  /** True if the brokers hold back delayed jobs until they are due. */
+  readonly brokerDelays: boolean;
+}
+
 type Config = Readonly<Record<string, ConfigValue>>;
 
 interface TopicSpec {
@@ -36,7 +40,7 @@ interface TopicSpec {
 }
 
 const deliverAtTimestamp = 'share.deliver.at.timestamp';
-const propagationMs = 20;
+const ownSources: ReadonlySet<ConfigSource> = new Set(['DYNAMIC_TOPIC_CONFIG', 'DYNAMIC_GROUP_CONFIG']);
 const maxLong = '9223372036854775807';
 
 function topicsOf({ name, partitions }: QueueSpec): TopicSpec[] {
@@ -69,90 +73,112 @@ function groupConfigOf(name: string): Config {
   };
 }
 
-/** Sets up the queue unless the topics that jobs are added to exist. In that case it needs no permission but Write. */
-export async function setUpForAdding(spec: QueueSpec): Promise<void> {
-  const { jobs, delayed } = queueTopics(spec.name);
-  const { failures } = await settle(spec.admin.describeTopics([jobs, delayed]));
-  if (Object.keys(failures).length > 0) await setUpQueue(spec, {});
+/** Returns true if the topics that jobs are added to exist. The check needs no permission but Write. */
+export async function canAddJobs({ admin, name }: QueueSpec): Promise<boolean> {
+  const { jobs, delayed } = queueTopics(name);
+  const { failures } = await settle(admin.describeTopics([jobs, delayed]));
+  return Object.keys(failures).length === 0;
 }
 
-/** Creates and configures whatever is missing. The result says whether the brokers hold back jobs that are not due. */
-export async function setUpQueue(spec: QueueSpec, options: AdminOptions): Promise<{ readonly brokerDelays: boolean }> {
-  const { jobs, delayed } = queueTopics(spec.name);
-  const { admin } = spec;
+/** Creates and configures whatever is missing. */
+export async function setUpQueue(spec: QueueSpec, options: AdminOptions): Promise<QueueFeatures> {
+  const { admin, name } = spec;
+  const { jobs, delayed } = queueTopics(name);
   try {
     const { 'share.version': feature } = await admin.describeFeatures(options);
     if ((feature?.level ?? 0) < 1) throw noShareGroups();
-    await Promise.all([jobs, delayed].map((group) => complete(admin, { group }, groupConfigOf(spec.name), options)));
-    const configs = await Promise.all(topicsOf(spec).map((topic) => setUpTopic(spec, topic, options)));
+    const groups = [jobs, delayed].map((group) => ({ resource: { group }, configs: groupConfigOf(name) }));
+    await completeConfigs(admin, groups, options);
+    const configs = await setUpTopics(spec, options);
     return { brokerDelays: configs.some((config) => String(config[deliverAtTimestamp]) === 'true') };
   } catch (error) {
     if (!(error instanceof KafkaError) || !error.code.endsWith('_AUTHORIZATION_FAILED')) throw error;
-    throw new KafkaError(error.code, permissionHelp(spec.name, error), { cause: error });
+    throw new KafkaError(error.code, permissionHelp(name, error), { cause: error });
   }
 }
 
-/** Creates a topic. Returns false if it exists already. */
-export async function createIfMissing(
-  admin: Admin,
-  name: string,
-  topic: NewTopic,
+/** Awaits an operation on topics, and returns those that failed with one of the codes. Throws any other failure. */
+export async function toleratingErrors(
+  codes: readonly KafkaErrorCode[],
+  operation: Promise<unknown>,
+): Promise<ReadonlyMap<string, KafkaErrorCode>> {
+  const failures = Object.entries((await settle(operation)).failures);
+  for (const [, error] of failures) if (!codes.includes(error.code)) throw error;
+  return new Map(failures.map(([name, { code }]) => [name, code]));
+}
+
+/** Returns the values that each topic has for the keys of its specification. */
+async function setUpTopics(spec: QueueSpec, options: AdminOptions): Promise<Config[]> {
+  const { admin, cluster } = spec;
+  const topics = topicsOf(spec);
+  const names = topics.map(({ name }) => name);
+  const missing = await toleratingErrors(['UNKNOWN_TOPIC_OR_PARTITION'], admin.describeTopics(names, options));
+  await createTopics(
+    spec,
+    topics.filter(({ name }) => missing.has(name)),
+    options,
+  );
+  const wanted = topics.map(({ name, config, optional }) => ({
+    resource: { topic: name },
+    configs: { ...config, ...optional },
+  }));
+  const deadline = cluster.retryDeadline(options);
+  for (;;) {
+    try {
+      return await completeConfigs(admin, wanted, options);
+    } catch (error) {
+      // The broker may not know a new topic yet.
+      if (!hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION') || !(await deadline.backOff())) throw error;
+    }
+  }
+}
+
+async function createTopics(
+  { admin, replicationFactor }: QueueSpec,
+  topics: readonly TopicSpec[],
   options: AdminOptions,
-): Promise<boolean> {
-  try {
-    await admin.createTopics({ [name]: topic }, options);
-    return true;
-  } catch (error) {
-    if (hasCode(error, 'TOPIC_ALREADY_EXISTS')) return false;
-    throw error;
-  }
-}
-
-/** Returns the values that the topic has for the keys of its specification. */
-async function setUpTopic(spec: QueueSpec, topic: TopicSpec, options: AdminOptions): Promise<Config> {
-  const { admin, cluster, replicationFactor } = spec;
-  const { name, partitions } = topic;
-  const wanted = { ...topic.config, ...topic.optional };
-  const create = async (config: Config): Promise<Config | undefined> => {
-    return (await createIfMissing(admin, name, { partitions, replicationFactor, config }, options))
-      ? config
-      : undefined;
-  };
-  try {
-    return await complete(admin, { topic: name }, wanted, options);
-  } catch (error) {
-    if (!hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
-    const created = await create(wanted).catch((failure: unknown) => {
-      if (hasCode(failure, 'INVALID_CONFIG')) return create(topic.config);
-      throw failure;
+): Promise<void> {
+  const create = async (some: readonly TopicSpec[], tolerated: readonly KafkaErrorCode[]) => {
+    const entries = some.map(({ name, partitions, config, optional }): [string, NewTopic] => {
+      return [name, { partitions, replicationFactor, config: { ...config, ...optional } }];
     });
-    if (created !== undefined) return created;
-    // Another process was faster. Describe its topic once the brokers know it.
-    await sleep(cluster.world, propagationMs, options.signal);
-    return await setUpTopic(spec, topic, options);
-  }
+    return await toleratingErrors(tolerated, admin.createTopics(Object.fromEntries(entries), options));
+  };
+  if (topics.length === 0) return;
+  const failed = await create(topics, ['TOPIC_ALREADY_EXISTS', 'INVALID_CONFIG']);
+  const rejected = topics.filter(({ name }) => failed.get(name) === 'INVALID_CONFIG');
+  if (rejected.length === 0) return;
+  await create(
+    rejected.map((topic) => ({ ...topic, optional: {} })),
+    ['TOPIC_ALREADY_EXISTS'],
+  );
 }
 
 /** Sets the wanted keys that the broker knows and that have no value of their own yet. Returns the resulting values. */
-async function complete(
+async function completeConfigs(
   admin: Admin,
-  resource: ConfigResource,
-  wanted: Config,
+  wanted: readonly ConfigUpdate<ConfigValue>[],
   options: AdminOptions,
-): Promise<Config> {
-  const entries = await admin.describeConfig(resource, options);
-  const isSet = ({ source }: ConfigEntry): boolean =>
-    source === 'DYNAMIC_TOPIC_CONFIG' || source === 'DYNAMIC_GROUP_CONFIG';
-  const current: Record<string, ConfigValue> = {};
-  const missing: Record<string, ConfigValue> = {};
-  for (const [key, value] of Object.entries(wanted)) {
-    const entry = entries[key];
-    if (entry === undefined) continue;
-    if (isSet(entry) || entry.value === String(value)) current[key] = entry.value ?? '';
-    else missing[key] = value;
-  }
-  if (Object.keys(missing).length > 0) await admin.alterConfig(resource, missing, options);
-  return { ...current, ...missing };
+): Promise<Config[]> {
+  const described = await admin.describeConfigs(
+    wanted.map(({ resource }) => resource),
+    options,
+  );
+  const updates: ConfigUpdate[] = [];
+  const results = wanted.map(({ resource, configs }, index) => {
+    const current: Record<string, ConfigValue> = {};
+    const missing: Record<string, ConfigValue> = {};
+    for (const [key, value] of Object.entries(configs)) {
+      const entry = described[index]?.entries[key];
+      if (entry === undefined) continue;
+      if (ownSources.has(entry.source) || entry.value === String(value)) current[key] = entry.value ?? '';
+      else missing[key] = value;
+    }
+    if (Object.keys(missing).length > 0) updates.push({ resource, configs: missing });
+    return { ...current, ...missing };
+  });
+  if (updates.length > 0) await admin.incrementalAlterConfigs(updates, options);
+  return results;
 }
 
 function permissionHelp(name: string, { code }: KafkaError): string {

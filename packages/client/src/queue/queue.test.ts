@@ -287,6 +287,18 @@ test('delayed jobs and retries wait for the clock of the broker', async ({ skip 
   await eventually(() => expect(runs).toEqual(['flaky 1', 'flaky 2', 'tomorrow 1']));
 });
 
+test('a redrive whose commit is not confirmed finds out how many jobs it has copied', async ({ skip }) => {
+  skip(isApacheKafka(shared));
+  await using kafka = client();
+  const queue = kafka.queue<number>('unconfirmed');
+  await bury(queue, [0, 1, 2]);
+  using _lost = shared.servers.intercept({ api: 'EndTxn', times: 1, disconnect: 'after' });
+  using fenced = shared.servers.intercept({ api: 'EndTxn', times: 1, error: 'PRODUCER_FENCED' });
+  expect(await queue.redrive({ max: 2 })).toBe(2);
+  expect(fenced.requests).toHaveLength(1);
+  expect(await queue.counts()).toEqual({ pending: 2, delayed: 0, dead: 1 });
+});
+
 test('a missing permission stops the worker with the commands that grant it', async ({ skip }) => {
   skip(isApacheKafka(shared));
   await using kafka = client();

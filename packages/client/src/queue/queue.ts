@@ -156,7 +156,7 @@ export class Queue<Value = unknown> {
       topics: this.#topics,
       serde: this.#typed.value,
       policy: this.#policy,
-      setUp: (limits: AdminOptions) => setUpQueue(this.#spec, limits),
+      setUp: () => this.#client.setUp(this.#spec),
       onClosed: () => void workers.delete(worker),
     };
     const worker: Worker = new Worker(host, handler as JobHandler<unknown>, options as WorkerOptions);
@@ -215,7 +215,7 @@ export class Queue<Value = unknown> {
    * redriven job is no longer dead, and concurrent or repeated calls never redrive it twice, so a failed call can be
    * repeated.
    *
-   * @throws {KafkaError} `INVALID_ARGUMENT`, `TIMED_OUT`, `COMMIT_UNKNOWN`, `TOPIC_AUTHORIZATION_FAILED` or
+   * @throws {KafkaError} `INVALID_ARGUMENT`, `TIMED_OUT`, `TOPIC_AUTHORIZATION_FAILED` or
    *   `TRANSACTIONAL_ID_AUTHORIZATION_FAILED`. Some jobs may have been redriven.
    * @example
    * ```ts

@@ -1,9 +1,8 @@
 /** A queue worker: one share consumer runs jobs, and a second one moves delayed jobs to the job topic when due. */
 import { setMaxListeners } from 'node:events';
 import { RateLimitedLog, type Millis } from '@tidelog/core';
-import type { AdminOptions } from '../admin/items.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { sleep } from '../cluster/retry-deadline.ts';
+import { sleep, untilAborted } from '../cluster/retry-deadline.ts';
 import type { ConsumerHealth } from '../consumer/health.ts';
 import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { notify } from '../notify.ts';
@@ -17,6 +16,7 @@ import type { RetryPolicy } from './core/retry-policy.ts';
 import { JobForwarder } from './job-forwarder.ts';
 import { JobRunner } from './job-runner.ts';
 import type { JobHandler, WorkerOptions } from './options.ts';
+import type { QueueFeatures } from './queue-setup.ts';
 
 /** @internal What a worker needs from its queue. */
 export interface WorkerHost<Value> {
@@ -24,7 +24,7 @@ export interface WorkerHost<Value> {
   readonly topics: QueueTopics;
   readonly serde: Serde<Value>;
   readonly policy: RetryPolicy;
-  readonly setUp: (options: AdminOptions) => Promise<{ readonly brokerDelays: boolean }>;
+  readonly setUp: () => Promise<QueueFeatures>;
   readonly onClosed: () => void;
 }
 
@@ -167,11 +167,11 @@ export class Worker implements AsyncDisposable {
     await Promise.all([this.#jobs.close(options), this.#delayed.close(options)]);
   }
 
-  async #setUp(): ReturnType<WorkerHost<unknown>['setUp']> {
+  async #setUp(): Promise<QueueFeatures> {
     const { signal } = this.#stopping;
     for (;;) {
       try {
-        const result = await this.#host.setUp({ signal });
+        const result = await untilAborted(this.#host.setUp(), signal);
         this.#problem = undefined;
         return result;
       } catch (error) {
@@ -196,7 +196,7 @@ export class Worker implements AsyncDisposable {
     const { signal } = this.#stopping;
     this.#isRepairing = true;
     try {
-      await this.#host.setUp({ signal });
+      await untilAborted(this.#host.setUp(), signal);
     } catch (error) {
       if (!signal.aborted) this.#onError(error);
     }

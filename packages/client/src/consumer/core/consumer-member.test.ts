@@ -127,3 +127,11 @@ test('close revokes all partitions, then leaves the group immediately', () => {
   expect(harness.step({ kind: 'revoked' })).toBe('heartbeat@-1 owns(same)');
   expect(harness.respond(-1)).toBe('end 0');
 });
+
+test('a member that is closed during a heartbeat leaves as soon as the response arrives', () => {
+  const harness = joined();
+  harness.wait();
+  harness.step({ kind: 'closed' });
+  expect(harness.step({ kind: 'revoked' })).toBe('');
+  expect(harness.respond(1)).toBe('heartbeat@-1 owns(same)');
+});

@@ -165,7 +165,9 @@ export class ConsumerMember {
     if (this.#isLeaving) return this.#end(ErrorCode.NONE, out);
     if (response.errorCode !== ErrorCode.NONE) return this.#onError(response.errorCode, now, out);
     this.#backoff.reset();
-    this.#nextHeartbeatAt = now + response.heartbeatIntervalMs;
+    // A member that became ready to leave while this heartbeat was in flight must not wait for the next one.
+    const canLeave = this.#isClosing && this.#revoking === undefined;
+    this.#nextHeartbeatAt = canLeave ? now : now + response.heartbeatIntervalMs;
     const { assignment, memberEpoch } = response;
     this.#epochAdvanced = memberEpoch > this.#epoch;
     if (memberEpoch !== this.#epoch) {
