@@ -54,6 +54,11 @@ export class TestCluster {
     return broker;
   }
 
+  /** True if every running broker has applied the metadata that it has received. */
+  get isSettled(): boolean {
+    return [...this.#brokers.values()].every(({ replicas }) => replicas.isSettled);
+  }
+
   broker(nodeId: number): TestBroker {
     const broker = this.#brokers.get(nodeId);
     if (broker === undefined) throw new Error(`broker ${nodeId} is not running`);

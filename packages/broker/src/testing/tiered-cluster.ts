@@ -99,11 +99,12 @@ export class TieredCluster {
     const { leader, leaderEpoch } = this.partition;
     const serves = (): boolean =>
       this.replica(leader).role === 'leader' && this.replica(leader).leaderEpoch === leaderEpoch;
-    await until(() => this.nodes.broker(leader).replicas.isSettled && serves(), 'the leader to serve');
+    await until(() => this.nodes.isSettled && serves(), 'the leader to serve');
   }
 
   /** Appends a batch with acks=all. */
   async append(batch: Buffer): Promise<void> {
+    await this.#settled();
     const { leader } = this.partition;
     const verificationGuard = this.log(leader).startVerification({
       ...producer,
@@ -129,8 +130,14 @@ export class TieredCluster {
     }
   }
 
-  uploadedTo(offset: number): Promise<void> {
-    return until(() => this.pointer.endOffset === offset, `the remote end to be ${offset}`);
+  async uploadedTo(offset: number): Promise<void> {
+    await until(() => this.pointer.endOffset === offset, `the remote end to be ${offset}`);
+    await this.#settled();
+  }
+
+  /** A busy broker applies metadata over several event loop iterations. */
+  async #settled(): Promise<void> {
+    await until(() => this.nodes.isSettled, 'the brokers to apply the metadata');
   }
 
   /** Fails the matching requests, and returns a function that waits until another one has failed. */
@@ -149,8 +156,10 @@ export class TieredCluster {
 
   async runRetention(id: number, hold?: RetentionHold): Promise<void> {
     const { store, replicas } = this.nodes.broker(id);
+    await this.#settled();
     await store.runRetention(() => hold);
     await replicas.tiering?.runRetention(() => hold);
+    await this.#settled();
   }
 
   /** Returns the objects of the committed manifest. */

@@ -51,6 +51,8 @@ export class RemoteLogManager {
   readonly #log: RateLimitedLog;
   /** The logs whose pointer has moved, so that they may have segments to delete. */
   readonly #moved = new WeakSet<PartitionLog>();
+  /** The manifest from which a log's lost leader epochs were last requested. */
+  readonly #epochSources = new WeakMap<PartitionLog, string>();
   #settings: TieringSettings;
   #timer: Timer | undefined;
   #isClosed = false;
@@ -163,7 +165,28 @@ export class RemoteLogManager {
     if (replica.isClosed || log?.config.remoteStorageEnable !== true) return;
     if (!log.config.remoteLogCopyDisable) log.tier.rollIfOld(this.#settings.maxSegmentAgeMs);
     // The periodic retention check is too rare for a busy partition or a filling disk.
-    if (this.#moved.delete(log) || log.tier.needsSpace) void log.runRetention(this.#deps.store.aging.read());
+    const hasMoved = canDeleteUploaded(log) && this.#moved.delete(log);
+    if (hasMoved || log.tier.needsSpace) void log.runRetention(this.#deps.store.aging.read());
+    if (log.tier.needsRemoteEpochs) void this.#restoreEpochs(log);
     this.#uploader.check(replica);
   }
+
+  /** Startup can repair a lost or stale leader epoch file only as far as the local batches reach. */
+  async #restoreEpochs(log: PartitionLog): Promise<void> {
+    const key = neededManifest(log);
+    if (key === undefined || this.#epochSources.get(log) === key) return;
+    this.#epochSources.set(log, key);
+    try {
+      const { epochs } = await this.#deps.storage.manifests.load(key);
+      if (neededManifest(log) === key) log.tier.restoreRemoteEpochs(epochs);
+    } catch (error) {
+      if (!(error instanceof BucketError)) throw error;
+      if (!error.isObjectFault) this.#epochSources.delete(log);
+    }
+  }
+}
+
+/** Retention skips a log with pending writes, and a follower's high watermark can lag behind the pointer. */
+function canDeleteUploaded({ nextOffset, logEndOffset, highWatermark, tier }: PartitionLog): boolean {
+  return nextOffset === logEndOffset && highWatermark >= (tier.remote?.endOffset ?? 0);
 }

@@ -85,3 +85,17 @@ test('the only replica of a compacted partition downloads all records after the 
   await cluster.change({ leader: 1 });
   expect([await cluster.localRecords(1), cluster.log(1).highWatermark]).toEqual(['a=1 b=1', 2]);
 });
+
+test('a replica that has lost its leader epoch file gets the earlier epochs from the manifest', async () => {
+  cluster = await TieredCluster.start({ replicas: [1], topic: { 'local.retention.bytes': 0 } });
+  await cluster.put('a=1');
+  await cluster.change({ leader: 1 });
+  await cluster.put('b=1 c=1');
+  await until(() => cluster.log(1).localLogStartOffset === 2, 'the local deletion');
+  const stopped = await cluster.nodes.stopBroker(1);
+  stopped.world.disk.remove(`${stopped.directory}/t-0/leader-epoch-checkpoint`);
+  await cluster.nodes.startBroker(1, stopped);
+  await cluster.change({ leader: 1 });
+  await until(() => cluster.log(1).epochAt(0) === 0, 'the epochs to be restored');
+  expect(cluster.log(1).endOffsetForEpoch(0)).toEqual({ epoch: 0, endOffset: 1 });
+});

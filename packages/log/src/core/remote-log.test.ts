@@ -23,7 +23,7 @@ test('records that are in both tiers count once for retention.bytes', () => {
   const state = { ...offsets, objects, segments: [segmentAt(15), segmentAt(25)] };
   const startWith = (retentionBytes: number): number =>
     planTotalRetention(state, { config: { ...config, retentionBytes }, wallNow: 0 }).startOffset;
-  expect([251, 250, 200, 100].map(startWith)).toEqual([0, 10, 15, 25]);
+  expect([201, 200, 100].map(startWith)).toEqual([0, 15, 25]);
 });
 
 test('total retention does not count a jump of the wall clock toward the age of an object', () => {

@@ -72,8 +72,8 @@ export interface TotalRetentionPlan extends RetentionPlan {
 }
 
 /**
- * Applies retention.ms and retention.bytes to both tiers. A record that is in both counts once: an object counts only
- * with its share of the offsets before the first local segment.
+ * Applies retention.ms and retention.bytes to both tiers. A record that is in both counts once. An object that reaches
+ * into the local segments counts as empty, because an estimate of its remote-only size could delete records early.
  */
 export function planTotalRetention(
   state: RetentionState & { readonly objects: readonly RemoteObject[] },
@@ -83,10 +83,7 @@ export function planTotalRetention(
   const localStart = state.segments[0]?.baseOffset ?? state.logEndOffset;
   const remoteOnly = state.objects
     .filter(({ baseOffset }) => baseOffset < localStart)
-    .map((object) => {
-      const share = Math.min(1, (localStart - object.baseOffset) / (object.nextOffset - object.baseOffset));
-      return { ...object, sizeInBytes: Math.round(object.sizeInBytes * share) };
-    });
+    .map((object) => (object.nextOffset > localStart ? { ...object, sizeInBytes: 0 } : object));
   const segments = [...remoteOnly, ...state.segments].map((one) => ({
     ...one,
     largestTimestamp: agingTimestamp(jumps, one.largestTimestamp, one.modifiedAt),

@@ -53,6 +53,7 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
     recoveryPoint: cleanEnd ?? Math.min(recoveryPoint, found),
   });
   finishEpochs(state);
+  state.hasUnverifiedEpochs = start < localStart;
   if (cleanEnd !== undefined && end > 0) await loadProducers(state, snapshots);
   state.producers.onHighWatermark(state.offsets.highWatermark);
 }

@@ -53,6 +53,8 @@ export class LogState {
   recovered = false;
   /** True if startup found no segment, until the log is restarted at another offset. */
   hasLostSegments = false;
+  /** True if startup could not check the leader epochs of the remote-only records against any batch. */
+  hasUnverifiedEpochs = false;
   /** True if closing must save derived state, such as indexes. If false, the log closes without touching its files. */
   hasUnsavedState = false;
   /** The offset where the last compaction ended. The log has no duplicate keys below it. */

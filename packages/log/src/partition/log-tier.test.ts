@@ -140,3 +140,21 @@ test.each([
     expect([reopened.tier.compareWithRemote(), reopened.logStartOffset]).toEqual(expected);
   },
 );
+
+test('the active segment is sealed although the wall clock was set back', async () => {
+  const { fixture, log } = await open();
+  fixture.world.wallStart -= 86_400_000;
+  log.tier.rollIfOld(3_600_000);
+  expect(log.segments().at(-1)?.baseOffset).toBe(6);
+});
+
+test('the epochs of the remote records replace those from a stale file', async () => {
+  const { fixture, log } = await openWithLocalDeletion();
+  await fixture.world.run(log.truncateTo(4));
+  await fixture.world.run(fixture.store.close({ brokerEpoch: 1 }));
+  fixture.world.disk.replaceFile(`${log.path}/leader-epoch-checkpoint`, Buffer.from('0\n1\n0 0\n'));
+  await fixture.openStore();
+  const uploaded = [0, 1].map((epoch) => ({ epoch, startOffset: 2 * epoch }));
+  fixture.log().tier.restoreRemoteEpochs(uploaded);
+  expect(fixture.log().tier.epochs).toEqual(uploaded);
+});

@@ -105,12 +105,38 @@ export class LogTier {
     const now = context.world.clock.wall();
     const isIdle =
       !config.keepsWholeLog && config.localRetentionMs >= 0 && now - active.modifiedAt > config.localRetentionMs;
-    if (!isIdle && now - active.createdAt <= Math.min(maxAgeMs, config.segmentMs)) return;
+    // A segment that was created in the future counts as old, because the wall clock has been set back since.
+    if (!isIdle && Math.abs(now - active.createdAt) <= Math.min(maxAgeMs, config.segmentMs)) return;
     if (segments.all.length > 1 && !context.segmentLimit.admit(1, context.world.clock.monotonic())) return;
     this.#host.attempt(() => {
       if (!rollAtEnd(state)) return;
       this.#host.syncer.onSealed(active, { baseOffset: offsets.end, producers: [...state.producers.entries()] });
     });
+  }
+
+  /** True if the leader epochs of the remote-only records are missing, or come from a file that may be stale. */
+  get needsRemoteEpochs(): boolean {
+    const { offsets, epochs, hasUnverifiedEpochs } = this.#state;
+    return offsets.start < offsets.localStart && (hasUnverifiedEpochs || epochs.epochAt(offsets.start) === -1);
+  }
+
+  /** Replaces the leader epochs before the local records with those from remote storage. */
+  restoreRemoteEpochs(uploaded: readonly EpochStart[]): void {
+    const { offsets, epochs, epochFile } = this.#state;
+    if (!this.needsRemoteEpochs) return;
+    this.#state.hasUnverifiedEpochs = false;
+    const { localStart } = offsets;
+    const earlier = uploaded.filter(({ startOffset }) => startOffset < localStart);
+    if (earlier.length === 0) return;
+    epochs.truncateFromStart(localStart);
+    // Without local records, an entry at the local start is right only if it is newer than the uploaded ones.
+    const latest = offsets.next > localStart ? -1 : (earlier.at(-1)?.epoch ?? -1);
+    const known = epochs.entries.filter(({ epoch }) => epoch > latest);
+    epochs.clear();
+    for (const { epoch, startOffset } of [...earlier, ...known]) epochs.assign(epoch, startOffset);
+    epochs.truncateFromStart(offsets.start);
+    epochFile.onChange();
+    this.#state.hasUnsavedState = true;
   }
 
   /** Yields the inactive segments from an offset up to the last stable offset. */

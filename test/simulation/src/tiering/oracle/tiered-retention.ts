@@ -39,13 +39,19 @@ export class TieredRetention {
     const { pointer, segments = [] } = this.#bucket.logOf(replica) ?? {};
     const { startOffset = 0, endOffset = 0 } = pointer ?? {};
     const remote = segments.filter(({ nextOffset }) => nextOffset > startOffset);
+    const local = [
+      { sizeInBytes: 0, endOffset: log.localLogStartOffset, ageMs: 0 },
+      ...localSegments(node, log.path, 0),
+    ];
     const all = [
       // Stands for the deleted segments, in case a leader that could not be inspected yet has moved the log start.
       { sizeInBytes: 0, endOffset: startOffset, ageMs: 0 },
       ...remote.map(({ dataBytes, nextOffset }) => ({ sizeInBytes: dataBytes, endOffset: nextOffset, ageMs: 0 })),
       ...localSegments(node, log.path, endOffset),
     ];
-    const boundary = retentionBoundary(all, retentionOf(topic, this.#cluster.settings));
+    // The limit may also be reached at the end of a local segment, which can be inside an object.
+    const retention = retentionOf(topic, this.#cluster.settings);
+    const boundary = Math.max(retentionBoundary(all, retention), retentionBoundary(local, retention));
     this.#cluster.deletedRecords.allowBelow(`${topic}-${partition}`, Math.min(boundary, highWatermark));
   }
 }
