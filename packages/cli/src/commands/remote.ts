@@ -11,7 +11,7 @@ Example:
   tidelog remote status --bootstrap-server kafka:9092`;
 
 const verifyHelp = `
-The command only reads the bucket, so the cluster may be running or lost. It exits with 1 if the backup is damaged.
+The command only reads the bucket, so the cluster may be running or lost. It exits with 1 if the backup is corrupt.
 Credentials come from the AWS SDK's environment variables and files. See docs/backup.md.
 
 Examples:

@@ -24,7 +24,7 @@ export function addRestore(program: Command): void {
     .option('--cluster-id <id>', "ID of the new cluster (default: $CLUSTER_ID, then the backup's)")
     .option('--read-only', 'restore for a drill: the new cluster never changes the bucket')
     .option('--from-generation <n>', 'do nothing if this generation has already been restored', wholeNumber)
-    .option('--skip-damaged', 'restore what is intact if objects are missing or corrupt')
+    .option('--skip-corrupt', 'restore what is intact if objects are missing or corrupt')
     .option('--force', 'restore even if the backed-up cluster is still running, which ends its backup')
     .option('--json', 'print the output as JSON')
     .addHelpText('after', help)

@@ -15,7 +15,7 @@ export interface RestoreFlags {
   readonly clusterId?: string;
   readonly readOnly?: boolean;
   readonly fromGeneration?: string;
-  readonly skipDamaged?: boolean;
+  readonly skipCorrupt?: boolean;
   readonly force?: boolean;
   readonly json?: boolean;
 }
@@ -38,7 +38,7 @@ export async function restore(flags: RestoreFlags): Promise<void> {
     clusterId: flags.clusterId ?? process.env['CLUSTER_ID'],
     isReadOnly: flags.readOnly,
     isForced: flags.force,
-    skipsDamaged: flags.skipDamaged,
+    skipsCorrupt: flags.skipCorrupt,
     fromGeneration: flags.fromGeneration === undefined ? undefined : Number(flags.fromGeneration),
     onProgress: ({ phase, done, total }) =>
       progress.report(phaseTitles[phase], done, total, phase === 'tails' ? bytesText : String),

@@ -74,7 +74,7 @@ function printVerification(verification: Verification, { checksums }: VerifyFlag
   if (topicsWithoutBackup.length > 0) console.log(`Topics that are not backed up: ${topicsWithoutBackup.join(', ')}`);
   for (const { key, problem } of damage) console.log(`${key}: ${problem}`);
   if (damage.length > 0)
-    console.log(`The backup is damaged: ${counted(damage.length, 'problem')}. See docs/backup.md.`);
+    console.log(`The backup is corrupt: ${counted(damage.length, 'problem')}. See docs/backup.md.`);
   else
     console.log(`The backup is intact. ${checksums ? 'All checksums match.' : 'Use --checksums to read all records.'}`);
 }

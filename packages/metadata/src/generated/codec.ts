@@ -673,7 +673,7 @@ function toWireRemoteRestoreRecord(record) {
     topics: record.topics.map(toWireRestoredTopic),
     tails: record.tails,
     committedProducerIds: record.committedProducerIds.map(wire.checkInt64),
-    skipsDamaged: record.skipsDamaged,
+    skipsCorrupt: record.skipsCorrupt,
     $unknowns: record.unknownFields && [record.unknownFields],
   };
 }
@@ -686,7 +686,7 @@ function fromWireRemoteRestoreRecord(message) {
     tails: message.tails ?? wire.emptyList,
     committedProducerIds:
       message.committedProducerIds === undefined ? wire.emptyList : message.committedProducerIds.map(wire.checkInt64),
-    skipsDamaged: message.skipsDamaged ?? false,
+    skipsCorrupt: message.skipsCorrupt ?? false,
   };
   if (message.$unknowns !== undefined) record.unknownFields = Buffer.concat(message.$unknowns);
   return record;
@@ -3171,8 +3171,8 @@ function encodeRemoteRestoreRecord(m, w, q) {
   if (m.committedProducerIds != null && m.committedProducerIds.length) {
     w.uint32(34).sint64s(m.committedProducerIds);
   }
-  if (m.skipsDamaged != null && Object.hasOwnProperty.call(m, 'skipsDamaged') && m.skipsDamaged !== false)
-    w.uint32(40).bool(m.skipsDamaged);
+  if (m.skipsCorrupt != null && Object.hasOwnProperty.call(m, 'skipsCorrupt') && m.skipsCorrupt !== false)
+    w.uint32(40).bool(m.skipsCorrupt);
   if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
     for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
   return w;
@@ -3231,8 +3231,8 @@ function decodeRemoteRestoreRecord(r, l, z, q, g) {
       }
       case 5: {
         if (u !== 0) break;
-        if ((v = r.bool())) m.skipsDamaged = v;
-        else delete m.skipsDamaged;
+        if ((v = r.bool())) m.skipsCorrupt = v;
+        else delete m.skipsCorrupt;
         continue;
       }
     }

@@ -276,7 +276,7 @@ export interface RemoteRestoreRecord extends RecordExtras {
   /** The producers whose open transactions are committed. All other open transactions are aborted. */
   readonly committedProducerIds: readonly number[];
   /** If true, brokers leave out missing and corrupt objects instead of stopping. */
-  readonly skipsDamaged: boolean;
+  readonly skipsCorrupt: boolean;
 }
 
 /** The restored offset range of each partition of a topic, by partition index. */

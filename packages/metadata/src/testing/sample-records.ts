@@ -139,7 +139,7 @@ export const fullRecords: { readonly [T in MetadataRecordType]: RecordOf<T> } = 
     topics: [{ topicId: sampleUuid, startOffsets: [0, 4], endOffsets: [7, 2 ** 40] }],
     tails: ['t'],
     committedProducerIds: [5],
-    skipsDamaged: true,
+    skipsCorrupt: true,
   },
 };
 

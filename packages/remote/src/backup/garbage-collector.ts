@@ -124,7 +124,7 @@ export class GarbageCollector {
     if (current !== undefined) yield current;
   }
 
-  /** Deletes nothing of a partition whose manifest is damaged, because any of its objects may be referenced. */
+  /** Deletes nothing of a partition whose manifest is corrupt, because any of its objects may be referenced. */
   async #collectPartition(
     stored: StoredImage,
     { manifest, keys }: Candidates,

@@ -19,7 +19,7 @@ export async function searchTails(
   const found = new Map<string, LocatedEntry>();
   const newestFirst = (await listStamped(bucket, tailsPrefix())).slice(-maxTailsSearched).reverse();
   for await (const { tail, header } of readTailHeaders(bucket, newestFirst)) {
-    // The damaged tail may be a link in any partition's chain.
+    // The corrupt tail may be a link in any partition's chain.
     if (header instanceof BucketError) return views.map(() => 0);
     for (const entry of header.entries) {
       const located = { ...tail, entry };

@@ -90,7 +90,7 @@ test('Redpanda #6683: a deleted topic leaves no objects, not even an upload that
   await eventually(left).toEqual([]);
 });
 
-test('nothing of a partition is collected while its manifest is damaged, and verify reports the damage', async () => {
+test('nothing of a partition is collected while its manifest is corrupt, and verify reports the damage', async () => {
   const bucket = new MemoryBucket();
   await using cluster = await BackedUpCluster.start(bucket, 1, { 'remote.gc.delay.ms': 10 });
   bucket.intercept = (request) => (request.key === 'topics/' ? fail(request) : undefined);

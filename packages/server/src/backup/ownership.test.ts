@@ -43,7 +43,7 @@ test('of two clusters that claim an empty prefix at the same moment, exactly one
   await using one = await BackedUpCluster.create(bucket);
   await using other = await BackedUpCluster.create(bucket);
   await Promise.all([one.start(), other.start()]);
-  await eventually(() => [one.state, other.state].toSorted()).toEqual(['foreign', 'owner']);
+  await eventually(() => new Set([one.state, other.state])).toEqual(new Set(['foreign', 'owner']));
 });
 
 test('a cluster stops writing when a restore has claimed the next generation', async () => {

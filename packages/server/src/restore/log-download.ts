@@ -163,12 +163,12 @@ export class LogDownload {
   }
 
   #onDamage(error: BucketError): void {
-    if (this.#restore.skipsDamaged) {
-      return this.#options.logger.error({ key: error.key }, `restoring without a damaged object: ${error.message}`);
+    if (this.#restore.skipsCorrupt) {
+      return this.#options.logger.error({ key: error.key }, `restoring without an object: ${error.message}`);
     }
     throw new StorageError(
-      `cannot restore from a damaged object: ${error.message}. Repair the object and try again, or empty the log ` +
-        'directories of all nodes and run "tidelog restore --skip-damaged"',
+      `cannot restore from a missing or corrupt object: ${error.message}. Repair it and retry, or empty the log ` +
+        'directories of all nodes and run "tidelog restore --skip-corrupt"',
     );
   }
 }

@@ -182,12 +182,32 @@ test('a corrupt tail stops a restore unless it skips damage, which keeps the los
   expect((await verifyBackup(bucket))?.damage).toEqual([]);
   expect((await verifyBackup(bucket, { checksums: true }))?.damage).toHaveLength(1);
   await using cluster = await BackedUpCluster.create(bucket);
-  await expect(cluster.restore()).rejects.toThrow('--skip-damaged');
-  await cluster.restore({ skipsDamaged: true });
+  await expect(cluster.restore()).rejects.toThrow('--skip-corrupt');
+  await cluster.restore({ skipsCorrupt: true });
   await cluster.start();
   await using producer = cluster.kafka.producer();
   expect(await producer.send('orders', { value: 'new' })).toMatchObject({ offset: 10 });
   expect(await cluster.consume('orders')).toEqual(expect.arrayContaining([...numbers(0, 8), 'new']));
+});
+
+test('a restore that skips missing segments keeps the rest of a compacted topic, and all offsets', async () => {
+  const bucket = new MemoryBucket();
+  await using lost = await BackedUpCluster.start(bucket);
+  const compacted = { 'cleanup.policy': 'compact', 'internal.segment.bytes': 300 };
+  await lost.kafka.admin.createTopics({ orders: { config: smallSegments }, prices: { config: compacted } });
+  await Promise.all(['orders', 'prices'].map((topic) => lost.produce(topic, numbers(0, 10))));
+  await eventually(async () => (await verifyBackup(bucket))?.partitions).toMatchObject([
+    { segments: 2 },
+    { segments: 2 },
+  ]);
+  await lost.backedUp();
+  lost.kill();
+  for (const key of lost.keys('segment')) if (key.includes('/00000000000000000004-')) bucket.objects.delete(key);
+
+  await using restored = await BackedUpCluster.restore(bucket, 1, { skipsCorrupt: true });
+  expect(await restored.consume('prices')).toEqual([...numbers(0, 4), '8', '9']);
+  await using producer = restored.kafka.producer();
+  expect(await producer.send('orders', { value: 'new' })).toMatchObject({ offset: 10 });
 });
 
 test('a restore aborts open transactions and fences their producers', async () => {

@@ -40,7 +40,7 @@ export interface RestoreOptions extends OfflineNode {
   readonly isReadOnly?: boolean | undefined;
   /** Restores even if the backed-up cluster is still writing. */
   readonly isForced?: boolean | undefined;
-  readonly skipsDamaged?: boolean | undefined;
+  readonly skipsCorrupt?: boolean | undefined;
   /** Does nothing if the backup is of a later generation, which means that this restore has already happened. */
   readonly fromGeneration?: number | undefined;
   readonly onProgress?: ((progress: RestoreProgress) => void) | undefined;
@@ -77,7 +77,7 @@ const maxFailures = 20;
 
 /**
  * Restores the cluster into this node's empty log directories. It can be repeated after an interruption.
- * @throws {StorageError} If the node has data, or the backup is missing, damaged or still being written.
+ * @throws {StorageError} If the node has data, or the backup is missing, corrupt or still being written.
  * @throws {BucketError} If the object store keeps failing.
  */
 export async function restoreCluster(options: RestoreOptions): Promise<RestoreReport> {
@@ -107,7 +107,7 @@ async function restoreFrom(
   options: RestoreOptions,
   { isResumed }: { readonly isResumed: boolean },
 ): Promise<RestoreReport> {
-  const { world, config, fromGeneration, onProgress, isReadOnly = false, skipsDamaged = false } = options;
+  const { world, config, fromGeneration, onProgress, isReadOnly = false, skipsCorrupt = false } = options;
   const brokers = brokersOf(options);
   const latest = latestGeneration(await listClaims(bucket));
   const backup = await readBackup(bucket, (done, total) => onProgress?.({ phase: 'headers', done, total }));
@@ -121,12 +121,12 @@ async function restoreFrom(
   const damage = [...backup.damage];
   const reader = new BackupReader(bucket, (error) => damage.push(damageOf(error)));
   const transactions = await restoredTransactions(reader, backup, config.reader.number('remote.tail.interval.ms'));
-  if (damage.length > 0 && !skipsDamaged) throw damagedBackup(damage);
+  if (damage.length > 0 && !skipsCorrupt) throw corruptBackup(damage);
   const owner = await claim(bucket, backup, { ...options, generation: Math.max(latest, found) + 1 });
   const { generation } = owner;
   const { random } = world;
   const features = featuresOf(config);
-  const plan = restoredMetadata({ backup, transactions, owner, brokers, features, skipsDamaged, random });
+  const plan = restoredMetadata({ backup, transactions, owner, brokers, features, skipsCorrupt, random });
   const clusterId = options.clusterId?.trim() || config.reader.optionalString('storage.cluster.id') || backup.clusterId;
   writeRestoreMarker(world.disk, config, { step: 'preparing', generation, isReadOnly });
   await formatForRestore(options, clusterId);
@@ -202,9 +202,9 @@ function contentOf({
   };
 }
 
-function damagedBackup(damage: readonly Damage[]): StorageError {
+function corruptBackup(damage: readonly Damage[]): StorageError {
   const lines = damage.slice(0, 10).map(({ key, problem }) => `\n  ${key}: ${problem}`);
   return new StorageError(
-    `the backup is damaged:${lines.join('')}\nRepair the objects, or use --skip-damaged to restore without them`,
+    `the backup is corrupt:${lines.join('')}\nRepair the objects, or use --skip-corrupt to restore without them`,
   );
 }

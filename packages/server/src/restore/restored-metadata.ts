@@ -12,7 +12,7 @@ export interface RestoredMetadataOptions {
   readonly owner: RemoteOwnerImage;
   readonly brokers: readonly number[];
   readonly features: readonly SupportedFeature[];
-  readonly skipsDamaged: boolean;
+  readonly skipsCorrupt: boolean;
   readonly random: Random;
 }
 
@@ -28,7 +28,7 @@ const skippedEpochs = 10_000;
 const skippedProducerIds = 1_000_000_000;
 
 export function restoredMetadata(options: RestoredMetadataOptions): RestorePlan {
-  const { backup, transactions, owner, skipsDamaged } = options;
+  const { backup, transactions, owner, skipsCorrupt } = options;
   const { image, imageStamp } = backup;
   const generations = Math.max(1, owner.generation - imageStamp.generation);
   const highestEpoch = backup.partitions.reduce((highest, { topic, partition, newest }) => {
@@ -50,7 +50,7 @@ export function restoredMetadata(options: RestoredMetadataOptions): RestorePlan 
     ),
     tails: [...new Set(partitions.flatMap(({ neededKeys }) => neededKeys))].sort(),
     committedProducerIds: [...(image.remoteRestore?.committedProducerIds ?? []), ...transactions.committedProducerIds],
-    skipsDamaged,
+    skipsCorrupt,
   };
   const pointers = new Map(partitions.map((one) => [partitionId({ ...one, topicId: one.topic.id }), one.pointer]));
   const extraRecords: MetadataRecord[] = [{ type: 'remoteOwner', ...owner }, restore];

@@ -1,5 +1,11 @@
 /** Classifies the difference between two metadata images by how much of it a restore could lose. */
-import { samePartition, type MetadataImage, type PartitionImage, type TopicsImage } from '@tidelog/metadata';
+import {
+  initialRemotePointer,
+  samePartition,
+  type MetadataImage,
+  type PartitionImage,
+  type TopicsImage,
+} from '@tidelog/metadata';
 
 /** A change of `pointers` alone loses no records, because tails refer to the segments that they skip. */
 export type MetadataChangeKind = 'none' | 'pointers' | 'content';
@@ -27,6 +33,6 @@ function differOnlyInPointers(before: TopicsImage, after: TopicsImage): boolean 
   return true;
 }
 
-function withoutPointer({ remote: _, ...partition }: PartitionImage): PartitionImage {
-  return partition;
+function withoutPointer(partition: PartitionImage): PartitionImage {
+  return { ...partition, remote: initialRemotePointer };
 }

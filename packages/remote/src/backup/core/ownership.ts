@@ -1,4 +1,5 @@
 /** Decides whether a cluster may write to its prefix, by comparing its metadata with the claims in the bucket. */
+import { unreachable } from '@tidelog/core';
 import { RemoteOwnerState, type RemoteOwnerImage } from '@tidelog/metadata';
 import type { Claim } from '../../format/keys.ts';
 
@@ -109,5 +110,7 @@ function messageOf(state: OwnershipState, generation: number | undefined, latest
         `remote.storage.url does not contain this cluster's claim to generation ${generation}: the URL has changed ` +
         `or objects were deleted. ${effect}. Correct the URL, or ${takeOver} if the objects are lost permanently`
       );
+    default:
+      return unreachable(state);
   }
 }

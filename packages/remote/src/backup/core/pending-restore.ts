@@ -16,7 +16,7 @@ export const restoreFinishedRecord: RemoteRestoreRecord = {
   topics: [],
   tails: [],
   committedProducerIds: [],
-  skipsDamaged: false,
+  skipsCorrupt: false,
 };
 
 export function* pendingPartitions({ topics, remoteRestore }: MetadataImage): Generator<PendingPartition> {
