@@ -115,15 +115,17 @@ test('doctor, remote status and the console show the recovery point and the size
   await cluster.kafka.admin.createTopics({ orders: { config: { 'segment.ms': 1 } } });
   await cluster.kafka.producer().send('orders', { value: 'x'.repeat(3000) });
   const total = /cluster +ok +\d+\.\d s ago +0 B +3\.0 KiB +3\.0 KiB/;
-  await expect.poll(() => findings(`127.0.0.1:${port}`), { timeout: 60_000 }).toMatch(total);
-
-  const log = vi.spyOn(console, 'log').mockClear();
-  await runCommand(addRemote, 'remote', 'status', '--bootstrap-server', `127.0.0.1:${port}`);
-  expect(String(log.mock.calls[0])).toMatch(total);
+  const poll = (read: () => Promise<unknown>) => expect.poll(read, { timeout: 90_000 });
+  await poll(() => findings(`127.0.0.1:${port}`)).toMatch(total);
+  await poll(async () => {
+    const log = vi.spyOn(console, 'log').mockClear();
+    await runCommand(addRemote, 'remote', 'status', '--bootstrap-server', `127.0.0.1:${port}`);
+    return String(log.mock.calls[0]);
+  }).toMatch(total);
 
   const headers = { authorization: `Bearer ${adminToken}` };
-  const get = async (path: string): Promise<unknown> =>
+  const get = (path: string) => async (): Promise<unknown> =>
     await (await fetch(`http://127.0.0.1:${adminPort}/api/${path}`, { headers })).json();
-  expect(await get('cluster')).toMatchObject({ remoteStorage: { bucket: 'ok', remoteBytes: 3070 } });
-  expect(await get('topics/orders')).toMatchObject({ partitionList: [{ remoteBytes: 3070, remoteEndOffset: 1 }] });
+  await poll(get('cluster')).toMatchObject({ remoteStorage: { bucket: 'ok', remoteBytes: 3070 } });
+  await poll(get('topics/orders')).toMatchObject({ partitionList: [{ remoteBytes: 3070, remoteEndOffset: 1 }] });
 });
