@@ -1,7 +1,7 @@
 import { DeliveryState } from '@tidelog/coordinator';
 import { SeededRandom } from '@tidelog/core';
-import { DeleteRecords, type Record as LogRecord } from '@tidelog/protocol';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { DeleteRecords, Produce, type Record as LogRecord } from '@tidelog/protocol';
+import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { until } from '../testing/client.ts';
 import { ShareBroker, type TestQueue } from '../testing/share-broker.ts';
 import { acknowledgement } from '../testing/share-member.ts';
@@ -169,6 +169,21 @@ test('a record that is deleted while it is archiving still gets a dead letter', 
   await broker.standalone.request(DeleteRecords, { topics, timeoutMs: 5000 });
   await broker.createTopic(topic, { configs: enabled });
   expect((await deadLetters(queue)).map(({ value }) => value?.toString())).toEqual([undefined, 'job']);
+});
+
+test("a dead letter has no timestamp if the topic's leader rejects the writer's clock", async () => {
+  const { queue } = await queueWith(enabled);
+  await queue.add(1);
+  const { standalone, time } = broker;
+  const request = standalone.request.bind(standalone);
+  const spy = vi.spyOn(standalone, 'request').mockImplementation((api, ...rest) => {
+    const skewMs = api.key === Produce.key ? 86_400_000 : 0;
+    time.stepWallClock(-skewMs);
+    return request(api, ...rest).finally(() => time.stepWallClock(skewMs));
+  });
+  await reject(queue, 0);
+  expect((await deadLetters(queue)).map(({ timestamp }) => timestamp)).toEqual([-1]);
+  spy.mockRestore();
 });
 
 test('with share.version 1, a rejected record is archived without a dead letter', async () => {

@@ -38,6 +38,14 @@ interface Attempt {
   readonly core: SharePartitionCore;
   readonly log: ShareLog;
   readonly config: DeadLetterConfig;
+  /** True after the topic's leader has rejected a timestamp, because the two brokers' clocks disagree. */
+  readonly omitsTimestamp: boolean;
+}
+
+interface Failure {
+  readonly detail: string;
+  /** The error of the Produce response, if there was one. */
+  readonly error?: number;
 }
 
 const enableKey = 'errors.deadletterqueue.group.enable';
@@ -63,6 +71,7 @@ export class DeadLetterWriter {
   async drain(source: ArchivingPartition, onAttempt: (problem: string | undefined) => void): Promise<void> {
     const log = new ShareLog(this.#deps, source.replica, () => undefined);
     let retryMs = firstRetryMs;
+    let omitsTimestamp = false;
     for (let { core } = source; core !== undefined && core.ranges.archiving.count > 0; { core } = source) {
       const config = source.config.deadLetters;
       if (config === undefined) {
@@ -70,7 +79,9 @@ export class DeadLetterWriter {
         core.onDeadLettered(0, Infinity);
         break;
       }
-      const problem = await this.#write({ source, core, log, config });
+      const failure = await this.#write({ source, core, log, config, omitsTimestamp });
+      const problem = failure?.detail;
+      omitsTimestamp ||= failure?.error === ErrorCode.INVALID_TIMESTAMP;
       onAttempt(problem);
       if (problem !== undefined && source.core !== undefined) {
         this.#deps.metrics.deadLetterFailures.add();
@@ -87,12 +98,12 @@ export class DeadLetterWriter {
     for (const connection of this.#connections.values()) connection.close();
   }
 
-  /** Writes one batch. Returns the reason if that fails. */
-  async #write(attempt: Attempt): Promise<string | undefined> {
+  /** Writes one batch. */
+  async #write(attempt: Attempt): Promise<Failure | undefined> {
     const { source, core, config } = attempt;
     const { world, metrics, logConfigOf } = this.#deps;
     const topic = await this.#findTopic(config);
-    if (typeof topic === 'string') return topic;
+    if (typeof topic === 'string') return { detail: topic };
     const { maxMessageBytes, maxDecompressedMessageBytes, compressionType } = logConfigOf(topic.name);
     const letters = new DeadLetterBatch({
       groupId: source.key.groupId,
@@ -101,13 +112,13 @@ export class DeadLetterWriter {
       deliveryCountLimit: source.config.deliveryCountLimit,
       maxBytes: maxMessageBytes,
       maxDecompressedBytes: compressionType === 'producer' ? maxDecompressedMessageBytes : 0,
-      timestamp: world.clock.wall(),
+      timestamp: attempt.omitsTimestamp ? -1 : world.clock.wall(),
     });
     const records = await this.#fill(letters, attempt);
-    if (typeof records === 'string') return records;
+    if (typeof records === 'string') return { detail: records };
     if (source.core !== core) return undefined;
-    const problem = await this.#produce(topic, source.key.partition % topic.partitions.size, records);
-    if (problem !== undefined) return problem;
+    const failure = await this.#produce(topic, source.key.partition % topic.partitions.size, records);
+    if (failure !== undefined) return failure;
     for (const offset of letters.offsets) core.onDeadLettered(offset, offset);
     source.onStateChanged();
     metrics.deadLetters.add(letters.offsets.length);
@@ -142,9 +153,9 @@ export class DeadLetterWriter {
     return copied;
   }
 
-  async #produce(topic: TopicImage, index: number, records: Buffer): Promise<string | undefined> {
+  async #produce(topic: TopicImage, index: number, records: Buffer): Promise<Failure | undefined> {
     const leader = topic.partitions.get(index)?.leader ?? -1;
-    if (leader < 0) return `partition ${index} has no leader`;
+    if (leader < 0) return { detail: `partition ${index} has no leader` };
     let connection = this.#connections.get(leader);
     if (connection === undefined) {
       this.#connections.set(leader, (connection = this.#deps.peers.open(leader, 'dead-letters')));
@@ -158,9 +169,10 @@ export class DeadLetterWriter {
       if (errorCode === ErrorCode.NONE) return undefined;
       const isDenied = errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED;
       const detail = isDenied ? "the brokers' principal needs the WRITE permission on the topic" : errorMessage;
-      return `broker ${leader} returned ${errorName(errorCode)}${typeof detail === 'string' ? `: ${detail}` : ''}`;
+      const suffix = typeof detail === 'string' ? `: ${detail}` : '';
+      return { error: errorCode, detail: `broker ${leader} returned ${errorName(errorCode)}${suffix}` };
     } catch (error) {
-      return `broker ${leader} is unreachable: ${String(error)}`;
+      return { detail: `broker ${leader} is unreachable: ${String(error)}` };
     }
   }
 
