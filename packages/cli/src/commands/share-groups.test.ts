@@ -108,3 +108,9 @@ test('queues lists the counts and the dead jobs of a queue, and redrives them', 
   await expect.poll(() => json('queues dead emails'), { timeout: 30_000 }).toMatchObject([{ value: '"second"' }]);
   await expect(run('queues dead orders')).rejects.toThrow('Cannot find topic orders.delayed of queue orders');
 });
+
+test('queues list shows counts that cannot be read as unknown', async () => {
+  await kafka.queue('videos').add(1);
+  cluster.intercept({ api: 'DescribeShareGroupOffsets', group: 'videos', error: 'GROUP_AUTHORIZATION_FAILED' });
+  expect(await run('queues list videos')).toMatch(/videos +unknown +0 +unknown +unknown +0/);
+});
