@@ -75,3 +75,9 @@ test("records that an earlier leader deleted leave no hole before its successor'
 test('the tails of a remote log that was discarded are neither used nor needed', () => {
   expect(chainOf([entryOf(0, 10)], { incarnation: 1 })).toMatchObject({ endOffset: 0, neededKeys: [] });
 });
+
+test('a tail is needed for its log start offset only if that is beyond the remote end', () => {
+  const entries = [entryOf(8, 8, { logStartOffset: 8 })];
+  expect(chainOf(entries, { endOffset: 5 }).neededKeys).toEqual(['a']);
+  expect(chainOf(entries, { endOffset: 8 }).neededKeys).toEqual([]);
+});

@@ -87,7 +87,8 @@ export class TailIndex {
     const pieces = link(valid, from);
     const neededKeys = [...valid.map(({ key }) => key), ...truncatingKeys];
     if (isNewer) neededKeys.push(newest.key);
-    if (start !== undefined && start.offset > pointer.startOffset) neededKeys.push(...start.keys);
+    // Below the remote end, the committed log start offset will do.
+    if (start !== undefined && start.offset > pointer.endOffset) neededKeys.push(...start.keys);
     return {
       pointer,
       startOffset,
