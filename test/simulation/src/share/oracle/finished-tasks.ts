@@ -1,11 +1,12 @@
 /** The final check of the tasks topic: every committed record was accepted or has a dead letter with its value. */
 import { must } from '@tidelog/core';
-import { recordsOf, type Record } from '@tidelog/protocol';
+import { readControlRecord, recordsOf, type Record } from '@tidelog/protocol';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { batchesIn } from '../../oracle/final-check.ts';
 import { Violation } from '../../violation.ts';
 import { deadTasksTopic, tasksTopic } from '../share-settings.ts';
 import type { DeliveryHistory } from './delivery-history.ts';
+import { entryOf } from './entry-of.ts';
 import { recordKey } from './share-exchange.ts';
 
 export async function checkTasks(cluster: SimCluster, deliveries: DeliveryHistory): Promise<void> {
@@ -36,11 +37,20 @@ async function* committedRecords(
   for (const { id, node } of cluster.nodes) {
     for (const replica of [...(node?.broker?.broker.replicas.all() ?? [])]) {
       if (replica.topic !== topic || replica.role !== 'leader') continue;
+      /** The records of each producer's open transaction. */
+      const open = new Map<number, Record[]>();
       for await (const { header, bytes } of batchesIn(cluster, replica, id)) {
-        if (header.isControl || header.baseOffset >= replica.lastStableOffset) continue;
-        const aborted = must(replica.log).abortedTransactions({ from: header.baseOffset, to: header.nextOffset });
-        if (header.isTransactional && aborted.some(({ producerId }) => producerId === header.producerId)) continue;
-        for (const record of recordsOf(bytes)) yield { partition: replica.partition, record };
+        const { producerId } = header;
+        let records = [...recordsOf(bytes)];
+        if (header.isControl) {
+          const isCommit = readControlRecord(must(records[0]).key)?.name === 'COMMIT';
+          records = isCommit ? (open.get(producerId) ?? []) : [];
+          open.delete(producerId);
+        } else if (header.isTransactional) {
+          entryOf(open, producerId, () => []).push(...records);
+          continue;
+        }
+        for (const record of records) yield { partition: replica.partition, record };
       }
     }
   }
