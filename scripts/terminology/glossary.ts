@@ -17,7 +17,7 @@ export const glossary: readonly GlossaryEntry[] = [
   { avoid: 'himself|he|his', use: 'the name of the subject' },
   { avoid: 'anew', use: 'again, recreated, rebuilt' },
   { avoid: 'mend|mends|mended|mending', use: 'fix, repair' },
-  { avoid: '(?<!connection )refus(?:e|es|ed|ing|al|als)', use: 'reject, error, deny' },
+  { avoid: '(?<!connection )refus(?:e|es|ed|ing|al|als)(?! (?:the |a )?connections?)', use: 'reject, error, deny' },
   { avoid: 'under way', use: 'in flight, in progress' },
   { avoid: 'for good', use: 'permanently' },
   { avoid: '(?:go|goes|going|went) on', use: 'continue, resume' },

@@ -2,8 +2,8 @@
  * Detects a dead broker process by connecting to its listeners. The kernel accepts connections for a process that is
  * overloaded or paused, so a refused connection shows that the process is gone.
  *
- * An advertised address can also be refused because it is meant for other networks, such as `localhost` outside a
- * container. Every controller, active or standby, therefore connects once to each broker that is unfenced, and later
+ * An advertised address can also refuse connections because it is meant for other networks, such as `localhost` in a
+ * container. Every controller, active or standby, therefore connects once to each unfenced broker, and later
  * probes only the listeners that accepted that connection.
  */
 import type { Millis, Socket, Timer, World } from '@tidelog/core';
@@ -23,7 +23,7 @@ interface ProbedBroker {
   readonly reachable: Endpoint[];
 }
 
-type Outcome = 'accepted' | 'refused' | 'unknown';
+type Outcome = 'accepted' | 'closedPort' | 'unknown';
 
 /** The time from a broker's unfencing to the first connection. It also skips registrations that are only replayed. */
 const settleMs: Millis = 100;
@@ -60,7 +60,7 @@ export class BrokerProbes {
       if (delayMs > 0) await new Promise<void>((resolve) => void world.timers.after(delayMs, resolve));
       if (this.#isStopped || !isDisconnected(brokerId)) return;
       const outcomes = await Promise.all(broker.reachable.map((endpoint) => this.#connect(endpoint)));
-      if (outcomes.every((outcome) => outcome === 'refused')) return onRefused(brokerId, broker.epoch);
+      if (outcomes.every((outcome) => outcome === 'closedPort')) return onRefused(brokerId, broker.epoch);
     }
   }
 
@@ -94,7 +94,7 @@ export class BrokerProbes {
         onData: () => undefined,
         onClose: (error) => {
           this.#sockets.delete(socket);
-          resolve(error !== undefined && 'code' in error && error.code === 'ECONNREFUSED' ? 'refused' : 'unknown');
+          resolve(error !== undefined && 'code' in error && error.code === 'ECONNREFUSED' ? 'closedPort' : 'unknown');
         },
       });
     });

@@ -41,10 +41,10 @@ export class ManualWorld implements World {
   readonly network: Network = {
     listen: () => Promise.reject(new Error('ManualWorld cannot listen')),
     connect: ({ host, port }) => {
-      const refused = Object.assign(new Error('connection refused'), { code: 'ECONNREFUSED' });
+      const error = Object.assign(new Error('connection refused'), { code: 'ECONNREFUSED' });
       const handle = (handlers: SocketHandlers): void => {
         const accepts = this.listening.has(`${host}:${port}`);
-        this.timers.after(1, () => (accepts ? handlers.onOpen?.() : handlers.onClose(refused)));
+        this.timers.after(1, () => (accepts ? handlers.onOpen?.() : handlers.onClose(error)));
       };
       return { handle, destroy: () => undefined } as Partial<Socket> as Socket;
     },

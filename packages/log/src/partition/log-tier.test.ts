@@ -117,6 +117,20 @@ test.each([3, 9])('a restart at remote end %i survives a power failure at every 
   }
 });
 
+test('an outdated leader epoch file does not make a complete log look diverged', async () => {
+  const { fixture, log } = await openWithLocalDeletion();
+  fixture.world.disk.replaceFile(`${log.path}/leader-epoch-checkpoint`, Buffer.from('0\n1\n0 0\n'));
+  const reopened = await fixture.kill();
+  reopened.tier.setRemote(remote);
+  expect(reopened.tier.compareWithRemote()).toBe('complete');
+});
+
+test('a log whose records after the remote end have an older epoch has diverged', async () => {
+  const { log } = await openWithLocalDeletion();
+  log.tier.setRemote({ ...remote, lastEpoch: 2 });
+  expect(log.tier.compareWithRemote()).toBe('diverged');
+});
+
 test('a whole log starts at its first local record after a crash, although the remote log starts earlier', async () => {
   const { fixture, log } = await openWithLocalDeletion({ config: { keepsWholeLog: true } });
   log.incrementLogStartOffset(2, 'pruning');

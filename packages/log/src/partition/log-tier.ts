@@ -62,10 +62,12 @@ export class LogTier {
     const lacksRecords = hasLostSegments || offsets.start < offsets.localStart;
     if (config.keepsWholeLog && lacksRecords && offsets.localStart === offsets.end) return 'incomplete';
     if (remote.endOffset <= offsets.start) return 'complete';
-    // The epoch is unknown if the leader epoch file was lost after the record was deleted from disk.
-    const epoch = epochs.epochAt(remote.endOffset - 1);
-    const isSame = epoch === remote.lastEpoch || (epoch === -1 && offsets.localStart >= remote.endOffset);
-    return isSame ? 'complete' : 'diverged';
+    // Only local batches are evidence of a divergence. The epochs of deleted ones may come from an outdated file.
+    const hasDiverged =
+      offsets.localStart < remote.endOffset
+        ? epochs.epochAt(remote.endOffset - 1) !== remote.lastEpoch
+        : offsets.localStart < offsets.end && epochs.epochAt(offsets.localStart) < remote.lastEpoch;
+    return hasDiverged ? 'diverged' : 'complete';
   }
 
   /**
