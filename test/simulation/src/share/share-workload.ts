@@ -151,7 +151,11 @@ export class ShareWorkload {
     );
     await queueOf(this.#operator, replicationFactor).setUp();
     // Like the other workloads' topics, the queue's topics allow for wall clocks that are wrong by days.
-    const configs = { 'min.insync.replicas': minInsyncReplicas, 'retention.ms': -1, 'message.timestamp.after.max.ms': 1e12 };
+    const configs = {
+      'min.insync.replicas': minInsyncReplicas,
+      'retention.ms': -1,
+      'message.timestamp.after.max.ms': 1e12,
+    };
     for (const topic of [jobsTopic, delayedTopic, deadJobsTopic]) await admin.alterConfig({ topic }, configs);
     return true;
   }
