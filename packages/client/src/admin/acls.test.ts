@@ -45,6 +45,17 @@ test('ACL operations fail with SECURITY_DISABLED on a cluster without an authori
   await expect(kafka.admin.createAcls([acl])).rejects.toMatchObject({ code: 'SECURITY_DISABLED' });
 });
 
+test('rejects an argument of the wrong shape instead of acting on something else', async () => {
+  await using kafka = new Kafka({ brokers: '127.0.0.1:1', timeoutMs: 1, logger: silentLogger });
+  const { admin } = kafka;
+  const acl: NewAcl = { principal: 'User:bob', operation: 'ALL', resourceType: 'TOPIC', resourceName: '*' };
+  const invalid = { code: 'INVALID_ARGUMENT' };
+  for (const filter of [[acl], [], { resourceNameFilter: 'orders' }])
+    await expect(admin.deleteAcls(filter as never)).rejects.toMatchObject(invalid);
+  await expect(admin.createAcls([{ ...acl, permissionType: 'DENY' } as never])).rejects.toThrow('"permission"');
+  await expect(admin.deleteTopics('abc' as never)).rejects.toMatchObject(invalid);
+});
+
 test('deleteAcls fails if the broker cannot delete a matching ACL', async () => {
   const entry = { resourceType: 2, resourceName: 'orders', patternType: 3, host: '*', operation: 3, permissionType: 3 };
   const failure = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null };

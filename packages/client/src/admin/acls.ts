@@ -10,9 +10,10 @@ import {
   DescribeAcls,
   type AclOperation,
 } from '@tidelog/protocol';
+import { checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';
-import { throwIfError } from '../kafka-error.ts';
+import { KafkaError, throwIfError } from '../kafka-error.ts';
 import { asList, asVoid, outcomeOf, runBatch, unwrap, type AdminOptions } from './items.ts';
 
 /**
@@ -55,6 +56,7 @@ export interface AclFilter extends Partial<Omit<NewAcl, 'patternType'>> {
 }
 
 export async function createAcls(cluster: Cluster, acls: readonly NewAcl[], options: AdminOptions): Promise<void> {
+  for (const acl of acls) checkFields('ACL', acl);
   const send = async (target: RequestTarget, items: NewAcl[], attempt: AdminOptions) => {
     const { results } = await cluster.request(target, CreateAcls, { creations: items.map(creationOf) }, attempt);
     const names = items.map(aclName);
@@ -87,6 +89,14 @@ export async function deleteAcls(cluster: Cluster, filter: AclFilter, options: A
   return unwrap(outcomeOf('Cannot delete the ACL', responses), asList);
 }
 
+/** An ignored field would make a filter match more ACLs than intended, or turn a DENY into an ALLOW. */
+function checkFields(what: string, fields: AclFilter): void {
+  if (typeof fields !== 'object' || Array.isArray(fields))
+    throw new KafkaError('INVALID_ARGUMENT', `Invalid ${what} ${JSON.stringify(fields)}: expected one object`);
+  const resource = { resourceType: true, resourceName: true, patternType: true } as const;
+  checkOptions(what, fields, { ...resource, principal: true, host: true, operation: true, permission: true });
+}
+
 function aclName(acl: NewAcl): string {
   const { permission = 'ALLOW', principal, operation, host = '*', patternType = 'LITERAL' } = acl;
   const resource = `${patternType} ${acl.resourceType} ${acl.resourceName}`;
@@ -106,7 +116,9 @@ function creationOf(acl: NewAcl) {
   };
 }
 
-function wireFilter({ resourceType, patternType, operation, permission, ...texts }: AclFilter) {
+function wireFilter(filter: AclFilter) {
+  checkFields('ACL filter', filter);
+  const { resourceType, patternType, operation, permission, ...texts } = filter;
   return {
     resourceTypeFilter: AclResourceType[resourceType ?? 'ANY'],
     resourceNameFilter: texts.resourceName ?? null,

@@ -130,6 +130,9 @@ export async function runBatch<Item, T>(
   batch: Batch<Item, T>,
   options: AdminOptions,
 ): Promise<Outcome<T>> {
+  // A string is iterable, so each of its characters would be taken for a name.
+  if (typeof batch.items === 'string')
+    throw new KafkaError('INVALID_ARGUMENT', `${batch.action} ${String(batch.items)}: expected an array, not a string`);
   const deadline = cluster.retryDeadline(options);
   const outcome: Outcome<T> = { results: new Map(), failures: new Map() };
   let pending = [...new Map(Array.from(batch.items, (item) => [batch.nameOf(item), item])).values()];

@@ -135,10 +135,11 @@ export class JobRunner<Value> {
     const { cluster, topics } = this.#options;
     if (outcome.kind === 'dead') return { topic: topics.dead, headers: nextHeaders(message, attempt, outcome.reason) };
     const timestamp = dueTimeOf(outcome.delay, cluster.world.clock.wall());
-    const headers =
+    const topic = timestamp === undefined ? topics.jobs : topics.delayed;
+    const [next, reason] =
       outcome.kind === 'retry'
-        ? nextHeaders(message, attempt + 1, outcome.reason)
-        : nextHeaders(message, attempt, message.headers.get(jobHeaders.error) ?? undefined);
-    return { topic: timestamp === undefined ? topics.jobs : topics.delayed, headers, timestamp };
+        ? [attempt + 1, outcome.reason]
+        : [attempt, message.headers.get(jobHeaders.error) ?? undefined];
+    return { topic, timestamp, reason, headers: nextHeaders(message, next, reason) };
   }
 }

@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { Producer } from '../producer/producer.ts';
 import { jobProducerOptions } from './job-forwarder.ts';
 import { canAddJobs, setUpQueue, type QueueFeatures, type QueueSpec } from './queue-setup.ts';
+import { TopicRecreator } from './topic-recreator.ts';
 import type { Worker } from './worker.ts';
 
 export class QueueClient {
@@ -12,6 +13,7 @@ export class QueueClient {
   readonly admin: Admin;
   /** The producer for `add`. */
   readonly producer: Producer;
+  readonly recreator: TopicRecreator = new TopicRecreator((spec) => this.setUp(spec));
   /** The workers that have not closed yet. */
   readonly workers = new Set<Worker>();
   /** The queues that jobs were added to, with their set-up if it is still in flight. */

@@ -269,6 +269,70 @@ test.concurrent('the broker dead-letters a job that is interrupted too often', a
   ]);
 });
 
+test.concurrent('add and a failing job recreate a deleted topic that they have written to before', async () => {
+  await using kafka = client();
+  const queue = kafka.queue<number>('deleted', { attempts: 1 });
+  await queue.add(0, { delayMs: 30 * 86_400_000 });
+  await kafka.admin.deleteTopics(['deleted.delayed']);
+  await eventually(async () => expect(await kafka.admin.listTopics()).not.toContain('deleted.delayed'));
+  await queue.add(0, { delayMs: 30 * 86_400_000 });
+  queue.work(() => Promise.reject(new Error('no')));
+  await queue.add(1);
+  await untilCounts(queue, { delayed: 1, dead: 1 });
+  await kafka.admin.deleteTopics(['dlq.deleted']);
+  await eventually(async () => expect(await kafka.admin.listTopics()).not.toContain('dlq.deleted'));
+  await queue.add(2);
+  await eventually(async () => expect(await deadOf(queue)).toMatchObject([{ value: 2 }]));
+});
+
+test.concurrent('a job whose retry is too large is dead with its own error', async () => {
+  await using kafka = client();
+  await kafka.admin.createTopics({ 'large.delayed': { config: { 'max.message.bytes': 1000 } } });
+  const queue = kafka.queue<string>('large');
+  const id = await queue.add('x'.repeat(1000));
+  const outcomes: boolean[] = [];
+  queue.work(() => Promise.reject(new Error('no')), { onFailed: (_error, _job, { isDead }) => outcomes.push(isDead) });
+  await eventually(() => expect(outcomes).toEqual([true]));
+  await untilCounts(queue, { dead: 1 });
+  const error = expect.stringMatching(/^no \(not retried: .*MESSAGE_TOO_LARGE/) as string;
+  expect(await deadOf(queue)).toMatchObject([{ id, attempts: 1, error }]);
+});
+
+test.concurrent('a worker explains that a consumer group has the name of its queue', async () => {
+  await using kafka = client();
+  const queue = kafka.queue('taken');
+  await queue.add('job');
+  await kafka.admin.alterConsumerGroupOffsets('taken', { taken: 'earliest' });
+  await expect(queue.work(forever).closed).rejects.toThrow('A group of another type has this ID');
+});
+
+test.concurrent('adds the holes of an array as null, and rejects a value that JSON cannot represent', async () => {
+  await using kafka = client();
+  const queue = kafka.queue('odd');
+  await expect(queue.add(['first', forever])).rejects.toThrow('Cannot serialize a value of type function as JSON');
+  await queue.add(Object.assign([], { 1: 'second' }));
+  const values: unknown[] = [];
+  queue.work(({ value }) => values.push(value));
+  await eventually(() => expect(values).toEqual([null, 'second']));
+});
+
+test('a worker is unhealthy while it cannot write a dead letter, and then continues', async ({ skip }) => {
+  skip(isApacheKafka(shared));
+  await using kafka = client();
+  const queue = kafka.queue('blocked', { attempts: 1 });
+  await queue.add('job');
+  using denial = shared.servers.intercept({
+    api: 'Produce',
+    topic: 'dlq.blocked',
+    error: 'TOPIC_AUTHORIZATION_FAILED',
+  });
+  const worker = queue.work(() => Promise.reject(new Error('no')));
+  await eventually(() => expect(worker.health().problems.join()).toMatch(/dlq\.blocked.*TOPIC_AUTHORIZATION_FAILED/));
+  denial.remove();
+  await untilCounts(queue, { dead: 1 });
+  expect(worker.health().problems).toEqual([]);
+});
+
 test('delayed jobs and retries wait for the clock of the broker', async ({ skip }) => {
   skip(isApacheKafka(shared));
   await using kafka = client();

@@ -121,7 +121,7 @@ export class Queue<Value = unknown> {
     const common: HeaderPairs = [...headerPairs(options.headers ?? [])];
     if (attempts !== undefined) common.push([jobHeaders.maxAttempts, String(attempts)]);
     const values: readonly unknown[] = Array.isArray(given) ? given : [given];
-    const started = values.map((value) => serialize(this.#typed, 'value', value));
+    const started = Array.from(values, (value) => serialize(this.#typed, 'value', value));
     const serialized = started.some((bytes) => bytes instanceof Promise)
       ? await Promise.all(started.map((bytes) => Promise.resolve(bytes)))
       : (started as PlainRecord['value'][]);
@@ -134,7 +134,7 @@ export class Queue<Value = unknown> {
       await this.#send(target, records, transaction);
     } catch (error) {
       if (!hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
-      // The queue was deleted, so create it again. A transaction cannot continue after a failed record.
+      // The topic is missing or has fewer partitions now. A transaction cannot continue after a failed record.
       client.forget(this.name);
       if (transaction !== undefined) throw error;
       await this.#send(target, records, undefined);
@@ -150,13 +150,14 @@ export class Queue<Value = unknown> {
    */
   work(handler: JobHandler<Value>, options: WorkerOptions<Value> = {}): Worker {
     checkWorkerOptions(handler, options);
-    const { cluster, workers } = this.#client;
+    const { cluster, workers, recreator } = this.#client;
     const host = {
       cluster,
       topics: this.#topics,
       serde: this.#typed.value,
       policy: this.#policy,
       setUp: () => this.#client.setUp(this.#spec),
+      awaitWrite: (target: string, write: Promise<unknown>) => recreator.during(this.#spec, target, write),
       onClosed: () => void workers.delete(worker),
     };
     const worker: Worker = new Worker(host, handler as JobHandler<unknown>, options as WorkerOptions);
@@ -232,8 +233,12 @@ export class Queue<Value = unknown> {
   async #send(target: string, records: readonly PlainRecord[], transaction: Transaction | undefined): Promise<void> {
     const settingUp = this.#client.prepare(this.#spec);
     if (settingUp !== undefined) await settingUp;
-    if (transaction === undefined) await this.#client.producer.send(target, records);
-    else await Promise.all(records.map((record) => transaction.send(target, record)));
+    const { producer, recreator } = this.#client;
+    const write =
+      transaction === undefined
+        ? producer.send(target, records)
+        : Promise.all(records.map((record) => transaction.send(target, record)));
+    await recreator.during(this.#spec, target, write);
   }
 
   #dead(): DeadJobs {

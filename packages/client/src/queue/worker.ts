@@ -13,7 +13,7 @@ import type { AcquiredMessage } from '../share/share-message.ts';
 import { errorText } from './core/error-text.ts';
 import type { QueueTopics } from './core/names.ts';
 import type { RetryPolicy } from './core/retry-policy.ts';
-import { JobForwarder } from './job-forwarder.ts';
+import { JobForwarder, type JobForwarderOptions } from './job-forwarder.ts';
 import { JobRunner } from './job-runner.ts';
 import type { JobHandler, WorkerOptions } from './options.ts';
 import type { QueueFeatures } from './queue-setup.ts';
@@ -25,6 +25,7 @@ export interface WorkerHost<Value> {
   readonly serde: Serde<Value>;
   readonly policy: RetryPolicy;
   readonly setUp: () => Promise<QueueFeatures>;
+  readonly awaitWrite: JobForwarderOptions['awaitWrite'];
   readonly onClosed: () => void;
 }
 
@@ -68,11 +69,10 @@ export class Worker implements AsyncDisposable {
   readonly #assigned = Promise.withResolvers<void>();
   /** The error that has stopped the worker or is delaying its set-up. */
   #problem: string | undefined;
-  #isRepairing = false;
 
   /** @internal */
   constructor(host: WorkerHost<unknown>, handler: JobHandler<unknown>, options: WorkerOptions) {
-    const { cluster, topics } = host;
+    const { cluster, topics, awaitWrite } = host;
     const log = new RateLimitedLog(cluster.world, cluster.logger);
     const {
       onError = (err) => log.write('warn', 'error', { queue: topics.jobs, err }, 'queue worker error'),
@@ -89,7 +89,8 @@ export class Worker implements AsyncDisposable {
     };
     this.#jobs = consumerOf(topics.jobs, () => this.#assigned.resolve());
     this.#delayed = consumerOf(topics.delayed);
-    const forwarder = (this.#forwarder = new JobForwarder(cluster, (error) => this.#onForwardFailed(error)));
+    const forwarder = new JobForwarder({ cluster, deadTopic: topics.dead, awaitWrite, onError: this.#onError });
+    this.#forwarder = forwarder;
     this.#runner = new JobRunner({ ...options, ...host, handler, forwarder, onFailed, onError: this.#onError });
     setMaxListeners(0, this.#stopping.signal);
     this.closed = this.#run(options.concurrency);
@@ -111,7 +112,8 @@ export class Worker implements AsyncDisposable {
   /** Reports problems that keep the worker from making progress, for use in a health check. Sends no request. */
   health(): ConsumerHealth {
     const reported = [this.#jobs, this.#delayed].flatMap((consumer) => consumer.health().problems);
-    const problems = this.#problem === undefined ? [...new Set(reported)] : [this.#problem];
+    const problems =
+      this.#problem === undefined ? [...new Set([...reported, ...this.#forwarder.problems()])] : [this.#problem];
     return { isHealthy: problems.length === 0, problems };
   }
 
@@ -184,23 +186,6 @@ export class Worker implements AsyncDisposable {
         await sleep(this.#host.cluster.world, setUpRetryMs, signal);
       }
     }
-  }
-
-  #onForwardFailed(error: unknown): void {
-    this.#onError(error);
-    if (hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION') && !this.#isRepairing) void this.#repair();
-  }
-
-  /** Recreates a deleted dead-letter or delayed topic, because failed jobs would otherwise fill all slots. */
-  async #repair(): Promise<void> {
-    const { signal } = this.#stopping;
-    this.#isRepairing = true;
-    try {
-      await untilAborted(this.#host.setUp(), signal);
-    } catch (error) {
-      if (!signal.aborted) this.#onError(error);
-    }
-    this.#isRepairing = false;
   }
 
   /** If the broker delays delivery, its clock alone decides that a job is due. */

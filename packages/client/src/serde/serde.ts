@@ -54,7 +54,11 @@ export function json<T = unknown>(validator?: StandardSchema<T>): Serde<T>;
 /** Creates a serde for JSON that passes each parsed value through `validate`, both when producing and consuming. */
 export function json<T>(validate: (value: unknown) => T | Promise<T>): Serde<T>;
 export function json<T>(validator?: StandardSchema<T> | ((value: unknown) => T | Promise<T>)): Serde<T> {
-  const format = (value: T): string => JSON.stringify(value);
+  const format = (value: T): string => {
+    const text = JSON.stringify(value) as string | undefined;
+    if (text === undefined) throw new TypeError(`Cannot serialize a value of type ${typeof value} as JSON`);
+    return text;
+  };
   if (validator === undefined) return ofText(format, (text) => JSON.parse(text) as T);
   // An ArkType schema is also a function, so check for a schema first.
   const validate = isStandardSchema(validator) ? validatorOf(validator) : validator;

@@ -130,13 +130,21 @@ export class ShareMember {
   #onEnd(error: unknown): void {
     this.#left.resolve();
     if (error === undefined || this.#closing.signal.aborted) return;
-    this.#options.onFailure(hasCode(error, 'UNSUPPORTED_VERSION') ? noShareGroups(error) : error);
+    const { groupId, onFailure } = this.#options;
+    if (hasCode(error, 'UNSUPPORTED_VERSION')) onFailure(noShareGroups(error));
+    else onFailure(hasCode(error, 'GROUP_ID_NOT_FOUND') ? otherGroupType(groupId, error) : error);
   }
 
   #missingTopics(): string[] {
     const { cluster, topics } = this.#options;
     return topics.filter((topic) => cluster.metadata.image.errorOf(topic) !== undefined);
   }
+}
+
+function otherGroupType(groupId: string, cause: unknown): KafkaError {
+  const text = `Cannot join share group ${groupId}: GROUP_ID_NOT_FOUND. A group of another type has this ID`;
+  const advice = 'Use another name, or delete that group (tidelog groups, kafka-consumer-groups)';
+  return new KafkaError('GROUP_ID_NOT_FOUND', `${text}. ${advice}`, { cause });
 }
 
 export function noShareGroups(cause?: unknown): KafkaError {

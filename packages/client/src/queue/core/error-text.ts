@@ -1,9 +1,29 @@
 /** Error messages are truncated to this length, because they can quote the whole job. */
 const maxLength = 1000;
+/** How many nested causes are described. A chain of causes can be circular. */
+const maxCauses = 3;
 
-/** Describes anything that a handler can throw. */
+/** Describes anything that a handler can throw, including its causes. Never throws. */
 export function errorText(error: unknown): string {
-  return textOf(error).slice(0, maxLength);
+  try {
+    return withCauses(error, maxCauses).slice(0, maxLength);
+  } catch {
+    return 'an object that cannot be converted to text';
+  }
+}
+
+/** The message of some errors, such as "fetch failed", is useless without their cause. */
+function withCauses(error: unknown, depth: number): string {
+  const text = textOf(error);
+  const cause = depth === 0 ? undefined : causeOf(error);
+  if (cause === undefined) return text;
+  const reason = withCauses(cause, depth - 1);
+  return text.includes(reason) ? text : `${text} (cause: ${reason})`;
+}
+
+function causeOf(error: unknown): unknown {
+  if (error instanceof AggregateError) return error.errors[0];
+  return typeof error === 'object' && error !== null && 'cause' in error ? error.cause : undefined;
 }
 
 function textOf(error: unknown): string {
