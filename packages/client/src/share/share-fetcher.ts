@@ -83,7 +83,7 @@ export class ShareFetcher {
     });
   }
 
-  /** Gives up all locks, sends the remaining acknowledgements and closes the sessions. */
+  /** Abandons all locks, sends the remaining acknowledgements and closes the sessions. */
   close(): Promise<void> {
     this.#closed ??= Promise.withResolvers();
     for (const channel of this.#channels.values()) channel.update((out) => channel.session.close(out));

@@ -130,7 +130,7 @@ export class ShareSession {
     return new KafkaError('INVALID_ARGUMENT', `Cannot ${type} ${record}: it is already acknowledged`);
   }
 
-  /** Gives up all locks. The next request carries the remaining acknowledgements and closes the session. */
+  /** Abandons all locks. The next request carries the remaining acknowledgements and closes the session. */
   close(out: SessionEffect[]): void {
     this.#isClosing = true;
     const error = new KafkaError('CLOSED', 'The share consumer was closed, so the record will be delivered again');

@@ -35,7 +35,7 @@ async function* committedRecords(
   topic: string,
 ): AsyncGenerator<{ partition: number; record: Record }> {
   for (const { id, node } of cluster.nodes) {
-    for (const replica of [...(node?.broker?.broker.replicas.all() ?? [])]) {
+    for (const replica of node?.broker?.broker.replicas.all() ?? []) {
       if (replica.topic !== topic || replica.role !== 'leader') continue;
       /** The records of each producer's open transaction. */
       const open = new Map<number, Record[]>();
