@@ -56,7 +56,7 @@ export interface NodeParts extends NodeOptions {
   readonly realClusterId: string;
   readonly directoryIdOf: (path: string) => Uuid;
   readonly store: LogStore;
-  /** These four are undefined unless remote.storage.url is set. */
+  /** `bucket`, `manifests`, `backup` and `ownership` are undefined unless remote.storage.url is set. */
   readonly bucket: DeadlineBucket | undefined;
   readonly manifests: Manifests | undefined;
   readonly backup: NodeBackup | undefined;

@@ -16,7 +16,7 @@ import type { ShareBatch, ShareLog } from './share-log.ts';
 const readBytes = 256 * 1024;
 const deleted = 'it has been deleted from the log';
 
-/** Adds letters without a copy of the record, for the archiving offsets between the inclusive bounds. */
+/** Adds dead letters without a copy of the record, for the archiving offsets from `from` to `to` inclusive. */
 export function addReferences(
   letters: DeadLetterBatch,
   archiving: RangeSet,
@@ -27,7 +27,10 @@ export function addReferences(
   }
 }
 
-/** Adds letters for the first archiving records and returns their batch, or the reason why the log cannot be read. */
+/**
+ * Copies the first records in the Archiving state from the log into `letters`. Returns the encoded batch of dead
+ * letters, or an error message if the log cannot be read.
+ */
 export async function copyRecords(
   letters: DeadLetterBatch,
   archiving: RangeSet,

@@ -176,8 +176,8 @@ function openPartitions(deps: ShareRequestDeps, { context, session, results }: F
       continue;
     }
     const source = deps.shares.open(session.groupId, replica);
-    // The coordinator does not notify leaders when it alters a group's offsets. It does so only while the group is
-    // empty, so checking whenever a member starts to fetch a partition is sufficient.
+    // The coordinator does not notify leaders when it alters a group's offsets. Offsets can be altered only while the
+    // group is empty, so checking whenever a member starts to fetch a partition is sufficient.
     if (entry.verified !== source) source.verify();
     entry.verified = source;
     const fetched = { source, acquired: [], batches: [], error: ErrorCode.NONE };

@@ -68,7 +68,7 @@ export class ShareMember {
     return this.#standalone.request(ShareFetch, request, this.context);
   }
 
-  /** Returns `summaryOf` the response. */
+  /** Sends a ShareFetch and returns the acquired offset ranges as text, or the name of the first error. */
   async fetch(options: ShareFetchOptions = {}): Promise<string> {
     return summaryOf(await this.send(options));
   }

@@ -47,8 +47,8 @@ export class LeaderRestarts {
     if (log === undefined || remote === undefined || replica.role === 'leader') return true;
     if (this.#restarting.has(replica)) return false;
     const comparison = log.tier.compareWithRemote();
-    // Only an unclean election can choose a diverged replica. Compaction can blur the epoch boundaries of any other
-    // replica, which must not discard its acknowledged records for that.
+    // Only an unclean election can choose a diverged replica. After a clean election, compaction can make the leader
+    // epochs appear to differ, and the replica must not discard acknowledged records because of that.
     const isUnclean =
       leaderRecoveryState === LeaderRecoveryState.RECOVERING && this.#restartedIn.get(replica) !== leaderEpoch;
     if (comparison === 'incomplete' || (comparison === 'diverged' && isUnclean)) {

@@ -1,6 +1,7 @@
 /**
  * Applies retention.ms and retention.bytes to a tiered partition on its leader. The new log start offset is committed
- * first, and the replicas delete records when they receive it. No later leader can therefore name deleted records.
+ * first, and the replicas delete records when they receive it. A later leader therefore never reports a log start
+ * offset that points to deleted records.
  */
 import type { PartitionLog, RemoteObject, RetentionRun } from '@tidelog/log';
 import { ErrorCode } from '@tidelog/protocol';
@@ -27,7 +28,7 @@ export function hasRetentionLimit({ config }: PartitionLog): boolean {
 export async function applyTotalRetention(log: PartitionLog, deps: RemoteRetentionDeps): Promise<number | undefined> {
   let key: string | undefined;
   let objects: RemoteObject[] = [];
-  // The objects must reach the local records, which they may not if the pointer has moved during the download.
+  // The objects must extend to the local log start. They may end earlier if the pointer moved during the download.
   while (key !== neededManifest(log)) {
     key = neededManifest(log);
     objects = key === undefined ? [] : await objectsOf(deps.manifests, key);

@@ -154,7 +154,10 @@ async function createTopics(
   );
 }
 
-/** Sets the wanted keys that the broker knows and that have no value of their own yet. Returns the resulting values. */
+/**
+ * Sets each config in `wanted` that the broker supports, unless the topic or group already overrides it. Returns the
+ * resulting values.
+ */
 async function completeConfigs(
   admin: Admin,
   wanted: readonly ConfigUpdate<ConfigValue>[],

@@ -35,7 +35,7 @@ const maxMovedJobs = 100;
 const maxHeldJobs = 2000;
 /**
  * Apache Kafka delivers delayed jobs immediately. A worker holds such a job for at most this long and then appends it
- * again, so that the jobs after it get their turn.
+ * again, so that it does not block later jobs.
  */
 const maxHoldMs: Millis = 30_000;
 const setUpRetryMs: Millis = 1000;

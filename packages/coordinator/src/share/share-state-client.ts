@@ -192,7 +192,7 @@ export class ShareStateClient implements ShareStatePersister {
   }
 }
 
-/** Returns the partition's entry in a request. Each API encodes only the fields that it has. */
+/** Builds the partition entry of a request. The encoder ignores fields that are not in the API's schema. */
 function partitionOf(call: ShareStateCall): object {
   const { key, stateEpoch = -1, leaderEpoch = -1, startOffset = -1, stateBatches = [] } = call;
   return { partition: key.partition, stateEpoch, leaderEpoch, startOffset, stateBatches };

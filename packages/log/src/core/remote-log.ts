@@ -35,7 +35,8 @@ export interface LocalRetentionRules {
 
 /**
  * Decides which segments a replica of a tiered log deletes from disk. A segment must be uploaded or below the log start
- * offset. A filling disk loses the older half of the uploaded segments in every run, regardless of the local retention.
+ * offset. If the disk is nearly full, each run deletes the older half of the uploaded segments, regardless of the local
+ * retention.
  */
 export function planLocalRetention(state: RetentionState, rules: LocalRetentionRules): RetentionPlan {
   const { config, wallNow, uploadedUpTo, needsSpace } = rules;
@@ -114,7 +115,10 @@ export function cleaningBound(log: CompactedLog): number {
   return bound === Infinity || log.needsSpace || log.uploadLag.bytes > maxUncleanedLagBytes ? Infinity : bound;
 }
 
-/** Returns the offset from which tombstones and markers must stay, because remote storage has what they delete. */
+/**
+ * Returns the offset from which tombstones and markers must stay, because remote storage still has the records that
+ * they delete.
+ */
 export function tombstoneBound(log: CompactedLog): number {
   return log.offsets.start < log.offsets.localStart ? 0 : uploadEndOf(log);
 }

@@ -166,7 +166,7 @@ export class LogTier {
     return this.#state.segments.all.reduce((sum, one) => sum + (one.baseOffset < offset ? one.writtenBytes : 0), 0);
   }
 
-  /** Runs a task during which no cleaning starts, so that the task can read all segments in one state. */
+  /** Keeps the log cleaner from starting on this log while `task` runs, so that the task reads consistent segments. */
   async withoutCleaning<T>(task: () => Promise<T>): Promise<T> {
     this.#state.isUploadingWhole = true;
     try {

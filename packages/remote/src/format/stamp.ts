@@ -1,6 +1,6 @@
 /**
- * A stamp makes an object's key unique and records what its writer knew. The garbage collector compares stamps with the
- * metadata to decide whether an unreferenced object can still be committed.
+ * A stamp makes an object's key unique and records the metadata offset that its writer had applied. The garbage
+ * collector compares stamps with the metadata to decide whether an unreferenced object can still be committed.
  */
 import type { Random } from '@tidelog/core';
 

@@ -149,8 +149,9 @@ export class RemoteReader {
   }
 
   /**
-   * A first read prefetches one download, because the client may want only a few records. That first download may use
-   * more of the cache than the later ones, so that the partitions of a consumer share the read-ahead.
+   * A first read prefetches one download, because the client may want only a few records. The first prefetch may fill
+   * 75% of the cache and later ones only 50%, so that one partition cannot use up the read-ahead capacity of a
+   * consumer's other partitions.
    */
   #readAhead(filter: ChunkFilter, context: ReadContext, { isSequential }: { readonly isSequential: boolean }): void {
     let [bytes, count] = [0, 0];

@@ -152,7 +152,10 @@ function brokersOf({ config, brokers }: RestoreOptions): readonly number[] {
   return ids;
 }
 
-/** Claims the generation, which stops the backed-up cluster from writing and deleting. A drill claims nothing. */
+/**
+ * Claims the generation, which stops the backed-up cluster from writing and deleting. A read-only restore claims
+ * nothing.
+ */
 async function claim(
   bucket: Bucket,
   backup: StoredBackup,

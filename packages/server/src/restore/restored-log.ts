@@ -46,7 +46,9 @@ export class RestoredLog {
     await this.append(Chunks.of(buildBatch({ baseOffset, lastOffset: offset - 1, partitionLeaderEpoch, records: [] })));
   }
 
-  /** Ends every open transaction. No coordinator knows them, so they would block read_committed consumers forever. */
+  /**
+   * Ends every open transaction. They have no coordinator state, so they would block read_committed consumers forever.
+   */
   async endTransactions(committedProducerIds: ReadonlySet<number>): Promise<void> {
     for (const producer of this.log.activeProducers()) {
       if (producer.currentTxnStartOffset < 0) continue;

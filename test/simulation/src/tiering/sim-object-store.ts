@@ -13,9 +13,9 @@ export interface BucketFaults {
   readonly ignored: Set<number>;
   /** The latency multiplier. A healthy store has 1. */
   slowness: number;
-  /** The share of requests that fail. Half of them fail after they have taken effect. */
+  /** The fraction of requests that fail. Half of them fail after they have taken effect. */
   errorRate: number;
-  /** The share of writes that reach the store only after the sender's timeout. */
+  /** The fraction of writes that reach the store only after the sender's timeout. */
   lateRate: number;
 }
 

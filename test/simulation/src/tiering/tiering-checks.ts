@@ -1,4 +1,4 @@
-/** The checks of a run with tiering: continuous ones, and the liveness conditions and comparisons at its end. */
+/** Checks the tiered storage invariants during a simulation run, and liveness and log contents at its end. */
 import type { Replica } from '@tidelog/broker';
 import { must } from '@tidelog/core';
 import { recordsOf, type BatchSlice } from '@tidelog/protocol';

@@ -22,7 +22,7 @@ export interface ShareStateDeps {
   readonly image: () => MetadataImage;
 }
 
-/** The form that the requests of all five APIs have. */
+/** The fields that the requests of all five share group state APIs have in common. */
 interface StateRequest {
   readonly groupId: string;
   readonly topics: readonly {

@@ -58,7 +58,10 @@ export class DeadLetterBatch {
     return this.#omitted;
   }
 
-  /** Returns false if the batch is full. The first letter is always added, without the record if that cannot fit. */
+  /**
+   * Returns false if the batch is full. The first dead letter is always added, but without the copy of its record if
+   * the copy does not fit.
+   */
   add(failed: FailedRecord): boolean {
     const { maxBytes } = this.#options;
     const { original } = failed;

@@ -40,7 +40,10 @@ export function newRange(firstOffset: number, lastOffset: number, deliveryCount 
   return { firstOffset, lastOffset, deliveryCount, deliverySize, memberId: '', deadline: 0, outcome };
 }
 
-/** Returns a copy of the range with some fields replaced. Unlike object spread, it gives all ranges one shape. */
+/**
+ * Returns a copy of the range with some fields replaced. Unlike object spread, it gives all ranges the same V8 hidden
+ * class.
+ */
 export function changed(range: RecordRange, changes: Partial<RecordRange>): RecordRange {
   return {
     firstOffset: changes.firstOffset ?? range.firstOffset,

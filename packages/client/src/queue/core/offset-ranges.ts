@@ -33,7 +33,7 @@ export class OffsetRanges {
       for (let removed = other.ranges[index]; removed !== undefined && removed[0] < end;) {
         rest.push([start, removed[0]]);
         start = Math.max(start, removed[1]);
-        // A range that reaches beyond this one may also cover the next.
+        // Keep the index if the removed range extends past `end`, because it may also overlap the next range.
         removed = removed[1] > end ? undefined : other.ranges[++index];
       }
       rest.push([start, end]);

@@ -122,7 +122,10 @@ export class PartitionLocks {
     out.push({ kind: 'settle', acknowledgements, error });
   }
 
-  /** Expires and renews locks. `stallMs` is how late this check runs. Returns the time of the next check. */
+  /**
+   * Drops expired locks and renews those that are due. `stallMs` is how long after its scheduled time this check runs,
+   * for example because the event loop was blocked. Returns the time of the next check.
+   */
   check(now: Millis, stallMs: Millis, out: Out): Millis {
     const expired = [...this.#held.values()].filter(({ expiresAt }) => expiresAt <= now);
     if (expired.length > 0) this.#lose(expired, this.#expired(stallMs), out);
@@ -138,7 +141,9 @@ export class PartitionLocks {
     this.#lose([...this.#held.values()], error, out);
   }
 
-  /** Loses all locks and fails the unsent acknowledgements, because the broker no longer has the member's locks. */
+  /**
+   * Marks all locks as lost and fails the unsent acknowledgements, because the broker no longer has the member's locks.
+   */
   abandon(error: KafkaError, out: Out): void {
     this.loseAll(error, out);
     const acknowledgements = this.takeUnsent();

@@ -25,7 +25,7 @@ export type ShareStateInput =
   | { readonly type: 'call'; readonly call: ShareStateCall; readonly to: Requester }
   /** Responds with the coordinator keys of all share-partitions. */
   | { readonly type: 'listKeys'; readonly to: Requester }
-  /** Writes snapshots for the first few of `keys`, and responds with the keys that remain. */
+  /** Writes snapshots for a limited number of the share-partitions in `keys`, and responds with the remaining keys. */
   | { readonly type: 'snapshot'; readonly keys: readonly string[]; readonly to: Requester }
   | { readonly type: 'topicsDeleted' };
 

@@ -1,8 +1,8 @@
 /**
- * Decides which objects no restore and no reader can need, judging by a metadata image that is in the bucket.
+ * Decides which objects are safe to delete, by comparing them with a metadata image that is in the bucket.
  *
- * Only objects whose writers knew less than that image can be garbage. Each rule rests on a fact that stays true, so
- * a controller that applies it late, or after it has lost leadership, does no harm.
+ * An object can be garbage only if its stamp is not newer than that image. Once a rule applies to an object, it always
+ * will, so a controller that applies it late, or after it has lost leadership, does no harm.
  */
 import { initialRemotePointer, type MetadataImage } from '@tidelog/metadata';
 import type { RemotePartition } from '../../format/keys.ts';
@@ -20,7 +20,7 @@ function precedes(stamp: Stamp, { generation }: Stamp, offset: number): boolean 
   return stamp.generation < generation || (stamp.generation === generation && stamp.offset < offset);
 }
 
-/** Returns true if the image reflects everything that the object's writer knew. */
+/** Returns true if the image includes all metadata that the object's writer had applied. */
 export function isSettled(stamp: Stamp, stored: StoredImage): boolean {
   return precedes(stamp, stored.stamp, stored.stamp.offset + 1);
 }

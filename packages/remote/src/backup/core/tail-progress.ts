@@ -1,4 +1,4 @@
-/** Tracks how far the bucket covers each partition that a broker leads, and since when it has lacked records. */
+/** Tracks the uploaded offset of each partition that a broker leads, and the age of the records not yet uploaded. */
 import type { Millis } from '@tidelog/core';
 import type { TailRange } from '../../format/tail.ts';
 import { partitionId } from './partitions.ts';
@@ -34,8 +34,8 @@ export class TailProgress {
   #partitions = new Map<string, Progress>();
 
   /**
-   * Takes the current leaders and forgets all others. `unknownAt` is the time up to which a new leader's partition is
-   * assumed to be in the bucket.
+   * Tracks the partitions in `views`, which this broker leads, and drops the state of all others. `unknownAt` is the
+   * time up to which a new leader's partition is assumed to be in the bucket.
    */
   observe(views: readonly LeaderView[], now: Millis, unknownAt: Millis): void {
     const partitions = new Map<string, Progress>();
