@@ -172,3 +172,12 @@ test('the epochs of the remote records replace those from a stale file', async (
   fixture.log().tier.restoreRemoteEpochs(uploaded);
   expect(fixture.log().tier.epochs).toEqual(uploaded);
 });
+
+test('a power failure during a truncation to the local log start leaves no gap after the remote end', async () => {
+  for (let seed = 0; seed < 20; seed++) {
+    const { fixture, log } = await openWithLocalDeletion({ seed });
+    await fixture.world.run(fixture.world.disk.syncDirectory(log.path));
+    await fixture.world.run(log.truncateTo(4));
+    expect((await fixture.crash(0.5)).localLogStartOffset).toBe(4);
+  }
+});

@@ -224,7 +224,8 @@ function truncateEnd(state: LogState, truncation: PlannedTruncation): void {
   }
   forgetDurable(state, truncation);
   const removed = state.segments.all.filter(({ baseOffset }) => baseOffset >= end);
-  removeSegments(state, removed, 0);
+  // Remove the newest first. Otherwise a power failure could leave a log that starts at a later segment.
+  removeSegments(state, removed.toReversed(), 0);
   if (position > 0) {
     segment.truncateTo(position, end);
   }
