@@ -74,8 +74,10 @@ async function startBroker(stack: AsyncDisposableStack, product: Product): Promi
 }
 
 async function startRedis(stack: AsyncDisposableStack, { skip }: BenchmarkContext): Promise<System | undefined> {
-  if (spawnSync('redis-server', ['--version']).status !== 0)
-    return void skip('queues compared with BullMQ: redis-server is not installed');
+  if (spawnSync('redis-server', ['--version']).status !== 0) {
+    skip('queues compared with BullMQ: redis-server is not installed');
+    return undefined;
+  }
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-bench-redis-'));
   stack.defer(() => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));
   const port = String((await freePorts(1))[0]);

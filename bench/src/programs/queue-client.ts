@@ -109,7 +109,7 @@ serveJobs(async (task: QueueTask): Promise<number | number[]> => {
       const [firstAt] = await Promise.all([runJobs(queue, 1, 1), queue.add([payload])]);
       return firstAt - createdAt;
     }
-    case 'delay': {
+    default: {
       const lateMs: number[] = [];
       const done = runJobs(queue, task.jobs, 10, ({ dueAt = 0 }) => lateMs.push(Date.now() - dueAt));
       // The first job is due after the worker has joined its groups.

@@ -252,7 +252,9 @@ test.concurrent('if the broker cannot delay, a worker holds early jobs and appen
   expect(ends['held.delayed']?.[0]).toBeGreaterThanOrEqual(3);
 });
 
-test.concurrent('the broker dead-letters a job that is interrupted too often', async () => {
+test.concurrent('the broker dead-letters a job that is interrupted too often', async ({ skip }) => {
+  // Apache Kafka 4.4.0 leaves the job pending if a closed session ends its last delivery.
+  skip(isApacheKafka(shared));
   await using kafka = client();
   await kafka.admin.alterConfig({ group: 'killer' }, { 'share.delivery.count.limit': 2 });
   const queue = kafka.queue<string>('killer');
@@ -263,10 +265,7 @@ test.concurrent('the broker dead-letters a job that is interrupted too often', a
   }
   await untilCounts(queue, { dead: 1 });
   const error = expect.stringContaining('delivery count 2') as string;
-  // Apache Kafka does not copy the headers.
-  expect(await deadOf(queue)).toMatchObject([
-    { id: isApacheKafka(shared) ? 'killer-0-0' : id, value: 'poison', error },
-  ]);
+  expect(await deadOf(queue)).toMatchObject([{ id, value: 'poison', error }]);
 });
 
 test.concurrent('add and a failing job recreate a deleted topic that they have written to before', async () => {
