@@ -253,7 +253,8 @@ export class Kafka implements AsyncDisposable {
     const shared = [...this.#open].filter((one) => one instanceof ShareConsumer);
     const workers = [...shared, ...(this.#queues?.workers ?? [])];
     if (workers.some((one) => one.isCalledByHandler)) {
-      // Closing must wait for the calling handler, so it continues outside of the handler's call stack.
+      // Closing waits for the calling handler, so awaiting it here would block that handler. Finish closing in the
+      // background instead.
       void end(workers);
       const report = (err: unknown): void => this.cluster.logger.warn({ err }, 'closing the client failed');
       return this.cluster.world.timers.endOfTurn(() => void this.close().catch(report));

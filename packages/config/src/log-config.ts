@@ -71,7 +71,10 @@ export function logConfigOf(effective: EffectiveConfigs) {
 /** Bounds the size of an upload, and the data that a new replica of a tiered partition copies from the leader. */
 const maxTieredSegmentBytes = 128 * 1024 * 1024;
 
-/** Resolves -2, and caps a broker default that exceeds the topic's total retention. Negative results mean no limit. */
+/**
+ * Returns the effective local retention. The default, -2, means the total retention, and a larger value is capped at
+ * the total retention. A negative result means no limit.
+ */
 function localRetention(local: number, total: number): number {
   if (local < 0) return total;
   return total < 0 ? local : Math.min(local, total);

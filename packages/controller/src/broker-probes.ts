@@ -25,7 +25,10 @@ interface ProbedBroker {
 
 type Outcome = 'accepted' | 'closedPort' | 'unknown';
 
-/** The time from a broker's unfencing to the first connection. It also skips registrations that are only replayed. */
+/**
+ * The delay between a broker's unfencing and the first connection to it. The delay also avoids connections for outdated
+ * registrations while the metadata log is replayed.
+ */
 const settleMs: Millis = 100;
 const connectTimeoutMs: Millis = 1000;
 /** A dying process closes its sockets one by one, so its listener may still accept the first probe. */

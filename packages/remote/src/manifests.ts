@@ -108,7 +108,10 @@ export class Manifests {
     return kept.with(0, { key: first.key, ...must(summarize(left)) });
   }
 
-  /** An object names its own key, which exposes one that was copied over another. */
+  /**
+   * Downloads and decodes an object. Each object contains its own key, so one that was copied to another key is
+   * detected.
+   */
   async #download<T extends { readonly key: string }>(format: ObjectFormat<T, T>, key: string): Promise<T> {
     const value = format.decode(key, await this.#bucket.get(key));
     if (value.key !== key) throw new BucketError('corrupt', key, `the object has the content of ${value.key}`);

@@ -7,7 +7,7 @@ export interface ObjectCacheOptions<T> {
 
 export class ObjectCache<T> {
   readonly #options: ObjectCacheOptions<T>;
-  /** Ordered from the least recently used entry. */
+  /** The entries, least recently used first. */
   readonly #values = new Map<string, T>();
   readonly #loading = new Map<string, Promise<T>>();
   #weight = 0;

@@ -8,7 +8,10 @@ import type { ClusterRuntime } from './cluster-runtime.ts';
 import type { RecordFormat, TestRecord } from './records.ts';
 
 const readBytes = 4 * 1024 * 1024;
-/** A read from the bucket waits for a manifest, a page, a footer and a chunk. More misses mean an outage. */
+/**
+ * A read from the bucket can have one cache miss each for a manifest, a page, a footer and a chunk. Reaching this limit
+ * indicates an outage.
+ */
 const maxMisses = 8;
 
 /** Returns the leader of each partition, or undefined if the topic does not exist or a partition has no leader. */

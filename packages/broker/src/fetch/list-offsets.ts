@@ -114,7 +114,7 @@ async function lookUp(
   const upTo = replica.endOf(bound);
   const timeoutMs = (): number =>
     Math.min(request.timeoutMs > 0 ? request.timeoutMs : Infinity, remoteReads.lookupTimeoutMs);
-  // The disk is searched first, so that a segment that is deleted meanwhile is then found in the bucket.
+  // The lookups search the disk before the bucket, so they still find a segment that is deleted from disk in between.
   switch (requested.timestamp) {
     case latest:
       if (isUnknown) return failed(requested, unknown);

@@ -43,7 +43,10 @@ export interface RemoteReadsDeps {
   readonly remote?: { readonly bucket: Bucket; readonly manifests: Manifests } | undefined;
 }
 
-/** Records from the bucket bring their aborted transactions, because the local log no longer knows them. */
+/**
+ * The result of a read from either tier. A remote read includes its aborted transactions, because the local log no
+ * longer has them.
+ */
 export type TieredOutcome = ReadOutcome & { readonly abortedTransactions?: () => AbortedTransaction[] };
 
 type Attempt<T> = (reader: RemoteReader, context: ReadContext) => T | Miss;
@@ -88,7 +91,8 @@ export class RemoteReads {
     if (offset < (log.tier.remote?.startOffset ?? 0)) return { kind: 'outOfRange' };
     const upTo = Math.min(replica.endOf(options.upTo), log.localLogStartOffset);
     const found = this.#attempt(replica, waiter, (reader, context) => reader.read({ ...options, upTo }, context));
-    // The batches up to the local start were removed by compaction, or lost before they were uploaded.
+    // The bucket has no batch between the offset and the local log start offset, so continue with the local log. The
+    // batches in between were removed by compaction, or lost before they were uploaded.
     if (found === undefined) return replica.read({ ...options, offset: log.localLogStartOffset });
     const data = { kind: 'data', firstOffset: offset, logStartOffset: log.logStartOffset, fromMemory: false } as const;
     if (found instanceof Miss) {
@@ -111,7 +115,10 @@ export class RemoteReads {
     );
   }
 
-  /** Finds the remote-only record with the largest timestamp, if that is at least `atLeast`. Rejects as above. */
+  /**
+   * Finds the remote-only record with the largest timestamp, if that timestamp is at least `atLeast`. Rejects with the
+   * same errors as `offsetForTimestamp`.
+   */
   maxTimestamp(replica: Replica, atLeast: number, timeoutMs: Millis): Promise<TimestampedOffset | undefined> {
     return this.#search(replica, timeoutMs, (reader, search, context) =>
       reader.findMaxTimestamp(atLeast, search, context),

@@ -13,7 +13,10 @@ export interface SharePartitionOffset extends TopicPartition {
   /** -1 until a member has fetched from the partition or an operator has set its offset. */
   readonly startOffset: number;
   readonly leaderEpoch: number;
-  /** The number of unfinished records below the high watermark, or -1 if that or the start offset is unknown. */
+  /**
+   * The number of unfinished records below the high watermark, or -1 if the high watermark or the start offset is
+   * unknown.
+   */
   readonly lag: number;
 }
 

@@ -101,8 +101,9 @@ export function applyFetched(
 }
 
 /**
- * Returns true if the follower restarts at the remote end instead of copying the records below it. It must if the
- * leader no longer has them on disk (KIP-405), and an empty follower does so in any case (KIP-1023).
+ * Returns true if the follower restarts its log at the remote end instead of copying the records below it. The follower
+ * must restart if the leader no longer has those records on disk (KIP-405). An empty follower also restarts, to avoid
+ * copying uploaded records (KIP-1023).
  */
 function skipsToRemoteEnd({ failures }: Followed, log: PartitionLog, error: number): boolean {
   const { startOffset = 0, endOffset = 0 } = log.tier.remote ?? {};

@@ -161,7 +161,7 @@ export class GroupRetention {
     return [groupId, committed];
   }
 
-  /** Fetches a share group's start offsets, below which all records are finished. An unknown one is -1. */
+  /** Fetches a share group's start offsets, below which all records are finished. An unknown start offset is -1. */
   async #fetchStartOffsets(
     groupId: string,
     topics: ReadonlyMap<string, number[]>,

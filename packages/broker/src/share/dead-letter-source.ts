@@ -37,7 +37,8 @@ export async function copyRecords(
   { log, replica }: { readonly log: ShareLog; readonly replica: Replica },
 ): Promise<Buffer | string> {
   const { logStartOffset } = replica;
-  // The limit of Produce, so that every batch can be copied unless the operator has lowered the limit since.
+  // Use the same decompression limit as Produce, so that every batch can be copied unless the operator has lowered the
+  // limit since the batch was written.
   const maxBytes = replica.log?.config.maxDecompressedBatchBytes ?? 0;
   const from = archiving.nextOffset();
   if (from < logStartOffset) {
@@ -53,7 +54,8 @@ export async function copyRecords(
     if (archiving.nextOffset(next) > batch.lastOffset) continue;
     const cursor = await cursorOf(batch, maxBytes);
     const isComplete = addBatch(letters, { batch, cursor, offsets: offsetsOf(archiving, next, batch.lastOffset) });
-    // The letters refer to the decompressed bytes, so a second compressed batch would add to the memory in use.
+    // Stop after a compressed batch. The dead letters keep its decompressed bytes in memory, and a second batch would
+    // add to them.
     if (!isComplete || batch.header.codec !== 'none') break;
     next = batch.lastOffset + 1;
   }
@@ -71,7 +73,7 @@ function* offsetsOf(archiving: RangeSet, from: number, to: number): Generator<Ar
   }
 }
 
-/** Returns the reason instead if the batch cannot be decompressed. */
+/** Returns a cursor over the batch's records, or an error message if the batch cannot be decompressed. */
 async function cursorOf({ header, bytes }: ShareBatch, maxBytes: number): Promise<RecordCursor | string> {
   const { codec, sizeInBytes, recordCount } = header;
   if (codec === 'unknown') return 'its batch has an unknown compression codec';

@@ -33,7 +33,10 @@ type ShareFetchResponse = ResponseInputOf<typeof ShareFetch>;
 export const shareFetch = handler(ShareFetch, [1, 2], handleShareFetch, { pipelined: true });
 
 const AcquireMode = { BATCH_OPTIMIZED: 0, RECORD_LIMIT: 1 } as const;
-/** A session is closed if more of its partitions are not on this broker, because any topic ID can fill it. */
+/**
+ * The broker closes a session that has more than this many partitions that are not on this broker. Otherwise a client
+ * could grow its session without limit by naming arbitrary topic IDs.
+ */
 const maxUnknownPartitionsPerSession = 100;
 
 interface PartitionResult extends TopicIdPartition {
@@ -47,7 +50,7 @@ interface FetchState {
   readonly request: ShareFetchRequest;
   readonly context: RequestContext;
   readonly session: ShareSession;
-  /** By `keyOf`. */
+  /** The result of each partition, keyed by `keyOf`. */
   readonly results: Map<string, PartitionResult>;
 }
 

@@ -106,7 +106,8 @@ export class ShareLog {
   }
 
   #finish({ errorCode, records, abortedTransactions, changesAtRead, release }: PartitionResult): ShareRead {
-    // The reader attaches the partition again if the replica was replaced during the read.
+    // Detach again after `close`, because the reader reattaches the partition if the replica was replaced during the
+    // read.
     if (this.#closed) this.#partition.attach(undefined);
     const visible = new VisibleBatches(abortedTransactions);
     const batches = Array.from(batchesOf(records), (slice) => new ShareBatch(slice, visible));

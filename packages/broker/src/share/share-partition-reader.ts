@@ -10,13 +10,13 @@ import { ShareLog, type ShareBatch, type ShareRead } from './share-log.ts';
 export interface ReadPartition {
   readonly replica: Replica;
   readonly config: SharePartitionConfig;
-  /** Undefined while no record may be acquired. */
+  /** The share-partition's state machine, or undefined while no record may be acquired. */
   readonly verifiedCore: SharePartitionCore | undefined;
   onStateChanged(): void;
 }
 
 export interface FetchStep extends Omit<AcquireRequest, 'batches'> {
-  /** The read covers this many times the records that can be acquired. */
+  /** The size of the read, as a multiple of the number of records that can be acquired. */
   readonly growth: number;
   /** The partition's share of the response. */
   readonly preferredBytes: number;
@@ -85,7 +85,10 @@ export class SharePartitionReader {
     return offset < this.#endOffset && offset !== this.#emptyAt ? offset : undefined;
   }
 
-  /** Estimates the size of the records that can be delivered. A fetch must decide on MinBytes before it acquires. */
+  /**
+   * Estimates the size of the records that can be delivered. A fetch needs the estimate to check MinBytes before it
+   * acquires any records.
+   */
   deliverableBytes(): number {
     const ranges = this.#partition.verifiedCore?.ranges;
     if (ranges === undefined) return 0;

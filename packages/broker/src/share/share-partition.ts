@@ -1,7 +1,7 @@
 /**
  * One share-partition for the duration of a leader epoch. It connects SharePartitionCore to the log, the share
- * coordinator, the dead-letter topic and the clock. Every change ends in `onStateChanged`, which starts whatever the
- * new state requires, so no event needs a wake-up of its own.
+ * coordinator, the dead-letter topic and the clock. Every change calls `onStateChanged`, which starts the work that the
+ * new state requires, so no other code has to wake parked fetches.
  */
 import type { SharePartitionKey } from '@tidelog/coordinator';
 import type { Deadline, Millis } from '@tidelog/core';
@@ -53,7 +53,7 @@ export class SharePartition {
   readonly #deps: ShareDeps;
   readonly #options: SharePartitionOptions;
   readonly #sync: ShareStateSync;
-  /** In the order of their arrival, which is the order in which they get records. */
+  /** The parked fetches in arrival order, which is also the order in which they get records. */
   readonly #parked = new Set<ParkedFetch>();
   #config: SharePartitionConfig;
   #error: ErrorCode = ErrorCode.NONE;
@@ -160,7 +160,7 @@ export class SharePartition {
     if (expired > 0 || core.ranges.available.count !== available) this.onStateChanged();
   }
 
-  /** Acts on the state at the end of this event loop iteration, once for all changes in it. */
+  /** Schedules the work that the new state requires. It runs once, at the end of this event loop iteration. */
   onStateChanged(): void {
     this.#sync.flush();
     if (this.#isUpdateScheduled) return;
@@ -174,7 +174,8 @@ export class SharePartition {
   /** Closes the share-partition if it has been unused since the given monotonic time and has no work in progress. */
   evictIfIdle(since: Millis): void {
     if (this.#parked.size > 0 || this.#lastUsedAt > since || (this.core?.lockedCount ?? 0) > 0) return;
-    // Dead letters are retried indefinitely, but only as long as the group exists.
+    // Keep a share-partition that has unwritten dead letters, but check that its group still exists. Otherwise the
+    // leader would retry the dead letters of a deleted group indefinitely.
     if (this.#isArchiving) this.verify();
     else this.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }

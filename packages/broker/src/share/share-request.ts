@@ -49,7 +49,7 @@ function logInvalid({ log }: ShareRequestDeps, { principal, clientId }: RequestC
   log.write('warn', 'invalid-share-request', { principal, clientId }, message);
 }
 
-/** A request may name this many partitions more than the broker has replicas. */
+/** The number of partitions in a request may exceed the broker's replica count by at most this much. */
 const maxSurplusPartitions = 10_000;
 
 /** Returns the member that sent the request, or the response if the request is rejected as a whole. */

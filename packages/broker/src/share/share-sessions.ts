@@ -29,7 +29,7 @@ export function keyOf({ topicId, partition }: TopicIdPartition): string {
 
 export interface ShareSession extends ShareMember {
   readonly connectionId: number;
-  /** By `keyOf`. */
+  /** The session's partitions, keyed by `keyOf`. */
   readonly partitions: Map<string, SessionPartition>;
   nextEpoch: number;
   /** The number of requests that have tried to acquire records. */

@@ -7,7 +7,7 @@ const burstMs: Millis = 50;
 export class CopyQuota {
   readonly #bytesPerSecond: () => number;
   readonly #world: Pick<World, 'clock' | 'timers'>;
-  /** The time at which the rate will have caught up with the bytes sent so far. */
+  /** The time at which the bytes sent so far no longer exceed the quota. */
   #busyUntil: Millis = 0;
 
   constructor(world: Pick<World, 'clock' | 'timers'>, bytesPerSecond: () => number) {
@@ -34,7 +34,10 @@ export class CopyQuota {
     };
   }
 
-  /** Splits the parts under a low rate, because an object store closes a connection that stays silent for long. */
+  /**
+   * Splits the parts into smaller ones if the quota is low, because an object store closes a connection that is idle
+   * for too long.
+   */
   async *#paced(parts: AsyncIterable<Chunks>): AsyncGenerator<Chunks> {
     const { clock, timers } = this.#world;
     for await (const part of parts) {

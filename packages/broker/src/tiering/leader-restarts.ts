@@ -1,7 +1,7 @@
 /**
- * Makes the bucket win over an elected replica that ends or diverges below the remote end, as after an unclean election
- * or the loss of the only disk. The replica stays offline until it has restarted at the remote end. Otherwise it would
- * assign offsets that the bucket already has to other records.
+ * Restarts the log of a newly elected leader at the remote end if the log ends or diverges below that offset. This can
+ * happen after an unclean election or the loss of the only disk. The replica stays offline until the restart is
+ * complete. Otherwise it would give new records offsets that are already used in the bucket.
  */
 import { RateLimitedLog, type Logger, type World } from '@tidelog/core';
 import { Semaphore, type PartitionLog } from '@tidelog/log';
@@ -55,7 +55,8 @@ export class LeaderRestarts {
       void this.#restart(replica, { log, leaderEpoch, pointer: remote });
       return false;
     }
-    // The uploaded records are committed, so the new leader reports the committed log start offset immediately.
+    // Uploaded records are committed, so raise the high watermark to the remote end. `setRemote` can then apply the
+    // committed log start offset immediately.
     log.updateHighWatermark(remote.endOffset);
     log.tier.setRemote(remote);
     return true;

@@ -15,7 +15,7 @@ interface Pending {
   readonly resolve: (error: number) => void;
 }
 
-/** The controller cannot handle other requests while it decides one. */
+/** Limits the size of a request, because the controller handles no other request while it processes this one. */
 const maxChangesPerRequest = 500;
 
 export class PointerSender {

@@ -49,9 +49,9 @@ export class RemoteLogManager {
   readonly #restarts: LeaderRestarts;
   readonly #work: SlicedWork;
   readonly #log: RateLimitedLog;
-  /** The logs whose pointer has moved, so that they may have segments to delete. */
+  /** The logs whose remote pointer has changed. They may have uploaded segments to delete from disk. */
   readonly #moved = new WeakSet<PartitionLog>();
-  /** The manifest from which a log's lost leader epochs were last requested. */
+  /** For each log, the key of the last manifest that was requested to restore its leader epochs. */
   readonly #epochSources = new WeakMap<PartitionLog, string>();
   #settings: TieringSettings;
   #timer: Timer | undefined;
@@ -83,8 +83,8 @@ export class RemoteLogManager {
   }
 
   /**
-   * Applies a partition's pointer, before the replica gets its role. Returns false if the replica is elected but must
-   * not lead yet.
+   * Applies a partition's remote pointer before the replica becomes a leader or follower. Returns false if the replica
+   * was elected leader but must first restart its log at the remote end.
    */
   onAssigned(replica: Replica, image: PartitionImage): boolean {
     const { log } = replica;
@@ -95,7 +95,9 @@ export class RemoteLogManager {
     return image.leader !== this.#deps.nodeId || this.#restarts.mayLead(replica, image);
   }
 
-  /** Commits a new log start offset as the leader. It needs only the controller. Resolves with an error code. */
+  /**
+   * Commits a new log start offset through the controller, without accessing the bucket. Resolves with an error code.
+   */
   commitLogStart({ topicId, partition, leaderEpoch }: Replica, startOffset: number): Promise<number> {
     return this.#sender.send({ topicId, partitionIndex: partition, leaderEpoch, startOffset });
   }
@@ -104,7 +106,7 @@ export class RemoteLogManager {
   async runRetention(holdOf: (log: PartitionLog) => RetentionHold | undefined): Promise<void> {
     const { world, logger, store, storage, replicas } = this.#deps;
     const leaders = [...replicas.all()].values();
-    // After one timeout, a run does not wait for another one for each partition.
+    // These flags keep a run from waiting for a timeout once per partition while the bucket or the controller is down.
     let isBucketDown = false;
     let isControllerDown = false;
     const apply = async (replica: Replica): Promise<void> => {
@@ -164,14 +166,17 @@ export class RemoteLogManager {
     const { log } = replica;
     if (replica.isClosed || log?.config.remoteStorageEnable !== true) return;
     if (!log.config.remoteLogCopyDisable) log.tier.rollIfOld(this.#settings.maxSegmentAgeMs);
-    // The periodic retention check is too rare for a busy partition or a filling disk.
+    // Run local retention now, because the periodic check is too infrequent for a busy partition or a nearly full disk.
     const hasMoved = canDeleteUploaded(log) && this.#moved.delete(log);
     if (hasMoved || log.tier.needsSpace) void log.runRetention(this.#deps.store.aging.read());
     if (log.tier.needsRemoteEpochs) void this.#restoreEpochs(log);
     this.#uploader.check(replica);
   }
 
-  /** Startup can repair a lost or stale leader epoch file only as far as the local batches reach. */
+  /**
+   * Restores the leader epochs of the remote-only records from the manifest. At startup, a log can repair a lost or
+   * stale leader epoch checkpoint only for the offsets of its local batches.
+   */
   async #restoreEpochs(log: PartitionLog): Promise<void> {
     const key = neededManifest(log);
     if (key === undefined || this.#epochSources.get(log) === key) return;
@@ -186,7 +191,10 @@ export class RemoteLogManager {
   }
 }
 
-/** Retention skips a log with pending writes, and a follower's high watermark can lag behind the pointer. */
+/**
+ * Returns true if local retention can delete the uploaded segments now. It cannot while the log has pending writes, or
+ * while a follower's high watermark is below the remote end.
+ */
 function canDeleteUploaded({ nextOffset, logEndOffset, highWatermark, tier }: PartitionLog): boolean {
   return nextOffset === logEndOffset && highWatermark >= (tier.remote?.endOffset ?? 0);
 }

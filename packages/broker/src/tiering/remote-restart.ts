@@ -78,7 +78,7 @@ function batchesFrom(chunk: Chunks, offset: number): Chunks {
 }
 
 function append(log: PartitionLog, batches: Chunks): void {
-  // The batches keep their own leader epochs, and their timestamps decide when segments roll.
+  // Append as a follower does: the batches keep their leader epochs, and their timestamps determine when segments roll.
   const outcome = log.append(batches, { origin: 'replication', leaderEpoch: Infinity, wallNow: 0 });
   if (outcome.kind !== 'rejected') return;
   throw new Error(`cannot append downloaded records to ${log.path}: ${errorName(outcome.error)}: ${outcome.detail}`);

@@ -14,7 +14,7 @@ export interface RemoteRetentionDeps {
   readonly commit: (startOffset: number) => Promise<number>;
 }
 
-/** Returns true if planning the log's retention needs this manifest, because some records are only in the bucket. */
+/** Returns the key of the manifest if some of the log's records are only in the bucket, and otherwise undefined. */
 export function neededManifest(log: PartitionLog): string | undefined {
   const manifest = log.tier.remote?.manifest ?? '';
   return manifest !== '' && log.logStartOffset < log.localLogStartOffset ? manifest : undefined;
@@ -28,7 +28,8 @@ export function hasRetentionLimit({ config }: PartitionLog): boolean {
 export async function applyTotalRetention(log: PartitionLog, deps: RemoteRetentionDeps): Promise<number | undefined> {
   let key: string | undefined;
   let objects: RemoteObject[] = [];
-  // The objects must extend to the local log start. They may end earlier if the pointer moved during the download.
+  // The objects must extend to the local log start offset. If the pointer changes during the download, they may end
+  // earlier, so load the new manifest.
   while (key !== neededManifest(log)) {
     key = neededManifest(log);
     objects = key === undefined ? [] : await objectsOf(deps.manifests, key);
@@ -41,7 +42,10 @@ export async function applyTotalRetention(log: PartitionLog, deps: RemoteRetenti
   return hasMoved ? plan.startOffset : undefined;
 }
 
-/** Loads only the first page. Each later page counts as one object, so it expires as a whole or in a later run. */
+/**
+ * Returns the objects of a manifest, but loads only its first page. Each later page is treated as a single object, so
+ * its segments expire either all together or in a later retention run.
+ */
 async function objectsOf(manifests: Manifests, key: string): Promise<RemoteObject[]> {
   const { pages, segments } = await manifests.load(key);
   const first = pages[0] === undefined ? [] : await manifests.segmentsOfPage(pages[0]);

@@ -30,14 +30,14 @@ interface UploadState {
   isRunning: boolean;
   failures: number;
   retryAt: Millis;
-  /** The `manifestOffset` of the pointer that the last step moved. The next step waits for the new pointer. */
+  /** The `manifestOffset` of the pointer that the last step replaced. The next step waits for the new pointer. */
   supersededManifest: number | undefined;
   hasCleanedUnuploaded: boolean;
   replacedAt: Millis;
   trimmedTo: number;
 }
 
-/** A plan with the facts that fence it. */
+/** An upload plan with the pointer, leader epoch and generation that it is based on. They fence a stale upload. */
 interface Attempt {
   readonly plan: UploadPlan<SealedSegment>;
   readonly log: PartitionLog;
@@ -91,7 +91,7 @@ export class Uploader {
       return undefined;
     const image = this.#deps.image();
     const partition = image.topics.partition(replica.topicId, replica.partition);
-    // A stamp claims that its writer knew the image, so wait until the replica has applied it.
+    // The stamps of the new objects contain this image's offset, so wait until the replica has applied the image.
     if (partition?.leaderEpoch !== leaderEpoch || partition.remote !== log.tier.remote) return undefined;
     const pointer = partition.remote ?? initialRemotePointer;
     const state = this.#stateOf(replica);
@@ -167,7 +167,7 @@ export class Uploader {
   #onFailed({ topic, partition }: Replica, state: UploadState, error: unknown): void {
     const delayMs = backoffMs(++state.failures);
     state.retryAt = this.#deps.world.clock.monotonic() + delayMs;
-    // The bucket reports an error of the upload's source as its own cause.
+    // If reading the segment failed during the upload, the original error is the `cause` of the BucketError.
     const cause = error instanceof BucketError ? (error.cause ?? error) : error;
     if (cause instanceof AbandonedError || cause instanceof SegmentChangedError) return;
     this.#deps.topicMetrics.of(topic).remoteCopyErrors++;

@@ -24,7 +24,7 @@ export async function list({ admin }: Kafka, flags: ListFlags, kind: GroupKind):
   const lags = await readListedLag(admin, groups, noRetry);
   const rows = groups.map((group) => {
     const partitions = lags.get(group.groupId) ?? [];
-    // A partial sum would hide a backlog.
+    // Report the total as unknown if the lag of any partition is unknown, because a partial sum could hide a backlog.
     const isKnown = lags.has(group.groupId) && partitions.every(({ lag }) => lag !== undefined);
     const lag = isKnown ? partitions.reduce((sum, one) => sum + (one.lag ?? 0), 0) : null;
     return { ...group, lag, topics: [...new Set(partitions.map(({ topic }) => topic))] };

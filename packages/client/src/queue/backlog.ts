@@ -20,7 +20,8 @@ export async function countBacklog(
     if (error !== undefined)
       throw new KafkaError(error, `Cannot read the lag of partition ${topic}-${partition}: ${error}`);
     const start = Math.max(startOffset, logStart);
-    // Reading shows which offsets are jobs, but not which jobs are finished. It therefore helps only if none is.
+    // Reading the records shows which offsets hold jobs, but not which jobs are finished. It therefore gives an exact
+    // count only if no offset in the range is finished.
     if (lag < end - start || end - start > maxReadOffsets) return Math.min(lag, end - start);
     let count = 0;
     for await (const _ of readRanges(cluster, { topic, partition }, [[start, end]], options)) count++;

@@ -189,7 +189,8 @@ export class DeadJobs {
     if (extent === undefined) return undefined;
     const listed = extent.partitions.map((): OffsetRange[] => []);
     const commitIds = new Set<Uuid>();
-    // During a redrive, a broker with stale metadata must not make the list appear empty.
+    // If the `redriven` topic is known to exist, skip the lookup. A broker with stale metadata could report the topic
+    // as missing, and the redriven jobs would then appear dead again.
     const exists = isRedrivenKnown || (await extentOf(this.#admin, redriven, options)) !== undefined;
     const all: OffsetRange[] = exists ? [[0, Infinity]] : [];
     for await (const { value } of readRanges(this.#cluster, { topic: redriven, partition: 0 }, all, options)) {

@@ -109,7 +109,11 @@ export class JobForwarder {
     await this.#producer.close().catch(() => undefined);
   }
 
-  /** The broker's own dead letter is the last resort, because it does not contain the job's error. */
+  /**
+   * Dead-letters a job whose copy was rejected. If the dead-letter topic itself rejected the copy, rejects the message
+   * so that the broker writes the dead letter. That is the last resort, because the broker's dead letter lacks the
+   * job's error.
+   */
   async #deadLetter(message: AcquiredMessage, failed: Destination, error: KafkaError): Promise<'rejected' | 'lost'> {
     const { deadTopic: topic } = this.#options;
     if (failed.topic === topic) {

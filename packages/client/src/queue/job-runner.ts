@@ -78,7 +78,10 @@ export class JobRunner<Value> {
     this.#timeouts.close();
   }
 
-  /** A synchronous deserializer would fail again. An asynchronous one may depend on a service, so it is retried. */
+  /**
+   * Deserializes the job and calls the handler. If a synchronous deserializer throws, the job is dead, because a retry
+   * would fail again. An asynchronous deserializer may depend on a service, so its failure is retried.
+   */
   #start(job: RunningJob<Value>, message: AcquiredMessage): unknown {
     const { serde, handler } = this.#options;
     let value: Value | Promise<Value>;

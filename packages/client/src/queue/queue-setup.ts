@@ -35,7 +35,7 @@ interface TopicSpec {
   readonly name: string;
   readonly partitions: number;
   readonly config: Config;
-  /** The keys that Apache Kafka, or an older version of it, rejects. */
+  /** The configs that some or all versions of Apache Kafka reject. */
   readonly optional: Config;
 }
 

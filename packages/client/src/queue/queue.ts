@@ -134,7 +134,8 @@ export class Queue<Value = unknown> {
       await this.#send(target, records, transaction);
     } catch (error) {
       if (!hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
-      // The topic is missing or has fewer partitions now. A transaction cannot continue after a failed record.
+      // The topic is missing or has fewer partitions now, so set up the queue again and retry. A transaction cannot
+      // continue after a failed record, so it gets the error instead.
       client.forget(this.name);
       if (transaction !== undefined) throw error;
       await this.#send(target, records, undefined);
@@ -249,7 +250,7 @@ export class Queue<Value = unknown> {
     try {
       return await this.#typed.value.deserialize(bytes, { topic: this.name, part: 'value' });
     } catch {
-      // Such a job is dead because of its value, which its `error` reports.
+      // The job's `error` already reports why its value cannot be deserialized.
       return undefined;
     }
   }

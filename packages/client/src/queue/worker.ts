@@ -18,7 +18,7 @@ import { JobRunner } from './job-runner.ts';
 import type { JobHandler, WorkerOptions } from './options.ts';
 import type { QueueFeatures } from './queue-setup.ts';
 
-/** @internal What a worker needs from its queue. */
+/** @internal The parts of a queue that a worker uses. */
 export interface WorkerHost<Value> {
   readonly cluster: Cluster;
   readonly topics: QueueTopics;
@@ -188,7 +188,10 @@ export class Worker implements AsyncDisposable {
     }
   }
 
-  /** If the broker delays delivery, its clock alone decides that a job is due. */
+  /**
+   * Moves a delayed job to the job topic when it is due. If the broker delays delivery, every delivered job is due, so
+   * the worker does not check its own clock.
+   */
   async #move(message: AcquiredMessage, brokerDelays: boolean): Promise<void> {
     const { cluster, topics } = this.#host;
     const { timestamp, headers } = message;

@@ -58,7 +58,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   /** Resolves when `close` no longer waits for handlers. */
   readonly #drained = Promise.withResolvers<void>();
   #member: ShareMember | undefined;
-  /** The active loop or run. `caller` identifies its application code in a call stack. */
+  /** The active `for await` loop or `run` call. `caller` identifies its application code in a call stack. */
   #reader: { readonly caller: string | undefined; capacity: number } | undefined;
   /** The number of running handlers or loop bodies. */
   #running = 0;
@@ -255,7 +255,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     if (this.#buffer.length > 0) this.#changed.wake();
   }
 
-  /** Deserializes a record. Gives undefined for an invalid one, after acknowledging it. */
+  /** Deserializes a record. If the record is invalid, acknowledges it and resolves with undefined. */
   #decode(delivery: Delivery): M | Promise<M | undefined> {
     const { partition, record } = delivery.lock;
     let source = this.#sources.get(partition);

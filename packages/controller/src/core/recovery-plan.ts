@@ -37,7 +37,8 @@ type ReplicaSets = Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr'>;
 export function planRecovery(image: MetadataImage, recovery: Recovery): RecoveryPlan {
   const nextProducerId = image.nextProducerId + skippedProducerIds;
   const records: MetadataRecord[] = [{ type: 'producerIds', brokerId: -1, brokerEpoch: -1, nextProducerId }];
-  // The bucket has moved on since the snapshots, and the cluster that they were taken from may even be running.
+  // A cluster that was restored from volume snapshots must not write to the bucket. The bucket is newer than the
+  // snapshots, and the original cluster may still be running.
   if (recovery.isRestored && image.remoteOwner?.state === RemoteOwnerState.OWNER) {
     records.push({ type: 'remoteOwner', ...image.remoteOwner, state: RemoteOwnerState.OUTDATED });
   }

@@ -29,10 +29,13 @@ export interface Restore {
   readonly brokers: readonly number[];
   /** The features that the brokers support. */
   readonly features: readonly SupportedFeature[];
-  /** It must exceed every leader epoch that the lost cluster may have used, and likewise for `nextProducerId`. */
+  /**
+   * Must exceed every leader epoch that the lost cluster may have used. `nextProducerId` must do the same for producer
+   * IDs.
+   */
   readonly leaderEpoch: number;
   readonly nextProducerId: number;
-  /** The topics that start again without records, under a new topic ID. */
+  /** The topics that are recreated empty, with a new topic ID. */
   readonly recreatedTopics: readonly string[];
   readonly pointerOf: (topicId: Uuid, partition: number) => RemotePointer;
   /** Records to add before the feature levels. */
@@ -47,7 +50,7 @@ export interface RestorePlan {
   readonly reducedTopics: readonly string[];
 }
 
-/** Describe the lost cluster's disks or reassignments. */
+/** The configs that a restore drops, because they refer to the lost cluster's disks or reassignments. */
 const obsoleteConfigs = new Set([
   'cordoned.log.dirs',
   'leader.replication.throttled.replicas',
@@ -100,7 +103,10 @@ function targetOf({ replicas, removingReplicas }: PartitionImage): readonly numb
   return without(replicas, removingReplicas);
 }
 
-/** The controller keeps an empty replica from leading only while the broker that has the data is registered. */
+/**
+ * Returns a fenced registration for a broker that has not started yet. The controller keeps an empty replica from
+ * becoming leader only while the broker that has the data is registered.
+ */
 function placeholderRegistration(brokerId: number, features: readonly SupportedFeature[]): MetadataRecord {
   return {
     type: 'registerBroker',
@@ -141,7 +147,7 @@ function topicRecords(
     );
     const pointer = isRecreated ? initialRemotePointer : restore.pointerOf(id, partitionId);
     if (sameRemotePointer(pointer, initialRemotePointer)) continue;
-    // The new metadata log starts at offset 0 again.
+    // Reset `manifestOffset`, because the new metadata log starts at offset 0.
     records.push({ type: 'remotePointer', topicId, partitionId, ...pointer, manifestOffset: 0 });
   }
   return records;

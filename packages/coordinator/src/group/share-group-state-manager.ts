@@ -70,11 +70,13 @@ export class ShareGroupStateManager {
     const deleted = plan.toDelete.filter(isGood);
     const initializations = initializationsOf(groupId, plan).filter(({ key }) => isGood(key.topicId));
     for (const [topicId, error] of await this.#callAll(initializations)) {
-      // Newer state exists, which is all that a member needs.
+      // FENCED_STATE_EPOCH means that newer state exists. Members can use that state, so the initialization has
+      // succeeded.
       const exists = error === ErrorCode.FENCED_STATE_EPOCH && change.kind === 'initialize';
       topics.set(topicId, exists ? ErrorCode.NONE : error);
     }
-    // A topic counts as initialized only as a whole, because partitions that are initialized later start at offset 0.
+    // Mark a topic as initialized only if all its partitions succeeded. Otherwise the remaining partitions would later
+    // be treated as newly added, and start at offset 0.
     const progress = { deleted, initialized: new Map([...plan.toInitialize].filter(([topicId]) => isGood(topicId))) };
     if (deleted.length === 0 && progress.initialized.size === 0) return { error: ErrorCode.NONE, topics };
     const error = await this.#groups.call<ErrorCode>(groupId, {

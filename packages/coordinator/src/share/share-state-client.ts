@@ -132,7 +132,7 @@ export class ShareStateClient implements ShareStatePersister {
 
   #isRetriable({ key }: ShareStateCall, { error }: ShareStateResult): boolean {
     if (error !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return retriable.has(error);
-    // The coordinator's metadata may lag behind this broker's.
+    // Retry if this broker knows the partition, because the coordinator's metadata may lag behind this broker's.
     return this.#deps.image().topics.getById(key.topicId)?.partitions.has(key.partition) === true;
   }
 

@@ -34,9 +34,9 @@ export interface LocalRetentionRules {
 }
 
 /**
- * Decides which segments a replica of a tiered log deletes from disk. A segment must be uploaded or below the log start
- * offset. If the disk is nearly full, each run deletes the older half of the uploaded segments, regardless of the local
- * retention.
+ * Decides which segments a replica of a tiered log deletes from disk. A segment can be deleted only if it is uploaded
+ * or below the log start offset. If the disk is nearly full, each run deletes the older half of the uploaded segments,
+ * regardless of the local retention.
  */
 export function planLocalRetention(state: RetentionState, rules: LocalRetentionRules): RetentionPlan {
   const { config, wallNow, uploadedUpTo, needsSpace } = rules;
@@ -73,8 +73,9 @@ export interface TotalRetentionPlan extends RetentionPlan {
 }
 
 /**
- * Applies retention.ms and retention.bytes to both tiers. A record that is in both counts once. An object that reaches
- * into the local segments counts as empty, because an estimate of its remote-only size could delete records early.
+ * Applies retention.ms and retention.bytes to both tiers. A record that is in both tiers counts once. An object that
+ * overlaps the local segments counts as 0 bytes, because overestimating its remote-only part would delete records too
+ * early.
  */
 export function planTotalRetention(
   state: RetentionState & { readonly objects: readonly RemoteObject[] },
@@ -107,8 +108,8 @@ export interface CompactedLog {
 const maxUncleanedLagBytes = 1024 ** 3;
 
 /**
- * Returns the offset from which the cleaner waits for uploads. Records that are cleaned before their upload cannot be
- * appended to the remote log, which must then be replaced as a whole.
+ * Returns the offset at which the log cleaner must stop and wait for uploads, or Infinity. Records that are cleaned
+ * before their upload cannot be appended to the remote log, which must then be replaced as a whole.
  */
 export function cleaningBound(log: CompactedLog): number {
   const bound = uploadEndOf(log);

@@ -51,15 +51,18 @@ export class LogState {
   pendingTruncation: PlannedTruncation | undefined;
   /** True if recovery ran, so the files may have changes that are only in the page cache. */
   recovered = false;
-  /** True if startup found no segment, until the log is restarted at another offset. */
+  /** True if the log had no segment at startup. It is reset when the log is restarted at another offset. */
   hasLostSegments = false;
-  /** True if startup could not check the leader epochs of the remote-only records against any batch. */
+  /**
+   * True if the log had remote-only records at startup. Their leader epochs come from the checkpoint file and could not
+   * be checked against local batches.
+   */
   hasUnverifiedEpochs = false;
   /** True if closing must save derived state, such as indexes. If false, the log closes without touching its files. */
   hasUnsavedState = false;
   /** The offset where the last compaction ended. The log has no duplicate keys below it. */
   cleanPoint: number | undefined;
-  /** The committed remote log, or undefined if there is none or the owner has not supplied it yet. */
+  /** The committed remote log, or undefined if there is none or `LogTier.setRemote` has not been called yet. */
   remote: RemoteLog | undefined;
   /** The incarnation in the log's remote marker file, or undefined if there is no such file. */
   remoteMarker: number | undefined;

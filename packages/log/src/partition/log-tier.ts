@@ -21,7 +21,9 @@ export interface TierHost {
   readonly attempt: (operation: () => void) => void;
 }
 
-/** `incomplete`: the log lacks records below the remote end. `diverged`: it has other records there. */
+/**
+ * `incomplete`: the log lacks records below the remote end. `diverged`: its records there differ from the remote log.
+ */
 export type RemoteComparison = 'complete' | 'incomplete' | 'diverged';
 
 export class LogTier {
@@ -62,7 +64,8 @@ export class LogTier {
     const lacksRecords = hasLostSegments || offsets.start < offsets.localStart;
     if (config.keepsWholeLog && lacksRecords && offsets.localStart === offsets.end) return 'incomplete';
     if (remote.endOffset <= offsets.start) return 'complete';
-    // Only local batches are evidence of a divergence. The epochs of deleted ones may come from an outdated file.
+    // Detect a divergence only from local batches. The leader epochs of deleted batches may come from a stale
+    // checkpoint file.
     const hasDiverged =
       offsets.localStart < remote.endOffset
         ? epochs.epochAt(remote.endOffset - 1) !== remote.lastEpoch
@@ -87,7 +90,7 @@ export class LogTier {
       if (remote === undefined) return;
       const { startOffset, endOffset, incarnation } = remote;
       if (startOffset > offsets.start && startOffset <= offsets.highWatermark) advanceStart(state, startOffset);
-      // A whole log starts at its first local record, even if its owner has deleted records that the bucket still has.
+      // A log with `keepsWholeLog` starts at its first local record, even if the bucket still has earlier records.
       if (state.config.keepsWholeLog) return;
       if (state.remoteMarker !== undefined || startOffset === endOffset || offsets.localStart > endOffset) return;
       offsets.remoteAttached(startOffset);
@@ -131,7 +134,7 @@ export class LogTier {
     const earlier = uploaded.filter(({ startOffset }) => startOffset < localStart);
     if (earlier.length === 0) return;
     epochs.truncateFromStart(localStart);
-    // Without local records, an entry at the local start is right only if it is newer than the uploaded ones.
+    // If the log has no local records, keep only the local epochs that are higher than the last uploaded one.
     const latest = offsets.next > localStart ? -1 : (earlier.at(-1)?.epoch ?? -1);
     const known = epochs.entries.filter(({ epoch }) => epoch > latest);
     epochs.clear();

@@ -4,8 +4,8 @@ import type { LogState } from './log-state.ts';
 import { removeIfExists } from './segment-files.ts';
 
 /**
- * Creates, replaces or removes the marker. It needs no sync, because directory changes persist in order: no later
- * deletion of a segment survives a power failure without it. Throws DiskError.
+ * Creates, replaces or removes the marker file. No sync is needed, because directory changes persist in order: if a
+ * later segment deletion survives a power failure, so does the marker. Throws DiskError.
  */
 export function setRemoteMarker(state: LogState, incarnation: number | undefined): void {
   if (state.remoteMarker === incarnation) return;

@@ -94,7 +94,8 @@ function offsetView(position: PartitionLag, times: RecordTimestampCache): GroupO
 
 /** Sums the lag by topic and overall. `offsets` must be sorted by topic. */
 function totalsOf(offsets: readonly GroupOffset[], kind: GroupKind): Pick<GroupSummary, 'lag' | 'lagMs' | 'topics'> {
-  // A share group also lacks a start offset if the partition is unavailable, which must make the total unknown.
+  // Count all partitions of a share group. A missing start offset can mean that the partition is unavailable, and the
+  // total must then be unknown.
   const counted = offsets.filter(({ committed }) => kind === 'share' || committed !== undefined);
   const topics = Array.from(
     Map.groupBy(counted, ({ topic }) => topic),

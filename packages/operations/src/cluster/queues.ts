@@ -39,7 +39,7 @@ export async function readQueues(sources: QueueSources, names: readonly string[]
   const visible = names.filter((name) => visibility.canDescribe('GROUP', name));
   const { results, failures } = await settle(kafka.admin.describeShareGroups(visible, readOptions));
   const workers = new Map(Object.entries(results).map(([name, { members }]) => [name, members.length]));
-  // The first worker creates the group.
+  // A queue without a group has no workers, because the first worker creates the group.
   for (const [name, { code }] of Object.entries(failures)) if (code === 'GROUP_ID_NOT_FOUND') workers.set(name, 0);
   const queues: QueueSummary[] = [];
   const next = names.entries();

@@ -33,7 +33,7 @@ export class BackgroundTask {
     else this.#schedule(0);
   }
 
-  /** Runs steps until one asks for a delay, but for at most `timeoutMs`, and stops. */
+  /** Runs steps until one returns a delay or `timeoutMs` has passed, and then stops the task. */
   async finish(timeoutMs: Millis): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const timeout = this.#options.world.timers.after(timeoutMs, resolve);

@@ -32,7 +32,10 @@ export class BackupReader {
     this.#onDamage = onDamage;
   }
 
-  /** Indexes the tails that a restore in progress refers to. The image's own pointers apply. */
+  /**
+   * Indexes the tails that a restore in progress refers to. The index uses the pointers in the image and ignores those
+   * in the tails.
+   */
   async indexOfRestore(image: MetadataImage): Promise<TailIndex> {
     const index = new TailIndex(image, { generation: Infinity, offset: 0, counter: 0, writer: '' });
     const tails = (image.remoteRestore?.tails ?? []).flatMap((key) => {

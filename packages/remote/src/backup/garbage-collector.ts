@@ -1,9 +1,10 @@
 /**
- * Deletes unreferenced objects from the active controller, which is the only node that deletes any. Each pass judges by
- * an image that has been in the bucket for remote.gc.delay.ms, which leaves readers and restores time to finish.
+ * Deletes unreferenced objects from the bucket. It runs only on the active controller, and no other node deletes them.
+ * Each pass compares the objects with a metadata image that has been in the bucket for remote.gc.delay.ms, which gives
+ * readers and restores time to finish.
  *
- * A pass lists the whole prefix. That finds the objects of deleted topics, of stale leaders and of requests that
- * arrived after their timeout, none of which any manifest mentions.
+ * A pass lists the whole prefix, so it also finds objects that no manifest lists: those of deleted topics, of stale
+ * leaders and of requests that arrived after their timeout.
  */
 import { BucketError, type Counter, type Millis } from '@tidelog/core';
 import { listAll } from '../bucket/list-all.ts';

@@ -22,7 +22,7 @@ export interface UploadedImage extends StoredImage {
   readonly at: Millis;
 }
 
-/** How long a change of pointers alone may wait, in units of remote.tail.interval.ms. */
+/** How long an upload may be delayed if only remote pointers have changed, in units of remote.tail.interval.ms. */
 const intervalsPerPointerUpload = 12;
 
 export class ImageUploader {
@@ -30,7 +30,10 @@ export class ImageUploader {
   readonly #stamps: Stamps;
   readonly #task: BackgroundTask;
   #uploaded: UploadedImage | undefined;
-  /** The bucket has the metadata of this monotonic time. A standby presumes that the active controller keeps up. */
+  /**
+   * All metadata that was committed at this monotonic time is in the bucket. A standby controller assumes that the
+   * active controller's uploads do not lag.
+   */
   #coveredAt: Millis;
 
   constructor(options: ImageUploaderOptions) {

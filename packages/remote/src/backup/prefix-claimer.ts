@@ -76,7 +76,7 @@ export class PrefixClaimer {
       return image.offset < aheadOffset ? { ...owner, state: RemoteOwnerState.OUTDATED } : undefined;
     }
     if (await tryClaim(bucket, owner, world.random)) return { ...owner, state: RemoteOwnerState.OWNER };
-    // Both clusters may have withdrawn. A random delay keeps them from colliding again.
+    // Both competing clusters may have withdrawn their claims. A random delay keeps them from colliding again.
     await new Promise<void>((resolve) => world.timers.after(world.random.below(config.intervalMs), resolve));
     await this.#options.ownership.check();
     return undefined;

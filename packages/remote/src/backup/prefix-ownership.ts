@@ -58,7 +58,10 @@ export class PrefixOwnership {
     return this.#status;
   }
 
-  /** If the node cannot reach the bucket or may not write to it: the monotonic time at which it last could. */
+  /**
+   * The monotonic time at which this node could last write to the bucket. Undefined unless the bucket is unreachable or
+   * the node may not write to it.
+   */
   get blockedSince(): Millis | undefined {
     return this.#hasFailed || this.generation === undefined ? this.#confirmedAt : undefined;
   }

@@ -1,4 +1,4 @@
-/** Remembers since when uploads have stalled, so that a restart during an outage does not reset the recovery point. */
+/** Persists the time at which uploads stalled, so that a restart during an outage does not reset the recovery point. */
 import { DiskError, type Logger, type Millis, type World } from '@tidelog/core';
 
 export interface StallFileOptions {
@@ -23,7 +23,7 @@ export class StallFile {
     return Number.isNaN(wall) ? undefined : clock.monotonic() - Math.max(0, clock.wall() - wall);
   }
 
-  /** Keeps an existing file, because writing one blocks the event loop. */
+  /** Creates the file. An existing file is not rewritten, because the write blocks the event loop. */
   write(since: Millis): void {
     const { clock, disk } = this.#options.world;
     const wall = Math.round(clock.wall() - (clock.monotonic() - since));

@@ -55,7 +55,8 @@ export async function readBackup(
   for await (const { tail, header } of readTailHeaders(bucket, tails)) {
     onProgress(++done, tails.length);
     if (header instanceof BucketError) {
-      // A listed tail that is gone was garbage. If it was not, it leaves a hole.
+      // A tail that was deleted after the listing is assumed to be garbage. If it was needed, its partitions have a
+      // gap.
       if (header.kind !== 'notFound') damage.push(damageOf(header));
       continue;
     }

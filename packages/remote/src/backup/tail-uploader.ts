@@ -126,7 +126,10 @@ export class TailUploader {
     return { image, views, isWholeCluster: views.length === total };
   }
 
-  /** The previous leader of a partition was presumably as able to upload as this broker. */
+  /**
+   * Returns the time up to which a partition that this broker has just started to lead is assumed to be in the bucket.
+   * This assumes that the previous leader could upload whenever this broker could.
+   */
   #unknownAt(): Millis {
     return Math.min(this.#options.ownership.blockedSince ?? Infinity, this.#observedAt);
   }
@@ -156,7 +159,8 @@ export class TailUploader {
     const pieces: Chunks[] = [];
     let nextOffset = from;
     for (let size = 0; nextOffset < upTo && size < maxBytes;) {
-      // If the segment was uploaded and deleted since the view was taken, the next tail skips it with the new pointer.
+      // If the segment was uploaded and deleted since `view` was captured, omit the partition. The next tail has the
+      // new pointer and skips those records.
       if (nextOffset < log.localLogStartOffset && log.tier.remote?.endOffset !== view.pointer.endOffset)
         return undefined;
       const offset = Math.max(nextOffset, log.localLogStartOffset);

@@ -43,7 +43,10 @@ export function partitionPrefix({ topicId, partition }: RemotePartition): string
   return `${topicsPrefix}${topicId}/${partition}/`;
 }
 
-/** Each attempt to claim a generation has its own `nonce`, so that a late request of another attempt cannot undo it. */
+/**
+ * Returns the key of a claim. Each attempt uses its own `nonce`, so that a delayed DELETE from a failed attempt cannot
+ * remove the claim of a later one.
+ */
 export function generationKey({ generation, ownerId }: Claim, nonce: Buffer): string {
   return `${generationsPrefix}${padded(generation, 6)}-${ownerId}-${nonce.toString('hex')}`;
 }

@@ -17,7 +17,10 @@ export interface SegmentRange {
   readonly segmentCount: number;
 }
 
-/** Retention does not rewrite a page. Entries below `baseOffset` are deleted and are not part of the summary. */
+/**
+ * A manifest's reference to a page. Retention does not rewrite the page, so it can still list deleted segments below
+ * `baseOffset`. The summary excludes them.
+ */
 export interface ManifestPage extends SegmentRange {
   readonly key: string;
 }

@@ -10,7 +10,10 @@ import { array, boolean, data, int32, int64, string, struct, uint32, uuid } from
 import type { RemotePartition } from './keys.ts';
 import { ObjectFormat } from './object-format.ts';
 
-/** What a leader knew about one partition. Its writer had found every offset below `baseOffset` in the bucket. */
+/**
+ * A leader's description of one partition in a tail. All earlier offsets, below `baseOffset`, were already in the
+ * bucket when the leader wrote it.
+ */
 export interface TailRange extends RemotePartition {
   readonly leaderEpoch: number;
   /** The log end offset at the leader's election. Records of earlier leaders from this offset on were discarded. */
@@ -21,7 +24,10 @@ export interface TailRange extends RemotePartition {
   readonly nextOffset: number;
   /** The leader epoch of the record before `nextOffset`, or -1. */
   readonly lastEpoch: number;
-  /** Lets a restore find the segments that the leader has skipped, before a metadata image refers to them. */
+  /**
+   * The partition's remote pointer. It lets a restore find the uploaded segments whose records the tail omits, even if
+   * no metadata image refers to them yet.
+   */
   readonly pointer: RemotePointer;
 }
 
@@ -35,7 +41,7 @@ export interface TailEntry extends TailRange {
 export interface TailHeader {
   /** The wall-clock time at which the writer read the high watermarks. */
   readonly capturedAt: number;
-  /** True if this object completes a copy of all tiered partitions of the cluster at that instant. */
+  /** True if the bucket, including this tail, has all tiered partitions of the cluster as of `capturedAt`. */
   readonly isConsistent: boolean;
   readonly entries: readonly TailEntry[];
 }

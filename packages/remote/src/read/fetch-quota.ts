@@ -10,7 +10,10 @@ export class FetchQuota {
   readonly #deadlines: Deadlines;
   readonly #bytesPerSecond: () => number;
   readonly #order = new Semaphore(1);
-  /** The size and start time of the previous download. The next one starts when the quota has covered it. */
+  /**
+   * The size and start time of the previous download. The next download starts when enough time has passed for that
+   * size at the configured rate.
+   */
   #previous = { bytes: 0, at: 0 };
 
   constructor(clock: Clock, deadlines: Deadlines, bytesPerSecond: () => number) {

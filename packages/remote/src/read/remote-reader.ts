@@ -49,7 +49,7 @@ export class RemoteReader {
     let isSequential = false;
     let [size, next] = [0, offset];
     for (const ref of this.#objects.chunks({ from: offset, upTo }, context)) {
-      // The loop ends with its first object, so only the first item can lack its index.
+      // The loop reads only one object, so only the first item can be a Miss for an index that is not in memory.
       if (ref instanceof Miss) return ref;
       const content = this.#objects.content(ref, context);
       if (content instanceof Miss) {
@@ -101,7 +101,8 @@ export class RemoteReader {
     const manifest = this.#objects.manifest(context);
     if (manifest instanceof Miss) return manifest;
     let max = -1;
-    // The summaries decide for everything but the parts that the search covers only in part.
+    // Use the manifest's `maxTimestamp` for the pages and segments that start at or after `search.from`. Only the part
+    // before them needs a closer search.
     const isCovered = (baseOffset: number): boolean => baseOffset >= search.from;
     const covered = [...manifest.pages, ...manifest.segments].filter(({ baseOffset }) => isCovered(baseOffset));
     for (const part of covered) max = Math.max(max, part.maxTimestamp);

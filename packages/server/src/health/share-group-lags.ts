@@ -80,7 +80,10 @@ export class ShareGroupLags {
     return counts;
   }
 
-  /** The coordinator reports a queue. Before the cluster has coordinators, the leader of its first partition does. */
+  /**
+   * Returns true if this broker reports the queue's lag. The group coordinator reports it or, if the cluster has no
+   * coordinators yet, the leader of the queue's first partition.
+   */
   #reportsQueue(name: string): boolean {
     const { groups, replicas } = this.#broker;
     const partition = groups.partitionOf(name);
@@ -98,7 +101,8 @@ export class ShareGroupLags {
     const isUnstarted =
       error === ErrorCode.NONE && partitions.every((one) => one.error === ErrorCode.NONE && one.startOffset < 0);
     if (isUnstarted && this.queues.has(groupId)) {
-      // A queue starts at the earliest offset, and its retention waits for the workers, so all its jobs are pending.
+      // No worker has fetched yet, so all jobs are pending: a queue starts at the earliest offset, and retention keeps
+      // its unread jobs.
       const all = Array.from(replicas.image.topics.get(groupId)?.partitions.keys() ?? [], (partition) => ({
         topic: groupId,
         partition,

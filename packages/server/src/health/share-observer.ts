@@ -47,7 +47,7 @@ export class ShareObserver {
 
   #unattendedGroups(): UnattendedShareGroup[] {
     const { queues } = this.#lags;
-    // The lag of these groups consists of jobs that need not be due.
+    // Ignore the groups of the delayed topics, because their lag includes jobs that are not due yet.
     const delayed = new Set(Array.from(queues, (name) => queueTopics(name).delayed));
     return this.#lags.latest().flatMap(({ groupId, members, topics }) => {
       const lag = [...topics.values()].reduce((sum, one) => sum + one, 0);

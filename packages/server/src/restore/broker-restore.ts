@@ -31,7 +31,8 @@ async function download(parts: NodeParts, bucket: DeadlineBucket, signal: AbortS
     writeRestoreMarker(world.disk, config, { ...marker, step: 'downloading' });
     const log = new RateLimitedLog(world, logger);
     const close = (): void => bucket.close();
-    // The node is not ready yet, so it can stop without the bucket. Closing it ends the requests in flight.
+    // If the node stops during the download, close the bucket to abort the requests in flight. The node is not ready
+    // yet, so its shutdown does not need the bucket.
     signal.addEventListener('abort', close);
     await new LogDownload({
       ...parts,
@@ -46,7 +47,10 @@ async function download(parts: NodeParts, bucket: DeadlineBucket, signal: AbortS
   signal.throwIfAborted();
 }
 
-/** The feature levels are the last records of a restore, and the first ones of any other cluster. */
+/**
+ * Resolves with the first image that has feature levels. A restore writes them last, so that image includes the whole
+ * restore. Any other cluster writes them first, so the broker does not wait long.
+ */
 function firstCompleteImage(loader: MetadataLoader, signal: AbortSignal): Promise<MetadataImage> {
   return new Promise((resolve, reject) => {
     signal.addEventListener('abort', () => reject(signal.reason), { once: true });

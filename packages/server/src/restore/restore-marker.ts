@@ -31,7 +31,7 @@ export function checkNoInterruptedRestore(disk: Disk, config: NodeConfig): void 
   try {
     if (readRestoreMarker(disk, config)?.step !== 'preparing') return;
   } catch (error) {
-    // Opening the log directories reports an unreadable one.
+    // An unreadable directory is reported later, when the node opens its log directories.
     if (error instanceof DiskError) return;
     throw error;
   }

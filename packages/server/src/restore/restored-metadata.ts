@@ -23,7 +23,10 @@ export interface RestoredTransactions {
   readonly uncertainIds: readonly string[];
 }
 
-/** The lost cluster may have assigned values after its last upload. These margins apply per generation. */
+/**
+ * The number of leader epochs and producer IDs that a restore skips per generation, because the lost cluster may have
+ * assigned more of them after its last upload.
+ */
 const skippedEpochs = 10_000;
 const skippedProducerIds = 1_000_000_000;
 
@@ -65,8 +68,8 @@ export function restoredMetadata(options: RestoredMetadataOptions): RestorePlan 
 }
 
 /**
- * Reads the backup of the transaction log. If all partitions end at one instant, the transactions that were committing
- * are complete and are committed. Otherwise the restore aborts whatever is open.
+ * Reads the backup of the transaction log. If the backups of all partitions end at the same instant, the transactions
+ * that were committing have all their records, and the restore commits them. Otherwise it aborts all open transactions.
  */
 export async function restoredTransactions(
   reader: BackupReader,

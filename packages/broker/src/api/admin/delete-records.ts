@@ -90,7 +90,8 @@ function deleteUpTo(
   return new Promise((resolve) => {
     const waiter = new DeleteWaiter(partition, resolve, { deadlines, timeoutMs });
     if (tiering === undefined || !log.config.remoteStorageEnable) return moveLogStart(replica, target, waiter);
-    // Clients retry NOT_LEADER_OR_FOLLOWER, which also suits a commit that failed because the controller changed.
+    // Report any failed commit as NOT_LEADER_OR_FOLLOWER, so that the client retries, for example after a controller
+    // change.
     const onCommitted = (commitError: number): void =>
       commitError === ErrorCode.NONE && replica.role === 'leader'
         ? moveLogStart(replica, target, waiter)

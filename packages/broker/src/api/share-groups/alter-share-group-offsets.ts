@@ -45,7 +45,7 @@ export const alterShareGroupOffsets = handler(
       topicId,
       partitions: partitions.map(({ partitionIndex, error }) => ({
         partitionIndex,
-        // The outcome lacks a topic that has been deleted in the meantime.
+        // `outcome` has no entry for a topic that was deleted during the request.
         errorCode: error || (outcome.topics.get(topicId) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
       })),
     }));

@@ -30,7 +30,7 @@ export interface FailedRecord {
 }
 
 const headerPrefix = '__dlq.errors.';
-/** A batch takes no further letter beyond this size, even if the topic allows it. */
+/** A batch of several dead letters does not grow beyond this size, even if the topic allows larger batches. */
 const preferredBytes = 256 * 1024;
 /** Limits on a record that is copied, which bound the time and memory that a copy takes. */
 const maxCompressionRatio = 8;
@@ -48,12 +48,12 @@ export class DeadLetterBatch {
     this.#options = options;
   }
 
-  /** The source offsets of the letters. */
+  /** The offsets of the failed records in the source partition. */
   get offsets(): readonly number[] {
     return this.#offsets;
   }
 
-  /** The number of letters that should have had a copy of the record, but do not. */
+  /** The number of dead letters that should contain a copy of their record but do not. */
   get omitted(): number {
     return this.#omitted;
   }
@@ -102,7 +102,8 @@ export class DeadLetterBatch {
 
   #letterOf({ offset, deliveryCount, original }: FailedRecord): RecordInput {
     const { topic, partition, groupId, deliveryCountLimit, timestamp } = this.#options;
-    // The cause is not persisted, so a rejection in the last delivery is reported as reaching the limit.
+    // The cause is not persisted, so it is derived from the delivery count. A record that was rejected in its last
+    // allowed delivery is therefore reported as having reached the limit.
     const cause =
       deliveryCount >= deliveryCountLimit
         ? `The record reached the delivery count limit of ${deliveryCountLimit}.`

@@ -11,7 +11,7 @@ export interface SharePartitionConfig extends ShareGroupConfig {
   readonly deliverAtTimestamp: boolean;
 }
 
-/** A backoff is extended by a random fraction of up to this size. */
+/** The maximum jitter that is added to a backoff, as a fraction of the backoff. */
 const jitter = 0.2;
 
 export class DeliveryPolicy {
@@ -49,9 +49,10 @@ export class DeliveryPolicy {
   }
 
   /**
-   * Returns how many records of the range a response may contain, to the exclusion of all others, or Infinity if the
-   * range needs no isolation. Records that keep failing are delivered in halves and finally alone, so that a record
-   * that crashes its consumer does not use up the deliveries of its neighbors.
+   * Returns the maximum number of records that a response may contain if the range must be delivered in isolation, or
+   * Infinity otherwise. Such a response contains no other records. If records keep failing, each delivery contains half
+   * as many as the previous one, and the last delivery contains one. A record that crashes its consumer therefore does
+   * not push its neighbors to the delivery limit.
    */
   isolationLimit({ deliveryCount, deliverySize }: RecordRange): number {
     const { deliveryCountLimit } = this.config;

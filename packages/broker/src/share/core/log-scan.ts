@@ -22,7 +22,9 @@ export interface LogBatch extends OffsetRange {
   timestamps(fromOffset: number): Iterable<TimestampedRange>;
 }
 
-/** Returns how many more records may wait if `count` are waiting or archiving. */
+/**
+ * Returns how many more waiting records a share-partition may have, given its `count` of waiting or archiving records.
+ */
 export type WaitingCapacity = (count: number) => number;
 
 /** The number of delayed ranges that one read may create, so that it does not block the event loop. */
@@ -44,13 +46,19 @@ export class LogScan {
     return this.#freeCapacity() <= 0;
   }
 
-  /** Returns the lowest offset from `from` on that is available or may turn out to be, or Infinity. */
+  /**
+   * Returns the lowest available or unread offset that is at least `from`, or Infinity if there is none. Unread offsets
+   * are ignored while read-ahead is stopped.
+   */
   nextOffset(from: number): number {
     const { available, unread } = this.#ranges;
     return Math.min(available.nextOffset(from), this.isReadAheadStopped ? Infinity : unread.nextOffset(from));
   }
 
-  /** Returns how many of the `maxLength` offsets from `offset` on a read must cover to include all candidates. */
+  /**
+   * Returns the number of offsets to read, starting at `offset`. The read extends to the last available or unread
+   * offset within `maxLength` offsets.
+   */
   readLength(offset: number, maxLength: number): number {
     const { available, unread } = this.#ranges;
     const limit = offset + maxLength;

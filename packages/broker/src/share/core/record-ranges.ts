@@ -27,7 +27,10 @@ export interface RecordRange extends OffsetRange {
   readonly deliverySize: number;
   /** The holder of the lock, while the range is acquired or acknowledging. */
   readonly memberId: string;
-  /** The time at which the lock, the delay or the backoff ends. Each of them has its own clock. */
+  /**
+   * The time at which the lock, the delay or the backoff ends. Locks use the monotonic clock, delays use the wall
+   * clock, and backoffs use a wall clock that never moves backward.
+   */
   readonly deadline: Millis;
   /** The `DeliveryState` that an acknowledging range gets once it is persisted. */
   readonly outcome: number;

@@ -57,18 +57,21 @@ export interface AcquiredRecords extends OffsetRange {
 
 export interface Acquisition {
   readonly acquired: readonly AcquiredRecords[];
-  /** True if the next records need a response of their own, or the acquired ones do. */
+  /** True if the acquired records or the next available records must be delivered in a response of their own. */
   readonly needsIsolation: boolean;
 }
 
 export type AcknowledgeResult =
   /** Nothing was applied. */
   | { readonly kind: 'rejected'; readonly detail: string }
-  /** The outcome is that of the next write. */
+  /** The acknowledgements take effect only if the next write to the share coordinator succeeds. */
   | { readonly kind: 'provisional' }
   | { readonly kind: 'applied' };
 
-/** The number of ranges that become available in one step, so that a common due time does not block the event loop. */
+/**
+ * The maximum number of ranges that become available in one step, so that many ranges with the same due time do not
+ * block the event loop.
+ */
 const maxDuePerStep = 1024;
 
 export class SharePartitionCore {
@@ -133,7 +136,7 @@ export class SharePartitionCore {
     for (let first = available.nextOffset(offset); first <= upTo; first = available.nextOffset(first)) {
       const range = available.ceiling(first) as RecordRange;
       if (policy.isExhausted(range.deliveryCount)) {
-        // The limit has been lowered since the last delivery.
+        // share.delivery.count.limit has been lowered since these records were last delivered.
         available.remove(range);
         this.#release(range, now);
         continue;
@@ -240,7 +243,9 @@ export class SharePartitionCore {
     );
   }
 
-  /** Archives the deleted records. Archiving records still get their dead letters. */
+  /**
+   * Archives the records below the new log start offset. Records in the archiving state still get their dead letters.
+   */
   onLogStart(logStartOffset: number): void {
     this.#logStartOffset = logStartOffset;
     this.scan.archive(0, logStartOffset - 1);
@@ -269,7 +274,8 @@ export class SharePartitionCore {
     if (isRenewal && !this.#policy.config.renewEnabled) {
       return 'the group does not allow lock renewal (share.renew.acknowledge.enable)';
     }
-    // As in Kafka, acknowledging a record below the start offset succeeds. A renewal must report the lost lock.
+    // As in Kafka, acknowledging a record below the start offset succeeds. Renewing its lock must fail, so that the
+    // member learns that the lock is lost.
     const ignoredBelow = Math.max(this.#logStartOffset, isRenewal ? 0 : this.changes.persistedStartOffset);
     if (this.holdsLocks(memberId, Math.max(firstOffset, ignoredBelow), lastOffset)) return undefined;
     return (
@@ -278,7 +284,7 @@ export class SharePartitionCore {
     );
   }
 
-  /** Ends a delivery by the leader's decision. Without `now`, there is no backoff. */
+  /** Releases a range without an acknowledgement from the member. If `now` is undefined, there is no backoff. */
   #release(range: RecordRange, now: Now | undefined): void {
     const outcome = this.#policy.outcomeOf(AcknowledgeType.RELEASE, range.deliveryCount);
     this.changes.onDecided(range, outcome);
@@ -306,7 +312,10 @@ export class SharePartitionCore {
   }
 }
 
-/** Returns the last offset to acquire if the record at `offset` reaches the request's `maxRecords`. */
+/**
+ * Returns the last offset to acquire, given that the record at `offset` reaches `maxRecords`. This is `offset` in
+ * record-limit mode, and otherwise the last offset of its batch.
+ */
 function endOf({ batches, isRecordLimit }: AcquireRequest, offset: number): number {
   return isRecordLimit ? offset : (batches[ceilingIndex(batches, offset)]?.lastOffset ?? offset);
 }

@@ -18,13 +18,13 @@ export class StateChanges {
   #inFlight: Write | undefined;
   #hasAcknowledgements = false;
   #persistedStartOffset: number;
-  /** The offset after the last one that the coordinator is known to have a state for. */
+  /** The offset after the last record whose state is known to be persisted in the share coordinator. */
   #persistedEndOffset: number;
   /** The highest start offset of any write, including those with an unknown result. */
   #sentStartOffset: number;
   #isFailing: boolean;
 
-  /** The persisted start offset is -1 if the leader has chosen the start offset and must persist it. */
+  /** `persisted.startOffset` is -1 if the leader has chosen the start offset and has yet to persist it. */
   constructor(ranges: RecordRanges, persisted: StateUpdate) {
     this.#ranges = ranges;
     this.#persistedStartOffset = persisted.startOffset;
@@ -38,7 +38,10 @@ export class StateChanges {
     return this.#persistedStartOffset;
   }
 
-  /** False after a failed write, and until a new start offset has been persisted. */
+  /**
+   * False from a failed write until the next successful one, and until a start offset that the leader chose is
+   * persisted.
+   */
   get isPersisting(): boolean {
     return !this.#isFailing;
   }
@@ -60,7 +63,7 @@ export class StateChanges {
   onDecided(range: RecordRange, deliveryState: number): void {
     const batch = stateBatchOf(range, deliveryState);
     const previous = this.#decided.at(-1);
-    // Joining keeps the list short while the leader skips a long run of aborted batches.
+    // Merge adjacent finished ranges, so that the list stays short while the leader skips many aborted batches.
     if (previous?.lastOffset === batch.firstOffset - 1 && isFinished(previous) && isFinished(batch)) {
       this.#decided[this.#decided.length - 1] = { ...batch, firstOffset: previous.firstOffset };
     } else this.#decided.push(batch);

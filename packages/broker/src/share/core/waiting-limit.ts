@@ -2,7 +2,7 @@
 
 /** A share-partition stops reading ahead while this many of its records are waiting or archiving. */
 export const maxWaitingRecords = 100_000;
-/** A share-partition may have this many even if others have used up the broker's limit. */
+/** A share-partition may have this many waiting or archiving records even if the broker's limit is used up. */
 export const guaranteedWaitingRecords = 1000;
 
 export class WaitingLimit {
@@ -20,14 +20,14 @@ export class WaitingLimit {
     return this.#used;
   }
 
-  /** Replaces the number of records that a share-partition has. */
+  /** Sets the number of waiting or archiving records of the share-partition `owner`. */
   report(owner: object, count: number): void {
     this.#used += count - (this.#counts.get(owner) ?? 0);
     if (count === 0) this.#counts.delete(owner);
     else this.#counts.set(owner, count);
   }
 
-  /** Returns how many more records a share-partition may have if it has `count`. */
+  /** Returns how many more waiting or archiving records the share-partition `owner` may have if it has `count`. */
   capacityOf(owner: object, count: number): number {
     const ofOthers = this.#used - (this.#counts.get(owner) ?? 0);
     const limit = Math.min(maxWaitingRecords, Math.max(guaranteedWaitingRecords, this.max - ofOthers));

@@ -22,11 +22,11 @@ export interface UploadableLog<S extends UploadableSegment> {
   bytesBelow(offset: number): number;
 }
 
-/** What the leader has learned from its earlier steps. */
+/** The results of the leader's earlier upload steps that affect the next plan. */
 export interface UploadHistory {
   /** True if compaction has removed records above the remote end. */
   readonly hasCleanedUnuploaded: boolean;
-  /** True if the remote log was not replaced within remote.compacted.upload.interval.ms. */
+  /** True if remote.compacted.upload.interval.ms has passed since the remote log was last replaced. */
   readonly mayReplace: boolean;
   /** The manifest is known to list no object below this log start offset. */
   readonly trimmedTo: number;
@@ -42,7 +42,10 @@ export interface UploadPlan<S extends UploadableSegment> {
   readonly startOffset: number;
 }
 
-/** One commit covers at most this much, so that a backlog is committed in steps and partitions take turns. */
+/**
+ * The limits of one upload step. They split a backlog into several commits, so that other partitions can upload in
+ * between.
+ */
 const maxStepBytes = 128 * 1024 * 1024;
 const maxStepSegments = 16;
 
@@ -57,7 +60,8 @@ export function planUpload<S extends UploadableSegment>(
   const localStart = Math.max(pointer.startOffset, log.logStartOffset);
   const startOffset = isContinued ? pointer.startOffset : localStart;
   if (log.mayCopy && log.isWhole) {
-    // Objects from different cleanings must not be mixed: a tombstone could be gone while its value remains.
+    // The remote log must not mix segments from different runs of the log cleaner. Otherwise it could contain a deleted
+    // value but lack the tombstone that deleted it.
     const mustReplace = !isContinued || history.hasCleanedUnuploaded;
     const shouldReplace = history.mayReplace && log.bytesBelow(pointer.endOffset) < pointer.sizeInBytes;
     if (!log.isCleaning && (mustReplace || shouldReplace)) {

@@ -97,7 +97,7 @@ export class PartitionLocks {
     if (locks.length > 0) out.push({ kind: 'deliver', locks });
   }
 
-  /** Queues the acknowledgement of a held record. Returns the set whose outcome it shares. */
+  /** Queues the acknowledgement of a held record. Returns the set of acknowledgements that it will be sent with. */
   acknowledge(lock: RecordLock, type: AcknowledgeType): Acknowledgements {
     if (type === 'renew') lock.renewAt = Infinity;
     else {
@@ -110,7 +110,8 @@ export class PartitionLocks {
   onConfirmed(acknowledgements: Acknowledgements, times: LockTimes, out: Out): void {
     for (const lock of this.#heldAmong(acknowledgements)) {
       if (acknowledgements.types.get(lock.record.offset) === 'renew') Object.assign(lock, times);
-      // The member acquired the record again while the acknowledgement was waiting, so that ended the new lock.
+      // The member acquired the record again while its earlier acknowledgement was pending. That acknowledgement has
+      // now ended the new lock.
       else this.#lose([lock], this.#expired(0), out);
     }
     out.push({ kind: 'settle', acknowledgements, error: undefined });

@@ -53,7 +53,7 @@ const closeEpoch = -1;
 const maxEpoch = 2 ** 31 - 1;
 /** Renewals also keep the connection from being closed as idle, which would end the session. */
 const maxRenewIntervalMs: Millis = 60_000;
-/** The errors with which a broker shows that it has no state for a partition, and so none of the member's locks. */
+/** These errors mean that the broker has no state for the partition, so the member has lost its locks there. */
 const leadershipErrors: ReadonlySet<string> = new Set([
   'NOT_LEADER_OR_FOLLOWER',
   'FENCED_LEADER_EPOCH',
@@ -122,7 +122,10 @@ export class ShareSession {
     this.#checkAt = Math.min(...Array.from(this.#partitions.values(), (one) => one.check(now, stallMs, out)));
   }
 
-  /** Queues an acknowledgement and returns the set whose outcome it shares. Returns an error if that is too late. */
+  /**
+   * Queues an acknowledgement and returns the set of acknowledgements that it will be sent with. Returns an error if
+   * the lock is lost or the record is already acknowledged.
+   */
   acknowledge(lock: RecordLock, type: AcknowledgeType): Acknowledgements | KafkaError {
     if (lock.state === 'held') return lock.partition.acknowledge(lock, type);
     if (lock.state !== 'acknowledged') return lock.state;
@@ -144,7 +147,8 @@ export class ShareSession {
     const acknowledged = [...this.#partitions.values()].filter(({ unsent }) => unsent !== undefined);
     const isUnused = first === undefined && this.#assigned.size === 0 && this.heldCount === 0;
     if (this.#isClosing || isUnused) return this.isOpen ? this.#send(closeEpoch, undefined, acknowledged) : undefined;
-    // A ShareFetch cannot both renew and acquire, and it fetches from every partition that it names.
+    // A ShareFetch can carry the acknowledgements only if they contain no renewal and all their partitions are
+    // assigned. It cannot both renew and acquire, and it fetches from every partition that it names.
     const canRide = acknowledged.every((one) => this.#assigned.has(one) && one.unsent?.hasRenewals === false);
     if (quota !== undefined && canRide) {
       const fetch = { maxRecords: quota.maxRecords, mayWait: quota.mayWait && acknowledged.length === 0 };

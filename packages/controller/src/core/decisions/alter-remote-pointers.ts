@@ -58,7 +58,7 @@ function checkLeader({ image }: DecisionContext, brokerId: number, change: Point
 function checkManifest({ nextOffset }: DecisionContext, current: RemotePointer, change: PointerChange): ErrorCode {
   if (change.manifest === '') return ErrorCode.NONE;
   if (change.stampOffset < current.manifestOffset) return ErrorCode.INVALID_UPDATE_VERSION;
-  // Replicas may have deleted everything below the remote end from their disks.
+  // The remote end must not decrease, because replicas may have deleted the records below it from their disks.
   const losesRecords = Math.max(change.endOffset, change.startOffset, current.startOffset) < current.endOffset;
   return losesRecords || change.stampOffset >= nextOffset ? ErrorCode.INVALID_REQUEST : ErrorCode.NONE;
 }

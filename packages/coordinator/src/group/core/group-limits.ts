@@ -83,7 +83,7 @@ function joinGrowth(
   const known = group?.members.get(memberIdOf(group, request.memberId, groupInstanceId));
   const isNew =
     request.memberId === '' || (group && typeOf(group).classicApis.acceptsMemberId(group, request.memberId));
-  // Such a request fails and stores nothing.
+  // A request with an unknown member ID fails, so it uses no memory.
   if (known === undefined && isNew !== true) return 0;
   const memberId = request.memberId || `${groupInstanceId ?? client.clientId}-${uuid}`;
   const typeBytes = Math.max(0, textBytes(protocolType) - allowanceBytes);

@@ -22,7 +22,7 @@ export interface GroupType<G extends Group = Group> {
   membersBytes(group: G): number;
   /**
    * Estimates the memory of the state that other coordinators keep for the group, for `max.groups.bytes`. A group with
-   * such state does not expire, and cannot be deleted until that state is.
+   * such state does not expire, and the state must be deleted before the group.
    */
   externalStateBytes?(group: G): number;
   /** Deletes an empty group, and writes its tombstones. */

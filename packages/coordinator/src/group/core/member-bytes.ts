@@ -6,7 +6,10 @@ import type { MemberSubscription } from './consumer/consumer-member.ts';
 const memberBaseBytes = 1024;
 const protocolBaseBytes = 160;
 export const assignedPartitionBytes = 128;
-/** The minimum size of a subscription or an assignment. Changes below it are never rejected. */
+/**
+ * The minimum size that is counted for a subscription or an assignment. A change that stays below this size is never
+ * rejected.
+ */
 export const allowanceBytes = 512;
 
 /** The fields of variable size in a member of any protocol. */

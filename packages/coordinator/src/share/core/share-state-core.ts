@@ -60,7 +60,7 @@ export class ShareStateCore implements ShardCore<ShareStateInput, ShareStateReco
       case 'call':
         return ctx.reply(input.to, this.#call(input.call, ctx));
       case 'listKeys':
-        // This also repeats a deletion whose records the log rejected.
+        // This call also retries an earlier deletion whose records could not be appended to the log.
         this.#dropDeletedTopics(ctx);
         return ctx.reply(input.to, [...this.#states.keys()]);
       case 'snapshot':
@@ -80,8 +80,9 @@ export class ShareStateCore implements ShardCore<ShareStateInput, ShareStateReco
   }
 
   /**
-   * A topic that is missing from the metadata has been deleted, not just created: the previous coordinator knew the
-   * topic before it learned of this broker's election, so this broker has seen its creation too.
+   * Deletes the state of topics that are missing from the metadata. Such a topic cannot be a new one that this broker
+   * has yet to learn of. The previous coordinator saw the topic's creation before this broker's election, so this
+   * broker has applied the creation too.
    */
   loaded(ctx: Context): void {
     this.#dropDeletedTopics(ctx);
@@ -132,7 +133,8 @@ export class ShareStateCore implements ShardCore<ShareStateInput, ShareStateReco
     const { key, stateEpoch = -1, startOffset = -1 } = call;
     if (state !== undefined && stateEpoch < state.snapshot.stateEpoch) return ErrorCode.FENCED_STATE_EPOCH;
     if (stateEpoch === state?.snapshot.stateEpoch) {
-      // A duplicate must not discard the progress made since the original. An empty update proves that it is committed.
+      // A duplicate request must not discard the progress since the original one. Write an empty update, so that the
+      // response is sent only once the original is committed.
       this.#update(state, { key }, ctx);
       return ErrorCode.NONE;
     }

@@ -74,7 +74,7 @@ function mergeSorted(left: readonly StateBatch[], right: readonly StateBatch[], 
 /** Stands for the end of a list. */
 const none: StateBatch = { firstOffset: Infinity, lastOffset: Infinity, deliveryState: 0, deliveryCount: 0 };
 
-/** Returns the last offset from `offset` on before the batch begins or ends. */
+/** Returns the offset before the batch if the batch starts after `offset`, and otherwise the batch's last offset. */
 function lastUnchanged(batch: StateBatch, offset: number): number {
   return batch.firstOffset > offset ? batch.firstOffset - 1 : batch.lastOffset;
 }

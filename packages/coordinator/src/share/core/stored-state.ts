@@ -25,7 +25,7 @@ export interface StoredState {
 
 /** The fixed size of a record, in state batches. */
 export const recordWeight = 3;
-/** Updates of this weight are replaced by a snapshot even if they are few. */
+/** Once the updates reach this weight, a snapshot can be due even if there are fewer than `updatesPerSnapshot`. */
 const heavyUpdates = 10_000;
 
 export function stateOfSnapshot(key: SharePartitionKey, snapshot: ShareSnapshot): StoredState {

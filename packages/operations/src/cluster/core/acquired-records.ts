@@ -20,7 +20,8 @@ export function acquiredRecords(
     const listed = reports.find(({ nodeId }) => nodeId === leaderId)?.sharePartitions;
     const name = partitionName({ topic, partition });
     const found = listed?.find((one) => one.groupId === groupId && one.partition === name);
-    // A report omits idle share-partitions, but a full report may also have omitted a busy one.
+    // A report omits idle share-partitions, so a missing entry normally means 0. If the report has reached its size
+    // limit, it may also have omitted a busy one.
     if (found === undefined && (listed === undefined || listed.length >= maxReportedItems)) return undefined;
     sum += found?.acquired ?? 0;
   }

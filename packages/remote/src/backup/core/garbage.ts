@@ -36,8 +36,8 @@ export function isUncommittable(object: RemotePartition & { readonly stamp: Stam
 }
 
 /**
- * Returns the keys of the tails in `index` that are still needed. The tails of a topic that is not tiered are kept only
- * if tiering has been enabled since, according to the `latest` image.
+ * Returns the keys of the tails in `index` that are still needed. A topic's tails are needed only if the topic is
+ * tiered in the stored image or in the `latest` image.
  */
 export function neededTails(index: TailIndex, { image }: StoredImage, latest: MetadataImage): Set<string> {
   const needed = new Set(image.remoteRestore?.tails);

@@ -7,7 +7,10 @@ import {
   type TopicsImage,
 } from '@tidelog/metadata';
 
-/** A change of `pointers` alone loses no records, because tails refer to the segments that they skip. */
+/**
+ * `pointers` means that only remote pointers changed. Losing such a change loses no records, because each tail entry
+ * also contains its partition's pointer.
+ */
 export type MetadataChangeKind = 'none' | 'pointers' | 'content';
 
 export function metadataChangeOf(before: MetadataImage, after: MetadataImage): MetadataChangeKind {

@@ -28,7 +28,7 @@ export interface OwnershipStatus {
 
 /** The result of listing the prefix. */
 export interface PrefixListing {
-  /** The cluster's claim when the listing started. The listing says nothing about a later claim. */
+  /** The cluster's claim when the listing started. A later claim may be missing from the listing. */
   readonly owner: RemoteOwnerImage | undefined;
   readonly claims: readonly Claim[];
   /** The offset of a metadata image in the bucket that was ahead of the node's own, or -1. */
@@ -73,7 +73,8 @@ function stateOf(
   // Another claim to the same generation is harmless: its author has seen this cluster's claim and has withdrawn.
   if (latestGeneration(claims) > owner.generation) return 'superseded';
   if (owner.state === RemoteOwnerState.OUTDATED) return 'outdated';
-  // Only the active controller can tell a node that lags from a cluster that is outdated.
+  // If the bucket has newer metadata, either this node lags or the cluster is outdated. Only the active controller can
+  // determine which.
   return offset < aheadOffset ? 'checking' : 'owner';
 }
 

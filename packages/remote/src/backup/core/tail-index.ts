@@ -2,8 +2,9 @@
  * Combines a metadata image with the headers of tails, and finds the records that each partition can be restored from.
  * The restore, the garbage collector and `tidelog remote verify` all use it, so that they agree on what is referenced.
  *
- * The tails of a partition are chained from its remote end up to the first hole. Where they overlap, the later leader
- * wins, and each leader's election discards the records that earlier leaders wrote beyond its log end.
+ * A partition's *chain* is its sequence of tail entries from the remote end up to the first gap in the offsets. Where
+ * entries overlap, the later leader's entry is used. Records that earlier leaders wrote beyond the start of a later
+ * leader's epoch are discarded.
  */
 import type { MetadataImage, RemotePointer } from '@tidelog/metadata';
 import type { RemotePartition } from '../../format/keys.ts';
@@ -32,18 +33,18 @@ export interface TailChain {
   readonly startOffset: number;
   readonly endOffset: number;
   readonly pieces: readonly TailPiece[];
-  /** The highest offset in valid tails. If it exceeds `endOffset`, a hole makes the rest unusable. */
+  /** The highest offset in valid tails. If it exceeds `endOffset`, the records after a gap cannot be restored. */
   readonly highestOffset: number;
   /** The latest entry of the latest leader. */
   readonly newest: LocatedEntry | undefined;
-  /** The tails without which the chain would be different. */
+  /** The keys of the tails that determine the chain. The garbage collector must keep them. */
   readonly neededKeys: readonly string[];
 }
 
 interface PartitionTails {
   /** The entries with records beyond the image's remote end. */
   readonly entries: LocatedEntry[];
-  /** The latest entry of each leader, by `leaderOf`. */
+  /** The latest entry of each leader, keyed by `leaderOf`. */
   readonly leaders: Map<number, LocatedEntry>;
 }
 
@@ -87,7 +88,8 @@ export class TailIndex {
     const pieces = link(valid, from);
     const neededKeys = [...valid.map(({ key }) => key), ...truncatingKeys];
     if (isNewer) neededKeys.push(newest.key);
-    // Below the remote end, the committed log start offset will do.
+    // A tail is needed for its log start offset only if that offset is above the remote end. Otherwise the committed
+    // log start offset is sufficient.
     if (start !== undefined && start.offset > pointer.endOffset) neededKeys.push(...start.keys);
     return {
       pointer,
@@ -101,12 +103,15 @@ export class TailIndex {
   }
 }
 
-/** Orders the leaders of a partition, also across generations. */
+/** Returns a number that identifies the entry's leader. Later leaders have higher numbers, also across generations. */
 export function leaderOf({ stamp, entry }: LocatedEntry): number {
   return stamp.generation * 2 ** 31 + entry.leaderEpoch;
 }
 
-/** For each leader, the later leader that was elected with the shortest log. */
+/**
+ * Maps each leader to the later leader with the lowest `epochStartOffset`. The earlier leader's records from that
+ * offset on were discarded.
+ */
 type Limits = ReadonlyMap<number, LocatedEntry | undefined>;
 
 function limitsOf(latestFirst: readonly LocatedEntry[]): Limits {
@@ -119,7 +124,10 @@ function limitsOf(latestFirst: readonly LocatedEntry[]): Limits {
   return limits;
 }
 
-/** A new leader can have a lower log start offset than its predecessor, whose tails lack the records in between. */
+/**
+ * Returns the highest log start offset of any leader, and the keys of the tails that determine it. A new leader can
+ * have a lower log start offset than its predecessor, whose tails lack the records between the two offsets.
+ */
 function highestLogStart(
   leaders: readonly LocatedEntry[],
   limits: Limits,
@@ -152,7 +160,7 @@ function truncate(
   return { valid, truncatingKeys };
 }
 
-/** Returns consecutive pieces from `from` up to the first hole. At each offset, the latest leader's piece is used. */
+/** Returns consecutive pieces from `from` up to the first gap. At each offset, the latest leader's piece is used. */
 function link(candidates: readonly TailPiece[], from: number): TailPiece[] {
   const waiting = candidates.toSorted((a, b) => b.from - a.from || compareStamps(b.stamp, a.stamp));
   const pieces: TailPiece[] = [];

@@ -20,13 +20,16 @@ export interface PendingRange<View extends LeaderView> {
 interface Progress {
   readonly leaderEpoch: number;
   readonly incarnation: number;
-  /** A restore would find every offset below this one. Undefined until the earlier tails have been searched. */
+  /** The bucket has all records below this offset. Undefined until the earlier tails have been searched. */
   offset: number | undefined;
   /** The log start offset in this leader's latest entry, or undefined if it has written none. */
   logStartOffset: number | undefined;
   /** Everything that was committed at this monotonic time is in the bucket. */
   coveredAt: Millis;
-  /** An earlier high watermark and its time. It lets `coveredAt` advance while the uploads never catch up fully. */
+  /**
+   * An earlier high watermark and the time at which it was read. It lets `coveredAt` advance even if the uploads never
+   * reach the current high watermark.
+   */
   mark: { readonly offset: number; readonly at: Millis } | undefined;
 }
 
