@@ -1,4 +1,4 @@
-import { MetadataDelta, RemoteOwnerState, type MetadataImage, type PartitionRecord } from '@tidelog/metadata';
+import { initialRemotePointer, MetadataDelta, RemoteOwnerState, type MetadataImage, type PartitionRecord } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
 import { planRecovery } from './recovery-plan.ts';
 
@@ -37,6 +37,16 @@ test('lost brokers leave the ISR, and epochs and producer IDs that they may have
     outOfSync: [],
     lost: [],
   });
+});
+
+test('a partition keeps its records in remote storage', () => {
+  const remote = { ...initialRemotePointer, manifest: 'm', endOffset: 40 };
+  const tiered = new MetadataDelta(imageWith({}));
+  tiered.replay({ type: 'remotePointer', topicId, partitionId: 0, ...remote });
+  const image = tiered.apply({ offset: 3, epoch: 1 });
+  const recovered = new MetadataDelta(image);
+  for (const record of planRecovery(image, lostMajority).records) recovered.replay(record);
+  expect(recovered.apply({ offset: 5, epoch: 2 }).topics.partition(topicId, 0)?.remote).toEqual(remote);
 });
 
 test('a surviving eligible leader replica counts as complete', () => {

@@ -104,7 +104,7 @@ export class MetadataDelta {
       case 'topic':
         return this.#topics.replayTopic(record);
       case 'partition':
-        return this.#topics.replayPartition(record);
+        return this.#topics.replayPartition(record, this);
       case 'partitionChange':
         return this.#topics.replayPartitionChange(record);
       case 'remotePointer':

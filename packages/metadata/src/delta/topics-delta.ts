@@ -93,12 +93,18 @@ export class TopicsDelta {
     if (before === undefined) this.#created.set(name, id);
   }
 
-  replayPartition(record: PartitionRecord): void {
+  /**
+   * Creates or replaces a partition. A partition record has no remote pointer, so a replaced partition keeps its own,
+   * unless the record is part of a snapshot, which lists the pointers separately.
+   */
+  replayPartition(record: PartitionRecord, { isSnapshot }: { readonly isSnapshot: boolean }): void {
     const topic = this.#nameOfPartition(record);
     const index = record.partitionId;
     if (index < 0 || index >= DenseMap.maxKey)
       throw new ReplayError(`invalid partition index ${index} for topic ${topic}`);
-    this.#topic(record.topicId).set(index, partitionOf(record));
+    const delta = this.#topic(record.topicId);
+    const remote = isSnapshot ? undefined : delta.partition(index)?.remote;
+    delta.set(index, remote === undefined ? partitionOf(record) : { ...partitionOf(record), remote });
   }
 
   replayPartitionChange(record: PartitionChangeRecord): void {
