@@ -1,4 +1,10 @@
-import { initialRemotePointer, MetadataDelta, RemoteOwnerState, type MetadataImage, type PartitionRecord } from '@tidelog/metadata';
+import {
+  initialRemotePointer,
+  MetadataDelta,
+  RemoteOwnerState,
+  type MetadataImage,
+  type PartitionRecord,
+} from '@tidelog/metadata';
 import { expect, test } from 'vitest';
 import { planRecovery } from './recovery-plan.ts';
 

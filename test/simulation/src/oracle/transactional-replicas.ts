@@ -44,7 +44,8 @@ export async function checkTransactionalReplicas(cluster: SimCluster, topics: re
   for (const [name, held] of Map.groupBy(all, ({ replica }) => `${replica.topic}-${replica.partition}`)) {
     const end = await commonStableOffset(cluster, name, held);
     const contents = new Map<number, Served[]>();
-    for (const one of held) contents.set(one.node, await servedBy(cluster, one));
+    const localStart = Math.max(...held.map(({ replica }) => must(replica.log).localLogStartOffset));
+    for (const one of held) contents.set(one.node, await servedBy(cluster, one, localStart));
     const views = isCompactedTopic(must(held[0]).replica.topic)
       ? compactedViews(contents, end)
       : wholeViews(contents, end);
@@ -63,8 +64,11 @@ async function commonStableOffset(cluster: SimCluster, name: string, held: reado
   throw new Violation('last stable offsets differ', detail);
 }
 
-/** Reads all records of a replica, and checks its aborted transaction index against the markers in its log. */
-async function servedBy(cluster: SimCluster, { node, replica }: Held): Promise<Served[]> {
+/**
+ * Reads all records of a replica, and checks its aborted transaction index against the markers in its log. All replicas
+ * have the records from `localStart` on disk.
+ */
+async function servedBy(cluster: SimCluster, { node, replica }: Held, localStart: number): Promise<Served[]> {
   const where = `${replica.topic}-${replica.partition} on node ${node}`;
   const { lastStableOffset } = replica;
   const served: Served[] = [];
@@ -90,7 +94,9 @@ async function servedBy(cluster: SimCluster, { node, replica }: Held): Promise<S
     }
     // Do not compare the aborted transactions of a compacted log, because compaction removes a transaction from the
     // index when it removes the transaction's last record.
-    const ranges = isCompactedTopic(replica.topic) ? '' : `, aborted ${JSON.stringify(aborted)}`;
+    // A replica that has lost a producer snapshot does not know where a transaction began before its first local record.
+    const known = aborted.filter(({ firstOffset }) => firstOffset >= localStart);
+    const ranges = isCompactedTopic(replica.topic) ? '' : `, aborted ${JSON.stringify(known)}`;
     for (const record of records) {
       const [key = '', value] = [record.key, record.value].map((part) => part?.toString('hex'));
       const text = `${key}=${value} of producer ${producerId} epoch ${producerEpoch}${ranges}`;

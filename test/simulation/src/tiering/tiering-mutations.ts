@@ -25,17 +25,24 @@ function wrapTier<K extends keyof LogTier>(name: K, wrapped: (original: LogTier[
     );
 }
 
-/** Changes the batches of every segment on their way to the bucket. */
-function changeUploads(change: (batches: Buffer) => Buffer): Mutation['apply'] {
+/** Changes every segment before it is uploaded. */
+function changeSegments(change: (segment: SealedSegment) => void): Mutation['apply'] {
   return wrapTier('sealedSegments', (original) => {
     return function* sealedSegments(this: LogTier, from): Generator<SealedSegment> {
       for (const segment of original.call(this, from)) {
-        const read = segment.batches.bind(segment);
-        segment.batches = async function* batches() {
-          for await (const part of read()) yield Chunks.of(change(Buffer.concat(part.pieces)));
-        };
+        change(segment);
         yield segment;
       }
+    };
+  });
+}
+
+/** Changes the batches of every segment on their way to the bucket. */
+function changeUploads(change: (batches: Buffer) => Buffer): Mutation['apply'] {
+  return changeSegments((segment) => {
+    const read = segment.batches.bind(segment);
+    segment.batches = async function* batches() {
+      for await (const part of read()) yield Chunks.of(change(Buffer.concat(part.pieces)));
     };
   });
 }
@@ -91,6 +98,14 @@ export const tieringMutations: readonly Mutation[] = [
     breaks: ['offset skipped', 'offset gap'],
     ...tieredRun(),
     apply: changeUploads((batches) => batches.subarray(12 + batches.readInt32BE(8))),
+  },
+  {
+    name: 'an upload omits the aborted transactions',
+    breaks: ['aborted transaction read', 'aborted transactions differ from markers'],
+    manualOnly: true,
+    faultMs: 15_000,
+    ...tieredRun({ transactions: 'new' }),
+    apply: changeSegments((segment) => void (segment.abortedTransactions = () => [])),
   },
   {
     name: 'an upload has a wrong leader epoch, and the replicas still have the segment',
