@@ -87,7 +87,8 @@ export function applyFetched(
   if (!replica.hasDiskSpace) return { kind: 'diskFull' };
   // A fetch from the start of an empty log begins a full copy, unless a transaction is open. A transaction stays open
   // even after retention has deleted its records, so a follower with an empty log may still need its marker.
-  followed.isFullCopy ||= followed.sentOffset <= followed.sentLogStartOffset && log.oldestOpenTransaction === undefined;
+  const isFromStart = followed.sentOffset <= followed.sentLogStartOffset || hasOnlyRemoteRecords(log);
+  followed.isFullCopy ||= isFromStart && log.oldestOpenTransaction === undefined;
   if (hasGap && !followed.isFullCopy) {
     const done = log.truncateFullyAndStartAt(data.logStartOffset, { unless: () => followed.removed });
     return { kind: 'refetching', done };
@@ -111,6 +112,14 @@ function skipsToRemoteEnd({ failures }: Followed, log: PartitionLog, error: numb
   if (error === ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) return true;
   const isEmpty = log.nextOffset === log.logStartOffset;
   return error === ErrorCode.NONE && isEmpty && !log.config.keepsWholeLog && failures < maxOptionalRestarts;
+}
+
+/**
+ * Returns true for a log that is not compacted and has no records on disk, as after a restart at the remote end. Such a
+ * log must accept an offset gap, because discarding it would only restart it at the same offset.
+ */
+function hasOnlyRemoteRecords({ config, logStartOffset, localLogStartOffset, nextOffset }: PartitionLog): boolean {
+  return !config.keepsWholeLog && logStartOffset < localLogStartOffset && localLogStartOffset === nextOffset;
 }
 
 /**

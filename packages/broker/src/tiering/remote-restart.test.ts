@@ -99,3 +99,17 @@ test('a replica that has lost its leader epoch file gets the earlier epochs from
   await until(() => cluster.log(1).epochAt(0) === 0, 'the epochs to be restored');
   expect(cluster.log(1).endOffsetForEpoch(0)).toEqual({ epoch: 0, endOffset: 1 });
 });
+
+test('a new replica that starts at the remote end accepts an offset gap that is not uploaded yet', async () => {
+  const topic = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': 0 };
+  cluster = await TieredCluster.start({ replicas: [1], topic });
+  await cluster.put('a=1 b=1');
+  await cluster.uploadedTo(1);
+  cluster.configure({ 'remote.log.copy.disable': true });
+  await cluster.put('b=2 c=1');
+  await cluster.nodes.broker(1).store.cleaner.cleanFilthiest();
+  cluster.configure({ 'cleanup.policy': 'delete' });
+  await cluster.change({ replicas: [1, 2] });
+  await inSync(2);
+  expect(await cluster.localRecords(2)).toBe('b=2 c=1');
+});
