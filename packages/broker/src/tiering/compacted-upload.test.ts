@@ -73,3 +73,15 @@ test('a whole log that its coordinator has pruned replaces the remote log from i
   await until(() => cluster.pointer.startOffset === 2, 'the remote log to be replaced');
   expect(await cluster.remoteRecords()).toBe('c=1');
 });
+
+test('a compacted partition whose manifest is lost is uploaded again from the disk', async () => {
+  cluster = await TieredCluster.start({ replicas: [1, 2], topic });
+  await cluster.put('a=1 b=1');
+  await cluster.uploadedTo(1);
+  cluster.bucket.objects.clear();
+  // Broker 1 has the manifest in its cache.
+  await cluster.change({ leader: 2 });
+  await cluster.put('c=1');
+  await cluster.uploadedTo(2);
+  expect(await cluster.remoteRecords()).toBe('a=1 b=1');
+});

@@ -87,6 +87,15 @@ test('KAFKA-19530: while the bucket is down, the lag is reported and the segment
   expect(metric(1, 'remotecopylagbytes')).toEqual(ofTopic(0));
 });
 
+test('while the bucket is down, a retry does not read the segment again', async () => {
+  cluster = await TieredCluster.start({ replicas: [1] });
+  const failure = cluster.failRequests();
+  await cluster.put('a=1 b=1');
+  await failure();
+  await failure();
+  expect(metric(1, 'remotecopyrequests_total')).toEqual(ofTopic(1));
+});
+
 test('Aiven plugin #596: a request that never completes times out, and local deletion resumes', async () => {
   cluster = await TieredCluster.start({ replicas: [1], topic: { 'local.retention.bytes': 0 } });
   cluster.bucket.intercept = () => new Promise(() => undefined);

@@ -6,7 +6,7 @@ import { BucketError, RateLimitedLog, type Bucket, type Logger, type Millis, typ
 import { SegmentChangedError, type PartitionLog, type SealedSegment } from '@tidelog/log';
 import { initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
 import { ErrorCode, errorName } from '@tidelog/protocol';
-import { Stamps } from '@tidelog/remote';
+import { generationsPrefix, Stamps } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
 import { CopyQuota } from './copy-quota.ts';
@@ -32,7 +32,7 @@ interface UploadState {
   retryAt: Millis;
   /** The `manifestOffset` of the pointer that the last step replaced. The next step waits for the new pointer. */
   supersededManifest: number | undefined;
-  hasCleanedUnuploaded: boolean;
+  cannotAppend: boolean;
   replacedAt: Millis;
   trimmedTo: number;
 }
@@ -120,10 +120,12 @@ export class Uploader {
         await attempt.log.tier.withoutCleaning(() => this.#upload(replica, attempt));
       } else await this.#upload(replica, attempt);
       state.failures = 0;
-      state.hasCleanedUnuploaded &&= attempt.plan.kind !== 'replace';
+      state.cannotAppend &&= attempt.plan.kind !== 'replace';
       state.trimmedTo = attempt.plan.startOffset;
     } catch (error) {
-      if (error instanceof CleanedRangeError) state.hasCleanedUnuploaded = true;
+      state.cannotAppend ||=
+        error instanceof BucketError && error.isObjectFault && error.key === attempt.pointer.manifest;
+      if (error instanceof CleanedRangeError) state.cannotAppend = true;
       else this.#onFailed(replica, state, error);
     }
     state.isRunning = false;
@@ -142,6 +144,8 @@ export class Uploader {
       const isEnabled = remoteStorageEnable && (plan.kind === 'trim' || !remoteLogCopyDisable);
       if (!isLeader || !isEnabled || storage.ownership.generation !== generation) throw new AbandonedError();
     };
+    // An upload first reads the whole segment for its checksum. A retry skips that work while the bucket is down.
+    if (this.#stateOf(replica).failures > 0) await this.#bucket.list(generationsPrefix);
     const commit = await writeObjects({
       ...attempt,
       rejectsGaps: plan.kind === 'append' && isWhole(log),
@@ -188,7 +192,7 @@ export class Uploader {
         failures: 0,
         retryAt: 0,
         supersededManifest: undefined,
-        hasCleanedUnuploaded: false,
+        cannotAppend: false,
         replacedAt: this.#deps.world.clock.monotonic(),
         trimmedTo: 0,
       };

@@ -24,8 +24,8 @@ export interface UploadableLog<S extends UploadableSegment> {
 
 /** The results of the leader's earlier upload steps that affect the next plan. */
 export interface UploadHistory {
-  /** True if compaction has removed records above the remote end. */
-  readonly hasCleanedUnuploaded: boolean;
+  /** True if compaction has removed records above the remote end, or if the manifest is missing or corrupt. */
+  readonly cannotAppend: boolean;
   /** True if remote.compacted.upload.interval.ms has passed since the remote log was last replaced. */
   readonly mayReplace: boolean;
   /** The manifest is known to list no object below this log start offset. */
@@ -62,7 +62,7 @@ export function planUpload<S extends UploadableSegment>(
   if (log.mayCopy && log.isWhole) {
     // The remote log must not mix segments from different runs of the log cleaner. Otherwise it could contain a deleted
     // value but lack the tombstone that deleted it.
-    const mustReplace = !isContinued || history.hasCleanedUnuploaded;
+    const mustReplace = !isContinued || history.cannotAppend;
     const shouldReplace = history.mayReplace && log.bytesBelow(pointer.endOffset) < pointer.sizeInBytes;
     if (!log.isCleaning && (mustReplace || shouldReplace)) {
       const segments = [...log.sealedSegments(localStart)];
