@@ -14,7 +14,7 @@ export interface ReadSource {
 }
 
 export interface ReadWaiter {
-  /** Called once when repeating the read can have a different result. */
+  /** Called once when the read should be repeated. The repeated read can miss again. */
   wake(): void;
 }
 
@@ -42,11 +42,18 @@ export interface LoadState {
 interface Load extends LoadState {
   requestedAt: Millis;
   readonly waiters: Set<ReadWaiter>;
+  /** When the load started or last released its waiters. */
+  releasedAt: Millis;
   fault?: BucketError;
 }
 
 const retryAfterOutageMs: Millis = 1000;
 const retryAfterFaultMs: Millis = 5000;
+/**
+ * A slow load wakes its waiters at this interval, and only those of fetches that are still waiting return. A client
+ * without a fetch session would otherwise add a waiter with every request for as long as the bucket hangs.
+ */
+const releaseWaitersMs: Millis = 5000;
 
 export class PendingLoads {
   readonly #clock: Clock;
@@ -67,11 +74,16 @@ export class PendingLoads {
     const load = this.#loads.get(ids[0] ?? '') ?? this.#start(ids, log, run);
     load.requestedAt = this.#clock.monotonic();
     if (waiter !== undefined && load.fault === undefined) load.waiters.add(waiter);
+    if (load.requestedAt - load.releasedAt >= releaseWaitersMs) {
+      load.releasedAt = load.requestedAt;
+      this.#deadlines.after(1, () => wakeAll(load));
+    }
     return new Miss(load.fault);
   }
 
   #start(ids: readonly string[], log: ReadSource, run: (state: LoadState) => Promise<unknown>): Load {
-    const load: Load = { requestedAt: this.#clock.monotonic(), waiters: new Set() };
+    const now = this.#clock.monotonic();
+    const load: Load = { requestedAt: now, releasedAt: now, waiters: new Set() };
     for (const id of ids) this.#loads.set(id, load);
     const finish = (): void => {
       for (const id of ids) this.#loads.delete(id);

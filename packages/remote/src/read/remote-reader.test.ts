@@ -192,6 +192,19 @@ test('during an outage a reader waits, and the download is retried once per seco
   expect(await reads).toEqual([[0, 1], [1]]);
 });
 
+test('a download that hangs releases the fetches that have waited for it', async () => {
+  const fixture = await new Fixture().commitEven(1, 2);
+  fixture.bucket.intercept = () => new Promise(() => undefined);
+  let waiting = 0;
+  for (let fetches = 0; fetches < 100; fetches++) {
+    waiting++;
+    const context = fixture.context(() => void waiting--);
+    fixture.tryRead(0, {}, context);
+    await fixture.world.advance(500);
+  }
+  expect(waiting).toBeLessThan(25);
+});
+
 test('the quota spaces out downloads, and a raised quota applies to those that wait', async () => {
   const fixture = await new Fixture().commitEven(3, 1, chunkValueBytes);
   fixture.maxBytesPerSecond = chunkValueBytes / 10;
