@@ -9,16 +9,16 @@
 import { BucketError, type Counter, type Millis } from '@tidelog/core';
 import { listAll } from '../bucket/list-all.ts';
 import { loadAhead } from '../bucket/load-ahead.ts';
-import { metadataKey, metadataPrefix, parseKey, tailsPrefix, topicsPrefix } from '../format/keys.ts';
+import { metadataKey, metadataPrefix, parseKey, topicsPrefix } from '../format/keys.ts';
 import { compareStamps } from '../format/stamp.ts';
 import { Manifests } from '../manifests.ts';
 import { BackgroundTask } from './background-task.ts';
 import type { BackupContext, BackupController } from './backup-context.ts';
-import { isSettled, isUncommittable, neededTails, type StoredImage } from './core/garbage.ts';
+import { isUncommittable, type StoredImage } from './core/garbage.ts';
 import { partitionId, pointerOf } from './core/partitions.ts';
-import { TailIndex } from './core/tail-index.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
-import { listStamped, objectFault, readTailHeaders } from './stamped-objects.ts';
+import { listStamped, objectFault } from './stamped-objects.ts';
+import { findUnneededTails } from './unneeded-tails.ts';
 
 export interface GarbageCollectorOptions extends BackupContext {
   readonly controller: BackupController;
@@ -92,22 +92,8 @@ export class GarbageCollector {
 
   async #collectTails(stored: StoredImage): Promise<void> {
     const { bucket, controller, onBucketError } = this.#options;
-    const tails = (await listStamped(bucket, tailsPrefix())).filter(({ stamp }) => isSettled(stamp, stored));
-    const index = new TailIndex(stored.image, { ...stored.stamp, counter: Infinity });
-    const readable: string[] = [];
-    for await (const { tail, header } of readTailHeaders(bucket, tails)) {
-      if (header instanceof BucketError) {
-        onBucketError('collect', header);
-        continue;
-      }
-      index.add(tail, header);
-      readable.push(tail.key);
-    }
-    const needed = neededTails(index, stored, controller.image);
-    await this.#delete(
-      stored,
-      readable.filter((key) => !needed.has(key)),
-    );
+    const onFault = (error: BucketError): void => onBucketError('collect', error);
+    await this.#delete(stored, await findUnneededTails(bucket, { stored, latest: controller.image, onFault }));
   }
 
   async *#candidates(stored: StoredImage): AsyncGenerator<Candidates> {

@@ -52,10 +52,22 @@ export class TailIndex {
   readonly #image: MetadataImage;
   readonly #imageStamp: Stamp;
   readonly #partitions = new Map<string, PartitionTails>();
+  #entryCount = 0;
 
   constructor(image: MetadataImage, imageStamp: Stamp) {
     this.#image = image;
     this.#imageStamp = imageStamp;
+  }
+
+  /** The number of entries with records that the index holds. */
+  get entryCount(): number {
+    return this.#entryCount;
+  }
+
+  /** Forgets the entries with records, but keeps the latest entry of each leader. */
+  clearEntries(): void {
+    for (const { entries } of this.#partitions.values()) entries.length = 0;
+    this.#entryCount = 0;
   }
 
   /** Adds a tail, in any order. Entries of deleted partitions and of discarded remote logs are ignored. */
@@ -66,7 +78,10 @@ export class TailIndex {
       const tails: PartitionTails = this.#partitions.get(partitionId(entry)) ?? { entries: [], leaders: new Map() };
       this.#partitions.set(partitionId(entry), tails);
       const located = { key, stamp, entry };
-      if (entry.nextOffset > Math.max(entry.baseOffset, pointer.endOffset)) tails.entries.push(located);
+      if (entry.nextOffset > Math.max(entry.baseOffset, pointer.endOffset)) {
+        tails.entries.push(located);
+        this.#entryCount++;
+      }
       const known = tails.leaders.get(leaderOf(located));
       if (known === undefined || compareStamps(stamp, known.stamp) > 0) tails.leaders.set(leaderOf(located), located);
     }
