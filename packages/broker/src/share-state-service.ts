@@ -44,7 +44,7 @@ export class ShareStateService {
       createStateTopic: () => topicCreation.ensure(shareStateTopicSpec(config.internalTopics)),
       writeTimeoutMs: config.shareCoordinator.writeTimeoutMs,
     });
-    this.manager = new ShareGroupStateManager(deps.groups, this.persister);
+    this.manager = new ShareGroupStateManager(deps.groups, this.persister, deps.logger);
     this.offsets = new ShareGroupOffsets({ ...deps, client: this.persister });
   }
 

@@ -3,10 +3,12 @@
  * coordinator (see share-state-changes.ts). It runs one change per group at a time, so that an initialization cannot
  * overwrite altered offsets, and a deletion cannot overtake an initialization.
  */
-import { must, type Uuid } from '@tidelog/core';
+import { must, type Logger, type Uuid } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
+import type { SharePartitionKey } from '../share/core/share-partition-key.ts';
 import type { ShareStateCall } from '../share/core/share-state-calls.ts';
 import type { ShareStateClient } from '../share/share-state-client.ts';
+import type { Assignment } from './core/consumer/assignment.ts';
 import type { ShareStateChange, StartOffsets } from './core/share/share-inputs.ts';
 import { rejectedPlan, type ShareStatePlan } from './core/share/share-state-changes.ts';
 import type { GroupCoordinator } from './group-coordinator.ts';
@@ -18,34 +20,74 @@ export interface ShareStateOutcome {
   readonly topics: ReadonlyMap<Uuid, ErrorCode>;
 }
 
+/** State epoch 0 is below every group epoch, so a repair never replaces existing state. Offset 0 skips no record. */
+const repairedState = { stateEpoch: 0, startOffset: 0 };
+
 export class ShareGroupStateManager {
   readonly #groups: GroupCoordinator;
   readonly #client: ShareStateClient;
+  readonly #logger: Logger;
   /** The last change that was requested for each group, until it completes. */
-  readonly #changes = new Map<string, Promise<ShareStateOutcome>>();
+  readonly #changes = new Map<string, Promise<unknown>>();
 
-  constructor(groups: GroupCoordinator, client: ShareStateClient) {
+  constructor(groups: GroupCoordinator, client: ShareStateClient, logger: Logger) {
     this.#groups = groups;
     this.#client = client;
+    this.#logger = logger;
   }
 
   /** Starts initializing the group's subscribed partitions, unless a change is in progress. Heartbeats retry it. */
   initialize(groupId: string): void {
-    if (!this.#changes.has(groupId)) void this.#enqueue(groupId, { kind: 'initialize' });
+    if (!this.#changes.has(groupId)) void this.#change(groupId, { kind: 'initialize' });
   }
 
   /** Sets the start offsets of an empty group, and creates the group if necessary. */
   alterOffsets(groupId: string, offsets: StartOffsets): Promise<ShareStateOutcome> {
-    return this.#enqueue(groupId, { kind: 'alter', offsets });
+    return this.#change(groupId, { kind: 'alter', offsets });
   }
 
   /** Deletes the state of an empty group for the given topics or, if null, for all topics. */
   deleteOffsets(groupId: string, topicIds: readonly Uuid[] | null): Promise<ShareStateOutcome> {
-    return this.#enqueue(groupId, { kind: 'delete', topicIds });
+    return this.#change(groupId, { kind: 'delete', topicIds });
   }
 
-  async #enqueue(groupId: string, change: ShareStateChange): Promise<ShareStateOutcome> {
-    const run = (): Promise<ShareStateOutcome> => this.#run(groupId, change);
+  /** Initializes the partitions again whose state the share coordinators have lost. Never rejects. */
+  async repair(groupId: string): Promise<void> {
+    // The first search does not delay other changes. The second one excludes state that they have deleted on purpose.
+    if ((await this.#findLost(groupId)).length === 0) return;
+    await this.#enqueue(groupId, async () => {
+      const lost = await this.#findLost(groupId);
+      const results = await this.#client.callAll(
+        lost.map((key) => ({ operation: 'initialize', key, ...repairedState })),
+      );
+      const partitions = results.filter(({ error }) => error === ErrorCode.NONE).length;
+      const message =
+        'the state of share-partitions was lost; delivering their records again from the log start offset';
+      if (partitions > 0) this.#logger.warn({ group: groupId, partitions }, message);
+    });
+  }
+
+  /** Returns the initialized partitions for which the share coordinator reports no state. */
+  async #findLost(groupId: string): Promise<SharePartitionKey[]> {
+    const initialized = await this.#groups.call<Assignment>(groupId, {
+      input: (to) => ({ type: 'listSharePartitions', groupId, to }),
+      failed: () => new Map(),
+    });
+    const keys = [...initialized].flatMap(([topicId, partitions]) =>
+      Array.from(partitions, (partition) => ({ groupId, topicId, partition })),
+    );
+    const summaries = await this.#client.callAll(keys.map((key) => ({ operation: 'summary', key })));
+    return keys.filter((_, index) => {
+      const { error, stateEpoch, startOffset } = must(summaries[index]);
+      return error === ErrorCode.NONE && stateEpoch === 0 && startOffset === -1;
+    });
+  }
+
+  #change(groupId: string, change: ShareStateChange): Promise<ShareStateOutcome> {
+    return this.#enqueue(groupId, () => this.#run(groupId, change));
+  }
+
+  async #enqueue<Result>(groupId: string, run: () => Promise<Result>): Promise<Result> {
     const running = this.#changes.get(groupId)?.then(run) ?? run();
     this.#changes.set(groupId, running);
     const outcome = await running;

@@ -18,5 +18,6 @@ export const shareGroupHeartbeat = handler(ShareGroupHeartbeat, [1, 1], async (d
     failed,
   });
   if (response.needsInitialization === true) deps.shareState.manager.initialize(request.groupId);
+  if (response.needsVerification === true) void deps.shareState.manager.repair(request.groupId);
   return response;
 });

@@ -3,6 +3,7 @@ import { Kafka, routeTo } from '@tidelog/client';
 import { DeliveryState } from '@tidelog/coordinator';
 import { coordinatorPartition, must } from '@tidelog/core';
 import {
+  DeleteShareGroupState,
   ErrorCode,
   errorName,
   FindCoordinator,
@@ -137,6 +138,20 @@ test('only an empty group can be changed or deleted, and deleting it deletes its
   await admin.deleteShareGroups(['deleted']);
   expect((await read('deleted')).errorCode).toBe(ErrorCode.INVALID_REQUEST);
   expect(JSON.stringify(await admin.listGroups({ types: ['share'] }))).not.toContain('deleted');
+});
+
+test('a partition whose state was lost restarts at the log start, and the others keep their state', async () => {
+  const groupId = 'lost';
+  await kafka.admin.alterShareGroupOffsets(groupId, { jobs: { 0: 9, 1: 5 } });
+  const request = { groupId, topics: [{ topicId, partitions: [{ partition: 0 }] }] };
+  await toCoordinator(2, `${groupId}:${topicId}:0`, async (id) => {
+    return (await kafka.cluster.request(routeTo.broker(id), DeleteShareGroupState, request)).results[0]?.partitions[0];
+  });
+  await using consumer = kafka.shareConsumer({ group: groupId, topics: ['jobs'] });
+  const offsets: number[] = [];
+  for await (const { offset } of consumer) if (offsets.push(offset) === 10) break;
+  expect(offsets).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+  expect((await kafka.admin.listShareGroupOffsets([groupId]))[groupId]?.['jobs']?.[1]?.startOffset).toBe(5);
 });
 
 test('a new share coordinator loads the state from a pruned log', async () => {

@@ -58,6 +58,8 @@ export class ShareGroup {
   readiness: 'ready' | 'missingTopics' | 'uninitialized' = 'ready';
   /** The monotonic time at which this coordinator last bumped the group epoch. */
   changedAt: Millis = -Infinity;
+  /** The monotonic time from which a heartbeat triggers the next check for lost state. */
+  verifyAt: Millis = -Infinity;
   readonly #timeline: Timeline;
 
   constructor(groupId: string, timeline: Timeline) {

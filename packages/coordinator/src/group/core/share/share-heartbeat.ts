@@ -24,9 +24,12 @@ import { assignSimple, type AssignableTopic } from './simple-assignor.ts';
 export interface ShareHeartbeatResponse extends ConsumerHeartbeatResponse {
   /** True if the group subscribes to partitions that the caller must initialize. */
   readonly needsInitialization?: boolean;
+  /** True if the caller must check that the share coordinators have the state of the initialized partitions. */
+  readonly needsVerification?: boolean;
 }
 
 const minHeartbeatIntervalMs: Millis = 20;
+const verifyIntervalMs: Millis = 30_000;
 
 export class ShareHeartbeat {
   readonly #host: GroupHost;
@@ -108,7 +111,9 @@ export class ShareHeartbeat {
       memberEpoch !== before.memberEpoch ||
       !sameAssignment(before.assigned, after.assigned);
     const response = heartbeatResponse(after, { heartbeatIntervalMs: this.#intervalOf(group, ctx), includeAssignment });
-    return { ...response, needsInitialization: group.readiness === 'uninitialized' };
+    const needsVerification = ctx.now >= group.verifyAt;
+    if (needsVerification) group.verifyAt = ctx.now + verifyIntervalMs;
+    return { ...response, needsInitialization: group.readiness === 'uninitialized', needsVerification };
   }
 
   /** Writes the member's metadata if it changed. Returns true if the member is new or its subscription changed. */
