@@ -3,6 +3,7 @@ import {
   ShareCoordinator,
   ShareGroupStateManager,
   ShareStateClient,
+  shareStateTopic,
   type GroupCoordinator,
 } from '@tidelog/coordinator';
 import type { Logger, Metrics, World } from '@tidelog/core';
@@ -11,6 +12,7 @@ import type { PeerConnections } from '@tidelog/net';
 import type { BrokerConfig } from './broker-config.ts';
 import { ShareGroupOffsets } from './lag/share-group-offsets.ts';
 import type { Replicas } from './replication/replicas.ts';
+import type { RemoteStorage } from './tiering/tiering-deps.ts';
 import { shareStateTopicSpec } from './topics/coordinator-topics.ts';
 import type { TopicCreation } from './topics/topic-creation.ts';
 
@@ -21,6 +23,7 @@ export interface ShareStateServiceDeps {
   readonly peers: PeerConnections;
   readonly config: BrokerConfig;
   readonly replicas: Replicas;
+  readonly remote?: RemoteStorage | undefined;
   readonly groups: GroupCoordinator;
   readonly topicCreation: Pick<TopicCreation, 'ensure'>;
 }
@@ -35,8 +38,15 @@ export class ShareStateService {
   readonly offsets: ShareGroupOffsets;
 
   constructor(deps: ShareStateServiceDeps) {
-    const { config, replicas, topicCreation } = deps;
-    this.coordinator = new ShareCoordinator({ ...deps, config: config.shareCoordinator });
+    const { config, replicas, remote, topicCreation } = deps;
+    this.coordinator = new ShareCoordinator({
+      ...deps,
+      config: config.shareCoordinator,
+      backedUpOffset: (partition) => {
+        const replica = replicas.get(shareStateTopic, partition);
+        return (replica && remote?.backup?.endOffsetOf(replica)) ?? Infinity;
+      },
+    });
     this.persister = new ShareStateClient({
       ...deps,
       image: () => replicas.image,

@@ -2,13 +2,13 @@
  * This broker's share coordinator (KIP-932). It runs a shard for each `__share_group_state` partition that the broker
  * leads, and prunes those partitions, which are not compacted.
  */
-import type { Counter, Histogram, Logger, Metrics, Timer, World } from '@tidelog/core';
+import type { Counter, Histogram, Logger, Metrics, Millis, Timer, World } from '@tidelog/core';
 import type { MetadataDelta } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { shareStateTopic } from '../coordinator-topics.ts';
 import { fitsWire } from '../group/core/text-limit.ts';
 import { CoordinatorRuntime, type ShardCall } from '../runtime/coordinator-runtime.ts';
-import type { LocalReplicas } from '../runtime/local-replicas.ts';
+import type { LocalReplica, LocalReplicas } from '../runtime/local-replicas.ts';
 import { coordinatorKeyOf } from './core/share-partition-key.ts';
 import { emptyResult, type ShareStateCall, type ShareStateResult } from './core/share-state-calls.ts';
 import { ShareStateCore, type ShareStateInput } from './core/share-state-core.ts';
@@ -21,6 +21,8 @@ export interface ShareCoordinatorDeps {
   readonly metrics: Metrics;
   readonly replicas: LocalReplicas;
   readonly config: ShareCoordinatorConfig;
+  /** Returns the offset up to which the backup has a partition of `__share_group_state`, or Infinity without backup. */
+  readonly backedUpOffset: (partition: number) => number;
 }
 
 /** The next pruning of one partition, or the one in progress. */
@@ -29,6 +31,14 @@ interface Pruning {
   calls: number;
 }
 
+/** The deletion that ends a pruning. The new snapshots lie between the two offsets. */
+interface Deletion {
+  readonly leaderEpoch: number;
+  readonly startOffset: number;
+  readonly endOffset: number;
+}
+
+const backupCheckMs: Millis = 100;
 /** A partition is pruned early after this many calls, which limits the time that the next coordinator needs to load. */
 const callsPerPruning = 50_000;
 
@@ -36,6 +46,8 @@ export class ShareCoordinator {
   readonly #deps: ShareCoordinatorDeps;
   readonly #runtime: CoordinatorRuntime<ShareStateInput, ShareStateRecord, ShareStateCore>;
   readonly #prunings = new Map<number, Pruning>();
+  /** The timers of the deletions that are waiting for the backup, by partition. */
+  readonly #deletions = new Map<number, Timer>();
   readonly #writes: Counter;
   readonly #writeLatency: Histogram;
 
@@ -102,6 +114,7 @@ export class ShareCoordinator {
   close(): void {
     this.#runtime.close();
     for (const { timer } of this.#prunings.values()) timer.cancel();
+    for (const timer of this.#deletions.values()) timer.cancel();
   }
 
   /** Only a partition that has grown is pruned, so an idle cluster writes nothing. */
@@ -120,9 +133,10 @@ export class ShareCoordinator {
   async #prune(partition: number): Promise<void> {
     this.#prunings.get(partition)?.timer.cancel();
     this.#prunings.delete(partition);
+    if (this.#deletions.has(partition)) return this.#schedulePruning(partition);
     const replica = this.#deps.replicas.get(shareStateTopic, partition);
     if (replica === undefined) return;
-    const { logEndOffset, leaderEpoch } = replica;
+    const { logEndOffset: startOffset, leaderEpoch } = replica;
     const send = (input: ShardCall<ShareStateInput, unknown>['input']): Promise<readonly string[] | undefined> =>
       this.#runtime.callPartition(partition, { input, failed: () => undefined });
     let left = await send((to) => ({ type: 'listKeys', to }));
@@ -130,8 +144,21 @@ export class ShareCoordinator {
       const keys = left;
       left = await send((to) => ({ type: 'snapshot', keys, to }));
     }
-    if (left === undefined || replica.role !== 'leader' || replica.leaderEpoch !== leaderEpoch) return;
-    replica.log?.incrementLogStartOffset(logEndOffset, 'share state pruning');
+    if (left !== undefined) this.#delete(replica, { leaderEpoch, startOffset, endOffset: replica.highWatermark });
+  }
+
+  /** Waits until the backup has the snapshots, because it could otherwise get the new log start offset without them. */
+  #delete(replica: LocalReplica, deletion: Deletion): void {
+    const { partition } = replica;
+    const { world, backedUpOffset } = this.#deps;
+    this.#deletions.get(partition)?.cancel();
+    this.#deletions.delete(partition);
+    if (!this.serves(partition) || replica.leaderEpoch !== deletion.leaderEpoch) return;
+    if (backedUpOffset(partition) < deletion.endOffset) {
+      const timer = world.timers.after(backupCheckMs, () => this.#delete(replica, deletion));
+      return void this.#deletions.set(partition, timer);
+    }
+    replica.log?.incrementLogStartOffset(deletion.startOffset, 'share state pruning');
     replica.onLogStartMoved();
   }
 }

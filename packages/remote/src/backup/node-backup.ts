@@ -1,6 +1,7 @@
 /** The backup tasks of one node, and their metrics. See docs/design/tiered-storage.md. */
 import { RateLimitedLog, type Millis, type World } from '@tidelog/core';
 import type { DeadlineBucket } from '../bucket/deadline-bucket.ts';
+import type { RemotePartition } from '../format/keys.ts';
 import type { BackupContext, BackupController, BackupOperation } from './backup-context.ts';
 import { GarbageCollector } from './garbage-collector.ts';
 import { ImageUploader } from './image-uploader.ts';
@@ -35,6 +36,7 @@ export class NodeBackup {
   readonly #context: BackupContext;
   readonly #stallFile: StallFile;
   readonly #uploaders: { readonly recoveryPoint: Millis | undefined }[] = [];
+  #tails: TailUploader | undefined;
 
   constructor(options: NodeBackupOptions) {
     const { world, logger, metrics } = options;
@@ -76,8 +78,18 @@ export class NodeBackup {
     return now - Math.min(now, ...this.#uploaders.map(({ recoveryPoint }) => recoveryPoint ?? now));
   }
 
+  /**
+   * Returns the offset up to which the bucket has a partition that this node leads. Returns Infinity if the partition
+   * is not backed up, or if the cluster has no backup until an operator intervenes.
+   */
+  endOffsetOf(partition: RemotePartition): number {
+    const { state } = this.ownership.status;
+    return state === 'owner' || state === 'checking' ? (this.#tails?.endOffsetOf(partition) ?? 0) : Infinity;
+  }
+
   addBroker(source: TailSource): StopBackup {
     const tails = new TailUploader({ ...this.#context, ownership: this.ownership, source });
+    this.#tails = tails;
     this.#uploaders.push(tails);
     return () => tails.finish(this.#finishTimeoutMs);
   }

@@ -81,6 +81,15 @@ export class TailUploader {
     return this.#progress.recoveryPoint(this.#capture().views, this.#unknownAt());
   }
 
+  /** Returns the offset up to which this leader knows that the bucket has the partition, or Infinity if it is exempt. */
+  endOffsetOf(partition: RemotePartition): number {
+    const { source } = this.#options;
+    const image = source.image();
+    const topic = image.topics.getById(partition.topicId);
+    if (topic === undefined || !isBackedUp(image, topic)) return Infinity;
+    return this.#progress.endOffsetOf(partition, source.leaderOf(partition)?.leaderEpoch);
+  }
+
   /** Uploads one more tail, waiting at most `timeoutMs`, and stops. */
   finish(timeoutMs: Millis): Promise<void> {
     return this.#task.finish(timeoutMs);

@@ -43,6 +43,26 @@ test('the recovery point ages across a restart during an outage, and tails catch
   expect(tails.filter((tail) => tail.includes('before'))).toHaveLength(1);
 });
 
+test('share group state is pruned only after the bucket has the new snapshots', async () => {
+  const bucket = new MemoryBucket();
+  await using cluster = await BackedUpCluster.start(bucket, 1, {
+    'share.coordinator.state.topic.prune.interval.ms': 1,
+  });
+  const { admin } = cluster.kafka;
+  const stateLog = () => must(cluster.node().broker?.broker.replicas.get('__share_group_state', 0));
+  await cluster.produce('orders', numbers(0, 3));
+  bucket.intercept = fail;
+  await admin.alterShareGroupOffsets('workers', { orders: { 0: 2 } });
+  // The log has the initial snapshot and the one that the pruning has written.
+  await eventually(() => stateLog().highWatermark).toBe(2);
+  await admin.listShareGroupOffsets(['workers']);
+  expect(stateLog().logStartOffset).toBe(0);
+
+  bucket.intercept = undefined;
+  await eventually(() => stateLog().logStartOffset).toBe(1);
+  expect(await endOf(bucket, '__share_group_state')).toBe(2);
+});
+
 test('a controlled shutdown uploads the last records and metadata without waiting for the interval', async () => {
   const bucket = new MemoryBucket();
   await using cluster = await BackedUpCluster.create(bucket, 1, { 'remote.tail.interval.ms': 3_600_000 });

@@ -27,7 +27,7 @@ export interface RunningBroker {
 }
 
 export async function startBroker(parts: NodeParts, health: HealthMonitor): Promise<RunningBroker> {
-  const { world, logger, metrics, config, store, loader, raft, bucket, manifests, ownership } = parts;
+  const { world, logger, metrics, config, store, loader, raft, bucket, manifests, ownership, backup } = parts;
   const controllerLink = (purpose: string, onLost?: () => void): ActiveController => {
     const link = new ActiveController({
       world,
@@ -48,7 +48,7 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
     quotas: parts.quotas,
     clusterId: parts.realClusterId,
     config: brokerConfig(config),
-    remote: bucket && manifests && ownership && { bucket, manifests, ownership },
+    remote: bucket && manifests && ownership && { bucket, manifests, ownership, backup },
     controllerTime: () => controllerTime({ nodeId: config.nodeId, raft, loader }),
     controller: controllerLink('controller', () => broker.controllerLost()),
     // Forwarded requests wait for commits, so they use a separate connection that cannot block heartbeats.

@@ -1,5 +1,6 @@
 /** Tracks the uploaded offset of each partition that a broker leads, and the age of the records not yet uploaded. */
 import type { Millis } from '@tidelog/core';
+import type { RemotePartition } from '../../format/keys.ts';
 import type { TailRange } from '../../format/tail.ts';
 import { partitionId } from './partitions.ts';
 
@@ -90,6 +91,12 @@ export class TailProgress {
     if (reached === undefined || nextOffset < reached.offset) return;
     progress.coveredAt = reached.at;
     progress.mark = undefined;
+  }
+
+  /** Returns the offset up to which the bucket is known to have the log of the given leader epoch. */
+  endOffsetOf(partition: RemotePartition, leaderEpoch: number | undefined): number {
+    const progress = this.#partitions.get(partitionId(partition));
+    return (progress?.leaderEpoch === leaderEpoch ? progress?.offset : undefined) ?? 0;
   }
 
   /** Returns the time before which all committed records are in the bucket, or undefined if it has all of them. */
