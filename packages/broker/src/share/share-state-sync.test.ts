@@ -1,3 +1,5 @@
+import { DeliveryState } from '@tidelog/coordinator';
+import { RateLimitedLog } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { until } from '../testing/client.ts';
@@ -81,6 +83,18 @@ test('KAFKA-20910: an acknowledgement based on the state before an alteration is
   await queue.initialize({ stateEpoch: 2, startOffset: 0 });
   expect(await member.acknowledge(acknowledgement('ACCEPT', 0, 4))).toBe('NOT_LEADER_OR_FOLLOWER');
   expect(await broker.time.runUntil(member.fetch(), 100)).toBe('0-9#1');
+});
+
+test('finished records beyond the log end cause a warning with an offset that skips nothing', async () => {
+  const queue = await broker.createQueue();
+  await queue.add(5);
+  const lost = { firstOffset: 4, lastOffset: 7, deliveryState: DeliveryState.ACKNOWLEDGED, deliveryCount: 1 };
+  const key = { groupId: queue.name, topicId: queue.topicId, partition: 0 };
+  await persister().write(key, { stateEpoch: 1, leaderEpoch: 0, startOffset: 2, stateBatches: [lost] });
+  await queue.elect();
+  const log = vi.spyOn(RateLimitedLog.prototype, 'write');
+  expect(await queue.member('a').fetch()).toBe('2-3#1');
+  expect(log.mock.calls.map(([, , , message]) => message)).toContainEqual(expect.stringContaining('--to-offset 2 '));
 });
 
 test('an idle share-partition is evicted and loaded again on demand, but not while a fetch is parked', async () => {

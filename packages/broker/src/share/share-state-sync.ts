@@ -8,6 +8,7 @@ import { ErrorCode, errorName, ProtocolError } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import type { SharePartitionConfig } from './core/delivery-policy.ts';
 import { SharePartitionCore } from './core/share-partition-core.ts';
+import { endOffsetOf } from './core/state-changes.ts';
 import { fieldsOf, nowOf, sleep, type ShareDeps } from './share-deps.ts';
 
 export interface SyncedPartition {
@@ -135,12 +136,13 @@ export class ShareStateSync {
       { config: this.#partition.config, random: world.random, waitingCapacity },
       now,
     );
-    if (startOffset > replica.logEndOffset) {
-      const fields = fieldsOf(this.#partition);
+    if (endOffsetOf(state) > replica.logEndOffset) {
+      const resetTo = Math.min(startOffset, replica.core.leader?.epochStartOffset ?? replica.logStartOffset);
       const message =
-        `the share group starts at offset ${startOffset}, but the log ends at ${replica.logEndOffset}, so the next ` +
-        'records will be skipped. If the log was truncated, reset the offsets of the group';
-      log.write('warn', 'share-start', fields, message);
+        `the share group's state reaches offset ${endOffsetOf(state)}, but the log ends at ${replica.logEndOffset}, ` +
+        'so new records may be skipped. If an unclean election has truncated the log, stop the consumers and run ' +
+        `"tidelog share-groups reset-offsets" with --to-offset ${resetTo} for this partition`;
+      log.write('warn', 'share-start', fieldsOf(this.#partition), message);
     }
     return true;
   }

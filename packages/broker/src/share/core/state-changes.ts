@@ -105,7 +105,8 @@ export class StateChanges {
   }
 }
 
-function endOffsetOf({ startOffset, stateBatches }: StateUpdate): number {
+/** Returns the offset after the last one that the state describes. */
+export function endOffsetOf({ startOffset, stateBatches }: StateUpdate): number {
   return Math.max(startOffset, (stateBatches.at(-1)?.lastOffset ?? -2) + 1);
 }
 
