@@ -13,6 +13,7 @@ interface HeartbeatOptions {
   /** ShareGroupHeartbeat has the same response, and ignores the request fields that it does not have. */
   readonly api?: typeof ConsumerGroupHeartbeat | typeof ShareGroupHeartbeat;
   readonly memberId?: Uuid;
+  readonly firstBackoffMs?: Millis;
 }
 
 export class ConsumerSession implements Session {
@@ -23,7 +24,7 @@ export class ConsumerSession implements Session {
   #topics: readonly string[] = [];
   #isResolving = false;
 
-  constructor(host: SessionHost, { api = ConsumerGroupHeartbeat, memberId }: HeartbeatOptions = {}) {
+  constructor(host: SessionHost, { api = ConsumerGroupHeartbeat, memberId, firstBackoffMs }: HeartbeatOptions = {}) {
     this.#api = api;
     this.#host = host;
     this.#channel = new CoordinatorChannel(host);
@@ -38,7 +39,7 @@ export class ConsumerSession implements Session {
     };
     this.#driver = new Driver({
       world,
-      core: new ConsumerMember({ ...identity, serverAssignor: null, random: world.random }),
+      core: new ConsumerMember({ ...identity, serverAssignor: null, firstBackoffMs, random: world.random }),
       tick: { kind: 'tick' },
       perform: (effects) => effects.forEach((effect) => this.#perform(effect)),
     });

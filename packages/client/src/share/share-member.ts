@@ -24,6 +24,8 @@ export interface ShareMemberOptions extends Omit<ShareFetcherOptions, 'memberId'
 
 /** The time limit for closing the sessions and leaving the group. */
 const leaveTimeoutMs: Millis = 5000;
+/** The coordinator of a cluster's first group loads within milliseconds, so the first retries come early. */
+const firstBackoffMs: Millis = 10;
 
 export class ShareMember {
   readonly fetcher: ShareFetcher;
@@ -106,7 +108,7 @@ export class ShareMember {
       onIdentity: () => undefined,
       onEnd: (error?: unknown) => this.#onEnd(error),
     };
-    this.#session = new ConsumerSession(host, { api: ShareGroupHeartbeat, memberId: this.#memberId });
+    this.#session = new ConsumerSession(host, { api: ShareGroupHeartbeat, memberId: this.#memberId, firstBackoffMs });
     this.#session.subscribe(topics);
   }
 

@@ -2,7 +2,7 @@ import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { MetadataDelta, emptyMetadataImage, newPartition } from '@tidelog/metadata';
 import type { PeerConnection } from '@tidelog/net';
 import { ErrorCode, type RequestOf, type WriteShareGroupState } from '@tidelog/protocol';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { shareStateTopic } from '../coordinator-topics.ts';
 import { idOf } from '../testing/group-harness.ts';
 import { ShareStateClient } from './share-state-client.ts';
@@ -24,8 +24,9 @@ function setUp(errorOf: (partition: number, attempt: number) => ErrorCode) {
     const attempt = await Promise.resolve(requests.push(partitions));
     return { results: [{ partitions: partitions.map((partition) => ({ errorCode: errorOf(partition, attempt) })) }] };
   };
+  const world = createNodeWorld();
   const client = new ShareStateClient({
-    world: createNodeWorld(),
+    world,
     logger: silentLogger,
     peers: { open: () => ({ send, close: () => undefined }) as PeerConnection },
     image: () => image,
@@ -33,7 +34,7 @@ function setUp(errorOf: (partition: number, attempt: number) => ErrorCode) {
     createStateTopic: () => Promise.reject(new Error('unexpected topic creation')),
     writeTimeoutMs: 30_000,
   });
-  return { client, requests };
+  return { client, requests, world };
 }
 
 test('the writes of one event loop iteration share a request, and each gets its own result', async () => {
@@ -52,6 +53,14 @@ test('a write is retried after a lost connection, a coordinator change and laggi
   });
   expect(await client.write({ groupId: 'g', topicId, partition: 0 }, write)).toBe(ErrorCode.NONE);
   expect(requests).toHaveLength(4);
+});
+
+test('the backoff stays short while a new coordinator loads', async () => {
+  const { client, world } = setUp((_, attempt) => (attempt <= 6 ? ErrorCode.NOT_COORDINATOR : ErrorCode.NONE));
+  const after = vi.spyOn(world.timers, 'after');
+  await client.write({ groupId: 'g', topicId, partition: 0 }, write);
+  expect(after).toHaveBeenCalledTimes(6);
+  expect(Math.max(...after.mock.calls.map(([delayMs]) => delayMs))).toBeLessThan(20);
 });
 
 test('retries end with COORDINATOR_NOT_AVAILABLE', async () => {

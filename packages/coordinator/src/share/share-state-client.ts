@@ -60,6 +60,8 @@ const unavailable = emptyResult(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 const callsPerIteration = 250;
 const minBackoffMs: Millis = 5;
 const maxBackoffMs: Millis = 200;
+/** The backoff grows slowly, so that a call succeeds soon after a new coordinator has loaded. */
+const backoffGrowth = 1.25;
 /** The time to keep retrying, as a multiple of the write timeout. */
 const retryTimeouts = 2;
 /** The time that a response may take in addition to the write timeout. */
@@ -95,7 +97,7 @@ export class ShareStateClient implements ShareStatePersister {
     const deadline = clock.monotonic() + retryMs;
     this.#pending++;
     let result = await this.#route(call);
-    for (let backoffMs = minBackoffMs; this.#isRetriable(call, result); backoffMs *= 2) {
+    for (let backoffMs = minBackoffMs; this.#isRetriable(call, result); backoffMs *= backoffGrowth) {
       if (this.#closed || clock.monotonic() >= deadline) {
         this.#logUnavailable(call, result.error);
         result = unavailable;

@@ -88,6 +88,7 @@ async function find(
   const rejection =
     keyType === shareType ? checkShareKey(deps, key, context) : checkAccess(deps, { key, keyType }, context);
   if (rejection !== undefined) return rejection;
+  if (keyType === groupType) prepareShareGroup(deps, key);
   const created = await deps.topicCreation.ensure(spec);
   const image = deps.image();
   const topic = image.topics.get(spec.name);
@@ -108,6 +109,16 @@ async function find(
     return failed(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'The coordinator is still loading.');
   }
   return { error: ErrorCode.NONE, message: null, node };
+}
+
+/**
+ * The request does not state the group's type, but its configuration can. The first share group then waits for one
+ * creation of both internal topics, instead of two in sequence.
+ */
+function prepareShareGroup({ image, coordinators, topicCreation }: FindCoordinatorDeps, groupId: string): void {
+  const spec = coordinators[shareType]?.topic;
+  const isShareGroup = [...image().configs.group(groupId).keys()].some((key) => key.startsWith('share.'));
+  if (spec !== undefined && isShareGroup && shareVersionOf(image()) > 0) void topicCreation.ensure(spec);
 }
 
 function checkAccess(

@@ -101,6 +101,16 @@ function accepted(firstOffset: number, lastOffset: number): Written['stateBatche
   return { firstOffset, lastOffset, deliveryState: DeliveryState.ACKNOWLEDGED, deliveryCount: 1 };
 }
 
+test('looking up the coordinator of a configured share group also creates the share state topic', async () => {
+  await kafka.admin.alterConfig({ group: 'first' }, { 'share.auto.offset.reset': 'earliest' });
+  const request = { topics: null, allowAutoTopicCreation: false };
+  const topicsAfterLookup = async (): Promise<unknown> => {
+    await toCoordinator(0, 'first', () => Promise.resolve({ errorCode: ErrorCode.NONE }));
+    return (await kafka.cluster.request(routeTo.broker(1), Metadata, request)).topics.map(({ name }) => name);
+  };
+  await expect.poll(topicsAfterLookup, inTime).toContain(stateTopic);
+});
+
 test('a group with colons in its ID is initialized, and its lag excludes finished records (KAFKA-20183)', async () => {
   const groupId = 'team:mail:1';
   await joinUntilAssigned(groupId);

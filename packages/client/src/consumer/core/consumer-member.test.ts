@@ -8,15 +8,20 @@ const topicId: Uuid = 'AAAAAAAAAAAAAAAAAAAAAQ';
 
 class Harness {
   now = 0;
-  readonly #member = new ConsumerMember({
-    groupId: 'g',
-    memberId: 'MMMMMMMMMMMMMMMMMMMMMQ',
-    instanceId: null,
-    rackId: null,
-    serverAssignor: null,
-    rebalanceTimeoutMs: 300_000,
-    random: new SeededRandom(1),
-  });
+  readonly #member: ConsumerMember;
+
+  constructor(firstBackoffMs?: number) {
+    this.#member = new ConsumerMember({
+      groupId: 'g',
+      memberId: 'MMMMMMMMMMMMMMMMMMMMMQ',
+      instanceId: null,
+      rackId: null,
+      serverAssignor: null,
+      rebalanceTimeoutMs: 300_000,
+      firstBackoffMs,
+      random: new SeededRandom(1),
+    });
+  }
 
   step(input: ConsumerMemberInput): string {
     const out: ConsumerMemberEffect[] = [];
@@ -134,4 +139,12 @@ test('a member that is closed during a heartbeat leaves as soon as the response 
   harness.step({ kind: 'closed' });
   expect(harness.step({ kind: 'revoked' })).toBe('');
   expect(harness.respond(1)).toBe('heartbeat@-1 owns(same)');
+});
+
+test('a member with a short first backoff retries soon while its coordinator loads', () => {
+  const harness = new Harness(10);
+  harness.step({ kind: 'subscribed', topics: ['a'] });
+  harness.rejected(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+  expect(harness.wait()).toBe('heartbeat@0 owns() wants(a)');
+  expect(harness.now).toBeLessThanOrEqual(12);
 });

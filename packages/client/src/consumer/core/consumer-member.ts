@@ -37,6 +37,8 @@ export interface ConsumerMemberOptions extends MemberIdentity {
   readonly serverAssignor: string | null;
   readonly rebalanceTimeoutMs: Millis;
   readonly random: Random;
+  /** The backoff after the first of consecutive failures. */
+  readonly firstBackoffMs?: Millis | undefined;
 }
 
 export type ConsumerMemberInput =
@@ -89,7 +91,8 @@ export class ConsumerMember {
 
   constructor(options: ConsumerMemberOptions) {
     this.#options = options;
-    this.#backoff = new RetryBackoff({ random: options.random, firstMs: retryBackoffMs, longestMs: retryBackoffMaxMs });
+    const { random, firstBackoffMs = retryBackoffMs } = options;
+    this.#backoff = new RetryBackoff({ random, firstMs: firstBackoffMs, longestMs: retryBackoffMaxMs });
   }
 
   step(input: ConsumerMemberInput, now: Millis, out: Out): void {
