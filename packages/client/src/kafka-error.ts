@@ -184,7 +184,8 @@ const advice = {
   NOT_ENOUGH_REPLICAS: 'The ISR is smaller than min.insync.replicas: check for offline or lagging brokers',
   NOT_ENOUGH_REPLICAS_AFTER_APPEND: 'The ISR is smaller than min.insync.replicas: check for offline or lagging brokers',
   TOPIC_AUTHORIZATION_FAILED: 'Add an ACL that allows this operation on the topic (tidelog acls, kafka-acls)',
-  GROUP_AUTHORIZATION_FAILED: 'Add an ACL that allows Read on the group (tidelog acls, kafka-acls)',
+  GROUP_AUTHORIZATION_FAILED:
+    'Add an ACL on the group: Read to consume, Describe to inspect it, Delete to delete it (tidelog acls, kafka-acls)',
   CLUSTER_AUTHORIZATION_FAILED: 'Add an ACL that allows this operation on the cluster (tidelog acls, kafka-acls)',
   TRANSACTIONAL_ID_AUTHORIZATION_FAILED:
     'Add an ACL that allows Write on the transactional ID (tidelog acls, kafka-acls)',

@@ -261,10 +261,10 @@ export class ProduceSender {
         accumulator.settled(part, { delivered: false });
         return this.#fail(batch, error);
       case 'newEpoch':
-        this.#cluster.logger.warn(
-          { topic, partition, err: error },
-          "the broker lost this producer's sequence numbers; bumping the producer epoch",
-        );
+        if (!queue.followsGap(batch)) {
+          const text = "the broker lost this producer's sequence numbers; bumping the producer epoch";
+          this.#cluster.logger.warn({ topic, partition, err: error }, text);
+        }
         batch.failure = error;
         return queue.failed(batch, 'newEpoch', this.#notBefore(queue));
       default:

@@ -1,7 +1,7 @@
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { CreateTopics } from '@tidelog/protocol';
 import { createCluster, type TestCluster } from '@tidelog/testing';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { parseBrokers } from '../bootstrap.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { json, Kafka, string, routeTo, topic } from '../index.ts';
@@ -93,12 +93,14 @@ test('splits an oversized batch and rejects an oversized record', async () => {
   );
   expect(deliveries.map(({ offset }) => offset)).toEqual(values.map((_, i) => i));
   expect(await readValues(kafka.cluster, 'small')).toEqual([values]);
+  const warn = vi.spyOn(kafka.cluster.logger, 'warn');
   const large = producer.send('small', { value: 'x'.repeat(6000) });
   await expect(large).rejects.toMatchObject({
     code: 'MESSAGE_TOO_LARGE',
     message: expect.stringContaining('max.message'),
   });
   expect(await producer.send('small', { value: 'after the failure' })).toMatchObject({ offset: 100 });
+  expect(warn).not.toHaveBeenCalledWith(expect.anything(), expect.stringContaining('sequence numbers'));
   producer.enqueue('small', { value: 'x'.repeat(6000) });
   await expect(producer.flush()).rejects.toThrow(
     '1 record was not delivered: Cannot produce to small-0: MESSAGE_TOO_LARGE',

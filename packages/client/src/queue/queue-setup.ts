@@ -5,11 +5,13 @@
  * The groups are configured before the topics are created. Both changes pass through the metadata log, so a broker that
  * knows a topic also knows that its group starts at the earliest offset.
  */
+import { DescribeConfigs } from '@tidelog/protocol';
 import type { Admin } from '../admin/admin.ts';
 import type { ConfigSource, ConfigUpdate } from '../admin/configs.ts';
 import { settle, type AdminOptions } from '../admin/items.ts';
 import type { ConfigValue, NewTopic } from '../admin/topics.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { routeTo } from '../cluster/target.ts';
 import { hasCode, KafkaError, type KafkaErrorCode } from '../kafka-error.ts';
 import { noShareGroups } from '../share/share-member.ts';
 import { queueTopics } from './core/names.ts';
@@ -25,7 +27,10 @@ export interface QueueSpec {
 }
 
 export interface QueueFeatures {
-  /** True if the brokers hold back delayed jobs until they are due. */
+  /**
+   * True if the brokers hold back delayed jobs until they are due. It is false if this set-up has only just enabled
+   * that on an existing topic, because the partition leaders may not have applied the change yet.
+   */
   readonly brokerDelays: boolean;
 }
 
@@ -40,6 +45,7 @@ interface TopicSpec {
 }
 
 const deliverAtTimestamp = 'share.deliver.at.timestamp';
+const topicResourceType = 2;
 const ownSources: ReadonlySet<ConfigSource> = new Set(['DYNAMIC_TOPIC_CONFIG', 'DYNAMIC_GROUP_CONFIG']);
 const maxLong = '9223372036854775807';
 
@@ -97,6 +103,20 @@ export async function setUpQueue(spec: QueueSpec, options: AdminOptions): Promis
   }
 }
 
+/** Returns true if the partition's leader confirms that it holds back delayed jobs. Never rejects. */
+export async function leaderDelays(
+  cluster: Cluster,
+  { topic, partition }: { readonly topic: string; readonly partition: number },
+  signal: AbortSignal,
+): Promise<boolean> {
+  const resources = [{ resourceType: topicResourceType, resourceName: topic, configurationKeys: [deliverAtTimestamp] }];
+  const request = { resources, includeSynonyms: false, includeDocumentation: false };
+  const response = await cluster
+    .request(routeTo.leader(topic, partition), DescribeConfigs, request, { signal })
+    .catch(() => undefined);
+  return response?.results[0]?.configs[0]?.value === 'true';
+}
+
 /** Awaits an operation on topics, and returns those that failed with one of the codes. Throws any other failure. */
 export async function toleratingErrors(
   codes: readonly KafkaErrorCode[],
@@ -107,7 +127,7 @@ export async function toleratingErrors(
   return new Map(failures.map(([name, { code }]) => [name, code]));
 }
 
-/** Returns the values that each topic has for the keys of its specification. */
+/** Returns the values that each topic already had for the keys of its specification. */
 async function setUpTopics(spec: QueueSpec, options: AdminOptions): Promise<Config[]> {
   const { admin, cluster } = spec;
   const topics = topicsOf(spec);
@@ -156,7 +176,7 @@ async function createTopics(
 
 /**
  * Sets each config in `wanted` that the broker supports, unless the topic or group already overrides it. Returns the
- * resulting values.
+ * values of the configs that it did not have to set.
  */
 async function completeConfigs(
   admin: Admin,
@@ -178,7 +198,7 @@ async function completeConfigs(
       else missing[key] = value;
     }
     if (Object.keys(missing).length > 0) updates.push({ resource, configs: missing });
-    return { ...current, ...missing };
+    return current;
   });
   if (updates.length > 0) await admin.incrementalAlterConfigs(updates, options);
   return results;

@@ -14,6 +14,7 @@ import {
 } from '../index.ts';
 import { eventually, isApacheKafka, quickShareGroups, skippingClient } from '../testing/share-groups.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
+import { setUpQueue } from './queue-setup.ts';
 
 const shared = shareCluster({ settings: quickShareGroups });
 
@@ -252,6 +253,50 @@ test.concurrent('if the broker cannot delay, a worker holds early jobs and appen
   expect(ends['held.delayed']?.[0]).toBeGreaterThanOrEqual(3);
 });
 
+test.concurrent('a delayed job does not run early if its topic loses share.deliver.at.timestamp', async ({ skip }) => {
+  skip(isApacheKafka(shared));
+  await using kafka = client();
+  const queue = kafka.queue<string>('reconfigured');
+  const runs: string[] = [];
+  const worker = queue.work(({ value }) => runs.push(value));
+  await worker.ready();
+  await kafka.admin.alterConfig({ topic: 'reconfigured.delayed' }, { 'share.deliver.at.timestamp': false });
+  await queue.add('next month', { delayMs: 30 * 86_400_000 });
+  await queue.add('soon', { delayMs: 20 });
+  await eventually(() => expect(runs).toContain('soon'));
+  await worker.close();
+  expect(runs).toEqual(['soon']);
+  await untilCounts(queue, { delayed: 1 });
+});
+
+test.concurrent('a delayed job that was delivered before its topic was set up does not run early', async ({ skip }) => {
+  skip(isApacheKafka(shared));
+  await using kafka = client();
+  const group = 'redelivered.delayed';
+  const queue = kafka.queue<string>('redelivered');
+  await kafka.admin.createTopics({ [group]: { config: { 'share.deliver.at.timestamp': false } } });
+  await queue.add('next month', { delayMs: 30 * 86_400_000 });
+  const consumer = kafka.shareConsumer({ group, topics: [group] });
+  for await (const _ of consumer) break;
+  await consumer.close();
+  await kafka.admin.alterConfig({ topic: group }, { 'share.deliver.at.timestamp': true });
+  const worker = queue.work(() => undefined);
+  await eventually(async () => {
+    expect((await kafka.admin.listShareGroupOffsets([group]))[group]?.[group]?.[0]?.startOffset).toBeGreaterThan(0);
+  });
+  await worker.close();
+  expect(await kafka.admin.listOffsets({ redelivered: 'latest' })).toEqual({ redelivered: { 0: 0 } });
+});
+
+test.concurrent('a set-up that enables delays on an existing topic does not rely on them yet', async ({ skip }) => {
+  skip(isApacheKafka(shared));
+  await using kafka = client();
+  await kafka.admin.createTopics({ 'existing.delayed': {} });
+  const spec = { cluster: kafka.cluster, admin: kafka.admin, name: 'existing', partitions: 1, replicationFactor: 1 };
+  expect(await setUpQueue(spec, {})).toEqual({ brokerDelays: false });
+  await eventually(async () => expect(await setUpQueue(spec, {})).toEqual({ brokerDelays: true }));
+});
+
 test.concurrent('the broker dead-letters a job that is interrupted too often', async ({ skip }) => {
   // Apache Kafka 4.4.0 leaves the job pending if a closed session ends its last delivery.
   skip(isApacheKafka(shared));
@@ -371,6 +416,13 @@ test('a missing permission stops the worker with the commands that grant it', as
   await expect(worker.ready()).rejects.toThrow(/tidelog acls create .* --topic dlq\.denied/);
   await expect(worker.closed).rejects.toBe(errors[0]);
   expect(worker.health().isHealthy).toBe(false);
+});
+
+test('counts advises the Describe permission if the group is denied', async ({ skip }) => {
+  skip(isApacheKafka(shared));
+  await using kafka = client();
+  using _ = shared.servers.intercept({ api: 'DescribeShareGroupOffsets', error: 'GROUP_AUTHORIZATION_FAILED' });
+  await expect(kafka.queue('hidden').counts()).rejects.toThrow('Describe to inspect it');
 });
 
 test('a worker closes while no broker is reachable', async () => {

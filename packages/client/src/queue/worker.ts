@@ -16,7 +16,7 @@ import type { RetryPolicy } from './core/retry-policy.ts';
 import { JobForwarder, type JobForwarderOptions } from './job-forwarder.ts';
 import { JobRunner } from './job-runner.ts';
 import type { JobHandler, WorkerOptions } from './options.ts';
-import type { QueueFeatures } from './queue-setup.ts';
+import { leaderDelays, type QueueFeatures } from './queue-setup.ts';
 
 /** @internal The parts of a queue that a worker uses. */
 export interface WorkerHost<Value> {
@@ -38,6 +38,8 @@ const maxHeldJobs = 2000;
  * again, so that it does not block later jobs.
  */
 const maxHoldMs: Millis = 30_000;
+/** A job that is at most this early by the worker's clock is held instead of being checked with its leader. */
+const clockToleranceMs: Millis = 50;
 const setUpRetryMs: Millis = 1000;
 
 /**
@@ -189,16 +191,23 @@ export class Worker implements AsyncDisposable {
   }
 
   /**
-   * Moves a delayed job to the job topic when it is due. If the broker delays delivery, every delivered job is due, so
-   * the worker does not check its own clock.
+   * Moves a due job to the job topic, or appends an early one to the delayed topic again.
+   *
+   * A job that is early by the worker's clock is due only if its leader delays delivery. That is checked each time,
+   * because the topic may have been recreated or reconfigured since the set-up.
    */
   async #move(message: AcquiredMessage, brokerDelays: boolean): Promise<void> {
     const { cluster, topics } = this.#host;
     const { timestamp, headers } = message;
     const { signal } = this.#stopping;
     const { clock } = cluster.world;
-    const isEarly = (): boolean => !brokerDelays && clock.wall() < timestamp;
-    const holdUntil = clock.monotonic() + maxHoldMs;
+    const needsCheck = brokerDelays && timestamp - clock.wall() > clockToleranceMs;
+    const receivedAt = clock.monotonic();
+    const isLeaderDelaying = needsCheck && (await leaderDelays(cluster, message, signal));
+    // The leader checks the timestamp only before the first delivery, so a redelivered job is appended again.
+    const isDueOnLeader = isLeaderDelaying && message.deliveryCount === 1;
+    const isEarly = (): boolean => !isDueOnLeader && clock.wall() < timestamp;
+    const holdUntil = receivedAt + (isLeaderDelaying ? 0 : maxHoldMs);
     while (isEarly() && clock.monotonic() < holdUntil && !signal.aborted) {
       const waitMs = Math.ceil(Math.min(timestamp - clock.wall(), holdUntil - clock.monotonic()));
       await sleep(cluster.world, waitMs, signal).catch(() => undefined);

@@ -81,7 +81,7 @@ export class TailUploader {
     return this.#progress.recoveryPoint(this.#capture().views, this.#unknownAt());
   }
 
-  /** Returns the offset up to which this leader knows that the bucket has the partition, or Infinity if it is exempt. */
+  /** Returns the offset up to which the bucket is known to have the partition, or Infinity if it is not backed up. */
   endOffsetOf(partition: RemotePartition): number {
     const { source } = this.#options;
     const image = source.image();

@@ -45,6 +45,8 @@ export class PartitionQueue {
   /** Until this time, the broker can be assumed to know this producer's last sequence number. */
   #knownUntil: Millis = -Infinity;
   #needsEpoch = false;
+  /** True if a batch was dropped after it had been given sequence numbers. */
+  #hasSequenceGap = false;
   #identity: ProducerIdAndEpoch | undefined;
   #nextSequence = 0;
   #notBefore: Millis = -Infinity;
@@ -143,6 +145,7 @@ export class PartitionQueue {
   /** Removes an in-flight batch that was delivered or has failed permanently. */
   settled(batch: Batch, { delivered }: { readonly delivered: boolean }): void {
     this.#removeInFlight(batch);
+    this.#hasSequenceGap = !delivered;
     if (delivered) {
       this.#failures = 0;
       this.#knownUntil = batch.createdAt + knownForMs;
@@ -167,6 +170,11 @@ export class PartitionQueue {
     return this.#returned.length === 0 && this.#inFlight[0] === batch;
   }
 
+  /** Returns true if an earlier batch has failed, which explains why the broker finds this one out of sequence. */
+  followsGap(batch: Batch): boolean {
+    return this.#hasSequenceGap || !this.isNext(batch);
+  }
+
   /** Replaces an oversized batch with smaller batches that contain the same records. */
   split(batch: Batch, parts: readonly Batch[]): void {
     this.#removeInFlight(batch);
@@ -185,6 +193,7 @@ export class PartitionQueue {
   expire(isDue: (batch: Batch) => boolean): Batch[] {
     const due: Batch[] = [];
     while (this.#waiting[0] !== undefined && isDue(this.#waiting[0])) due.push(this.#waiting.shift() as Batch);
+    this.#hasSequenceGap ||= due.some(({ sequence }) => sequence >= 0);
     return due;
   }
 

@@ -86,6 +86,15 @@ function offsetsOf({ toInitialize }: ShareStatePlan): [number, number][] {
   return [...(toInitialize.get(topicId) ?? [])].sort(([a], [b]) => a - b);
 }
 
+test('heartbeats trigger a check for lost state every 30 seconds', () => {
+  const group = new TestGroup();
+  const checks = [0, 20_000, 10_000, 1000].map((ms) => {
+    group.harness.now += ms;
+    return group.heartbeat('a')?.needsVerification;
+  });
+  expect(checks).toEqual([true, false, true, false]);
+});
+
 test('a member gets its partitions one short heartbeat after they are initialized', () => {
   const group = new TestGroup();
   expect(group.heartbeat('a')).toMatchObject({
