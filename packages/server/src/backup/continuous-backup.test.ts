@@ -121,7 +121,7 @@ test('nothing of a partition is collected while its manifest is corrupt, and ver
   bucket.objects.set(manifest, Buffer.from('overwritten'));
   await cluster.kafka.admin.createTopics({ 'causes-an-image-upload': {} });
   bucket.intercept = undefined;
-  await eventually(() => cluster.lines.some(({ message }) => message.includes(manifest))).toBe(true);
+  await eventually(() => cluster.lines.some(({ fields }) => fields['key'] === manifest)).toBe(true);
   expect(cluster.keys('segment')).toHaveLength(1);
   expect((await verifyBackup(bucket))?.damage).toMatchObject([{ key: manifest }]);
 });
