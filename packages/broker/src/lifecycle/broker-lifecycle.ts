@@ -155,7 +155,7 @@ export class BrokerLifecycle {
       );
       const { errorCode, brokerEpoch } = response;
       if (errorCode === ErrorCode.NONE) return { kind: 'registered', brokerEpoch };
-      const hint = hints.get(errorCode) ?? '';
+      const hint = hints.get(errorCode) ?? (errorCode === ErrorCode.UNSUPPORTED_VERSION ? unsupportedFeatureHint : '');
       const retriable = isRetriable(errorCode) || hints.has(errorCode);
       const rejected = `the controller rejected the registration of broker ${identity.nodeId}`;
       const detail = `${rejected}: ${errorName(errorCode)}${hint}`;
@@ -228,6 +228,10 @@ const hints: ReadonlyMap<number, string> = new Map([
     ". Add this broker's principal to super.users on the controllers, or grant it CLUSTER_ACTION on the cluster",
   ],
 ]);
+
+const unsupportedFeatureHint =
+  '. This broker does not support a feature level of the cluster. Upgrade it, or set remote.storage.url on it if the ' +
+  'cluster uses tiered storage';
 
 function levelOf(errorCode: number): 'info' | 'warn' {
   return errorCode === ErrorCode.NOT_CONTROLLER ? 'info' : 'warn';

@@ -27,6 +27,7 @@ test('a dynamic quorum is restored from a file: bucket, and verify fails once an
     'remote.upload.check.interval.ms': 20,
   };
   const config = cluster.configFile(1);
+  await expect(printed(cluster, 'remote', 'verify', '--url', url)).rejects.toThrow(`${bucket} does not exist`);
   await expect(printed(cluster, 'restore', '-c', config)).rejects.toThrow(`${url} has no backup`);
   await printed(cluster, 'storage', 'format', '-c', config, '-t', clusterId, '--standalone');
   await cluster.start(1);
@@ -42,6 +43,7 @@ test('a dynamic quorum is restored from a file: bucket, and verify fails once an
   expect(output).toContain(`Restored cluster ${clusterId}`);
   const repeated = await printed(cluster, 'restore', '-c', config, '--json');
   expect(JSON.parse(repeated)).toEqual({ kind: 'alreadyRestored', generation: 2 });
+  expect(await printed(cluster, 'restore', '-c', config, '--from-generation', '1')).toContain('--from-generation 2');
   await cluster.start(1);
   await using after = cluster.client(1);
   const values: string[] = [];

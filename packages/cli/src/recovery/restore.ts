@@ -53,7 +53,8 @@ export async function restore(flags: RestoreFlags): Promise<void> {
     case 'alreadyRestored':
       return console.log(
         `Nothing to do: the cluster has already been restored as generation ${report.generation}. To restore again, ` +
-          'empty the log directories of all nodes.',
+          'empty the log directories of all nodes' +
+          (flags.fromGeneration === undefined ? '.' : ` and use --from-generation ${report.generation}.`),
       );
     case 'restored':
       return printRestored(report, config);

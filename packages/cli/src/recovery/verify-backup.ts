@@ -38,7 +38,7 @@ function bucketSettingsOf({ config: path, url, endpoint, region }: VerifyFlags):
 
 async function verifyBucket(settings: BucketSettings, { checksums }: VerifyFlags): Promise<Verification | undefined> {
   const world = createNodeWorld();
-  const bucket = await openBucket(world, settings);
+  const bucket = await openBucket(world, { ...settings, isReadOnly: true });
   using progress = new PhaseProgress();
   try {
     const retrying = withRetries(bucket, { world, logger: progress.logger, mayRetry: (count) => count < maxFailures });

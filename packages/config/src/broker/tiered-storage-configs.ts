@@ -24,7 +24,7 @@ export const tieredStorageConfigs = {
     min: 0,
     max: 999_999,
     importance: 'low',
-    doc: 'Generation that an outdated cluster claims to resume its backup, discarding the newer one.',
+    doc: 'Generation that a cluster claims to resume its backup after it has lost ownership of the prefix.',
   }),
   'remote.tail.interval.ms': int(5000, {
     min: 10,

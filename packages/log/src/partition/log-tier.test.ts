@@ -181,3 +181,11 @@ test('a power failure during a truncation to the local log start leaves no gap a
     expect((await fixture.crash(0.5)).localLogStartOffset).toBe(4);
   }
 });
+
+test('a log that is no longer compacted deletes its uploaded segments without waiting for another upload', async () => {
+  const { fixture, log } = await openWithLocalDeletion({ config: { keepsWholeLog: true } });
+  expect(log.localLogStartOffset).toBe(0);
+  log.reconfigure({ ...log.config, keepsWholeLog: false });
+  await fixture.world.run(fixture.store.runRetention());
+  expect(stateOf(log)).toEqual(afterDeletion);
+});

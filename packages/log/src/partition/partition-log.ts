@@ -207,8 +207,10 @@ export class PartitionLog {
   reconfigure(config: LogConfig): void {
     const state = this.#state;
     const waited = state.config.flushBeforeAck && !config.flushBeforeAck;
+    const mayDeleteUploaded = state.config.keepsWholeLog && !config.keepsWholeLog;
     state.config = config;
     state.configured = true;
+    if (mayDeleteUploaded && state.remote !== undefined) this.tier.setRemote(state.remote);
     // `flushBeforeAck` was just disabled. Acknowledge the appends that were waiting for a sync, because a completed
     // sync no longer acknowledges them.
     if (waited) this.observer?.onAppended(state.offsets.end);

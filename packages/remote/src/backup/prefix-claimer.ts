@@ -5,6 +5,7 @@
  *                                  ▲                                                           │
  *                                  └────────────── remote.storage.claim.generation ────────────┘
  *
+ * The setting also starts a new claim if the prefix has lost the cluster's claim, or a restore has superseded it.
  * The owner ID is committed before the claim is written, so that the next controller recognizes the claim.
  */
 import { randomUuid, type Millis } from '@tidelog/core';
@@ -12,7 +13,7 @@ import { isRemoteStorageEnabled, RemoteOwnerState, type MetadataImage, type Remo
 import { BackgroundTask } from './background-task.ts';
 import type { BackupContext, BackupController } from './backup-context.ts';
 import { tryClaim } from './claims.ts';
-import { isSameOwner, latestGeneration, ownershipOf, type PrefixListing } from './core/ownership.ts';
+import { isSameOwner, nextGeneration, ownershipOf, type PrefixListing } from './core/ownership.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
 
 export interface PrefixClaimerOptions extends BackupContext {
@@ -67,8 +68,9 @@ export class PrefixClaimer {
       return { generation, ownerId: randomUuid(world.random), state: RemoteOwnerState.CLAIMING };
     };
     if (owner === undefined) return state === 'checking' ? begin(1) : undefined;
-    if (state === 'outdated' || state === 'missing') {
-      const isRequested = config.claimGeneration > Math.max(owner.generation, latestGeneration(claims));
+    if (state === 'outdated' || state === 'missing' || state === 'superseded') {
+      // Only the exact value counts, so that a setting that was left behind cannot undo a later restore.
+      const isRequested = config.claimGeneration === nextGeneration(owner.generation, claims);
       return isRequested ? begin(config.claimGeneration) : undefined;
     }
     if (state !== 'checking') return undefined;

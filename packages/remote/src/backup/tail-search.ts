@@ -14,6 +14,7 @@ const maxTailsSearched = 256;
 export async function searchTails(
   bucket: Bucket,
   views: readonly (LeaderView & { readonly log: PartitionLog })[],
+  generation: number,
 ): Promise<number[]> {
   const wanted = new Set(views.map(partitionId));
   const found = new Map<string, LocatedEntry>();
@@ -31,10 +32,12 @@ export async function searchTails(
   }
   return views.map((view) => {
     const { log, pointer } = view;
-    const entry = found.get(partitionId(view))?.entry;
+    const { entry, stamp } = found.get(partitionId(view)) ?? {};
     if (entry?.pointer.incarnation !== pointer.incarnation || entry.pointer.endOffset > pointer.endOffset) return 0;
     // Two logs that have the same leader epoch at an offset are identical up to that offset.
     const { nextOffset, lastEpoch } = entry;
-    return nextOffset <= log.logEndOffset && log.epochAt(nextOffset - 1) === lastEpoch ? nextOffset : 0;
+    if (nextOffset > log.logEndOffset || log.epochAt(nextOffset - 1) !== lastEpoch) return 0;
+    // In a new generation, a leader counts as newly elected, which discards the tails beyond the start of its epoch.
+    return stamp?.generation === generation ? nextOffset : Math.min(nextOffset, view.epochStartOffset);
   });
 }

@@ -51,6 +51,8 @@ export class TailUploader {
   readonly #task: BackgroundTask;
   readonly #uploadedBytes: Counter;
   #observedAt: Millis;
+  /** The generation in which `#progress` was made. */
+  #generation: number | undefined;
   /** After a failure, the next tail is small, so that an outage does not cause a large read for each attempt. */
   #hasFailed = false;
 
@@ -103,7 +105,9 @@ export class TailUploader {
     this.#observedAt = now;
     const { generation } = ownership;
     if (generation === undefined) return config.intervalMs;
-    await this.#resume(views.filter((view) => this.#progress.needsSearch(view)));
+    if (generation !== this.#generation) this.#progress.reset();
+    this.#generation = generation;
+    await this.#resume(views, generation);
     const pending = this.#progress.pending(views);
     const { parts, isFull } = await this.#readAll(pending);
     if (parts.size === 0) return config.intervalMs;
@@ -143,9 +147,10 @@ export class TailUploader {
     return Math.min(this.#options.ownership.blockedSince ?? Infinity, this.#observedAt);
   }
 
-  async #resume(views: readonly View[]): Promise<void> {
+  async #resume(all: readonly View[], generation: number): Promise<void> {
+    const views = all.filter((view) => this.#progress.needsSearch(view));
     if (views.length === 0) return;
-    const offsets = await searchTails(this.#options.bucket, views);
+    const offsets = await searchTails(this.#options.bucket, views, generation);
     views.forEach((view, index) => this.#progress.resume(view, offsets[index] ?? 0));
   }
 

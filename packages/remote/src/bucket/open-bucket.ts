@@ -10,6 +10,8 @@ export interface BucketSettings {
   readonly url: string;
   readonly endpoint?: string | undefined;
   readonly region?: string | undefined;
+  /** Opens a `file:` bucket without creating its directory or removing abandoned uploads. */
+  readonly isReadOnly?: boolean | undefined;
 }
 
 /** How long a startup waits for a store that does not respond. */
@@ -41,10 +43,10 @@ export async function checkBucket(bucket: Bucket, world: Pick<World, 'timers'>, 
   }
 }
 
-async function openStore(world: World, { url, endpoint, region }: BucketSettings): Promise<Bucket> {
+async function openStore(world: World, { url, endpoint, region, isReadOnly }: BucketSettings): Promise<Bucket> {
   if (/^file:(\/\/)?\/(?!\/)/.test(url)) {
     const bucket = new FileBucket(world, fileURLToPath(url));
-    await bucket.prepare();
+    if (isReadOnly !== true) await bucket.prepare();
     return bucket;
   }
   const [, bucket, path = ''] = /^s3:\/\/([\w.-]+)(?:\/([^?#]*))?$/.exec(url) ?? [];

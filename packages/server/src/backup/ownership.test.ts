@@ -1,4 +1,4 @@
-import { generationKey, MemoryBucket, metadataKey, parseKey } from '@tidelog/remote';
+import { generationKey, MemoryBucket, metadataKey, parseKey, verifyBackup } from '@tidelog/remote';
 import { expect, test } from 'vitest';
 import { BackedUpCluster, clusterId, eventually } from '../testing/backed-up-cluster.ts';
 
@@ -80,4 +80,50 @@ test('a cluster does not write to a prefix that lacks its claim', async () => {
   bucket.objects.clear();
   await eventually(() => cluster.state).toBe('missing');
   expect(cluster.node().backup?.ownership.generation).toBeUndefined();
+});
+
+/** Node 2 leads the partition throughout, as a broker does when only the controllers are restarted. */
+test.each(['missing', 'superseded'])('a cluster that was %s has a whole backup after a new claim', async (state) => {
+  const bucket = new MemoryBucket();
+  await using cluster = await BackedUpCluster.create(bucket, 2);
+  cluster.voters = [1];
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2]] } });
+  await cluster.produce('orders', ['a']);
+  await cluster.backedUp();
+  if (state === 'missing') bucket.objects.clear();
+  else {
+    await using mistaken = await BackedUpCluster.restore(bucket);
+    await mistaken.backedUp();
+  }
+  await eventually(() => cluster.node(2).backup?.ownership.status.state).toBe(state);
+  await cluster.produce('orders', ['b']);
+
+  const generation = state === 'missing' ? 2 : 3;
+  expect(cluster.node(2).backup?.ownership.status.message).toContain(`remote.storage.claim.generation=${generation}`);
+  await cluster.stop(1);
+  cluster.settings = { 'remote.storage.claim.generation': generation };
+  await cluster.start(1);
+  await cluster.backedUp();
+  await eventually(() => verifyBackup(bucket)).toMatchObject({
+    generation,
+    partitions: [{ topic: 'orders', startOffset: 0, endOffset: 2 }],
+    damage: [],
+  });
+});
+
+test('a claim setting that was made in advance does not take the prefix back from a restored cluster', async () => {
+  const bucket = new MemoryBucket();
+  await using old = await BackedUpCluster.start(bucket, 1, { 'remote.storage.claim.generation': 100 });
+  bucket.objects.set(generationKey({ generation: 2, ownerId: clusterId }, Buffer.of(1)), Buffer.alloc(0));
+  await eventually(() => old.state).toBe('superseded');
+  await severalChecks(bucket);
+  expect(old.state).toBe('superseded');
+});
+
+test('a node that restarts without remote.storage.url stops and names the setting', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  await cluster.stop(1);
+  cluster.settings = { 'remote.storage.url': undefined };
+  await expect(cluster.start()).rejects.toThrow(/UNSUPPORTED_VERSION.*remote\.storage\.url/);
 });

@@ -1,4 +1,4 @@
-/** Delays the registration of an empty broker until it has downloaded the partitions that a restore assigned to it. */
+/** Delays the registration of a new broker until it has downloaded the partitions that a restore assigned to it. */
 import { RemoteOwnerState, type MetadataImage, type MetadataLoader } from '@tidelog/metadata';
 import { RateLimitedLog } from '@tidelog/core';
 import { withRetries, type DeadlineBucket } from '@tidelog/remote';
@@ -6,13 +6,18 @@ import type { NodeParts } from '../node-parts.ts';
 import { LogDownload } from './log-download.ts';
 import { readRestoreMarker, writeRestoreMarker } from './restore-marker.ts';
 
+const metadataTopic = '__cluster_metadata';
+
 /** Returns a promise that resolves when the broker may register, or undefined if it may do so now. */
 export function restoreBroker(parts: NodeParts): Promise<void> | undefined {
   const { world, config, store, bucket, onStop } = parts;
   if (bucket === undefined) return undefined;
   const step = readRestoreMarker(world.disk, config)?.step;
-  const hasLogs = [...store.logs()].some(({ topic }) => topic !== '__cluster_metadata');
-  if (step === 'done' || (step === undefined && hasLogs)) return undefined;
+  const logs = [...store.logs()];
+  const hasLogs = logs.some(({ topic }) => topic !== metadataTopic);
+  // Logs without a metadata log may be from before a restore. They can lack records and have open transactions.
+  const hasMetadata = logs.some(({ topic, logEndOffset }) => topic === metadataTopic && logEndOffset > 0);
+  if (hasMetadata && (step === 'done' || (step === undefined && hasLogs))) return undefined;
   const stop = new AbortController();
   const restored = download(parts, bucket, stop.signal);
   onStop(async () => {

@@ -106,6 +106,26 @@ test('a broker that starts late and crashes while downloading still gets all its
   await eventually(() => restored.node().broker?.broker.replicas.image.remoteRestore).toBeUndefined();
 });
 
+test('a broker that keeps its old partitions leads with the restored records instead', async () => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2);
+  cluster.voters = [1];
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2, 1]] } });
+  await cluster.produce('orders', ['a']);
+  const { metadataLogDir } = cluster.node(2).config;
+  await cluster.stop(2);
+  await cluster.produce('orders', ['b']);
+  await cluster.backedUp();
+  cluster.kill();
+
+  cluster.loseDisk(1);
+  // The broker would stop because of its conflicting metadata log, and ask the operator to remove it.
+  cluster.disk(2).removeDirectory(`${metadataLogDir}/__cluster_metadata-0`);
+  await cluster.restore({ brokers: [1, 2] });
+  await cluster.start();
+  expect(await cluster.consume('orders')).toEqual(['a', 'b']);
+});
+
 test('a restore downloads no segment data of a topic that is not compacted', async () => {
   const bucket = await copyOfBackup();
   await using _ = await BackedUpCluster.restore(bucket);

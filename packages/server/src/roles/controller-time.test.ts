@@ -20,3 +20,10 @@ test('no reference time is available until a record from the current controller 
   expect(timeIn(5, 2)).toBeUndefined();
   expect(timeIn(4, -1)).toBeUndefined();
 });
+
+test('no reference time is available before Raft has been started', () => {
+  const state = (): never => {
+    throw new Error('the Raft node has not been started');
+  };
+  expect(controllerTime({ nodeId: 1, raft: { state }, loader: { ...loader, lastLoadedEpoch: -1 } })).toBeUndefined();
+});

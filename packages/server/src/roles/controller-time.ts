@@ -16,6 +16,8 @@ export interface ControllerTimeDeps {
 }
 
 export function controllerTime({ nodeId, raft, loader }: ControllerTimeDeps): ControllerTime | undefined {
+  // Raft has no state until it has been started, and it delivers no record before then.
+  if (loader.lastLoadedEpoch < 0) return undefined;
   const { leaderId, leaderEpoch } = raft.state();
   // Return no time if there is no leader, as after this node resigns, or if no record of the current epoch has been
   // loaded yet.

@@ -34,6 +34,8 @@ export class BackedUpCluster implements AsyncDisposable {
   readonly lines: LogLine[] = [];
   /** Settings that apply to every node that starts from now on. */
   settings: NodeSettings;
+  /** The nodes that are also controllers. Defaults to all. */
+  voters: readonly number[];
   readonly #ports: readonly number[];
   readonly #nodes = new Map<number, TestNode>();
   readonly #disks = new Map<number, Disk>();
@@ -43,6 +45,7 @@ export class BackedUpCluster implements AsyncDisposable {
     this.bucket = bucket;
     this.ids = Array.from({ length: ports.length / 2 }, (_, index) => index + 1);
     this.settings = settings;
+    this.voters = this.ids;
     this.#ports = ports;
   }
 
@@ -85,6 +88,10 @@ export class BackedUpCluster implements AsyncDisposable {
     const disk = this.#disks.get(id) ?? new MemoryDisk({ wall: Date.now, defer: (done) => timers.endOfTurn(done) });
     this.#disks.set(id, disk);
     return disk;
+  }
+
+  loseDisk(id: number): void {
+    this.#disks.delete(id);
   }
 
   async start(...ids: readonly number[]): Promise<void> {
@@ -159,9 +166,11 @@ export class BackedUpCluster implements AsyncDisposable {
   }
 
   #settingsOf(id: number): NodeSettings {
-    const voters = this.ids.map((voter) => this.#address(voter));
+    const voters = this.voters.map((voter) => this.#address(voter));
+    const brokerOnly = { 'process.roles': 'broker', listeners: `PLAINTEXT://${host}:${this.#address(id).port}` };
     return {
       ...combinedNodeSettings(this.#address(id), voters, `/node-${this.#address(id).port}`),
+      ...(!this.voters.includes(id) && brokerOnly),
       ...replicationSettings(this.ids.length),
       'offsets.topic.num.partitions': 1,
       'transaction.state.log.num.partitions': 1,

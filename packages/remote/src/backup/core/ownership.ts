@@ -44,6 +44,11 @@ export function latestGeneration(claims: readonly Claim[]): number {
   return claims.reduce((latest, { generation }) => Math.max(latest, generation), 0);
 }
 
+/** Returns the generation that a cluster must claim to take the prefix over. */
+export function nextGeneration(own: number | undefined, claims: readonly Claim[]): number {
+  return Math.max(own ?? 0, latestGeneration(claims)) + 1;
+}
+
 export function isSameOwner(a: RemoteOwnerImage | undefined, b: RemoteOwnerImage | undefined): boolean {
   return a?.generation === b?.generation && a?.ownerId === b?.ownerId && a?.state === b?.state;
 }
@@ -54,7 +59,7 @@ export function ownershipOf(
 ): OwnershipStatus {
   const state = stateOf(image.remoteOwner, image.offset, listing);
   const generation = image.remoteOwner?.generation;
-  return { state, generation, message: messageOf(state, generation, latestGeneration(listing?.claims ?? [])) };
+  return { state, generation, message: messageOf(state, generation, listing?.claims ?? []) };
 }
 
 function stateOf(
@@ -78,9 +83,9 @@ function stateOf(
   return offset < aheadOffset ? 'checking' : 'owner';
 }
 
-function messageOf(state: OwnershipState, generation: number | undefined, latest: number): string {
+function messageOf(state: OwnershipState, generation: number | undefined, claims: readonly Claim[]): string {
   const effect = 'This cluster uploads and deletes nothing, so it has no backup';
-  const takeOver = `set remote.storage.claim.generation=${Math.max(latest, generation ?? 0) + 1} on the controllers`;
+  const takeOver = `set remote.storage.claim.generation=${nextGeneration(generation, claims)} on the controllers`;
   switch (state) {
     case 'checking':
       return (
@@ -98,8 +103,9 @@ function messageOf(state: OwnershipState, generation: number | undefined, latest
       );
     case 'superseded':
       return (
-        `a restore has replaced this cluster (generation ${generation}) with generation ${latest} of ` +
-        `remote.storage.url. ${effect}. Move its clients to the restored cluster and stop it`
+        `a restore has replaced this cluster (generation ${generation}) with generation ${latestGeneration(claims)} ` +
+        `of remote.storage.url. ${effect}. Move its clients to the restored cluster and stop it. If the restore was ` +
+        `a mistake, discard the restored cluster instead, and ${takeOver} of this one`
       );
     case 'outdated':
       return (

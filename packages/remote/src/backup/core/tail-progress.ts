@@ -59,6 +59,14 @@ export class TailProgress {
     this.#partitions = partitions;
   }
 
+  /** Forgets what has been uploaded, because the tails may have been lost or overridden since. */
+  reset(): void {
+    for (const progress of this.#partitions.values()) {
+      progress.offset = undefined;
+      progress.logStartOffset = undefined;
+    }
+  }
+
   /** Returns true if a new leader should search the earlier tails before it uploads from the remote end. */
   needsSearch(view: LeaderView): boolean {
     return this.#progressOf(view)?.offset === undefined && view.epochStartOffset > floorOf(view);
