@@ -82,22 +82,22 @@ test('a node does not start if its bucket is missing', async () => {
 
 test('a share group starts by duration in the bucket, and copies a dead letter from there', async () => {
   await cluster.createTopics({
-    jobs: { config },
-    'dlq.jobs': { config: { 'errors.deadletterqueue.group.enable': true } },
+    orders: { config },
+    'dlq.orders': { config: { 'errors.deadletterqueue.group.enable': true } },
   });
   await kafka.admin.alterConfig(
-    { group: 'jobs' },
+    { group: 'orders' },
     {
       'share.auto.offset.reset': 'by_duration:PT1H',
-      'errors.deadletterqueue.topic.name': 'dlq.jobs',
+      'errors.deadletterqueue.topic.name': 'dlq.orders',
       'errors.deadletterqueue.copy.record.enable': true,
     },
   );
-  await cluster.produce('jobs', [{ value: 'old', timestamp: Date.now() - 7_200_000 }, { value: 'recent' }]);
-  await untilRemote('jobs', 2);
-  for await (const job of kafka.shareConsumer({ group: 'jobs', topics: ['jobs'], acknowledgement: 'explicit' })) {
+  await cluster.produce('orders', [{ value: 'old', timestamp: Date.now() - 7_200_000 }, { value: 'recent' }]);
+  await untilRemote('orders', 2);
+  for await (const job of kafka.shareConsumer({ group: 'orders', topics: ['orders'], acknowledgement: 'explicit' })) {
     await job.reject();
     break;
   }
-  expect((await cluster.waitForRecords('dlq.jobs')).map(({ value }) => String(value))).toEqual(['recent']);
+  expect((await cluster.waitForRecords('dlq.orders')).map(({ value }) => String(value))).toEqual(['recent']);
 });
