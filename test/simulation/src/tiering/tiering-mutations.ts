@@ -102,8 +102,6 @@ export const tieringMutations: readonly Mutation[] = [
   {
     name: 'an upload omits the aborted transactions',
     breaks: ['aborted transaction read', 'aborted transactions differ from markers'],
-    manualOnly: true,
-    faultMs: 15_000,
     ...tieredRun({ transactions: 'new' }),
     apply: changeSegments((segment) => void (segment.abortedTransactions = () => [])),
   },
