@@ -249,8 +249,8 @@ class NodeSocket implements Socket, Handshake {
     this.onOpen({ certificate: stream.getPeerX509Certificate() });
   }
 
-  onFailed(error: Error): void {
-    this.#onError(error);
+  onFailed(error: Error | undefined): void {
+    if (error !== undefined) this.#onError(error);
     this.#handlers?.onClose(this.#error);
   }
 

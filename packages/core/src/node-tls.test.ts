@@ -123,11 +123,14 @@ test.each([
   await close();
 });
 
-test('a disconnect during the TLS handshake fails the connection immediately', async () => {
+test.each([
+  { when: 'during the TLS handshake is an error', sent: [0x16, 3], code: 'ECONNRESET' },
+  { when: 'before the first byte is not an error', sent: [], code: undefined },
+])('a disconnect $when', async ({ sent, code }) => {
   const { listening, outcomes, close } = await listen(() => mutual);
-  const client = connect(listening.port, '127.0.0.1', () => client.end());
+  const client = connect(listening.port, '127.0.0.1', () => client.end(Buffer.from(sent)));
   await until(() => outcomes.length === 1);
-  expect(outcomes).toEqual([{ code: 'ECONNRESET' }]);
+  expect(outcomes).toEqual([{ code }]);
   await close();
 });
 

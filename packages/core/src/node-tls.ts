@@ -48,8 +48,11 @@ const isLarge = (piece: { readonly chunk: Uint8Array } | undefined): boolean =>
 /** Receives the result of a TLS handshake. Exactly one method is called, once. */
 export interface Handshake {
   onSecure(stream: TLSSocket): void;
-  /** Called if the handshake fails. The connection is already closed or closing. */
-  onFailed(error: Error): void;
+  /**
+   * Called if the handshake fails. The connection is already closed or closing. `error` is undefined if the client
+   * disconnected without sending anything.
+   */
+  onFailed(error: Error | undefined): void;
 }
 
 export class TlsAcceptor {
@@ -68,7 +71,8 @@ export class TlsAcceptor {
     if (delayMs === 0) return void this.#server().emit('connection', stream);
     const onClose = (): void => {
       timer.cancel();
-      handshake.onFailed(new Error('the connection was closed before the TLS handshake started'));
+      const error = new Error('the connection was closed before the TLS handshake started');
+      handshake.onFailed(stream.bytesRead === 0 ? undefined : error);
     };
     const timer = realTime.after(delayMs, () => {
       stream.off('close', onClose);
@@ -85,7 +89,7 @@ export class TlsAcceptor {
 
   #createServer(options: TlsOptions): Server {
     const server = nodeTls().createServer({ ...options, secureOptions: constants.SSL_OP_NO_RENEGOTIATION });
-    const fail = (stream: TLSSocket, error: Error): void => {
+    const fail = (stream: TLSSocket, error: Error | undefined): void => {
       this.#handshakeOf(stream)?.onFailed(error);
       stream.destroy();
     };
@@ -97,7 +101,9 @@ export class TlsAcceptor {
       else this.#handshakeOf(stream)?.onSecure(stream);
     });
     server.on('tlsClientError', (error, stream) => {
-      const { authorizationError } = stream;
+      const { authorizationError, _parent } = stream as TLSSocket & { readonly _parent?: Stream };
+      // A client that connects and disconnects without sending anything, such as a port probe, has not failed.
+      if (_parent?.bytesRead === 0 && 'code' in error && error.code === 'ECONNRESET') return fail(stream, undefined);
       fail(stream, authorizationError ? untrustedCertificateError(authorizationError) : error);
     });
     return server;
