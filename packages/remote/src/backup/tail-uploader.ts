@@ -20,13 +20,18 @@ export interface TailLeader {
   readonly log: PartitionLog;
   readonly leaderEpoch: number;
   readonly epochStartOffset: number;
+  /**
+   * True while the broker serves no requests for the partition, because it may have been replaced as the leader. The
+   * partition is not uploaded then, but its records still count toward the recovery point.
+   */
+  readonly isSuspended: boolean;
 }
 
 /** The part of a broker that the uploader reads. */
 export interface TailSource {
   readonly brokerId: number;
   readonly image: () => MetadataImage;
-  /** Returns the partition's replica if it is the leader and serves requests. */
+  /** Returns the partition's replica if it is the leader. */
   readonly leaderOf: (partition: RemotePartition) => TailLeader | undefined;
 }
 
@@ -107,8 +112,9 @@ export class TailUploader {
     if (generation === undefined) return config.intervalMs;
     if (generation !== this.#generation) this.#progress.reset();
     this.#generation = generation;
-    await this.#resume(views, generation);
-    const pending = this.#progress.pending(views);
+    const serving = views.filter(({ isSuspended }) => !isSuspended);
+    await this.#resume(serving, generation);
+    const pending = this.#progress.pending(serving);
     const { parts, isFull } = await this.#readAll(pending);
     if (parts.size === 0) return config.intervalMs;
     const isComplete = pending.every(({ view }) => (parts.get(view)?.range.nextOffset ?? -1) >= view.highWatermark);
@@ -136,7 +142,7 @@ export class TailUploader {
         views.push({ ...leader, topicId: topic.id, partition, pointer, logStartOffset, highWatermark });
       }
     }
-    return { image, views, isWholeCluster: views.length === total };
+    return { image, views, isWholeCluster: views.length === total && !views.some(({ isSuspended }) => isSuspended) };
   }
 
   /**
@@ -169,7 +175,7 @@ export class TailUploader {
 
   /** Returns undefined if the log cannot be read or has a new leader. The log reports its own errors. */
   async #read({ view, from }: PendingRange<View>, maxBytes: number): Promise<TailPart | undefined> {
-    const { log, highWatermark: upTo, ...fields } = view;
+    const { log, highWatermark: upTo, isSuspended: _isSuspended, ...fields } = view;
     const pieces: Chunks[] = [];
     let nextOffset = from;
     for (let size = 0; nextOffset < upTo && size < maxBytes;) {
@@ -190,7 +196,8 @@ export class TailUploader {
       pieces.push(outcome.records.slice(0, length));
       size += length;
     }
-    if (this.#options.source.leaderOf(view)?.leaderEpoch !== view.leaderEpoch) return undefined;
+    const leader = this.#options.source.leaderOf(view);
+    if (leader?.leaderEpoch !== view.leaderEpoch || leader.isSuspended) return undefined;
     const range = { ...fields, baseOffset: from, nextOffset, lastEpoch: log.epochAt(nextOffset - 1) };
     return tailPartOf(range, Chunks.join(pieces));
   }

@@ -1,6 +1,6 @@
 import { BucketError, must } from '@tidelog/core';
 import { MemoryBucket, parseKey, segmentKey, verifyBackup } from '@tidelog/remote';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
 const mebibyte = 1024 * 1024;
@@ -41,6 +41,29 @@ test('the recovery point ages across a restart during an outage, and tails catch
   const tails = cluster.keys('tail').map((key) => must(bucket.objects.get(key)));
   expect(Math.max(...tails.map(({ length }) => length))).toBeLessThan(18 * mebibyte);
   expect(tails.filter((tail) => tail.includes('before'))).toHaveLength(1);
+});
+
+test('a suspended leader uploads nothing, but its records count toward the recovery point', async () => {
+  const bucket = new MemoryBucket();
+  await using cluster = await BackedUpCluster.start(bucket);
+  await cluster.produce('orders', ['before']);
+  await cluster.produce('payments', ['before']);
+  await cluster.backedUp();
+  bucket.intercept = fail;
+  await cluster.produce('orders', ['pending']);
+  // A real stall would have to block this process for broker.session.timeout.ms.
+  const { core } = must(cluster.node().broker?.broker.replicas.get('orders', 0));
+  const mayServe = vi.spyOn(core, 'mayServe').mockReturnValue(false);
+  await cluster.produce('payments', ['pending']);
+
+  bucket.intercept = undefined;
+  await eventually(() => endOf(bucket, 'payments')).toBe(2);
+  expect(await endOf(bucket, 'orders')).toBe(1);
+  expect(cluster.node().backup?.recoveryPointAgeMs()).toBeGreaterThan(0);
+
+  mayServe.mockRestore();
+  await cluster.backedUp();
+  expect(await endOf(bucket, 'orders')).toBe(2);
 });
 
 test('share group state is pruned only after the bucket has the new snapshots', async () => {

@@ -1,7 +1,6 @@
 /** Connects a node's broker and controller to its continuous backup. */
 import type { Broker } from '@tidelog/broker';
 import type { Controller } from '@tidelog/controller';
-import { ErrorCode } from '@tidelog/protocol';
 import { NodeBackup, type BackupController, type TailSource } from '@tidelog/remote';
 import type { NodeOptions, NodeParts } from '../node-parts.ts';
 
@@ -34,9 +33,10 @@ export function backUpBroker({ backup, config, onStop }: NodeParts, { replicas }
     image: () => replicas.image,
     leaderOf: ({ topicId, partition }) => {
       const replica = replicas.getById(topicId, partition);
-      if (replica?.checkEpoch(-1, { leaderOnly: true }) !== ErrorCode.NONE) return undefined;
+      if (replica?.log === undefined || replica.core.leader === undefined) return undefined;
       const { log, leaderEpoch, core } = replica;
-      return log && core.leader && { log, leaderEpoch, epochStartOffset: core.leader.epochStartOffset };
+      const { epochStartOffset } = replica.core.leader;
+      return { log, leaderEpoch, epochStartOffset, isSuspended: !core.mayServe({ leaderOnly: true }) };
     },
   };
   onStop(backup.addBroker(source));
