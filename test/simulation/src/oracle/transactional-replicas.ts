@@ -94,7 +94,7 @@ async function servedBy(cluster: SimCluster, { node, replica }: Held, localStart
     }
     // Do not compare the aborted transactions of a compacted log, because compaction removes a transaction from the
     // index when it removes the transaction's last record.
-    // A replica that has lost a producer snapshot does not know where a transaction began before its first local record.
+    // A replica that has lost a producer snapshot does not know the transactions that began before its local log.
     const known = aborted.filter(({ firstOffset }) => firstOffset >= localStart);
     const ranges = isCompactedTopic(replica.topic) ? '' : `, aborted ${JSON.stringify(known)}`;
     for (const record of records) {
