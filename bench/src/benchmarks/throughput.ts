@@ -37,6 +37,7 @@ interface Bench {
   readonly load: ChildProgram;
   readonly baseline: ChildProgram;
   readonly baselinePort: number;
+  readonly baselineFile: string;
   topics: number;
 }
 
@@ -55,14 +56,22 @@ export const fetchThroughput: Benchmark = {
 async function withBench(measure: (bench: Bench) => Promise<BenchmarkResult[]>): Promise<BenchmarkResult[]> {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-bench-limit-'));
   await using broker = await prepareBroker(tidelog, { 'log.segment.delete.delay.ms': 1000 });
-  using baseline = new ChildProgram('baseline-server.ts', [join(directory, 'limit')]);
+  using baseline = new ChildProgram('baseline-server.ts');
   using load = new ChildProgram('load.ts');
   const { port: baselinePort } = await baseline.next<{ port: number }>();
   broker.spawn();
   const connection = connectTo(broker.port);
   try {
     await firstAcknowledgedRecord(connection, 'warm');
-    return await measure({ broker, connection, baseline, baselinePort, load, topics: 0 });
+    return await measure({
+      broker,
+      connection,
+      baseline,
+      baselinePort,
+      baselineFile: join(directory, 'limit'),
+      load,
+      topics: 0,
+    });
   } finally {
     connection.close();
     rmSync(directory, { recursive: true, force: true });
@@ -86,6 +95,8 @@ async function measureShapes(
       ours.push(broker);
       theirs.push(baseline);
     }
+    const { batchBytes } = produceRequest('limit', shape);
+    const perRequest = ({ cpuPerGibibyte }: Sample): number => (cpuPerGibibyte * 1000 * batchBytes) / 2 ** 30;
     const goal: Goal = { kind: 'atLeast', value: 0.6, of: 'ratio' };
     results.push(
       resultOf({
@@ -103,6 +114,13 @@ async function measureShapes(
         values: ours.map(({ cpuPerGibibyte }) => cpuPerGibibyte),
         against: { name: 'bare server', values: theirs.map(({ cpuPerGibibyte }) => cpuPerGibibyte) },
       }),
+      resultOf({
+        part: kind,
+        name: `${shape.name}: server CPU`,
+        unit: 'µs/request',
+        values: ours.map(perRequest),
+        against: { name: 'bare server', values: theirs.map(perRequest) },
+      }),
     );
   }
   return results;
@@ -112,8 +130,12 @@ type BenchShape = (typeof shapes)[number];
 
 async function onBaseline(bench: Bench, shape: BenchShape, kind: LoadJob['kind']): Promise<Sample> {
   const { frame, batchAt, batchBytes } = produceRequest('limit', shape);
+  const path = bench.baselineFile;
+  // Delete the previous file before the measurement, just as the broker deletes its logs outside of it.
+  rmSync(path, { force: true });
   const produceJob = {
     kind: 'produce',
+    path,
     batchAt: batchAt + 4,
     batchBytes,
     frameBytes: frame.length,
@@ -126,7 +148,7 @@ async function onBaseline(bench: Bench, shape: BenchShape, kind: LoadJob['kind']
   });
   if (kind === 'produce') return run;
   const frameBytes = fetchRequest('limit', { offset: 0, maxBytes: batchBytes }).length;
-  const fetch: BaselineJob = { kind: 'fetch', batchAt: 0, batchBytes, frameBytes };
+  const fetch: BaselineJob = { kind: 'fetch', path, batchAt: 0, batchBytes, frameBytes };
   await bench.baseline.run(fetch);
   return await sample(bench, {
     shape,

@@ -1,32 +1,33 @@
 /**
- * A minimal server that the produce and fetch benchmarks use as their baseline. It does only the work that no Node.js
- * broker could avoid. For produce, it receives the requests, verifies the CRC-32C of each batch, writes the batches to
- * a file with one writev per received chunk, and acknowledges them. For fetch, it reads the requested number of bytes
- * from that file and sends them.
+ * The limit program of the produce and fetch benchmarks: a server that does only the work that no Node.js broker could
+ * avoid. For produce, it receives the requests, verifies the CRC-32C of each batch, writes the batches to a file and
+ * acknowledges them. For fetch, it sends the requested number of bytes from that file.
  *
- * It runs as a child process, takes the file path as its argument, and reports its port to the parent. It does not
- * parse requests. Instead, the parent sends a `BaselineJob` message that describes the layout of the requests on
- * subsequent connections.
+ * It runs as a child process and reports its port to the parent. It does not parse requests. Instead, the parent sends
+ * a `BaselineJob` message that describes the requests on subsequent connections.
  */
-import { closeSync, openSync, readSync, rmSync, writevSync } from 'node:fs';
-import { createServer, type Socket } from 'node:net';
+import { closeSync, openSync, readSync, writevSync } from 'node:fs';
+import { createServer, Socket, type OnReadOpts, type SocketConstructorOpts } from 'node:net';
 import { crc32c } from '@tidelog/core';
 
 export interface BaselineJob {
   readonly kind: 'produce' | 'fetch';
+  /** The file that a produce job creates and a fetch job reads. */
+  readonly path: string;
   /** Offset of the batch within a request frame. */
   readonly batchAt: number;
   readonly batchBytes: number;
   readonly frameBytes: number;
 }
 
-const [, , path = ''] = process.argv;
 const produceResponse = Buffer.concat([Buffer.from([0, 0, 0, 60]), Buffer.alloc(60)]);
 const responses = Buffer.concat(Array.from({ length: 4096 }, () => produceResponse));
 /** A batch's CRC is stored at byte 17 and covers everything after it. */
 const crcAt = 17;
+/** The size of a read. It is large enough to amortize the system calls and small enough to stay in the CPU's cache. */
+const readBytes = 512 << 10;
 
-let job: BaselineJob = { kind: 'produce', batchAt: 0, batchBytes: 0, frameBytes: 0 };
+let job: BaselineJob;
 
 process.on('message', (next: BaselineJob) => {
   job = next;
@@ -34,67 +35,43 @@ process.on('message', (next: BaselineJob) => {
 });
 process.on('disconnect', () => process.exit(0));
 
-const onConnection = (socket: Socket): void => {
-  socket.on('error', () => undefined);
-  if (job.kind === 'produce') receive(socket, job);
-  else serve(socket, job);
-};
-const server = createServer({ noDelay: true }, onConnection);
+const server = createServer({ noDelay: true, pauseOnConnect: true }, (accepted) => {
+  const socket = job.kind === 'produce' ? receive(accepted, job) : serve(accepted, job);
+  socket.on('error', () => undefined).resume();
+});
 server.listen(0, '127.0.0.1', () => process.send?.(server.address()));
 
-function receive(socket: Socket, { batchAt, batchBytes, frameBytes }: BaselineJob): void {
-  // Use a new file for each job, because the broker also gets new logs. Overwriting pages that are already cached would
-  // give the baseline an unfair advantage.
-  rmSync(path, { force: true });
+/** Reads into one reused buffer that holds a whole number of frames, so that no batch is ever split or copied. */
+function receive(accepted: Socket, { path, batchAt, batchBytes, frameBytes }: BaselineJob): Socket {
   const fd = openSync(path, 'wx');
-  let position = 0;
-  let at = 0;
-  let crc = 0;
-  let expected = 0;
-  const header = Buffer.alloc(4);
-  /** Adds the batch bytes of a chunk to `pieces` and verifies their CRC. Returns the number of completed batches. */
-  const take = (chunk: Buffer, pieces: Buffer[]): number => {
-    let acknowledged = 0;
-    for (let i = 0; i < chunk.length;) {
-      const inBatch = at - batchAt;
-      if (inBatch < 0) {
-        const skip = Math.min(-inBatch, chunk.length - i);
-        at += skip;
-        i += skip;
-        continue;
-      }
-      const end = Math.min(chunk.length, i + batchBytes - inBatch);
-      pieces.push(chunk.subarray(i, end));
-      const headerEnd = Math.min(end, i + Math.max(0, crcAt + 4 - inBatch));
-      for (; i < headerEnd; i++, at++) if (at - batchAt >= crcAt) header[at - batchAt - crcAt] = chunk[i] as number;
-      if (at - batchAt === crcAt + 4) {
-        expected = header.readUInt32BE(0);
-        crc = 0;
-      }
-      if (i < end) crc = crc32c(chunk.subarray(i, end), crc);
-      at += end - i;
-      i = end;
-      if (at - batchAt < batchBytes) continue;
-      if (crc !== expected) throw new Error(`batch has CRC ${crc}, expected ${expected}`);
-      acknowledged++;
-      // The rest of the frame (empty tagged fields) is skipped together with the next frame's header.
-      at -= frameBytes;
+  const frames = Buffer.allocUnsafeSlow(Math.ceil(readBytes / frameBytes) * frameBytes);
+  let received = 0;
+  let processed = 0;
+  const callback = (length: number): boolean => {
+    received += length;
+    const batches: Buffer[] = [];
+    for (; processed + frameBytes <= received; processed += frameBytes) {
+      const batch = frames.subarray(processed + batchAt, processed + batchAt + batchBytes);
+      if (crc32c(batch.subarray(crcAt + 4)) !== batch.readUInt32BE(crcAt)) throw new Error('a batch has a wrong CRC');
+      batches.push(batch);
     }
-    return acknowledged;
+    if (batches.length === 0) return true;
+    writevSync(fd, batches);
+    socket.write(responses.subarray(0, batches.length * produceResponse.length));
+    if (processed === received) processed = received = 0;
+    return true;
   };
-  socket.on('data', (chunk: Buffer) => {
-    const pieces: Buffer[] = [];
-    const acknowledged = take(chunk, pieces);
-    if (pieces.length > 0) {
-      writevSync(fd, pieces, position);
-      for (const piece of pieces) position += piece.length;
-    }
-    if (acknowledged > 0) socket.write(responses.subarray(0, acknowledged * produceResponse.length));
-  });
-  socket.on('close', () => closeSync(fd));
+  const socket = readingInPlace(accepted, { buffer: () => frames.subarray(received), callback });
+  return socket.on('close', () => closeSync(fd));
 }
 
-function serve(socket: Socket, { batchBytes, frameBytes }: BaselineJob): void {
+/** Node.js has no `onread` option for accepted connections, so this function moves the handle to a new socket. */
+function readingInPlace(accepted: Socket, onread: OnReadOpts): Socket {
+  const handle: unknown = Reflect.get(accepted, '_handle');
+  return new Socket({ handle, onread } as SocketConstructorOpts);
+}
+
+function serve(socket: Socket, { path, batchBytes, frameBytes }: BaselineJob): Socket {
   const fd = openSync(path, 'r');
   const size = batchBytes + 64;
   let position = 0;
@@ -109,5 +86,5 @@ function serve(socket: Socket, { batchBytes, frameBytes }: BaselineJob): void {
       socket.write(response);
     }
   });
-  socket.on('close', () => closeSync(fd));
+  return socket.on('close', () => closeSync(fd));
 }

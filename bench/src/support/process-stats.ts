@@ -1,7 +1,11 @@
-/** Reads process statistics from Linux's /proc: memory, CPU time, run queue wait time and open files. */
+/** Reads the statistics of another process on Linux: memory, CPU time, run queue wait time and open files. */
+import { dlopen } from 'node:ffi';
 import { readdirSync, readFileSync } from 'node:fs';
 
-const ticksPerSecond = 100;
+const libc = dlopen(null, {
+  clock_getcpuclockid: { arguments: ['i32', 'pointer'], return: 'i32' },
+  clock_gettime: { arguments: ['i32', 'pointer'], return: 'i32' },
+}).functions;
 
 /** Returns the resident memory in bytes. */
 export function residentBytes(pid: number): number {
@@ -10,12 +14,16 @@ export function residentBytes(pid: number): number {
   return Number(match[1]) * 1024;
 }
 
-/** Returns the user and system CPU time of all threads, in seconds. */
+/**
+ * Returns the user and system CPU time of all threads, including those that have exited, in seconds. It reads the
+ * process's CPU clock, because /proc counts in steps of 10 ms, which is a tenth of the shortest measurements.
+ */
 export function cpuSeconds(pid: number): number {
-  const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
-  // The command name in parentheses may contain spaces, so split after it. utime and stime are fields 14 and 15.
-  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond;
+  const clockId = new Int32Array(1);
+  const time = new BigInt64Array(2);
+  if (libc.clock_getcpuclockid(pid, clockId) !== 0 || libc.clock_gettime(clockId[0] ?? 0, time) !== 0)
+    throw new Error(`cannot read the CPU clock of process ${pid}`);
+  return Number(time[0]) + Number(time[1]) / 1e9;
 }
 
 /**
