@@ -8,6 +8,7 @@
  */
 import * as fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { nodeSendfile } from './node-sendfile.ts';
 import {
   DiskError,
   type Disk,
@@ -230,6 +231,15 @@ class NodeFile implements DiskFile {
       done += n;
     }
     return done === length ? buffer : buffer.subarray(0, done);
+  }
+
+  isCached(position: number, length: number): boolean {
+    return nodeSendfile()?.isCached(this.#fd, position, length) ?? false;
+  }
+
+  sendTo(socketDescriptor: number, position: number, length: number): number {
+    if (!this.isCached(position, length)) return 0;
+    return nodeSendfile()?.send(socketDescriptor, this.#fd, position, length) ?? 0;
   }
 
   truncate(size: number): void {

@@ -19,6 +19,8 @@ import net, {
 import type { TLSSocket } from 'node:tls';
 import { realTime, type RealTimer } from './node-real-time.ts';
 import { assert } from './assert.ts';
+import { isInMemory, type SocketPiece } from './file-region.ts';
+import { RegionWriter } from './node-region-writer.ts';
 import { nodeTls, TlsAcceptor, writeLargeBuffersSeparately, type Handshake } from './node-tls.ts';
 import type {
   ConnectOptions,
@@ -194,8 +196,13 @@ class NodeSocket implements Socket, Handshake {
   #isYielding = false;
   #limitsReads = false;
   #bytesSinceYield = 0;
+  /** Created by the first write that includes a file region. */
+  #regions: RegionWriter | undefined;
+  #isEnding = false;
   readonly #onWritten = (error: Error | null | undefined): void => {
-    if (!error && this.#stream.writableLength === 0) this.#handlers?.onDrain?.();
+    if (error) return;
+    if (this.bufferedBytes === 0) this.#handlers?.onDrain?.();
+    else this.#regions?.resume();
   };
 
   constructor(stream: Stream, onReceived: OnReceived | undefined) {
@@ -207,7 +214,11 @@ class NodeSocket implements Socket, Handshake {
   }
 
   get bufferedBytes(): number {
-    return this.#stream.writableLength;
+    return this.#stream.writableLength + (this.#regions?.queuedBytes ?? 0);
+  }
+
+  get acceptsFileRegions(): boolean {
+    return !('encrypted' in this.#stream);
   }
 
   get isPaused(): boolean {
@@ -254,17 +265,18 @@ class NodeSocket implements Socket, Handshake {
     this.#handlers?.onClose(this.#error);
   }
 
-  write(pieces: readonly Uint8Array[]): void {
+  write(pieces: readonly SocketPiece[]): void {
     assert(this.#isInUse, 'cannot write to a socket before its TLS handshake has completed');
     const stream = this.#stream;
-    if (stream.destroyed || stream.writableEnded) return;
-    const gathered = pieces.length === 1 ? pieces : gather(pieces);
-    const last = gathered.at(-1);
-    if (last === undefined) return;
-    if (gathered.length > 1) stream.cork();
-    for (let i = 0; i < gathered.length - 1; i++) stream.write(gathered[i] as Uint8Array);
-    stream.write(last, this.#onWritten);
-    if (gathered.length > 1) stream.uncork();
+    if (stream.destroyed || stream.writableEnded || this.#isEnding) return;
+    if (!this.#regions?.queuedBytes && pieces.every(isInMemory)) return writeBuffers(stream, pieces, this.#onWritten);
+    assert(this.acceptsFileRegions, 'cannot write a file region to a TLS connection');
+    this.#regions ??= new RegionWriter({
+      stream,
+      write: (buffers) => writeBuffers(stream, buffers, this.#onWritten),
+      onEmpty: () => (this.#isEnding ? this.end() : this.#onWritten(undefined)),
+    });
+    this.#regions.push(pieces);
   }
 
   pause(): void {
@@ -278,7 +290,8 @@ class NodeSocket implements Socket, Handshake {
   }
 
   end(): void {
-    this.#stream.destroySoon();
+    this.#isEnding = true;
+    if (!this.#regions?.queuedBytes) this.#stream.destroySoon();
   }
 
   destroy(reason?: Error): void {
@@ -301,6 +314,16 @@ class NodeSocket implements Socket, Handshake {
   #onError(error: Error): void {
     this.#error ??= error;
   }
+}
+
+function writeBuffers(stream: Stream, buffers: readonly Uint8Array[], onWritten: (error?: Error | null) => void): void {
+  const gathered = buffers.length === 1 ? buffers : gather(buffers);
+  const last = gathered.at(-1);
+  if (last === undefined) return;
+  if (gathered.length > 1) stream.cork();
+  for (let i = 0; i < gathered.length - 1; i++) stream.write(gathered[i] as Uint8Array);
+  stream.write(last, onWritten);
+  if (gathered.length > 1) stream.uncork();
 }
 
 /** Coalesces each run of small buffers into one buffer. Large buffers are not copied. */
