@@ -86,24 +86,12 @@ importers:
       '@tidelog/config':
         specifier: workspace:*
         version: link:../packages/config
-      '@tidelog/coordinator':
-        specifier: workspace:*
-        version: link:../packages/coordinator
       '@tidelog/core':
         specifier: workspace:*
         version: link:../packages/core
       '@tidelog/harness':
         specifier: workspace:*
         version: link:../test/harness
-      '@tidelog/kafkajs':
-        specifier: workspace:*
-        version: link:../packages/kafkajs
-      '@tidelog/log':
-        specifier: workspace:*
-        version: link:../packages/log
-      '@tidelog/metadata':
-        specifier: workspace:*
-        version: link:../packages/metadata
       '@tidelog/net':
         specifier: workspace:*
         version: link:../packages/net
@@ -113,12 +101,6 @@ importers:
       '@tidelog/remote':
         specifier: workspace:*
         version: link:../packages/remote
-      '@tidelog/security':
-        specifier: workspace:*
-        version: link:../packages/security
-      '@tidelog/server':
-        specifier: workspace:*
-        version: link:../packages/server
       '@tidelog/testing':
         specifier: workspace:*
         version: link:../packages/testing
@@ -134,9 +116,6 @@ importers:
       kafkajs:
         specifier: 2.2.4
         version: 2.2.4
-      playwright-core:
-        specifier: 1.66.0
-        version: 1.66.0
 
   examples:
     dependencies:

@@ -3,7 +3,12 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 
-const pages = globSync(['*.md', 'docs/**/*.md', 'packages/*/README.md', 'examples/{,*/}README.md']).toSorted();
+const pages = globSync([
+  '*.md',
+  'docs/**/*.md',
+  'packages/*/README.md',
+  '{bench,examples,examples/*}/README.md',
+]).toSorted();
 
 /** Returns a page without its fenced code blocks. */
 function proseOf(page: string): string {

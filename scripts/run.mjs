@@ -24,7 +24,7 @@ const tasks = {
   test: ['scripts/test.ts'],
   check: ['scripts/test.ts', '--fast'],
   build: ['scripts/build.ts'],
-  generate: ['scripts/metadata-codec/main.ts'],
+  generate: ['scripts/generate.ts'],
   release: ['scripts/release.ts'],
   'install-packages': ['scripts/install-packages.ts'],
   site: ['scripts/site/main.ts'],

@@ -1,27 +1,23 @@
 /**
- * Measures a producer's throughput while an attacker sends one small but expensive request per second. For comparison,
- * alternate runs replace that request with a harmless one of the same size.
+ * Measures a producer's throughput while an attacker sends one small but expensive request per second. In the baseline,
+ * the same connection sends a harmless request.
  */
 import { connect, type Socket } from 'node:net';
-import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
-import type { LoadJob, LoadResult } from '../programs/load.ts';
-import { attacks, harmless, idempotentProducers, type Attack } from '../support/attacks.ts';
+import { attacks, harmless, idempotentProducers } from '../support/attacks.ts';
 import type { Benchmark } from '../support/benchmark.ts';
-import { prepareBroker, tidelog } from '../support/broker-process.ts';
-import { ChildProgram } from '../support/child-program.ts';
-import { resultOf, type BenchmarkResult } from '../support/result.ts';
-import { fastDeletion } from '../support/time-slices.ts';
+import { tidelog } from '../support/broker-process.ts';
+import { createTopic, startBroker } from '../support/live-broker.ts';
+import { LoadGenerator } from '../support/load-generator.ts';
+import { alternate } from '../support/rounds.ts';
+import { rateAndCpu, type Work } from '../support/work.ts';
 
 const shape = { recordBytes: 1024, requestBytes: 16 << 10, acks: -1 };
-/**
- * The producer's workload. It takes several seconds, so that each measurement overlaps several of the attacker's
- * requests.
- */
-const job = { shape, kind: 'produce', requests: 48_000, inFlight: 16 } as const satisfies Partial<LoadJob>;
+/** A run takes several seconds, so that it overlaps several of the attacker's requests. */
+const requests = 48_000;
 const everyMs = 1000;
 /** Use aggressive retention, so that the produced data is deleted before the kernel writes it to disk. */
 const settings = {
-  ...fastDeletion,
+  'log.segment.delete.delay.ms': 50,
   'log.segment.bytes': 1 << 28,
   'log.retention.bytes': 1 << 28,
   'log.retention.check.interval.ms': 1000,
@@ -31,55 +27,21 @@ const attackedTopic = 'attacked';
 export const attackResilience: Benchmark = {
   name: 'attacks',
   description: 'producer throughput while an attacker sends small but expensive requests',
-  async run({ rounds, note }) {
-    await using broker = await prepareBroker(tidelog, settings);
-    using producer = new ChildProgram('load.ts');
-    broker.spawn();
-    const connection = connectTo(broker.port);
-    await firstAcknowledgedRecord(connection, 'warm');
-    await createTopics(connection, [
-      { name: attackedTopic, partitions: 1000 },
-      { name: 'steady', partitions: 1 },
-    ]);
-    connection.close();
-    const { port } = broker;
-    const throughput = async (frame: Buffer): Promise<number> => {
-      using _ = new RepeatingSender(port, frame);
-      const { records, seconds } = await producer.run<LoadResult>({ ...job, port, topic: 'steady' });
-      return records / seconds;
+  async run({ rounds, scaled }) {
+    await using broker = await startBroker(tidelog, settings);
+    using load = new LoadGenerator();
+    await createTopic(broker.connection, attackedTopic, 1000);
+    await createTopic(broker.connection, 'steady');
+    const produceBeside = async (frame: Buffer): Promise<Work> => {
+      using _ = new RepeatingSender(broker.port, frame);
+      return await load.produce(broker, { topic: 'steady', shape, requests: scaled(requests), inFlight: 16 });
     };
-    await throughput(idempotentProducers(attackedTopic, 5000));
-    const results: BenchmarkResult[] = [];
-    for (const attack of attacks) {
-      note(attack.name);
-      results.push(await measureAttack(attack, rounds, throughput));
-    }
-    return results;
+    await produceBeside(idempotentProducers(attackedTopic, 5000));
+    const cases = [harmless, ...attacks].map(({ name, frame }) => ({ name, frame: frame(attackedTopic) }));
+    const [undisturbed, ...attacked] = await alternate(cases, { rounds }, ({ frame }) => produceBeside(frame));
+    return attacked.flatMap((series) => rateAndCpu([series, undisturbed], { name: series.name, counts: 'bytes' }));
   },
 };
-
-async function measureAttack({ name, frame }: Attack, rounds: number, throughput: (frame: Buffer) => Promise<number>) {
-  const attack = frame(attackedTopic);
-  const harmlessFrame = harmless('warm', attack.length);
-  const values: number[] = [];
-  const undisturbed: number[] = [];
-  const phases = [
-    { frame: harmlessFrame, throughputs: undisturbed },
-    { frame: attack, throughputs: values },
-  ];
-  for (let round = 0; round < rounds; round++) {
-    for (const { frame, throughputs } of phases) throughputs.push(await throughput(frame));
-    phases.reverse();
-  }
-  return resultOf({
-    part: 'attacks',
-    name: `attack: ${name}`,
-    unit: 'records/s',
-    values,
-    against: { name: 'harmless', values: undisturbed },
-    goals: [{ kind: 'atLeast', value: 0.9, of: 'ratio' }],
-  });
-}
 
 /** Sends a request frame immediately and then every second until disposed. Discards the responses. */
 class RepeatingSender implements Disposable {

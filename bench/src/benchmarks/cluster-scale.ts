@@ -1,112 +1,59 @@
 /**
- * Measures a cluster with 10,000 partitions and replication factor 3, once as one topic and once as 1,000 topics. It
- * reports:
- *
- * - the time to create the topics, and the event loop delay and controller elections during that time;
- * - the resource usage of the idle cluster;
- * - the failover time after the active controller is killed. That node also leads a third of the partitions.
+ * Measures a cluster with 1,000 topics of 10 partitions and replication factor 3: the creation of the topics, the
+ * resource usage when idle, a metrics scrape, and the failover after the active controller is killed. That node also
+ * leads a third of the partitions. The benchmark runs once, regardless of `--rounds`.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CreateTopics, ErrorCode, errorName, ListOffsets, Metadata } from '@tidelog/protocol';
 import type { Benchmark } from '../support/benchmark.ts';
 import { tidelog } from '../support/broker-process.ts';
 import { brokersSeen, LiveCluster, type LiveNode } from '../support/live-cluster.ts';
-import { cpuSeconds, openFiles, residentBytes, waitedMs } from '../support/process-stats.ts';
-import { resultOf, type BenchmarkResult, type Goal } from '../support/result.ts';
+import { atMost, type Measurement } from '../support/measurement.ts';
+import { openFiles, residentBytes } from '../support/process-stats.ts';
+import { fetchMetrics, scrape } from '../support/scrape.ts';
+import { startWork } from '../support/work.ts';
 
-const partitions = 10_000;
-const shapes = [
-  { name: '1 x 10,000', topics: 1 },
-  { name: '1,000 x 10', topics: 1000 },
-] as const;
-const idleSeconds = 20;
+const partitionsPerTopic = 10;
+const idleSeconds = 10;
 /** The default limit on open log files, plus an allowance for a node's other file descriptors. */
 const openFilesAtMost = 4096 + 200;
 
 export const clusterScale: Benchmark = {
   name: 'cluster-scale',
-  description: '10,000 partitions with three replicas: creation time, idle cost and controller failover',
-  async run({ rounds }) {
-    const results: BenchmarkResult[] = [];
-    for (const shape of shapes) {
-      const samples: Sample[] = [];
-      for (let round = 0; round < Math.max(1, Math.ceil(rounds / 3)); round++)
-        samples.push(await measure(shape.topics));
-      results.push(...resultsOf(shape.name, samples));
-    }
-    return results;
+  description: '10,000 partitions with three replicas: creation, idle cost, a metrics scrape and failover',
+  async run({ scaled }) {
+    await using cluster = await LiveCluster.start(tidelog);
+    const names = Array.from({ length: scaled(1000) }, (_, i) => `scale-${i}`);
+    await maxEventLoopDelay(cluster);
+    const before = await cluster.quorum();
+    const createSeconds = await create(cluster, names);
+    await sleep(2000);
+    const createDelayMs = await maxEventLoopDelay(cluster);
+    const elections = (await cluster.quorum()).leaderEpoch - before.leaderEpoch;
+    const idle = await idleUsage(cluster);
+    const scraping = await scrapeCost(cluster.first);
+    await maxEventLoopDelay(cluster);
+    const { failoverMs, servedMs } = await killController(cluster, names);
+    await sleep(1000);
+    return [
+      { name: 'Creation: time until all leaders serve', unit: 's', values: [createSeconds], goal: atMost(30) },
+      { name: 'Creation: controller changes', unit: 'elections', values: [elections], goal: atMost(0) },
+      { name: 'Creation: longest event loop delay', unit: 'ms', values: [createDelayMs], goal: atMost(40) },
+      ...idle,
+      scraping,
+      { name: 'Controller killed: time until it is fenced', unit: 'ms', values: [failoverMs], goal: atMost(3000) },
+      { name: 'Controller killed: time until all leaders serve', unit: 'ms', values: [servedMs], goal: atMost(3000) },
+      { name: 'Controller killed: longest event loop delay', unit: 'ms', values: [await maxEventLoopDelay(cluster)] },
+    ];
   },
 };
-
-interface Sample {
-  readonly createSeconds: number;
-  readonly elections: number;
-  readonly createDelayMs: number;
-  readonly createWaitPercent: number;
-  readonly idleCpuPercent: number;
-  readonly openFiles: number;
-  readonly residentMebibytes: number;
-  readonly failoverMs: number;
-  readonly servedMs: number;
-  readonly failoverDelayMs: number;
-}
-
-async function measure(topicCount: number): Promise<Sample> {
-  await using cluster = await LiveCluster.start(tidelog);
-  const names = Array.from({ length: topicCount }, (_, i) => `scale-${String(i).padStart(4, '0')}`);
-  await maxEventLoopDelay(cluster);
-  const before = await cluster.quorum();
-  const waitedBefore = cluster.running.map(({ id }) => waitedMs(cluster.pid(id)));
-  const createSeconds = await create(cluster, names);
-  const waited = cluster.running.map(({ id }, i) => waitedMs(cluster.pid(id)) - (waitedBefore[i] ?? 0));
-  await sleep(2000);
-  const createDelayMs = await maxEventLoopDelay(cluster);
-  const after = await cluster.quorum();
-  const idle = await idleUsage(cluster);
-  await maxEventLoopDelay(cluster);
-  const failover = await killController(cluster, names);
-  await sleep(1000);
-  return {
-    createSeconds,
-    elections: after.leaderEpoch - before.leaderEpoch,
-    createDelayMs,
-    createWaitPercent: Math.max(...waited) / createSeconds / 10,
-    ...idle,
-    ...failover,
-    failoverDelayMs: await maxEventLoopDelay(cluster),
-  };
-}
-
-function resultsOf(name: string, samples: readonly Sample[]): BenchmarkResult[] {
-  const atMost = (value: number): readonly Goal[] => [{ kind: 'atMost', value, of: 'figure' }];
-  const toResult = (
-    what: string,
-    unit: string,
-    of: (sample: Sample) => number,
-    goals: readonly Goal[] = [],
-  ): BenchmarkResult =>
-    resultOf({ part: 'cluster-scale', name: `${name}: ${what}`, unit, values: samples.map(of), goals });
-  return [
-    toResult('creation until all leaders serve', 's', (one) => one.createSeconds, atMost(30)),
-    toResult('controller elections during creation', '', (one) => one.elections, atMost(0)),
-    toResult('max event loop delay during creation', 'ms', (one) => one.createDelayMs, atMost(40)),
-    toResult('time waiting for a CPU during creation', '%', (one) => one.createWaitPercent),
-    toResult('controller killed: until it is fenced', 'ms', (one) => one.failoverMs, atMost(3000)),
-    toResult('controller killed: until all leaders serve', 'ms', (one) => one.servedMs, atMost(3000)),
-    toResult('max event loop delay during failover', 'ms', (one) => one.failoverDelayMs),
-    toResult('idle CPU per broker', '%', (one) => one.idleCpuPercent, atMost(5)),
-    toResult('open files per broker', '', (one) => one.openFiles, atMost(openFilesAtMost)),
-    toResult('resident memory per broker', 'MiB', (one) => one.residentMebibytes),
-  ];
-}
 
 /** Creates the topics and returns the seconds until every partition is served by its leader. */
 async function create(cluster: LiveCluster, names: readonly string[]): Promise<number> {
   const started = performance.now();
-  const each = partitions / names.length;
   const topics = names.map((name) => ({
     name,
-    numPartitions: each,
+    numPartitions: partitionsPerTopic,
     replicationFactor: 3,
     assignments: [],
     configs: [],
@@ -137,7 +84,7 @@ async function leaderships(at: LiveNode, names: readonly string[]): Promise<Led 
       count++;
     }
   }
-  return count === partitions ? led : undefined;
+  return count === names.length * partitionsPerTopic ? led : undefined;
 }
 
 type Led = Map<number, Map<string, number[]>>;
@@ -188,17 +135,28 @@ async function killController(
   return { failoverMs, servedMs: performance.now() - started };
 }
 
-async function idleUsage(cluster: LiveCluster) {
+/** Returns the usage of the broker that uses the most of each resource. */
+async function idleUsage({ pids }: LiveCluster): Promise<Measurement[]> {
   await sleep(5000);
-  const pids = cluster.running.map(({ id }) => cluster.pid(id));
-  const before = pids.map(cpuSeconds);
+  const started = pids.map((pid) => startWork([pid]));
   await sleep(idleSeconds * 1000);
-  const used = pids.map((pid, i) => cpuSeconds(pid) - (before[i] ?? 0));
-  return {
-    idleCpuPercent: (Math.max(...used) / idleSeconds) * 100,
-    openFiles: Math.max(...pids.map(openFiles)),
-    residentMebibytes: Math.max(...pids.map(residentBytes)) / (1 << 20),
-  };
+  const cpuPercent = (100 * Math.max(...started.map((endWork) => endWork(0).cpuSeconds))) / idleSeconds;
+  const files = Math.max(...pids.map(openFiles));
+  return [
+    { name: 'Idle: CPU per broker', unit: '%', values: [cpuPercent], goal: atMost(5) },
+    { name: 'Idle: open files per broker', unit: 'files', values: [files], goal: atMost(openFilesAtMost) },
+    { name: 'Idle: memory per broker', unit: 'MiB', values: [Math.max(...pids.map(residentBytes)) / (1 << 20)] },
+  ];
+}
+
+async function scrapeCost({ pid, httpPort }: LiveNode): Promise<Measurement> {
+  const values: number[] = [];
+  while (values.length < 5) {
+    const endWork = startWork([pid]);
+    await fetchMetrics(httpPort);
+    values.push(1000 * endWork(1).cpuSeconds);
+  }
+  return { name: 'Metrics scrape: broker CPU', unit: 'ms', values, goal: atMost(100) };
 }
 
 /**
@@ -206,9 +164,8 @@ async function idleUsage(cluster: LiveCluster) {
  * 10 ms period of the sampling timer.
  */
 async function maxEventLoopDelay(cluster: LiveCluster): Promise<number> {
-  const texts = await Promise.all(
-    cluster.running.map(async ({ httpPort }) => await (await fetch(`http://127.0.0.1:${httpPort}/metrics`)).text()),
+  const delays = await Promise.all(
+    cluster.running.map(({ httpPort }) => scrape(httpPort, 'nodejs_eventloop_lag_max_seconds')),
   );
-  const delays = texts.map((text) => Number(/^nodejs_eventloop_lag_max_seconds (\S+)$/m.exec(text)?.[1] ?? Number.NaN));
   return Math.max(...delays) * 1000;
 }

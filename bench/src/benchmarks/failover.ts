@@ -8,10 +8,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka, KafkaError } from '@tidelog/client';
 import type { ProcessCluster } from '@tidelog/harness';
 import type { Benchmark, BenchmarkContext } from '../support/benchmark.ts';
-import { prepareCluster, type Product } from '../support/broker-process.ts';
+import { prepareCluster, productLabels, products, type Product } from '../support/broker-process.ts';
+import { atMost, compare, type Series } from '../support/measurement.ts';
 import { waitedMs } from '../support/process-stats.ts';
-import { products, ProductSamples } from '../support/products.ts';
-import { atMost, resultOf, type BenchmarkResult } from '../support/result.ts';
+import { mapSamples } from '../support/rounds.ts';
 import { clientOf, SteadyProducer } from '../support/steady-producer.ts';
 
 /** Number of failures of each kind per round. */
@@ -36,33 +36,23 @@ export const failover: Benchmark = {
   name: 'failover',
   description: 'how long an acks=all producer stalls when one of three nodes is stopped or killed',
   async run(context) {
-    const measured = new ProductSamples<Sample>();
-    for (const product of products(context, 'failover')) {
+    const measured: Series<Sample>[] = [];
+    for (const product of products(context)) {
+      const samples: Sample[] = [];
+      measured.push({ name: productLabels[product.name], samples });
       await using cluster = await prepareCluster(product);
       for (const node of cluster.nodes) node.spawn();
-      await using scenarios = new FailoverScenarios(cluster, context, (sample) => measured.add(product.name, sample));
+      await using scenarios = new FailoverScenarios(cluster, context, (sample) => samples.push(sample));
       await scenarios.failLeader('SIGTERM');
       await scenarios.failLeader('SIGKILL');
       await scenarios.failController();
     }
-    return gaps.map(({ name, maxMs }) => resultOfGap(measured, name, maxMs));
+    return gaps.map(({ name, maxMs }) => {
+      const compared = mapSamples(measured, (samples) => samples.filter(({ gap }) => gap === name));
+      return compare(compared, ({ ms }) => ms, { name, unit: 'ms', goal: atMost(maxMs), quantile: 0.99 });
+    });
   },
 };
-
-function resultOfGap(measured: ProductSamples<Sample>, gap: Gap, maxMs: number): BenchmarkResult {
-  const of = (samples: readonly Sample[] | undefined): readonly number[] | undefined =>
-    samples?.filter((sample) => sample.gap === gap).map(({ ms }) => ms);
-  const theirs = of(measured.samples.get('kafka'));
-  return resultOf({
-    part: 'failover',
-    name: gap,
-    unit: 'ms',
-    values: of(measured.samples.get('tidelog')) ?? [],
-    against: theirs && { name: 'Apache Kafka', values: theirs },
-    goals: atMost(maxMs),
-    quantile: 0.99,
-  });
-}
 
 class FailoverScenarios implements AsyncDisposable {
   readonly #cluster: ProcessCluster;

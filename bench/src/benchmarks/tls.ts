@@ -12,20 +12,19 @@
  *  - reading less than 256 KiB per connection in each event loop iteration
  *  - a larger young generation
  */
-import { must, testCa, testNode } from '@tidelog/core';
-import { connectTo, firstAcknowledgedRecord } from '@tidelog/harness';
+import { testCa, testNode } from '@tidelog/core';
 import type { Benchmark } from '../support/benchmark.ts';
-import { prepareBroker, tidelog, type Product } from '../support/broker-process.ts';
-import { ChildProgram } from '../support/child-program.ts';
-import { products } from '../support/products.ts';
-import { resultOf, type BenchmarkResult, type Goal } from '../support/result.ts';
-import { fastDeletion, runRound, type Contender, type RoundSamples, type Sample } from '../support/time-slices.ts';
-import { shapes } from './throughput.ts';
+import { products, tidelog } from '../support/broker-process.ts';
+import { createTopic, deleteTopic, newTopicName, startBroker } from '../support/live-broker.ts';
+import { LoadGenerator } from '../support/load-generator.ts';
+import { ratioAtLeast, ratioAtMost, type Compared, type Measurement } from '../support/measurement.ts';
+import { flushPageCache } from '../support/quiet-machine.ts';
+import { alternateInSlices } from '../support/rounds.ts';
+import { rateAndCpu, type Work } from '../support/work.ts';
 
 /** Escapes a PEM text as a single-line value for a `.properties` file. */
 const line = (pem: string): string => pem.trim().replaceAll('\n', String.raw`\n`);
 const settings = {
-  ...fastDeletion,
   'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT',
   'ssl.keystore.type': 'PEM',
   'ssl.keystore.key': line(testNode.key),
@@ -36,65 +35,50 @@ const settings = {
   'ssl.truststore.certificates': line(testCa),
 };
 
-/**
- * Warm up for two rounds, because Apache Kafka's JIT compiler is still active in the second round and would take CPU
- * time from the other brokers.
- */
-const roundsToWarmUp = 2;
+/** The workload of one time slice. */
+const workloads = [
+  { name: '16 KiB batches', shape: { recordBytes: 1024, requestBytes: 16 << 10 }, requests: 2000, inFlight: 64 },
+  { name: '1 MiB batches', shape: { recordBytes: 1024, requestBytes: 1 << 20 }, requests: 32, inFlight: 8 },
+];
 
 export const tls: Benchmark = {
   name: 'tls',
-  description: 'produce and fetch throughput over TLS, compared with plaintext and with Apache Kafka over TLS',
+  description: 'produce and fetch over TLS, compared with plaintext and with Apache Kafka over TLS',
   async run(context) {
-    await using brokers = new AsyncDisposableStack();
-    using load = new ChildProgram('load.ts');
-    const open = async (product: Product, usesTls: boolean): Promise<Contender> => {
-      const broker = brokers.use(await prepareBroker(product, usesTls ? settings : fastDeletion));
-      broker.spawn();
-      const connection = connectTo(broker.port, usesTls ? { tls: () => ({ ca: testCa }) } : {});
-      brokers.defer(() => connection.close());
-      await firstAcknowledgedRecord(connection, 'warm');
-      return { broker, connection, usesTls };
-    };
-    const contenders = [await open(tidelog, false)];
-    for (const product of products(context, 'TLS')) contenders.push(await open(product, true));
-    const results: BenchmarkResult[] = [];
-    for (const shape of shapes.filter(({ recordBytes }) => recordBytes === 1024)) {
-      const rounds: RoundSamples[] = [];
-      for (let round = -roundsToWarmUp; round < context.rounds; round++) {
-        const samples = await runRound(contenders, { load, shape, slices: 12, fetches: true });
-        if (round >= 0) rounds.push(samples);
-      }
-      for (const kind of ['produce', 'fetch'] as const) {
-        const samples = contenders.map(({ broker, usesTls }, i) => {
-          return [usesTls ? broker.runtime.name : 'plaintext', rounds.map((round) => must(round[kind][i]))] as const;
-        });
-        results.push(...compared(`${kind} ${shape.name}`, new Map(samples)));
-      }
+    await using stack = new AsyncDisposableStack();
+    using load = new LoadGenerator();
+    const brokers = [{ ...stack.use(await startBroker(tidelog)), name: 'plaintext', usesTls: false }];
+    for (const product of products(context)) {
+      const broker = stack.use(await startBroker(product, settings, { tls: () => ({ ca: testCa }) }));
+      brokers.push({ ...broker, usesTls: true });
     }
-    return results;
+    // Apache Kafka's JIT compiler is still active in the second round, and would take CPU time from the other brokers.
+    const rounds = { rounds: context.rounds, warmUpRounds: 2, slices: 5 };
+    const measurements: Measurement[] = [];
+    for (const { name, ...workload } of workloads) {
+      const topic = newTopicName();
+      const job = { ...workload, topic, requests: context.scaled(workload.requests), keepsConnection: true };
+      for (const { connection } of brokers) await createTopic(connection, topic);
+      const produced = await alternateInSlices(brokers, rounds, (broker) => {
+        flushPageCache();
+        return load.produce(broker, { ...job, usesTls: broker.usesTls });
+      });
+      flushPageCache();
+      const fetched = await alternateInSlices(brokers, rounds, (broker, slice) =>
+        load.run(broker, { ...job, usesTls: broker.usesTls, kind: 'fetch', firstBatch: slice * job.requests }),
+      );
+      for (const { connection } of brokers) await deleteTopic(connection, topic);
+      measurements.push(...measurementsOf(`Produce ${name}`, produced), ...measurementsOf(`Fetch ${name}`, fetched));
+    }
+    return measurements;
   },
 };
 
-function compared(name: string, samples: ReadonlyMap<string, readonly Sample[]>): BenchmarkResult[] {
-  const toResult = (
-    peer: string,
-    unit: string,
-    goal: Goal | undefined,
-    of: (sample: Sample) => number,
-  ): BenchmarkResult[] => {
-    const [own, theirs] = [samples.get('tidelog') ?? [], samples.get(peer)];
-    if (theirs === undefined) return [];
-    const against = { name: peer === 'kafka' ? 'Apache Kafka' : peer, values: theirs.map(of) };
-    const goals = goal === undefined ? [] : [goal];
-    return [resultOf({ part: 'tls', name, unit, values: own.map(of), against, goals })];
-  };
-  const pace = ({ mebibytesPerSecond }: Sample): number => mebibytesPerSecond;
-  const cpu = ({ cpuPerGibibyte }: Sample): number => cpuPerGibibyte;
+function measurementsOf(name: string, [plaintext, own, kafka]: Compared<Work>): Measurement[] {
+  const description = { name, counts: 'bytes' } as const;
+  const kafkaGoals = { rateGoal: ratioAtLeast(1), cpuGoal: ratioAtMost(1) };
   return [
-    ...toResult('plaintext', 'MiB/s', { kind: 'atLeast', value: 0.6, of: 'ratio' }, pace),
-    ...toResult('kafka', 'MiB/s', { kind: 'atLeast', value: 1, of: 'ratio' }, pace),
-    ...toResult('plaintext', 'CPU ms/GiB', undefined, cpu),
-    ...toResult('kafka', 'CPU ms/GiB', { kind: 'atMost', value: 1, of: 'ratio' }, cpu),
+    ...rateAndCpu([own, plaintext], { ...description, rateGoal: ratioAtLeast(0.6) }),
+    ...(kafka === undefined ? [] : rateAndCpu([own, kafka], { ...description, ...kafkaGoals })),
   ];
 }

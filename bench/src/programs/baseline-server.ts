@@ -6,9 +6,9 @@
  * It runs as a child process and reports its port to the parent. It does not parse requests. Instead, the parent sends
  * a `BaselineJob` message that describes the requests on subsequent connections.
  */
-import { closeSync, openSync, readSync, writevSync } from 'node:fs';
+import { closeSync, openSync, readSync, writeSync, writevSync } from 'node:fs';
 import { createServer, Socket, type OnReadOpts, type SocketConstructorOpts } from 'node:net';
-import { crc32c } from '@tidelog/core';
+import { crc32c, must, nodeSendfile } from '@tidelog/core';
 
 export interface BaselineJob {
   readonly kind: 'produce' | 'fetch';
@@ -22,10 +22,14 @@ export interface BaselineJob {
 
 const produceResponse = Buffer.concat([Buffer.from([0, 0, 0, 60]), Buffer.alloc(60)]);
 const responses = Buffer.concat(Array.from({ length: 4096 }, () => produceResponse));
+const fetchHeaderBytes = 68;
 /** A batch's CRC is stored at byte 17 and covers everything after it. */
 const crcAt = 17;
 /** The size of a read. It is large enough to amortize the system calls and small enough to stay in the CPU's cache. */
 const readBytes = 512 << 10;
+
+/** Batches of this size or more are fetched with sendfile, which is cheaper than copying them. */
+const sendfileBytes = 128 << 10;
 
 let job: BaselineJob;
 
@@ -73,18 +77,37 @@ function readingInPlace(accepted: Socket, onread: OnReadOpts): Socket {
 
 function serve(socket: Socket, { path, batchBytes, frameBytes }: BaselineJob): Socket {
   const fd = openSync(path, 'r');
-  const size = batchBytes + 64;
+  const respond = (batchBytes < sendfileBytes ? copyingResponder : sendfileResponder)(socket, fd, batchBytes);
   let position = 0;
   let bytes = 0;
   socket.on('data', (chunk: Buffer) => {
     bytes += chunk.length;
     for (; bytes >= frameBytes; bytes -= frameBytes) {
-      const response = Buffer.allocUnsafe(4 + size);
-      response.writeInt32BE(size, 0);
-      readSync(fd, response, 68, batchBytes, position);
+      respond(position);
       position += batchBytes;
-      socket.write(response);
     }
   });
   return socket.on('close', () => closeSync(fd));
+}
+
+function copyingResponder(socket: Socket, fd: number, batchBytes: number): (position: number) => void {
+  return (position) => {
+    const response = Buffer.allocUnsafe(fetchHeaderBytes + batchBytes);
+    response.writeInt32BE(response.length - 4, 0);
+    readSync(fd, response, fetchHeaderBytes, batchBytes, position);
+    socket.write(response);
+  };
+}
+
+/** Makes the socket blocking, so that a full socket buffer needs no extra work. */
+function sendfileResponder(socket: Socket, fd: number, batchBytes: number): (position: number) => void {
+  const sendfile = must(nodeSendfile());
+  const handle = Reflect.get(socket, '_handle') as { readonly fd: number; setBlocking(isBlocking: boolean): void };
+  handle.setBlocking(true);
+  const header = Buffer.alloc(fetchHeaderBytes);
+  header.writeInt32BE(fetchHeaderBytes + batchBytes - 4, 0);
+  return (position) => {
+    writeSync(handle.fd, header);
+    if (sendfile.send(handle.fd, fd, position, batchBytes) < batchBytes) throw new Error('sendfile failed');
+  };
 }

@@ -1,33 +1,50 @@
 /**
- * Child process that produces keyed records with acks=all. Each `send` call carries one record, and up to `inFlight`
- * calls are pending at a time. Receives a `ProduceJob` and returns a `ClientSpeed`. It first sends a tenth as many
- * records to warm up.
+ * Child process that produces keyed records of 100 bytes with acks=all, one per `send` call. Receives a `ClientJob` and
+ * returns its `Work`. It first sends a tenth as many records to warm up.
  */
-import { openSender, type Sender } from '../support/client-senders.ts';
-import { measureSpeed, type ClientSpeed, type ClientWork } from '../support/client-work.ts';
+import { Producer as PlatformaticProducer, stringSerializers } from '@platformatic/kafka';
+import { Kafka } from '@tidelog/client';
+import kafkajs from 'kafkajs';
+import type { ClientJob, ClientName } from '../support/client-job.ts';
 import { serveJobs } from '../support/serve-jobs.ts';
+import { startWork, type Work } from '../support/work.ts';
 
-export interface ProduceJob extends ClientWork {
-  readonly inFlight: number;
-}
+type Send = (key: string) => Promise<unknown>;
 
-serveJobs(run);
+const value = 'x'.repeat(100);
+const inFlight = 100;
 
-async function run(job: ProduceJob): Promise<ClientSpeed> {
-  const client = await openSender(job);
-  const value = 'x'.repeat(job.valueBytes);
-  await sendAll(client, value, { ...job, records: job.records / 10 });
-  const speedOf = measureSpeed();
-  await sendAll(client, value, job);
-  const speed = speedOf(job.records);
-  await client.close();
-  return speed;
-}
+/** kafkajs and @platformatic/kafka run without idempotence, because it would limit them to one send in flight. */
+const senders: Readonly<Record<ClientName, (broker: string, topic: string) => Send | Promise<Send>>> = {
+  '@tidelog/client': (broker, topic) => {
+    const producer = new Kafka(broker).producer();
+    return (key) => producer.send(topic, { key, value });
+  },
+  kafkajs: async (broker, topic) => {
+    const { Kafka: KafkaJs, logLevel } = kafkajs;
+    const producer = new KafkaJs({ brokers: [broker], logLevel: logLevel.ERROR }).producer();
+    await producer.connect();
+    return (key: string) => producer.send({ topic, acks: -1, messages: [{ key, value }] });
+  },
+  '@platformatic/kafka': (broker, topic) => {
+    const options = { clientId: 'bench', bootstrapBrokers: [broker], serializers: stringSerializers };
+    const producer = new PlatformaticProducer(options);
+    return (key) => producer.send({ acks: -1, messages: [{ topic, key, value }] });
+  },
+};
 
-async function sendAll(client: Sender, value: string, { records, inFlight }: ProduceJob): Promise<void> {
+serveJobs(async ({ client, port, topic, records }: ClientJob): Promise<Work> => {
+  const send = await senders[client](`127.0.0.1:${port}`, topic);
+  await sendAll(send, records / 10);
+  const endWork = startWork([process.pid]);
+  await sendAll(send, records);
+  return endWork(records);
+});
+
+async function sendAll(send: Send, records: number): Promise<void> {
   let next = 0;
   const sendOneByOne = async (): Promise<void> => {
-    while (next < records) await client.send(`key-${next++ % 10_000}`, value);
+    while (next < records) await send(`key-${next++ % 10_000}`);
   };
   await Promise.all(Array.from({ length: inFlight }, sendOneByOne));
 }

@@ -52,7 +52,6 @@ async function run(job: LoadJob): Promise<LoadResult> {
           fetchRequest(topic, {
             offset: (firstBatch + i) * produce.records,
             maxBytes: produce.batchBytes,
-            clientId: shape.clientId,
           });
   const socket = kept.get(job.port) ?? (await open(job));
   const startedAt = performance.now();

@@ -11,7 +11,7 @@ export type QueueTask = { readonly queue: string } &
   /** With `hasObstacles`, first adds a job that never ends and as many as 5% more jobs that are due next month. */
   (
     | { readonly kind: 'add'; readonly jobs: number; readonly hasObstacles?: boolean }
-    /** Returns the jobs per second. */
+    /** Returns the seconds from the first job to the last. */
     | { readonly kind: 'work'; readonly jobs: number; readonly concurrency: number }
     /** Returns the milliseconds from creating a client to the start of a new queue's first job. */
     | { readonly kind: 'first' }
@@ -103,7 +103,7 @@ serveJobs(async (task: QueueTask): Promise<number | number[]> => {
       return task.jobs;
     case 'work': {
       const firstAt = await runJobs(queue, task.jobs, task.concurrency);
-      return (1000 * task.jobs) / (performance.now() - firstAt);
+      return (performance.now() - firstAt) / 1000;
     }
     case 'first': {
       const [firstAt] = await Promise.all([runJobs(queue, 1, 1), queue.add([payload])]);

@@ -15,8 +15,7 @@ export interface TransactJob {
 }
 
 export interface TransactResult {
-  readonly perSecond: number;
-  readonly clientCpuSeconds: number;
+  readonly seconds: number;
   /** Commit latency of each transaction, from the acknowledgment of its last record until the commit completed. */
   readonly commitMs: readonly number[];
 }
@@ -31,7 +30,6 @@ async function run(job: TransactJob): Promise<TransactResult> {
   const value = 'x'.repeat(recordBytes);
   const producer = producerFor(job);
   const commitMs: number[] = [];
-  const cpu = process.cpuUsage();
   const startedAt = performance.now();
   for (let group = 0; group < groups; group++) {
     const records = Array.from({ length: recordsPerGroup }, (_, i) => ({ value, partition: i % partitions }));
@@ -44,9 +42,7 @@ async function run(job: TransactJob): Promise<TransactResult> {
       commitMs.push(performance.now() - writtenAt);
     } else await Promise.all(records.map((record) => producer.send(topic, record)));
   }
-  const seconds = (performance.now() - startedAt) / 1000;
-  const { user, system } = process.cpuUsage(cpu);
-  return { perSecond: (groups * recordsPerGroup) / seconds, clientCpuSeconds: (user + system) / 1e6, commitMs };
+  return { seconds: (performance.now() - startedAt) / 1000, commitMs };
 }
 
 /** Reuses producers across jobs, so that their connections stay open and their code stays optimized. */

@@ -42,13 +42,7 @@ export const attacks: readonly Attack[] = [
   },
 ];
 
-/** Builds a harmless Produce request of about the given size, with one uncompressed batch. */
-export function harmless(topic: string, bytes: number): Buffer {
-  const value = Buffer.alloc(Math.max(0, bytes - 150), 'x');
-  return produceFrame([
-    { name: topic, records: buildBatch({ records: [{ key: null, value, timestamp: Date.now() }] }) },
-  ]);
-}
+export const harmless: Attack = { name: 'no attack', frame: (name) => produceFrame([{ name, records: small }]) };
 
 /** Builds a Produce request with batches from many producer IDs, so that DescribeProducers has a large response. */
 export function idempotentProducers(topic: string, count: number): Buffer {

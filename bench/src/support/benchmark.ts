@@ -1,8 +1,10 @@
-import type { BenchmarkResult } from './result.ts';
+import type { Measurement } from './measurement.ts';
 
 export interface BenchmarkContext {
-  /** Number of times to repeat each measurement. The two sides of a comparison alternate. */
+  /** Number of times to repeat each measurement. */
   readonly rounds: number;
+  /** Applies `--scale` to the size of a workload. */
+  readonly scaled: (count: number) => number;
   /** Reports a measurement that was skipped, with the reason. */
   readonly skip: (what: string) => void;
   /** Prints a progress message. */
@@ -14,5 +16,5 @@ export interface Benchmark {
   readonly name: string;
   /** One-line description for `--help`. */
   readonly description: string;
-  run(context: BenchmarkContext): Promise<BenchmarkResult[]>;
+  run(context: BenchmarkContext): Promise<Measurement[]>;
 }

@@ -4,17 +4,26 @@
  */
 import type { NodeSettings } from '@tidelog/config';
 import { apacheKafka, ProcessCluster, tidelogBundle, type NodeProcess, type Runtime } from '@tidelog/harness';
-import { javaArguments, type KafkaJars } from './kafka-jars.ts';
+import type { BenchmarkContext } from './benchmark.ts';
+import { findKafka, javaArguments, type KafkaJars } from './kafka-jars.ts';
 
 /** Extra flags for the brokers, for example `TIDELOG_BENCH_NODE_FLAGS=--cpu-prof npm run bench -- --only produce`. */
-const nodeFlags = (process.env['TIDELOG_BENCH_NODE_FLAGS'] ?? '').split(' ').filter((flag) => flag !== '');
+export const nodeFlags = (process.env['TIDELOG_BENCH_NODE_FLAGS'] ?? '').split(' ').filter((flag) => flag !== '');
 
 /** The broker implementation to measure. */
-export type Product =
-  | { readonly name: 'tidelog'; readonly nodeFlags?: readonly string[] }
-  | { readonly name: 'kafka'; readonly jars: KafkaJars };
+export type Product = { readonly name: 'tidelog' } | { readonly name: 'kafka'; readonly jars: KafkaJars };
 
 export const tidelog: Product = { name: 'tidelog' };
+
+export const productLabels = { tidelog: 'Tidelog', kafka: 'Apache Kafka' } as const;
+
+/** Returns Tidelog, followed by Apache Kafka if Java and its jars are available. */
+export function products({ skip }: BenchmarkContext): readonly Product[] {
+  const jars = findKafka();
+  if (!('missing' in jars)) return [tidelog, { name: 'kafka', jars }];
+  skip(`the comparison with Apache Kafka: ${jars.missing}`);
+  return [tidelog];
+}
 
 /** Returns a single node that is formatted but not started. */
 export async function prepareBroker(product: Product, settings: NodeSettings = {}): Promise<NodeProcess> {
@@ -45,5 +54,5 @@ async function prepare(brokers: number, runtime: Runtime, settings: NodeSettings
 
 function runtimeOf(product: Product, kafkaHeap: string): Runtime {
   if (product.name === 'kafka') return apacheKafka(javaArguments(product.jars, kafkaHeap));
-  return tidelogBundle([...(product.nodeFlags ?? []), ...nodeFlags]);
+  return tidelogBundle(nodeFlags);
 }

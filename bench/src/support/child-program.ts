@@ -8,7 +8,7 @@ export class ChildProgram implements Disposable {
   constructor(program: string, args: readonly string[] = []) {
     const file = resolve(import.meta.dirname, '../programs', program);
     this.#child = fork(file, args, {
-      execArgv: ['--conditions=source'],
+      execArgv: ['--conditions=source', '--disable-warning=ExperimentalWarning'],
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
   }

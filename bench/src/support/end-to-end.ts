@@ -1,9 +1,8 @@
 /** Measures end-to-end latency from an acks=all producer to a waiting consumer, one record at a time. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks } from '@tidelog/core';
-import { connectTo, logEndOffset } from '@tidelog/harness';
+import { connectTo } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
-import { buildBatch, ErrorCode, errorName, Fetch, Metadata, Produce } from '@tidelog/protocol';
+import { buildBatch, ErrorCode, errorName, Fetch, Produce } from '@tidelog/protocol';
 import { createReplicated, type LiveCluster } from './live-cluster.ts';
 
 /** Number of initial records that warm up connections and code and are not measured. */
@@ -12,11 +11,9 @@ const warmup = 500;
 /** Returns the latency of each record in milliseconds. */
 export async function endToEndLatencies(cluster: LiveCluster, topic: string, records: number): Promise<number[]> {
   await createReplicated(cluster.first.connection, topic, 1);
-  const port = await leaderOf(cluster, topic);
+  const { port } = await cluster.leaderOf(topic);
   const [producer, consumer] = [connectTo(port), connectTo(port)];
   try {
-    // Wait until the leader serves the new topic. It may apply the new metadata later than the node that reported it.
-    while ((await logEndOffset(producer, topic)) !== 0) await sleep(20);
     const latencies: number[] = [];
     for (let offset = 0; offset < warmup + records; offset++) {
       const received = receive(consumer, topic, offset);
@@ -28,16 +25,6 @@ export async function endToEndLatencies(cluster: LiveCluster, topic: string, rec
   } finally {
     producer.close();
     consumer.close();
-  }
-}
-
-async function leaderOf(cluster: LiveCluster, topic: string): Promise<number> {
-  for (;;) {
-    const response = await cluster.first.connection.send(Metadata, { topics: [{ name: topic }] }, { version: 9 });
-    const leader = response.topics[0]?.partitions[0]?.leaderId;
-    const node = cluster.running.find(({ id }) => id === leader);
-    if (node !== undefined) return node.port;
-    await sleep(20);
   }
 }
 

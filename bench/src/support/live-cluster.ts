@@ -1,13 +1,13 @@
 /** A running three-node cluster with one connection per node. Tracks which nodes are still running. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectTo, createTopics, type ProcessCluster } from '@tidelog/harness';
+import { connectTo, createTopics, logEndOffset, type ProcessCluster } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import { DescribeQuorum, Metadata } from '@tidelog/protocol';
-import { prepareCluster, type Product } from './broker-process.ts';
-import { cpuSeconds } from './process-stats.ts';
+import { prepareCluster, productLabels, type Product } from './broker-process.ts';
 
 export interface LiveNode {
   readonly id: number;
+  readonly pid: number;
   readonly port: number;
   readonly httpPort: number;
   readonly connection: Connection;
@@ -32,7 +32,7 @@ export class LiveCluster implements AsyncDisposable {
     for (const node of cluster.#processes.nodes) {
       const { nodeId: id, port, httpPort } = node;
       node.spawn();
-      cluster.#running.set(id, { id, port, httpPort, connection: connectTo(port) });
+      cluster.#running.set(id, { id, pid: node.pid, port, httpPort, connection: connectTo(port) });
     }
     try {
       await cluster.#waitForAllBrokers();
@@ -43,8 +43,8 @@ export class LiveCluster implements AsyncDisposable {
     return cluster;
   }
 
-  get name(): Product['name'] {
-    return this.#processes.node(1).runtime.name;
+  get name(): string {
+    return productLabels[this.#processes.node(1).runtime.name];
   }
 
   get running(): readonly LiveNode[] {
@@ -61,13 +61,16 @@ export class LiveCluster implements AsyncDisposable {
     return this.running.map(({ port }) => `127.0.0.1:${port}`).join(',');
   }
 
-  /** Total CPU time used by the running nodes. */
-  get cpuSeconds(): number {
-    return this.running.reduce((sum, { id }) => sum + cpuSeconds(this.pid(id)), 0);
+  get pids(): number[] {
+    return this.running.map(({ pid }) => pid);
   }
 
-  pid(id: number): number {
-    return this.#processes.node(id).pid;
+  /** Waits until the leader of partition 0 serves a new topic, and returns that leader. */
+  async leaderOf(name: string): Promise<LiveNode> {
+    for (;;) {
+      for (const node of this.running) if ((await logEndOffset(node.connection, name)) === 0) return node;
+      await sleep(20);
+    }
   }
 
   async quorum(): Promise<QuorumView> {

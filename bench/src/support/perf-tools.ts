@@ -32,11 +32,8 @@ export async function producePerf(to: PerfTarget, load: PerfLoad, settings: read
   return Number(last[2]);
 }
 
-/**
- * Runs ConsumerPerformance and returns its fetch rate in records per second, which excludes joining the group. Returns
- * undefined if it did not receive all records.
- */
-export async function consumePerf(from: PerfTarget, records: number): Promise<number | undefined> {
+/** Runs ConsumerPerformance and returns its fetch rate in records per second, which excludes joining the group. */
+export async function consumePerf(from: PerfTarget, records: number): Promise<number> {
   const where = ['--bootstrap-server', from.bootstrap, '--topic', from.topic];
   const limits = ['--num-records', `${records}`, '--hide-header', '--timeout', '15000'];
   const output = await runTool(from.jars, ['org.apache.kafka.tools.ConsumerPerformance', ...where, ...limits]);
@@ -44,12 +41,13 @@ export async function consumePerf(from: PerfTarget, records: number): Promise<nu
     .split('\n')
     .map((line) => line.split(',').map((field) => field.trim()))
     .findLast((line) => line.length >= 10);
-  return Number(fields?.[4]) >= records ? Number(fields?.[9]) : undefined;
+  if (Number(fields?.[4]) >= records) return Number(fields?.[9]);
+  throw new Error(`ConsumerPerformance did not receive all ${records} records: ${output}`);
 }
 
 /** Writes 100 random payloads of the given size to a file, one per line, and returns its path. */
 function payloadFile(recordBytes: number): string {
-  const file = join(tmpdir(), `tidelog-bench-payload-${recordBytes}`);
+  const file = join(tmpdir(), `payload-${recordBytes}`);
   const letters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789';
   const letter = (): string => letters[Math.floor(Math.random() * letters.length)] ?? '';
   const line = (): string => `${Array.from({ length: recordBytes }, letter).join('')}\n`;

@@ -16,5 +16,6 @@ export {
   findMonitoringSchemas,
   findPostgres,
   findPrometheus,
+  kafkaVersion,
 } from './third-party-tools.ts';
 export { connectTo, createTopics, firstAcknowledgedRecord, logEndOffset, WireClient } from './wire-client.ts';

@@ -18,7 +18,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 
 /** The Apache Kafka release to install. Set TIDELOG_KAFKA_VERSION to test against another one. */
-const kafkaVersion = process.env['TIDELOG_KAFKA_VERSION'] ?? '4.4.0';
+export const kafkaVersion = process.env['TIDELOG_KAFKA_VERSION'] ?? '4.4.0';
 const librdkafkaVersion = '2.16.1';
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'tidelog');
 const attempts = 3;

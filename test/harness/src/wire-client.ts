@@ -28,7 +28,6 @@ export function connectTo(port: number, security: ConnectionSecurity = {}): Conn
     host: '127.0.0.1',
     port,
     security,
-    // The quotas benchmark exempts this client ID from its quota.
     clientId: 'bench',
     reconnectBackoffMs: 2,
     reconnectBackoffMaxMs: 2,

@@ -1,4 +1,0 @@
-/** Constants shared by the consumer group benchmarks. */
-export const part = 'groups';
-export const topic = { name: 'grouped', partitions: 300 };
-export const memberCount = 100;

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { parseOptions } from './options.ts';
+
+const known = ['produce', 'fetch'];
+const defaults = { rounds: '3', scale: '1', record: false };
+
+test('selects all benchmarks unless --only is given', () => {
+  expect(parseOptions(defaults, known, [])).toEqual({ names: known, rounds: 3, scale: 1 });
+  expect(parseOptions({ ...defaults, only: 'fetch' }, known, []).names).toEqual(['fetch']);
+});
+
+test.each([
+  [{ only: 'fetch,nothing' }, 'unknown benchmark "nothing"'],
+  [{ only: '' }, 'unknown benchmark ""'],
+  [{ rounds: '0' }, 'invalid --rounds'],
+  [{ rounds: '1.5' }, 'invalid --rounds'],
+  [{ rounds: 'many' }, 'invalid --rounds'],
+  [{ scale: '0' }, 'invalid --scale'],
+  [{ scale: 'half' }, 'invalid --scale'],
+  [{ scale: '0.5', record: true }, '--record needs the standard workloads'],
+])('rejects %o', (flags, message) => {
+  expect(() => parseOptions({ ...defaults, ...flags }, known, [])).toThrow(message);
+});
+
+test('does not record the results of a broker that is being profiled', () => {
+  expect(() => parseOptions({ ...defaults, record: true }, known, ['--cpu-prof'])).toThrow('--record needs');
+});

@@ -1,0 +1,34 @@
+/** Validates the command-line flags of `npm run bench`. */
+
+export interface Flags {
+  readonly only?: string | undefined;
+  readonly rounds: string;
+  readonly scale: string;
+  readonly record: boolean;
+}
+
+export interface Options {
+  readonly names: readonly string[];
+  readonly rounds: number;
+  readonly scale: number;
+}
+
+/**
+ * `known` lists the benchmark names, and `nodeFlags` the extra flags of the brokers.
+ *
+ * @throws {Error} If a value is invalid, or if `--record` would store results that are not comparable with others.
+ */
+export function parseOptions(flags: Flags, known: readonly string[], nodeFlags: readonly string[]): Options {
+  const names = flags.only?.split(',') ?? known;
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined) throw new Error(`unknown benchmark "${unknown}": expected one of ${known.join(', ')}`);
+  const rounds = Number(flags.rounds);
+  if (!Number.isInteger(rounds) || rounds < 1)
+    throw new Error(`invalid --rounds "${flags.rounds}": expected a positive integer`);
+  const scale = Number(flags.scale);
+  if (!(scale > 0 && scale <= 1))
+    throw new Error(`invalid --scale "${flags.scale}": expected more than 0 and at most 1`);
+  if (flags.record && (scale !== 1 || nodeFlags.length > 0))
+    throw new Error('--record needs the standard workloads: remove --scale and TIDELOG_BENCH_NODE_FLAGS');
+  return { names, rounds, scale };
+}

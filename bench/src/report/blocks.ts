@@ -1,0 +1,122 @@
+/** Turns benchmark results into the Markdown blocks and the charts of README.md and docs/performance.md. */
+import { summarize, type Measurement } from '../support/measurement.ts';
+import { chartOf } from './chart.ts';
+import { cellsOf, type Cells } from './format.ts';
+import type { Results, Run } from './results.ts';
+
+const kafka = 'Apache Kafka';
+
+/** The rows of the summary: the benchmark, the name of its measurement, and the label in the summary. */
+const headlines = [
+  ['replication', 'Produce 1 KiB: throughput', 'Produce throughput, 1 KiB records'],
+  ['replication', 'Produce 1 KiB: broker CPU', 'Broker CPU time for produce, 1 KiB records'],
+  ['replication', 'Consume 1 KiB: throughput', 'Consume throughput, 1 KiB records'],
+  ['replication', 'End-to-end latency, p99', 'End-to-end latency, p99, idle cluster'],
+  ['peak', '@tidelog/client, uncompressed: throughput', 'Highest produce rate, 100 B records, tuned @tidelog/client'],
+  ['startup', 'Time from start to the first acknowledged record'],
+  ['startup', 'Memory of an idle broker with 100 partitions'],
+] as const;
+
+/** The measurements that each benchmark's chart shows. */
+const charted: Readonly<Record<string, RegExp>> = {
+  replication: /throughput$/,
+  failover: /producer stall/,
+  fetch: /^1 KiB.*broker CPU$/,
+};
+
+export interface Report {
+  /** Markdown by block name. */
+  readonly blocks: ReadonlyMap<string, string>;
+  /** SVG images by their path relative to docs/. */
+  readonly charts: ReadonlyMap<string, string>;
+}
+
+export function reportOf(results: Results): Report {
+  const charts = new Map<string, string>();
+  const chart = (name: string, measurements: readonly Measurement[]): string => {
+    const compared = measurements.filter(({ baseline }) => baseline !== undefined);
+    if (compared.length === 0) return '';
+    const path = `images/performance-${name}.svg`;
+    charts.set(path, chartOf(compared));
+    return `![A bar chart that compares Tidelog and ${compared[0]?.baseline?.name} in the table below](${path})`;
+  };
+  const summary = summaryOf(results);
+  const shortfalls = shortfallsOf(results);
+  const blocks = new Map([
+    ['environment', environmentsOf(results)],
+    ['summary', tableOf(summary.map((measurement) => ({ ...measurement, goal: undefined })))],
+    ['summary chart', chart('summary', summary)],
+    ['shortfall counts', shortfalls.counts],
+    ['kafka wins', shortfalls.kafkaWins],
+    ['missed goals', shortfalls.missedGoals],
+  ]);
+  for (const [name, run] of Object.entries(results)) {
+    const shown = run.measurements.filter((measurement) => charted[name]?.test(measurement.name));
+    blocks.set(name, [chart(name, shown), tableOf(run.measurements), captionOf(run)].join('\n\n').trim());
+  }
+  return { blocks, charts };
+}
+
+function summaryOf(results: Results): Measurement[] {
+  return headlines.flatMap(([benchmark, name, label = name]) => {
+    const run = results[benchmark];
+    if (run === undefined) return [];
+    const found = run.measurements.find((measurement) => measurement.name === name);
+    if (found === undefined) throw new Error(`the summary needs "${name}" in the results of ${benchmark}`);
+    return [{ ...found, name: label }];
+  });
+}
+
+function shortfallsOf(results: Results): Record<'counts' | 'kafkaWins' | 'missedGoals', string> {
+  const all = Object.entries(results).flatMap(([benchmark, { measurements }]) =>
+    measurements.map((measurement) => ({ ...measurement, name: `\`${benchmark}\`: ${measurement.name}` })),
+  );
+  const withKafka = all.filter(({ baseline }) => baseline?.name === kafka);
+  const wins = withKafka.filter((measurement) => summarize(measurement).isBaselineBetter);
+  const withGoal = all.filter((measurement) => cellsOf(measurement).goal !== '');
+  const missed = withGoal.filter((measurement) => summarize(measurement).missesGoal);
+  const winCount = `Kafka is better in ${wins.length} of the ${withKafka.length} measurements that compare it with Tidelog.`;
+  const missCount = `Tidelog misses ${missed.length} of its ${withGoal.length} performance goals.`;
+  return {
+    counts: `${winCount} ${missCount}`,
+    kafkaWins: `${winCount}\n\n${tableOf(wins)}`.trim(),
+    missedGoals: `${missCount}\n\n${tableOf(missed)}`.trim(),
+  };
+}
+
+function environmentsOf(results: Results): string {
+  const sentences = Object.values(results).map(({ date, machine, node, kafka: version }) => {
+    const software = `Node.js ${node} and ${kafka} ${version}`;
+    return `Measured on ${date} with ${software}.\nThe brokers and the clients shared one machine: ${machine}.`;
+  });
+  return [...new Set(sentences)].join('\n\n');
+}
+
+function captionOf({ date, commit, rounds, skipped }: Run): string {
+  const recorded = `Recorded on ${date} at commit ${commit}, with ${rounds} ${rounds === 1 ? 'round' : 'rounds'}.`;
+  return [recorded, ...skipped.map((what) => `Skipped ${what}.`)].join(' ');
+}
+
+/** Formats a Markdown table and omits its empty columns. A baseline that all rows share becomes a column header. */
+function tableOf(measurements: readonly Measurement[]): string {
+  if (measurements.length === 0) return '';
+  const rows = measurements.map(cellsOf);
+  const [baseline = '', ...otherBaselines] = new Set(rows.map((row) => row.baselineName).filter(Boolean));
+  const isShared = otherBaselines.length === 0;
+  const column = (header: string, align: string, cell: (row: Cells) => string) => [header, align, ...rows.map(cell)];
+  const columns = [
+    column('Measurement', '---', (row) => row.name),
+    column('Tidelog', '--:', (row) => row.value),
+    column('Baseline', '---', (row) => (isShared ? '' : row.baselineName)),
+    column(isShared ? capitalized(baseline) : 'Its result', '--:', (row) => row.baselineValue),
+    column('Ratio', '--:', (row) => row.ratio),
+    column('Goal', '---', ({ goal, verdict }) => (verdict === 'missed' ? `${goal}, **missed**` : goal)),
+  ].filter((cells) => cells.slice(2).some(Boolean));
+  return Array.from({ length: rows.length + 2 }, (_, i) => `| ${columns.map((cells) => cells[i]).join(' | ')} |`).join(
+    '\n',
+  );
+}
+
+function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

@@ -1,0 +1,64 @@
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { atMost, type Measurement } from '../support/measurement.ts';
+import { reportOf } from './blocks.ts';
+import { fillBlocks, generatePerformanceFiles } from './generate.ts';
+import { newestResults, recordRun, type Run } from './results.ts';
+
+function runOf(date: string, ...measurements: Measurement[]): Run {
+  const environment = { date, commit: 'abc', machine: 'a laptop', node: '26', kafka: '4' };
+  return { ...environment, rounds: 1, seconds: 1, skipped: [], measurements };
+}
+
+function versusKafka(name: string, unit: string, own: number, theirs: number): Measurement {
+  return { name, unit, values: [own], baseline: { name: 'Apache Kafka', values: [theirs] } };
+}
+
+test('the performance figures and charts in the documentation match the recorded results', () => {
+  for (const [path, content] of generatePerformanceFiles()) {
+    expect(readFileSync(path, 'utf8'), `${path} is out of date: run "npm run generate"`).toBe(content);
+  }
+});
+
+test('a run replaces only the same benchmark, and the newest run of each benchmark is used', () => {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'tidelog-results-'));
+  const record = (benchmark: string, date: string, ...values: number[]): Run => {
+    const run = runOf(date, { name: 'time', unit: 'ms', values });
+    recordRun(directory.path, benchmark, run);
+    return run;
+  };
+  record('tls', '2027-01-02', 1);
+  const fetch = record('fetch', '2027-01-02', 2);
+  const tls = record('tls', '2027-01-02', 3, 0.25, 1e-9);
+  record('tls', '2027-01-01', 4);
+  const queues = record('queues', '2027-01-01', 5);
+  expect(newestResults(directory.path)).toEqual({ fetch, tls, queues });
+});
+
+test('lists the measurements in which Kafka is better, and the missed goals', () => {
+  const { blocks } = reportOf({
+    tls: runOf(
+      '2027-01-01',
+      versusKafka('slower', 'MiB/s', 1000, 2000),
+      { ...versusKafka('cheaper', 'ms', 10, 20), goal: atMost(5) },
+      { name: 'alone', unit: 'ms', values: [1], goal: atMost(5) },
+    ),
+  });
+  expect(blocks.get('kafka wins')?.split('\n')).toEqual([
+    'Kafka is better in 1 of the 2 measurements that compare it with Tidelog.',
+    '',
+    '| Measurement | Tidelog | Apache Kafka | Ratio |',
+    '| --- | --: | --: | --: |',
+    '| `tls`: slower | 1,000 MiB/s | 2,000 MiB/s | 0.5× |',
+  ]);
+  expect(blocks.get('missed goals')).toContain('misses 1 of its 2');
+  expect(blocks.get('missed goals')).toContain('| `tls`: cheaper | 10 ms | 20 ms | 0.5× | ≤ 5 ms, **missed** |');
+});
+
+test('replaces the generated blocks and keeps the handwritten text', () => {
+  const block = (name: string, text: string) => `<!-- generated: ${name} -->\n\n${text}\n\n<!-- end generated -->`;
+  const filled = fillBlocks(`${block('a', 'old')} kept ${block('b', 'old')}`, new Map([['a', 'new']]));
+  expect(filled).toBe(`${block('a', 'new')} kept ${block('b', 'No results have been recorded.')}`);
+});

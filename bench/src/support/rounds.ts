@@ -1,0 +1,51 @@
+/** Runs the systems that a benchmark compares alternately, so that all of them meet the same conditions. */
+import type { Series } from './measurement.ts';
+import { totalWork, type Work } from './work.ts';
+
+export interface Rounds {
+  readonly rounds: number;
+  /** The number of additional rounds that run first and are discarded. Defaults to 0. */
+  readonly warmUpRounds?: number;
+}
+
+/**
+ * Measures each system once per round, and returns their samples in the order of `systems`. The order of execution is
+ * reversed in every other round, because a run can leave background work that affects the next one.
+ */
+export async function alternate<System extends { readonly name: string }, Sample>(
+  systems: readonly System[],
+  { rounds, warmUpRounds = 0 }: Rounds,
+  measure: (system: System, round: number) => Promise<Sample>,
+): Promise<Series<Sample>[]> {
+  const all = systems.map((system) => ({ system, samples: [] as Sample[] }));
+  for (let round = 0; round < warmUpRounds + rounds; round++) {
+    for (const { system, samples } of round % 2 === 0 ? all : all.toReversed()) {
+      samples.push(await measure(system, round));
+    }
+  }
+  return all.map(({ system, samples }) => ({ name: system.name, samples: samples.slice(warmUpRounds) }));
+}
+
+/**
+ * Like `alternate`, but divides each round into short time slices and adds up their work. Use it to resolve small
+ * differences, because the speed of a virtual machine varies by 20% from one second to the next.
+ */
+export async function alternateInSlices<System extends { readonly name: string }>(
+  systems: readonly System[],
+  { rounds, warmUpRounds = 0, slices }: Rounds & { readonly slices: number },
+  measure: (system: System, slice: number) => Promise<Work>,
+): Promise<Series<Work>[]> {
+  const sliced = await alternate(systems, { rounds: rounds * slices, warmUpRounds: warmUpRounds * slices }, measure);
+  return sliced.map(({ name, samples }) => ({
+    name,
+    samples: Array.from({ length: rounds }, (_, i) => totalWork(samples.slice(i * slices, (i + 1) * slices))),
+  }));
+}
+
+/** Transforms the samples of each series. */
+export function mapSamples<Sample, Mapped>(
+  all: readonly Series<Sample>[],
+  transform: (samples: readonly Sample[]) => readonly Mapped[],
+): Series<Mapped>[] {
+  return all.map(({ name, samples }) => ({ name, samples: transform(samples) }));
+}
