@@ -19,7 +19,7 @@ export const clients: Benchmark = {
   name: 'clients',
   description: '@tidelog/client, compared with kafkajs and @platformatic/kafka',
   async run({ rounds, scaled }) {
-    await using broker = await startBroker(tidelog);
+    await using broker = await startBroker(tidelog, { 'group.initial.rebalance.delay.ms': 0 });
     const { port, connection } = broker;
     for (const { topic } of [produce, consume]) await createTopic(connection, topic, partitions);
     await fill(broker.process.bootstrap, consume.topic, scaled(consume.records));

@@ -75,7 +75,7 @@ function shortfallsOf(results: Results): Record<'counts' | 'kafkaWins' | 'missed
   const wins = withKafka.filter((measurement) => summarize(measurement).isBaselineBetter);
   const withGoal = all.filter((measurement) => cellsOf(measurement).goal !== '');
   const missed = withGoal.filter((measurement) => summarize(measurement).missesGoal);
-  const winCount = `Kafka is better in ${wins.length} of the ${withKafka.length} measurements that compare it with Tidelog.`;
+  const winCount = `Kafka is better in ${wins.length} of ${withKafka.length} direct comparisons.`;
   const missCount = `Tidelog misses ${missed.length} of its ${withGoal.length} performance goals.`;
   return {
     counts: `${winCount} ${missCount}`,

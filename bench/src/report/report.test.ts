@@ -47,7 +47,7 @@ test('lists the measurements in which Kafka is better, and the missed goals', ()
     ),
   });
   expect(blocks.get('kafka wins')?.split('\n')).toEqual([
-    'Kafka is better in 1 of the 2 measurements that compare it with Tidelog.',
+    'Kafka is better in 1 of 2 direct comparisons.',
     '',
     '| Measurement | Tidelog | Apache Kafka | Ratio |',
     '| --- | --: | --: | --: |',
