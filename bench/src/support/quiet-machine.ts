@@ -9,14 +9,15 @@ const pollMs = 500;
  * use about 0.1.
  */
 const idleShare = 0.2;
-const maxPolls = 30;
+/** Three young JVMs can stay just above `idleShare` for minutes, but their bursts of compilation end within seconds. */
+const maxPolls = 10;
 
 /** Writes dirty pages to disk. Otherwise kernel writeback would use a CPU and block writers during a measurement. */
 export function flushPageCache(): void {
   spawnSync('sync');
 }
 
-/** Waits up to 15 seconds for the processes to become idle. A JVM keeps compiling for seconds after a run. */
+/** Waits up to 5 seconds for the processes to become idle. A JVM keeps compiling for seconds after a run. */
 export async function waitUntilIdle(pids: readonly number[]): Promise<void> {
   flushPageCache();
   for (let poll = 0; poll < maxPolls; poll++) {
