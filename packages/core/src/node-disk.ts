@@ -8,6 +8,7 @@
  */
 import * as fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { nodeCachedRead } from './node-cached-read.ts';
 import { nodeSendfile } from './node-sendfile.ts';
 import {
   DiskError,
@@ -217,6 +218,10 @@ class NodeFile implements DiskFile {
       }
       return done === length ? buffer : buffer.subarray(0, done);
     });
+  }
+
+  readCached(position: number, into: Buffer): boolean {
+    return nodeCachedRead()?.(this.#fd, position, into) ?? false;
   }
 
   async readAsync(position: number, length: number, into?: Buffer): Promise<Buffer> {

@@ -3,6 +3,7 @@
  * it is loaded on first use, and every caller has a fallback.
  */
 import type * as Ffi from 'node:ffi';
+import { optionalSystemCalls } from './node-ffi.ts';
 
 /** The system calls for sending files. Files and sockets are given as file descriptors. */
 export interface Sendfile {
@@ -16,7 +17,6 @@ export interface Sendfile {
   send(socket: number, file: number, position: number, length: number): number;
 }
 
-/** The signatures assume Linux with a 64-bit `off_t` and `size_t`. */
 const signatures = {
   getpagesize: { arguments: [], return: 'i32' },
   mmap: { arguments: ['i64', 'i64', 'i32', 'i32', 'i32', 'i64'], return: 'i64' },
@@ -24,33 +24,12 @@ const signatures = {
   munmap: { arguments: ['i64', 'i64'], return: 'i32' },
   sendfile: { arguments: ['i32', 'i32', 'pointer', 'i64'], return: 'i64' },
 } as const;
-const isSupportedPlatform = process.platform === 'linux' && (process.arch === 'x64' || process.arch === 'arm64');
 const protNone = 0;
 const mapShared = 1;
 const mapFailed = -1n;
 
-let loaded: { readonly calls: Sendfile | undefined } | undefined;
-
-/** Returns the system calls, or undefined if the platform, the Node.js version or its options do not allow them. */
-export function nodeSendfile(): Sendfile | undefined {
-  loaded ??= { calls: isSupportedPlatform ? load() : undefined };
-  return loaded.calls;
-}
-
-function load(): Sendfile | undefined {
-  // oxlint-disable-next-line typescript/unbound-method -- the method is only restored, never called
-  const { emitWarning } = process;
-  // Suppress the ExperimentalWarning of node:ffi, which the user did not choose and cannot act on.
-  process.emitWarning = () => {};
-  try {
-    return bind(process.getBuiltinModule('node:ffi'));
-  } catch {
-    // The module is missing or disabled, or the permission model denies it.
-    return undefined;
-  } finally {
-    process.emitWarning = emitWarning;
-  }
-}
+/** Returns the system calls, or undefined if they are unavailable. */
+export const nodeSendfile: () => Sendfile | undefined = optionalSystemCalls(bind);
 
 function bind({ dlopen }: typeof Ffi): Sendfile {
   const { getpagesize, mmap, mincore, munmap, sendfile } = dlopen(null, signatures).functions;

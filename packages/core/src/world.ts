@@ -100,6 +100,11 @@ export interface DiskFile {
   /** Reads `length` bytes at `position`, or fewer at the end of the file. */
   read(position: number, length: number): Buffer;
   /**
+   * Fills `into` with the bytes at `position` if all of them are in the page cache. Never waits for the disk. Returns
+   * false on a cache miss, at the end of the file, on an error, and on platforms that do not support such reads.
+   */
+  readCached?(position: number, into: Buffer): boolean;
+  /**
    * Like `read()`, but does not block the event loop. If `into` is given, reads into it and returns the filled part.
    */
   readAsync(position: number, length: number, into?: Buffer): Promise<Buffer>;

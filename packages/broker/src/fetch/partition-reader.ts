@@ -89,6 +89,7 @@ export class PartitionReader {
       maxBytes: Math.max(0, Math.min(limits.maxBytes, position.partitionMaxBytes)),
       minOneBatch: limits.minOneBatch,
       upTo: bound,
+      allowCachedRead: true,
     };
     const outcome = this.isFollower ? replica.read(options) : this.#deps.remoteReads.read(replica, options, partition);
     if (!(outcome instanceof Promise)) return this.#finish(before, replica, outcome);

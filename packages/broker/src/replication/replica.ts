@@ -65,6 +65,8 @@ export interface ReplicaRead {
   readonly maxBytes: number;
   readonly minOneBatch: boolean;
   readonly upTo: ReadBound;
+  /** See `ReadOptions.allowCachedRead`. */
+  readonly allowCachedRead?: boolean;
 }
 
 /** The services and callbacks that the broker provides to a replica. */
@@ -272,12 +274,12 @@ export class Replica implements ReplicaIdentity {
   /**
    * Reads records up to `upTo`: the high watermark or last stable offset for consumers, and the log end for followers.
    */
-  read({ offset, maxBytes, minOneBatch, upTo }: ReplicaRead): ReadOutcome | Promise<ReadOutcome> {
+  read({ offset, maxBytes, minOneBatch, upTo, allowCachedRead }: ReplicaRead): ReadOutcome | Promise<ReadOutcome> {
     const log = this.log;
     if (log === undefined) {
       return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: 'the log directory is offline' };
     }
-    return log.read({ offset, maxBytes, minOneBatch, upTo: this.endOf(upTo) });
+    return log.read({ offset, maxBytes, minOneBatch, upTo: this.endOf(upTo), allowCachedRead });
   }
 
   /** Notifies the watcher of every change until `unwatch` is called. */

@@ -84,6 +84,11 @@ export interface ReadOptions {
   readonly minOneBatch: boolean;
   /** The exclusive upper bound of the read: the high watermark, last stable offset or log end offset. */
   readonly upTo: number;
+  /**
+   * If true, a small read may complete synchronously from the page cache. A caller that reads in a loop must not set
+   * this, because it would not yield to the event loop between reads.
+   */
+  readonly allowCachedRead?: boolean | undefined;
 }
 
 export interface ReadData {

@@ -10,6 +10,7 @@
  * A block is reused only if all its readers have released it. Otherwise the garbage collector frees it.
  */
 import { Chunks } from '@tidelog/core';
+import { BufferPool } from './buffer-pool.ts';
 
 /** Appends below this size share blocks. */
 const smallBytes = 4096;
@@ -17,8 +18,6 @@ const sharedBytesMin = 1024;
 const sharedBytesMax = 65_536;
 /** Appends of this size or more are cached without copying. */
 export const largeBytes = 262_144;
-/** The number of block size classes between two powers of two. */
-const sizesPerDoubling = 4;
 
 /** A block of memory that holds consecutive appends of one log. */
 export class Block {
@@ -42,12 +41,10 @@ export class Block {
 }
 
 export class TailMemory {
-  readonly #maxFreeBytes: number;
-  readonly #free = new Map<number, Buffer[]>();
-  #freeBytes = 0;
+  readonly #pool: BufferPool;
 
   constructor(maxFreeBytes: number) {
-    this.#maxFreeBytes = maxFreeBytes;
+    this.#pool = new BufferPool(maxFreeBytes);
   }
 
   /**
@@ -67,29 +64,13 @@ export class TailMemory {
       return copyInto(newest, memory, records);
     }
     const shared = Math.max(sharedBytesMin, Math.min(2 * (newest?.usedBytes ?? 0), sharedBytesMax));
-    const wanted = blockSizeOf(isSmall && shared <= sharedMaxBytes ? Math.max(size, shared) : size);
-    const fresh = this.#take(wanted) ?? Buffer.allocUnsafeSlow(wanted);
+    const fresh = this.#pool.acquire(isSmall && shared <= sharedMaxBytes ? Math.max(size, shared) : size);
     return copyInto(new Block(Chunks.of(fresh), fresh), fresh, records);
   }
 
   /** Returns a block's memory to the pool, unless a reader still holds it or the pool is full. */
-  release({ memory, heldBytes, readers }: Block): void {
-    if (memory === undefined || readers > 0 || this.#freeBytes + heldBytes > this.#maxFreeBytes) return;
-    const free = this.#free.get(heldBytes);
-    if (free === undefined) this.#free.set(heldBytes, [memory]);
-    else free.push(memory);
-    this.#freeBytes += heldBytes;
-  }
-
-  /** Takes a free buffer that has between one and two times the wanted size. */
-  #take(wanted: number): Buffer | undefined {
-    for (let size = wanted; size <= 2 * wanted && this.#freeBytes >= size; size = blockSizeOf(size + 1)) {
-      const memory = this.#free.get(size)?.pop();
-      if (memory === undefined) continue;
-      this.#freeBytes -= size;
-      return memory;
-    }
-    return undefined;
+  release({ memory, readers }: Block): void {
+    if (memory !== undefined && readers === 0) this.#pool.release(memory);
   }
 }
 
@@ -106,9 +87,4 @@ function backingBytes({ pieces }: Chunks): number {
   let bytes = 0;
   for (const buffer of new Set(pieces.map((piece) => piece.buffer))) bytes += buffer.byteLength;
   return bytes;
-}
-
-function blockSizeOf(size: number): number {
-  const step = 2 ** (31 - Math.clz32(size)) / sizesPerDoubling;
-  return Math.ceil(size / step) * step;
 }

@@ -20,6 +20,13 @@ const slackBytes = 8 * 1024;
  * previous batch, which could otherwise take up the whole read.
  */
 const probeThresholdBytes = 256 * 1024;
+/**
+ * Reads of this size or more use the thread pool and prefetch the next chunk. For smaller reads, the round trip through
+ * the thread pool costs more than the read itself.
+ */
+const largeReadBytes = 256 * 1024;
+/** The budget for synchronous reads is charged at least this much per read, to account for the system calls. */
+const minReadCostBytes = 16 * 1024;
 
 /** Serves a read that needs no disk access. Returns undefined if the files must be read. */
 export function readFromMemory(state: LogState, options: ReadOptions): ReadOutcome | undefined {
@@ -37,6 +44,20 @@ export function readFromMemory(state: LogState, options: ReadOptions): ReadOutco
   const { records, firstOffset, release } = found;
   stats.bytesFromMemory += records.byteLength;
   return { kind: 'data', records, firstOffset, release, logStartOffset: offsets.start, fromMemory: true };
+}
+
+/**
+ * Serves a small read synchronously if its bytes are in the page cache. Returns undefined in every other case,
+ * including all errors, which `readFromFiles` then detects and reports.
+ */
+export function readFromPageCache(state: LogState, options: ReadOptions): ReadData | undefined {
+  if (options.allowCachedRead !== true || state.closed) return undefined;
+  try {
+    return new SegmentRead(state, state.segments.floor(options.offset), options).runCached();
+  } catch (error) {
+    if (error instanceof DiskError || error instanceof CorruptLogError) return undefined;
+    throw error;
+  }
 }
 
 export async function readFromFiles(state: LogState, options: ReadOptions): Promise<ReadOutcome> {
@@ -78,7 +99,7 @@ async function readSegments(state: LogState, options: ReadOptions): Promise<Read
   for (let index = state.segments.floorIndex(offset); index < segments.length; index++) {
     const segment = must(segments[index]);
     if (segment.baseOffset >= upTo) break;
-    const reader = new SegmentRead(state, segment, { ...options, upTo });
+    const reader = new SegmentRead(state, segment, options);
     const found = await reader.run();
     if (!state.segments.contains(segment)) return readAgain(state, options);
     if (found !== undefined) return found;
@@ -95,6 +116,7 @@ class SegmentRead {
   readonly #state: LogState;
   readonly #segment: Segment;
   readonly #options: ReadOptions;
+  readonly #upTo: number;
   readonly #truncations: number;
   /** The prefetched chunk for this read, if any. */
   #ahead: AheadRead | undefined;
@@ -110,7 +132,33 @@ class SegmentRead {
     this.#state = state;
     this.#segment = segment;
     this.#options = options;
+    this.#upTo = Math.min(options.upTo, state.offsets.end);
     this.#truncations = state.truncations;
+  }
+
+  /** Makes one read that does not wait for the disk. Returns undefined if that read does not find the batch. */
+  runCached(): ReadData | undefined {
+    const { offset, maxBytes } = this.#options;
+    const { cachedReads, readBuffers, stats } = this.#state.context;
+    const segment = this.#segment;
+    const { position, isIndexed } = segment.positionBefore(offset);
+    const length = Math.min(maxBytes + (isIndexed ? slackBytes : 0), segment.writtenBytes - position);
+    if (length <= 0 || length >= largeReadBytes || !cachedReads.take(Math.max(length, minReadCostBytes)))
+      return undefined;
+    const pooled = readBuffers.acquire(length);
+    const scan = new BatchScan(pooled.subarray(0, length));
+    const isRead = segment.file('read').readCached?.(position, scan.bytes) === true;
+    if (isRead && (!isIndexed || scan.mayPrecede(offset, segment.baseOffset))) {
+      while (scan.readHeader() && scan.lastOffset < offset && scan.isComplete) scan.skip();
+      if (scan.readHeader() && scan.isComplete) {
+        stats.fileReads++;
+        stats.bytesFromFiles += length;
+        this.#pooled = pooled;
+        return this.#collect(scan, position);
+      }
+    }
+    readBuffers.release(pooled);
+    return undefined;
   }
 
   /** Returns undefined if no batch in this segment reaches the offset. */
@@ -180,7 +228,7 @@ class SegmentRead {
 
   async #readFile(position: number, length: number): Promise<FileBytes> {
     const { stats, readBuffers } = this.#state.context;
-    const pooled = readBuffers.acquire(length);
+    const pooled = length < largeReadBytes ? undefined : readBuffers.acquire(length);
     const bytes = await this.#segment.use('read', (file) => file.readAsync(position, length, pooled));
     stats.fileReads++;
     stats.bytesFromFiles += bytes.length;
@@ -189,7 +237,8 @@ class SegmentRead {
 
   /** Collects complete batches from the current one up to the limits, and caches the end position for the next read. */
   #collect(scan: BatchScan, position: number): ReadData {
-    const { maxBytes, minOneBatch, offset, upTo } = this.#options;
+    const { maxBytes, minOneBatch, offset } = this.#options;
+    const upTo = this.#upTo;
     const logStartOffset = this.#state.offsets.start;
     const start = scan.at;
     const firstOffset = scan.baseOffset;
@@ -214,14 +263,14 @@ class SegmentRead {
     if (!isChecked) checked.add(position + start, position + scan.at);
     this.#segment.rememberPosition(next, position + scan.at);
     const records = Chunks.of(scan.bytes.subarray(start, scan.at));
-    const found = { kind: 'data', records, firstOffset, logStartOffset, fromMemory: false } as const;
     const pooled = this.#pooled;
-    if (pooled === undefined) return found;
-    const release = (): void => {
-      this.#state.context.readBuffers.release(pooled);
-      if (next < upTo) this.#readAhead(next, position + scan.at);
-    };
-    return { ...found, release };
+    const release =
+      pooled &&
+      ((): void => {
+        this.#state.context.readBuffers.release(pooled);
+        if (next < upTo && scan.bytes.length >= largeReadBytes) this.#readAhead(next, position + scan.at);
+      });
+    return { kind: 'data', records, firstOffset, release, logStartOffset, fromMemory: false };
   }
 
   /**

@@ -33,7 +33,7 @@ import type { LogOfflineError } from '../shared/log-offline-error.ts';
 import { LogAppender } from './log-appender.ts';
 import { scrubNext } from './log-corruption.ts';
 import { findByTimestamp, findMaxTimestamp, lookUp } from './log-lookup.ts';
-import { readFromFiles, readFromMemory } from './log-reader.ts';
+import { readFromFiles, readFromMemory, readFromPageCache } from './log-reader.ts';
 import { advanceStart, applyRetention, type RetentionRun } from './log-retention.ts';
 import type { LogState } from './log-state.ts';
 import { LogSyncer } from './log-syncer.ts';
@@ -228,9 +228,10 @@ export class PartitionLog {
     return this.#appender.append(records, options);
   }
 
-  /** Reads synchronously from the tail cache, or asynchronously from disk. Errors are returned, not thrown. */
+  /** Reads synchronously from a cache, or asynchronously from disk. Errors are returned, not thrown. */
   read(options: ReadOptions): ReadOutcome | Promise<ReadOutcome> {
-    return readFromMemory(this.#state, options) ?? readFromFiles(this.#state, options);
+    const state = this.#state;
+    return readFromMemory(state, options) ?? readFromPageCache(state, options) ?? readFromFiles(state, options);
   }
 
   /** Advances the high watermark to the offset, at most to the log end offset, and returns it. It never decreases. */

@@ -8,6 +8,7 @@ import type { FileHandles } from '../segment/file-handles.ts';
 import type { IndexCache } from '../segment/index-cache.ts';
 import type { AgingClock } from './aging-clock.ts';
 import type { DeferredTaskQueue } from './deferred-task-queue.ts';
+import type { IterationBudget } from './iteration-budget.ts';
 import type { Semaphore } from './semaphore.ts';
 
 export interface LogStoreStats {
@@ -30,6 +31,8 @@ export interface LogContext {
   readonly tails: TailBudget;
   readonly ahead: ReadAhead;
   readonly readBuffers: ReadBufferPool;
+  /** Limits the bytes that are read synchronously from the page cache. */
+  readonly cachedReads: IterationBudget;
   readonly stats: LogStoreStats;
   readonly deferred: DeferredTaskQueue;
   /** The clock for all time-based deletion. */

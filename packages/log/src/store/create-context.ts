@@ -7,6 +7,7 @@ import { FileHandles } from '../segment/file-handles.ts';
 import { IndexCache } from '../segment/index-cache.ts';
 import type { AgingClock } from '../shared/aging-clock.ts';
 import { DeferredTaskQueue } from '../shared/deferred-task-queue.ts';
+import { IterationBudget } from '../shared/iteration-budget.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import { Semaphore } from '../shared/semaphore.ts';
 import { segmentLimitOf } from './segment-limit.ts';
@@ -32,6 +33,7 @@ export function createContext(
     tails: new TailBudget({ total, perLog: config.tailBytesPerLog ?? total / 4 }),
     ahead: new ReadAhead(world, config.readAheadBytes ?? scaled(32)),
     readBuffers: new ReadBufferPool(world, scaled(32)),
+    cachedReads: new IterationBudget(world, 2 * mebibyte),
     stats: {
       fileReads: 0,
       bytesFromFiles: 0,

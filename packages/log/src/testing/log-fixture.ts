@@ -36,6 +36,8 @@ export class LogFixture {
   constructor(options: FixtureOptions = {}) {
     this.#options = options;
     this.world = new TestWorld(options.seed, options);
+    // Model tests then cover both the synchronous and the asynchronous read path.
+    if (options.seed !== undefined) this.world.disk.isCached = (position) => position % 2 === 0;
     this.config = { ...defaultLogConfig, ...options.config };
   }
 
@@ -128,7 +130,7 @@ export async function readAll(
   let offset = from;
   while (offset < log.logEndOffset) {
     const outcome: ReadOutcome = await world.run(
-      Promise.resolve(log.read({ offset, maxBytes, minOneBatch: true, upTo: log.logEndOffset })),
+      Promise.resolve(log.read({ offset, maxBytes, minOneBatch: true, upTo: log.logEndOffset, allowCachedRead: true })),
     );
     if (outcome.kind !== 'data') throw new Error(`read at ${offset}: ${JSON.stringify(outcome)}`);
     const bytes = outcome.records.toBuffer();

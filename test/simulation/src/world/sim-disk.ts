@@ -140,6 +140,8 @@ export class Volume {
       wall: () => this.#host.wall(),
       syncsPerDirectory: this.#host.syncsPerDirectory ?? false,
     });
+    // A quarter of the reads miss the page cache.
+    disk.isCached = (position) => position % 4 !== 3;
     disk.makeDirectory(this.mountPoint);
     // Replacing a file syncs its directory. The first call makes the mount point durable.
     disk.replaceFile('/.formatted', Buffer.alloc(0));
