@@ -1,25 +1,29 @@
 /**
  * A node's HTTP endpoints: `/metrics` for Prometheus, `/healthz` (liveness) and `/readyz` (readiness).
  *
- * The server opens when the node is ready, so that loading its code does not delay startup. If startup is slow, the
- * server opens anyway, so that `/readyz` can report why.
+ * Loading Fastify takes 100 ms, so it is deferred until the node is ready. If startup is slow, the server opens anyway,
+ * so that `/readyz` can report why.
  */
-import type { IncomingMessage } from 'node:http';
-import { addressText, PerClientLog } from '@tidelog/core';
+import { Readable } from 'node:stream';
+import { addressText, PerClientLog, type Logger, type World } from '@tidelog/core';
 import { abridged, redacted, type Finding } from '@tidelog/operations';
-import { canonicalHost, isSameSecret, listenFailure, type HttpListener } from '@tidelog/security';
 import {
-  jsonResponse,
-  serveRoutes,
-  type HttpResponse,
-  type HttpServer,
-  type HttpServerOptions,
-  type Route,
-} from './http-server.ts';
+  canonicalHost,
+  httpsOptions,
+  isSameSecret,
+  listen,
+  listenFailure,
+  type HttpListener,
+  type UnreadResponses,
+} from '@tidelog/security';
+import type { FastifyInstance, FastifyRequest, onRequestHookHandler } from 'fastify';
 import type { MetricsRegistry } from './metrics/metrics-registry.ts';
 import { MetricsExporter } from './metrics/metrics-exporter.ts';
 
-export interface HttpOptions extends HttpServerOptions {
+export interface HttpOptions {
+  readonly world: World;
+  readonly logger: Logger;
+  readonly listener: HttpListener;
   readonly metrics: MetricsRegistry;
   /** prometheus.max.scrape.bytes */
   readonly maxScrapeBytes: number;
@@ -27,10 +31,16 @@ export interface HttpOptions extends HttpServerOptions {
   readonly metricsToken: string | undefined;
   /** connection.failed.authentication.delay.ms */
   readonly failedDelayMs: number;
+  readonly unreadResponses: UnreadResponses;
   /** Returns the reason why the node is not ready, or undefined if it is ready. */
   readonly notReady: () => string | undefined;
   /** Returns the findings of the health model. They never affect the status code of `/readyz`. */
   readonly findings: () => readonly Finding[];
+}
+
+export interface HttpEndpoint {
+  readonly port: number;
+  close(): Promise<void>;
 }
 
 export interface DeferredHttpOptions extends Omit<HttpOptions, 'listener'> {
@@ -46,7 +56,7 @@ export function createDeferredHttp(options: DeferredHttpOptions): { open(): void
   const { world, logger, listener } = options;
   if (listener === undefined) return { open: () => undefined, close: () => Promise.resolve() };
   const { host, port } = listener;
-  let opened: Promise<HttpServer | undefined> | undefined;
+  let opened: Promise<HttpEndpoint | undefined> | undefined;
   const open = (): void => {
     timer.cancel();
     opened ??= startHttp({ ...options, listener }).catch((error: unknown) => {
@@ -65,55 +75,55 @@ export function createDeferredHttp(options: DeferredHttpOptions): { open(): void
   return { open, close };
 }
 
-async function startHttp(options: HttpOptions): Promise<HttpServer> {
-  const routes = new Map<string, Route>([
-    ['/metrics', await metricsRoute(options)],
-    ['/healthz', () => jsonResponse(200, { status: 'ok' })],
-    ['/readyz', (request) => readiness(request, options)],
-  ]);
-  return await serveRoutes(options, routes);
+export async function startHttp(options: HttpOptions): Promise<HttpEndpoint> {
+  const { fastify } = (await import('fastify')).default;
+  const { listener, metrics, world, logger, maxScrapeBytes: maxBytes } = options;
+  const app = fastify({ forceCloseConnections: true, ...httpsOptions(listener) });
+  options.unreadResponses.limit(app, 'http');
+  addRoutes(app, options, await MetricsExporter.open(metrics, world, { maxBytes, logger }));
+  return { port: await listen(app, listener), close: () => app.close() };
 }
 
 const maxWarningsPerCause = 3;
 
-function readiness(request: IncomingMessage, options: HttpOptions): HttpResponse {
-  const reason = options.notReady();
-  const all = abridged(options.findings(), maxWarningsPerCause).filter(({ severity }) => severity !== 'info');
-  // Findings can name topics and groups, which the metrics token protects.
-  const found = hasMetricsToken(request, options) ? all : all.map(redacted);
-  const warnings = found.length > 0 && { warnings: found.map(({ problem, remedy }) => `${problem} ${remedy}`) };
-  if (reason === undefined) return jsonResponse(200, { status: 'ready', ...warnings });
-  return jsonResponse(503, { status: 'not ready', reason, ...warnings });
+function addRoutes(app: FastifyInstance, options: HttpOptions, exporter: MetricsExporter): void {
+  const { notReady, findings } = options;
+  app.get('/metrics', { onRequest: requireMetricsToken(options) }, async (_request, reply) => {
+    const chunks = await exporter.scrape();
+    const length = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
+    return reply
+      .headers({ 'content-type': exporter.contentType, 'content-length': length })
+      .send(Readable.from(chunks));
+  });
+  app.get('/healthz', () => ({ status: 'ok' }));
+  app.get('/readyz', (request, reply) => {
+    const reason = notReady();
+    const all = abridged(findings(), maxWarningsPerCause).filter(({ severity }) => severity !== 'info');
+    // Findings can name topics and groups, which the metrics token protects.
+    const found = hasMetricsToken(request, options) ? all : all.map(redacted);
+    const warnings = found.length > 0 && { warnings: found.map(({ problem, remedy }) => `${problem} ${remedy}`) };
+    if (reason === undefined) return reply.send({ status: 'ready', ...warnings });
+    return reply.code(503).send({ status: 'not ready', reason, ...warnings });
+  });
 }
 
-async function metricsRoute(options: HttpOptions): Promise<Route> {
-  const { metrics, world, logger, maxScrapeBytes: maxBytes } = options;
-  const exporter = await MetricsExporter.open(metrics, world, { maxBytes, logger });
-  const log = new PerClientLog(world, logger);
-  return async (request) => {
-    if (hasMetricsToken(request, options)) {
-      return { status: 200, headers: { 'content-type': exporter.contentType }, body: await exporter.scrape() };
-    }
+const tokenOf = ({ headers }: FastifyRequest): string | undefined =>
+  /^Bearer +(\S.*)$/i.exec(headers.authorization ?? '')?.[1];
+
+function hasMetricsToken(request: FastifyRequest, { metricsToken }: HttpOptions): boolean {
+  return metricsToken === undefined || isSameSecret(tokenOf(request) ?? '', metricsToken);
+}
+
+function requireMetricsToken(options: HttpOptions): onRequestHookHandler {
+  const log = new PerClientLog(options.world, options.logger);
+  return (request, reply, done) => {
+    if (hasMetricsToken(request, options)) return done();
     const host = canonicalHost(request.socket.remoteAddress ?? '');
     const reason = tokenOf(request) === undefined ? 'no token' : 'invalid token';
     const message = 'metrics request rejected: the client must send http.metrics.token';
     log.write({ level: 'warn', client: host, key: reason, fields: { host, reason }, message });
-    await new Promise<void>((resolve) => void world.timers.after(options.failedDelayMs, resolve));
-    return authenticationRequired;
+    reply.code(401).header('www-authenticate', 'Bearer realm="tidelog"');
+    const text = 'Authentication required: send the value of http.metrics.token in the header "Authorization: Bearer"';
+    options.world.timers.after(options.failedDelayMs, () => void reply.send(text));
   };
-}
-
-const authenticationRequired: HttpResponse = {
-  status: 401,
-  headers: { 'www-authenticate': 'Bearer realm="tidelog"', 'content-type': 'text/plain; charset=utf-8' },
-  body: [
-    Buffer.from('Authentication required: send the value of http.metrics.token in the header "Authorization: Bearer"'),
-  ],
-};
-
-const tokenOf = ({ headers }: IncomingMessage): string | undefined =>
-  /^Bearer +(\S.*)$/i.exec(headers.authorization ?? '')?.[1];
-
-function hasMetricsToken(request: IncomingMessage, { metricsToken }: HttpOptions): boolean {
-  return metricsToken === undefined || isSameSecret(tokenOf(request) ?? '', metricsToken);
 }

@@ -44,7 +44,7 @@ os.waitpid(pid, 0)`;
   expect(existsSync(join(dataDirectory, '.kafka_cleanshutdown'))).toBe(true);
 });
 
-test('if code generation is disallowed, metrics are served and the console error names that option', async () => {
+test('if code generation is disallowed, the errors of both HTTP listeners name that option', async () => {
   const option = '--disallow-code-generation-from-strings';
   const [admin] = await freePorts(1);
   const settings = { 'admin.listeners': `http://127.0.0.1:${admin}` };
@@ -55,8 +55,8 @@ test('if code generation is disallowed, metrics are served and the console error
   });
   const node = cluster.node(1);
   node.spawn();
-  await node.ready();
-  expect((await fetch(`http://${node.host}:${node.httpPort}/metrics`)).status).toBe(200);
-  const advice = `${option} forbids. Remove that Node.js option, or set admin.listeners`;
-  await expect.poll(() => node.output(), pollOptions).toContain(advice);
+  for (const key of ['http.listeners', 'admin.listeners']) {
+    await expect.poll(() => node.output(), pollOptions).toContain(key);
+    expect(node.output()).toContain(`${option} forbids. Remove that Node.js option, or set ${key}`);
+  }
 });
