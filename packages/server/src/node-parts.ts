@@ -1,7 +1,7 @@
 /** The options of a node and the components that its roles share. */
 import type { Properties } from '@tidelog/config';
 import type { EventHistory } from '@tidelog/console';
-import type { Uuid, World } from '@tidelog/core';
+import type { Millis, Uuid, World } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
 import type { MetadataLoader, MetadataRecord } from '@tidelog/metadata';
 import type { BoundHandler, Connections, NetworkBudgets } from '@tidelog/net';
@@ -40,6 +40,8 @@ export interface NodeOptions {
   readonly bootstrapRecords?: readonly MetadataRecord[] | undefined;
   /** Called on an unrecoverable error. The process should exit. */
   readonly onFatal: (error: Error) => void;
+  /** How long after it is ready the node opens its HTTP listeners, in milliseconds. By default, it does not wait. */
+  readonly httpDelayMs?: Millis;
 }
 
 export interface LinkOptions {

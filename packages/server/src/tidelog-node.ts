@@ -117,8 +117,15 @@ export class TidelogNode {
       signal?.throwIfAborted();
       health.onReady();
       logger.info({ nodeId: config.nodeId, clusterId: parts.realClusterId }, 'ready');
-      http.open();
-      if (broker !== undefined) startConsole(parts, broker, { adminToken, unreadResponses });
+      const openHttp = (): void => {
+        http.open();
+        if (broker !== undefined) startConsole(parts, broker, { adminToken, unreadResponses });
+      };
+      if (options.httpDelayMs === undefined) openHttp();
+      else {
+        const timer = options.world.timers.after(options.httpDelayMs, openHttp);
+        hooks.add(() => timer.cancel());
+      }
       return new TidelogNode(parts, broker, hooks);
     } catch (error) {
       await hooks

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, openSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { collectProperties, memoryLimitKey, SettingsError } from '@tidelog/config';
 import { createNodeWorld } from '@tidelog/core';
 import { createLogger, logLevelOf, MetricsRegistry, nodeIdOf, TidelogNode, type ServerLogger } from '@tidelog/server';
@@ -28,6 +29,18 @@ function kafkaStarted(nodeId: number): string {
 
 /** Log lines are buffered during startup. If startup takes longer than this, they are written before it completes. */
 const logDueAfterMs = 1000;
+
+/**
+ * How long a node that has become ready serves Kafka requests before it loads its HTTP and logging libraries. Loading
+ * them blocks the event loop for about 100 ms, which would delay the clients that are already waiting.
+ */
+const firstRequestsMs = 50;
+
+/**
+ * V8 rejects cached code once a flag has changed, including the cached code of Node's built-in modules. The flags are
+ * therefore set after the modules have loaded.
+ */
+const tuneV8AfterMs = 1000;
 
 export function addServer(program: Command): void {
   program
@@ -64,8 +77,7 @@ function startDaemon(): void {
 }
 
 export async function runServer(file: string | undefined, flags: ServerFlags): Promise<void> {
-  collectLessOften();
-  optimizeSooner();
+  setTimeout(tuneV8, tuneV8AfterMs).unref();
   const sources = {
     file: file === undefined ? undefined : readFileSync(file, 'utf8'),
     path: file,
@@ -85,6 +97,7 @@ export async function runServer(file: string | undefined, flags: ServerFlags): P
       format: flags.format,
       clusterId: flags.clusterId ?? process.env['CLUSTER_ID'],
       openFileLimit: openFileLimit(),
+      httpDelayMs: firstRequestsMs,
       signal,
       onFatal: (error) => void die(logger, error),
     });
@@ -92,6 +105,7 @@ export async function runServer(file: string | undefined, flags: ServerFlags): P
     const node = await start;
     clearTimeout(openLog);
     if (node.broker !== undefined) logger.info({}, kafkaStarted(node.config.nodeId));
+    await sleep(firstRequestsMs);
     await logger.open();
     notifyParent('ready');
     if (!signal.aborted) await once(signal, 'abort');
@@ -102,6 +116,11 @@ export async function runServer(file: string | undefined, flags: ServerFlags): P
   }
   await logger.open();
   process.exit(0);
+}
+
+function tuneV8(): void {
+  collectLessOften();
+  optimizeSooner();
 }
 
 /** Sends a message to the parent process if there is an IPC channel, as with `tidelog dev`. */
