@@ -1,0 +1,125 @@
+/**
+ * Fast fencing against real TCP listeners, because it depends on how the kernel reports their state. The controller runs
+ * on a manual clock, so a busy machine cannot end a grace period.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
+import { createNodeWorld } from '@tidelog/core';
+import { expect, onTestFinished, test } from 'vitest';
+import { ShellHarness } from './testing/shell-harness.ts';
+
+const host = '127.0.0.1';
+const brokerId = 2;
+
+/** Starts an active controller and registers a broker whose advertised listener is at `port`. */
+async function startController(port: number) {
+  const harness = new ShellHarness();
+  onTestFinished(() => harness.controller.stop());
+  const { network } = createNodeWorld();
+  const probes = { timeoutMs: 60_000, results: [] as Promise<Error | undefined>[] };
+  harness.world.network.connect = () => {
+    const socket = network.connect({ host, port, timeoutMs: probes.timeoutMs });
+    const handle = socket.handle.bind(socket);
+    const closed = Promise.withResolvers<Error | undefined>();
+    probes.results.push(closed.promise);
+    socket.handle = (handlers) => {
+      const onClose = (error: Error | undefined): void => {
+        handlers.onClose(error);
+        closed.resolve(error);
+      };
+      handle({ ...handlers, onClose });
+    };
+    return socket;
+  };
+  /** Advances the clock, and waits for each probe to finish. */
+  const pass = async (ms: number): Promise<void> => {
+    for (let passed = 0; passed < ms; passed += 10) {
+      await Promise.all(probes.results);
+      await setImmediate();
+      harness.world.pass(10);
+    }
+    harness.quorum.commit();
+  };
+  harness.quorum.lead();
+  harness.quorum.commit();
+  const epoch = await harness.bringUp(brokerId);
+  await pass(200);
+  return {
+    probes,
+    pass,
+    disconnect: () => harness.disconnect(brokerId),
+    heartbeat: () => harness.heartbeat(brokerId, epoch),
+    isFenced: () => harness.controller.image.cluster.broker(brokerId)?.fenced,
+  };
+}
+
+async function listen(onConnection: (socket: Socket) => void): Promise<{ server: Server; port: number }> {
+  const server = createServer((socket) => onConnection(socket.on('error', () => undefined))).listen(0, host);
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  return { server, port: (server.address() as AddressInfo).port };
+}
+
+test('a disconnected broker whose port is closed is fenced before the grace period ends', async () => {
+  const { server, port } = await listen((socket) => socket.destroy());
+  const controller = await startController(port);
+  server.close();
+  controller.disconnect();
+  await controller.pass(50);
+  expect(controller.isFenced()).toBe(true);
+});
+
+test.runIf(process.platform === 'linux')('a stopped process with a full accept backlog is not fenced', async () => {
+  const script = `const server = net.createServer().listen({ host: '${host}', port: 0, backlog: 1 }, () =>
+    process.stdout.write(String(server.address().port)))`;
+  const child = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  const port = Number(await once(child.stdout, 'data'));
+  const controller = await startController(port);
+  child.kill('SIGSTOP');
+  await expect.poll(() => readFileSync(`/proc/${child.pid}/status`, 'utf8'), { timeout: 30_000 }).toMatch(/State:\sT/);
+  const backlog = Array.from({ length: 8 }, () => connect(port, host).on('error', () => undefined));
+  onTestFinished(() => backlog.forEach((socket) => socket.destroy()));
+  await setImmediate();
+
+  controller.probes.timeoutMs = 50;
+  controller.disconnect();
+  await controller.pass(400);
+  expect(await controller.probes.results.at(-1)).toBeInstanceOf(Error);
+  expect(controller.isFenced()).toBe(false);
+});
+
+test('a broker whose connections are reset is not fenced if it reconnects within the grace period', async () => {
+  let isResetting = false;
+  const { port } = await listen((socket) => (isResetting ? socket.resetAndDestroy() : socket.resume()));
+  const controller = await startController(port);
+  isResetting = true;
+  controller.disconnect();
+  await controller.pass(400);
+  expect(controller.probes.results.length).toBeGreaterThan(1);
+  await controller.heartbeat();
+  await controller.pass(1000);
+  expect(controller.isFenced()).toBe(false);
+});
+
+test('a connected broker is not fenced while the proxy at its advertised address is down', async () => {
+  const { server: proxy, port } = await listen((socket) => socket.destroy());
+  const controller = await startController(port);
+  proxy.close();
+  await controller.pass(1000);
+  expect(controller.isFenced()).toBe(false);
+});
+
+test('a broker that reconnects before its restarting proxy refuses a probe is not fenced', async () => {
+  const { server: proxy, port } = await listen((socket) => socket.destroy());
+  const controller = await startController(port);
+  proxy.close();
+  controller.disconnect();
+  await controller.heartbeat();
+  await controller.pass(1000);
+  expect(await controller.probes.results.at(-1)).toMatchObject({ code: 'ECONNREFUSED' });
+  expect(controller.isFenced()).toBe(false);
+});
