@@ -1,8 +1,8 @@
 /**
  * Measures how long an acks=all producer stalls when one of three nodes fails. There are three cases: a controlled
- * shutdown of the partition leader, SIGKILL of the leader, and SIGKILL of the active controller. Apache Kafka is
- * measured with fewer repetitions, because each repetition takes ten seconds or more. The benchmark reports the p99
- * stall, which equals the maximum if there are fewer than 100 samples.
+ * shutdown of the partition leader, SIGKILL of a leader that is not the active controller, and SIGKILL of the active
+ * controller. Apache Kafka is measured with fewer repetitions, because each repetition takes ten seconds or more. The
+ * benchmark reports the p99 stall, which equals the maximum if there are fewer than 100 samples.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka, KafkaError } from '@tidelog/client';
@@ -23,6 +23,7 @@ const gaps = [
   { name: 'controller killed: election time', maxMs: 1500 },
   { name: 'controller killed: producer stall, no replica on it', maxMs: 200 },
   { name: 'controller killed: producer stall, replica on it', maxMs: 600 },
+  { name: 'leader and controller killed: producer stall', maxMs: 600 },
 ] as const;
 
 type Gap = (typeof gaps)[number]['name'];
@@ -54,6 +55,8 @@ export const failover: Benchmark = {
   },
 };
 
+const nodesExcept = (nodeId: number): number[] => [1, 2, 3].filter((id) => id !== nodeId);
+
 class FailoverScenarios implements AsyncDisposable {
   readonly #cluster: ProcessCluster;
   readonly #kafka: Kafka;
@@ -71,14 +74,15 @@ class FailoverScenarios implements AsyncDisposable {
     await this.#kafka.close();
   }
 
-  /** Measures the producer's stall when the partition leader receives the signal. */
+  /** Measures the producer's stall when a partition leader that is not the active controller receives the signal. */
   async failLeader(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
-    const topic = `leader-${signal.toLowerCase()}`;
     const gap = signal === 'SIGTERM' ? gaps[0].name : gaps[1].name;
-    await this.#createTopic(topic, [1, 2, 3]);
-    const producer = new SteadyProducer(this.#kafka, topic);
     for (let i = 0; i < this.#times; i++) {
+      const topic = `leader-${signal.toLowerCase()}-${i}`;
+      const controller = await this.#controller();
+      await this.#createTopic(topic, [...nodesExcept(controller), controller]);
       const { leader } = await this.#waitUntilInSync([topic]);
+      const producer = new SteadyProducer(this.#kafka, topic);
       await producer.more(50);
       const others = this.#cluster.nodes.filter(({ nodeId }) => nodeId !== leader).map(({ pid }) => pid);
       const waitedBefore = others.map(waitedMs);
@@ -90,33 +94,34 @@ class FailoverScenarios implements AsyncDisposable {
       // the broker's work in a JVM.
       const detail = `; the other nodes waited ${Math.round(Math.max(...waited))} ms for a CPU`;
       this.#report(gap, producer.longestGapSince(from), this.#cluster.node(1).runtime.name === 'tidelog' ? detail : '');
+      await producer.stop();
       this.#cluster.node(leader).spawn();
+      await this.#waitUntilInSync([topic]);
     }
-    await this.#waitUntilInSync([topic]);
-    await producer.stop();
   }
 
   /**
-   * Kills the active controller and measures how long the election takes. Also measures how long two producers stall.
-   * One writes to a partition with a replica on the killed node, and the other to a partition without one.
+   * Kills the active controller and measures how long the election takes. Also measures how long three producers
+   * stall. The killed node has no replica of the first one's partition, follows the second and leads the third.
    */
   async failController(): Promise<void> {
     for (let i = 0; i < this.#times; i++) {
       const controller = await this.#controller();
-      const others = [1, 2, 3].filter((id) => id !== controller);
-      const topics = [`beside-${i}`, `across-${i}`];
+      const others = nodesExcept(controller);
+      const topics = [`beside-${i}`, `across-${i}`, `led-${i}`];
       await this.#createTopic(`beside-${i}`, others);
       await this.#createTopic(`across-${i}`, [...others, controller]);
-      await this.#waitUntilInSync([`across-${i}`]);
+      await this.#createTopic(`led-${i}`, [controller, ...others]);
+      await this.#waitUntilInSync(topics.slice(1));
       await this.#killController(controller, topics);
       this.#cluster.node(controller).spawn();
-      await this.#waitUntilInSync([`across-${i}`]);
+      await this.#waitUntilInSync(topics.slice(1));
     }
   }
 
   async #killController(controller: number, topics: readonly string[]): Promise<void> {
     // Give each producer its own connections. A broker responds in request order, so on a shared connection a stalled
-    // partition would also block the other producer.
+    // partition would also block the other producers.
     const clients = topics.map(() => clientOf(this.#cluster));
     const producers = topics.map((topic, at) => new SteadyProducer(clients[at] ?? this.#kafka, topic));
     for (const producer of producers) await producer.more(50);
@@ -126,9 +131,9 @@ class FailoverScenarios implements AsyncDisposable {
     this.#report(gaps[2].name, performance.now() - from);
     await ended;
     for (const producer of producers) await producer.more(100);
-    const [beside = Number.NaN, across = Number.NaN] = producers.map((producer) => producer.longestGapSince(from));
-    this.#report(gaps[3].name, beside);
-    this.#report(gaps[4].name, across);
+    for (const [at, { name }] of [gaps[3], gaps[4], gaps[5]].entries()) {
+      this.#report(name, producers[at]?.longestGapSince(from) ?? Number.NaN);
+    }
     for (const producer of producers) await producer.stop();
     for (const client of clients) await client.close();
   }
