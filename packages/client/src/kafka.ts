@@ -77,7 +77,9 @@ export interface KafkaOptions {
    */
   readonly idleTimeoutMs?: Millis | undefined;
   /**
-   * The delay before the first retry, in milliseconds (retry.backoff.ms). It doubles after each failure.
+   * The delay before the first retry, in milliseconds (retry.backoff.ms). It doubles after each failure. It is also the
+   * interval at which a producer refreshes metadata while it waits for a leader. If it is not set, that interval grows
+   * from 10 to 100 ms.
    * @defaultValue 100
    */
   readonly retryBackoffMs?: Millis | undefined;

@@ -154,6 +154,8 @@ export class Cluster implements AsyncDisposable {
   readonly metadata: MetadataCache;
   /** The default time limit for one attempt, in milliseconds (request.timeout.ms). */
   readonly requestTimeoutMs: Millis;
+  /** The configured retry.backoff.ms, or undefined if the application has not set it. */
+  readonly retryBackoffMs: Millis | undefined;
   readonly #options: ClusterOptions;
   readonly #connections: ConnectionPool;
   readonly #any: AnyBroker;
@@ -166,6 +168,7 @@ export class Cluster implements AsyncDisposable {
     this.logger = logger;
     this.#options = options;
     this.requestTimeoutMs = options.requestTimeoutMs ?? defaults.requestTimeoutMs;
+    this.retryBackoffMs = options.retryBackoffMs;
     const times = { requestTimeoutMs: this.requestTimeoutMs, connectTimeoutMs: options.connectTimeoutMs ?? 10_000 };
     // If a connection reaches a different broker than the metadata lists at that address, drop all broker addresses and
     // bootstrap again.

@@ -22,6 +22,7 @@ import type { Accumulator, PlannedRequest, Sendable } from './core/accumulator.t
 import type { Batch, AppendInfo, ProducerIdAndEpoch } from './core/batch.ts';
 import type { PartitionQueue } from './core/partition-queue.ts';
 import { produceOutcome } from './core/produce-outcome.ts';
+import { RefreshBackoff } from './core/refresh-backoff.ts';
 import { splitBatch } from './core/split-batch.ts';
 import type { TransactionManager } from './transaction-manager.ts';
 
@@ -51,6 +52,7 @@ const backoff = { baseMs: 100, maxMs: 1000 };
 export class ProduceSender {
   readonly #options: ProduceSenderOptions;
   readonly #cluster: Cluster;
+  readonly #refreshBackoff: RefreshBackoff;
   #identity: ProducerIdAndEpoch | undefined;
   #isInitializing = false;
   #isPlanned = false;
@@ -63,6 +65,7 @@ export class ProduceSender {
   constructor(options: ProduceSenderOptions) {
     this.#options = options;
     this.#cluster = options.cluster;
+    this.#refreshBackoff = new RefreshBackoff(options.cluster.world.random, options.cluster.retryBackoffMs);
   }
 
   get fatal(): Error | undefined {
@@ -180,7 +183,7 @@ export class ProduceSender {
     const { metadata, world } = this.#cluster;
     const resume = (): void => {
       this.wake();
-      world.timers.after(backoff.baseMs, () => {
+      world.timers.after(this.#refreshBackoff.next(world.clock.monotonic()), () => {
         this.#isRefreshing = false;
         this.wake();
       });
