@@ -1,6 +1,6 @@
 /**
- * Fast fencing against real TCP listeners, because it depends on how the kernel reports their state. The controller runs
- * on a manual clock, so a busy machine cannot end a grace period.
+ * Fast fencing against real TCP listeners, because it depends on how the kernel reports their state. The controller
+ * runs on a manual clock, so a busy machine cannot end a grace period.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -113,7 +113,7 @@ test('a connected broker is not fenced while the proxy at its advertised address
   expect(controller.isFenced()).toBe(false);
 });
 
-test('a broker that reconnects before its restarting proxy refuses a probe is not fenced', async () => {
+test('a broker behind a restarting proxy is not fenced if it reconnects before the probe fails', async () => {
   const { server: proxy, port } = await listen((socket) => socket.destroy());
   const controller = await startController(port);
   proxy.close();
