@@ -50,6 +50,7 @@ const own = new Set([
   'log.level',
   'replace.lost.replicas.after.ms',
   'log.min.free.space',
+  'log.sendfile.min.bytes',
   'socket.request.max.elements',
   'ssl.keystore.key.location',
   'sasl.users',

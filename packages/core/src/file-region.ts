@@ -1,4 +1,8 @@
+import { assert } from './assert.ts';
 import { Chunks } from './chunks.ts';
+
+/** The encoder copies smaller pieces into its own buffer, which is impossible for a region. */
+export const minFileRegionBytes = 1024;
 
 /**
  * A range of a file that a socket can send without copying it through the process, like Kafka's `FileRecords`. Its
@@ -24,5 +28,6 @@ export function isInMemory(piece: SocketPiece): piece is Uint8Array {
  * their bytes. The result supports nothing else: methods that access bytes throw.
  */
 export function chunksOfRegion(region: FileRegion): Chunks {
+  assert(region.length >= minFileRegionBytes, 'a file region is too small to be encoded');
   return Chunks.of(region as unknown as Buffer);
 }

@@ -21,6 +21,17 @@ test('lock() fails while another process holds the lock and succeeds after it ex
   expect(other()).toBe('false');
 });
 
+test('a removed file is closed in the thread pool, because that frees its space', () => {
+  const disk = new NodeDisk();
+  const file = disk.open(`${makeRoot()}/file`, 'write');
+  const before = process.getActiveResourcesInfo().length;
+  disk.open(file.path, 'read').close();
+  expect(process.getActiveResourcesInfo()).toHaveLength(before);
+  disk.remove(file.path);
+  file.close();
+  expect(process.getActiveResourcesInfo()).toHaveLength(before + 1);
+});
+
 test('lock() writes nothing, so that it works on a full disk', () => {
   const root = makeRoot();
   const disk = new NodeDisk();

@@ -238,13 +238,10 @@ class NodeFile implements DiskFile {
     return done === length ? buffer : buffer.subarray(0, done);
   }
 
-  isCached(position: number, length: number): boolean {
-    return nodeSendfile()?.isCached(this.#fd, position, length) ?? false;
-  }
-
   sendTo(socketDescriptor: number, position: number, length: number): number {
-    if (!this.isCached(position, length)) return 0;
-    return nodeSendfile()?.send(socketDescriptor, this.#fd, position, length) ?? 0;
+    const sendfile = nodeSendfile();
+    if (sendfile?.isCached(this.#fd, position, length) !== true) return 0;
+    return sendfile.send(socketDescriptor, this.#fd, position, length);
   }
 
   truncate(size: number): void {
@@ -260,7 +257,20 @@ class NodeFile implements DiskFile {
   }
 
   close(): void {
-    attempt(this.path, () => fs.closeSync(this.#fd));
+    attempt(this.path, () => {
+      // Closing a removed file frees its space, which is slow for a large file. It has no data to lose to an error.
+      if (isRemoved(this.#fd)) fs.close(this.#fd, () => {});
+      else fs.closeSync(this.#fd);
+    });
+  }
+}
+
+function isRemoved(fd: number): boolean {
+  try {
+    return fs.fstatSync(fd).nlink === 0;
+  } catch {
+    // The descriptor must be closed even if its disk has failed.
+    return false;
   }
 }
 

@@ -110,6 +110,24 @@ test('a region that sendfile rejects is copied instead', async () => {
   expect((await readToEnd(peer)).equals(content.subarray(7, 7 + mebibyte))).toBe(true);
 });
 
+test('a region that is not in the page cache is read asynchronously', async () => {
+  const { socket, peer } = await connectedPair();
+  // A hole that has never been read has no pages.
+  const sparse = new NodeDisk().open(join(directory, 'sparse'), 'write');
+  onTestFinished(() => sparse.close());
+  sparse.truncate(mebibyte);
+  socket.write([
+    {
+      length: mebibyte,
+      sendTo: (...parameters) => sparse.sendTo?.(...parameters) ?? 0,
+      read: (position, length) => sparse.readAsync(position, length),
+    },
+  ]);
+  expect(socket.bufferedBytes).toBe(mebibyte);
+  socket.end();
+  expect((await readToEnd(peer)).equals(Buffer.alloc(mebibyte))).toBe(true);
+});
+
 test('a socket that always accepts more does not keep the event loop busy', async () => {
   const { socket, drained } = await connectedPair();
   socket.write([{ ...regionOf(0, 64 * mebibyte), sendTo: (_descriptor, _position, length) => length }]);

@@ -1,9 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { NodeDisk } from './node-disk.ts';
 import { nodeSendfile } from './node-sendfile.ts';
 
 const isAvailable = nodeSendfile() !== undefined;
@@ -28,18 +27,18 @@ test.runIf(isAvailable).each(['--no-experimental-ffi', '--permission'])('sendfil
   expect(loadInProcess(...flags).stdout).toBe('false false\n');
 });
 
-test('a range is cached only if all of its pages are in the page cache', () => {
+test.runIf(isAvailable)('a range is cached only if all of its pages are in the page cache', () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-sendfile-'));
-  const file = new NodeDisk().open(join(directory, 'sparse'), 'write');
+  const file = openSync(join(directory, 'sparse'), 'w+');
   onTestFinished(() => {
-    file.close();
+    closeSync(file);
     rmSync(directory, { recursive: true });
   });
   // The hole between the two writes has never been read, so it has no pages.
   const end = 64 * 1024 * 1024;
-  file.write([Buffer.alloc(100_000, 1)], 0);
-  file.write([Buffer.alloc(100_000, 1)], end);
-  expect(file.isCached?.(4097, 90_000)).toBe(isAvailable);
-  expect(file.isCached?.(end + 1, 99_999)).toBe(isAvailable);
-  expect(file.isCached?.(0, end + 100_000)).toBe(false);
+  writeSync(file, Buffer.alloc(100_000, 1), 0, 100_000, 0);
+  writeSync(file, Buffer.alloc(100_000, 1), 0, 100_000, end);
+  expect(nodeSendfile()?.isCached(file, 4097, 90_000)).toBe(true);
+  expect(nodeSendfile()?.isCached(file, end + 1, 99_999)).toBe(true);
+  expect(nodeSendfile()?.isCached(file, 0, end + 100_000)).toBe(false);
 });

@@ -1,6 +1,6 @@
 /**
  * Calls sendfile(2) and mincore(2) through `node:ffi`. That module is experimental, so it is an optional accelerator:
- * it is loaded on first use, and every caller has a fallback.
+ * it is loaded on first use, and every caller has a fallback. See docs/design/zero-copy.md.
  */
 import type * as Ffi from 'node:ffi';
 import { optionalSystemCalls } from './node-ffi.ts';

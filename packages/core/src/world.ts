@@ -109,11 +109,6 @@ export interface DiskFile {
    */
   readAsync(position: number, length: number, into?: Buffer): Promise<Buffer>;
   /**
-   * Returns true if the range is in the page cache and `sendTo` is available. Reading such a range does not wait for
-   * the disk.
-   */
-  isCached?(position: number, length: number): boolean;
-  /**
    * Sends a range to a socket with sendfile(2) and returns the number of bytes sent. Returns 0 if the range is not in
    * the page cache, the socket buffer is full or the call fails. The socket references the file's pages until the peer
    * has received them, so the range must never be overwritten or truncated. Removing the file is safe.

@@ -71,3 +71,4 @@ export { decodeSnapshot as decodeProducerSnapshot } from './core/producer-snapsh
 export type { RetentionRun } from './partition/log-retention.ts';
 export type { RemoteLog, RemoteObject } from './core/remote-log.ts';
 export { SegmentChangedError, type SealedSegment } from './partition/sealed-segment.ts';
+export { SegmentRegion } from './partition/segment-region.ts';

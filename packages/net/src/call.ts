@@ -37,6 +37,7 @@ export interface CallOwner {
   readonly closed: boolean;
   /** Present only on listeners that require SASL. */
   readonly authenticator?: SaslServerAuthenticator | undefined;
+  readonly acceptsFileRegions?: boolean;
   /** If absent, no memory budget or quota applies. */
   readonly shared?: SharedByCalls;
   /** Mutes the connection: no further call starts for `delayMs`. */
@@ -93,6 +94,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   readonly receivedAt: Millis;
   readonly frameBytes: number;
   readonly authenticator: SaslServerAuthenticator | undefined;
+  readonly acceptsFileRegions: boolean;
   throttleMs: Millis = 0;
   done = false;
   isInOrderedWork = false;
@@ -109,6 +111,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     this.#owner = owner;
     this.frameBytes = frame.byteLength;
     this.authenticator = owner.authenticator;
+    this.acceptsFileRegions = owner.acceptsFileRegions === true;
     // An unauthenticated client has no principal yet that a quota could be charged to.
     const clientThrottle = owner.authenticator?.isPending === true ? undefined : owner.shared?.clientThrottle;
     this.#cost = clientThrottle?.hasRequestQuota === true ? new RequestCost(clientThrottle, route.clock) : undefined;

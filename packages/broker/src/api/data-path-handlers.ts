@@ -10,6 +10,7 @@ import { listOffsets } from '../fetch/list-offsets.ts';
 import { offsetForLeaderEpoch } from '../fetch/offset-for-leader-epoch.ts';
 import type { RemoteReads } from '../fetch/remote-reads.ts';
 import { SessionCache } from '../fetch/session-cache.ts';
+import { UnsentRegions } from '../fetch/unsent-regions.ts';
 import { produce } from '../produce/produce.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import { alterReplicaLogDirs } from './admin/alter-replica-log-dirs.ts';
@@ -42,10 +43,11 @@ export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
   const { world, metrics, replicas, authorizer, quotas, transactions, verifier } = deps;
   const sessions = new SessionCache(deps.fetchSessionSlots, world.random);
   exposeSessions(metrics, sessions);
+  const unsentRegions = new UnsentRegions();
   const { topicMetrics } = replicas;
   return [
     bind(produce, { world, replicas, authorizer, quotas, metrics: topicMetrics, verifier, log: deps.log }),
-    bind(fetch, { ...deps, sessions, followers: new FollowerConnections(), metrics: topicMetrics }),
+    bind(fetch, { ...deps, sessions, followers: new FollowerConnections(), unsentRegions, metrics: topicMetrics }),
     bind(listOffsets, deps),
     bind(offsetForLeaderEpoch, deps),
     bind(deleteRecords, deps),

@@ -9,7 +9,14 @@ import { PartitionReader } from './partition-reader.ts';
 test('a round with very many partitions yields between slices and reads each partition once, in order', async () => {
   const cluster = await TestCluster.start({ brokers: 1 });
   onTestFinished(() => cluster.stop());
-  const consumer = { replicaId: -1, replicaEpoch: -1, isReadCommitted: false, mayReadFollowers: true, clientRack: '' };
+  const consumer = {
+    replicaId: -1,
+    replicaEpoch: -1,
+    isReadCommitted: false,
+    mayReadFollowers: true,
+    acceptsFileRegions: false,
+    clientRack: '',
+  };
   const { replicas, remoteReads } = cluster.broker(1);
   const deps = { replicas, remoteReads, rackAwareReads: false };
   const reader = new PartitionReader(deps, { ...consumer, authorize: () => ErrorCode.NONE });

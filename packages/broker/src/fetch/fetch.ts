@@ -4,6 +4,7 @@
  * wait. The handler then completes the waiting request before the new one changes the session.
  */
 import { must, type Millis, type World } from '@tidelog/core';
+import { SegmentRegion } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, Fetch, SessionEpoch, type RequestOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer, type ClientQuotas } from '@tidelog/security';
@@ -18,6 +19,7 @@ import { openFetch, type FetchParams, type OpenedFetch } from './open-fetch.ts';
 import { PartitionReader, type FetchReader } from './partition-reader.ts';
 import type { RemoteReads } from './remote-reads.ts';
 import type { SessionCache } from './session-cache.ts';
+import type { UnsentRegions } from './unsent-regions.ts';
 
 export interface FetchDeps {
   readonly world: World;
@@ -25,6 +27,7 @@ export interface FetchDeps {
   readonly remoteReads: RemoteReads;
   readonly sessions: SessionCache;
   readonly followers: FollowerConnections;
+  readonly unsentRegions: UnsentRegions;
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly metrics: TopicMetrics;
@@ -170,6 +173,8 @@ function finish(
   });
   for (const { partition, records, errorCode, release } of results) {
     if (release !== undefined) context.onSent(release);
+    const region = SegmentRegion.of(records);
+    if (region !== undefined) deps.unsentRegions.add(context, region);
     if (partition.replica === undefined && !partition.isFollowerFetch) unknownPartitions++;
     if (partition.topic === '' || partition.replica === undefined) continue;
     const counts = metrics.of(partition.topic);
@@ -208,6 +213,7 @@ function readerOf({ authorizer }: FetchDeps, request: FetchRequest, context: Req
     isReadCommitted: request.isolationLevel === 1,
     mayReadFollowers: context.apiVersion >= followerReadsSince,
     clientRack: request.rackId,
+    acceptsFileRegions: context.acceptsFileRegions === true,
     authorize: authorizer.allowsAll
       ? () => ErrorCode.NONE
       : (topic) => (mayRead(topic) ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED),

@@ -67,6 +67,8 @@ export interface ReplicaRead {
   readonly upTo: ReadBound;
   /** See `ReadOptions.allowCachedRead`. */
   readonly allowCachedRead?: boolean;
+  /** See `ReadOptions.allowRegion`. */
+  readonly allowRegion?: boolean;
 }
 
 /** The services and callbacks that the broker provides to a replica. */
@@ -274,12 +276,12 @@ export class Replica implements ReplicaIdentity {
   /**
    * Reads records up to `upTo`: the high watermark or last stable offset for consumers, and the log end for followers.
    */
-  read({ offset, maxBytes, minOneBatch, upTo, allowCachedRead }: ReplicaRead): ReadOutcome | Promise<ReadOutcome> {
+  read(options: ReplicaRead): ReadOutcome | Promise<ReadOutcome> {
     const log = this.log;
     if (log === undefined) {
       return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: 'the log directory is offline' };
     }
-    return log.read({ offset, maxBytes, minOneBatch, upTo: this.endOf(upTo), allowCachedRead });
+    return log.read({ ...options, upTo: this.endOf(options.upTo) });
   }
 
   /** Notifies the watcher of every change until `unwatch` is called. */

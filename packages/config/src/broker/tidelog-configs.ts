@@ -74,6 +74,12 @@ export const tidelogConfigs = {
     update: 'cluster-wide',
     doc: 'Free disk space (bytes or percent; the smallest applies) below which writes are rejected.',
   }),
+  'log.sendfile.min.bytes': int(131_072, {
+    min: 1024,
+    or: [-1],
+    importance: 'low',
+    doc: "Minimum size of a partition's fetched records for sending them with sendfile; -1 disables it.",
+  }),
   'socket.request.max.elements': int(50_000, {
     min: 1000,
     doc: 'Maximum number of elements, such as topics, partitions and groups, in all arrays of one request.',

@@ -89,6 +89,8 @@ export interface ReadOptions {
    * this, because it would not yield to the event loop between reads.
    */
   readonly allowCachedRead?: boolean | undefined;
+  /** If true, the records may wrap a `SegmentRegion`, which can only be sent to a socket and must be released. */
+  readonly allowRegion?: boolean | undefined;
 }
 
 export interface ReadData {

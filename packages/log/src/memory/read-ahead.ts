@@ -61,6 +61,12 @@ export class ReadAhead {
     this.#maxBytes = maxBytes;
   }
 
+  has({ segment, offset, truncations }: AheadOf): boolean {
+    return this.#waiting.some(
+      (one) => one.segment === segment && one.offset === offset && one.truncations === truncations,
+    );
+  }
+
   /** Removes and returns the chunk that was prefetched for this offset, if it is still valid. */
   take({ segment, offset, truncations }: AheadOf): AheadRead | undefined {
     const index = this.#waiting.findIndex((one) => one.segment === segment && one.offset === offset);

@@ -12,6 +12,7 @@ import { isMissing, type Segment } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
 import { corruptionAt, CorruptLogError, reportCorruption } from './log-corruption.ts';
 import type { LogState } from './log-state.ts';
+import { findSendableRange } from './region-reader.ts';
 
 /** Extra bytes to read, because the index points somewhat before the requested offset. */
 const slackBytes = 8 * 1024;
@@ -282,6 +283,8 @@ class SegmentRead {
     const { ahead } = this.#state.context;
     const length = Math.min(this.#options.maxBytes + slackBytes, segment.writtenBytes - position);
     if (length <= 0 || this.#state.closed || this.#state.truncations !== this.#truncations) return;
+    // The next read can use sendfile, which needs no prefetched chunk.
+    if (findSendableRange(this.#state, { ...this.#options, offset }) !== undefined) return;
     const read = (): Promise<FileBytes> => this.#readFile(position, length);
     ahead.begin({ segment, offset, truncations: this.#truncations }, { position, length, read });
   }

@@ -5,7 +5,8 @@
  *   drain pending writes ─▶ lower the checkpoints ─▶ truncate      (a disk error takes the directory offline)
  *
  * The checkpoints must be lowered first. Otherwise, after a power failure, recovery would treat truncated data that
- * reappears as durable, and missing data as corruption.
+ * reappears as durable, and missing data as corruption. A segment that may have been sent with sendfile is
+ * also copied first; see unshare-segment.ts.
  */
 import { DiskError } from '@tidelog/core';
 import type { EpochStart } from '../core/leader-epochs.ts';
@@ -22,8 +23,9 @@ import type { LogWriter } from './log-writer.ts';
 import { readProducers, saveSnapshot } from './producer-files.ts';
 import { setRemoteMarker } from './remote-marker.ts';
 import { removeSegments, removeSnapshots } from './segment-files.ts';
+import { sharedSegmentAt, unshareSegment } from './unshare-segment.ts';
 
-/** The retry interval while the disk is too full to write the checkpoints. */
+/** The retry interval while the disk is too full to write the checkpoints or to copy a segment. */
 const retryMs = 1000;
 
 export interface TruncateOptions {
@@ -46,6 +48,10 @@ class Truncation implements PlannedTruncation {
   readonly unless: () => boolean;
   /** True once the checkpoints on disk have been lowered for this truncation. */
   isSafe = false;
+  /** The segment that has been replaced with a copy for this truncation. */
+  unshared: Segment | undefined;
+  /** True once a lack of disk space or file descriptors has been logged. */
+  isDelayed = false;
 
   constructor({ offset, recoveryPoint }: PlannedTruncation, unless: () => boolean) {
     this.offset = offset;
@@ -127,7 +133,13 @@ export class LogTruncation {
 
   #mustWait(truncation: Truncation): boolean {
     if (!this.#isWanted(truncation)) return false;
-    return !this.#writer.isIdle || (!truncation.isSafe && this.#isCoveredByCheckpoints(truncation));
+    if (!this.#writer.isIdle || this.#segmentToCopy(truncation) !== undefined) return true;
+    return !truncation.isSafe && this.#isCoveredByCheckpoints(truncation);
+  }
+
+  #segmentToCopy({ offset, unshared }: Truncation): Segment | undefined {
+    const segment = sharedSegmentAt(this.#state, offset);
+    return segment === unshared ? undefined : segment;
   }
 
   /** Returns true if the checkpoints on disk may refer to data that the truncation removes. */
@@ -140,14 +152,32 @@ export class LogTruncation {
   async #prepare(truncation: Truncation): Promise<void> {
     if (!this.#writer.isIdle) return this.#writer.drain();
     const { directory, context } = this.#state;
+    const shared = this.#segmentToCopy(truncation);
     try {
+      if (shared !== undefined) return await this.#unshare(shared, truncation);
       await directory.saveCheckpoints?.();
       truncation.isSafe = true;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      if (!error.isResourceExhausted) return directory.takeOffline(toOfflineError(error, 'writing the checkpoint'));
+      const activity = shared === undefined ? 'writing the checkpoint' : 'copying a segment';
+      if (!error.isResourceExhausted) return directory.takeOffline(toOfflineError(error, activity));
+      if (!truncation.isDelayed) {
+        const fields = { log: this.#state.name, path: error.path, code: error.code };
+        context.logger.warn(fields, `truncation is delayed because ${activity} needs disk space or file descriptors`);
+      }
+      truncation.isDelayed = true;
       await new Promise<void>((resolve) => void context.world.timers.after(retryMs, resolve));
     }
+  }
+
+  /** Copies one segment at a time across all logs, which bounds the additional disk space. */
+  #unshare(segment: Segment, truncation: Truncation): Promise<void> {
+    const mayReplace = (): boolean => this.#isWanted(truncation) && this.#writer.isIdle;
+    return this.#state.context.removals.run(async () => {
+      if (!(await unshareSegment(this.#state, segment, mayReplace))) return;
+      truncation.unshared = segment;
+      this.#syncer.onNewFiles();
+    });
   }
 
   /** Clears the pending truncation. Returns false if it was canceled or superseded. */

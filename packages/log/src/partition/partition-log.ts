@@ -34,6 +34,7 @@ import { LogAppender } from './log-appender.ts';
 import { scrubNext } from './log-corruption.ts';
 import { findByTimestamp, findMaxTimestamp, lookUp } from './log-lookup.ts';
 import { readFromFiles, readFromMemory, readFromPageCache } from './log-reader.ts';
+import { readRegion } from './region-reader.ts';
 import { advanceStart, applyRetention, type RetentionRun } from './log-retention.ts';
 import type { LogState } from './log-state.ts';
 import { LogSyncer } from './log-syncer.ts';
@@ -231,7 +232,12 @@ export class PartitionLog {
   /** Reads synchronously from a cache, or asynchronously from disk. Errors are returned, not thrown. */
   read(options: ReadOptions): ReadOutcome | Promise<ReadOutcome> {
     const state = this.#state;
-    return readFromMemory(state, options) ?? readFromPageCache(state, options) ?? readFromFiles(state, options);
+    return (
+      readFromMemory(state, options) ??
+      readRegion(state, options) ??
+      readFromPageCache(state, options) ??
+      readFromFiles(state, options)
+    );
   }
 
   /** Advances the high watermark to the offset, at most to the log end offset, and returns it. It never decreases. */

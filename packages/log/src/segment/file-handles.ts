@@ -14,6 +14,13 @@ interface Handle extends LruNode<Handle> {
   closeWhenIdle: boolean;
 }
 
+/** A file that stays open until `unpin` is called, even if it is evicted, renamed or removed. */
+export interface PinnedFile {
+  readonly file: DiskFile;
+  /** Must be called exactly once, when no operation on the file is in flight. */
+  unpin(): void;
+}
+
 export class FileHandles {
   readonly #disk: Disk;
   readonly #max: number;
@@ -41,9 +48,15 @@ export class FileHandles {
     try {
       return await operation(handle.file);
     } finally {
-      handle.users--;
-      if (handle.closeWhenIdle && handle.users === 0) handle.file.close();
+      removeUser(handle);
     }
+  }
+
+  /** Opens the file for reading and keeps it open. */
+  pin(path: string): PinnedFile {
+    const handle = this.#handle(path, 'read');
+    handle.users++;
+    return { file: handle.file, unpin: () => unpin(handle) };
   }
 
   /** Opens a file outside the cache, runs a synchronous operation on it and closes it. */
@@ -126,6 +139,20 @@ export class FileHandles {
       if (this.#open.size <= size) return;
     }
   }
+}
+
+function unpin(handle: Handle): void {
+  try {
+    removeUser(handle);
+  } catch (error) {
+    // The descriptor is released even if closing fails, and a reader has no data to lose.
+    if (!(error instanceof DiskError)) throw error;
+  }
+}
+
+function removeUser(handle: Handle): void {
+  handle.users--;
+  if (handle.closeWhenIdle && handle.users === 0) handle.file.close();
 }
 
 function close(handle: Handle): void {

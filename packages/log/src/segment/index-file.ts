@@ -13,8 +13,7 @@
 import { crc32c, DiskError } from '@tidelog/core';
 import { countWhile, readInt64, writeInt64 } from '../core/index-entries.ts';
 import type { FileChecksum } from '../core/segment-summary.ts';
-import type { FileHandles } from './file-handles.ts';
-import type { IndexCache } from './index-cache.ts';
+import { IndexWindow, type EntryPredicate, type IndexLocation } from './index-window.ts';
 
 /** The number of entries to buffer before appending them to the file. */
 export const spillEntries = 512;
@@ -28,11 +27,7 @@ export interface IndexEntry {
 
 export type IndexKind = 'offset' | 'time';
 
-export interface IndexHost {
-  readonly handles: FileHandles;
-  readonly cache: IndexCache;
-  /** Returns the file's current path, which changes when the segment is renamed. */
-  readonly path: () => string;
+export interface IndexHost extends IndexLocation {
   /** Called after the file failed verification and the index was emptied. */
   readonly onCorrupt: (problem: string) => void;
 }
@@ -41,6 +36,7 @@ export class IndexFile {
   readonly kind: IndexKind;
   readonly entryBytes: number;
   readonly #host: IndexHost;
+  readonly #window: IndexWindow;
   /** The number of entries in the file. */
   #inFile: number;
   /** The CRC of the entries in the file. */
@@ -55,6 +51,7 @@ export class IndexFile {
     this.kind = kind;
     this.entryBytes = kind === 'offset' ? 8 : 12;
     this.#host = host;
+    this.#window = new IndexWindow(host, this.entryBytes);
     this.#inFile = (checksum?.size ?? 0) / this.entryBytes;
     this.#crc = checksum?.crc ?? 0;
     this.#isFileStale = checksum === undefined;
@@ -86,7 +83,10 @@ export class IndexFile {
       this.#tail.copy(bigger);
       this.#tail = bigger;
     }
-    this.#encode(this.#tail, this.#tailCount * this.entryBytes, key, value);
+    const at = this.#tailCount * this.entryBytes;
+    if (this.kind === 'offset') this.#tail.writeInt32BE(key, at);
+    else writeInt64(this.#tail, key, at);
+    this.#tail.writeInt32BE(value, at + this.entryBytes - 4);
     this.#tailCount++;
   }
 
@@ -113,6 +113,24 @@ export class IndexFile {
     const bytes = isInTail ? this.#tail : this.read();
     const count = countWhile(isInTail ? this.#tailCount : this.#inFile, (at) => this.#keyAt(bytes, at) <= key);
     return count === 0 ? undefined : this.#entryAt(bytes, count - 1);
+  }
+
+  /**
+   * Returns the last entry that matches the predicate. The matching entries must form a prefix of the index. Unlike
+   * `floor`, it never loads the whole file or waits for the disk. It may therefore return an earlier entry or
+   * undefined, and the caller must verify the entry. Throws DiskError.
+   */
+  findLastCached(matches: (entry: IndexEntry) => boolean): IndexEntry | undefined {
+    const matchesAt: EntryPredicate = (entries, at) => matches(this.#entryAt(entries, at));
+    const isInTail = this.#inFile === 0 || (this.#tailCount > 0 && matchesAt(this.#tail, 0));
+    const entries = isInTail
+      ? this.#tail
+      : (this.#host.cache.get(this) ?? this.#window.around(this.#inFile, matchesAt));
+    if (entries === undefined) return undefined;
+    const count = countWhile(isInTail ? this.#tailCount : entries.length / this.entryBytes, (at) =>
+      matchesAt(entries, at),
+    );
+    return count === 0 ? undefined : this.#entryAt(entries, count - 1);
   }
 
   /** Removes the entries that match the predicate. They must form a suffix of the index. Throws DiskError. */
@@ -143,6 +161,7 @@ export class IndexFile {
   /** Evicts the file's content from the cache. */
   release(): void {
     this.#host.cache.forget(this);
+    this.#window.release();
   }
 
   #readFile(size: number): Buffer | undefined {
@@ -169,11 +188,5 @@ export class IndexFile {
   #entryAt(bytes: Buffer, index: number): IndexEntry {
     const at = index * this.entryBytes;
     return { key: this.#keyAt(bytes, index), value: bytes.readInt32BE(at + this.entryBytes - 4) };
-  }
-
-  #encode(bytes: Buffer, at: number, key: number, value: number): void {
-    if (this.kind === 'offset') bytes.writeInt32BE(key, at);
-    else writeInt64(bytes, key, at);
-    bytes.writeInt32BE(value, at + this.entryBytes - 4);
   }
 }

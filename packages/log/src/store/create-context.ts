@@ -34,9 +34,11 @@ export function createContext(
     ahead: new ReadAhead(world, config.readAheadBytes ?? scaled(32)),
     readBuffers: new ReadBufferPool(world, scaled(32)),
     cachedReads: new IterationBudget(world, 2 * mebibyte),
+    sendfileMinBytes: config.sendfileMinBytes ?? Infinity,
     stats: {
       fileReads: 0,
       bytesFromFiles: 0,
+      bytesSentFromFiles: 0,
       memoryReads: 0,
       bytesFromMemory: 0,
       writes: 0,

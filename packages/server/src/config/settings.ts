@@ -149,12 +149,14 @@ export function replicationConfig({ reader, nodeId, rack }: NodeConfig): Replica
 export function logStoreConfig({ reader, nodeId }: NodeConfig, openFileLimit = Infinity): LogStoreConfig {
   const context = { configs: emptyMetadataImage.configs, brokerId: nodeId, staticConfig: reader.texts };
   const ofBroker = effectiveBrokerConfig(context);
+  const sendfileMinBytes = reader.number('log.sendfile.min.bytes');
   return {
     logDefaults: logConfigOf(effectiveTopicConfig(context, '')),
     // Leave most descriptors to connections and to the files that are opened only briefly.
     maxOpenFiles: Math.min(defaultMaxOpenFiles, Math.floor(openFileLimit / 4)),
     memoryScale: memoryScale(reader.texts),
     maxSegments: stateLimit(reader, 'max.log.segments', 16_384),
+    sendfileMinBytes: sendfileMinBytes < 0 ? Infinity : sendfileMinBytes,
     recoveryConcurrency: reader.number('num.recovery.threads.per.data.dir'),
     ...producerRulesOf(ofBroker),
     cleaner: {

@@ -1,0 +1,78 @@
+/**
+ * The records of a fetch response that are sent directly from a segment file. The region keeps its file open, so it
+ * remains valid if retention, compaction or a log directory move removes the segment.
+ *
+ * An open file occupies a descriptor, and disk space if it was deleted. If a slow consumer has not received the region
+ * after a few seconds, the region therefore reads its records into memory and closes the file.
+ */
+import { DiskError, type Chunks, type FileRegion, type Millis, type Timer } from '@tidelog/core';
+import type { PinnedFile } from '../segment/file-handles.ts';
+import type { BatchRange } from '../segment/region-search.ts';
+import type { LogContext } from '../shared/log-context.ts';
+
+export const maxPinnedMs: Millis = 10_000;
+
+export class SegmentRegion implements FileRegion {
+  readonly length: number;
+  /** An offset after the last batch of the region, and not after the first batch that follows it. */
+  readonly endOffset: number;
+  readonly #position: number;
+  readonly #stats: LogContext['stats'];
+  readonly #timer: Timer;
+  /** Undefined once the region has been released or read into memory. */
+  #pinned: PinnedFile | undefined;
+  /** Counts the reads in flight, plus one until the region is released. */
+  #users = 1;
+  #inMemory: Promise<Buffer> | undefined;
+
+  constructor({ handles, stats, world }: LogContext, path: string, { position, length, endOffset }: BatchRange) {
+    this.length = length;
+    this.endOffset = endOffset;
+    this.#position = position;
+    this.#stats = stats;
+    this.#pinned = handles.pin(path);
+    this.#timer = world.timers.after(maxPinnedMs, () => this.#readIntoMemory());
+  }
+
+  /** Returns the region that `records` wraps, or undefined if the records are in memory. */
+  static of(records: Chunks): SegmentRegion | undefined {
+    const [first] = records.pieces;
+    return first instanceof SegmentRegion ? first : undefined;
+  }
+
+  sendTo(socketDescriptor: number, position: number, length: number): number {
+    const sent = this.#pinned?.file.sendTo?.(socketDescriptor, this.#position + position, length) ?? 0;
+    this.#stats.bytesSentFromFiles += sent;
+    return sent;
+  }
+
+  async read(position: number, length: number): Promise<Buffer> {
+    if (this.#inMemory !== undefined) return (await this.#inMemory).subarray(position, position + length);
+    const pinned = this.#pinned;
+    if (pinned === undefined) throw new Error('cannot read a segment region after it has been released');
+    this.#users++;
+    const bytes = await pinned.file.readAsync(this.#position + position, length).finally(() => this.#leave(pinned));
+    this.#stats.fileReads++;
+    this.#stats.bytesFromFiles += bytes.length;
+    if (bytes.length < length) throw new DiskError('EIO', pinned.file.path, 'ends before the records of a response');
+    return bytes;
+  }
+
+  /** Closes the file. Call it when the region has been sent or discarded. Further calls have no effect. */
+  release(): void {
+    this.#timer.cancel();
+    if (this.#pinned !== undefined) this.#leave(this.#pinned);
+    this.#pinned = undefined;
+  }
+
+  #leave(pinned: PinnedFile): void {
+    if (--this.#users === 0) pinned.unpin();
+  }
+
+  #readIntoMemory(): void {
+    this.#inMemory = this.read(0, this.length);
+    // The socket receives the error when it reads the region.
+    this.#inMemory.catch(() => undefined);
+    this.release();
+  }
+}

@@ -1,0 +1,99 @@
+/** Tests large fetches from a node with a real disk and real sockets. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Kafka } from '@tidelog/client';
+import { createNodeWorld, must, silentLogger, testCa, testNode } from '@tidelog/core';
+import { freePorts } from '@tidelog/testing';
+import { expect, onTestFinished, test } from 'vitest';
+import { MetricsRegistry } from './metrics/metrics-registry.ts';
+import { TidelogNode } from './tidelog-node.ts';
+
+/** Starts a node whose tail cache is so small that fetches read the segment files. */
+async function startNode(settings: Readonly<Record<string, string>>) {
+  const directory = mkdtempSync(join(tmpdir(), 'tidelog-sendfile-'));
+  const [plain, tls, controller] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`) as [string, string, string];
+  const texts = {
+    'process.roles': 'broker,controller',
+    'node.id': '1',
+    listeners: `PLAINTEXT://${plain},SSL://${tls},CONTROLLER://${controller}`,
+    'controller.listener.names': 'CONTROLLER',
+    'controller.quorum.voters': `1@${controller}`,
+    'log.dirs': join(directory, 'data'),
+    'http.listeners': '',
+    'log.min.free.space': '0',
+    'memory.limit.bytes': `${512 * 1024 * 1024}`,
+    'ssl.keystore.type': 'PEM',
+    'ssl.keystore.key': testNode.key,
+    'ssl.keystore.certificate.chain': testNode.cert,
+    'offsets.topic.replication.factor': '1',
+    'offsets.topic.num.partitions': '1',
+    'transaction.state.log.replication.factor': '1',
+    'transaction.state.log.min.isr': '1',
+    'transaction.state.log.num.partitions': '1',
+    ...settings,
+  };
+  const [world, metrics] = [createNodeWorld(), new MetricsRegistry()];
+  const node = await TidelogNode.start({
+    world,
+    texts: new Map(Object.entries(texts)),
+    logger: { ...silentLogger, open: () => Promise.resolve() },
+    metrics,
+    format: true,
+    onFatal: (error) => expect.fail(error.message),
+  });
+  onTestFinished(async () => {
+    await node.stop();
+    rmSync(directory, { recursive: true });
+  });
+  const probe = world.disk.open(join(directory, 'probe'), 'write');
+  probe.write([Buffer.alloc(1)], 0);
+  const supportsSendfile = probe.readCached?.(0, Buffer.alloc(1)) === true;
+  probe.close();
+  const sentBytes = (): number => must(metrics.value('tidelog_log_sendfile_bytes_total'));
+  return { plain, tls, supportsSendfile, sentBytes };
+}
+
+const valueOf = (index: number): string => `${index}`.padEnd(400_000, '.');
+
+/** Writes 12 transactions of one record each and aborts every third. Returns the committed values. */
+async function produce(kafka: Kafka): Promise<string[]> {
+  await kafka.admin.createTopics({ t: { partitions: 1 } });
+  const producer = kafka.producer({ transactionalId: 'p', compression: 'none' });
+  const values = Array.from({ length: 12 }, (_, index) => valueOf(index));
+  for (const [index, value] of values.entries()) {
+    const finished = producer.transaction(async (transaction) => {
+      await transaction.send('t', { value });
+      if (index % 3 === 1) throw new Error('abort');
+    });
+    await (index % 3 === 1 ? expect(finished).rejects.toThrow('abort') : finished);
+  }
+  return values.filter((_, index) => index % 3 !== 1);
+}
+
+async function readsCommitted(kafka: Kafka, expected: readonly string[]): Promise<void> {
+  const seen: boolean[] = [];
+  for await (const { value } of kafka.consumer({ topics: ['t'], partitions: { t: [0] }, stopAtEnd: true })) {
+    seen.push(String(value) === expected[seen.length]);
+    if (seen.length === expected.length) break;
+  }
+  expect(seen).toEqual(expected.map(() => true));
+}
+
+test('a read_committed consumer gets the same records with sendfile as over TLS, which cannot use it', async () => {
+  const { plain, tls, supportsSendfile, sentBytes } = await startNode({});
+  await using kafka = new Kafka(plain);
+  await using secure = new Kafka({ brokers: [tls], tls: { ca: [testCa] } });
+  const committed = await produce(kafka);
+  await readsCommitted(secure, committed);
+  expect(sentBytes()).toBe(0);
+  await readsCommitted(kafka, committed);
+  expect(sentBytes() > 0).toBe(supportsSendfile);
+});
+
+test('log.sendfile.min.bytes=-1 disables sendfile', async () => {
+  const { plain, sentBytes } = await startNode({ 'log.sendfile.min.bytes': '-1' });
+  await using kafka = new Kafka(plain);
+  await readsCommitted(kafka, await produce(kafka));
+  expect(sentBytes()).toBe(0);
+});
