@@ -87,7 +87,9 @@ test('a read_committed consumer gets the same records with sendfile as over TLS,
   const committed = await produce(kafka);
   await readsCommitted(secure, committed);
   expect(sentBytes()).toBe(0);
-  await readsCommitted(kafka, committed);
+  // Reads are copied until the checkpoint that the first one requests has been written.
+  do await readsCommitted(kafka, committed);
+  while (supportsSendfile && sentBytes() === 0);
   expect(sentBytes() > 0).toBe(supportsSendfile);
 });
 

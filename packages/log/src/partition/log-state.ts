@@ -47,6 +47,8 @@ export class LogState {
   identity: LogIdentity;
   /** The number of truncations so far. Asynchronous operations compare it to detect that their result is stale. */
   truncations = 0;
+  /** The high watermark in the checkpoint file. It is outdated if the log has been truncated since. */
+  checkpointed = { highWatermark: 0, truncations: 0 };
   /** The pending truncation. While it is set, checkpoints contain only offsets that remain valid after it. */
   pendingTruncation: PlannedTruncation | undefined;
   /** True if recovery ran, so the files may have changes that are only in the page cache. */

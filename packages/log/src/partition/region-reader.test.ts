@@ -14,6 +14,7 @@ async function filled(batches = 20, store: FixtureOptions['store'] = { sendfileM
   const log = fixture.log();
   for (let i = 0; i < batches; i++) fixture.put(log, [`${i}`, 'v'.repeat(500 + fixture.world.random.below(1000))]);
   log.updateHighWatermark(log.logEndOffset);
+  await fixture.world.run(fixture.store.checkpoint());
   await fixture.world.settle();
   fixture.world.disk.isCached = () => true;
   return { fixture, log };
@@ -54,6 +55,26 @@ test('a region ends at the high watermark', async () => {
   fixture.put(log, ['u'.repeat(5000)]);
   expect(await regionOf(fixture, log)).toMatchObject({ length: sizeInBytes, endOffset: 40 });
   expect(await regionOf(fixture, log, { offset: 40 })).toBeUndefined();
+});
+
+test('a region contains only records that a crash would leave below the high watermark', async () => {
+  const { fixture, log } = await filled();
+  fixture.put(log, ['u'.repeat(5000)]);
+  log.updateHighWatermark(41);
+  expect(await regionOf(fixture, log)).toMatchObject({ endOffset: 40 });
+  // This read is copied, but it requests a checkpoint.
+  expect(await regionOf(fixture, log, { offset: 40 })).toBeUndefined();
+  await fixture.world.settle();
+  expect(await regionOf(fixture, log, { offset: 40 })).toMatchObject({ endOffset: 41 });
+  expect((await fixture.kill()).highWatermark).toBe(41);
+});
+
+test('records that replace truncated ones are not shared before the next checkpoint', async () => {
+  const { fixture, log } = await filled();
+  await fixture.world.run(log.truncateTo(20));
+  fixture.put(log, ['u'.repeat(5000)]);
+  log.updateHighWatermark(21);
+  expect(await regionOf(fixture, log, { offset: 20 })).toBeUndefined();
 });
 
 test('a read is copied if it is small, the caller needs the bytes, or sendfile is disabled', async () => {

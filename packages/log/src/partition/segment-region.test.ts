@@ -45,6 +45,7 @@ async function openLog(): Promise<Logs> {
   }
   await log.flush();
   log.updateHighWatermark(log.logEndOffset);
+  await store.checkpoint();
   return { store, log };
 }
 

@@ -5,7 +5,8 @@
  * file would zero the page or large folio at the new end, and a consumer would receive those zeros. A file that is only
  * unlinked keeps its pages intact. Regions contain only committed records, so this is needed only after an unclean
  * leader election. The rule depends on the high watermark instead of on what was sent, because socket buffers can
- * outlive the process that filled them.
+ * outlive the process that filled them. Regions end at the checkpointed high watermark, so the high watermark that a
+ * restart recovers covers them too.
  */
 import { DiskError, type DiskFile } from '@tidelog/core';
 import { suffixes } from '../core/segment-names.ts';

@@ -46,6 +46,8 @@ export class DirectoryHealth {
   readonly lostLogs = new Map<string, CheckpointEntry>();
   /** Writes the directory's current checkpoints and resolves when they are durable. Rejects with DiskError. */
   saveCheckpoints: (() => Promise<void>) | undefined;
+  /** The earliest time at which a read may request another checkpoint. */
+  nextEarlyCheckpointAt = -Infinity;
   #offline: LogOfflineError | undefined;
   #slow = false;
   #quickWrites = 0;

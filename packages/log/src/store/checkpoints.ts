@@ -76,8 +76,17 @@ export class Checkpoints {
 
   async #save(health: DirectoryHealth, files: CheckpointFiles): Promise<void> {
     let stale = [...health.staleCheckpointEntries];
+    // A retry writes newer offsets. They are at least as high as these, unless the log was truncated.
+    const saved = [...this.#options.logs()]
+      .filter(({ directory }) => directory === health)
+      .map((state) => ({
+        state,
+        highWatermark: state.checkpointOffsets.highWatermark,
+        truncations: state.truncations,
+      }));
     // Retry a superseded write, because the synchronous write that superseded it may have failed.
     while (!(await files.write(this.#checkpointsOf(health)))) stale = [...health.staleCheckpointEntries];
+    for (const { state, highWatermark, truncations } of saved) state.checkpointed = { highWatermark, truncations };
     this.#options.points.write(health);
     for (const name of stale) health.staleCheckpointEntries.delete(name);
   }
