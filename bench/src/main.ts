@@ -46,7 +46,8 @@ const help = `Usage: npm run bench -- [options]
   --record              store the results in bench/results, for "npm run generate"
   --no-build            use the existing bundle instead of rebuilding it
 
-The exit code is 1 if a benchmark fails or misses a goal.
+The exit code is 1 if a benchmark fails, or if it misses a goal without --scale.
+A limit program is a minimal server that does only the unavoidable work of a request.
 
 ${benchmarks.map(({ name, description }) => `  ${name.padEnd(20)}  ${description}`).join('\n')}`;
 
@@ -67,7 +68,8 @@ for (const benchmark of benchmarks.filter(({ name }) => options.names.includes(n
     const run = await runBenchmark(benchmark, options);
     printRun(benchmark.name, run);
     if (flags.record && run.measurements.length > 0) recordRun(resultsDirectory, benchmark.name, run);
-    if (run.measurements.some((measurement) => summarize(measurement).missesGoal)) process.exitCode = 1;
+    const missesGoal = run.measurements.some((measurement) => summarize(measurement).missesGoal);
+    if (missesGoal && options.enforcesGoals) process.exitCode = 1;
   } catch (error) {
     console.error(`${benchmark.name} FAILED:`, error);
     process.exitCode = 1;

@@ -5,8 +5,12 @@ const known = ['produce', 'fetch'];
 const defaults = { rounds: '3', scale: '1', record: false };
 
 test('selects all benchmarks unless --only is given', () => {
-  expect(parseOptions(defaults, known, [])).toEqual({ names: known, rounds: 3, scale: 1 });
+  expect(parseOptions(defaults, known, [])).toEqual({ names: known, rounds: 3, scale: 1, enforcesGoals: true });
   expect(parseOptions({ ...defaults, only: 'fetch' }, known, []).names).toEqual(['fetch']);
+});
+
+test('does not enforce the goals for a reduced workload', () => {
+  expect(parseOptions({ ...defaults, scale: '0.05' }, known, []).enforcesGoals).toBe(false);
 });
 
 test.each([

@@ -11,6 +11,8 @@ export interface Options {
   readonly names: readonly string[];
   readonly rounds: number;
   readonly scale: number;
+  /** False for reduced workloads, which end before the brokers have warmed up and therefore miss the goals. */
+  readonly enforcesGoals: boolean;
 }
 
 /**
@@ -30,5 +32,5 @@ export function parseOptions(flags: Flags, known: readonly string[], nodeFlags: 
     throw new Error(`invalid --scale "${flags.scale}": expected more than 0 and at most 1`);
   if (flags.record && (scale !== 1 || nodeFlags.length > 0))
     throw new Error('--record needs the standard workloads: remove --scale and TIDELOG_BENCH_NODE_FLAGS');
-  return { names, rounds, scale };
+  return { names, rounds, scale, enforcesGoals: scale === 1 };
 }
