@@ -105,6 +105,16 @@ test('a broker whose connections are reset is not fenced if it reconnects within
   expect(controller.isFenced()).toBe(false);
 });
 
+test('a disconnected broker whose listener accepts connections is fenced only after the session timeout', async () => {
+  const { port } = await listen((socket) => socket.resume());
+  const controller = await startController(port);
+  controller.disconnect();
+  await controller.pass(5000);
+  expect(controller.isFenced()).toBe(false);
+  await controller.pass(5000);
+  expect(controller.isFenced()).toBe(true);
+});
+
 test('a connected broker is not fenced while the proxy at its advertised address is down', async () => {
   const { server: proxy, port } = await listen((socket) => socket.destroy());
   const controller = await startController(port);

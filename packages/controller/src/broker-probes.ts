@@ -15,7 +15,8 @@ export interface BrokerProbesOptions {
   readonly nodeId: number;
   /** Returns true while the active controller is waiting for the broker to connect. */
   readonly isDisconnected: (brokerId: number) => boolean;
-  readonly onRefused: (brokerId: number, brokerEpoch: number) => void;
+  /** Reports whether the process of a disconnected broker is alive. Not called if the probes are inconclusive. */
+  readonly onProbed: (brokerId: number, brokerEpoch: number, isAlive: boolean) => void;
 }
 
 interface ProbedBroker {
@@ -54,17 +55,22 @@ export class BrokerProbes {
     this.#settleTimer = this.#options.world.timers.after(settleMs, () => this.#findReachableListeners(cluster));
   }
 
-  /** Calls `onRefused` if all reachable listeners of the broker refuse connections before the broker reconnects. */
+  /**
+   * Probes a broker until it reconnects. It is dead if all its reachable listeners refuse a probe, and alive if they
+   * all accept the last one.
+   */
   async probe(brokerId: number): Promise<void> {
-    const { world, isDisconnected, onRefused } = this.#options;
+    const { world, isDisconnected, onProbed } = this.#options;
     const broker = this.#brokers.get(brokerId);
     if (broker === undefined || broker.reachable.length === 0) return;
+    let outcomes: Outcome[] = [];
     for (const delayMs of [0, ...retryDelaysMs]) {
       if (delayMs > 0) await new Promise<void>((resolve) => void world.timers.after(delayMs, resolve));
       if (this.#isStopped || !isDisconnected(brokerId)) return;
-      const outcomes = await Promise.all(broker.reachable.map((endpoint) => this.#connect(endpoint)));
-      if (outcomes.every((outcome) => outcome === 'closedPort')) return onRefused(brokerId, broker.epoch);
+      outcomes = await Promise.all(broker.reachable.map((endpoint) => this.#connect(endpoint)));
+      if (outcomes.every((outcome) => outcome === 'closedPort')) return onProbed(brokerId, broker.epoch, false);
     }
+    if (outcomes.every((outcome) => outcome === 'accepted')) onProbed(brokerId, broker.epoch, true);
   }
 
   stop(): void {

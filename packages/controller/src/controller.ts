@@ -97,8 +97,10 @@ export class Controller {
       world: options.world,
       nodeId: options.nodeId,
       isDisconnected: (brokerId) => this.#sessions.isDisconnected(brokerId),
-      onRefused: (brokerId, brokerEpoch) => {
-        this.#sessions.connectionRefused(brokerId, brokerEpoch, options.world.clock.monotonic());
+      onProbed: (brokerId, brokerEpoch, isAlive) => {
+        const now = options.world.clock.monotonic();
+        if (isAlive) this.#sessions.connectionAccepted(brokerId, brokerEpoch, now);
+        else this.#sessions.connectionRefused(brokerId, brokerEpoch, now);
         this.#periodic.submit({ kind: 'sessionsChanged' });
       },
     });

@@ -10,7 +10,8 @@
  *                   └──(connection closed)─▶ grace ──(no heartbeat)──▶ expired: fence
  *    new controller ─▶ expected ──(no heartbeat within the failover grace)──▶ expired: fence
  *
- * Both grace periods end early if the broker's listeners refuse connections (see `BrokerProbes`).
+ * Both grace periods end early if the broker's listeners refuse connections. If the listeners accept connections, the
+ * process is alive, and the full session timeout applies again (see `BrokerProbes`).
  */
 import type { Millis } from '@tidelog/core';
 import type { ControllerConfig } from './controller-config.ts';
@@ -27,6 +28,8 @@ export interface Contact {
 interface Session {
   brokerEpoch: number;
   expiresAt: Millis;
+  /** The value that `expiresAt` would have without a grace period. */
+  timeoutAt: Millis;
   metadataOffset: number;
   /** The connection of the last heartbeat. Undefined before the first one and after that connection closes. */
   connectionId: number | undefined;
@@ -62,7 +65,7 @@ export class BrokerSessions {
     const { brokerSessionTimeoutMs, controllerFailoverGraceMs } = this.#timeouts;
     const expiresAt = now + Math.min(brokerSessionTimeoutMs, controllerFailoverGraceMs);
     const initial = { metadataOffset: -1, connectionId: undefined, controlledShutdownOffset: -1 };
-    this.#sessions.set(brokerId, { brokerEpoch, expiresAt, ...initial });
+    this.#sessions.set(brokerId, { brokerEpoch, expiresAt, timeoutAt: now + brokerSessionTimeoutMs, ...initial });
   }
 
   /** Renews a broker's session after a heartbeat or registration. */
@@ -70,9 +73,11 @@ export class BrokerSessions {
     const { brokerId, brokerEpoch, metadataOffset, connectionId } = contact;
     const previous = this.#sessions.get(brokerId);
     const same = previous?.brokerEpoch === brokerEpoch ? previous : undefined;
+    const timeoutAt = now + this.#timeouts.brokerSessionTimeoutMs;
     this.#sessions.set(brokerId, {
       brokerEpoch,
-      expiresAt: now + this.#timeouts.brokerSessionTimeoutMs,
+      expiresAt: timeoutAt,
+      timeoutAt,
       metadataOffset: Math.max(metadataOffset, same?.metadataOffset ?? -1),
       connectionId,
       controlledShutdownOffset: same?.controlledShutdownOffset ?? -1,
@@ -100,6 +105,13 @@ export class BrokerSessions {
     session.expiresAt = Math.min(session.expiresAt, now);
   }
 
+  /** Cancels the grace period of a disconnected broker whose listeners accept connections. */
+  connectionAccepted(brokerId: number, brokerEpoch: number, now: Millis): void {
+    const session = this.#sessions.get(brokerId);
+    if (session?.brokerEpoch !== brokerEpoch || session.expiresAt <= now) return;
+    session.expiresAt = Math.max(session.expiresAt, session.timeoutAt);
+  }
+
   /**
    * Extends every session so that at least half a session timeout remains. Called after this process has stalled, so
    * that heartbeats that are still unread in the sockets arrive in time.
@@ -112,7 +124,7 @@ export class BrokerSessions {
   /** Reschedules an expired session, so that fencing continues at time `at`. */
   rescheduleExpiry(brokerId: number, at: Millis): void {
     const session = this.#sessions.get(brokerId);
-    if (session !== undefined) session.expiresAt = at;
+    if (session !== undefined) session.expiresAt = session.timeoutAt = at;
   }
 
   remove(brokerId: number): void {
