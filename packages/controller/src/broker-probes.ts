@@ -56,8 +56,8 @@ export class BrokerProbes {
   }
 
   /**
-   * Probes a broker until it reconnects. It is dead if all its reachable listeners refuse a probe, and alive if they
-   * all accept the last one.
+   * Probes a broker until it reconnects. It is dead if all its reachable listeners refuse connections, and alive if
+   * they all accept the last probe.
    */
   async probe(brokerId: number): Promise<void> {
     const { world, isDisconnected, onProbed } = this.#options;

@@ -88,8 +88,9 @@ test('a read_committed consumer gets the same records with sendfile as over TLS,
   await readsCommitted(secure, committed);
   expect(sentBytes()).toBe(0);
   // Reads are copied until the checkpoint that the first one requests has been written.
+  const isWaitingForSendfile = (): boolean => supportsSendfile && sentBytes() === 0;
   do await readsCommitted(kafka, committed);
-  while (supportsSendfile && sentBytes() === 0);
+  while (isWaitingForSendfile());
   expect(sentBytes() > 0).toBe(supportsSendfile);
 });
 

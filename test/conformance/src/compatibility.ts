@@ -94,6 +94,12 @@ const differences = `## Deliberate differences
   while its assignments carry user data, but the conversion stops the application in either case.
 - **\`__share_group_state\` has fewer than three replicas by default** if \`offsets.topic.replication.factor\` is lower.
   With Kafka's default, share groups never start on a small cluster.
+- **A Fetch that reads records from a segment file** instead of the in-memory tail cache completes without waiting for
+  \`fetch.min.bytes\`, so that the broker does not read the same records twice.
+- **\`connections.max.idle.ms\`** also closes a connection whose client needs longer than that time to receive one
+  response.
+- **A broker that loses its heartbeat connection** can be [fenced sooner](operations.md#failure-detection) than
+  \`broker.session.timeout.ms\`.
 - **ShareFetch** counts only locked records against \`share.partition.max.record.locks\`, never exceeds that limit, and
   never acquires transaction markers. See [Share groups](design/share-groups.md).
 - **WriteShareGroupState** ignores \`DeliveryCompleteCount\`, which the coordinator derives from the state batches. It
