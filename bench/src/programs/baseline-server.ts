@@ -77,37 +77,49 @@ function readingInPlace(accepted: Socket, onread: OnReadOpts): Socket {
 
 function serve(socket: Socket, { path, batchBytes, frameBytes }: BaselineJob): Socket {
   const fd = openSync(path, 'r');
-  const respond = (batchBytes < sendfileBytes ? copyingResponder : sendfileResponder)(socket, fd, batchBytes);
+  // A blocking socket needs no extra work when its buffer is full.
+  const handle = Reflect.get(socket, '_handle') as { readonly fd: number; setBlocking(isBlocking: boolean): void };
+  handle.setBlocking(true);
+  const respond = (batchBytes < sendfileBytes ? copyingResponder : sendfileResponder)(handle.fd, fd, batchBytes);
   let position = 0;
   let bytes = 0;
   socket.on('data', (chunk: Buffer) => {
     bytes += chunk.length;
-    for (; bytes >= frameBytes; bytes -= frameBytes) {
-      respond(position);
-      position += batchBytes;
-    }
+    const requests = Math.floor(bytes / frameBytes);
+    respond(position, requests);
+    bytes -= requests * frameBytes;
+    position += requests * batchBytes;
   });
   return socket.on('close', () => closeSync(fd));
 }
 
-function copyingResponder(socket: Socket, fd: number, batchBytes: number): (position: number) => void {
-  return (position) => {
-    const response = Buffer.allocUnsafe(fetchHeaderBytes + batchBytes);
-    response.writeInt32BE(response.length - 4, 0);
-    readSync(fd, response, fetchHeaderBytes, batchBytes, position);
-    socket.write(response);
+/** Responds to consecutive requests, the first of which is for the batch at `position`. */
+type Responder = (position: number, requests: number) => void;
+
+/** Reads the batches into one reused buffer and sends their responses with one write. */
+function copyingResponder(socket: number, file: number, batchBytes: number): Responder {
+  const responseBytes = fetchHeaderBytes + batchBytes;
+  let responses = Buffer.alloc(0);
+  return (position, requests) => {
+    const length = requests * responseBytes;
+    if (responses.length < length) responses = Buffer.alloc(length);
+    for (let i = 0; i < requests; i++) {
+      responses.writeInt32BE(responseBytes - 4, i * responseBytes);
+      readSync(file, responses, i * responseBytes + fetchHeaderBytes, batchBytes, position + i * batchBytes);
+    }
+    for (let written = 0; written < length;) written += writeSync(socket, responses, written, length - written);
   };
 }
 
-/** Makes the socket blocking, so that a full socket buffer needs no extra work. */
-function sendfileResponder(socket: Socket, fd: number, batchBytes: number): (position: number) => void {
+function sendfileResponder(socket: number, file: number, batchBytes: number): Responder {
   const sendfile = must(nodeSendfile());
-  const handle = Reflect.get(socket, '_handle') as { readonly fd: number; setBlocking(isBlocking: boolean): void };
-  handle.setBlocking(true);
   const header = Buffer.alloc(fetchHeaderBytes);
   header.writeInt32BE(fetchHeaderBytes + batchBytes - 4, 0);
-  return (position) => {
-    writeSync(handle.fd, header);
-    if (sendfile.send(handle.fd, fd, position, batchBytes) < batchBytes) throw new Error('sendfile failed');
+  return (position, requests) => {
+    for (let i = 0; i < requests; i++) {
+      writeSync(socket, header);
+      const sent = sendfile.send(socket, file, position + i * batchBytes, batchBytes);
+      if (sent < batchBytes) throw new Error('sendfile failed');
+    }
   };
 }
