@@ -85,9 +85,11 @@ function shortfallsOf(results: Results): Record<'counts' | 'kafkaWins' | 'missed
 }
 
 function environmentsOf(results: Results): string {
-  const sentences = Object.values(results).map(({ date, machine, node, kafka: version }) => {
+  const runs = Object.values(results);
+  const dates = [...new Set(runs.map(({ date }) => date))].toSorted().join(' and ');
+  const sentences = runs.map(({ machine, node, kafka: version }) => {
     const software = `Node.js ${node} and ${kafka} ${version}`;
-    return `Measured on ${date} with ${software}.\nThe brokers and the clients shared one machine: ${machine}.`;
+    return `Measured on ${dates} with ${software}.\nThe brokers and the clients shared one machine: ${machine}.`;
   });
   return [...new Set(sentences)].join('\n\n');
 }
