@@ -258,9 +258,12 @@ test('a broker deletes its replica when the partition is reassigned or the topic
   await start();
   await produce(cluster.broker(1), { topicId });
   cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, replicas: [1, 2], isr: [1, 2] });
+  // On a busy machine, a broker defers metadata changes to a later event loop iteration.
+  await expect.poll(() => cluster.broker(3).replicas.isSettled, { timeout: 30_000 }).toBe(true);
   expect(cluster.broker(3).replicas.get('events', 0)).toBeUndefined();
   expect(cluster.broker(3).store.get('events', 0)).toBeUndefined();
   cluster.controller.commit({ type: 'removeTopic', topicId });
+  await expect.poll(() => cluster.broker(1).replicas.isSettled, { timeout: 30_000 }).toBe(true);
   expect(cluster.broker(1).replicas.size).toBe(0);
 });
 
