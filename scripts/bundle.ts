@@ -1,10 +1,12 @@
 /**
  * Bundles the `tidelog` command into a few files, which start much faster than hundreds of modules. Code that a broker
- * does not need to serve requests goes into separate chunks that load on demand.
+ * does not need to serve requests goes into separate chunks that load on demand. The entry point, main.js, is a
+ * loader that runs the chunks with a code cache (packages/cli/src/loader).
  */
-import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { build, type Plugin } from 'esbuild';
+import { build, type BuildOptions, type Plugin } from 'esbuild';
+import { chunkToScript } from './chunk-to-script.ts';
 import { buildConsole } from './console.ts';
 
 const root = resolve(import.meta.dirname, '..');
@@ -33,44 +35,37 @@ export const builtins: Plugin = {
   },
 };
 
+const commonOptions: BuildOptions = {
+  absWorkingDir: root,
+  bundle: true,
+  format: 'esm',
+  platform: 'node',
+  target: oldestNode,
+  conditions: ['source'],
+  external: nativeLibraries,
+  // Leave keepNames off, because it would add an Object.defineProperty call per closure. Names are preserved anyway,
+  // since identifiers are not minified.
+  keepNames: false,
+  minifyWhitespace: true,
+  minifySyntax: true,
+  legalComments: 'eof',
+  logLevel: 'warning',
+};
+
+/** An esbuild plugin that makes the chunks use the running loader instead of a second copy. */
+const externalLoader: Plugin = {
+  name: 'external-loader',
+  setup: (bundle) => {
+    bundle.onResolve({ filter: /\/script-loader\.ts$/ }, () => ({ path: 'script-loader', external: true }));
+  },
+};
+
 export async function bundleCommand(to: string): Promise<void> {
   // Build in a private directory, because two commands that start concurrently may both build the bundle.
   const fresh = `${to}.${process.pid}`;
   rmSync(fresh, { recursive: true, force: true });
-  await build({
-    absWorkingDir: root,
-    entryPoints: {
-      main: 'packages/cli/src/main.ts',
-      // The console starts this worker thread by its file name.
-      'schema-worker': 'packages/console/src/decoders/schema-worker.ts',
-    },
-    outdir: fresh,
-    chunkNames: '[name]-[hash]',
-    bundle: true,
-    splitting: true,
-    format: 'esm',
-    platform: 'node',
-    target: oldestNode,
-    conditions: ['source'],
-    external: nativeLibraries,
-    plugins: [builtins],
-    // Define `require`, because CommonJS libraries inside the bundle call it to load Node's built-in modules.
-    banner: {
-      js:
-        `import { createRequire as __createRequire } from 'node:module';` +
-        `const require = __createRequire(import.meta.url);` +
-        `const { Buffer: __Buffer, performance: __performance } = globalThis;`,
-    },
-    // These two globals are getters. Caching them avoids a call on every use.
-    define: { Buffer: '__Buffer', performance: '__performance' },
-    // Leave keepNames off, because it would add an Object.defineProperty call per closure. Names are preserved anyway,
-    // since identifiers are not minified.
-    keepNames: false,
-    minifyWhitespace: true,
-    minifySyntax: true,
-    legalComments: 'eof',
-    logLevel: 'warning',
-  });
+  await buildModules(fresh);
+  await buildScripts(fresh);
   await buildConsole(join(fresh, 'console'));
   rmSync(to, { recursive: true, force: true });
   renameSync(fresh, to);
@@ -78,4 +73,35 @@ export async function bundleCommand(to: string): Promise<void> {
   const files = readdirSync(to);
   const bytes = files.reduce((sum, file) => sum + statSync(join(to, file)).size, 0);
   console.log(`${relative(root, to)}: ${files.length} files, ${Math.round(bytes / 1024)} KiB`);
+}
+
+/** Builds the ES modules that Node loads itself. */
+async function buildModules(outdir: string): Promise<void> {
+  await build({
+    ...commonOptions,
+    entryPoints: {
+      main: 'packages/cli/src/loader/main.ts',
+      // The console starts this worker thread by its file name.
+      'schema-worker': 'packages/console/src/decoders/schema-worker.ts',
+    },
+    outdir,
+    plugins: [builtins],
+  });
+}
+
+/** Builds the scripts that the loader runs: command.js and its chunks. */
+async function buildScripts(outdir: string): Promise<void> {
+  const { outputFiles } = await build({
+    ...commonOptions,
+    entryPoints: { command: 'packages/cli/src/main.ts' },
+    outdir,
+    write: false,
+    splitting: true,
+    chunkNames: '[name]-[hash]',
+    plugins: [externalLoader],
+    // These two globals are getters. Caching them avoids a call on every use.
+    banner: { js: 'const { Buffer: __Buffer, performance: __performance } = globalThis;' },
+    define: { Buffer: '__Buffer', performance: '__performance' },
+  });
+  for (const { path, text } of outputFiles) writeFileSync(path, chunkToScript(path, text));
 }

@@ -1,21 +1,13 @@
 #!/usr/bin/env node
-// Runs the bundled CLI, using V8's compile cache if a cache directory is writable. If there is no bundle, as in a fresh
-// checkout, it runs the TypeScript sources instead, like `npm run tidelog`.
+// Runs the bundled CLI. If there is no bundle, as in a fresh checkout, it runs the TypeScript sources instead, like
+// `npm run tidelog`.
 import { existsSync } from 'node:fs';
-import module from 'node:module';
-import { homedir } from 'node:os';
-import { join } from 'node:path';
 import process, { env, version } from 'node:process';
 
 const bundle = new URL('../dist/bundle/main.js', import.meta.url);
 if (existsSync(bundle)) {
   rejectOldNode();
   silenceExperiments();
-  const { status } = module.enableCompileCache(cacheDirectory());
-  if (status === module.constants.compileCacheStatus.FAILED) module.enableCompileCache();
-  // Flush the compile cache while the process is running. Node otherwise writes it only on exit, so it would be lost if
-  // the broker is killed.
-  setTimeout(module.flushCompileCache, 10_000).unref();
   // Exit immediately on these signals until the command installs its own handlers. Explicit handlers are needed because
   // a process that runs as PID 1 in a container ignores unhandled signals.
   for (const [signal, code] of Object.entries({ SIGINT: 130, SIGTERM: 143 })) {
@@ -26,15 +18,6 @@ if (existsSync(bundle)) {
 } else {
   process.argv.splice(2, 0, 'tidelog');
   await import(new URL('../../../scripts/run.mjs', import.meta.url).href);
-}
-
-/** Returns undefined if the user has no home directory, like an arbitrary user ID in a container. */
-function cacheDirectory() {
-  try {
-    return env.NODE_COMPILE_CACHE ?? join(env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'tidelog');
-  } catch {
-    return undefined;
-  }
 }
 
 function rejectOldNode() {

@@ -1,4 +1,5 @@
 /** The entry point of `tidelog <command> <subcommand>`, with about one command per tool in Kafka's bin/ directory. */
+import { saveCodeCache } from './loader/script-loader.ts';
 import { createProgram } from './program.ts';
 import { reorderCommonOptions } from './support/argument-order.ts';
 
@@ -6,6 +7,8 @@ async function main(typed: readonly string[]): Promise<void> {
   const isKafkaName = typed[0]?.startsWith('kafka-') === true;
   const args = reorderCommonOptions(isKafkaName ? (await import('./kafka-tools.ts')).translateKafkaTool(typed) : typed);
   const requested = args[0] === 'help' ? args[1] : args[0];
+  // The server saves its own cache once a node has run. The cache of `server --help` would not speed up a node.
+  if (requested !== 'server') process.once('exit', saveCodeCache);
   const program = await createProgram(requested);
   // These commands print colored log lines or a status line, which escape their own values.
   if (!['server', 'dev', 'demo'].includes(requested ?? ''))

@@ -2,7 +2,7 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -293,10 +293,12 @@ test('the tidelog command signs requests with its bundled SDK, and reports rejec
   expect(signatures).toEqual([expect.stringMatching(/^AWS4-HMAC-SHA256 Credential=wrong\/\d+\/eu-west-1\//)]);
 });
 
-test('npx tidelog dev runs a cluster that stops when npx does', async () => {
+test('npx tidelog dev runs a cluster that stops when npx does, and leaves a code cache', async () => {
   const [port = 0] = await freePorts(1);
   const args = ['tidelog', 'dev', '--brokers', '1', '--port', String(port), '--ephemeral'];
-  const npx = spawn('npx', args, { cwd: project, stdio: ['ignore', 'pipe', 'inherit'] });
+  const cache = join(directory, 'cache');
+  const env = { ...process.env, NODE_COMPILE_CACHE: cache };
+  const npx = spawn('npx', args, { cwd: project, env, stdio: ['ignore', 'pipe', 'inherit'] });
   // 'close' fires only when every process that shares the pipe has exited, not just npx.
   const ended = new Promise((done) => void npx.once('close', done));
   let output = '';
@@ -306,4 +308,6 @@ test('npx tidelog dev runs a cluster that stops when npx does', async () => {
   expect(run(command('tidelog'), 'topics', 'create', 'orders', '--bootstrap-server', address)).toContain('Created');
   npx.kill('SIGTERM');
   await ended;
+  for (const profile of ['server', 'tools'])
+    expect(globSync(`${profile}-*/command.cache`, { cwd: cache })).toHaveLength(1);
 });

@@ -8,6 +8,7 @@ import { collectProperties, memoryLimitKey, SettingsError } from '@tidelog/confi
 import { createNodeWorld } from '@tidelog/core';
 import { createLogger, logLevelOf, MetricsRegistry, nodeIdOf, TidelogNode, type ServerLogger } from '@tidelog/server';
 import type { Command } from 'commander';
+import { saveCodeCache, saveCodeCacheGradually } from '../loader/script-loader.ts';
 import { optimizeSooner } from '../support/compilation.ts';
 import { collectLessOften, receivedBuffersCollector } from '../support/garbage-collection.ts';
 import { stopsOnHangup } from '../support/hangup.ts';
@@ -38,7 +39,7 @@ const firstRequestsMs = 50;
 
 /**
  * V8 rejects cached code once a flag has changed, including the cached code of Node's built-in modules. The flags are
- * therefore set after the modules have loaded.
+ * therefore set this long after the node has started, when the modules have loaded and the first requests have run.
  */
 const tuneV8AfterMs = 1000;
 
@@ -77,7 +78,6 @@ function startDaemon(): void {
 }
 
 export async function runServer(file: string | undefined, flags: ServerFlags): Promise<void> {
-  setTimeout(tuneV8, tuneV8AfterMs).unref();
   const sources = {
     file: file === undefined ? undefined : readFileSync(file, 'utf8'),
     path: file,
@@ -104,12 +104,14 @@ export async function runServer(file: string | undefined, flags: ServerFlags): P
     const openLog = setTimeout(() => void logger.open(), logDueAfterMs);
     const node = await start;
     clearTimeout(openLog);
+    setTimeout(() => void tuneV8(), tuneV8AfterMs).unref();
     if (node.broker !== undefined) logger.info({}, kafkaStarted(node.config.nodeId));
     await sleep(firstRequestsMs);
     await logger.open();
     notifyParent('ready');
     if (!signal.aborted) await once(signal, 'abort');
     await node.stop();
+    saveCodeCache();
   } catch (error) {
     const reported = error instanceof SettingsError ? error.withOrigins(sources) : error;
     if (!signal.aborted || error !== signal.reason) await die(logger, reported);
@@ -118,7 +120,8 @@ export async function runServer(file: string | undefined, flags: ServerFlags): P
   process.exit(0);
 }
 
-function tuneV8(): void {
+async function tuneV8(): Promise<void> {
+  await saveCodeCacheGradually();
   collectLessOften();
   optimizeSooner();
 }

@@ -1,5 +1,5 @@
 /** V8 compiler tuning for a dedicated server process. It is not applied to a node embedded in another program. */
-import { setFlagsFromString } from 'node:v8';
+import { setV8Flag } from './v8-flags.ts';
 
 /**
  * Makes V8 optimize a function after a tenth of the default number of calls.
@@ -9,5 +9,5 @@ import { setFlagsFromString } from 'node:v8';
  * MB produced and saves 10 to 15% on the next gigabyte.
  */
 export function optimizeSooner(): void {
-  setFlagsFromString('--invocation-count-for-turbofan=300');
+  setV8Flag('--invocation-count-for-turbofan=300');
 }

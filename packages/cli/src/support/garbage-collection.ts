@@ -2,8 +2,8 @@
  * Garbage collector tuning for a dedicated server process. V8's defaults are a poor fit for a broker, which allocates
  * many buffers but few objects. The tuning is not applied to a node embedded in another program, such as a test.
  */
-import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { setV8Flag } from './v8-flags.ts';
 
 type Collect = (options: { readonly type: 'minor' }) => void;
 
@@ -24,7 +24,7 @@ const collectEveryBytes = 16 * 1024 * 1024;
  * responses.
  */
 export function collectLessOften(): void {
-  setFlagsFromString('--heap-growing-percent=300');
+  setV8Flag('--heap-growing-percent=300');
 }
 
 /**
@@ -48,6 +48,6 @@ export function receivedBuffersCollector(): (bytes: number) => void {
 }
 
 function exposeCollect(): Collect {
-  setFlagsFromString('--expose-gc');
+  setV8Flag('--expose-gc');
   return runInNewContext('gc') as Collect;
 }
