@@ -41,8 +41,7 @@ test('onSent does not fire until a slow client has read the response', async () 
   expect(events).toEqual([]);
   client.socket.resume();
   await until(() => client.frames.length === 1);
-  const { length } = client.frames[0]?.filter((byte) => byte === 'r'.charCodeAt(0)) ?? [];
-  expect(length).toBe(bytes);
+  expect(client.frames[0]?.subarray(-bytes).equals(Buffer.alloc(bytes, 'r'))).toBe(true);
   await until(() => events.length === 1);
 });
 

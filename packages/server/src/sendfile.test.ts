@@ -1,5 +1,5 @@
 /** Tests large fetches from a node with a real disk and real sockets. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
@@ -22,6 +22,7 @@ async function startNode(settings: Readonly<Record<string, string>>) {
     'log.dirs': join(directory, 'data'),
     'http.listeners': '',
     'log.min.free.space': '0',
+    'replica.high.watermark.checkpoint.interval.ms': '50',
     'memory.limit.bytes': `${512 * 1024 * 1024}`,
     'ssl.keystore.type': 'PEM',
     'ssl.keystore.key': testNode.key,
@@ -51,7 +52,10 @@ async function startNode(settings: Readonly<Record<string, string>>) {
   const supportsSendfile = probe.readCached?.(0, Buffer.alloc(1)) === true;
   probe.close();
   const sentBytes = (): number => must(metrics.value('tidelog_log_sendfile_bytes_total'));
-  return { plain, tls, supportsSendfile, sentBytes };
+  /** Waits for the high watermark checkpoint, because only the records below it can be sent with sendfile. */
+  const checkpointed = (): Promise<void> =>
+    expect.poll(() => readFileSync(join(directory, 'data/replication-offset-checkpoint'), 'utf8')).toMatch(/^t 0 24$/m);
+  return { plain, tls, supportsSendfile, sentBytes, checkpointed };
 }
 
 const valueOf = (index: number): string => `${index}`.padEnd(400_000, '.');
@@ -81,13 +85,14 @@ async function readsCommitted(kafka: Kafka, expected: readonly string[]): Promis
 }
 
 test('a read_committed consumer gets the same records with sendfile as over TLS, which cannot use it', async () => {
-  const { plain, tls, supportsSendfile, sentBytes } = await startNode({});
+  const { plain, tls, supportsSendfile, sentBytes, checkpointed } = await startNode({});
   await using kafka = new Kafka(plain);
   await using secure = new Kafka({ brokers: [tls], tls: { ca: [testCa] } });
   const committed = await produce(kafka);
+  await checkpointed();
   await readsCommitted(secure, committed);
   expect(sentBytes()).toBe(0);
-  // Reads are copied until the checkpoint that the first one requests has been written.
+  // The broker learns that the checkpoint is durable shortly after the file appears.
   const isWaitingForSendfile = (): boolean => supportsSendfile && sentBytes() === 0;
   do await readsCommitted(kafka, committed);
   while (isWaitingForSendfile());
@@ -95,8 +100,10 @@ test('a read_committed consumer gets the same records with sendfile as over TLS,
 });
 
 test('log.sendfile.min.bytes=-1 disables sendfile', async () => {
-  const { plain, sentBytes } = await startNode({ 'log.sendfile.min.bytes': '-1' });
+  const { plain, sentBytes, checkpointed } = await startNode({ 'log.sendfile.min.bytes': '-1' });
   await using kafka = new Kafka(plain);
-  await readsCommitted(kafka, await produce(kafka));
+  const committed = await produce(kafka);
+  await checkpointed();
+  await readsCommitted(kafka, committed);
   expect(sentBytes()).toBe(0);
 });

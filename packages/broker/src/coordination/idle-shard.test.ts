@@ -13,6 +13,7 @@ import { TestCluster } from '../testing/test-cluster.ts';
 test('the undo log does not retain groups that were created and removed without writing a record', async () => {
   const cluster = await TestCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: '__consumer_offsets', topicId: 'OOOOOOOOOOOOOOOOOOOOOA', replicas: [[1]] });
+  await expect.poll(() => cluster.isSettled).toBe(true);
   const { world, replicas } = cluster.broker(1);
   const replica = must(replicas.get('__consumer_offsets', 0));
   const core = new GroupCore({

@@ -15,6 +15,7 @@ const decision: Decision = {
 test('records that may be delayed are written with the next regular write or when their delay expires', async () => {
   const cluster = await TestCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1]] });
+  await expect.poll(() => cluster.isSettled).toBe(true);
   const { world, replicas } = cluster.broker(1);
   const replica = replicas.get('t', 0);
   if (replica === undefined) throw new Error('the replica does not exist');
@@ -63,6 +64,7 @@ test('a write that spans several batches is acknowledged only when the last one 
   const replication = { replicaFetchMaxBytes: 1 };
   const cluster = await TestCluster.start({ brokers: 2, log: { maxMessageBytes: 300 }, replication });
   cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1, 2]] });
+  await expect.poll(() => cluster.isSettled).toBe(true);
   const { world, replicas } = cluster.broker(1);
   const replica = must(replicas.get('t', 0));
   const writer = new ShardWriter({

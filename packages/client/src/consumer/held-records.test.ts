@@ -1,27 +1,34 @@
-import { queryObjects } from 'node:v8';
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { Chunks, must } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { topic } from '../serde/topic.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
-import { PartitionBuffer, RecordLease } from './partition-buffer.ts';
+import { PartitionBuffer, type RecordLease } from './partition-buffer.ts';
+
+setFlagsFromString('--expose-gc');
+const collect = runInNewContext('gc') as () => void;
 
 const shared = shareCluster({ brokers: 1 });
 
-test('a slow record does not retain the processed records after it', () => {
+test('a slow record does not retain the processed records after it', async () => {
   const buffer = new PartitionBuffer(topic('orders'), 0, 0);
   buffer.seek(0);
   const batch = buildBatch({ records: Array.from({ length: 500 }, () => ({ key: null, value: null, timestamp: 1 })) });
   const options = { isReadCommitted: false, fetchedBytes: 0, maxBufferedBytes: 1000 };
   buffer.accept({ records: Chunks.of(batch), abortedTransactions: null }, options);
   const slow = must(buffer.take(1));
-  const count = (): number => queryObjects(RecordLease, { format: 'count' });
-  const before = count();
+  const processed: WeakRef<RecordLease>[] = [];
   for (let lease = buffer.take(1); lease !== undefined; lease = buffer.take(1)) {
     lease.markProcessed();
     lease.release();
+    processed.push(new WeakRef(lease));
   }
-  expect(count() - before).toBeLessThan(100);
+  await setImmediate();
+  collect();
+  expect(processed.filter((lease) => lease.deref() !== undefined).length).toBeLessThan(100);
   expect(buffer.committable).toBe(0);
   slow.markProcessed();
   expect(buffer.committable).toBe(500);
