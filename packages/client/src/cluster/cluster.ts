@@ -5,6 +5,7 @@ import { ErrorCode, FindCoordinator, Metadata, type Api, type ResponseOf } from 
 import { asKafkaError, brokerError, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { AnyBroker, type Bootstrap } from './any-broker.ts';
 import { ConnectionPool, type ConnectionPurpose } from './connection-pool.ts';
+import { defaultBackoff, type Backoff } from './core/backoff.ts';
 import { Coordinators, type Coordinator } from './coordinators.ts';
 import type { Topic } from './core/cluster-image.ts';
 import { codesOf, isTransient } from './core/error-codes.ts';
@@ -156,6 +157,8 @@ export class Cluster implements AsyncDisposable {
   readonly requestTimeoutMs: Millis;
   /** The configured retry.backoff.ms, or undefined if the application has not set it. */
   readonly retryBackoffMs: Millis | undefined;
+  /** The delays between retries (retry.backoff.ms and retry.backoff.max.ms). */
+  readonly backoff: Backoff;
   readonly #options: ClusterOptions;
   readonly #connections: ConnectionPool;
   readonly #any: AnyBroker;
@@ -169,6 +172,8 @@ export class Cluster implements AsyncDisposable {
     this.#options = options;
     this.requestTimeoutMs = options.requestTimeoutMs ?? defaults.requestTimeoutMs;
     this.retryBackoffMs = options.retryBackoffMs;
+    const { retryBackoffMs: baseMs = defaultBackoff.baseMs, retryBackoffMaxMs: maxMs = defaultBackoff.maxMs } = options;
+    this.backoff = { baseMs, maxMs };
     const times = { requestTimeoutMs: this.requestTimeoutMs, connectTimeoutMs: options.connectTimeoutMs ?? 10_000 };
     // If a connection reaches a different broker than the metadata lists at that address, drop all broker addresses and
     // bootstrap again.
@@ -326,9 +331,8 @@ export class Cluster implements AsyncDisposable {
     signal,
     retry,
   }: Pick<RequestOptions, 'timeoutMs' | 'signal' | 'retry'> = {}): RetryDeadline {
-    const { world, retryBackoffMs: baseMs = 100, retryBackoffMaxMs: maxMs = 1000 } = this.#options;
     const totalMs = timeoutMs ?? this.#options.timeoutMs ?? defaults.timeoutMs;
-    return new RetryDeadline({ world, timeoutMs: totalMs, signal, retry, backoff: { baseMs, maxMs } });
+    return new RetryDeadline({ world: this.world, timeoutMs: totalMs, signal, retry, backoff: this.backoff });
   }
 
   /** Closes the connections of one purpose and fails their in-flight requests. The next request reconnects. */

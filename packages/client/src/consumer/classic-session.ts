@@ -33,7 +33,7 @@ export class ClassicSession implements Session {
     const identity = { groupId, instanceId, rackId, rebalanceTimeoutMs };
     this.#driver = new Driver({
       world,
-      core: new ClassicMember({ ...identity, ...options, random: world.random }),
+      core: new ClassicMember({ ...identity, ...options, random: world.random, backoff: cluster.backoff }),
       tick: { kind: 'tick' },
       perform: (effects) => effects.forEach((effect) => this.#perform(effect)),
     });

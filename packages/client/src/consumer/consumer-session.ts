@@ -4,6 +4,7 @@
  */
 import { Driver, randomUuid, type Millis, type Uuid } from '@tidelog/core';
 import { ConsumerGroupHeartbeat, type ShareGroupHeartbeat } from '@tidelog/protocol';
+import type { Backoff } from '../cluster/core/backoff.ts';
 import { CoordinatorChannel, type Session, type SessionHost } from './coordinator-channel.ts';
 import { ConsumerMember, type ConsumerMemberEffect, type ConsumerMemberInput } from './core/consumer-member.ts';
 
@@ -13,7 +14,7 @@ interface HeartbeatOptions {
   /** ShareGroupHeartbeat has the same response, and ignores the request fields that it does not have. */
   readonly api?: typeof ConsumerGroupHeartbeat | typeof ShareGroupHeartbeat;
   readonly memberId?: Uuid;
-  readonly firstBackoffMs?: Millis;
+  readonly backoff?: Backoff;
 }
 
 export class ConsumerSession implements Session {
@@ -24,7 +25,8 @@ export class ConsumerSession implements Session {
   #topics: readonly string[] = [];
   #isResolving = false;
 
-  constructor(host: SessionHost, { api = ConsumerGroupHeartbeat, memberId, firstBackoffMs }: HeartbeatOptions = {}) {
+  constructor(host: SessionHost, options: HeartbeatOptions = {}) {
+    const { api = ConsumerGroupHeartbeat, memberId, backoff = host.cluster.backoff } = options;
     this.#api = api;
     this.#host = host;
     this.#channel = new CoordinatorChannel(host);
@@ -39,7 +41,7 @@ export class ConsumerSession implements Session {
     };
     this.#driver = new Driver({
       world,
-      core: new ConsumerMember({ ...identity, serverAssignor: null, firstBackoffMs, random: world.random }),
+      core: new ConsumerMember({ ...identity, serverAssignor: null, backoff, random: world.random }),
       tick: { kind: 'tick' },
       perform: (effects) => effects.forEach((effect) => this.#perform(effect)),
     });

@@ -30,7 +30,6 @@ import {
 import type { RecordLease } from './partition-buffer.ts';
 import { canRetryTransaction, transformBatch, type TransformHandler } from './transform.ts';
 
-const retryMs = 100;
 /** How many records the message iterator takes from a partition's buffer at a time. */
 const recordsAtOnce = 100;
 
@@ -265,7 +264,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
           { err: error },
           'transaction failed; its messages will be redelivered unless it was committed',
         );
-        await sleep(this.#cluster.world, retryMs);
+        await sleep(this.#cluster.world, this.#cluster.backoff.baseMs);
       }
     }
   }

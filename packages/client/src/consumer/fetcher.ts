@@ -44,7 +44,6 @@ const fetchMaxBytes = 16 * 1024 * 1024;
  * will need more data soon, so a long poll for the idle partitions must not delay the next fetch.
  */
 const shortWaitMs: Millis = 50;
-const backoffMs: Millis = 100;
 const corruptTries = 3;
 /**
  * The time limit for closing a fetch session. A failure is harmless, because brokers can evict an unused session after
@@ -295,7 +294,7 @@ export class Fetcher {
   /** Backs off the partition after a fetch error and refreshes its leader. */
   #backOff(buffer: PartitionBuffer): void {
     const { cluster } = this.#options;
-    buffer.fetch.backOff(cluster.world.clock.monotonic() + backoffMs);
+    buffer.fetch.backOff(cluster.world.clock.monotonic() + cluster.backoff.baseMs);
     cluster.metadata.invalidate(buffer.topic.name);
     this.#refresh();
   }
@@ -307,7 +306,7 @@ export class Fetcher {
     const { cluster, buffers } = this.#options;
     const topics = new Set(buffers.all.map(({ topic }) => topic.name));
     const resume = (): void => {
-      cluster.world.timers.after(backoffMs, () => {
+      cluster.world.timers.after(cluster.backoff.baseMs, () => {
         this.#isRefreshing = false;
         this.kick();
       });

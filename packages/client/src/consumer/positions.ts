@@ -43,7 +43,6 @@ interface Offset {
 
 const earliest = -2;
 const latest = -1;
-const retryMs = 100;
 
 export class Positions {
   readonly #options: PositionsOptions;
@@ -213,7 +212,7 @@ export class Positions {
       cluster.logger.debug({ err: error }, 'cannot determine the starting offsets; retrying');
     }
     onFound();
-    if (lost.some((buffer) => this.#isLost(buffer))) await sleep(cluster.world, retryMs);
+    if (lost.some((buffer) => this.#isLost(buffer))) await sleep(cluster.world, cluster.backoff.baseMs);
   }
 
   #isLost({ position, fetch }: PartitionBuffer): boolean {

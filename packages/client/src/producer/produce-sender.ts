@@ -47,7 +47,6 @@ type PartitionResponse = ResponseOf<typeof Produce>['responses'][number]['partit
 const compressedOnTheLoop = 16_384;
 /** The batch metadata for acks=0, where there is no response. */
 const noAppendInfo: AppendInfo = { logAppendTimeMs: -1, logStartOffset: -1 };
-const backoff = { baseMs: 100, maxMs: 1000 };
 
 export class ProduceSender {
   readonly #options: ProduceSenderOptions;
@@ -160,7 +159,7 @@ export class ProduceSender {
       // After a retriable error, waiting batches stay queued until their delivery timeout expires. Any other error
       // fails only those batches. The next record requests an ID again, because an ACL or a password may have been
       // fixed.
-      if (isRetriableError(error)) await sleep(this.#cluster.world, backoff.maxMs);
+      if (isRetriableError(error)) await sleep(this.#cluster.world, this.#cluster.backoff.maxMs);
       else this.#failWaiting(error as Error);
     }
     this.#isInitializing = false;
@@ -304,7 +303,7 @@ export class ProduceSender {
 
   #notBefore({ failures }: PartitionQueue): Millis {
     const { clock, random } = this.#cluster.world;
-    return clock.monotonic() + backoffMs(failures + 1, backoff, () => random.next());
+    return clock.monotonic() + backoffMs(failures + 1, this.#cluster.backoff, () => random.next());
   }
 
   #refresh(topic: string): void {

@@ -41,7 +41,8 @@ export class ShareChannel {
     this.#host = host;
     this.#nodeId = nodeId;
     this.#purpose = `share ${host.memberId} ${nodeId}`;
-    this.session = new ShareSession({ nodeId, autoRenew: host.autoRenew, random: host.cluster.world.random });
+    const { world, backoff } = host.cluster;
+    this.session = new ShareSession({ nodeId, autoRenew: host.autoRenew, random: world.random, backoff });
   }
 
   /** Returns true if the record is still locked. Detects expiry even if a blocked event loop has delayed the timer. */

@@ -1,8 +1,7 @@
 /** Routes a share group member's assigned partitions to their leaders, and keeps a share session with each leader. */
 import { RateLimitedLog, type Millis, type Timer } from '@tidelog/core';
 import { emptyAssignment, pairsOf, type Assignment } from '../consumer/core/assignment.ts';
-import { retryBackoffMaxMs, retryBackoffMs } from '../consumer/core/membership.ts';
-import { RetryBackoff } from '../consumer/core/retry-backoff.ts';
+import { RetryBackoff } from '../cluster/core/backoff.ts';
 import { KafkaError } from '../kafka-error.ts';
 import { planFetches } from './core/fetch-quotas.ts';
 import type { TopicIdPartition } from './core/partition-locks.ts';
@@ -43,8 +42,7 @@ export class ShareFetcher {
     this.#options = options;
     this.#host = { ...options, wake: () => this.wake(), onFetchFailed: (error) => this.#onFetchFailed(error) };
     this.#log = new RateLimitedLog(world, logger);
-    const { random } = world;
-    this.#refreshBackoff = new RetryBackoff({ random, firstMs: retryBackoffMs, longestMs: retryBackoffMaxMs });
+    this.#refreshBackoff = new RetryBackoff(world.random, options.cluster.backoff);
   }
 
   get assignment(): Assignment {

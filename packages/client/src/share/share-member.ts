@@ -24,7 +24,7 @@ export interface ShareMemberOptions extends Omit<ShareFetcherOptions, 'memberId'
 
 /** The time limit for closing the sessions and leaving the group. */
 const leaveTimeoutMs: Millis = 5000;
-/** The coordinator of a cluster's first group loads within milliseconds, so the first retries come early. */
+/** The coordinator of a cluster's first group loads within milliseconds, so retries start early by default. */
 const firstBackoffMs: Millis = 10;
 
 export class ShareMember {
@@ -108,7 +108,8 @@ export class ShareMember {
       onIdentity: () => undefined,
       onEnd: (error?: unknown) => this.#onEnd(error),
     };
-    this.#session = new ConsumerSession(host, { api: ShareGroupHeartbeat, memberId: this.#memberId, firstBackoffMs });
+    const backoff = { ...host.cluster.backoff, baseMs: host.cluster.retryBackoffMs ?? firstBackoffMs };
+    this.#session = new ConsumerSession(host, { api: ShareGroupHeartbeat, memberId: this.#memberId, backoff });
     this.#session.subscribe(topics);
   }
 

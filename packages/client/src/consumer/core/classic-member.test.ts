@@ -1,6 +1,7 @@
 import { SeededRandom } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
+import { defaultBackoff } from '../../cluster/core/backoff.ts';
 import { assignmentOf, emptyAssignment, type Assignment } from './assignment.ts';
 import type { Assignor } from './assignors/assignor.ts';
 import { range } from './assignors/range.ts';
@@ -26,6 +27,7 @@ class Harness {
       rebalanceTimeoutMs: 300_000,
       heartbeatIntervalMs: 3000,
       random: new SeededRandom(1),
+      backoff: defaultBackoff,
     });
   }
 

@@ -20,6 +20,7 @@ import {
   type ResponseOf,
   type SyncGroup,
 } from '@tidelog/protocol';
+import { RetryBackoff, type Backoff } from '../../cluster/core/backoff.ts';
 import { assignmentOf, emptyAssignment, pairsOf, sizeOf, without, type Assignment } from './assignment.ts';
 import type {
   Assignor,
@@ -28,14 +29,7 @@ import type {
   RawAssignor,
   RawSubscription,
 } from './assignors/assignor.ts';
-import {
-  retryBackoffMaxMs,
-  retryBackoffMs,
-  type MemberIdentity,
-  type MembershipEffect,
-  type MembershipInput,
-} from './membership.ts';
-import { RetryBackoff } from './retry-backoff.ts';
+import { type MemberIdentity, type MembershipEffect, type MembershipInput } from './membership.ts';
 import {
   encodeAssignment,
   decodeAssignment,
@@ -51,6 +45,7 @@ export interface ClassicMemberOptions extends MemberIdentity {
   readonly rebalanceTimeoutMs: Millis;
   readonly heartbeatIntervalMs: Millis;
   readonly random: Random;
+  readonly backoff: Backoff;
 }
 
 export type ClassicMemberInput =
@@ -131,7 +126,7 @@ export class ClassicMember {
   constructor(options: ClassicMemberOptions) {
     this.#options = options;
     this.#isCooperative = options.assignors.every(({ protocol }) => protocol === 'cooperative');
-    this.#backoff = new RetryBackoff({ random: options.random, firstMs: retryBackoffMs, longestMs: retryBackoffMaxMs });
+    this.#backoff = new RetryBackoff(options.random, options.backoff);
   }
 
   step(input: ClassicMemberInput, now: Millis, out: Out): void {

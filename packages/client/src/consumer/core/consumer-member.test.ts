@@ -1,6 +1,7 @@
 import { SeededRandom, type Uuid } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
+import { defaultBackoff } from '../../cluster/core/backoff.ts';
 import type { Assignment } from './assignment.ts';
 import { ConsumerMember, type ConsumerMemberEffect, type ConsumerMemberInput } from './consumer-member.ts';
 
@@ -10,7 +11,7 @@ class Harness {
   now = 0;
   readonly #member: ConsumerMember;
 
-  constructor(firstBackoffMs?: number) {
+  constructor(baseMs = defaultBackoff.baseMs) {
     this.#member = new ConsumerMember({
       groupId: 'g',
       memberId: 'MMMMMMMMMMMMMMMMMMMMMQ',
@@ -18,7 +19,7 @@ class Harness {
       rackId: null,
       serverAssignor: null,
       rebalanceTimeoutMs: 300_000,
-      firstBackoffMs,
+      backoff: { ...defaultBackoff, baseMs },
       random: new SeededRandom(1),
     });
   }

@@ -18,15 +18,9 @@ import {
   type RequestInputOf,
   type ResponseOf,
 } from '@tidelog/protocol';
+import { RetryBackoff, type Backoff } from '../../cluster/core/backoff.ts';
 import { assignmentOf, emptyAssignment, pairsOf, sizeOf, without, type Assignment } from './assignment.ts';
-import {
-  retryBackoffMaxMs,
-  retryBackoffMs,
-  type MemberIdentity,
-  type MembershipEffect,
-  type MembershipInput,
-} from './membership.ts';
-import { RetryBackoff } from './retry-backoff.ts';
+import { type MemberIdentity, type MembershipEffect, type MembershipInput } from './membership.ts';
 
 export interface ConsumerMemberOptions extends MemberIdentity {
   /**
@@ -37,8 +31,7 @@ export interface ConsumerMemberOptions extends MemberIdentity {
   readonly serverAssignor: string | null;
   readonly rebalanceTimeoutMs: Millis;
   readonly random: Random;
-  /** The backoff after the first of consecutive failures. */
-  readonly firstBackoffMs?: Millis | undefined;
+  readonly backoff: Backoff;
 }
 
 export type ConsumerMemberInput =
@@ -91,8 +84,7 @@ export class ConsumerMember {
 
   constructor(options: ConsumerMemberOptions) {
     this.#options = options;
-    const { random, firstBackoffMs = retryBackoffMs } = options;
-    this.#backoff = new RetryBackoff({ random, firstMs: firstBackoffMs, longestMs: retryBackoffMaxMs });
+    this.#backoff = new RetryBackoff(options.random, options.backoff);
   }
 
   step(input: ConsumerMemberInput, now: Millis, out: Out): void {

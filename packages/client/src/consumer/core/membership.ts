@@ -39,6 +39,3 @@ export interface MemberIdentity {
   readonly instanceId: string | null;
   readonly rackId: string | null;
 }
-
-export const retryBackoffMs: Millis = 100;
-export const retryBackoffMaxMs: Millis = 1000;

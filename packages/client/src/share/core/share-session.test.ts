@@ -1,6 +1,7 @@
 import { Chunks, must, SeededRandom, type Uuid } from '@tidelog/core';
 import { buildBatch, buildEndTxnMarker, ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
+import { defaultBackoff } from '../../cluster/core/backoff.ts';
 import { planFetches } from './fetch-quotas.ts';
 import type { RecordLock } from './partition-locks.ts';
 import { ShareSession, type SessionEffect, type ShareRequest, type ShareResponse } from './share-session.ts';
@@ -17,7 +18,12 @@ const batchOf = (...offsets: number[]): Buffer =>
 
 /** A session with partition 0 assigned, whose broker grants locks of 30 seconds. */
 class Scenario {
-  readonly session = new ShareSession({ nodeId: 1, autoRenew: true, random: new SeededRandom(1) });
+  readonly session = new ShareSession({
+    nodeId: 1,
+    autoRenew: true,
+    random: new SeededRandom(1),
+    backoff: defaultBackoff,
+  });
   readonly out: SessionEffect[] = [];
 
   constructor() {

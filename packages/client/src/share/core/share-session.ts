@@ -10,8 +10,7 @@
  */
 import type { Millis, Random } from '@tidelog/core';
 import { ErrorCode, type ResponseOf, type ShareAcknowledge, type ShareFetch } from '@tidelog/protocol';
-import { retryBackoffMaxMs, retryBackoffMs } from '../../consumer/core/membership.ts';
-import { RetryBackoff } from '../../consumer/core/retry-backoff.ts';
+import { RetryBackoff, type Backoff } from '../../cluster/core/backoff.ts';
 import { brokerError, KafkaError } from '../../kafka-error.ts';
 import type { Acknowledgements, AcknowledgeType } from './acknowledgements.ts';
 import { readAcquired } from './acquired-records.ts';
@@ -28,6 +27,7 @@ export interface ShareSessionOptions {
   readonly nodeId: number;
   readonly autoRenew: boolean;
   readonly random: Random;
+  readonly backoff: Backoff;
 }
 
 export interface ShareRequest {
@@ -80,7 +80,7 @@ export class ShareSession {
 
   constructor(options: ShareSessionOptions) {
     this.#options = options;
-    this.#backoff = new RetryBackoff({ random: options.random, firstMs: retryBackoffMs, longestMs: retryBackoffMaxMs });
+    this.#backoff = new RetryBackoff(options.random, options.backoff);
   }
 
   get isOpen(): boolean {
