@@ -35,11 +35,11 @@ async function startController(port: number) {
     return socket;
   };
   /** Advances the clock, and waits for each probe to finish. */
-  const pass = async (ms: number): Promise<void> => {
-    for (let passed = 0; passed < ms; passed += 10) {
+  const pass = async (ms: number, { stepMs = 10 } = {}): Promise<void> => {
+    for (let passed = 0; passed < ms; passed += stepMs) {
       await Promise.all(probes.results);
       await setImmediate();
-      harness.world.pass(10);
+      harness.world.pass(stepMs);
     }
     harness.quorum.commit();
   };
@@ -50,6 +50,7 @@ async function startController(port: number) {
   return {
     probes,
     pass,
+    warnings: harness.warnings,
     disconnect: () => harness.disconnect(brokerId),
     heartbeat: () => harness.heartbeat(brokerId, epoch),
     isFenced: () => harness.controller.image.cluster.broker(brokerId)?.fenced,
@@ -70,9 +71,10 @@ test('a disconnected broker whose port is closed is fenced before the grace peri
   controller.disconnect();
   await controller.pass(50);
   expect(controller.isFenced()).toBe(true);
+  expect(controller.warnings).toEqual([expect.stringContaining('its listeners refuse connections')]);
 });
 
-test.runIf(process.platform === 'linux')('a stopped process with a full accept backlog is not fenced', async () => {
+test.runIf(process.platform === 'linux')('a full accept backlog does not end the grace period early', async () => {
   const script = `const server = net.createServer().listen({ host: '${host}', port: 0, backlog: 1 }, () =>
     process.stdout.write(String(server.address().port)))`;
   const child = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -113,6 +115,15 @@ test('a disconnected broker whose listener accepts connections is fenced only af
   expect(controller.isFenced()).toBe(false);
   await controller.pass(5000);
   expect(controller.isFenced()).toBe(true);
+  expect(controller.warnings).toEqual([expect.stringContaining('no heartbeat within broker.session.timeout.ms')]);
+});
+
+test('the first accepted probe keeps the session, even if the event loop is too slow for the others', async () => {
+  const { port } = await listen((socket) => socket.resume());
+  const controller = await startController(port);
+  controller.disconnect();
+  await controller.pass(1200, { stepMs: 300 });
+  expect(controller.isFenced()).toBe(false);
 });
 
 test('a connected broker is not fenced while the proxy at its advertised address is down', async () => {

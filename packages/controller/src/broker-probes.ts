@@ -57,20 +57,19 @@ export class BrokerProbes {
 
   /**
    * Probes a broker until it reconnects. It is dead if all its reachable listeners refuse connections, and alive if
-   * they all accept the last probe.
+   * they all accept them. A later probe can still find it dead.
    */
   async probe(brokerId: number): Promise<void> {
     const { world, isDisconnected, onProbed } = this.#options;
     const broker = this.#brokers.get(brokerId);
     if (broker === undefined || broker.reachable.length === 0) return;
-    let outcomes: Outcome[] = [];
     for (const delayMs of [0, ...retryDelaysMs]) {
       if (delayMs > 0) await new Promise<void>((resolve) => void world.timers.after(delayMs, resolve));
       if (this.#isStopped || !isDisconnected(brokerId)) return;
-      outcomes = await Promise.all(broker.reachable.map((endpoint) => this.#connect(endpoint)));
+      const outcomes = await Promise.all(broker.reachable.map((endpoint) => this.#connect(endpoint)));
       if (outcomes.every((outcome) => outcome === 'closedPort')) return onProbed(brokerId, broker.epoch, false);
+      if (outcomes.every((outcome) => outcome === 'accepted')) onProbed(brokerId, broker.epoch, true);
     }
-    if (outcomes.every((outcome) => outcome === 'accepted')) onProbed(brokerId, broker.epoch, true);
   }
 
   stop(): void {

@@ -233,7 +233,7 @@ describe('Controller', () => {
       expect(await isFencedEarly({ before: true, after: false })).toBe(true);
     });
 
-    it('waits for the grace period if its listener still accepts connections', async () => {
+    it('does not fence it early if its listener still accepts connections', async () => {
       expect(await isFencedEarly({ before: true, after: true })).toBe(false);
     });
 

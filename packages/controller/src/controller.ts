@@ -398,7 +398,7 @@ export class Controller {
     while (this.isActive) {
       const stale = decideFenceStaleBroker(this.#context());
       if (stale === undefined) return;
-      const { brokerId, records, unfinished } = stale;
+      const { brokerId, reason, records, unfinished } = stale;
       this.#append(records, true);
       if (unfinished) {
         // Continue in a later event loop iteration, so that requests and heartbeats are not delayed.
@@ -406,7 +406,7 @@ export class Controller {
         return this.#sessions.rescheduleExpiry(brokerId, clock.monotonic() + partPauseMs);
       }
       this.#counters.timedOutBrokerHeartbeats.add();
-      this.#options.logger.warn({ brokerId }, 'fenced a broker because its session timed out or it disconnected');
+      this.#options.logger.warn({ brokerId }, `fenced a broker because ${reason}`);
     }
   }
 

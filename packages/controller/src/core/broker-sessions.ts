@@ -25,9 +25,13 @@ export interface Contact {
   readonly connectionId: number;
 }
 
+/** The reason why a session expires at its current deadline. */
+export type ExpiryCause = 'sessionTimeout' | 'connectionLost' | 'connectionRefused' | 'noContactAfterFailover';
+
 interface Session {
   brokerEpoch: number;
   expiresAt: Millis;
+  cause: ExpiryCause;
   /** The value that `expiresAt` would have without a grace period. */
   timeoutAt: Millis;
   metadataOffset: number;
@@ -65,7 +69,8 @@ export class BrokerSessions {
     const { brokerSessionTimeoutMs, controllerFailoverGraceMs } = this.#timeouts;
     const expiresAt = now + Math.min(brokerSessionTimeoutMs, controllerFailoverGraceMs);
     const initial = { metadataOffset: -1, connectionId: undefined, controlledShutdownOffset: -1 };
-    this.#sessions.set(brokerId, { brokerEpoch, expiresAt, timeoutAt: now + brokerSessionTimeoutMs, ...initial });
+    const timeoutAt = now + brokerSessionTimeoutMs;
+    this.#sessions.set(brokerId, { brokerEpoch, expiresAt, cause: 'noContactAfterFailover', timeoutAt, ...initial });
   }
 
   /** Renews a broker's session after a heartbeat or registration. */
@@ -77,6 +82,7 @@ export class BrokerSessions {
     this.#sessions.set(brokerId, {
       brokerEpoch,
       expiresAt: timeoutAt,
+      cause: 'sessionTimeout',
       timeoutAt,
       metadataOffset: Math.max(metadataOffset, same?.metadataOffset ?? -1),
       connectionId,
@@ -89,6 +95,7 @@ export class BrokerSessions {
     const session = this.#sessions.get(brokerId);
     if (session?.connectionId !== connectionId) return;
     session.connectionId = undefined;
+    session.cause = 'connectionLost';
     session.expiresAt = Math.min(session.expiresAt, now + this.#timeouts.brokerReconnectGraceMs);
   }
 
@@ -103,6 +110,7 @@ export class BrokerSessions {
     const session = this.#sessions.get(brokerId);
     if (session?.brokerEpoch !== brokerEpoch || session.connectionId !== undefined) return;
     session.expiresAt = Math.min(session.expiresAt, now);
+    session.cause = 'connectionRefused';
   }
 
   /** Cancels the grace period of a disconnected broker whose listeners accept connections. */
@@ -110,6 +118,7 @@ export class BrokerSessions {
     const session = this.#sessions.get(brokerId);
     if (session?.brokerEpoch !== brokerEpoch || session.expiresAt <= now) return;
     session.expiresAt = Math.max(session.expiresAt, session.timeoutAt);
+    session.cause = 'sessionTimeout';
   }
 
   /**
@@ -118,7 +127,10 @@ export class BrokerSessions {
    */
   postpone(now: Millis): void {
     const atLeast = now + this.#timeouts.brokerSessionTimeoutMs / 2;
-    for (const session of this.#sessions.values()) session.expiresAt = Math.max(session.expiresAt, atLeast);
+    for (const session of this.#sessions.values()) {
+      session.expiresAt = Math.max(session.expiresAt, atLeast);
+      session.timeoutAt = Math.max(session.timeoutAt, atLeast);
+    }
   }
 
   /** Reschedules an expired session, so that fencing continues at time `at`. */
@@ -158,6 +170,10 @@ export class BrokerSessions {
   /** Returns the IDs of the brokers whose session has expired. */
   expired(now: Millis): readonly number[] {
     return [...this.#sessions].filter(([, { expiresAt }]) => expiresAt <= now).map(([brokerId]) => brokerId);
+  }
+
+  expiryCause(brokerId: number): ExpiryCause {
+    return this.#sessions.get(brokerId)?.cause ?? 'sessionTimeout';
   }
 
   nextExpiry(): Millis {

@@ -16,6 +16,7 @@ import { ManualWorld } from './manual-world.ts';
 import { MemoryQuorum } from './memory-quorum.ts';
 
 export class ShellHarness {
+  readonly warnings: string[] = [];
   readonly world = new ManualWorld();
   readonly quorum = new MemoryQuorum();
   readonly controller: Controller;
@@ -35,7 +36,7 @@ export class ShellHarness {
     this.quotas = new ClientQuotas({ clock, metrics: noMetrics, windows, controllerWindows: windows });
     this.controller = new Controller({
       world: this.world,
-      logger: silentLogger,
+      logger: { ...silentLogger, warn: (_fields, message) => this.warnings.push(message) },
       raft: this.quorum.node,
       nodeId: 1,
       clusterId: 'cluster',

@@ -1,5 +1,6 @@
 /** Fences brokers whose session has expired. They leave every ISR and lead no partitions until they are unfenced. */
 import type { BrokerImage, MetadataRecord } from '@tidelog/metadata';
+import type { ExpiryCause } from '../broker-sessions.ts';
 import type { DecisionContext } from '../decision.ts';
 import { planBrokerLeaving } from '../partition-changes.ts';
 
@@ -10,10 +11,19 @@ export function fenceBroker(context: DecisionContext, broker: BrokerImage): Meta
 
 export interface StaleBroker {
   readonly brokerId: number;
+  /** Explains the fencing to the operator. */
+  readonly reason: string;
   readonly records: readonly MetadataRecord[];
   /** True if more batches are needed. The session stays expired until the last batch fences the broker. */
   readonly unfinished: boolean;
 }
+
+const reasons: Readonly<Record<ExpiryCause, string>> = {
+  sessionTimeout: 'it sent no heartbeat within broker.session.timeout.ms',
+  connectionLost: 'its heartbeat connection closed and it did not reconnect',
+  connectionRefused: 'it has no heartbeat connection and its listeners refuse connections',
+  noContactAfterFailover: 'it did not connect to the new active controller',
+};
 
 /** The maximum number of partition changes per batch, so that fencing does not block the event loop. */
 const recordsAtOnce = 500;
@@ -35,8 +45,9 @@ export function decideFenceStaleBroker(context: DecisionContext): StaleBroker | 
     const unfinished = leaving.length === recordsAtOnce;
     const records = unfinished ? leaving : [...leaving, fencing(broker)];
     context.sessions.leadershipsTaken(brokerId, context.nextOffset + records.length - 1);
+    const reason = reasons[context.sessions.expiryCause(brokerId)];
     if (!unfinished) context.sessions.remove(brokerId);
-    return { brokerId, records, unfinished };
+    return { brokerId, reason, records, unfinished };
   }
   return undefined;
 }
