@@ -21,6 +21,7 @@ import { realTime, type RealTimer } from './node-real-time.ts';
 import { assert } from './assert.ts';
 import { isInMemory, type SocketPiece } from './file-region.ts';
 import { RegionWriter } from './node-region-writer.ts';
+import { handleOf } from './node-stream-handle.ts';
 import { nodeTls, TlsAcceptor, writeLargeBuffersSeparately, type Handshake } from './node-tls.ts';
 import type {
   ConnectOptions,
@@ -184,6 +185,7 @@ function bypassReadBuffer(stream: Stream): Stream {
 class NodeSocket implements Socket, Handshake {
   /** The underlying stream. With TLS, it is replaced by the TLS stream after the handshake. */
   #stream: Stream;
+  readonly #tcpStream: Stream;
   readonly #onReceived: OnReceived | undefined;
   #isInUse = false;
   #handlers: SocketHandlers | undefined;
@@ -207,7 +209,7 @@ class NodeSocket implements Socket, Handshake {
 
   constructor(stream: Stream, onReceived: OnReceived | undefined) {
     this.#onReceived = onReceived;
-    this.#stream = stream;
+    this.#stream = this.#tcpStream = stream;
     this.remoteAddress = plainAddress(stream.remoteAddress ?? '');
     this.remotePort = stream.remotePort ?? 0;
     stream.on('error', (error) => this.#onError(error));
@@ -215,6 +217,11 @@ class NodeSocket implements Socket, Handshake {
 
   get bufferedBytes(): number {
     return this.#stream.writableLength + (this.#regions?.queuedBytes ?? 0);
+  }
+
+  get sentBytes(): number {
+    const { bytesWritten = 0, writeQueueSize = 0 } = handleOf(this.#tcpStream);
+    return bytesWritten - writeQueueSize;
   }
 
   get acceptsFileRegions(): boolean {

@@ -10,6 +10,7 @@
 import type { Socket as Stream } from 'node:net';
 import { isInMemory, type FileRegion, type SocketPiece } from './file-region.ts';
 import { realTime } from './node-real-time.ts';
+import { handleOf } from './node-stream-handle.ts';
 
 const copiedChunkBytes = 64 * 1024;
 const maxBytesPerCall = 2 * 1024 * 1024;
@@ -80,7 +81,7 @@ export class RegionWriter {
   #sendRegion(region: FileRegion): void {
     const length = Math.min(region.length - this.#position, maxBytesPerCall);
     // Look up the descriptor for every call, because its number is reused once the stream has closed.
-    const descriptor = descriptorOf(this.#host.stream);
+    const descriptor = handleOf(this.#host.stream).fd ?? -1;
     const sent = descriptor < 0 ? 0 : region.sendTo(descriptor, this.#position, length);
     this.#advance(region, sent);
     if (sent < length) void this.#copyChunk(region);
@@ -119,9 +120,4 @@ export class RegionWriter {
       this.resume();
     });
   }
-}
-
-/** Returns the file descriptor of a stream, or -1 if it has none. Node.js has no public API for this. */
-function descriptorOf(stream: Stream): number {
-  return (stream as { _handle?: { fd?: number } | null })._handle?.fd ?? -1;
 }

@@ -212,6 +212,11 @@ export interface Socket {
   readonly remotePort: number;
   /** The number of written bytes that have not yet been passed to the kernel. */
   readonly bufferedBytes: number;
+  /**
+   * The number of bytes from buffers that the kernel has accepted since the connection opened. Unlike `bufferedBytes`,
+   * it also changes in the middle of a large write.
+   */
+  readonly sentBytes?: number;
   /** True if `write` accepts file regions, which requires a connection without TLS. */
   readonly acceptsFileRegions?: boolean;
   /** Sets or replaces the handlers. The first call must be in the event loop iteration that created the socket. */

@@ -33,6 +33,8 @@ import { adviceOn } from './tls/transport-handshake.ts';
 
 /** Every request frame has at least an API key, an API version and a correlation ID. */
 const requestMinBytes = 8;
+/** The number of checks for a slow client's progress per connections.max.idle.ms. */
+const idleChecksPerTimeout = 10;
 
 /** State shared by all connections of a listener. */
 export interface ConnectionShared {
@@ -66,6 +68,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   #mutedUntil: Deadline | undefined;
   #idleCheck: Deadline;
   #lastActivity: Millis;
+  #sentBytesAtIdleCheck = 0;
   /** Total frame size of the requests that have no response yet. */
   #inFlightBytes = 0;
   #paused = false;
@@ -114,7 +117,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
         close: () => this.close(),
       });
     this.#lastActivity = world.clock.monotonic();
-    this.#idleCheck = deadlines.after(limits.connectionsMaxIdleMs, () => this.#checkIdle());
+    this.#idleCheck = deadlines.after(limits.connectionsMaxIdleMs / idleChecksPerTimeout, () => this.#checkIdle());
     socket.handle({
       onData: (chunk) => this.#onData(chunk),
       hasPendingResponse: () => this.#pipeline.size > 0 || !this.#outbox.isEmpty,
@@ -318,12 +321,18 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
 
   #checkIdle(): void {
     const { world, limits, deadlines, metrics } = this.shared;
-    const idleMs = world.clock.monotonic() - this.#lastActivity;
+    const now = world.clock.monotonic();
+    // A client that is slowly receiving a large response is not idle.
+    const { sentBytes = 0, bufferedBytes } = this.#socket;
+    if (bufferedBytes > 0 && sentBytes > this.#sentBytesAtIdleCheck) this.#lastActivity = now;
+    this.#sentBytesAtIdleCheck = sentBytes;
+    const idleMs = now - this.#lastActivity;
     const isOpen = this.#state === 'open' && !this.#hasPeerEnded;
     const isAwaitingResponse = isOpen && this.#pipeline.size > 0 && !this.#outbox.isBackpressured;
     const remainingMs = isAwaitingResponse ? limits.connectionsMaxIdleMs : limits.connectionsMaxIdleMs - idleMs;
     if (remainingMs > 0) {
-      this.#idleCheck = deadlines.after(remainingMs, () => this.#checkIdle());
+      const delayMs = Math.min(remainingMs, limits.connectionsMaxIdleMs / idleChecksPerTimeout);
+      this.#idleCheck = deadlines.after(delayMs, () => this.#checkIdle());
       return;
     }
     metrics.expiredConnections.add(1, { listener: this.peer.listenerName });

@@ -96,8 +96,6 @@ const differences = `## Deliberate differences
   With Kafka's default, share groups never start on a small cluster.
 - **A Fetch that reads records from a segment file** instead of the in-memory tail cache completes without waiting for
   \`fetch.min.bytes\`, so that the broker does not read the same records twice.
-- **\`connections.max.idle.ms\`** also closes a connection whose client needs longer than that time to receive one
-  response.
 - **A broker that loses its heartbeat connection** can be [fenced sooner](operations.md#failure-detection) than
   \`broker.session.timeout.ms\`.
 - **ShareFetch** counts only locked records against \`share.partition.max.record.locks\`, never exceeds that limit, and

@@ -1,0 +1,15 @@
+import type { Socket as Stream } from 'node:net';
+
+/** The properties of a stream's libuv handle for which Node.js has no public API. */
+interface StreamHandle {
+  readonly fd?: number;
+  /** The number of bytes that have been passed to libuv. */
+  readonly bytesWritten?: number;
+  /** The number of those bytes that the kernel has not accepted yet. */
+  readonly writeQueueSize?: number;
+}
+
+/** Returns the handle of a stream. All its properties are undefined once the stream has closed. */
+export function handleOf(stream: Stream): StreamHandle {
+  return (stream as { _handle?: StreamHandle | null })._handle ?? {};
+}
