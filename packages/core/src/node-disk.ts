@@ -8,6 +8,7 @@
  */
 import * as fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { isSupportedPlatform } from './node-ffi.ts';
 import { nodeCachedRead } from './node-cached-read.ts';
 import { nodeSendfile } from './node-sendfile.ts';
 import {
@@ -33,6 +34,7 @@ const privateMode = 0o600;
 const syncsDirectories = process.platform !== 'win32';
 
 export class NodeDisk implements Disk {
+  readonly supportsSendfile = isSupportedPlatform;
   readonly #locks = new Map<string, { close(): void }>();
   readonly #privateDirectories = new Set<string>();
 

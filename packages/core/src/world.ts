@@ -62,6 +62,8 @@ export interface ReplaceOptions {
  * parent.
  */
 export interface Disk {
+  /** False if no process on this platform can use `DiskFile.sendTo`, so that sockets never reference a file's pages. */
+  readonly supportsSendfile: boolean;
   open(path: string, mode: OpenMode): DiskFile;
   stat(path: string): FileStat | undefined;
   list(directory: string): string[];

@@ -170,10 +170,9 @@ export class LogTruncation {
     }
   }
 
-  /** Copies one segment at a time across all logs, which bounds the additional disk space. */
   #unshare(segment: Segment, truncation: Truncation): Promise<void> {
     const mayReplace = (): boolean => this.#isWanted(truncation) && this.#writer.isIdle;
-    return this.#state.context.removals.run(async () => {
+    return this.#state.context.segmentCopies.run(async () => {
       if (!(await unshareSegment(this.#state, segment, mayReplace))) return;
       truncation.unshared = segment;
       this.#syncer.onNewFiles();

@@ -128,6 +128,15 @@ test('a region that is not sent in time closes its file and keeps its bytes', as
   expect(await bytesOf(region)).toEqual(content);
 });
 
+test('a disk failure in the middle of a region takes the log offline', async () => {
+  const { fixture, log } = await filled();
+  const region = must(await regionOf(fixture, log));
+  fixture.world.disk.fault = (operation) => (operation === 'read' ? 'EIO' : undefined);
+  await expect(bytesOf(region)).rejects.toMatchObject({ code: 'EIO' });
+  fixture.world.disk.fault = undefined;
+  await expect(read(fixture, log)).rejects.toThrow('reading');
+});
+
 test('a truncation below the recovered high watermark leaves the old file intact', async () => {
   const { fixture } = await filled();
   const { disk } = fixture.world;
@@ -146,6 +155,30 @@ test('a truncation of uncommitted records does not copy the segment', async () =
   fixture.put(log, ['uncommitted']);
   await fixture.world.run(log.truncateTo(40));
   expect(old.size()).toBe(sizeInBytes);
+});
+
+test('a platform without sendfile does not copy the segment before a truncation', async () => {
+  const { fixture } = await filled();
+  fixture.world.disk.supportsSendfile = false;
+  const log = await fixture.restart();
+  const old = fixture.world.disk.open(path, 'read');
+  await fixture.world.run(log.truncateTo(10));
+  expect(old.size()).toBe(log.sizeInBytes);
+});
+
+test('closing the log stops the copy and removes it', async () => {
+  const { fixture, log } = await filled(2700);
+  const { world } = fixture;
+  const operations: string[] = [];
+  world.disk.fault = (operation, file) => {
+    if (!file.includes('.copy')) return undefined;
+    operations.push(operation);
+    if (operation === 'write') queueMicrotask(() => log.abandon());
+    return undefined;
+  };
+  await world.run(log.truncateTo(10).catch(() => undefined));
+  expect(operations.filter((operation) => ['write', 'sync'].includes(operation))).toEqual(['write']);
+  expect(world.disk.list('/data/t-0').filter((name) => name.includes('.copy'))).toEqual([]);
 });
 
 test('a truncation waits for the disk space that the copy needs', async () => {

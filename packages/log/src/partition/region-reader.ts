@@ -15,15 +15,14 @@ const checkpointIntervalMs: Millis = 1000;
 export function readRegion(state: LogState, options: ReadOptions): ReadData | undefined {
   const range = findSendableRange(state, options);
   if (range === undefined) return undefined;
-  const { context, offsets } = state;
   const segment = state.segments.floor(options.offset);
-  const region = new SegmentRegion(context, segment.path, range);
+  const region = new SegmentRegion(state, segment.path, range);
   segment.rememberPosition(range.endOffset, range.position + range.length);
   return {
     kind: 'data',
     records: chunksOfRegion(region),
     firstOffset: range.firstOffset,
-    logStartOffset: offsets.start,
+    logStartOffset: state.offsets.start,
     fromMemory: false,
     release: () => region.release(),
   };

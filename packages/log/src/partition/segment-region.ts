@@ -8,7 +8,8 @@
 import { DiskError, type Chunks, type FileRegion, type Millis, type Timer } from '@tidelog/core';
 import type { PinnedFile } from '../segment/file-handles.ts';
 import type { BatchRange } from '../segment/region-search.ts';
-import type { LogContext } from '../shared/log-context.ts';
+import { toOfflineError } from '../shared/directory-health.ts';
+import type { LogState } from './log-state.ts';
 
 export const maxPinnedMs: Millis = 10_000;
 
@@ -17,7 +18,7 @@ export class SegmentRegion implements FileRegion {
   /** An offset after the last batch of the region, and not after the first batch that follows it. */
   readonly endOffset: number;
   readonly #position: number;
-  readonly #stats: LogContext['stats'];
+  readonly #state: LogState;
   readonly #timer: Timer;
   /** Undefined once the region has been released or read into memory. */
   #pinned: PinnedFile | undefined;
@@ -25,11 +26,12 @@ export class SegmentRegion implements FileRegion {
   #users = 1;
   #inMemory: Promise<Buffer> | undefined;
 
-  constructor({ handles, stats, world }: LogContext, path: string, { position, length, endOffset }: BatchRange) {
+  constructor(state: LogState, path: string, { position, length, endOffset }: BatchRange) {
+    const { handles, world } = state.context;
     this.length = length;
     this.endOffset = endOffset;
     this.#position = position;
-    this.#stats = stats;
+    this.#state = state;
     this.#pinned = handles.pin(path);
     this.#timer = world.timers.after(maxPinnedMs, () => this.#readIntoMemory());
   }
@@ -42,7 +44,7 @@ export class SegmentRegion implements FileRegion {
 
   sendTo(socketDescriptor: number, position: number, length: number): number {
     const sent = this.#pinned?.file.sendTo?.(socketDescriptor, this.#position + position, length) ?? 0;
-    this.#stats.bytesSentFromFiles += sent;
+    this.#state.context.stats.bytesSentFromFiles += sent;
     return sent;
   }
 
@@ -51,9 +53,13 @@ export class SegmentRegion implements FileRegion {
     const pinned = this.#pinned;
     if (pinned === undefined) throw new Error('cannot read a segment region after it has been released');
     this.#users++;
-    const bytes = await pinned.file.readAsync(this.#position + position, length).finally(() => this.#leave(pinned));
-    this.#stats.fileReads++;
-    this.#stats.bytesFromFiles += bytes.length;
+    const bytes = await pinned.file
+      .readAsync(this.#position + position, length)
+      .catch((error: unknown) => this.#onReadFailed(error))
+      .finally(() => this.#leave(pinned));
+    const { stats } = this.#state.context;
+    stats.fileReads++;
+    stats.bytesFromFiles += bytes.length;
     if (bytes.length < length) throw new DiskError('EIO', pinned.file.path, 'ends before the records of a response');
     return bytes;
   }
@@ -63,6 +69,14 @@ export class SegmentRegion implements FileRegion {
     this.#timer.cancel();
     if (this.#pinned !== undefined) this.#leave(this.#pinned);
     this.#pinned = undefined;
+  }
+
+  /** Takes the log offline after a disk failure, as a regular read does. The socket can only close the connection. */
+  #onReadFailed(error: unknown): never {
+    const state = this.#state;
+    if (error instanceof DiskError && error.code === 'EIO' && !state.closed)
+      state.fail(toOfflineError(error, 'reading'));
+    throw error;
   }
 
   #leave(pinned: PinnedFile): void {

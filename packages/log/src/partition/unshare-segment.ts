@@ -40,7 +40,7 @@ export async function unshareSegment(state: LogState, segment: Segment, mayRepla
   try {
     // The old file stays open during the rename, which would otherwise block while the file's space is freed.
     return await segment.use('read', async (source) => {
-      await handles.useOnce(copyPath, (target) => copy(source, target, writtenBytes));
+      await handles.useOnce(copyPath, (target) => copy(source, target, writtenBytes, isCurrent));
       if (!isCurrent()) return false;
       handles.forget(path);
       world.disk.rename(copyPath, path);
@@ -51,13 +51,13 @@ export async function unshareSegment(state: LogState, segment: Segment, mayRepla
   }
 }
 
-async function copy(source: DiskFile, target: DiskFile, size: number): Promise<void> {
+/** Copies and syncs the first `size` bytes. Stops early once `isCurrent` returns false. */
+async function copy(source: DiskFile, target: DiskFile, size: number, isCurrent: () => boolean): Promise<void> {
   const buffer = Buffer.allocUnsafe(Math.min(chunkBytes, size));
   for (let position = 0; position < size; position += chunkBytes) {
-    await target.writeAsync(
-      [await source.readAsync(position, Math.min(chunkBytes, size - position), buffer)],
-      position,
-    );
+    const chunk = await source.readAsync(position, Math.min(chunkBytes, size - position), buffer);
+    if (!isCurrent()) return;
+    await target.writeAsync([chunk], position);
   }
   await target.sync();
 }

@@ -45,6 +45,8 @@ export interface LogContext {
   readonly lookups: Semaphore;
   /** Serializes file removals across all logs, so that they do not exhaust the thread pool. */
   readonly removals: Semaphore;
+  /** Serializes the copies that precede truncations (see unshare-segment.ts), which bounds their disk space. */
+  readonly segmentCopies: Semaphore;
   readonly limits: LogLimits;
   readonly producerRules: ProducerRules;
   /** Enforces max.log.segments. */

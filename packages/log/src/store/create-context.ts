@@ -34,7 +34,7 @@ export function createContext(
     ahead: new ReadAhead(world, config.readAheadBytes ?? scaled(32)),
     readBuffers: new ReadBufferPool(world, scaled(32)),
     cachedReads: new IterationBudget(world, 2 * mebibyte),
-    sendfileMinBytes: config.sendfileMinBytes ?? Infinity,
+    sendfileMinBytes: world.disk.supportsSendfile ? (config.sendfileMinBytes ?? Infinity) : Infinity,
     stats: {
       fileReads: 0,
       bytesFromFiles: 0,
@@ -50,6 +50,7 @@ export function createContext(
     aging,
     lookups: new Semaphore(maxConcurrentLookups),
     removals: new Semaphore(1),
+    segmentCopies: new Semaphore(1),
     pendingBytes: 0,
     segmentLimit: segmentLimitOf(options, logs),
     producerRules: {

@@ -236,7 +236,7 @@ export class LogStore {
     await Promise.all([this.cleaner.stop(), this.moves.close()]);
     await this.#checkpoints.close();
     await Promise.all(this.logDirs.all.map((health) => this.#closeDirectory(health, brokerEpoch)));
-    await this.#remover.close();
+    await Promise.all([this.#remover.close(), this.#context.segmentCopies.run(() => Promise.resolve())]);
     this.#context.ahead.close();
     this.#context.readBuffers.close();
     this.#context.handles.closeAll();
