@@ -17,7 +17,6 @@ const clockJumpTrusted: Mutation = {
 const cleanStopTrusted: Mutation = {
   name: 'segments are served without CRC checks after a clean shutdown',
   despite: ['fetch error during corruption'],
-  firstDetectingSeed: 2,
   // If no read ever detects the corruption, the replica is never repaired and the liveness check fails.
   breaks: ['corrupt record served', 'liveness'],
   faults: faultsNamed('corruption at rest'),

@@ -8,7 +8,8 @@ import type { LogLine } from './cluster/sim-cluster.ts';
 import type { Fault } from './faults/fault.ts';
 import { allFaults } from './faults/nemesis.ts';
 import type { Mutation } from './mutating.ts';
-import { mutations as otherMutations } from './mutations.ts';
+import { updateMutationSeeds } from './mutation-search.ts';
+import { mutations as otherMutations, quickMutations } from './mutations.ts';
 import { runSeed, type RunResult } from './run-seed.ts';
 import { tieringMutations } from './tiering/tiering-mutations.ts';
 
@@ -25,6 +26,7 @@ const flags = readFlags(help(), {
   ordinary: { type: 'boolean', default: false },
   keep: { type: 'boolean', default: false },
   mutation: { type: 'string' },
+  'update-mutation-seeds': { type: 'boolean', default: false },
   faults: { type: 'string' },
   'fault-seconds': { type: 'string' },
   settings: { type: 'string' },
@@ -33,7 +35,8 @@ const flags = readFlags(help(), {
 /** Seeds that are a multiple of this number run twice, and their trace hashes must be equal. */
 const determinismInterval = 20;
 
-process.exitCode = await main();
+if (flags['update-mutation-seeds']) await updateMutationSeeds(quickMutations);
+else process.exitCode = await main();
 
 async function main(): Promise<number> {
   const first = flags.seed === undefined ? freshSeed() : Number(flags.seed);
@@ -153,6 +156,8 @@ function help(): string {
     'npm run simulate -- --all                  enable all optional workloads and fault categories',
     "npm run simulate -- --mutation 'name'      inject a known bug, which the simulator should detect",
     '  --ordinary                               with the settings and faults of the seed, not those of the mutation',
+    'npm run simulate -- --update-mutation-seeds',
+    '                                           record a detecting seed for each mutation, which speeds up npm test',
     '',
     'To reduce a failing run:',
     "  --faults 'kill,pause' --fault-seconds 20 --settings '{\"partitions\":1}'",

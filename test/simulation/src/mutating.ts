@@ -14,8 +14,6 @@ export interface Mutation {
   readonly name: string;
   /** The invariants that the mutation is expected to violate. Other violations do not count as detecting it. */
   readonly breaks: readonly string[];
-  /** The first seed that currently detects the mutation. Defaults to 1. */
-  readonly firstDetectingSeed?: number;
   /** How long the mutation test injects faults, in virtual milliseconds. Defaults to a minute. */
   readonly faultMs?: number;
   /** The exemptions that can apply in this mutation's runs and must not hide the bug. */

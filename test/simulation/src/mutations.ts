@@ -73,7 +73,6 @@ function countFetchForAll(leader: Leadership): () => void {
 const everyStopClean: Mutation = {
   name: 'every shutdown is reported as clean',
   despite: ['follower outside the ISR', 'unclean election of an empty partition'],
-  firstDetectingSeed: 8,
   breaks: ['committed before replicated', ...losses],
   faults: faultsNamed('last replica standing', 'data loss on the only ISR member', 'power loss', 'replaced disk'),
   settings: (settings) => ({ ...settings, brokers: 3, flushBeforeAck: false, lossesByPartition: true }),
@@ -174,3 +173,6 @@ export const mutations: readonly Mutation[] = [
   ...storageMutations,
   ...shareMutations,
 ];
+
+/** The mutations that `npm test` injects. */
+export const quickMutations = mutations.filter(({ manualOnly }) => manualOnly !== true);

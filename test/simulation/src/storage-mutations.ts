@@ -63,7 +63,6 @@ const compactedRecordsSkipped: Mutation = {
     'last stable offset stuck',
     'replicas differ',
   ],
-  firstDetectingSeed: 2,
   faults: faultsNamed('long outage'),
   settings: withCleanedTopics,
   apply: () =>

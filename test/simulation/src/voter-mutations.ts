@@ -4,7 +4,7 @@ import { faultsNamed, wrap, type Mutation } from './mutating.ts';
 
 type Input = Parameters<RaftCore['step']>[0];
 
-interface VoterBug extends Pick<Mutation, 'name' | 'breaks' | 'firstDetectingSeed'> {
+interface VoterBug extends Pick<Mutation, 'name' | 'breaks'> {
   /** Runs before each call of `RaftCore.step` on a leader. The returned function runs after that call. */
   readonly around: (core: RaftCore, input: Input) => () => void;
 }
@@ -32,7 +32,6 @@ function voterMutation({ around, ...bug }: VoterBug): Mutation {
 const changeNotAwaited = voterMutation({
   name: 'a voter is removed while another voter change is uncommitted',
   breaks: ['voter sets'],
-  firstDetectingSeed: 8,
   around: ({ role, log: { voterSets } }, input) => {
     const isRemoval = input.kind === 'requestReceived' && input.request.kind === 'removeVoter';
     if (!isRemoval || role.role !== 'leader') return () => undefined;

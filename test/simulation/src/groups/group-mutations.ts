@@ -7,7 +7,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
 import type { GroupKind } from './group-settings.ts';
 
-interface GroupBug extends Pick<Mutation, 'name' | 'firstDetectingSeed' | 'breaks' | 'despite' | 'apply'> {
+interface GroupBug extends Pick<Mutation, 'name' | 'breaks' | 'despite' | 'apply'> {
   readonly kind: GroupKind;
   /** The names of the faults to inject. Defaults to the failover faults. */
   readonly under?: readonly string[];
@@ -32,7 +32,6 @@ function changeInput(change: (core: GroupCore, input: GroupInput) => GroupInput 
 
 const notLoaded = groupMutation({
   name: 'a coordinator serves requests without loading its state',
-  firstDetectingSeed: 2,
   // A second owner is possible too. The buggy coordinator forgets members that still own partitions, so it may assign
   // those partitions to a joining member.
   breaks: ['committed offset decreased', 'fenced member accepted', 'partition has two owners'],
@@ -42,7 +41,6 @@ const notLoaded = groupMutation({
 
 const generationIgnored = groupMutation({
   name: 'the generation of an offset commit is not validated',
-  firstDetectingSeed: 2,
   breaks: ['fenced member accepted'],
   kind: 'eager',
   apply: () =>
@@ -70,7 +68,6 @@ function ignoreMemberEpochs(): () => void {
 
 const epochIgnored = groupMutation({
   name: 'the member epoch of an offset commit is not validated',
-  firstDetectingSeed: 18,
   breaks: ['fenced member accepted'],
   kind: 'consumer',
   apply: ignoreMemberEpochs,
@@ -78,7 +75,6 @@ const epochIgnored = groupMutation({
 
 const epochIgnoredWhileMixed = groupMutation({
   name: 'the member epoch of an offset commit is not validated during a protocol migration',
-  firstDetectingSeed: 4,
   breaks: ['fenced member accepted'],
   kind: 'mixed',
   apply: ignoreMemberEpochs,

@@ -19,7 +19,6 @@ export const shareMutations: readonly Mutation[] = [
     breaks: ['record never finished'],
     under: [],
     faultMs: 8000,
-    firstDetectingSeed: 2,
     apply: () =>
       wrap(DeliveryPolicy.prototype, 'outcomeOf', (original) => {
         return function outcomeOf(this: DeliveryPolicy, type, deliveryCount) {
@@ -39,7 +38,6 @@ export const shareMutations: readonly Mutation[] = [
     breaks: ['finished record delivered again'],
     despite: ['delivery by a deposed leader'],
     under: ['kill', 'isolation'],
-    firstDetectingSeed: 3,
     apply: () =>
       wrap(StateChanges.prototype, 'beginWrite', (original) => {
         return function beginWrite(this: StateChanges) {
