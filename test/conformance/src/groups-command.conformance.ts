@@ -1,6 +1,7 @@
 /** Tests `tidelog groups` on three brokers with a classic group, a KIP-848 group and empty groups. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { resolve } from 'node:path';
+import { Kafka as TidelogClient } from '@tidelog/client';
 import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runProgram } from './support/run-program.ts';
@@ -34,7 +35,8 @@ const commitAsOutsider = async (groupId: string, offsets: readonly number[]): Pr
 };
 
 const setAll = async (group: string, offset: number): Promise<void> => {
-  await groups('reset-offsets', '--group', group, '--topic', topic, '--to-offset', String(offset), '--execute');
+  await using client = new TidelogClient(cluster.bootstrap);
+  await client.admin.alterConsumerGroupOffsets(group, { [topic]: { 0: offset, 1: offset, 2: offset } });
 };
 
 const committed = async (groupId: string): Promise<number[]> => {

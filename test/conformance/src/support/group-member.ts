@@ -32,9 +32,16 @@ async function runKafkajs(): Promise<void> {
 
 /** Recreates the consumer whenever it fails, as a process supervisor would. */
 async function runPlatformatic(): Promise<void> {
-  for (;;) {
+  let consumer: Consumer<string, string, string, string> | undefined;
+  let isLeaving = false;
+  process.once('SIGTERM', () => {
+    isLeaving = true;
+    void Promise.resolve(consumer?.close(true)).finally(() => process.exit());
+  });
+  // oxlint-disable-next-line no-unmodified-loop-condition -- the signal handler sets it
+  while (!isLeaving) {
     try {
-      const consumer = new Consumer({
+      consumer = new Consumer({
         clientId: 'member',
         bootstrapBrokers: brokers,
         groupId,
