@@ -41,7 +41,12 @@ export const clusterScale: Benchmark = {
       { name: 'Creation: longest event loop delay', unit: 'ms', values: [createDelayMs], goal: atMost(40) },
       ...idle,
       scraping,
-      { name: 'Controller killed: time until it is fenced', unit: 'ms', values: [failoverMs], goal: atMost(3000) },
+      {
+        name: 'Controller killed: time until its broker is fenced',
+        unit: 'ms',
+        values: [failoverMs],
+        goal: atMost(3000),
+      },
       { name: 'Controller killed: time until all leaders serve', unit: 'ms', values: [servedMs], goal: atMost(3000) },
       { name: 'Controller killed: longest event loop delay', unit: 'ms', values: [await maxEventLoopDelay(cluster)] },
     ];

@@ -18,12 +18,12 @@ import { clientOf, SteadyProducer } from '../support/steady-producer.ts';
 const timesPerRound: Readonly<Record<Product['name'], number>> = { tidelog: 4, kafka: 1 };
 
 const gaps = [
-  { name: 'leader stopped: producer stall', maxMs: 200 },
-  { name: 'leader killed: producer stall', maxMs: 200 },
-  { name: 'controller killed: election time', maxMs: 1500 },
-  { name: 'controller killed: producer stall, no replica on it', maxMs: 200 },
-  { name: 'controller killed: producer stall, replica on it', maxMs: 600 },
-  { name: 'leader and controller killed: producer stall', maxMs: 600 },
+  { name: 'Leader shut down with SIGTERM: producer stall', maxMs: 200 },
+  { name: 'Leader killed: producer stall', maxMs: 200 },
+  { name: 'Controller killed: election time', maxMs: 1500 },
+  { name: 'Controller without a replica killed: producer stall', maxMs: 200 },
+  { name: 'Controller with a follower replica killed: producer stall', maxMs: 600 },
+  { name: 'Leader and controller killed: producer stall', maxMs: 600 },
 ] as const;
 
 type Gap = (typeof gaps)[number]['name'];

@@ -50,11 +50,11 @@ export const queues: Benchmark = {
     const withBull = bull === undefined ? [own] : [own, bull];
     const measurements = await latencies(withBull, context);
     context.note('CPU per job');
-    const compareAt = async (concurrency: number, systems: readonly System[], maxCpuRatio: number): Promise<void> => {
+    const compareAt = async (concurrency: number, systems: readonly System[], maxCpuRatio: number, suffix = '') => {
       const compared = await alternate(systems, { rounds: context.rounds, warmUpRounds: 1 }, (system) =>
         runJobs(system, { jobs: context.scaled(concurrency === 1 ? 3000 : system.jobs), concurrency }),
       );
-      const name = `Concurrency ${concurrency}`;
+      const name = `Concurrency ${concurrency}${suffix}`;
       measurements.push(...rateAndCpu(compared, { ...perJob, name, cpuGoal: ratioAtMost(maxCpuRatio) }));
     };
     await compareAt(100, withBull, 0.2);
@@ -62,7 +62,8 @@ export const queues: Benchmark = {
     context.note('throughput with obstacles');
     measurements.push(...(await throughputWithObstacles(own, context)));
     context.note('Apache Kafka');
-    if (kafkaProduct !== undefined) await compareAt(100, [own, await startQueueBroker(stack, kafkaProduct)], 1);
+    if (kafkaProduct !== undefined)
+      await compareAt(100, [own, await startQueueBroker(stack, kafkaProduct)], 1, ', second run');
     return measurements;
   },
 };
@@ -122,10 +123,14 @@ async function runJobs(
 async function throughputWithObstacles(own: System, { scaled }: BenchmarkContext): Promise<Measurement[]> {
   const cases = [
     { name: own.name, hasObstacles: true },
-    { name: 'no obstacles', hasObstacles: false },
+    { name: 'ready jobs only', hasObstacles: false },
   ];
   const compared = await alternate(cases, { rounds: 1 }, ({ hasObstacles }) =>
     runJobs(own, { jobs: scaled(1_000_000), concurrency: 100, hasObstacles }),
   );
-  return rateAndCpu(compared, { ...perJob, name: 'A million jobs with obstacles', rateGoal: ratioAtLeast(0.9) });
+  return rateAndCpu(compared, {
+    ...perJob,
+    name: 'A million jobs behind stuck and delayed jobs',
+    rateGoal: ratioAtLeast(0.9),
+  });
 }

@@ -76,7 +76,11 @@ function measurementsOf(name: string, samples: readonly Sample[]): Measurement[]
   const read = [series('fetched'), series('downloaded', 'ranged download')];
   return [
     ...rateAndCpu(produced, { name: `Produce ${name}`, counts: 'bytes', cpuGoal: ratioAtMost(1.3) }),
-    ...rateAndCpu(read, { name: `Cold read after ${name}`, counts: 'bytes', rateGoal: ratioAtLeast(0.7) }),
+    ...rateAndCpu(read, {
+      name: `Read from the bucket, written in ${name}`,
+      counts: 'bytes',
+      rateGoal: ratioAtLeast(0.7),
+    }),
   ];
 }
 
@@ -149,6 +153,11 @@ async function restore({ process: broker, connection }: LiveBroker, topic: strin
   const fetchSeconds = (performance.now() - startAt) / 1000;
   return [
     { name: 'Duration of tidelog restore', unit: 's', values: [(startAt - restoreAt) / 1000] },
-    { name: 'Time from the following start to the first fetch', unit: 's', values: [fetchSeconds], goal: atMost(5) },
+    {
+      name: 'Time from broker start after the restore to the first fetch',
+      unit: 's',
+      values: [fetchSeconds],
+      goal: atMost(5),
+    },
   ];
 }

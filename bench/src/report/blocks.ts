@@ -110,7 +110,7 @@ function tableOf(measurements: readonly Measurement[]): string {
     column('Measurement', '---', (row) => row.name),
     column('Tidelog', '--:', (row) => row.value),
     column('Baseline', '---', (row) => (isShared ? '' : row.baselineName)),
-    column(isShared ? capitalized(baseline) : 'Its result', '--:', (row) => row.baselineValue),
+    column(isShared ? capitalized(baseline) : 'Baseline result', '--:', (row) => row.baselineValue),
     column('Ratio', '--:', (row) => row.ratio),
     column('Goal', '---', ({ goal, verdict }) => (verdict === 'missed' ? `${goal}, **missed**` : goal)),
   ].filter((cells) => cells.slice(2).some(Boolean));
