@@ -76,7 +76,9 @@ async function startWithClock(options: Partial<ListenerSasl>) {
   let aheadMs = 0;
   const monotonic = (): number => world.clock.monotonic() + aheadMs;
   const clock = { monotonic, wall: () => world.clock.wall() };
-  const running = await start(options, { world: { ...world, clock } });
+  // Timers do not advance with this clock, so an overdue idle check would delay the listener's other deadlines.
+  const limits = { connectionsMaxIdleMs: Infinity };
+  const running = await start(options, { world: { ...world, clock }, limits });
   return { running, later: (ms: number) => void (aheadMs += ms) };
 }
 
