@@ -6,7 +6,6 @@
  * `revoked`; heartbeats continue meanwhile. After `lose`, the partitions may already have a new owner, so the consumer
  * commits nothing for them.
  */
-import type { Millis } from '@tidelog/core';
 import type { Assignment } from './assignment.ts';
 import type { PartitionCounts } from './assignors/assignor.ts';
 
