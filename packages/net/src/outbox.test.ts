@@ -1,5 +1,6 @@
 import { NodeTimers, type Socket } from '@tidelog/core';
 import { expect, test } from 'vitest';
+import { ByteBudget } from './byte-budget.ts';
 import { FlushScheduler } from './flush-scheduler.ts';
 import { Outbox } from './outbox.ts';
 
@@ -30,4 +31,22 @@ test('write callbacks run even if the socket buffer never drains completely', ()
   socket.bufferedBytes = 0;
   outbox.onDrain();
   expect(sent).toEqual(['first', 'second', 'third']);
+});
+
+test('a closed connection holds no response memory, even if its socket still counts unsent bytes', () => {
+  const socket = { bufferedBytes: 0, write: (): void => void (socket.bufferedBytes = 100) };
+  const responseBytes = new ByteBudget(1000);
+  const outbox = new Outbox({
+    socket: socket as unknown as Socket,
+    flushScheduler: new FlushScheduler(new NodeTimers()),
+    maxUnreadBytes: 1000,
+    responseBytes,
+    onFlushed: () => undefined,
+  });
+  outbox.push([Buffer.alloc(100)]);
+  outbox.flush();
+  expect(responseBytes.used).toBe(100);
+  outbox.onClosed();
+  outbox.discard();
+  expect(responseBytes.used).toBe(0);
 });

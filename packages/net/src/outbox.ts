@@ -123,11 +123,12 @@ export class Outbox implements Flushable {
     this.#isClosed = true;
     this.#pendingWrites = [];
     this.discard();
-    this.#charge(0);
   }
 
-  #charge(bytes: number): void {
+  #charge(unsentBytes: number): void {
     const { responseBytes } = this.#options;
+    // A closed socket may still count the bytes that it never sent, and nothing would release them later.
+    const bytes = this.#isClosed ? 0 : unsentBytes;
     const before = this.#chargedBytes;
     this.#chargedBytes = bytes;
     if (bytes > before) responseBytes?.acquire(bytes - before);
