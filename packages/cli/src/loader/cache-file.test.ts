@@ -29,6 +29,7 @@ beforeEach(() => {
 
 afterEach(() => {
   vi.restoreAllMocks();
+  vi.unstubAllEnvs();
   rmSync(directory, { recursive: true });
 });
 
@@ -79,6 +80,21 @@ test('does not serialize the code if no location is writable', () => {
   const serialize = vi.fn<() => Buffer>(() => code);
   new CacheFile([join(path, 'below-a-file')], source).write(serialize);
   expect(serialize).not.toHaveBeenCalled();
+});
+
+test('skips a location below /proc, where no directory can be created', () => {
+  const cache = new CacheFile(['/proc/none/script.cache', join(directory, 'fallback')], source);
+  cache.write(() => code);
+  expect(cache.read()).toEqual(code);
+});
+
+test('does not use a temporary directory that another user has created', () => {
+  const temporary = join(directory, 'tidelog-cache-54321');
+  vi.stubEnv('TMPDIR', directory);
+  vi.spyOn(process, 'getuid').mockReturnValue(54321);
+  expect(cacheDirectories({})).toContain(temporary);
+  symlinkSync(directory, temporary);
+  expect(cacheDirectories({})).not.toContain(temporary);
 });
 
 test('the environment selects or disables the cache directory', () => {

@@ -2,7 +2,9 @@
 import {
   closeSync,
   constants,
+  existsSync,
   fstatSync,
+  lstatSync,
   mkdirSync,
   openSync,
   readFileSync,
@@ -19,15 +21,15 @@ const checksumBytes = 4;
 /** Returns the directories that may hold the cache, in order of preference. */
 export function cacheDirectories(env: NodeJS.ProcessEnv): string[] {
   if (env['NODE_DISABLE_COMPILE_CACHE'] !== undefined) return [];
-  const temporary = join(tmpdir(), `tidelog-cache-${process.getuid?.() ?? 'user'}`);
+  const temporary = [join(tmpdir(), `tidelog-cache-${process.getuid?.() ?? 'user'}`)].filter(isOwnedOrAbsent);
   try {
     return [
       env['NODE_COMPILE_CACHE'] || join(env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'tidelog'),
-      temporary,
+      ...temporary,
     ];
   } catch {
     // An arbitrary user ID in a container has no home directory.
-    return [temporary];
+    return temporary;
   }
 }
 
@@ -61,7 +63,7 @@ export class CacheFile {
     for (const path of this.#paths) {
       const temporary = `${path}.${Math.random().toString(36).slice(2)}`;
       try {
-        mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+        createDirectory(dirname(path));
         using file = open(temporary, 'wx');
         using _cleanup = { [Symbol.dispose]: () => rmSync(temporary, { force: true }) };
         const code = serialize();
@@ -87,6 +89,28 @@ function readTrusted(path: string): Buffer | undefined {
     return isTrusted ? readFileSync(file.descriptor) : undefined;
   } catch {
     return undefined;
+  }
+}
+
+/** Creates a directory and its parents. Node's `recursive` option loops forever below /proc. */
+function createDirectory(path: string): void {
+  if (existsSync(path)) return;
+  if (dirname(path) !== path) createDirectory(dirname(path));
+  try {
+    mkdirSync(path, 0o700);
+  } catch (error) {
+    // Another process may have created it in the meantime.
+    if (!existsSync(path)) throw error;
+  }
+}
+
+/** Returns false if another user has created `path`, which could be a symbolic link to any directory. */
+function isOwnedOrAbsent(path: string): boolean {
+  try {
+    const stats = lstatSync(path, { throwIfNoEntry: false });
+    return stats === undefined || process.getuid === undefined || stats.uid === process.getuid();
+  } catch {
+    return false;
   }
 }
 
