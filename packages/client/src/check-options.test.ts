@@ -22,6 +22,13 @@ test('an unknown option is rejected with a suggestion', async () => {
   await expect(kafka.admin.createTopics({ orders: { numPartitions: 3 } as object })).rejects.toThrow('"partitions"?');
 });
 
+test.each([{ retryBackoffMs: -1 }, { retryBackoffMaxMs: NaN }, { requestTimeoutMs: '100' }])(
+  'the client rejects the duration %o',
+  (option) => {
+    expect(() => new Kafka({ brokers: 'localhost:9092', ...option } as KafkaOptions)).toThrow('expected a number');
+  },
+);
+
 test("a producer's close() fails after closeTimeoutMs", async () => {
   await using cluster = await createCluster();
   await using kafka = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger });

@@ -79,7 +79,7 @@ export interface KafkaOptions {
   /**
    * The delay before the first retry, in milliseconds (retry.backoff.ms). It doubles after each failure. It is also the
    * interval at which a producer refreshes metadata while it waits for a leader. If it is not set, that interval grows
-   * from 10 to 100 ms.
+   * from 10 to 100 ms. Reconnection attempts have their own backoff.
    * @defaultValue 100
    */
   readonly retryBackoffMs?: Millis | undefined;
@@ -116,6 +116,14 @@ const optionNames: OptionNames<KafkaOptions> = {
   metadataMaxAgeMs: true,
   world: true,
 };
+const durationNames = [
+  'timeoutMs',
+  'requestTimeoutMs',
+  'connectTimeoutMs',
+  'retryBackoffMs',
+  'retryBackoffMaxMs',
+  'metadataMaxAgeMs',
+] as const;
 
 /**
  * A client for a Tidelog or Apache Kafka cluster. It creates producers and consumers, which share its metadata cache
@@ -140,12 +148,13 @@ export class Kafka implements AsyncDisposable {
   /**
    * Creates a client from options or from the bootstrap addresses. Opens no connection.
    *
-   * @throws {KafkaError} `INVALID_ARGUMENT` if an option is unknown, or `brokers`, `sasl` or `metrics` is invalid.
+   * @throws {KafkaError} `INVALID_ARGUMENT` if an option is unknown or has an invalid value.
    */
   constructor(options: string | readonly string[] | KafkaOptions) {
     const given: KafkaOptions = isAddresses(options) ? { brokers: options } : options;
     checkOptions('client', given, optionNames);
     checkAtLeast('idleTimeoutMs', given.idleTimeoutMs, 1);
+    for (const name of durationNames) checkAtLeast(name, given[name], 0);
     const {
       brokers,
       clientId = 'tidelog-client',
