@@ -168,6 +168,7 @@ export class Controller {
       nodeId,
       clusterId,
       logger,
+      log,
       onTokenLimit: (principal, reason) => {
         this.#counters.rejectedTokens.add();
         log.write('warn', 'tokenLimit', { principal }, `rejected a delegation token: ${reason}`);

@@ -10,7 +10,7 @@ export const brokerRegistration = handler(
   BrokerRegistration,
   [0, 4],
   (deps: ControllerDeps, request, context) => {
-    const { controller, logger } = deps;
+    const { controller, logger, log } = deps;
     const { brokerId, incarnationId } = request;
     return writeFor(
       { deps, context, operation: 'CLUSTER_ACTION' },
@@ -22,7 +22,7 @@ export const brokerRegistration = handler(
           logger.info({ brokerId, incarnationId, brokerEpoch }, 'broker registered');
         } else {
           const fields = { brokerId, incarnationId, error: errorName(errorCode), detail };
-          logger.warn(fields, 'broker registration rejected');
+          log.write('warn', `registration ${fields.error}`, fields, 'broker registration rejected');
         }
         return withRemoteStorageEnabled(state, decision, voterIdsOf(deps));
       },

@@ -2,7 +2,7 @@
  * The dependencies of the controller's request handlers, and `writeFor`, which most handlers use to authorize a request
  * and run its write operation.
  */
-import type { Logger } from '@tidelog/core';
+import type { Logger, RateLimitedLog } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
@@ -39,6 +39,8 @@ export interface ControllerDeps {
   readonly nodeId: number;
   readonly clusterId: string;
   readonly logger: Logger;
+  /** For warnings that repeat on every retry of a request. */
+  readonly log: RateLimitedLog;
   /** Reports that a limit prevented a principal from creating a delegation token. */
   readonly onTokenLimit: (principal: string, reason: string) => void;
   /** Returns the state of the Raft quorum, or undefined while no leader is known. */
