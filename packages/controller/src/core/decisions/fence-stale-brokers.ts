@@ -20,7 +20,7 @@ export interface StaleBroker {
 
 const reasons: Readonly<Record<ExpiryCause, string>> = {
   sessionTimeout: 'it sent no heartbeat within broker.session.timeout.ms',
-  connectionLost: 'its heartbeat connection closed and it did not reconnect',
+  connectionLost: 'its heartbeat connection closed, it did not reconnect, and its listeners are unreachable',
   connectionRefused: 'it has no heartbeat connection and its listeners refuse connections',
   noContactAfterFailover: 'it did not connect to the new active controller',
 };
