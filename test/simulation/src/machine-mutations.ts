@@ -48,6 +48,7 @@ const syncAwaited: Mutation = {
 const foundByName: Mutation = {
   name: 'a topic name resolves to the replica of a deleted topic until that replica is removed',
   breaks: ['acknowledged by the wrong log'],
+  long: true,
   faults: [largeChange],
   settings: (picked) => ({ ...picked, brokers: 3, partitions: 1, churn: true, flushBeforeAck: false }),
   apply: () =>

@@ -9,7 +9,7 @@ import type { Fault } from './faults/fault.ts';
 import { allFaults } from './faults/nemesis.ts';
 import type { Mutation } from './mutating.ts';
 import { updateMutationSeeds } from './mutation-search.ts';
-import { mutations as otherMutations, quickMutations } from './mutations.ts';
+import { mutations as otherMutations, testedMutations } from './mutations.ts';
 import { runSeed, type RunResult } from './run-seed.ts';
 import { tieringMutations } from './tiering/tiering-mutations.ts';
 
@@ -35,7 +35,7 @@ const flags = readFlags(help(), {
 /** Seeds that are a multiple of this number run twice, and their trace hashes must be equal. */
 const determinismInterval = 20;
 
-if (flags['update-mutation-seeds']) await updateMutationSeeds(quickMutations);
+if (flags['update-mutation-seeds']) await updateMutationSeeds(testedMutations);
 else process.exitCode = await main();
 
 async function main(): Promise<number> {

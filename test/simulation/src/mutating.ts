@@ -18,7 +18,9 @@ export interface Mutation {
   readonly faultMs?: number;
   /** The exemptions that can apply in this mutation's runs and must not hide the bug. */
   readonly despite?: readonly Exemption[];
-  /** True if detecting the mutation is too slow for `npm test`. Use `npm run simulate -- --mutation` instead. */
+  /** True if the mutation test is so slow that it runs only with `npm run conformance -- --all`. */
+  readonly long?: boolean;
+  /** True if detecting the mutation needs too many seeds for a test. Use `npm run simulate -- --mutation` instead. */
   readonly manualOnly?: boolean;
   /** The faults that expose the bug. */
   readonly faults: readonly Fault[];

@@ -174,5 +174,5 @@ export const mutations: readonly Mutation[] = [
   ...shareMutations,
 ];
 
-/** The mutations that `npm test` injects. */
-export const quickMutations = mutations.filter(({ manualOnly }) => manualOnly !== true);
+/** The mutations that have a test. */
+export const testedMutations = mutations.filter(({ manualOnly }) => manualOnly !== true);

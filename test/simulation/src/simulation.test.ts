@@ -6,12 +6,14 @@ import { exemptions } from './oracle/exemptions.ts';
 import { expect, test } from 'vitest';
 import { withoutExtendedFeatures } from './cluster/settings.ts';
 import { detect } from './mutation-search.ts';
-import { quickMutations } from './mutations.ts';
+import { testedMutations } from './mutations.ts';
 import { regressionSeeds, settingsOf } from './regression-seeds.ts';
 import { runSeed } from './run-seed.ts';
 import { tieringMutations } from './tiering/tiering-mutations.ts';
 
 const faultMs = 12_000;
+const isAll = process.env['TIDELOG_CONFORMANCE'] === 'all';
+const mutations = testedMutations.filter(({ long }) => isAll || long !== true);
 
 test.each([1, 2])('seed %i passes and produces the same trace twice', { timeout: 600_000 }, async (seed) => {
   const first = await runSeed({ seed, faultMs, settings: withoutExtendedFeatures });
@@ -28,7 +30,7 @@ test.each(regressionSeeds)('regression seed $seed passes: $found', async (regres
   expect(violation, state).toBeUndefined();
 });
 
-test.each(quickMutations)('detects the mutation: $name', { timeout: 600_000 }, async (mutation) => {
+test.each(mutations)('detects the mutation: $name', { timeout: 600_000 }, async (mutation) => {
   const detection = await detect(mutation);
   const without = { ...mutation, apply: () => () => undefined };
   // Without the mutation, the same faults must cause no violation.
@@ -37,5 +39,5 @@ test.each(quickMutations)('detects the mutation: $name', { timeout: 600_000 }, a
 });
 
 test.each(exemptions)('a mutation is detected despite the exemption: %s', (exemption) => {
-  expect([...quickMutations, ...tieringMutations].flatMap(({ despite = [] }) => despite)).toContain(exemption);
+  expect([...mutations, ...tieringMutations].flatMap(({ despite = [] }) => despite)).toContain(exemption);
 });

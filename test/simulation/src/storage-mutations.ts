@@ -39,6 +39,7 @@ const lostTransactionIndex: Mutation = {
     'failed commit is visible',
     'consumers read different records',
   ],
+  long: true,
   faults: faultsNamed('deleted derived files'),
   settings: (picked) => ({ ...picked, brokers: 3, transactions: 'new', segmentMs: 2000 }),
   apply: () => onLostIndex('txnIndex', ({ transactions }) => void (transactions.add = () => undefined)),
@@ -63,6 +64,7 @@ const compactedRecordsSkipped: Mutation = {
     'last stable offset stuck',
     'replicas differ',
   ],
+  long: true,
   faults: faultsNamed('long outage'),
   settings: withCleanedTopics,
   apply: () =>
@@ -119,6 +121,7 @@ const wrongDirectorySynced: Mutation = {
 const swapNotCompleted: Mutation = {
   name: 'startup ignores the .swap files of an interrupted compaction',
   breaks: ['committed record lost', 'records deleted unexpectedly', 'replicas differ'],
+  long: true,
   faults: faultsNamed('crash at a disk operation'),
   settings: withCleanedTopics,
   apply: () =>
