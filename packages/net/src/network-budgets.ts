@@ -1,5 +1,5 @@
 /** The memory and connection budgets shared by all listeners of a process. */
-import { Deadlines, type World } from '@tidelog/core';
+import { Deadlines, type Metrics, type World } from '@tidelog/core';
 import { ByteBudget } from './byte-budget.ts';
 import { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
 import { PartialFrames } from './partial-frames.ts';
@@ -22,5 +22,10 @@ export class NetworkBudgets {
     const unauthenticatedLimits = { ...all, partialFramesMaxBytes: all.unauthenticatedFramesMaxBytes };
     this.unauthenticatedFrames = new PartialFrames(unauthenticatedLimits, world.clock, deadlines);
     this.pendingAuthentications = new PendingAuthentications(all, deadlines);
+  }
+
+  registerMetrics(metrics: Metrics): void {
+    const help = 'Size of the responses that clients have not read yet, including those being prepared.';
+    metrics.gaugeOf({ name: 'tidelog_network_unread_response_bytes', help }, () => this.responseBytes.used);
   }
 }

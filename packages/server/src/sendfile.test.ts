@@ -1,9 +1,12 @@
 /** Tests large fetches from a node with a real disk and real sockets. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
 import { createNodeWorld, must, silentLogger, testCa, testNode } from '@tidelog/core';
+import { requestFrame } from '@tidelog/net/testing';
+import { Fetch } from '@tidelog/protocol';
 import { freePorts } from '@tidelog/testing';
 import { expect, onTestFinished, test } from 'vitest';
 import { MetricsRegistry } from './metrics/metrics-registry.ts';
@@ -52,11 +55,14 @@ async function startNode(settings: Readonly<Record<string, string>>) {
   const supportsSendfile = probe.readCached?.(0, Buffer.alloc(1)) === true;
   probe.close();
   const sentBytes = (): number => must(metrics.value('tidelog_log_sendfile_bytes_total'));
+  const unreadBytes = (): number => must(metrics.value('tidelog_network_unread_response_bytes'));
   /** Waits for the high watermark checkpoint, because only the records below it can be sent with sendfile. */
   const checkpointed = (): Promise<void> =>
     expect.poll(() => readFileSync(join(directory, 'data/replication-offset-checkpoint'), 'utf8')).toMatch(/^t 0 24$/m);
-  return { plain, tls, supportsSendfile, sentBytes, checkpointed };
+  return { plain, tls, supportsSendfile, sentBytes, unreadBytes, checkpointed };
 }
+
+type RunningNode = Awaited<ReturnType<typeof startNode>>;
 
 const valueOf = (index: number): string => `${index}`.padEnd(400_000, '.');
 
@@ -84,19 +90,38 @@ async function readsCommitted(kafka: Kafka, expected: readonly string[]): Promis
   expect(seen).toEqual(expected.map(() => true));
 }
 
+/** Consumes the topic until the broker has used sendfile, which waits for a durable high watermark checkpoint. */
+async function readsWithSendfile(node: RunningNode, kafka: Kafka, expected: readonly string[]): Promise<void> {
+  await node.checkpointed();
+  do await readsCommitted(kafka, expected);
+  while (node.supportsSendfile && node.sentBytes() === 0);
+}
+
 test('a read_committed consumer gets the same records with sendfile as over TLS, which cannot use it', async () => {
-  const { plain, tls, supportsSendfile, sentBytes, checkpointed } = await startNode({});
+  const node = await startNode({});
+  const { plain, tls, supportsSendfile, sentBytes, checkpointed } = node;
   await using kafka = new Kafka(plain);
   await using secure = new Kafka({ brokers: [tls], tls: { ca: [testCa] } });
   const committed = await produce(kafka);
   await checkpointed();
   await readsCommitted(secure, committed);
   expect(sentBytes()).toBe(0);
-  // The broker learns that the checkpoint is durable shortly after the file appears.
-  const isWaitingForSendfile = (): boolean => supportsSendfile && sentBytes() === 0;
-  do await readsCommitted(kafka, committed);
-  while (isWaitingForSendfile());
+  await readsWithSendfile(node, kafka, committed);
   expect(sentBytes() > 0).toBe(supportsSendfile);
+});
+
+test('a consumer that disconnects in the middle of a response leaves no response memory in use', async () => {
+  const node = await startNode({});
+  await using kafka = new Kafka(node.plain);
+  await readsWithSendfile(node, kafka, await produce(kafka));
+  const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 2 << 20 }];
+  const fetch = requestFrame(Fetch, 4, { maxWaitMs: 0, minBytes: 0, topics: [{ topic: 't', partitions }] });
+  const stalled = connect(Number(node.plain.split(':')[1]), '127.0.0.1');
+  // The responses exceed the kernel's socket buffers.
+  for (let count = 0; count < 30; count++) stalled.write(fetch);
+  await expect.poll(node.unreadBytes).toBeGreaterThan(1 << 20);
+  stalled.resetAndDestroy();
+  await expect.poll(node.unreadBytes).toBe(0);
 });
 
 test('log.sendfile.min.bytes=-1 disables sendfile', async () => {

@@ -218,6 +218,7 @@ async function assemble(
   });
   brokerEpoch = () => loader.image.cluster.brokerEpoch(config.nodeId);
   const budgets = new NetworkBudgets(world, networkLimits(config));
+  budgets.registerMetrics(options.metrics);
   const onControllerChange = (listener: () => void): void => void controllerListeners.push(listener);
   const incarnationId = randomUuid(world.random);
   const backup = startBackup({ ...shared, loader });
