@@ -44,7 +44,7 @@ const steps: readonly Step[] = [
     counts: true,
     fast: false,
     background: true,
-    nice: 7,
+    nice: 5,
   },
   {
     name: 'conformance',

@@ -29,6 +29,11 @@ export interface Mutation {
   readonly apply: (cluster: SimCluster) => () => void;
 }
 
+/** Leaves out the long mutations, unless the tests run with `npm run conformance -- --all`. */
+export function selectedForTests<T extends Pick<Mutation, 'long'>>(mutations: readonly T[]): T[] {
+  return mutations.filter(({ long }) => long !== true || process.env['TIDELOG_CONFORMANCE'] === 'all');
+}
+
 export function faultsNamed(...names: readonly string[]): Fault[] {
   for (const wanted of names)
     assert(

@@ -5,6 +5,7 @@
 import { exemptions } from './oracle/exemptions.ts';
 import { expect, test } from 'vitest';
 import { withoutExtendedFeatures } from './cluster/settings.ts';
+import { selectedForTests } from './mutating.ts';
 import { detect } from './mutation-search.ts';
 import { testedMutations } from './mutations.ts';
 import { regressionSeeds, settingsOf } from './regression-seeds.ts';
@@ -12,8 +13,7 @@ import { runSeed } from './run-seed.ts';
 import { tieringMutations } from './tiering/tiering-mutations.ts';
 
 const faultMs = 12_000;
-const isAll = process.env['TIDELOG_CONFORMANCE'] === 'all';
-const mutations = testedMutations.filter(({ long }) => isAll || long !== true);
+const mutations = selectedForTests(testedMutations);
 
 test.each([1, 2])('seed %i passes and produces the same trace twice', { timeout: 600_000 }, async (seed) => {
   const first = await runSeed({ seed, faultMs, settings: withoutExtendedFeatures });

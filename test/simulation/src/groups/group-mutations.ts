@@ -7,7 +7,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
 import type { GroupKind } from './group-settings.ts';
 
-interface GroupBug extends Pick<Mutation, 'name' | 'breaks' | 'despite' | 'apply'> {
+interface GroupBug extends Pick<Mutation, 'name' | 'breaks' | 'despite' | 'long' | 'apply'> {
   readonly kind: GroupKind;
   /** The names of the faults to inject. Defaults to the failover faults. */
   readonly under?: readonly string[];
@@ -41,6 +41,7 @@ const notLoaded = groupMutation({
 
 const generationIgnored = groupMutation({
   name: 'the generation of an offset commit is not validated',
+  long: true,
   breaks: ['fenced member accepted'],
   kind: 'eager',
   apply: () =>
@@ -68,6 +69,7 @@ function ignoreMemberEpochs(): () => void {
 
 const epochIgnored = groupMutation({
   name: 'the member epoch of an offset commit is not validated',
+  long: true,
   breaks: ['fenced member accepted'],
   kind: 'consumer',
   apply: ignoreMemberEpochs,
