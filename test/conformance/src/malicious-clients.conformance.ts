@@ -191,7 +191,7 @@ test('responds to 10,000 pipelined requests from a client that delays reading', 
 
 test('survives 2 GiB fetch requests from clients that do not read the responses', async () => {
   const topic = await bigTopic(96);
-  const clients = Array.from({ length: 40 }, () => broker.connect({ keep: false }));
+  const clients = Array.from({ length: 40 }, (_, index) => broker.connect({ keep: index === 0 }));
   for (const client of clients) {
     await client.opened();
     client.socket.pause();
@@ -200,7 +200,8 @@ test('survives 2 GiB fetch requests from clients that do not read the responses'
   await sleep(3000);
   const [reader] = clients;
   reader?.socket.resume();
-  await expect.poll(() => reader?.bytes ?? 0, pollOptions).toBeGreaterThan(50_000_000);
+  // The size of each response depends on the response memory that the other clients have left.
+  await expect.poll(() => reader?.frames.length, pollOptions).toBe(10);
   for (const client of clients) client.destroy();
 });
 
