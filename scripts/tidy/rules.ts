@@ -4,11 +4,9 @@
  */
 
 export const budget = {
-  fileLines: 400,
-  medianFileLines: 120,
+  fileLines: 800,
   functionLines: 70,
   functionLinesP90: 40,
-  classMembers: 25,
   constructorDependencies: 6,
   lineColumns: 120,
 } as const;

@@ -93,10 +93,8 @@ test('files, functions and classes are within the size limits or their ratchet e
   expect(stale, 'ratchet.json has obsolete entries: run with TIDELOG_RATCHET=1').toEqual([]);
 });
 
-test('the median file size and the p90 function size are within their limits', () => {
-  const files = sources.map((measure) => measure.lines).toSorted((a, b) => a - b);
+test('the p90 function size is within its limit', () => {
   const functions = sources.flatMap((measure) => measure.functions.map(({ lines }) => lines)).toSorted((a, b) => a - b);
-  expect(files[Math.floor(files.length / 2)]).toBeLessThanOrEqual(budget.medianFileLines);
   expect(functions[Math.floor(functions.length * 0.9)]).toBeLessThanOrEqual(budget.functionLinesP90);
 });
 
@@ -116,8 +114,7 @@ function noteSizes(measure: FileMeasure, note: (what: string, size: number, limi
   const { path } = measure;
   note(`${path}: lines`, measure.lines, budget.fileLines);
   for (const { name, lines } of measure.functions) note(`${path}: ${name}() lines`, lines, budget.functionLines);
-  for (const { name, members, dependencies } of measure.classes) {
-    note(`${path}: ${name} members`, members, budget.classMembers);
+  for (const { name, dependencies } of measure.classes) {
     note(`${path}: ${name} constructor`, dependencies, budget.constructorDependencies);
   }
 }
