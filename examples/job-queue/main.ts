@@ -13,7 +13,7 @@ await emails.add([{ to: 'bob@example.com' }, { to: 'carol' }]);
 // A real worker runs until its process is stopped. This one closes after three jobs have ended.
 let ended = 0;
 function onEnded(): void {
-  if (++ended === 3) void worker.close();
+  if (++ended === 3) worker.stop();
 }
 
 const worker = emails.work(

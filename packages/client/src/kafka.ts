@@ -253,25 +253,22 @@ export class Kafka implements AsyncDisposable {
     return new Queue(this.#queues, name, options);
   }
 
+  /** Starts {@link close} and returns immediately. Use it in a handler or loop body. A failure is logged. */
+  stop(): void {
+    this.close().catch((err: unknown) => this.cluster.logger.warn({ err }, 'closing the client failed'));
+  }
+
   /**
-   * Closes all consumers and queue workers, then flushes and closes all producers, then closes the connections. A
-   * handler may await it; see `Consumer.close` and `Worker.close`.
+   * Closes all consumers and queue workers, then flushes and closes all producers, then closes the connections. It waits
+   * for running handlers, so a handler or loop body must call {@link stop} instead.
    *
    * @throws {KafkaError} After closing everything, if a record passed to `enqueue` was not delivered.
    */
   async close(): Promise<void> {
     const end = (some: readonly AsyncDisposable[]) => Promise.allSettled(some.map((one) => one[Symbol.asyncDispose]()));
-    const shared = [...this.#open].filter((one) => one instanceof ShareConsumer);
-    const workers = [...shared, ...(this.#queues?.workers ?? [])];
-    if (workers.some((one) => one.isCalledByHandler)) {
-      // Closing waits for the calling handler, so awaiting it here would block that handler. Finish closing in the
-      // background instead.
-      void end(workers);
-      const report = (err: unknown): void => this.cluster.logger.warn({ err }, 'closing the client failed');
-      return this.cluster.world.timers.endOfTurn(() => void this.close().catch(report));
-    }
     // Close consumers first, because their running handlers may still produce.
-    const consumers = await end([...workers, ...[...this.#open].filter((one) => one instanceof Consumer)]);
+    const readers = [...this.#open].filter((one) => one instanceof Consumer || one instanceof ShareConsumer);
+    const consumers = await end([...readers, ...(this.#queues?.workers ?? [])]);
     const others = await end([...this.#open]);
     this.cluster.close();
     for (const one of [...consumers, ...others]) if (one.status === 'rejected') throw one.reason;

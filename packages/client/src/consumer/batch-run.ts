@@ -33,7 +33,7 @@ export interface ConsumerBatch<M> extends MessageBatch<M> {
   readonly isStale: boolean;
   /**
    * Marks all messages up to and including `offset` as processed, even if the handler later throws, and restarts
-   * `processingTimeoutMs`. After the first call, `consumer.commit()` in the handler covers only the marked messages.
+   * `processingTimeoutMs`.
    */
   markProcessed(offset: number): void;
   /** Makes the consumer redeliver the messages not covered by {@link markProcessed} when the handler returns. */
@@ -64,13 +64,11 @@ class HandledBatch extends ReceivedBatch<AnyMessage> implements ConsumerBatch<An
   }
 
   markProcessed(offset: number): void {
-    this.#call.currentOffset = -1;
     this.#call.onProgress();
     this.#lease.markProcessed(Math.min(offset, this.messages.at(-1)?.offset ?? -1));
   }
 
   redeliverUnprocessed(): void {
-    this.#call.currentOffset = -1;
     this.#redelivers = true;
   }
 }
@@ -149,12 +147,11 @@ export class BatchRun {
   async #deserialize(lease: RecordLease): Promise<AnyMessage[]> {
     const { handlers, slice } = this.#runtime;
     const call = handlers.begin(lease);
-    call.currentOffset = -1;
     const onInvalid = async (error: unknown, record: BatchRecord): Promise<AnyMessage | undefined> => {
       let message: AnyMessage | undefined;
       const failure = await this.#failures.retry(lease, error, async () => {
         call.onProgress();
-        message = await messageOf(lease.buffer.source, record);
+        message = await messageOf(lease.source, record);
       });
       if (failure !== undefined) await this.#failures.recover(lease, record, failure);
       call.onProgress();
@@ -165,10 +162,8 @@ export class BatchRun {
 
   /** Calls the handler. Returns false if it asked for its unprocessed messages to be redelivered. */
   async #call(lease: RecordLease, messages: readonly AnyMessage[]): Promise<boolean> {
-    const last = messages.at(-1);
-    if (last === undefined) return true;
+    if (messages.length === 0) return true;
     const call = this.#runtime.handlers.begin(lease);
-    call.currentOffset = last.offset;
     const batch = new HandledBatch(call, lease, messages);
     await callHandler(call, (input) => this.#handler(input), batch, this.#runtime.options.group);
     return !batch.redelivers;

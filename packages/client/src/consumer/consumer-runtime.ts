@@ -1,7 +1,7 @@
 /** The consumer's internals. Coordinates partition assignment, initial positions, fetching and offset commits. */
 import { randomUuid, type Millis, type Timer, type Uuid } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
-import { sleep, within } from '../cluster/retry-deadline.ts';
+import { sleep } from '../cluster/retry-deadline.ts';
 import { isRetriableError, KafkaError } from '../kafka-error.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';
 import { AssignedPartitions } from './assigned-partitions.ts';
@@ -11,6 +11,7 @@ import { Fetcher } from './fetcher.ts';
 import { GroupMembership } from './group-membership.ts';
 import { HandlerCalls } from './handler-calls.ts';
 import { healthOf, type ConsumerHealth } from './health.ts';
+import { sourceOf, type Message } from './message.ts';
 import { defaultRebalanceTimeoutMs, type ConsumerOptions, type TopicSelector } from './options.ts';
 import { PartitionBuffer } from './partition-buffer.ts';
 import { Positions } from './positions.ts';
@@ -25,8 +26,6 @@ const patternMs: Millis = 30_000;
  * handlers.
  */
 const leaveTimeoutMs: Millis = 5000;
-/** How often `close` checks whether a handler has started to await it. */
-const deadlockCheckMs: Millis = 250;
 const noMember: ConsumerGroupMetadata = { memberId: '', epoch: -1 };
 
 /** Whether the consumer commits processed offsets itself, or transactions commit them. */
@@ -77,7 +76,6 @@ export class ConsumerRuntime {
     this.handlers = new HandlerCalls({
       world,
       logger,
-      consumerId: this.#id,
       slice: this.slice,
       timeoutMs: options.processingTimeoutMs ?? options.rebalanceTimeoutMs ?? defaultRebalanceTimeoutMs,
       onStuckChanged: () => this.#membership?.onStuckChanged(),
@@ -152,6 +150,11 @@ export class ConsumerRuntime {
     });
   }
 
+  /** Resolves when the consumer has closed. */
+  get closed(): Promise<void> {
+    return this.#ended.promise;
+  }
+
   get isEnded(): boolean {
     return this.#state === 'closing' || this.#state === 'closed';
   }
@@ -209,22 +212,37 @@ export class ConsumerRuntime {
     if (rejection !== undefined) throw rejection;
   }
 
-  /** Waits for running handlers except those that await this call, commits offsets and leaves the group. */
-  async close(): Promise<void> {
-    const before = this.#state;
-    if (before === 'new') this.#finish();
-    if (before === 'running') {
-      this.#state = 'closing';
-      this.handlers.interrupt(new KafkaError('CLOSED', 'The consumer is closing'));
-      this.buffers.filled.wake();
-      this.#leave();
+  /**
+   * Marks one message, or the messages of one batch, as processed. Ignores them if a seek has moved the partition since
+   * their delivery, because the position then no longer depends on them.
+   */
+  markProcessed(messages: readonly Message<unknown, unknown>[]): void {
+    const [first] = messages;
+    const source = sourceOf(first);
+    if (first === undefined || source === undefined) {
+      const expected = 'expected a message or batch as the consumer delivered it (not a copy), or a list of offsets';
+      throw new KafkaError('INVALID_ARGUMENT', `Invalid argument for commit(): ${expected}`);
     }
-    // The stack shows who awaits this function only after it has been suspended once.
-    for (let waitMs = 0; this.#state === 'closing'; waitMs = deadlockCheckMs) {
-      await within(this.#cluster.world, waitMs, this.#ended.promise).catch(() => undefined);
-      this.handlers.releaseCallers();
+    const buffer = this.buffers.getAssigned(first);
+    if (source.assignment !== buffer.source.assignment) {
+      const reason = 'another consumer delivered the message, or the partition has been reassigned since';
+      throw new KafkaError('INVALID_ARGUMENT', `Cannot commit offset ${first.offset} of ${buffer.name}: ${reason}`);
     }
-    await this.#ended.promise;
+    if (source !== buffer.source) return;
+    const offsets = messages.map(({ offset }) => offset);
+    this.handlers.markMessages(buffer, offsets);
+    // After `break` or a failed run, no handler holds the messages.
+    if (buffer.skipAbandoned(offsets)) this.buffers.onFetchable();
+  }
+
+  /** Starts closing: the consumer waits for running handlers, commits offsets and leaves the group. */
+  stop(): void {
+    if (this.#state === 'new') this.#finish();
+    if (this.#state !== 'running') return;
+    this.#state = 'closing';
+    this.handlers.interrupt(new KafkaError('CLOSED', 'The consumer is closing'));
+    this.buffers.filled.wake();
+    this.#leave();
   }
 
   #allPartitions(test: (buffer: PartitionBuffer) => boolean): boolean {

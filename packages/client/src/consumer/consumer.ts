@@ -8,7 +8,7 @@ import type { Producer } from '../producer/producer.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';
 import { BatchCollector, batchOptionNames, type BatchOptions } from './batch-collector.ts';
 import { BatchRun, type BatchHandler, type BatchRunOptions } from './batch-run.ts';
-import { callStack, isFeedingStream, type Frame } from './call-stack.ts';
+import { awaitClosed } from './close-warning.ts';
 import { ConsumerRuntime, type CommitSource } from './consumer-runtime.ts';
 import type { Assignment } from './core/assignment.ts';
 import { Interrupted } from './handler-calls.ts';
@@ -17,7 +17,7 @@ import type { ConsumerHealth } from './health.ts';
 import { messagesOf, ReceivedBatch, reportTo, type MessageBatch } from './message-batch.ts';
 import { MessageLoop, type Delivery } from './message-loop.ts';
 import { ConsumerStream, type MessageStream } from './message-stream.ts';
-import type { Message } from './message.ts';
+import { sourceOf, type Message } from './message.ts';
 import {
   checkConsumerOptions,
   checkPosition,
@@ -28,6 +28,7 @@ import {
   type StartPosition,
 } from './options.ts';
 import type { RecordLease } from './partition-buffer.ts';
+import { isFeedingStream } from './stream-feeding.ts';
 import { canRetryTransaction, transformBatch, type TransformHandler } from './transform.ts';
 
 /** How many records the message iterator takes from a partition's buffer at a time. */
@@ -136,8 +137,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    *   to `pipeline` or `Readable.from`, which request messages before they are processed. Use {@link stream} instead.
    */
   [Symbol.asyncIterator](): AsyncIterator<M, void, undefined> {
-    const loop = this.#loopOf(callStack().slice(1));
-    return new MessageLoop<M>(this.#read({ maxMessages: recordsAtOnce }, 'processed', loop), this.#runtime);
+    this.#rejectPiping();
+    return new MessageLoop<M>(this.#read({ maxMessages: recordsAtOnce }, 'processed'), this.#runtime);
   }
 
   /**
@@ -151,16 +152,15 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * ```
    */
   async *batches(options: BatchOptions = {}): AsyncGenerator<MessageBatch<M>, void, undefined> {
-    const loop = this.#loopOf(callStack().slice(1));
+    this.#rejectPiping();
     const {
       slice,
       options: { onInvalid },
     } = this.#runtime;
     checkOptions('batches', options, batchOptionNames);
-    for await (const { lease, call } of this.#read(options, 'processed', loop)) {
-      const messages = (await messagesOf(lease, slice, reportTo(onInvalid, lease.buffer))) as M[];
+    for await (const { lease, call } of this.#read(options, 'processed')) {
+      const messages = (await messagesOf(lease, slice, reportTo(onInvalid, lease))) as M[];
       if (lease.isStale) continue;
-      call.currentOffset = lease.end;
       if (messages.length > 0) yield new ReceivedBatch(call, lease, messages);
       lease.markProcessed();
     }
@@ -185,22 +185,20 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     return new ConsumerStream(this.#runtime, () => (this.#isRead = false));
   }
 
-  /** Identifies the function that iterates over the consumer, given the stack from that function outward. */
-  #loopOf(frames: readonly Frame[]): string | undefined {
+  #rejectPiping(): void {
     const { group, commit } = this.#runtime.options;
-    if (group !== undefined && commit !== 'manual' && isFeedingStream(frames)) {
+    if (group !== undefined && commit !== 'manual' && isFeedingStream()) {
       const text =
         'Cannot pipe a consumer into a stream, because messages would be committed before they are processed';
       throw new KafkaError('INVALID_ARGUMENT', `${text}. Use consumer.stream() and call ack() on each message`);
     }
-    return frames[0]?.functionId;
   }
 
   /**
    * Yields the buffered records a few at a time, each group wrapped in a `RecordLease` that tracks which of them are
    * processed. Records that are still unprocessed when the caller resumes or exits the generator are redelivered.
    */
-  async *#read(options: BatchOptions, commits: CommitSource, loop?: string): AsyncGenerator<Delivery, void, undefined> {
+  async *#read(options: BatchOptions, commits: CommitSource): AsyncGenerator<Delivery, void, undefined> {
     const { buffers, handlers } = this.#runtime;
     const { signal } = options;
     const collector = new BatchCollector(this.#cluster.world, this.#runtime, options);
@@ -210,8 +208,6 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     try {
       for (let lease = await this.#next(collector, signal); lease; lease = await this.#next(collector, signal)) {
         const call = handlers.begin(lease);
-        call.loop = loop;
-        call.currentOffset = -1;
         try {
           yield { lease, call };
         } finally {
@@ -270,17 +266,20 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   }
 
   /**
-   * Commits offsets. Commits are sent one at a time, in call order.
+   * Commits offsets. A call has the same meaning inside and outside a handler. Commits are sent one at a time, in call
+   * order.
    *
-   * - Without an argument, commits the processed offsets of all assigned partitions. If a handler or loop body makes
-   *   the call, its current message or batch counts as processed.
-   * - With a message, first marks that message as processed, together with the earlier messages of its batch. The
-   *   commit never passes an unprocessed message.
+   * - Without an argument, commits the processed offsets of all assigned partitions. A message whose handler or loop
+   *   body is still running is not processed yet.
+   * - With a message or a batch, first marks exactly those messages as processed. The commit never passes an
+   *   unprocessed message, so it does not cover them while an earlier message of the partition is unfinished. Messages
+   *   that were delivered before a seek are ignored.
    * - With a list, commits exactly those offsets.
    *
-   * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer has no group, an offset is invalid or a partition is not
-   *   assigned; `UNKNOWN_MEMBER_ID`, `ILLEGAL_GENERATION`, `STALE_MEMBER_EPOCH` or `REBALANCE_IN_PROGRESS` after a
-   *   rebalance; `GROUP_AUTHORIZATION_FAILED`; or `TIMED_OUT`.
+   * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer has no group, an offset is invalid, a partition is not
+   *   assigned, or the message is a copy or comes from another consumer or an earlier assignment;
+   *   `UNKNOWN_MEMBER_ID`, `ILLEGAL_GENERATION`, `STALE_MEMBER_EPOCH` or `REBALANCE_IN_PROGRESS` after a rebalance;
+   *   `GROUP_AUTHORIZATION_FAILED`; or `TIMED_OUT`.
    * @example
    * ```ts
    * for await (const message of consumer) {
@@ -289,25 +288,18 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * }
    * ```
    */
-  async commit(target?: Message<unknown, unknown> | readonly OffsetToCommit[]): Promise<void> {
-    const { buffers, handlers, commitSource } = this.#runtime;
-    if (Array.isArray(target)) return await this.#runtime.commit(target);
-    if (target === undefined) handlers.markCallersProcessed();
-    else {
-      const message = target as Message<unknown, unknown>;
-      if (commitSource === 'transaction' && this.#isRead)
-        throw new KafkaError(
-          'INVALID_ARGUMENT',
-          'Cannot commit a message during transform(): its transaction does that',
-        );
-      if (!('value' in message))
-        throw new KafkaError('INVALID_ARGUMENT', 'commit() takes a message or a list of offsets');
-      const buffer = buffers.getAssigned(message);
-      // After `break`, the loop no longer holds its last message, which is then the first unprocessed one.
-      const isHeld = handlers.markProcessed(buffer, message.offset) || buffer.idle() !== undefined;
-      if (!isHeld && buffer.committable === message.offset)
-        this.seek(message.topic, message.partition, message.offset + 1);
+  async commit(
+    target?: Message<unknown, unknown> | MessageBatch<Message<unknown, unknown>> | readonly OffsetToCommit[],
+  ): Promise<void> {
+    if (target === undefined) return await this.#runtime.commit();
+    if (isList(target)) {
+      // A message has the fields of an `OffsetToCommit`, but its offset could be past an unprocessed message.
+      if (target.every((entry) => sourceOf(entry) === undefined)) return await this.#runtime.commit(target);
+      throw new KafkaError('INVALID_ARGUMENT', 'Cannot commit a list of messages: pass their batch or each message');
     }
+    if (this.#runtime.commitSource === 'transaction' && this.#isRead)
+      throw new KafkaError('INVALID_ARGUMENT', 'Cannot commit a message during transform(): its transaction does that');
+    this.#runtime.markProcessed('messages' in target ? target.messages : [target]);
     await this.#runtime.commit();
   }
 
@@ -400,16 +392,33 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   }
 
   /**
-   * Aborts the handlers' signals and waits up to `closeTimeoutMs` for the handlers. Then commits processed offsets
+   * Starts closing the consumer and returns immediately. Use it in a handler, a loop body or a rebalance listener.
+   *
+   * The consumer delivers no more messages, aborts the handlers' signals and waits up to `closeTimeoutMs` for the
+   * handlers. A handler that returns normally has processed its message. The consumer then commits processed offsets
    * unless `commit` is `'manual'`, and leaves the group. A static member keeps its assignment until its session times
    * out.
    *
-   * A handler or loop body may await this method. The consumer does not wait for that code, so its current message
-   * stays unprocessed, as after `break`.
+   * @example
+   * ```ts
+   * await consumer.run(({ value }) => (value === null ? consumer.stop() : save(value)));
+   * await consumer.close(); // waits for the final commit
+   * ```
+   */
+  stop(): void {
+    this.#runtime.stop();
+    void this.#runtime.closed.then(this.#onClosed);
+  }
+
+  /**
+   * Calls {@link stop} and resolves when the consumer has closed. Do not await it in a handler or loop body: it waits
+   * for that code, so it blocks for `closeTimeoutMs`.
    */
   async close(): Promise<void> {
-    await this.#runtime.close();
-    this.#onClosed();
+    const { closed, handlers, options } = this.#runtime;
+    this.stop();
+    const hasRunningHandler = (): boolean => handlers.idle() !== undefined;
+    await awaitClosed(this.#cluster, closed, { group: options.group, hasRunningHandler });
   }
 
   /** Calls {@link close} at the end of an `await using` block. */
@@ -453,4 +462,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       this.#isRead = false;
     }
   }
+}
+
+function isList(target: object): target is readonly OffsetToCommit[] {
+  return Array.isArray(target);
 }

@@ -95,13 +95,8 @@ export class FailurePolicy {
     const { handlers, options } = this.#runtime;
     const report = this.#options.onFailed ?? (error instanceof DeserializationError ? options.onInvalid : undefined);
     if (report === undefined && this.#deadLetters === undefined) throw error;
-    const failed = { ...bytesOf(lease.buffer.source, record), attempts };
-    if (report !== undefined) {
-      const call = handlers.begin(lease);
-      // The message is not processed until it is in the dead-letter topic.
-      call.currentOffset = -1;
-      await call.invoke((message) => report(error, message), failed);
-    }
+    const failed = Object.assign(bytesOf(lease.source, record), { attempts });
+    if (report !== undefined) await handlers.begin(lease).invoke((message) => report(error, message), failed);
     await this.#deadLetters?.write(error, failed);
   }
 

@@ -1,4 +1,4 @@
-/** Tests for handlers that compute, hang, use their signal, or call `close` and `commit` themselves. */
+/** Tests for handlers that compute, hang, use their signal, or call `stop`, `close` and `commit` themselves. */
 import { once } from 'node:events';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { expect, test } from 'vitest';
@@ -57,33 +57,31 @@ test.each(Object.entries({ ...ways, ...moreWays }))(
   },
 );
 
-test.each(Object.entries(ways))('close() awaited inside %s does not wait for its caller', async (way, read) => {
-  const options = await filledTopic(shared.kafka, `closes-${way}`, 5);
+test.each(Object.entries(ways))('stop() inside %s ends it after the current message', async (way, read) => {
+  const options = await filledTopic(shared.kafka, `stops-${way}`, 5);
   const kafka = new Kafka(shared.servers.bootstrap);
   const consumer = kafka.consumer({ ...options, closeTimeoutMs: Infinity, processingTimeoutMs: Infinity });
-  await read(consumer, async (offset) => {
-    if (offset === 2) await kafka.close();
-  });
-  expect(await committedOffset(shared.kafka, options.group)).toBe(2);
+  await read(consumer, (offset) => offset === 2 && kafka.stop());
+  await kafka.close();
+  expect(await committedOffset(shared.kafka, options.group)).toBe(3);
 });
 
-test.each(Object.entries(ways))('commit() includes the current message only if %s calls it', async (way, read) => {
+test('close() warns that a handler must call stop() when it has waited for one', async () => {
+  const warned = Promise.withResolvers<string>();
+  const logger = { ...silentLogger, warn: (_: object, text: string) => warned.resolve(text) };
+  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger });
+  const { topics } = await filledTopic(shared.kafka, 'awaits-close', 1);
+  const consumer = kafka.consumer({ topics, closeTimeoutMs: Infinity });
+  await consumer.run(() => Promise.race([consumer.close(), warned.promise]));
+  expect(await warned.promise).toContain('must call stop()');
+});
+
+test.each(Object.entries(ways))('commit() inside %s excludes the current message', async (way, read) => {
   const { kafka } = shared;
   const options = await filledTopic(kafka, `commits-${way}`, 2);
   await using consumer = kafka.consumer({ ...options, commit: 'manual', stopAtEnd: true });
-  const [started, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-  const reading = read(consumer, async (offset) => {
-    if (offset === 0) return;
-    started.resolve();
-    await released.promise;
-    await consumer.commit();
-  });
-  await started.promise;
-  await consumer.commit();
+  await read(consumer, () => consumer.commit());
   expect(await committedOffset(kafka, options.group)).toBe(1);
-  released.resolve();
-  await reading;
-  expect(await committedOffset(kafka, options.group)).toBe(2);
 });
 
 test.each(Object.entries(ways))('close() from elsewhere waits for %s', async (way, read) => {
@@ -161,7 +159,7 @@ test('a handler that stops because of a revocation or close has not failed', asy
 test('run resolves after closeTimeoutMs even if a handler never returns', async () => {
   await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger });
   const consumer = kafka.consumer({ ...(await filledTopic(kafka, 'abandoned', 1)), closeTimeoutMs: 1 });
-  const run = consumer.run(() => (void consumer.close(), new Promise(() => undefined)));
+  const run = consumer.run(() => (consumer.stop(), new Promise(() => undefined)));
   await expect(run).resolves.toBeUndefined();
 });
 

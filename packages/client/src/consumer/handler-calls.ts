@@ -8,7 +8,6 @@
  */
 import type { Logger, Millis, Timer, World } from '@tidelog/core';
 import { KafkaError } from '../kafka-error.ts';
-import { callStack } from './call-stack.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
 import type { TimeSlice } from './time-slice.ts';
 
@@ -34,9 +33,8 @@ export interface Work {
   readonly description: string;
   /** Returns true if the work belongs to this partition and, if an offset is given, includes it. */
   includes(buffer: PartitionBuffer, offset?: number): boolean;
-  markProcessed(lastOffset: number): void;
-  /** Makes the consumer stop waiting for the work. Its unprocessed records are redelivered. */
-  release(): void;
+  /** Marks exactly these messages as processed. */
+  markMessages(offsets: readonly number[]): void;
 }
 
 /** Ends processing without a failure, because of a revocation, a seek or `close`. The messages are redelivered. */
@@ -47,7 +45,6 @@ export class Interrupted extends Error {
 }
 
 type Handler<Input> = (input: Input, context: HandlerContext) => unknown;
-type Invoker = <Input>(call: HandlerCall, handler: Handler<Input>, input: Input) => Promise<unknown>;
 
 const notSeen = -1;
 const maxCheckIntervalMs: Millis = 1000;
@@ -60,14 +57,9 @@ export class HandlerCall implements HandlerContext {
   #isInterrupted = false;
   #seenAt: Millis = notSeen;
   #overdueChecks = 0;
+  #release: (() => void) | undefined;
   readonly work: Work;
   readonly slot: number;
-  /** The `functionId` of the function whose `for await` loop is processing the work. */
-  loop: string | undefined = undefined;
-  /** The last offset that `commit()` marks as processed if this call makes it, or -1 for none. */
-  currentOffset = Number.MAX_SAFE_INTEGER;
-  /** True if the consumer does not wait for this call, and releases its work when it needs the partition. */
-  isDetached = false;
 
   constructor(calls: HandlerCalls, work: Work, slot: number) {
     this.#calls = calls;
@@ -90,9 +82,9 @@ export class HandlerCall implements HandlerContext {
     };
   }
 
-  /** True if the handler uses its signal and was told to stop, so an error from it is not a failure of the message. */
-  get isInterrupted(): boolean {
-    return this.#isInterrupted && this.#controller !== undefined;
+  /** True if the consumer no longer waits for this call. */
+  get isDetached(): boolean {
+    return this.#release !== undefined;
   }
 
   /** How many consecutive checks have found the call over its time limit. */
@@ -101,8 +93,24 @@ export class HandlerCall implements HandlerContext {
   }
 
   /** Runs a handler, and ends this call when the handler has finished. */
-  invoke<Input>(handler: Handler<Input>, input: Input): Promise<unknown> {
-    return this.#calls.invokerOf(this.slot)(this, handler, input);
+  async invoke<Input>(handler: Handler<Input>, input: Input): Promise<unknown> {
+    try {
+      return await handler(input, this);
+    } catch (error) {
+      // If the handler uses its signal and was told to stop, its error is not a failure of the message.
+      throw this.#isInterrupted && this.#controller !== undefined ? new Interrupted(error) : error;
+    } finally {
+      this.end();
+    }
+  }
+
+  /** Makes the consumer call `release` when it needs the partition, instead of waiting for this call to end. */
+  detach(release: () => void): void {
+    this.#release = release;
+  }
+
+  releaseIfDetached(): void {
+    this.#release?.();
   }
 
   onProgress(): void {
@@ -130,7 +138,6 @@ export class HandlerCall implements HandlerContext {
 export interface HandlerCallsOptions {
   readonly world: World;
   readonly logger: Logger;
-  readonly consumerId: string;
   readonly slice: TimeSlice;
   readonly timeoutMs: Millis;
   /** Called when `isStuck` has changed. */
@@ -142,7 +149,6 @@ export class HandlerCalls {
   readonly #options: HandlerCallsOptions;
   readonly #slots: (HandlerCall | undefined)[] = [];
   readonly #freeSlots: number[] = [];
-  readonly #invokers: Invoker[] = [];
   #timer: Timer | undefined;
   #isStopped = false;
   #isStuck = false;
@@ -195,53 +201,29 @@ export class HandlerCalls {
     return (this.#idle ??= Promise.withResolvers()).promise;
   }
 
-  /** Returns the function that awaits a slot's handlers. Its unique name identifies the call in a stack trace. */
-  invokerOf(slot: number): Invoker {
-    return (this.#invokers[slot] ??= namedInvoker(`handler ${slot} of consumer ${this.#options.consumerId}`));
-  }
-
   /** Aborts the signals of the calls that hold these partitions, or by default of all calls. */
   interrupt(reason: KafkaError, buffers?: readonly PartitionBuffer[]): void {
     for (const call of this.#all) {
       if (buffers?.some((buffer) => call.work.includes(buffer)) === false) continue;
       call.abort(reason);
-      if (call.isDetached) release(call);
+      call.releaseIfDetached();
     }
   }
 
   releaseDetached(): void {
-    for (const call of this.#all) if (call.isDetached) release(call);
+    for (const call of this.#all) call.releaseIfDetached();
   }
 
-  /** Stops waiting for the calls that await the current function, because waiting for them would be a deadlock. */
-  releaseCallers(): void {
-    for (const call of this.#callersAmong(this.#all)) release(call);
-  }
-
-  /** Marks the current message or batch as processed, if the caller is a handler or a loop body. */
-  markCallersProcessed(): void {
-    const candidates = this.#all.filter(({ currentOffset }) => currentOffset >= 0);
-    for (const { work, currentOffset } of this.#callersAmong(candidates)) work.markProcessed(currentOffset);
-  }
-
-  /** Marks a message as processed, with the earlier messages of its batch. Returns false if no call holds it. */
-  markProcessed(buffer: PartitionBuffer, offset: number): boolean {
-    const holders = this.#all.filter(({ work }) => work.includes(buffer, offset));
-    for (const { work } of holders) work.markProcessed(offset);
-    return holders.length > 0;
+  /** Marks exactly these messages as processed, in the calls that hold them. */
+  markMessages(buffer: PartitionBuffer, offsets: readonly number[]): void {
+    for (const { work } of this.#all) {
+      if (offsets.some((offset) => work.includes(buffer, offset))) work.markMessages(offsets);
+    }
   }
 
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
-  }
-
-  #callersAmong(calls: readonly HandlerCall[]): HandlerCall[] {
-    if (calls.length === 0) return [];
-    const callers = new Set(
-      callStack().flatMap(({ functionName, functionId }) => [functionName ?? [], functionId].flat()),
-    );
-    return calls.filter(({ loop, slot }) => callers.has(loop ?? this.#invokers[slot]?.name ?? ''));
   }
 
   #scheduleCheck(): void {
@@ -274,22 +256,4 @@ export class HandlerCalls {
   #problemOf({ work }: HandlerCall): string {
     return `Processing ${work.description} has exceeded processingTimeoutMs (${this.#options.timeoutMs} ms)`;
   }
-}
-
-function release(call: HandlerCall): void {
-  call.work.release();
-  call.end();
-}
-
-function namedInvoker(name: string): Invoker {
-  const invoker: Invoker = async (call, handler, input) => {
-    try {
-      return await handler(input, call);
-    } catch (error) {
-      throw call.isInterrupted ? new Interrupted(error) : error;
-    } finally {
-      call.end();
-    }
-  };
-  return Object.defineProperty(invoker, 'name', { value: name });
 }

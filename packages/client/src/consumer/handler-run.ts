@@ -132,7 +132,7 @@ export class HandlerRun {
   }
 
   #attempt(lease: RecordLease): Promise<unknown> {
-    const message = messageOf(lease.buffer.source, lease.records[0]);
+    const message = messageOf(lease.source, lease.records[0]);
     if (!(message instanceof Promise)) return this.#call(lease, message);
     const deserialized = this.#runtime.handlers.begin(lease).invoke(() => message, undefined);
     return deserialized.then((value) => this.#call(lease, value as AnyMessage));

@@ -26,30 +26,31 @@ const recordsPerCheck = 16;
 export type InvalidRecordHandler = (error: unknown, record: BatchRecord) => Promise<AnyMessage | undefined>;
 
 /** Passes invalid records to the consumer's `onInvalid` option. Without that option, rejects with INVALID_RECORD. */
-export function reportTo(onInvalid: InvalidMessageHandler | undefined, buffer: PartitionBuffer): InvalidRecordHandler {
+export function reportTo(onInvalid: InvalidMessageHandler | undefined, lease: RecordLease): InvalidRecordHandler {
   return async (error, record) => {
     if (onInvalid === undefined) throw error;
-    await onInvalid(error, bytesOf(buffer.source, record));
+    await onInvalid(error, bytesOf(lease.source, record));
     return undefined;
   };
 }
 
 /** Deserializes the records of a `RecordLease`. */
 export async function messagesOf(
-  { buffer, records }: RecordLease,
+  lease: RecordLease,
   slice: TimeSlice,
   onInvalid: InvalidRecordHandler,
 ): Promise<AnyMessage[]> {
   const messages: AnyMessage[] = [];
   let count = 0;
-  for (const record of records) {
+  for (const record of lease.records) {
     if (++count % recordsPerCheck === 0 && slice.isOver) await slice.next();
     try {
-      const message = messageOf(buffer.source, record);
+      const message = messageOf(lease.source, record);
       messages.push(message instanceof Promise ? await message : message);
     } catch (error) {
       const message = await onInvalid(error, record);
-      if (message !== undefined) messages.push(message);
+      if (message === undefined) lease.skip(record.offset);
+      else messages.push(message);
     }
   }
   return messages;

@@ -73,9 +73,8 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
   }
 
   #deliver(delivery: Delivery, record: BatchRecord): Promise<Result<M>> {
-    delivery.call.currentOffset = record.offset;
     try {
-      const message = messageOf(delivery.lease.buffer.source, record) as M | Promise<M>;
+      const message = messageOf(delivery.lease.source, record) as M | Promise<M>;
       if (!(message instanceof Promise)) return Promise.resolve({ done: false, value: message });
       return message.then(
         (value) => ({ done: false, value }),
@@ -88,7 +87,7 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
 
   /** Reports an invalid record, then returns the next record that can be deserialized. */
   async #skipInvalid(delivery: Delivery, invalid: BatchRecord, cause: unknown): Promise<Result<M>> {
-    const { lease, call } = delivery;
+    const { lease } = delivery;
     const { slice } = this.#runtime;
     let [record, error] = [invalid, cause];
     for (;;) {
@@ -97,18 +96,17 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
       if (slice.isOver) await slice.next();
       const next = this.#following(lease);
       if (next === undefined) return await this.#nextLease();
-      call.currentOffset = next.offset;
       try {
-        return { done: false, value: (await messageOf(lease.buffer.source, next)) as M };
+        return { done: false, value: (await messageOf(lease.source, next)) as M };
       } catch (failure) {
         [record, error] = [next, failure];
       }
     }
   }
 
-  async #report({ buffer }: RecordLease, record: BatchRecord, error: unknown): Promise<void> {
+  async #report(lease: RecordLease, record: BatchRecord, error: unknown): Promise<void> {
     try {
-      await reportTo(this.#runtime.options.onInvalid, buffer)(error, record);
+      await reportTo(this.#runtime.options.onInvalid, lease)(error, record);
     } catch (failure) {
       // `for await` does not call `return()` when `next()` rejects, so clean up here.
       await this.return();

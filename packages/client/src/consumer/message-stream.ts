@@ -1,6 +1,5 @@
 /** Implements `Consumer.stream`: a Readable whose messages count as processed only when they are acknowledged. */
 import { Readable } from 'node:stream';
-import { callStack } from './call-stack.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import type { HandlerCall, Work } from './handler-calls.ts';
 import { HeldRecords } from './held-records.ts';
@@ -40,7 +39,7 @@ class UnacknowledgedMessage implements Work {
     return this.#lease.includes(buffer, offset);
   }
 
-  markProcessed(): void {
+  markMessages(): void {
     this.#lease.markProcessed();
     this.release();
   }
@@ -55,9 +54,8 @@ class UnacknowledgedMessage implements Work {
 export class ConsumerStream extends Readable {
   readonly #runtime: ConsumerRuntime;
   readonly #onEnd: () => void;
-  readonly #calls = new Set<HandlerCall>();
+  readonly #calls = new Map<HandlerCall, UnacknowledgedMessage>();
   readonly #held: HeldRecords;
-  #loop: string | undefined;
 
   constructor(runtime: ConsumerRuntime, onEnd: () => void) {
     super({ objectMode: true, highWaterMark: 0 });
@@ -66,22 +64,17 @@ export class ConsumerStream extends Readable {
     this.#held = new HeldRecords(runtime.maxBufferedBytes);
   }
 
-  override [Symbol.asyncIterator](): ReturnType<Readable[typeof Symbol.asyncIterator]> {
-    this.#loop = callStack()[1]?.functionId;
-    return super[Symbol.asyncIterator]();
-  }
-
   override _read(): void {
     this.#pushNext().catch((error: unknown) => this.destroy(error as Error));
   }
 
   override _destroy(error: Error | null, callback: (error: Error | null) => void): void {
     const { buffers, isEnded } = this.#runtime;
-    for (const call of this.#calls) {
-      if (error !== null || !this.readableEnded) call.work.release();
+    for (const [call, work] of this.#calls) {
+      if (error !== null || !this.readableEnded) work.release();
       // After a normal end, the destination is still writing its last messages. If it fails, this stream is not
       // notified, so a later `close` must not wait for those acknowledgments.
-      else if (!isEnded) call.isDetached = true;
+      else if (!isEnded) call.detach(() => work.release());
     }
     buffers.filled.wake();
     this.#onEnd();
@@ -107,10 +100,10 @@ export class ConsumerStream extends Readable {
       const ack = this.#track(lease);
       let message: Message<unknown, unknown>;
       try {
-        const reading = messageOf(lease.buffer.source, lease.records[0]);
+        const reading = messageOf(lease.source, lease.records[0]);
         message = reading instanceof Promise ? await reading : reading;
       } catch (error) {
-        await reportTo(runtime.options.onInvalid, lease.buffer)(error, lease.records[0]);
+        await reportTo(runtime.options.onInvalid, lease)(error, lease.records[0]);
         ack();
         continue;
       }
@@ -128,10 +121,8 @@ export class ConsumerStream extends Readable {
       if (wasFull) this.#runtime.buffers.filled.wake();
     });
     const call = this.#runtime.handlers.begin(work);
-    call.loop = this.#loop ?? 'a stream destination';
-    call.currentOffset = -1;
-    this.#calls.add(call);
+    this.#calls.set(call, work);
     this.#held.add(lease);
-    return () => work.markProcessed();
+    return () => work.markMessages();
   }
 }

@@ -12,6 +12,8 @@ export interface RecordSource {
   readonly partition: number;
   /** `<topic>-<partition>`, for messages and map keys. */
   readonly name: string;
+  /** Identifies one assignment of the partition to one consumer. */
+  readonly assignment: symbol;
   readonly keyContext: SerdeContext;
   readonly valueContext: SerdeContext;
   /** The fast-path parsers of text-based serdes. Undefined for serdes that need a Buffer. */
@@ -24,6 +26,7 @@ export function recordSourceOf(topic: TypedTopic<unknown, unknown>, partition: n
     topic,
     partition,
     name: `${topic.name}-${partition}`,
+    assignment: Symbol('assignment'),
     keyContext: { topic: topic.name, part: 'key' },
     valueContext: { topic: topic.name, part: 'value' },
     parseKey: textParserOf(topic.key),
@@ -53,6 +56,7 @@ export interface Message<Key = Buffer | null, Value = Buffer | null> {
 }
 
 class ReceivedMessage implements Message<unknown, unknown> {
+  readonly #source: RecordSource;
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
@@ -63,6 +67,7 @@ class ReceivedMessage implements Message<unknown, unknown> {
   readonly [sourcePartition]: number;
 
   constructor(source: RecordSource, record: BatchRecord, key: unknown, value: unknown) {
+    this.#source = source;
     this.topic = source.topic.name;
     this.partition = source.partition;
     this.offset = record.offset;
@@ -72,6 +77,15 @@ class ReceivedMessage implements Message<unknown, unknown> {
     this.headers = record.headerCount === 0 ? noHeaders : new MessageHeaders(record);
     this[sourcePartition] = source.partition;
   }
+
+  static sourceOf(message: unknown): RecordSource | undefined {
+    return typeof message === 'object' && message !== null && #source in message ? message.#source : undefined;
+  }
+}
+
+/** Returns the source of a message that a consumer has delivered, or undefined for anything else, even a copy. */
+export function sourceOf(message: unknown): RecordSource | undefined {
+  return ReceivedMessage.sourceOf(message);
 }
 
 /** The `INVALID_RECORD` error for a record that a serde has rejected. */

@@ -83,11 +83,11 @@ export class PartitionBuffer {
   /** The number of `RecordLease` objects that handlers still hold, including those taken before a seek. */
   #activeLeases = 0;
   #idle: PromiseWithResolvers<void> | undefined;
+  #source: RecordSource;
   readonly topic: TypedTopic<unknown, unknown>;
   readonly partition: number;
   /** `<topic>-<partition>`, for messages and map keys. */
   readonly name: string;
-  readonly source: RecordSource;
   readonly fetch: FetchState;
   readonly commits = new CommitState();
 
@@ -95,8 +95,13 @@ export class PartitionBuffer {
     this.topic = topic;
     this.partition = partition;
     this.fetch = new FetchState(now);
-    this.source = recordSourceOf(topic, partition);
-    this.name = this.source.name;
+    this.#source = recordSourceOf(topic, partition);
+    this.name = this.#source.name;
+  }
+
+  /** The source of the messages delivered since the last seek. A message with another source cannot be committed. */
+  get source(): RecordSource {
+    return this.#source;
   }
 
   /** The next offset to fetch. Undefined until `Positions` has determined where to start. */
@@ -188,11 +193,13 @@ export class PartitionBuffer {
     assert(offset >= 0, 'the fetch position must not be negative');
     this.commits.onRepositioned();
     this.#positionEpoch = leaderEpoch;
+    this.#source = { ...this.#source };
     this.#moveTo(offset);
   }
 
   /** Discards the position and the buffered records. Nothing is fetched or committed until the next `seek`. */
   clearPosition(): void {
+    this.#source = { ...this.#source };
     this.#moveTo(undefined);
   }
 
@@ -200,6 +207,16 @@ export class PartitionBuffer {
   rewind(): boolean {
     if (this.#progress?.hasAbandoned !== true) return false;
     this.#moveTo(this.#progress.committable);
+    return true;
+  }
+
+  /**
+   * Cancels the redelivery of consecutive messages that a loop or run has left unprocessed. Does nothing, and returns
+   * false, while a handler holds records or if an earlier message is unprocessed.
+   */
+  skipAbandoned(offsets: readonly number[]): boolean {
+    if (this.#activeLeases > 0 || !offsets.includes(this.committable ?? -1)) return false;
+    this.#moveTo(offsets.reduce((one, other) => Math.max(one, other)) + 1);
     return true;
   }
 
@@ -346,6 +363,7 @@ export class PartitionBuffer {
  */
 export class RecordLease implements OffsetRange {
   readonly buffer: PartitionBuffer;
+  readonly source: RecordSource;
   readonly records: Readonly<OneOrMore<BatchRecord>>;
   from: number;
   readonly end: number;
@@ -353,9 +371,12 @@ export class RecordLease implements OffsetRange {
   earlier: OffsetRange | undefined = undefined;
   later: OffsetRange | undefined = undefined;
   readonly #progress: Progress;
+  /** The offsets that need no more processing, although an earlier record of the lease may. */
+  #finished: Set<number> | undefined;
 
   constructor(buffer: PartitionBuffer, records: Readonly<OneOrMore<BatchRecord>>, progress: Progress) {
     this.buffer = buffer;
+    this.source = buffer.source;
     this.records = records;
     this.from = records[0].offset;
     this.end = (records.at(-1) ?? records[0]).offset + 1;
@@ -381,11 +402,29 @@ export class RecordLease implements OffsetRange {
     this.#progress.markProcessed(this, lastOffset + 1);
   }
 
+  /** Marks exactly these records as processed. Commits pass them once the earlier records are processed too. */
+  markMessages(offsets: readonly number[]): void {
+    for (const offset of offsets) this.skip(offset);
+    this.#advance();
+  }
+
+  /** Notes that a record is left out of its batch, so that it does not hold back a commit of the later messages. */
+  skip(offset: number): void {
+    (this.#finished ??= new Set()).add(offset);
+  }
+
   /** Ends the lease. Its unprocessed records are redelivered after a `rewind`, or to the partition's next owner. */
   release(): void {
     if (!this.isActive) return;
+    if (this.from < this.end) this.#advance();
     this.#progress.release(this);
     this.buffer.onLeaseEnded();
+  }
+
+  /** Moves `from` to the first record that still needs processing. */
+  #advance(): void {
+    const next = this.records.find(({ offset }) => offset >= this.from && this.#finished?.has(offset) !== true);
+    this.#progress.markProcessed(this, next?.offset ?? this.end);
   }
 }
 

@@ -79,7 +79,7 @@ export class Rebalancer {
     if (!buffers.some((buffer) => all.has(buffer))) return;
     const { isStuck } = handlers;
     if (!isStuck && options.onRevoked !== undefined)
-      await Promise.race([this.#notify('onRevoked', partitions), handlers.stuck]);
+      await Promise.race([this.#notify('onRevoked', partitions), closeTimedOut, handlers.stuck]);
     await commit(buffers);
     const owned = buffers.filter((buffer) => all.has(buffer));
     if (isStuck && owned.length > 0) this.lose(assignmentOf(owned.map((one) => [one.topic.name, one.partition])));
@@ -98,20 +98,12 @@ export class Rebalancer {
     this.#notify('onLost', partitions).catch(onFailure);
   }
 
-  /** Calls a listener. Resolves when it has finished, or when it awaits `close`, which would otherwise wait for it. */
-  #notify(name: 'onAssigned' | 'onRevoked' | 'onLost', partitions: Assignment): Promise<void> {
+  /** Calls a listener, under the same time limit as a handler. */
+  async #notify(name: 'onAssigned' | 'onRevoked' | 'onLost', partitions: Assignment): Promise<void> {
     const { options, handlers } = this.#options;
-    const { promise, resolve, reject } = Promise.withResolvers<void>();
     const listener = options[name];
-    if (listener === undefined) return Promise.resolve();
-    const call = handlers.begin({
-      description: `the ${name} listener`,
-      includes: () => false,
-      markProcessed: () => undefined,
-      release: resolve,
-    });
-    call.currentOffset = -1;
-    call.invoke((input) => listener(input), partitions).then(() => resolve(), reject);
-    return promise;
+    if (listener === undefined) return;
+    const work = { description: `the ${name} listener`, includes: () => false, markMessages: () => undefined };
+    await handlers.begin(work).invoke((input) => listener(input), partitions);
   }
 }

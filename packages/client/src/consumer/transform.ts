@@ -25,7 +25,7 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
   { lease, call }: Delivery,
 ): Promise<void> {
   const { buffer, end } = lease;
-  const messages = (await messagesOf(lease, runtime.slice, reportTo(runtime.options.onInvalid, buffer))) as M[];
+  const messages = (await messagesOf(lease, runtime.slice, reportTo(runtime.options.onInvalid, lease))) as M[];
   const batch = new ReceivedBatch(call, lease, messages);
   const { topic, partition } = batch;
   const { topicId } = buffer;

@@ -193,22 +193,20 @@ test.concurrent('close waits for running jobs, then releases the rest without us
   expect(rest.toSorted()).toEqual(['hangs 1', 'waits 1']);
 });
 
-test.concurrent.for(['worker', 'client'])(
-  'a handler may close its %s, and its job is still completed',
-  async (name) => {
-    await using kafka = client();
-    const queue = kafka.queue(`close-${name}`);
-    await queue.add('stop');
-    const handler = async (): Promise<void> => {
-      await Promise.resolve();
-      await (name === 'worker' ? worker.close({ graceMs: Infinity }) : kafka.close());
-      await shared.kafka.admin.listTopics();
-    };
-    const worker = queue.work(handler, { timeoutMs: 3_600_000 });
-    await worker.closed;
-    await untilCounts(shared.kafka.queue(queue.name), {});
-  },
-);
+test.concurrent.for(['worker', 'client'])('a handler may stop its %s, and its job is still completed', async (name) => {
+  await using kafka = client();
+  const queue = kafka.queue(`close-${name}`);
+  await queue.add('stop');
+  const handler = async (): Promise<void> => {
+    await Promise.resolve();
+    if (name === 'worker') worker.stop({ graceMs: Infinity });
+    else kafka.stop();
+    await shared.kafka.admin.listTopics();
+  };
+  const worker = queue.work(handler, { timeoutMs: 3_600_000 });
+  await worker.closed;
+  await untilCounts(shared.kafka.queue(queue.name), {});
+});
 
 test.concurrent('renews the lock of a running job, also while closing', async () => {
   let renewals = 0;
@@ -305,7 +303,7 @@ test.concurrent('the broker dead-letters a job that is interrupted too often', a
   const queue = kafka.queue<string>('killer');
   const id = await queue.add('poison');
   for (let run = 0; run < 2; run++) {
-    const worker = queue.work(() => worker.close({ graceMs: 0 }).then(forever));
+    const worker = queue.work(() => (worker.stop({ graceMs: 0 }), forever()));
     await worker.closed;
   }
   await untilCounts(queue, { dead: 1 });

@@ -7,7 +7,7 @@ import type { ConsumerHealth } from '../consumer/health.ts';
 import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { notify } from '../notify.ts';
 import type { Serde } from '../serde/serde.ts';
-import { checkCloseOptions, type CloseOptions } from '../share/options.ts';
+import type { CloseOptions } from '../share/options.ts';
 import { ShareConsumer } from '../share/share-consumer.ts';
 import type { AcquiredMessage } from '../share/share-message.ts';
 import { errorText } from './core/error-text.ts';
@@ -51,7 +51,7 @@ const setUpRetryMs: Millis = 1000;
  * @example
  * ```ts
  * const worker = emails.work(({ value }) => send(value), { concurrency: 20 });
- * process.once('SIGTERM', () => void worker.close({ graceMs: 25_000 }));
+ * process.once('SIGTERM', () => worker.stop({ graceMs: 25_000 }));
  * await worker.closed;
  * ```
  */
@@ -120,28 +120,35 @@ export class Worker implements AsyncDisposable {
   }
 
   /**
-   * Stops taking jobs and waits up to `graceMs` for the running ones. Then aborts their signals and releases them to
-   * other workers, which uses up no attempt. Leaving the group takes at most 5 more seconds. A second call can shorten
-   * the wait.
+   * Starts closing the worker and returns immediately. Use it in a handler.
    *
-   * If a handler calls this method, it resolves immediately, and closing waits for that handler as usual.
+   * The worker stops taking jobs and waits up to `graceMs` for the running ones. It then aborts their signals and
+   * releases them to other workers, which uses up no attempt. Leaving the group takes at most 5 more seconds. A second
+   * call can shorten the wait.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` if `graceMs` is negative or not a number.
+   */
+  stop(options: CloseOptions = {}): void {
+    this.#jobs.stop(options);
+    this.#delayed.stop(options);
+    this.#stopping.abort();
+  }
+
+  /**
+   * Calls {@link stop} and resolves when the worker has closed. Do not await it in a handler: it waits for that handler,
+   * so it blocks for `graceMs`.
    *
    * @throws {KafkaError} `INVALID_ARGUMENT` if `graceMs` is negative or not a number.
    */
   async close(options: CloseOptions = {}): Promise<void> {
-    checkCloseOptions(options);
-    void this.#stop(options);
-    if (!this.isCalledByHandler) await this.closed.catch(() => undefined);
+    this.stop(options);
+    await this.#jobs.close();
+    await this.closed.catch(() => undefined);
   }
 
   /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
-  }
-
-  /** @internal True if a handler of this worker is on the call stack. */
-  get isCalledByHandler(): boolean {
-    return this.#jobs.isCalledByHandler;
   }
 
   async #run(concurrency: number | undefined): Promise<void> {
@@ -159,16 +166,12 @@ export class Worker implements AsyncDisposable {
       this.#onError(error);
       throw error;
     } finally {
-      await this.#stop({});
+      this.stop();
+      await Promise.all([this.#jobs.close(), this.#delayed.close()]);
       this.#runner.close();
       await this.#forwarder.close();
       this.#host.onClosed();
     }
-  }
-
-  async #stop(options: CloseOptions): Promise<void> {
-    this.#stopping.abort();
-    await Promise.all([this.#jobs.close(options), this.#delayed.close(options)]);
   }
 
   async #setUp(): Promise<QueueFeatures> {

@@ -47,14 +47,14 @@ test.concurrent('a loop accepts the messages that it completes, and closing rele
   expect((await take(second, 2)).map(describe).sort()).toEqual(['2#2', '3#2']);
 });
 
-test.concurrent('run releases a message whose handler throws, and a handler may await close', async () => {
+test.concurrent('run releases a message whose handler throws, and a handler may call stop', async () => {
   await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger });
   const consumer = kafka.shareConsumer(await sharedTopic(kafka, 'throws', { count: 1 }));
   const seen: string[] = [];
   await consumer.run(async (message) => {
     if (seen.push(describe(message)) === 1) throw new Error('not yet');
     await Promise.resolve();
-    await consumer.close({ graceMs: Infinity });
+    consumer.stop({ graceMs: Infinity });
   });
   expect(seen).toEqual(['0#1', '0#2']);
   await untilFinished('throws');

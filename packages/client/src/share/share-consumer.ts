@@ -2,7 +2,7 @@
 import { RateLimitedLog, type Millis, type Timer } from '@tidelog/core';
 import { checkInteger, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { callStack } from '../consumer/call-stack.ts';
+import { awaitClosed } from '../consumer/close-warning.ts';
 import { emptyAssignment, type Assignment } from '../consumer/core/assignment.ts';
 import type { ConsumerHealth } from '../consumer/health.ts';
 import { bytesOf, messageOf, recordSourceOf, type Message, type RecordSource } from '../consumer/message.ts';
@@ -24,7 +24,6 @@ import { ShareMember } from './share-member.ts';
 import { AcquiredMessage, type Delivery, type ShareMessage } from './share-message.ts';
 
 const defaultGraceMs: Millis = 30_000;
-let handlerNames = 0;
 
 /**
  * Consumes topics as a member of a share group. Create one with `kafka.shareConsumer()`. Any number of members can read
@@ -58,8 +57,8 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   /** Resolves when `close` no longer waits for handlers. */
   readonly #drained = Promise.withResolvers<void>();
   #member: ShareMember | undefined;
-  /** The active `for await` loop or `run` call. `caller` identifies its application code in a call stack. */
-  #reader: { readonly caller: string | undefined; capacity: number } | undefined;
+  /** The active `for await` loop or `run` call. */
+  #reader: { capacity: number } | undefined;
   /** The number of running handlers or loop bodies. */
   #running = 0;
   #failure: { readonly error: unknown } | undefined;
@@ -104,9 +103,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
         this.#onFinished();
       }
     };
-    const caller = `handler of share consumer ${handlerNames++}`;
-    Object.defineProperty(handle, 'name', { value: caller });
-    this.#startReading({ caller, capacity: concurrency });
+    this.#startReading({ capacity: concurrency });
     while (this.#closing === undefined) {
       if (this.#slice.isOver) await this.#slice.next();
       const delivery = this.#running < concurrency ? this.#take() : undefined;
@@ -128,7 +125,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
    * ```
    */
   [Symbol.asyncIterator](): AsyncIterator<M, void, undefined> {
-    return this.#loop(callStack()[1]?.functionId);
+    return this.#loop();
   }
 
   /** The partitions currently assigned to this consumer. */
@@ -142,18 +139,27 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   }
 
   /**
-   * Stops fetching and waits up to `graceMs` for running handlers. Then releases all unacknowledged records, and allows
-   * 5 seconds to send the remaining acknowledgements and leave the group. A release counts as a delivery.
+   * Starts closing the consumer and returns immediately. Use it in a handler or loop body.
    *
-   * If a handler or loop body calls this method, it resolves immediately, and closing waits for that code as usual.
+   * The consumer stops fetching and waits up to `graceMs` for running handlers. It then releases all unacknowledged
+   * records, and allows 5 seconds to send the remaining acknowledgements and leave the group. A release counts as a
+   * delivery.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` if `graceMs` is negative or not a number.
+   */
+  stop(options: CloseOptions = {}): void {
+    void this.#beginClose(options);
+  }
+
+  /**
+   * Calls {@link stop} and resolves when the consumer has closed. Do not await it in a handler or loop body: it waits
+   * for that code, so it blocks for `graceMs`.
    *
    * @throws {KafkaError} `INVALID_ARGUMENT` if `graceMs` is negative or not a number.
    */
   async close(options: CloseOptions = {}): Promise<void> {
-    checkCloseOptions(options);
-    const { graceMs = this.#closing === undefined ? defaultGraceMs : Infinity } = options;
-    const closing = this.#beginClose(graceMs);
-    if (!this.isCalledByHandler) await closing;
+    const hasRunningHandler = (): boolean => this.#running > 0;
+    await awaitClosed(this.#cluster, this.#beginClose(options), { group: this.#options.group, hasRunningHandler });
   }
 
   /** Calls {@link close} at the end of an `await using` block. */
@@ -161,14 +167,8 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     return this.close();
   }
 
-  /** @internal True if a handler or loop body of this consumer is on the call stack. */
-  get isCalledByHandler(): boolean {
-    const caller = this.#running > 0 ? this.#reader?.caller : undefined;
-    return caller !== undefined && callStack().some((frame) => [frame.functionName, frame.functionId].includes(caller));
-  }
-
-  async *#loop(caller: string | undefined): AsyncGenerator<M, void, undefined> {
-    const reader = { caller, capacity: 0 };
+  async *#loop(): AsyncGenerator<M, void, undefined> {
+    const reader = { capacity: 0 };
     this.#startReading(reader);
     try {
       while (this.#closing === undefined) {
@@ -197,7 +197,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     await this.#closed();
   }
 
-  #startReading(reader: { readonly caller: string | undefined; capacity: number }): void {
+  #startReading(reader: { capacity: number }): void {
     if (this.#reader !== undefined) {
       const text = 'The share consumer is already being read: only one loop or run can be active at a time';
       throw new KafkaError('INVALID_ARGUMENT', text);
@@ -301,19 +301,20 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   #fail(error: unknown): void {
     if (this.#closing !== undefined) return;
     this.#failure = { error };
-    void this.#beginClose(defaultGraceMs);
+    this.stop();
   }
 
   /** Starts closing. A later call can shorten the wait for running handlers. */
-  async #beginClose(graceMs: Millis): Promise<void> {
+  #beginClose(options: CloseOptions): Promise<void> {
+    checkCloseOptions(options);
+    const { graceMs = this.#closing === undefined ? defaultGraceMs : Infinity } = options;
     let timer: Timer | undefined;
     if (this.#running === 0) this.#drained.resolve();
     else if (graceMs < Infinity) timer = this.#cluster.world.timers.after(graceMs, this.#drained.resolve);
     this.#closing ??= this.#drained.promise.then(() => this.#member?.close()).then(this.#onClosed);
     this.#releaseBuffered();
     this.#changed.wake();
-    await this.#closing;
-    timer?.cancel();
+    return this.#closing.finally(() => timer?.cancel());
   }
 
   async #closed(): Promise<void> {

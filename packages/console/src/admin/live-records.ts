@@ -78,7 +78,7 @@ export class LiveRecords {
     const heartbeat = setInterval(() => raw.writableNeedDrain || raw.write(':\n\n'), heartbeatMs);
     raw.once('close', () => {
       clearInterval(heartbeat);
-      void consumer.close();
+      consumer.stop();
     });
     reply.type('text/event-stream').header('cache-control', 'no-store');
     return reply.send(Readable.from(eventsOf(consumer, request, positions, selector)));

@@ -119,11 +119,7 @@ export class GroupRun {
     };
     const { partitionsConsumedConcurrently: concurrency, eachBatch } = run;
     const maxMessages = eachBatch === undefined ? undefined : Infinity;
-    const handle = (batch: ConsumerBatch<Message>): Promise<void> => {
-      // Commits during this batch must cover only its resolved offsets.
-      batch.markProcessed(-1);
-      return this.#handle(batch, () => new BatchWork(host, batch).run());
-    };
+    const handle = (batch: ConsumerBatch<Message>) => this.#handle(batch, () => new BatchWork(host, batch).run());
     const running = consumer.runBatches(handle, { concurrency, maxMessages, signal: this.#stopping.signal });
     this.#handlersEnded = running.catch(() => undefined).finally(unregister);
     void running.catch((error: unknown) => this.#crash(error)).finally(this.#joined.resolve);
