@@ -128,7 +128,6 @@ function metadataHandlers(parts: BrokerParts): BoundHandler[] {
       coordinators,
     }),
     bind(describeConfigs, {
-      clock: world.clock,
       nodeId: config.nodeId,
       logger,
       image,

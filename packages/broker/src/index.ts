@@ -21,7 +21,7 @@ export type {
 } from './replication/replica.ts';
 export type { ReplicasDeps, ReplicationConfig, TopicSettings } from './replication/replication-deps.ts';
 export { Replicas } from './replication/replicas.ts';
-export { wallClockKey, type ControllerTime } from './retention/clock-skew.ts';
+export type { ControllerTime } from './retention/clock-skew.ts';
 export type { TieredOutcome } from './fetch/remote-reads.ts';
 export { restartAtRemoteEnd, type RemoteRestart } from './tiering/remote-restart.ts';
 export type { RemoteStorage } from './tiering/tiering-deps.ts';

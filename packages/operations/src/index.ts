@@ -31,7 +31,6 @@ export { hasQuorum, newestReport, type Examination, type ExaminedBroker } from '
 export { logEntryKey } from './health/core/host-findings.ts';
 export {
   checkedSettings,
-  healthReportKey,
   maxReportedItems,
   type BrokerPeer,
   type GroupReport,

@@ -26,6 +26,7 @@ export { data, Message, type Decoded, type DecodeLimits, type EncodeOf, type Val
 export type { MessageDeclaration } from './schema/plan.ts';
 export * from './messages.ts';
 export { AlterRemotePointers } from './apis/alter-remote-pointers.ts';
+export { DescribeNode } from './apis/describe-node.ts';
 export { apiByKey, apis } from './apis/all.ts';
 export {
   attributeBits,

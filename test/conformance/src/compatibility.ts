@@ -28,6 +28,7 @@ export async function compatibilityPage(): Promise<string> {
     head,
     table(wire, broker, controller),
     `## Unsupported APIs\n\n${missing.map(({ name }) => `\`${name}\``).join(', ')}.`,
+    privateApis,
     differences,
     `${composeHead}\n\n${composeTable()}`,
     foot,
@@ -81,6 +82,17 @@ a test keeps it up to date.
 
 The "Kafka 4.4" column lists Kafka's stable versions. Like Kafka, Tidelog advertises Produce from version 0 for old
 librdkafka clients, but accepts only version 3 and later.`;
+
+const privateApis = `## Private APIs
+
+Tidelog also advertises two APIs that Kafka does not have. Kafka clients ignore them. They are not a stable interface for
+applications.
+
+| Key | API | Listener | Purpose | Permission on the cluster |
+|--:|---|---|---|---|
+| 1000 | AlterRemotePointers | Controllers | Commits uploads to tiered storage. | \`ClusterAction\` |
+| 1001 | DescribeNode | Brokers | Returns the broker's wall clock. | \`ClusterAction\` |
+| | | | Returns the broker's [health report](monitoring.md#health-model) too. | \`Describe\` and \`DescribeConfigs\` |`;
 
 const differences = `## Deliberate differences
 

@@ -88,7 +88,6 @@ test('Metadata returns a repeated topic once per name or topic ID, whether or no
 test('DescribeConfigs returns a repeated resource once, with all of the requested keys', async () => {
   const image = (): TestController['image'] => new TestController().image;
   const bound = bind(describeConfigs, {
-    clock: createNodeWorld().clock,
     nodeId: 1,
     logger: silentLogger,
     image,

@@ -1,17 +1,12 @@
 /**
  * Checks this broker's wall clock against other nodes before time-based retention runs. The active controller publishes
  * its time in the metadata log. Other brokers are queried only after a clock jump, or if no earlier reading is stored.
- * The Kafka protocol has no request for the time, so brokers report it as a DescribeConfigs entry that is returned only
- * when requested by name.
  */
-import { ConfigResourceType } from '@tidelog/config';
 import type { Millis } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
-import { DescribeConfigs } from '@tidelog/protocol';
-
-export const wallClockKey = 'wall.clock.ms';
+import { DescribeNode, ErrorCode } from '@tidelog/protocol';
 
 const timeoutMs: Millis = 2000;
 
@@ -46,19 +41,17 @@ export async function checkClockSkew(aging: LogStore['aging'], others: OtherNode
   if (controller.source === 'otherNode')
     clocks.set(controller.nodeId, clocks.get(controller.nodeId) ?? controller.time);
   aging.compareAll([...clocks.values()]);
-  // Proceed even if no broker reported its time. The brokers may run an older version or deny the request, and blocking
+  // Proceed even if no broker reported its time. The brokers may be unreachable or deny the request, and blocking
   // retention for that reason would fill the disk.
   return true;
 }
 
 async function clockOf(peers: PeerConnections, brokerId: number): Promise<Millis | undefined> {
   const connection = peers.open(brokerId, 'clock');
-  const broker = { resourceType: ConfigResourceType.BROKER, resourceName: String(brokerId) };
-  const resources = [{ ...broker, configurationKeys: [wallClockKey] }];
   try {
-    const { results } = await connection.send(DescribeConfigs, { resources }, { timeoutMs });
-    const value = results[0]?.configs[0]?.value;
-    return typeof value === 'string' ? Number(value) : undefined;
+    const { errorCode, nodeId, wallClockMs } = await connection.send(DescribeNode, {}, { timeoutMs });
+    // If another broker has taken over the address, its clock must not be counted twice.
+    return errorCode === ErrorCode.NONE && nodeId === brokerId ? wallClockMs : undefined;
   } catch {
     // Ignore the failure. The broker is queried again before the next retention run.
     return undefined;

@@ -1,9 +1,9 @@
 /** Examines a cluster as a client does: the bootstrap servers first, and then every broker's advertised address. */
 import { KafkaError, routeTo, type Cluster } from '@tidelog/client';
 import { addressText } from '@tidelog/core';
-import { DescribeCluster, DescribeConfigs, ErrorCode, errorName } from '@tidelog/protocol';
+import { DescribeCluster, DescribeNode, ErrorCode, errorName } from '@tidelog/protocol';
 import type { Examination, ExaminedBroker } from './core/examination.ts';
-import { healthReportKey, type NodeReport } from './core/node-report.ts';
+import type { NodeReport } from './core/node-report.ts';
 import { probeResultOf, type Address, type ProbeResult } from './core/probe.ts';
 
 /** The response of the process at one address. */
@@ -14,8 +14,6 @@ export interface AddressReport {
   readonly report?: NodeReport;
   readonly noReport?: ExaminedBroker['noReport'];
 }
-
-const brokerResourceType = 4;
 
 /** Queries each address once. `query` must not reject; see {@link queryBroker}. */
 export async function examineCluster(
@@ -73,11 +71,15 @@ export async function queryBroker(cluster: Cluster): Promise<AddressReport> {
 }
 
 async function readReport(cluster: Cluster): Promise<Pick<AddressReport, 'report' | 'noReport'>> {
-  const resources = [{ resourceType: brokerResourceType, resourceName: '', configurationKeys: [healthReportKey] }];
-  const { results } = await cluster.requestOnce(routeTo.anyBroker, DescribeConfigs, { resources });
-  const { errorCode, configs = [] } = results[0] ?? {};
-  if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return { noReport: 'denied' };
-  // The JSON text is split over several entries, because a protocol string has at most 32,767 bytes.
-  const text = configs.map(({ name, value }) => (name === healthReportKey ? value : '')).join('');
-  return text === '' ? { noReport: 'unsupported' } : { report: JSON.parse(text) as NodeReport };
+  try {
+    const { healthReport } = await cluster.requestOnce(routeTo.anyBroker, DescribeNode, { includeHealthReport: true });
+    // The broker omits the report only if it denies the request.
+    return healthReport === null
+      ? { noReport: 'denied' }
+      : { report: JSON.parse(healthReport.toString()) as NodeReport };
+  } catch (error) {
+    // Apache Kafka does not advertise DescribeNode, so the client has not sent the request.
+    if (error instanceof KafkaError && error.code === 'UNSUPPORTED_VERSION') return { noReport: 'unsupported' };
+    throw error;
+  }
 }

@@ -9,6 +9,10 @@ test('API keys 0 to 94 are all declared, except the four removed with ZooKeeper'
   expect([4, 7, 95, -1, 1.5].map(apiByKey)).toEqual([undefined, undefined, undefined, undefined, undefined]);
 });
 
+test("Tidelog's own APIs are found by key", () => {
+  expect([1000, 1001].map((key) => apiByKey(key)?.name)).toEqual(['AlterRemotePointers', 'DescribeNode']);
+});
+
 test('headers are flexible when the body is, except for the ApiVersions response header', () => {
   expect([8, 9].map((version) => Produce.requestHeaderVersion(version))).toEqual([1, 2]);
   expect([8, 9].map((version) => Produce.responseHeaderVersion(version))).toEqual([0, 1]);

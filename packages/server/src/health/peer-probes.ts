@@ -1,10 +1,8 @@
 /** Probes other nodes over dedicated connections, so that a probe never waits behind another request. */
-import { wallClockKey } from '@tidelog/broker';
-import { ConfigResourceType } from '@tidelog/config';
 import { addressText, silentLogger, type Millis, type World } from '@tidelog/core';
 import { Connection, type ConnectionSecurity } from '@tidelog/net';
 import { probeResultOf, type Address, type BrokerPeer } from '@tidelog/operations';
-import { ApiVersions, DescribeConfigs, ErrorCode } from '@tidelog/protocol';
+import { ApiVersions, DescribeNode, ErrorCode } from '@tidelog/protocol';
 
 export interface PeerProbesOptions {
   readonly world: World;
@@ -21,7 +19,7 @@ const software = { clientSoftwareName: 'tidelog', clientSoftwareVersion: '1' };
 export class PeerProbes {
   readonly #options: PeerProbesOptions;
   readonly #connections = new Map<string, Connection>();
-  /** True once a broker has denied DescribeConfigs. Repeating the request would fill the audit logs. */
+  /** True once a broker has denied DescribeNode. Repeating the request would fill the audit logs. */
   #isDenied = false;
   #isClosed = false;
 
@@ -67,16 +65,14 @@ export class PeerProbes {
 
   async #identify(connection: Connection, brokerId: number): Promise<Outcome> {
     const { clock } = this.#options.world;
-    const broker = { resourceType: ConfigResourceType.BROKER, resourceName: String(brokerId) };
-    const resources = [{ ...broker, configurationKeys: [wallClockKey] }];
+    // The process at this address is not a Tidelog broker.
+    if (!(await connection.versions(timeoutMs)).has(DescribeNode.key)) return { probe: { kind: 'otherBroker' } };
     const sentAt = clock.monotonic();
-    const { results } = await connection.send(DescribeConfigs, { resources }, { timeoutMs });
+    const { errorCode, nodeId, wallClockMs } = await connection.send(DescribeNode, {}, { timeoutMs });
     const roundTripMs = clock.monotonic() - sentAt;
-    const { errorCode, configs = [] } = results[0] ?? {};
-    // A broker describes only its own configuration.
-    if (errorCode === ErrorCode.INVALID_REQUEST) return { probe: { kind: 'otherBroker' } };
+    if (nodeId !== brokerId) return { probe: { kind: 'otherBroker' } };
     this.#isDenied ||= errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
-    const time = roundTripMs <= timeoutMs ? configs[0]?.value : undefined;
-    return { probe: { kind: 'ok' }, clockLeadMs: time ? Number(time) - clock.wall() + roundTripMs / 2 : undefined };
+    const hasTime = errorCode === ErrorCode.NONE && roundTripMs <= timeoutMs;
+    return { probe: { kind: 'ok' }, clockLeadMs: hasTime ? wallClockMs - clock.wall() + roundTripMs / 2 : undefined };
   }
 }

@@ -1,12 +1,12 @@
 /** Starts the broker role: replicas, coordinators, request handlers, and the client and inter-broker listeners. */
 import { Broker } from '@tidelog/broker';
-import { Dispatcher, KafkaListener, type BoundHandler } from '@tidelog/net';
+import { bind, Dispatcher, KafkaListener, type BoundHandler } from '@tidelog/net';
 import { withCertificateChecks, type FirstImage } from '@tidelog/security';
 import { connectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
 import { brokerConfig, networkLimits } from '../config/settings.ts';
 import { advertisedFeatures, featuresOf } from '../features.ts';
+import { describeNode } from '../health/describe-node.ts';
 import type { HealthMonitor } from '../health/health-monitor.ts';
-import { withHealthReport } from '../health/report-handler.ts';
 import { ActiveController } from '../links/active-controller.ts';
 import { Peers } from '../links/peers.ts';
 import { localHostName } from '../local-host-name.ts';
@@ -65,7 +65,8 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
   const { nodeId } = config;
   const firstImage = firstImageOf({ loader, nodeId, incarnationId: parts.incarnationId });
   health.addBroker(broker);
-  const served = withHealthReport(broker.handlers(), { authorizer: parts.authorizer, report: () => health.report() });
+  const described = { nodeId, clock: world.clock, authorizer: parts.authorizer, report: () => health.report() };
+  const served = [...broker.handlers(), bind(describeNode, described)];
   const handlers = withCertificateChecks(served, {
     nodeId,
     authorizer: parts.authorizer,

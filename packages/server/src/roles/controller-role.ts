@@ -77,10 +77,10 @@ export async function startController(parts: NodeParts): Promise<RunningControll
 
 /** Adds DescribeConfigs, and the handling of this node's own log level and certificates (KIP-919). */
 function withOwnConfig(parts: NodeParts, handlers: readonly BoundHandler[]): BoundHandler[] {
-  const { world, logger, authorizer, loader, config, security } = parts;
+  const { logger, authorizer, loader, config, security } = parts;
   const { nodeId } = config;
   const image = (): MetadataImage => loader.image;
-  const deps = { clock: world.clock, nodeId, logger, authorizer, image, staticConfig: config.reader.texts };
+  const deps = { nodeId, logger, authorizer, image, staticConfig: config.reader.texts };
   const served = handlers.map((one) => (one.api.key === IncrementalAlterConfigs.key ? withLoggers(deps, one) : one));
   return withCertificateChecks([...served, bind(describeConfigs, deps)], {
     nodeId,

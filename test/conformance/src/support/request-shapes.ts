@@ -1,6 +1,6 @@
 /** Builds requests of any API from its schema, with one chosen array filled to a given size. */
 import { Chunks, must, zeroUuid } from '@tidelog/core';
-import { AlterRemotePointers, apiByKey, ApiVersions, type Api, type Field, type Fields } from '@tidelog/protocol';
+import { apiByKey, ApiVersions, type Api, type Field, type Fields } from '@tidelog/protocol';
 import type { RawClient } from './raw-client.ts';
 
 export interface ServedApi {
@@ -13,7 +13,7 @@ export interface ServedApi {
 export async function servedApis(client: RawClient): Promise<ServedApi[]> {
   const response = await client.request(ApiVersions, 3, { clientSoftwareName: 'test', clientSoftwareVersion: '1' });
   return must(response).apiKeys.map(({ apiKey, minVersion, maxVersion }) => {
-    const api = apiKey === AlterRemotePointers.key ? AlterRemotePointers : must(apiByKey(apiKey));
+    const api = must(apiByKey(apiKey));
     return { api, minVersion: Math.max(minVersion, api.request.versions.min), maxVersion };
   });
 }

@@ -12,16 +12,14 @@ import {
   type ConfigType,
   type EffectiveConfig,
 } from '@tidelog/config';
-import { isLegalTopicName, type Clock } from '@tidelog/core';
+import { isLegalTopicName } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeConfigs, ErrorCode, lazyList, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';
-import { wallClockKey } from '../../retention/clock-skew.ts';
 import { describeLoggers, type BrokerLoggerDeps } from './broker-loggers.ts';
 
 export interface DescribeConfigsDeps extends BrokerLoggerDeps {
-  readonly clock: Clock;
   readonly image: () => MetadataImage;
   /** The unparsed static configuration: server.properties with its overrides applied. */
   readonly staticConfig: ReadonlyMap<string, string>;
@@ -97,8 +95,6 @@ function describe(deps: DescribeConfigsDeps, { request, resource, context }: Res
     )
     .filter(({ definition, source }) => source !== ConfigSource.DEFAULT_CONFIG || !throttleRates.has(definition.name))
     .map((config) => toConfigEntry(config, request, resourceType));
-  if (resourceType === ConfigResourceType.BROKER && requestedKeys?.has(wallClockKey) === true)
-    configs.push(timeOf(deps.clock));
   return { errorCode: ErrorCode.NONE, errorMessage: null, resourceType, resourceName, configs };
 }
 
@@ -116,19 +112,6 @@ function toConfigEntry(config: EffectiveConfig, request: Request, resourceType: 
       : [],
     configType: typeCodes[definition.type],
     documentation: request.includeDocumentation ? definition.documentation : null,
-  };
-}
-
-function timeOf(clock: Clock): Result['configs'][number] {
-  return {
-    name: wallClockKey,
-    value: String(Math.round(clock.wall())),
-    readOnly: true,
-    configSource: ConfigSource.DEFAULT_CONFIG,
-    isSensitive: false,
-    synonyms: [],
-    configType: typeCodes.long,
-    documentation: null,
   };
 }
 

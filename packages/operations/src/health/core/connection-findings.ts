@@ -70,7 +70,7 @@ export function unknownStateFindings({ brokers }: Examination): Finding[] {
       'Grant the principal Describe and DescribeConfigs on the cluster ("tidelog acls create --cluster"), or use ' +
         'the credentials of a super user.',
     ],
-    ['unsupported', 'that version does not report it', causes.unknown.advice],
+    ['unsupported', 'only Tidelog brokers report it', 'Check the metrics and the log of each broker.'],
   ] as const;
   return reasons.flatMap(([kind, reason, remedy]) => {
     const ids = brokers.filter(({ noReport }) => noReport === kind).map(({ id }) => id);

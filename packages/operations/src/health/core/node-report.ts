@@ -1,14 +1,11 @@
 /**
  * The observations of one node, which are the input of the health model. A broker returns its report as JSON in a
- * DescribeConfigs response, so nodes of different versions read each other's reports: add only optional fields.
+ * DescribeNode response, so nodes of different versions read each other's reports: add only optional fields.
  *
  * All durations are in milliseconds. They are lower bounds, because a node measures them from its first observation.
  */
 import type { RemoteStorageSummary } from '../../views/remote-storage.ts';
 import type { Address, ProbeResult } from './probe.ts';
-
-/** The DescribeConfigs key of the report. A broker returns it only when it is requested by name. */
-export const healthReportKey = 'health.report';
 
 export interface NodeReport {
   readonly nodeId: number;

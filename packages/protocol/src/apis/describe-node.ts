@@ -1,0 +1,25 @@
+import { api } from '../schema/api.ts';
+import { boolean, bytes, int16, int32, int64, string } from '../schema/field.ts';
+
+/**
+ * Returns a broker's identity and wall clock, and optionally its health report. This API is specific to Tidelog, so its
+ * key is far above Kafka's.
+ */
+export const DescribeNode = api('DescribeNode', {
+  key: 1001,
+  versions: [0, 0],
+  flexibleSince: 0,
+
+  request: {
+    includeHealthReport: boolean({ default: false }),
+  },
+  response: {
+    errorCode: int16(),
+    errorMessage: string({ nullable: true, default: null }),
+    nodeId: int32(),
+    // In milliseconds since the Unix epoch, or -1 after an error.
+    wallClockMs: int64({ default: -1 }),
+    // A JSON document in UTF-8, or null if it was not requested.
+    healthReport: bytes({ nullable: true, default: null }),
+  },
+});

@@ -1,0 +1,32 @@
+/**
+ * Handles DescribeNode v0. Brokers send it to read each other's clocks, and `tidelog doctor` and the console send it to
+ * read the health report.
+ */
+import type { Clock } from '@tidelog/core';
+import { handler } from '@tidelog/net';
+import type { NodeReport } from '@tidelog/operations';
+import { DescribeNode, ErrorCode } from '@tidelog/protocol';
+import { clusterResource, type Authorizer } from '@tidelog/security';
+
+export interface DescribeNodeDeps {
+  readonly nodeId: number;
+  readonly clock: Clock;
+  readonly authorizer: Authorizer;
+  readonly report: () => Promise<NodeReport>;
+}
+
+/** The report names topics, groups, principals and settings. As in Kafka, these operations on the cluster reveal them. */
+const reportOperations = ['DESCRIBE', 'DESCRIBE_CONFIGS'] as const;
+/** Only brokers read the clock alone, so it requires the same permission as other requests between brokers. */
+const clockOperations = ['CLUSTER_ACTION'] as const;
+
+export const describeNode = handler(DescribeNode, [0, 0], async (deps: DescribeNodeDeps, request, context) => {
+  const { nodeId, clock, authorizer, report } = deps;
+  const operations = request.includeHealthReport ? reportOperations : clockOperations;
+  if (!operations.every((operation) => authorizer.authorize(context, operation, clusterResource))) {
+    const errorMessage = `This request requires ${operations.join(' and ')} permission on the cluster.`;
+    return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage, nodeId };
+  }
+  const healthReport = request.includeHealthReport ? Buffer.from(JSON.stringify(await report())) : null;
+  return { errorCode: ErrorCode.NONE, nodeId, wallClockMs: Math.round(clock.wall()), healthReport };
+});
