@@ -55,11 +55,6 @@ export interface GroupCoreOptions {
   readonly limits?: GroupLimits;
 }
 
-/** The pause between two parts of an offset expiration pass. Each part blocks the event loop for a few milliseconds. */
-const nextSliceMs = 1;
-/** The delay of the first offset expiration pass after loading, so that reconnecting clients are served first. */
-const firstExpiryMs = 5000;
-
 type Settled = StaticReplaced | AssignmentWritten;
 
 export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
@@ -79,7 +74,6 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   readonly #offsetRequests: OffsetRequests;
   readonly #reader = new OffsetRecordReader();
   readonly #expiry: OffsetExpiry;
-  readonly #expiryTimer = this.#timers.timer((ctx: GroupContext) => this.#expire(ctx));
   readonly #newestImage: () => MetadataImage;
   #image: MetadataImage;
 
@@ -222,10 +216,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     // A group that only stores offsets has no record of its own.
     for (const groupId of this.offsets.groupIds()) if (!this.groups.has(groupId)) this.#classic.create(groupId);
     for (const group of this.groups.values()) this.typeOf(group).loaded(group, ctx);
-    // Run offset expiration soon, because it also removes the offsets of topics that were deleted while these groups
-    // had no coordinator.
-    const delayMs = Math.min(firstExpiryMs, this.#config.offsetsRetentionCheckIntervalMs);
-    this.#timers.arm(this.#expiryTimer, ctx.now + delayMs);
+    this.#expiry.start(ctx);
   }
 
   reverted(ctx: GroupContext): void {
@@ -296,13 +287,6 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     if (input.deletedTopics.size > 0) this.#offsetRequests.deleteTopics(input.deletedTopics, ctx);
     if (input.changedTopics.size === 0) return;
     for (const group of this.groups.values()) this.typeOf(group).topicsChanged?.(group, ctx);
-  }
-
-  /** Runs the next part of an offset expiration pass, then schedules either the following part or the next pass. */
-  #expire(ctx: GroupContext): void {
-    const isOver = this.#expiry.advance(ctx);
-    const delayMs = isOver ? this.#config.offsetsRetentionCheckIntervalMs : nextSliceMs;
-    this.#timers.arm(this.#expiryTimer, ctx.now + delayMs);
   }
 
   /** Deletes a group after offset expiration if it has no members and no committed or pending offsets. */

@@ -4,22 +4,35 @@
  * of deleted topics are also removed, in case the coordinator missed the deletion. A group with pending transactional
  * offsets is skipped.
  *
+ * As in Kafka, nothing expires until `offsets.retention.check.interval.ms` after the coordinator has loaded. Consumers
+ * thus have time to return after an outage that lasted longer than the retention period. An earlier pass removes only
+ * the offsets of topics that were deleted while the groups had no coordinator.
+ *
  * Each pass over all groups is spread over several event loop iterations, so that a million offsets do not block the
  * event loop.
  */
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid, type Millis } from '@tidelog/core';
+import type { SoftTimer } from '../../../runtime/core/soft-deadlines.ts';
 import type { GroupHost } from '../group-host.ts';
-import type { GroupContext } from '../group-timers.ts';
+import type { GroupContext, OnDue } from '../group-timers.ts';
 import type { ExpiresFrom, TypeOf } from '../group-type.ts';
 
 /** The number of offsets to check before yielding to the event loop. Checking this many takes a few milliseconds. */
 const offsetsPerSlice = 2000;
+const slicePauseMs: Millis = 1;
+/** The delay of the pass for deleted topics, so that reconnecting clients are served first. */
+const deletedTopicsDelayMs: Millis = 5000;
 
 export class OffsetExpiry {
   readonly #host: GroupHost;
   readonly #typeOf: TypeOf;
-  /** Called after all offsets of a group have been checked. */
+  /** Called after all offsets of a group have been checked against the retention period. */
   readonly #onPassed: (groupId: string, ctx: GroupContext) => void;
+  readonly #timer: SoftTimer<OnDue>;
+  /** The monotonic time before which a pass removes only the offsets of deleted topics. */
+  #graceEndsAt: Millis = Infinity;
+  /** False if the current pass started before `#graceEndsAt`. */
+  #appliesRetention = false;
   /** The groups that the current pass has not checked yet, or undefined between passes. */
   #groups: string[] | undefined;
   #groupId: string | undefined;
@@ -29,13 +42,38 @@ export class OffsetExpiry {
     this.#host = host;
     this.#typeOf = typeOf;
     this.#onPassed = onPassed;
+    this.#timer = host.timers.timer((ctx: GroupContext) => this.#onDue(ctx));
+  }
+
+  /** Schedules the passes. Call it when the shard has loaded. */
+  start(ctx: GroupContext): void {
+    this.#graceEndsAt = ctx.now + this.#checkIntervalMs;
+    this.#host.timers.arm(this.#timer, Math.min(ctx.now + deletedTopicsDelayMs, this.#graceEndsAt));
+  }
+
+  /** Applies the retention period to all offsets now, without yielding. */
+  runFullPass(ctx: GroupContext): void {
+    this.#groups = this.#groupId = undefined;
+    this.#appliesRetention = true;
+    while (!this.#advance(ctx));
+  }
+
+  get #checkIntervalMs(): Millis {
+    return this.#host.config.offsetsRetentionCheckIntervalMs;
+  }
+
+  /** Runs the next part of a pass, then schedules either the following part or the next pass. */
+  #onDue(ctx: GroupContext): void {
+    if (this.#groups === undefined) this.#appliesRetention = ctx.now >= this.#graceEndsAt;
+    const nextPassAt = this.#appliesRetention ? ctx.now + this.#checkIntervalMs : this.#graceEndsAt;
+    this.#host.timers.arm(this.#timer, this.#advance(ctx) ? nextPassAt : ctx.now + slicePauseMs);
   }
 
   /**
    * Checks the next `offsetsPerSlice` offsets, starting a new pass if none is in progress. Returns true when the pass
    * is complete.
    */
-  advance(ctx: GroupContext): boolean {
+  #advance(ctx: GroupContext): boolean {
     const { groups, offsets } = this.#host;
     const left = (this.#groups ??= [
       ...new Set([...groups.keys(), ...Array.from(offsets.groups(), ([groupId]) => groupId)]),
@@ -49,7 +87,7 @@ export class OffsetExpiry {
         budget -= this.#expire({ groupId, topic, from }, ctx);
         continue;
       }
-      if (groupId !== undefined) this.#onPassed(groupId, ctx);
+      if (groupId !== undefined && this.#appliesRetention) this.#onPassed(groupId, ctx);
       this.#groupId = left.pop();
       from = undefined;
       if (this.#groupId === undefined) {
@@ -59,12 +97,6 @@ export class OffsetExpiry {
       this.#topics = [...(offsets.ofGroup(this.#groupId)?.keys() ?? [])];
     }
     return false;
-  }
-
-  /** Checks all offsets at once, without yielding. */
-  runFullPass(ctx: GroupContext): void {
-    this.#groups = this.#groupId = undefined;
-    while (!this.advance(ctx));
   }
 
   #expiresFrom(groupId: string): ExpiresFrom {
@@ -81,7 +113,7 @@ export class OffsetExpiry {
     for (const [partition, offset] of partitions) {
       const isGone = current === undefined || (offset.topicId !== zeroUuid && offset.topicId !== current.id);
       const start = from(topic, offset);
-      if (!isGone && start === undefined) continue;
+      if (!isGone && (start === undefined || !this.#appliesRetention)) continue;
       const due =
         offset.expireTimestamp >= 0 ? offset.expireTimestamp : (start ?? ctx.wall) + config.offsetsRetentionMs;
       const since = offset.expireTimestamp >= 0 ? offset.commitTimestamp : (start ?? ctx.wall);

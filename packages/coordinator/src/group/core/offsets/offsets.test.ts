@@ -80,6 +80,25 @@ test('a group that only commits offsets is deleted with them after the retention
   expect(groups.replayed().offsets.size).toBe(0);
 });
 
+test('nothing expires until one check interval after the coordinator has loaded', () => {
+  const groups = harness();
+  commitOffset(groups, { ...simple, offset: 5 });
+  const unused = new ConsumerMembers(groups);
+  unused.join('a');
+  unused.leave('a');
+  groups.now += 8 * dayMs;
+  // Each new coordinator waits for a whole interval.
+  for (let failovers = 0; failovers < 2; failovers++) {
+    groups.failOver();
+    groups.wait(599_999);
+    expect(fetchOffset(groups, { groupId: 's' })).toBe(5);
+    expect([...groups.core.groups.keys()].sort()).toEqual(['g', 's']);
+  }
+  groups.wait(1);
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(-1);
+  expect(groups.core.groups.size).toBe(0);
+});
+
 test('offsets that are committed after a clock jump expire on time', () => {
   const groups = harness();
   groups.clockLeadMs = 8 * dayMs;
@@ -387,7 +406,7 @@ test('memory of deleted groups and topics is freed even while a commit is in fli
   groups.deleteTopic(idOf('former'));
   groups.holds = true;
   commitOffset(groups, { ...simple, offset: 6 });
-  groups.wait(5000);
+  groups.wait(600_000);
   groups.commit();
   const kept = Array.from(groups.core.offsets.groups(), ([groupId, topics]) => [groupId, ...topics.keys()]);
   expect(kept).toEqual([['s', 't']]);
