@@ -42,6 +42,7 @@ export class ClassicBridge {
     const { groupInstanceId } = request;
     const reject = (error: ErrorCode, memberId = request.memberId): void =>
       ctx.replyNow(to, joinError(error, memberId));
+    if (!this.#migration.admitsClassicMembers) return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     const embedded =
       request.protocolType === protocolType ? subscriptionIn(request.protocols, this.#host.image()) : undefined;
     if (embedded === undefined || !supports(group, request)) return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);

@@ -5,8 +5,8 @@ import {
   ErrorCode,
   GroupMetadataKey,
 } from '@tidelog/protocol';
-import { expect, test } from 'vitest';
-import { ClassicMembers, fetchOffset } from '../../../testing/classic-members.ts';
+import { describe, expect, test } from 'vitest';
+import { ClassicMembers, commitOffset, fetchOffset } from '../../../testing/classic-members.ts';
 import { ConsumerMembers } from '../../../testing/consumer-members.ts';
 import { GroupHarness, type GroupHarnessOptions } from '../../../testing/group-harness.ts';
 
@@ -96,14 +96,40 @@ test('the group is downgraded to classic when the last consumer-protocol member 
   expect(group.kind).toBe('classic');
 });
 
-test('group.consumer.migration.policy controls whether a group is upgraded and downgraded', () => {
-  const disabled = new Mixed({ config: { migrationPolicy: 'disabled' } });
-  expect(disabled.consumer.join('n')).toBe('GROUP_ID_NOT_FOUND');
-  expect(disabled.classic.heartbeat('a')).toBe('NONE');
-  const upgrade = new Mixed({ config: { migrationPolicy: 'upgrade' } });
-  upgrade.consumer.join('n');
-  upgrade.consumer.leave('n');
-  expect(upgrade.kind).toBe('consumer');
+describe.each([
+  { migrationPolicy: 'disabled', upgrades: false, admits: false, downgrades: false },
+  { migrationPolicy: 'upgrade', upgrades: true, admits: true, downgrades: false },
+  { migrationPolicy: 'downgrade', upgrades: false, admits: true, downgrades: true },
+  { migrationPolicy: 'bidirectional', upgrades: true, admits: true, downgrades: true },
+] as const)('group.consumer.migration.policy=$migrationPolicy', ({ migrationPolicy, upgrades, admits, downgrades }) => {
+  const options = { config: { migrationPolicy } };
+
+  test('decides whether a consumer-protocol member upgrades a classic group', () => {
+    const group = new Mixed(options);
+    expect(group.consumer.join('n')).toBe(upgrades ? 'epoch 2, has 0' : 'GROUP_ID_NOT_FOUND');
+    expect(group.kind).toBe(upgrades ? 'consumer' : 'classic');
+  });
+
+  test('decides whether a classic member joins a consumer group, and then downgrades it', () => {
+    const harness = new GroupHarness(options);
+    const [consumer, classic] = [new ConsumerMembers(harness), new ClassicMembers(harness)];
+    consumer.join('n');
+    classic.join('a', { metadata: subscription() });
+    expect(classic.joinResult('a')).toMatch(admits ? /^generation/ : /^INCONSISTENT_GROUP_PROTOCOL/);
+    consumer.leave('n');
+    expect(harness.core.groups.get('g')?.kind).toBe(downgrades ? 'classic' : 'consumer');
+  });
+
+  test('lets an empty group change its protocol in both directions', () => {
+    const harness = new GroupHarness(options);
+    const [consumer, classic] = [new ConsumerMembers(harness), new ClassicMembers(harness)];
+    commitOffset(harness, { groupId: 'g', memberId: '', generationId: -1, offset: 5 });
+    expect(consumer.join('n')).toMatch(/^epoch/);
+    consumer.leave('n');
+    classic.join('a', { metadata: subscription() });
+    harness.wait(3000);
+    expect(classic.joinResult('a')).toMatch(/^generation/);
+  });
 });
 
 test('a classic group with a protocol type other than consumer is not upgraded', () => {

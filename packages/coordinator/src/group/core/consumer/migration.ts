@@ -49,6 +49,14 @@ export class Migration {
     this.#rebalance = rebalance;
   }
 
+  /**
+   * False if a classic member must not join or rejoin a consumer group (KAFKA-20640). The policy `upgrade` admits it,
+   * because a member that is fenced during an upgrade must be able to return.
+   */
+  get admitsClassicMembers(): boolean {
+    return this.#host.config.migrationPolicy !== 'disabled';
+  }
+
   /** Converts a non-empty classic group to a consumer group. Returns the reason if that is not possible. */
   upgrade(group: ClassicGroup, ctx: GroupContext): string | undefined {
     const { migrationPolicy, consumerMaxSize } = this.#host.config;
