@@ -26,7 +26,13 @@ export { PerClientLog } from './per-client-log.ts';
 export { RateLimitedLog } from './rate-limited-log.ts';
 export { SeededRandom, type Random } from './random.ts';
 export { monitoredLimit, noStateLimit, StateLimit, textBytes } from './state-limit.ts';
-export { firstStepOf, type Steps } from './steps.ts';
+export { firstStepOf, type Steps, type StepsTo } from './steps.ts';
+export { Scheduler } from './scheduler.ts';
+export { PeriodicTask, type NextRun } from './periodic-task.ts';
+export { sleep } from './sleep.ts';
+export { backoffMs, type Backoff } from './backoff.ts';
+export { TokenBucket, type TokenBucketOptions } from './token-bucket.ts';
+export { errorMessage, toError } from './errors.ts';
 export {
   isUuid,
   metadataTopicId,

@@ -4,6 +4,12 @@
  */
 export type Steps = Iterator<void, void>;
 
+/**
+ * Like `Steps`, but returns the task's result. If it yields a promise, `Scheduler.run` awaits that promise before the
+ * next step. The promise must not reject.
+ */
+export type StepsTo<Result> = Iterator<unknown, Result, undefined>;
+
 /** Runs the first step. Returns the remaining steps, or undefined if the task is complete. */
 export function firstStepOf(steps: Steps): Steps | undefined {
   return steps.next().done === true ? undefined : steps;

@@ -2,9 +2,8 @@
  * Tracks usage and computes throttle times for one quota type. Only clients that have a quota are tracked. Because
  * clients choose their own IDs, only the most recently used entries are kept.
  */
-import { WindowedRate, type Millis, type Windows } from '@tidelog/core';
+import { TokenBucket, WindowedRate, type Millis, type TokenBucketOptions, type Windows } from '@tidelog/core';
 import { QuotaResolver, type ClientEntity, type QuotaClient, type ResolvedQuota } from './quota-resolver.ts';
-import { TokenBucket, type TokenBucketOptions } from './token-bucket.ts';
 
 /** The usage of a group of clients that share one quota. */
 export interface ClientUsage {

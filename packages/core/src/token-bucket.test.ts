@@ -1,6 +1,7 @@
-import { SeededRandom, type Millis } from '@tidelog/core';
 import { expect, test } from 'vitest';
+import { SeededRandom } from './random.ts';
 import { TokenBucket } from './token-bucket.ts';
+import type { Millis } from './world.ts';
 
 const perSecond = 1000;
 const options = { burstMs: 500, initialCreditMs: 0, maxThrottleMs: 20_000 };

@@ -1,10 +1,10 @@
 /**
  * A token bucket rate limiter. Its state is a single timestamp, `paidUntil`, at which the allowed rate will have caught
- * up with the usage recorded so far. The client is throttled until then.
+ * up with the usage recorded so far. The caller is throttled until then.
  *
  *   now - burstMs ◀── unused credit ──▶ now ◀── throttled ──▶ now + maxThrottleMs
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from './world.ts';
 
 export interface TokenBucketOptions {
   /**

@@ -1,0 +1,19 @@
+/** Capped exponential backoff (KIP-580). */
+import type { Random } from './random.ts';
+import type { Millis } from './world.ts';
+
+export interface Backoff {
+  /** The delay after the first failure. */
+  readonly baseMs: Millis;
+  /** The longest delay, before jitter. */
+  readonly maxMs: Millis;
+}
+
+/**
+ * Returns the retry delay after `failures` consecutive failures, starting at 1. If `random` is given, the delay varies
+ * by up to 20% in either direction, so that callers that failed together do not retry together.
+ */
+export function backoffMs(failures: number, { baseMs, maxMs }: Backoff, random?: Pick<Random, 'next'>): Millis {
+  const delayMs = Math.min(maxMs, baseMs * 2 ** Math.min(Math.max(failures - 1, 0), 30));
+  return random === undefined ? delayMs : delayMs * (0.8 + 0.4 * random.next());
+}

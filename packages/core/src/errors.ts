@@ -1,0 +1,11 @@
+/** Conversions for caught values, which JavaScript does not require to be errors. */
+
+/** Returns the message of an error, or any other thrown value as a string. */
+export function errorMessage(thrown: unknown): string {
+  return thrown instanceof Error ? thrown.message : String(thrown);
+}
+
+/** Returns an error unchanged, and wraps any other thrown value in one. */
+export function toError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new Error(String(thrown));
+}
