@@ -319,6 +319,9 @@ importers:
       fastify:
         specifier: 5.12.8
         version: 5.12.8
+      lru-cache:
+        specifier: 11.6.8
+        version: 11.6.8
       lucide-preact:
         specifier: 1.74.0
         version: 1.74.0(preact@11.3.0)
@@ -494,6 +497,9 @@ importers:
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../protocol
+      lru-cache:
+        specifier: 11.6.8
+        version: 11.6.8
 
   packages/security:
     dependencies:
@@ -594,6 +600,9 @@ importers:
       jose:
         specifier: 6.3.1
         version: 6.3.1
+      lru-cache:
+        specifier: 11.6.8
+        version: 11.6.8
       pino:
         specifier: 10.4.0
         version: 10.4.0
@@ -627,6 +636,9 @@ importers:
       '@tidelog/server':
         specifier: workspace:*
         version: link:../server
+      lru-cache:
+        specifier: 11.6.8
+        version: 11.6.8
     devDependencies:
       '@tidelog/harness':
         specifier: workspace:*
@@ -3540,8 +3552,8 @@ packages:
   lru-cache@10.4.3:
     resolution: {integrity: sha512-JNAzZcXrCt42VGLuYz0zfAzDfAvJWW6AfYlDBQyDV5DClI2m5sAmK+OIO7s59XfsRsWHp02jAJrRadPRGTt6SQ==}
 
-  lru-cache@11.6.6:
-    resolution: {integrity: sha512-Heyr7jU6mBSH7OHibrSrq9YqnGbWmIoYpJgGwhht+5bKBRHK1yPNf/OFk+1MnWTewID1IoALBqctcte5zvu/Kw==}
+  lru-cache@11.6.8:
+    resolution: {integrity: sha512-i5hM0ZXY5JtjWdztpdosleuUR+K6aeGoSVFH/Z7lDjIqUnnBtE/2HtDUvlunLvWM1o/iGRUmjzV6mN1iDgtCyA==}
     engines: {node: 20 || >=22}
 
   lru-cache@5.1.1:
@@ -4447,7 +4459,7 @@ snapshots:
       '@loaderkit/resolve': 1.0.6
       cjs-module-lexer: 1.4.3
       fflate: 0.8.4
-      lru-cache: 11.6.6
+      lru-cache: 11.6.8
       semver: 7.8.6
       typescript: 5.6.1-rc
       validate-npm-package-name: 5.0.1
@@ -7076,7 +7088,7 @@ snapshots:
 
   lru-cache@10.4.3: {}
 
-  lru-cache@11.6.6: {}
+  lru-cache@11.6.8: {}
 
   lru-cache@5.1.1:
     dependencies:
@@ -7340,7 +7352,7 @@ snapshots:
 
   path-scurry@2.0.2:
     dependencies:
-      lru-cache: 11.6.6
+      lru-cache: 11.6.8
       minipass: 7.1.3
 
   pg-cloudflare@1.4.1:

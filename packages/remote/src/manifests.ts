@@ -1,6 +1,7 @@
 /** Reads and writes manifests and their pages through a cache. All methods reject with a BucketError. */
 import { assert, BucketError, must, type Bucket } from '@tidelog/core';
 import type { EpochStart } from '@tidelog/log';
+import { LRUCache } from 'lru-cache';
 import { manifestKey, pageKey, type RemotePartition } from './format/keys.ts';
 import {
   manifestFormat,
@@ -13,7 +14,6 @@ import {
 import type { ObjectFormat } from './format/object-format.ts';
 import type { RemoteSegment } from './format/segment-format.ts';
 import type { Stamp } from './format/stamp.ts';
-import { ObjectCache } from './object-cache.ts';
 
 export interface ManifestChange {
   readonly partition: RemotePartition;
@@ -32,14 +32,11 @@ const maxCachedEntries = 64 * 1024;
 export class Manifests {
   readonly #bucket: Bucket;
   readonly #pageEntries: number;
-  readonly #manifests = new ObjectCache<Manifest>({
-    maxWeight: maxCachedEntries,
-    weigh: ({ pages, segments, epochs }) => 1 + pages.length + segments.length + Math.ceil(epochs.length / 8),
-  });
-  readonly #pages = new ObjectCache<PageContent>({
-    maxWeight: maxCachedEntries,
-    weigh: ({ segments }) => segments.length,
-  });
+  readonly #manifests = this.#cacheOf<Manifest>(
+    manifestFormat,
+    ({ pages, segments, epochs }) => pages.length + segments.length + Math.ceil(epochs.length / 8),
+  );
+  readonly #pages = this.#cacheOf<PageContent>(pageFormat, ({ segments }) => segments.length);
 
   constructor(bucket: Bucket, { pageEntries = 1024 }: { readonly pageEntries?: number } = {}) {
     this.#bucket = bucket;
@@ -48,21 +45,21 @@ export class Manifests {
 
   /** Returns the manifest if it is cached. */
   peek(key: string): Manifest | undefined {
-    return this.#manifests.peek(key);
+    return this.#manifests.get(key);
   }
 
   load(key: string): Promise<Manifest> {
-    return this.#manifests.load(key, () => this.#download(manifestFormat, key));
+    return this.#manifests.forceFetch(key);
   }
 
   /** Returns the segments of a page if it is cached. */
   peekPage(page: ManifestPage): readonly RemoteSegment[] | undefined {
-    const content = this.#pages.peek(page.key);
+    const content = this.#pages.get(page.key);
     return content && retainedSegments(page, content);
   }
 
   async segmentsOfPage(page: ManifestPage): Promise<readonly RemoteSegment[]> {
-    return retainedSegments(page, await this.#pages.load(page.key, () => this.#download(pageFormat, page.key)));
+    return retainedSegments(page, await this.#pages.forceFetch(page.key));
   }
 
   /** Yields the segments that end after `fromOffset`, in order. Pages are loaded as they are reached. */
@@ -96,7 +93,7 @@ export class Manifests {
     const { topicId, partition: index } = partition;
     const manifest = { key, topicId, partition: index, pages, segments, epochs: [...epochs] };
     await this.#bucket.put(key, manifestFormat.encode(manifest));
-    this.#manifests.add(key, manifest);
+    this.#manifests.set(key, manifest);
     return manifest;
   }
 
@@ -106,6 +103,21 @@ export class Manifests {
     if (first === undefined || first.baseOffset >= startOffset) return kept;
     const left = (await this.segmentsOfPage(first)).filter(({ nextOffset }) => nextOffset > startOffset);
     return kept.with(0, { key: first.key, ...must(summarize(left)) });
+  }
+
+  /** Objects are immutable, so an entry is never stale. Callers share a download, and a failure is not cached. */
+  #cacheOf<T extends { readonly key: string }>(
+    format: ObjectFormat<T, T>,
+    countEntries: (value: T) => number,
+  ): LRUCache<string, T> {
+    return new LRUCache<string, T>({
+      maxSize: maxCachedEntries,
+      // The cache would drop a larger object, and its reader would download it again and again.
+      sizeCalculation: (value) => Math.min(1 + countEntries(value), maxCachedEntries),
+      fetchMethod: (key) => this.#download(format, key),
+      // The eviction of a download in flight must not fail its callers.
+      ignoreFetchAbort: true,
+    });
   }
 
   /**

@@ -3,6 +3,7 @@
  * the clients' fetch positions and the latest errors.
  */
 import { errorName, type ErrorCode, type Fetch, type RequestOf } from '@tidelog/protocol';
+import { LRUCache } from 'lru-cache';
 import { topicOf, topicsOf, type ClientRequest } from './client-request.ts';
 import { isErrorField } from './error-response.ts';
 import type { LogLine } from './log-line.ts';
@@ -16,11 +17,11 @@ const routineErrors = new Set(['MEMBER_ID_REQUIRED', 'FETCH_SESSION_ID_NOT_FOUND
 
 export class Activity {
   /** The names of the APIs that each client has used, by client ID. */
-  readonly #clients = new Map<string, Set<string>>();
+  readonly #clients = new LRUCache<string, Set<string>>({ max: maxEntries });
   /** The latest fetch offset of each client, by client ID and partition. */
-  readonly #positions = new Map<string, number>();
-  /** The number of occurrences of each error, with the most recent error last. */
-  readonly #errors = new Map<string, number>();
+  readonly #positions = new LRUCache<string, number>({ max: maxEntries });
+  /** The number of occurrences of each error. */
+  readonly #errors = new LRUCache<string, number>({ max: maxErrors });
   readonly #listeners = new Set<() => void>();
 
   /** Calls `listener` after every response to a client. Returns a function that unsubscribes. */
@@ -31,11 +32,11 @@ export class Activity {
 
   onRequest({ api, body, context, image }: ClientRequest): void {
     const clientId = context.clientId ?? '';
-    remember(this.#clients, clientId, (this.#clients.get(clientId) ?? new Set<string>()).add(api.name), maxEntries);
+    this.#clients.set(clientId, (this.#clients.get(clientId) ?? new Set<string>()).add(api.name));
     if (api.name !== 'Fetch') return;
     for (const topic of (body as RequestOf<typeof Fetch>).topics) {
       for (const { partition, fetchOffset } of topic.partitions) {
-        remember(this.#positions, `${clientId} ${topicOf(topic, image)}-${partition}`, fetchOffset, maxEntries);
+        this.#positions.set(`${clientId} ${topicOf(topic, image)}-${partition}`, fetchOffset);
       }
     }
   }
@@ -60,11 +61,14 @@ export class Activity {
   }
 
   describeClients(): string[] {
-    return Array.from(this.#clients, ([id, apis]) => `"${id}" sent ${[...apis].join(', ')}`).slice(-maxErrors);
+    return [...this.#clients]
+      .reverse()
+      .map(([id, apis]) => `"${id}" sent ${[...apis].join(', ')}`)
+      .slice(-maxErrors);
   }
 
   describeErrors(): string[] {
-    return Array.from(this.#errors, ([text, count]) => (count === 1 ? text : `${text} (${count} times)`));
+    return [...this.#errors].reverse().map(([text, count]) => (count === 1 ? text : `${text} (${count} times)`));
   }
 
   clear(): void {
@@ -72,15 +76,8 @@ export class Activity {
   }
 
   #onError(text: string): void {
-    remember(this.#errors, text, (this.#errors.get(text) ?? 0) + 1, maxErrors);
+    this.#errors.set(text, (this.#errors.get(text) ?? 0) + 1);
   }
-}
-
-/** Makes the entry the newest one, and evicts the oldest if there are more than `max`. */
-function remember<Value>(entries: Map<string, Value>, key: string, value: Value, max: number): void {
-  entries.delete(key);
-  entries.set(key, value);
-  if (entries.size > max) entries.delete(entries.keys().next().value ?? key);
 }
 
 function firstErrorOf(struct: unknown): ErrorCode | undefined {

@@ -4,11 +4,11 @@
  */
 import { BucketError, must, type Bucket, type Deadlines, type World } from '@tidelog/core';
 import { Semaphore } from '@tidelog/log';
+import { LRUCache } from 'lru-cache';
 import type { Manifest, ManifestPage } from '../format/manifest.ts';
 import type { RemoteSegment, SegmentChunk, SegmentFooter } from '../format/segment-format.ts';
 import { countFitting, downloadChunks, maxDownloadBytes, readFooter } from '../format/segment-reader.ts';
 import type { Manifests } from '../manifests.ts';
-import { ObjectCache } from '../object-cache.ts';
 import { ChunkCache, type CachedChunk, type Download } from './chunk-cache.ts';
 import { FetchQuota } from './fetch-quota.ts';
 import { Miss, PendingLoads, type ReadContext } from './pending-loads.ts';
@@ -43,6 +43,8 @@ type Bounds = Pick<RemoteSegment, 'baseOffset' | 'nextOffset' | 'maxTimestamp'>;
 
 /** The limit for chunks and, separately, for indexes. Together they leave connections free for uploads. */
 const maxConcurrentDownloads = 16;
+/** An entry of a footer takes about 70 bytes. */
+const maxFooterEntries = 256 * 1024;
 
 export class RemoteObjects {
   readonly cache: ChunkCache;
@@ -52,16 +54,16 @@ export class RemoteObjects {
   readonly #quota: FetchQuota;
   readonly #indexDownloads = new Semaphore(maxConcurrentDownloads);
   readonly #chunkDownloads = new Semaphore(maxConcurrentDownloads);
-  /** An entry of a footer takes about 70 bytes. */
-  readonly #footers = new ObjectCache<SegmentFooter>({
-    maxWeight: 256 * 1024,
-    weigh: ({ chunks, aborted }) => 8 + chunks.length + aborted.length,
+  readonly #footers = new LRUCache<string, SegmentFooter>({
+    maxSize: maxFooterEntries,
+    // The cache would drop a larger footer, and its reader would download it again and again.
+    sizeCalculation: ({ chunks, aborted }) => Math.min(8 + chunks.length + aborted.length, maxFooterEntries),
   });
   /**
    * The segment that was last read through each manifest. A consumer of many long partitions would otherwise need more
    * manifests than their cache holds, and download them again for every chunk.
    */
-  readonly #currentSegments = new ObjectCache<RemoteSegment>({ maxWeight: 16 * 1024, weigh: () => 1 });
+  readonly #currentSegments = new LRUCache<string, RemoteSegment>({ max: 16 * 1024 });
 
   constructor({ world, deadlines, bucket, manifests, cacheBytes, maxBytesPerSecond }: RemoteObjectsOptions) {
     this.cache = new ChunkCache(cacheBytes, world.clock, deadlines);
@@ -82,8 +84,9 @@ export class RemoteObjects {
   }
 
   footer(segment: RemoteSegment, context: ReadContext): SegmentFooter | Miss {
-    const load = async (): Promise<void> => this.#footers.add(segment.key, await readFooter(this.#bucket, segment));
-    return this.#footers.peek(segment.key) ?? this.#loadIndex(segment.key, context, load);
+    const load = async (): Promise<void> =>
+      void this.#footers.set(segment.key, await readFooter(this.#bucket, segment));
+    return this.#footers.get(segment.key) ?? this.#loadIndex(segment.key, context, load);
   }
 
   /** Yields the matching segments in order. A Miss stands for a page or the manifest. */
@@ -92,7 +95,7 @@ export class RemoteObjects {
     let { from } = filter;
     const matches = (part: Bounds): boolean =>
       part.nextOffset > from && part.baseOffset < upTo && part.maxTimestamp >= timestamp;
-    const current = this.#currentSegments.peek(context.log.manifest);
+    const current = this.#currentSegments.get(context.log.manifest);
     if (current !== undefined && current.baseOffset <= from && matches(current)) {
       yield current;
       from = current.nextOffset;
@@ -119,7 +122,7 @@ export class RemoteObjects {
         continue;
       }
       const isBeingRead = context.waiter !== undefined && segment.baseOffset <= from;
-      if (isBeingRead) this.#currentSegments.add(context.log.manifest, segment);
+      if (isBeingRead) this.#currentSegments.set(context.log.manifest, segment);
       const footer = this.footer(segment, context);
       if (footer instanceof Miss) {
         yield footer;

@@ -4,6 +4,7 @@
  */
 import type { Clock, LogFields, Millis } from '@tidelog/core';
 import { logEntryKey, type LogEntry } from '@tidelog/operations';
+import { LRUCache } from 'lru-cache';
 import type { ServerLogger } from '../logging.ts';
 
 const keptMs: Millis = 120_000;
@@ -17,9 +18,11 @@ const keptFields = (
 
 type Kept = Omit<LogEntry, 'agoMs'> & { readonly at: Millis };
 
+const newLevel = (): LRUCache<string, Kept> => new LRUCache({ max: maxEntriesPerLevel });
+
 export class RecentLog {
   readonly #clock: Clock;
-  readonly #levels = { error: new Map<string, Kept>(), warn: new Map<string, Kept>(), info: new Map<string, Kept>() };
+  readonly #levels = { error: newLevel(), warn: newLevel(), info: newLevel() };
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -39,7 +42,7 @@ export class RecentLog {
   entries(): LogEntry[] {
     const now = this.#clock.monotonic();
     return Object.values(this.#levels)
-      .flatMap((kept) => Array.from(kept.values(), ({ at, ...entry }) => ({ ...entry, agoMs: now - at })))
+      .flatMap((kept) => [...kept.values()].reverse().map(({ at, ...entry }) => ({ ...entry, agoMs: now - at })))
       .filter(({ agoMs }) => agoMs < keptMs);
   }
 
@@ -55,10 +58,6 @@ export class RecentLog {
     }
     if (all['err'] instanceof Error) fields['error'] = all['err'].message.slice(0, maxTextLength);
     const entry = { level, fields, message: message.slice(0, maxTextLength), at: this.#clock.monotonic() };
-    const kept = this.#levels[level];
-    const key = logEntryKey(entry);
-    kept.delete(key);
-    kept.set(key, entry);
-    if (kept.size > maxEntriesPerLevel) kept.delete(kept.keys().next().value ?? key);
+    this.#levels[level].set(logEntryKey(entry), entry);
   }
 }

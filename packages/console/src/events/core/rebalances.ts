@@ -4,6 +4,7 @@
  * rebalance.
  */
 import type { GroupRecord } from '@tidelog/coordinator';
+import { LRUCache } from 'lru-cache';
 import type { ClusterEvent } from '../../api/events.ts';
 
 type Event = Omit<ClusterEvent, 'id' | 'time'>;
@@ -21,7 +22,7 @@ interface GroupState {
 const maxGroups = 10_000;
 
 export class Rebalances {
-  readonly #groups = new Map<string, GroupState>();
+  readonly #groups = new LRUCache<string, GroupState>({ max: maxGroups });
 
   onRecord(record: GroupRecord): Event | undefined {
     const { groupId } = record;
@@ -60,9 +61,7 @@ export class Rebalances {
       generation: -1,
       isSeen: false,
     };
-    this.#groups.delete(groupId);
     this.#groups.set(groupId, known);
-    if (this.#groups.size > maxGroups) this.#groups.delete(this.#groups.keys().next().value ?? '');
     return known;
   }
 
