@@ -24,7 +24,7 @@ export {
   type ResourceType,
 } from './authorizer/authorizer.ts';
 export { aclMatcher } from './authorizer/core/acl-filter.ts';
-export { canonicalHost } from './authorizer/core/canonical-host.ts';
+export { canonicalHost, parseHostRange } from './authorizer/core/hosts.ts';
 export { mayHandleTokens, partsOf, principalOf, userType } from './authorizer/principal.ts';
 export { StandardAuthorizer } from './authorizer/standard-authorizer.ts';
 export { NodeSecurity } from './node-security.ts';
@@ -38,4 +38,3 @@ export { httpsOptions, listen, listenFailure, type HttpListener } from './tls/ht
 export { ListenerCertificates } from './tls/listener-certificates.ts';
 export { UnreadResponses } from './tls/unread-responses.ts';
 export { createCertificateAuthority, issueCertificate } from './tls/certificate-authority.ts';
-export { parseHostRange } from './authorizer/core/host-range.ts';

@@ -52,3 +52,10 @@ test('a corrupt snappy block is rejected or decodes to its declared length', () 
     }
   }
 });
+
+test.each([
+  ['a literal length that is negative as a 32-bit integer', '01fcfaffffff00', 1],
+  ['fewer bytes than it declares', '080041', 8],
+])('a snappy block with %s is rejected', (_, hex, length) => {
+  expect(() => readSnappyBlock(Buffer.from(hex, 'hex'), length)).toThrow(RangeError);
+});

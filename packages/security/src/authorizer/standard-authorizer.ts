@@ -10,7 +10,7 @@ import { AclOperationCode, AclPatternType, AclPermissionType, aclCodeName } from
 import { AuditLog } from './audit-log.ts';
 import type { AuthorizationContext, Authorizer, Operation, Purpose, Resource, ResourceType } from './authorizer.ts';
 import { AclRules } from './core/acl-rules.ts';
-import { canonicalHost } from './core/canonical-host.ts';
+import { canonicalHost } from './core/hosts.ts';
 
 export interface StandardAuthorizerOptions {
   readonly world: Pick<World, 'clock'>;

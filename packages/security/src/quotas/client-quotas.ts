@@ -7,7 +7,7 @@
  */
 import { WindowedRate, type Clock, type Labels, type Metrics, type Millis, type Windows } from '@tidelog/core';
 import { entityOfKey, type MetadataDelta, type MetadataImage, type MetadataPublisher } from '@tidelog/metadata';
-import { canonicalHost } from '../authorizer/core/canonical-host.ts';
+import { canonicalHost } from '../authorizer/core/hosts.ts';
 import { QuotaMeters, type ClientUsage } from './core/quota-meters.ts';
 import type { QuotaClient } from './core/quota-resolver.ts';
 

@@ -4,7 +4,7 @@ import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } 
 import { expect, test } from 'vitest';
 import type { Operation, ResourceType } from '../authorizer.ts';
 import { AclRules } from './acl-rules.ts';
-import { canonicalHost } from './canonical-host.ts';
+import { canonicalHost } from './hosts.ts';
 import type { Requester } from './decision-cache.ts';
 
 let lastId = 0;

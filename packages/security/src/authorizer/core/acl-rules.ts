@@ -14,9 +14,8 @@ import type { AclImage } from '@tidelog/metadata';
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } from '@tidelog/protocol';
 import type { Operation, Resource, ResourceType } from '../authorizer.ts';
 import { AclPatterns, wildcard } from './acl-patterns.ts';
-import { canonicalHost } from './canonical-host.ts';
+import { canonicalHost, isInRange } from './hosts.ts';
 import { DecisionCache, type Decision, type Requester } from './decision-cache.ts';
-import { isInRange } from './host-range.ts';
 
 const everyone = 'User:*';
 /** A character that no real resource name ends with. `decideAny` uses it to build names that no literal ACL matches. */

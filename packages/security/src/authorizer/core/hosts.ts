@@ -1,4 +1,7 @@
-/** CIDR ranges as the host of an ACL. An IPv4 range matches only IPv4 clients, and an IPv6 range only IPv6 clients. */
+/**
+ * IP addresses and CIDR ranges as the host of an ACL. An IPv4 range matches only IPv4 clients, and an IPv6 range only
+ * IPv6 clients.
+ */
 
 interface Address {
   readonly bits: 32 | 128;
@@ -7,6 +10,27 @@ interface Address {
 
 export interface HostRange extends Address {
   readonly prefixLength: number;
+}
+
+/**
+ * Normalizes an IP address for comparison. IPv6 addresses are written as in Java: eight groups without leading zeros.
+ * An IPv4-mapped IPv6 address becomes the IPv4 address.
+ */
+export function canonicalHost(host: string): string {
+  if (!host.includes(':')) return host;
+  const [, plain] = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(host) ?? [];
+  if (plain !== undefined) return plain;
+  const [address = '', zone] = host.toLowerCase().split('%');
+  const [head = '', tail] = address.split('::');
+  const first = groupsOf(head);
+  const last = groupsOf(tail ?? '');
+  const missing = tail === undefined ? 0 : Math.max(0, 8 - first.length - last.length);
+  const groups = [...first, ...Array<string>(missing).fill('0'), ...last];
+  return groups.join(':') + (zone === undefined ? '' : `%${zone}`);
+}
+
+function groupsOf(part: string): string[] {
+  return part === '' ? [] : part.split(':').map((group) => group.replace(/^0+(?=.)/, ''));
 }
 
 /** Parses a range such as `10.0.0.0/8` or `2001:db8::/32`. Returns undefined for any other text. */

@@ -1,8 +1,7 @@
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { AclRules } from './acl-rules.ts';
-import { canonicalHost } from './canonical-host.ts';
-import { parseHostRange } from './host-range.ts';
+import { canonicalHost, parseHostRange } from './hosts.ts';
 
 test.each([
   ['10.1.0.0/16', '10.1.255.3', true],
