@@ -106,6 +106,4 @@ export * from './data/transaction-log-records.ts';
 export * from './data/share-state-records.ts';
 export * from './data/aborted-txn.ts';
 export * from './data/producer-snapshot.ts';
-export * from './data/remote-log-records.ts';
 export * from './data/quorum-state-data.ts';
-export * from './data/streams-subscription-info.ts';

@@ -48,7 +48,10 @@ function referenceDirectory(): string | undefined {
   return existsSync(directory) ? directory : undefined;
 }
 
-/** Reads Kafka's definitions, except for removed APIs and metadata records, which Tidelog stores as protobuf. */
+/** The formats of Kafka's remote log metadata topic and of Kafka Streams' assignor, which Tidelog never reads. */
+const unusedFormats = /^(RemoteLogSegmentMetadata|RemotePartitionDeleteMetadata|SubscriptionInfoData)/;
+
+/** Reads Kafka's definitions, except for removed APIs, unused formats and metadata records, which are protobuf here. */
 function readReference(from: string): Map<string, ReferenceMessage> {
   const paths = globSync(`${from}/*/*.json`).filter((path) => !path.includes('/metadata/'));
   const messages = paths.map((path) => {
@@ -57,5 +60,9 @@ function readReference(from: string): Map<string, ReferenceMessage> {
       throw new Error(`${path} defines the unexpected message ${message.name}`);
     return message;
   });
-  return new Map(messages.filter(({ validVersions }) => validVersions !== 'none').map((m) => [m.name, m]));
+  return new Map(
+    messages
+      .filter(({ name, validVersions }) => validVersions !== 'none' && !unusedFormats.test(name))
+      .map((m) => [m.name, m]),
+  );
 }
