@@ -68,7 +68,7 @@ test('only NodeWorld and the outer layers use node:fs, node:net, timers and the 
   const edges = [
     /^packages\/(server|cli|console|operations|kafkajs|testing)\//,
     /^(test|bench|scripts)\//,
-    /core\/src\/node-|config\/src\/node\/|security\/src\/(tls|authentication)\/|remote\/src\/bucket\/s3-|\/fuzz\//,
+    /core\/src\/node-|config\/src\/node\/|security\/src\/(tls|authentication)\/|remote\/src\/bucket\/s3-|\/fuzz-/,
   ];
   const wrong: string[] = [];
   for (const { path, imports, impure } of sources) {

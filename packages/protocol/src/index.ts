@@ -97,6 +97,3 @@ export {
   type TimestampWindow,
   type ValidationOptions,
 } from './records/validate-records.ts';
-export { fuzzDecoders } from './fuzz/fuzz-decoders.ts';
-export type { FuzzOptions, FuzzReport } from './fuzz/fuzz-rounds.ts';
-export { loadFuzzTools, type FuzzTools } from './fuzz/fuzz-tools.ts';

@@ -10,9 +10,6 @@ export type {
   SnapshotReader,
 } from './raft-listener.ts';
 export type { Endpoint } from './core/replica-key.ts';
-export { raftInvariants } from './core/invariants/all.ts';
-export { voterChangeSafety } from './core/invariants/voter-change-safety.ts';
-export type { Invariant, MemberView } from './core/invariants/invariant.ts';
 export type { RoleName as RaftRole } from './core/states.ts';
 export { supportedKraftVersions, type Voter as QuorumVoter } from './core/voter-set.ts';
 export { RaftCore } from './core/raft-core.ts';

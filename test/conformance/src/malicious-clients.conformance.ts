@@ -7,7 +7,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, SeededRandom } from '@tidelog/core';
-import { apis, ApiVersions, buildBatch, Fetch, loadFuzzTools, Metadata, Produce } from '@tidelog/protocol';
+import { apis, ApiVersions, buildBatch, Fetch, Metadata, Produce } from '@tidelog/protocol';
+import { sampleValue } from '@tidelog/protocol/testing';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { AttackTarget } from './support/attack-target.ts';
 import { framed, requestFrame, type RawClient } from './support/raw-client.ts';
@@ -122,7 +123,6 @@ test('rejects unknown API keys and versions', async () => {
 });
 
 test('survives huge array lengths in every API and version', async () => {
-  const { sampleValue } = await loadFuzzTools();
   const risky = new Set([
     'UnregisterBroker',
     'UnregisterController',

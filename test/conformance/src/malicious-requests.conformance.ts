@@ -17,13 +17,13 @@ import {
   CreateTopics,
   ErrorCode,
   errorName,
-  loadFuzzTools,
   Metadata,
   Produce,
   ProtocolError,
   type Api,
   type Codec,
 } from '@tidelog/protocol';
+import { sampleValue } from '@tidelog/protocol/testing';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { AttackTarget } from './support/attack-target.ts';
 import { requestFrame, type RawClient } from './support/raw-client.ts';
@@ -184,7 +184,6 @@ const names: readonly string[] = [
 ];
 
 test('survives paths, escape sequences and invalid names in every string field of every API', async () => {
-  const { sampleValue } = await loadFuzzTools();
   // Skip the APIs that would legitimately remove the broker from the cluster.
   const left = new Set(['UnregisterBroker', 'RemoveRaftVoter', 'UpdateFeatures']);
   let sent = 0;

@@ -11,7 +11,7 @@ import { noQuorumState, type CoreConfig } from '../core/member.ts';
 import type { OutboundResponse, SentResponse, ServedRequest } from '../core/messages.ts';
 import type { PeerAddress } from '../core/replica-key.ts';
 import { staticVoter, VoterSet, type Voter } from '../core/voter-set.ts';
-import type { Invariant } from '../core/invariants/invariant.ts';
+import type { Invariant } from './invariants.ts';
 import { directoryIdOf, SimMember, type SimSnapshot } from './sim-member.ts';
 import { describeEffect } from './trace-lines.ts';
 

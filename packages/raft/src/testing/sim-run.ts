@@ -2,8 +2,7 @@
  * One seeded simulation run: a safety phase with random faults, then a liveness phase in which all faults are healed.
  */
 import { assert } from '@tidelog/core';
-import { raftInvariants } from '../core/invariants/all.ts';
-import type { Invariant } from '../core/invariants/invariant.ts';
+import { raftInvariants, type Invariant } from './invariants.ts';
 import type { CoreConfig } from '../core/member.ts';
 import { SimCluster, type SimMutation } from './sim-cluster.ts';
 import { directoryIdOf, type SimMember } from './sim-member.ts';

@@ -16,7 +16,7 @@
  *   remove <leader> <id>            removes a voter
  *   state                           prints one line per member
  */
-import { raftInvariants } from '../core/invariants/all.ts';
+import { raftInvariants } from './invariants.ts';
 import type { CoreConfig } from '../core/member.ts';
 import { SimCluster } from './sim-cluster.ts';
 

@@ -5,7 +5,7 @@
  * event loop stalls.
  */
 import type { NodeProcess } from '@tidelog/harness';
-import { fuzzDecoders } from '@tidelog/protocol';
+import { fuzzDecoders } from '@tidelog/protocol/testing';
 import {
   retainedMebibytes,
   longestIterationMs,

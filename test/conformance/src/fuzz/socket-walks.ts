@@ -12,13 +12,12 @@ import {
   buildBatch,
   CreateTopics,
   Fetch,
-  loadFuzzTools,
   Metadata,
   Produce,
   ProtocolError,
   type Api,
-  type FuzzTools,
 } from '@tidelog/protocol';
+import { mutate, sampleValue } from '@tidelog/protocol/testing';
 import { RawClient, requestFrame } from '../support/raw-client.ts';
 
 /** APIs that are not fuzzed, because a valid request would remove or throttle the broker. */
@@ -37,7 +36,6 @@ const topic = 'fuzz';
 export class SocketWalks {
   readonly #port: number;
   readonly #seed: number;
-  readonly #tools: FuzzTools;
   readonly #topicId: string;
   readonly #apis: readonly Api[];
   #walks = 0;
@@ -46,10 +44,9 @@ export class SocketWalks {
   #responses = 0;
   #closes = 0;
 
-  private constructor(options: { port: number; seed: number; tools: FuzzTools; topicId: string }) {
+  private constructor(options: { port: number; seed: number; topicId: string }) {
     this.#port = options.port;
     this.#seed = options.seed;
-    this.#tools = options.tools;
     this.#topicId = options.topicId;
     this.#apis = apis.filter(({ name }) => !excludedApis.has(name));
   }
@@ -61,7 +58,7 @@ export class SocketWalks {
     const metadata = await client.request(Metadata, 13, { topics: [{ name: topic }], allowAutoTopicCreation: false });
     client.destroy();
     const { topicId } = must(metadata?.topics[0]);
-    return new SocketWalks({ port, seed, tools: await loadFuzzTools(), topicId });
+    return new SocketWalks({ port, seed, topicId });
   }
 
   summary(): string {
@@ -104,7 +101,7 @@ export class SocketWalks {
     const frame = this.#legalRequest(random);
     if (random.below(2) === 0) return frame;
     this.#mutations++;
-    const corrupted = this.#tools.mutate(frame.subarray(4), random);
+    const corrupted = mutate(frame.subarray(4), random);
     if (random.below(30) === 0) return Buffer.concat([frame.subarray(0, 4), corrupted]);
     const length = Buffer.alloc(4);
     length.writeInt32BE(corrupted.length);
@@ -142,7 +139,7 @@ export class SocketWalks {
       const api = must(this.#apis[random.below(this.#apis.length)]);
       const version = api.versions.min + random.below(api.versions.max - api.versions.min + 1);
       try {
-        return requestFrame(api, version, this.#tools.sampleValue(api.request, version, random.below(1 << 30)));
+        return requestFrame(api, version, sampleValue(api.request, version, random.below(1 << 30)));
       } catch (error) {
         if (!(error instanceof ProtocolError)) throw error;
       }
@@ -155,7 +152,7 @@ export class SocketWalks {
       return { key: null, value: random.bytes(random.below(200)), timestamp: 1_700_000_000_000 };
     });
     const batch = buildBatch({ records, codec });
-    return random.below(3) === 0 ? this.#tools.mutate(batch, random) : batch;
+    return random.below(3) === 0 ? mutate(batch, random) : batch;
   }
 }
 

@@ -5,7 +5,8 @@
  *    majorities overlap. A leader has at most one uncommitted voter set.
  *  - Majority commit: a committed offset is on stable storage on a majority of the current voters.
  */
-import { voterChangeSafety, type RaftNode } from '@tidelog/raft';
+import type { RaftNode } from '@tidelog/raft';
+import { voterChangeSafety } from '@tidelog/raft/testing';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { voterName } from '../cluster/voters.ts';

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { fuzzDecoders } from './fuzz-decoders.ts';
-import { fuzzRounds } from './fuzz-rounds.ts';
+import { fuzzDecoders, fuzzRounds } from './fuzz-decoders.ts';
 import { messageTargets } from './fuzz-messages.ts';
 
 test('the decoders of all messages and record batches handle mutated bytes', async () => {

@@ -5,7 +5,7 @@
 import { Chunks, must, type SeededRandom } from '@tidelog/core';
 import { ProtocolError } from '../errors.ts';
 import type { Message } from '../schema/message.ts';
-import { allMessages, plain, sampleValue, versionsOf } from '../testing/sample-value.ts';
+import { allMessages, plain, sampleValue, versionsOf } from './sample-value.ts';
 import { mutate, scattered } from './mutate.ts';
 
 export type Outcome = 'accepted' | 'rejected';

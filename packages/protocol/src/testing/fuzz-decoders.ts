@@ -1,5 +1,5 @@
 /**
- * Runs a range of fuzz rounds synchronously. Rounds cycle through all message versions, and every fourth round fuzzes a
+ * Fuzzes the decoders. Rounds cycle through all message versions, and every fourth round fuzzes a
  * record batch. Rounds are independent, so `fuzzDecoders({ seed, rounds: 1, first })` reproduces a failing one.
  */
 import { SeededRandom } from '@tidelog/core';
@@ -42,4 +42,37 @@ export function fuzzRounds({ seed, rounds, first = 0 }: FuzzOptions): FuzzReport
     slowestRound = round;
   }
   return { seed, rounds, messages, batches, slowestRoundMs, slowestRound };
+}
+
+const sliceRounds = 1000;
+
+/**
+ * Runs the fuzzer. Rejects at the first failing round, with a message that shows the call to reproduce it. It yields at
+ * intervals, because node:zlib frees its memory only between event loop iterations.
+ */
+export async function fuzzDecoders(options: FuzzOptions): Promise<FuzzReport> {
+  const { rounds, first = 0 } = options;
+  let total = fuzzRounds({ ...options, rounds: 0 });
+  for (let done = 0; done < rounds; done += sliceRounds) {
+    const slice = fuzzRounds({ ...options, first: first + done, rounds: Math.min(sliceRounds, rounds - done) });
+    total = merged(total, slice);
+    await new Promise<void>((resolve) => setImmediate(resolve));
+  }
+  return total;
+}
+
+function merged(a: FuzzReport, b: FuzzReport): FuzzReport {
+  const { slowestRound, slowestRoundMs } = a.slowestRoundMs >= b.slowestRoundMs ? a : b;
+  return {
+    seed: a.seed,
+    rounds: a.rounds + b.rounds,
+    messages: added(a.messages, b.messages),
+    batches: added(a.batches, b.batches),
+    slowestRound,
+    slowestRoundMs,
+  };
+}
+
+function added(a: FuzzReport['messages'], b: FuzzReport['messages']): FuzzReport['messages'] {
+  return { accepted: a.accepted + b.accepted, rejected: a.rejected + b.rejected };
 }
