@@ -25,8 +25,6 @@ export interface NodeOptions {
   readonly clusterId?: string | undefined;
   /** The process's limit on open file descriptors, if known. The logs keep at most a quarter of them open. */
   readonly openFileLimit?: number | undefined;
-  /** False makes the controller behave like one of an older version, which does not register. Defaults to true. */
-  readonly registersController?: boolean;
   /** Aborts a startup in progress. Components that have already started are shut down normally. */
   readonly signal?: AbortSignal;
   /**

@@ -1,11 +1,12 @@
 /**
- * Performs a rolling upgrade under load, by default from the last commit without transactions to the working tree. No
- * acknowledged record may be lost, groups must resume from their offsets, and transactions and share groups must
- * work afterwards.
- *
- * TIDELOG_UPGRADE_FROM selects another commit, or the directory of an installed checkout.
+ * Performs a rolling upgrade under load from an earlier commit to the working tree, and adds a bucket on the way. No
+ * acknowledged record may be lost, and groups must resume from their offsets. Tiered storage, share groups and
+ * transactions must then work on the records that the old version wrote.
  */
-import { spawnSync } from 'node:child_process';
+import { mkdtempDisposableSync, readdirSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { Kafka } from '@tidelog/client';
 import { tidelogSource } from '@tidelog/harness';
 import { expect, test } from 'vitest';
@@ -13,17 +14,11 @@ import { Checkout } from './support/checkout.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { numbersBy, numbersIn, SteadyWriter } from './support/steady-writer.ts';
 
-const from = process.env['TIDELOG_UPGRADE_FROM'] ?? '6ff44ad';
+/** The commit that the upgrade starts from. Until the first release, move it whenever a disk or wire format changes. */
+const from = '5330cf59';
 const partitions = 6;
 const testMs = 3_600_000;
-
-/**
- * Returns true if the checked-out version supports the `admin.listeners` setting. Versions without the web console
- * reject the setting. Versions with the console need it, to keep the console from opening its default port.
- */
-function supportsAdminListeners(checkout: string): boolean {
-  return spawnSync('git', ['-C', checkout, 'grep', '-qF', 'admin.listeners', '--', 'packages']).status === 0;
-}
+const firstSegment = '00000000000000000000.log';
 
 /** Resumes consuming as a group member, and returns up to `wanted` records. */
 async function consume(kafka: Kafka, wanted = Infinity): Promise<string[]> {
@@ -35,10 +30,6 @@ async function consume(kafka: Kafka, wanted = Infinity): Promise<string[]> {
     values.push(`${partition}:${String(value)}`);
   }
   return values;
-}
-
-async function shareVersionOf(kafka: Kafka): Promise<number> {
-  return (await kafka.admin.describeFeatures())['share.version']?.level ?? 0;
 }
 
 /** Consumes and accepts records as a member of a share group, until it has seen `wanted` distinct ones. */
@@ -56,29 +47,38 @@ async function consumeShared(kafka: Kafka, wanted: number): Promise<Set<string>>
 
 test(`a rolling upgrade from ${from} under load loses no records`, { timeout: testMs }, async () => {
   using checkout = new Checkout(from);
-  const old = checkout.path;
-  const settings = { 'min.insync.replicas': 2, 'admin.listeners': supportsAdminListeners(old) ? '' : undefined };
-  await using cluster = await startCluster({ brokers: 3, settings, runtime: tidelogSource(old) });
+  using bucket = mkdtempDisposableSync(join(tmpdir(), 'tidelog-bucket-'));
+  const settings = { 'min.insync.replicas': 2, 'admin.listeners': '', 'log.retention.check.interval.ms': 1000 };
+  await using cluster = await startCluster({ brokers: 3, settings, runtime: tidelogSource(checkout.path) });
   await using kafka = new Kafka(cluster.bootstrap);
-  await kafka.admin.createTopics({ orders: { partitions } });
+  await kafka.admin.createTopics({ orders: { partitions, config: { 'segment.ms': 2000 } } });
   const load = new SteadyWriter({ kafka, topic: 'orders', partitions });
   await expect.poll(() => load.count, { timeout: testMs }).toBeGreaterThan(5000);
   const seen = await consume(kafka, 2000);
-  const hadShareGroups = (await shareVersionOf(kafka)) > 0;
-  const enableShareGroups = (): Promise<void> => kafka.admin.updateFeatures({ 'share.version': 2 });
+  const enableTiering = (): Promise<unknown> =>
+    kafka.admin.alterConfig({ topic: 'orders' }, { 'remote.storage.enable': 'true', 'local.retention.ms': '1000' });
+  const localFiles = (): string[] =>
+    cluster.nodes.flatMap(({ dataDirectory }) =>
+      Array.from({ length: partitions }, (_, partition) =>
+        readdirSync(join(dataDirectory, `orders-${partition}`)),
+      ).flat(),
+    );
 
   for (const node of cluster.nodes) {
-    if (!hadShareGroups) await expect(enableShareGroups()).rejects.toMatchObject({ code: 'INVALID_UPDATE_VERSION' });
+    // Tiering must stay off while any node has no bucket.
+    await expect(enableTiering()).rejects.toMatchObject({ code: 'INVALID_CONFIG' });
     expect(await node.signal('SIGTERM')).toBe(0);
     node.runtime = tidelogSource();
-    node.configure({ 'admin.listeners': '' });
+    node.configure({ 'remote.storage.url': pathToFileURL(bucket.path).href });
     node.spawn();
     await node.ready();
     const before = load.count;
     await expect.poll(() => load.count, { timeout: testMs }).toBeGreaterThan(before + 2000);
   }
-  if (!hadShareGroups) await expect(consumeShared(kafka, 1)).rejects.toMatchObject({ code: 'UNSUPPORTED_VERSION' });
-  await enableShareGroups();
+  await expect.poll(() => enableTiering().then(() => true), { timeout: 60_000, interval: 500 }).toBe(true);
+  await expect.poll(localFiles, { timeout: 300_000, interval: 500 }).not.toContain(firstSegment);
+
+  // The first records that the old version wrote are now only in the bucket.
   const count = await load.stop();
   expect(await numbersIn(kafka, 'orders', partitions)).toEqual(numbersBy(partitions, count));
   // The group resumes after its committed offsets, without duplicates or gaps.

@@ -9,7 +9,6 @@ test('moves between log directories violate no invariant', { timeout: 600_000 },
     dataVolumes: 2,
     logDirMoves: true,
     syncsPerDirectory: true,
-    controllerRegistration: true,
   } as const;
   const lines: string[] = [];
   const { violation, state, injected } = await runSeed({

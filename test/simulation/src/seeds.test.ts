@@ -7,7 +7,6 @@ test.each([1, 2, 3])('seed %i violates no invariant with all features', async (s
   // Other test files cover these features. Enabling them here would change what the fixed seeds do.
   const settings = {
     ...withAllFeatures,
-    controllerRegistration: false,
     logDirMoves: false,
     tiering: false,
     shareGroups: false,

@@ -71,7 +71,7 @@ export async function startController(parts: NodeParts): Promise<RunningControll
   controller.start();
   parts.onStop(() => controller.stop());
   backUpController(parts, controller);
-  if (parts.registersController !== false) keepControllerRegistered(parts);
+  keepControllerRegistered(parts);
   return { notReady: () => (raft.state().leaderId < 0 ? 'no controller is active' : undefined) };
 }
 

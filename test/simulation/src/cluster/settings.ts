@@ -96,8 +96,6 @@ export interface ClusterSettings {
   readonly emptyVoters: boolean;
   /** Gives the auditors handlers that compute, hang or lag, and streams that fail. Requires transactions. */
   readonly difficultHandlers: boolean;
-  /** False makes the controllers behave like those of an older version, which do not register. */
-  readonly controllerRegistration: boolean;
   /** Enables moves of replicas between log directories. Requires two data volumes. */
   readonly logDirMoves: boolean;
   /** Gives the cluster a bucket, which enables tiered storage and continuous backup. */
@@ -149,7 +147,6 @@ export const withoutExtendedFeatures = {
   dedicatedControllers: false,
   emptyVoters: false,
   difficultHandlers: false,
-  controllerRegistration: false,
   logDirMoves: false,
   tiering: false,
   restore: false,
@@ -202,7 +199,6 @@ export const withAllFeatures = {
   syncsPerDirectory: true,
   emptyVoters: true,
   difficultHandlers: true,
-  controllerRegistration: true,
   logDirMoves: true,
   tiering: true,
   restore: true,
@@ -270,7 +266,6 @@ export function pickSettings(random: SeededRandom): ClusterSettings {
     dedicatedControllers: random.next() < 0.3,
     emptyVoters: random.next() < 0.5,
     difficultHandlers: random.next() < 0.5,
-    controllerRegistration: random.next() < 0.8,
     logDirMoves: random.next() < 0.6,
     tiering: random.next() < 0.4,
     localRetentionBytes: oneOf(1, 5000, 30_000),

@@ -212,7 +212,6 @@ export class SimNode {
       metrics: new MetricsRegistry(),
       format: true,
       clusterId,
-      registersController: host.settings.controllerRegistration,
       onFatal: (error) => this.#onFatal(owner, error),
     });
   }
