@@ -89,7 +89,7 @@ async function cleanPart(run: CleaningRun, source: PartSource, buffer: Buffer): 
     throw error;
   }
   // Evict the cleaned range from the tail cache, which still contains the removed records.
-  state.tail.dropBelow(endOffset);
+  state.tailCache.dropBelow(endOffset);
   await replaceSegments(state, segments, cleaned.segment);
   return cleaned.segment.writtenBytes;
 }

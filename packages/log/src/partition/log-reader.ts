@@ -38,7 +38,7 @@ export function readFromMemory(state: LogState, options: ReadOptions): ReadOutco
   const upTo = Math.min(options.upTo, offsets.end);
   if (offset >= upTo || (options.maxBytes <= 0 && !options.minOneBatch)) return nothing(state, offset);
   const { maxBytes, minOneBatch } = options;
-  const found = state.tail.read({ offset, maxBytes, minOneBatch, upTo });
+  const found = state.tailCache.read({ offset, maxBytes, minOneBatch, upTo });
   if (found === undefined) return undefined;
   const { stats } = state.context;
   stats.memoryReads++;

@@ -16,7 +16,7 @@ import { onCorruptIndex } from './index-rebuild.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import type { LogOfflineError } from '../shared/log-offline-error.ts';
 import { Segment } from '../segment/segment.ts';
-import { Tail } from '../memory/tail.ts';
+import { TailCache } from '../memory/tail-cache.ts';
 
 export interface LogIdentity {
   readonly topic: string;
@@ -89,7 +89,7 @@ export class LogState {
   producers: Producers = new Producers();
   /** The number of producers evicted since the active segment was created. */
   evictedSinceRoll = 0;
-  readonly tail: Tail;
+  readonly tailCache: TailCache;
   readonly segments: LogSegments<Segment> = new LogSegments();
   config: LogConfig;
   path: string;
@@ -113,7 +113,7 @@ export class LogState {
     this.context = context;
     this.directory = directory;
     this.path = `${directory.path}/${partitionDirectoryName(identity)}`;
-    this.tail = new Tail(context.tails);
+    this.tailCache = new TailCache(context.tailCacheBudget);
   }
 
   get name(): string {

@@ -261,7 +261,7 @@ function truncateEnd(state: LogState, truncation: PlannedTruncation): void {
   const fresh = state.newSegment(end);
   fresh.create();
   state.segments.truncateAndRoll(fresh);
-  state.tail.truncateTo(end);
+  state.tailCache.truncateTo(end);
   state.offsets.truncatedTo(end);
   if (state.epochs.truncateFromEnd(end)) state.epochFile.onChange();
   removeSnapshots(state, (snapshot) => snapshot > end);
@@ -292,7 +292,7 @@ function restartLog(state: LogState, truncation: PlannedTruncation, remoteEnd?: 
   if (!isBeyond) fresh.create();
   state.segments.resetTo(fresh);
   state.hasLostSegments = false;
-  state.tail.clear();
+  state.tailCache.clear();
   state.producers.clear();
   removeSnapshots(state, (snapshot) => snapshot !== keptSnapshot);
   state.epochs.clear();

@@ -9,7 +9,7 @@
 import { DiskError, must } from '@tidelog/core';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import type { EndedTransaction } from '../core/producers.ts';
-import type { Appended } from '../memory/tail.ts';
+import type { Appended } from '../memory/tail-cache.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { DeferredTask } from '../shared/deferred-task-queue.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
@@ -217,11 +217,11 @@ export class LogWriter implements DeferredTask {
   }
 
   #finish(run: Run): void {
-    const { context, config, tail } = this.#state;
+    const { context, config, tailCache } = this.#state;
     for (const append of run.appends) {
       for (const batch of append.batches) run.segment.onWritten(batch, config.indexIntervalBytes);
       for (const ended of append.ended) if (ended.aborted) run.segment.transactions.add(ended);
-      tail.add(append);
+      tailCache.add(append);
       this.#state.offsets.written(append.lastOffset + 1);
     }
     if (run.position === 0) this.#events.created();

@@ -387,7 +387,7 @@ export class PartitionLog {
     state.closed = true;
     state.pendingTruncation = undefined;
     this.#writer.abandon();
-    state.tail.clear();
+    state.tailCache.clear();
     for (const segment of state.segments.all) segment.close();
     this.observer = undefined;
   }

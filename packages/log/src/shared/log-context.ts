@@ -3,7 +3,7 @@ import type { Logger, StateLimit, World } from '@tidelog/core';
 import type { ProducerLimit } from '../core/producer-limit.ts';
 import type { ReadAhead } from '../memory/read-ahead.ts';
 import type { ReadBufferPool } from '../memory/read-buffer-pool.ts';
-import type { TailBudget } from '../memory/tail.ts';
+import type { TailCacheBudget } from '../memory/tail-cache.ts';
 import type { FileHandles } from '../segment/file-handles.ts';
 import type { IndexCache } from '../segment/index-cache.ts';
 import type { AgingClock } from './aging-clock.ts';
@@ -30,7 +30,7 @@ export interface LogContext {
   readonly logger: Logger;
   readonly handles: FileHandles;
   readonly cache: IndexCache;
-  readonly tails: TailBudget;
+  readonly tailCacheBudget: TailCacheBudget;
   readonly ahead: ReadAhead;
   readonly readBuffers: ReadBufferPool;
   /** Limits the bytes that are read synchronously from the page cache. */

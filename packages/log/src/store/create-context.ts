@@ -1,7 +1,7 @@
 /** Creates the caches, budgets and limits that all logs of a store share. */
 import { ReadAhead } from '../memory/read-ahead.ts';
 import { ReadBufferPool } from '../memory/read-buffer-pool.ts';
-import { TailBudget } from '../memory/tail.ts';
+import { TailCacheBudget } from '../memory/tail-cache.ts';
 import type { PartitionLog } from '../partition/partition-log.ts';
 import { FileHandles } from '../segment/file-handles.ts';
 import { IndexCache } from '../segment/index-cache.ts';
@@ -30,7 +30,7 @@ export function createContext(
     logger,
     handles: new FileHandles(world.disk, config.maxOpenFiles ?? defaultMaxOpenFiles),
     cache: new IndexCache(scaled(32)),
-    tails: new TailBudget({ total, perLog: config.tailBytesPerLog ?? total / 4 }),
+    tailCacheBudget: new TailCacheBudget({ total, perLog: config.tailBytesPerLog ?? total / 4 }),
     ahead: new ReadAhead(world, config.readAheadBytes ?? scaled(32)),
     readBuffers: new ReadBufferPool(world, scaled(32)),
     cachedReads: new IterationBudget(world, 2 * mebibyte),

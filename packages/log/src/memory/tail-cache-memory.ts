@@ -40,7 +40,7 @@ export class Block {
   }
 }
 
-export class TailMemory {
+export class TailCacheMemory {
   readonly #pool: BufferPool;
 
   constructor(maxFreeBytes: number) {

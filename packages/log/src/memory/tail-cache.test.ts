@@ -2,7 +2,7 @@ import { Chunks } from '@tidelog/core';
 import { batchesOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { ReadData } from '../core/outcomes.ts';
-import { TailMemory } from './tail-memory.ts';
+import { TailCacheMemory } from './tail-cache-memory.ts';
 import { LogFixture } from '../testing/log-fixture.ts';
 
 const recordBytes = 10_000;
@@ -60,7 +60,7 @@ test('a log without readers is not cached until it is read again', async () => {
 });
 
 test('large appends are cached without copying', () => {
-  const memory = new TailMemory(1_000_000);
+  const memory = new TailCacheMemory(1_000_000);
   const records = Chunks.from([Buffer.alloc(200_000), Buffer.alloc(100_000)]);
   const block = memory.keep(records);
   expect(block).toMatchObject({ memory: undefined, heldBytes: 300_000 });

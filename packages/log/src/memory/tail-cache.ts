@@ -6,7 +6,7 @@
 import { Chunks } from '@tidelog/core';
 import type { AdmittedBatch } from '../core/admission.ts';
 import { LruList, type LruNode } from '../core/lru-list.ts';
-import { largeBytes, TailMemory, type Block } from './tail-memory.ts';
+import { largeBytes, TailCacheMemory, type Block } from './tail-cache-memory.ts';
 
 /** The fraction of the budget that may be kept as free blocks for reuse. */
 const shareFree = 1 / 8;
@@ -34,7 +34,7 @@ export interface Appended {
 }
 
 /** One cached append. The object is kept small because there may be hundreds of thousands. */
-interface TailEntry {
+interface TailCacheEntry {
   readonly firstOffset: number;
   readonly lastOffset: number;
   readonly block: Block;
@@ -45,31 +45,31 @@ interface TailEntry {
   readonly batches: readonly AdmittedBatch[] | undefined;
 }
 
-export interface TailRead {
+export interface TailCacheRead {
   readonly offset: number;
   readonly maxBytes: number;
   readonly minOneBatch: boolean;
   readonly upTo: number;
 }
 
-export interface TailData {
+export interface TailCacheData {
   readonly records: Chunks;
   readonly firstOffset: number;
   /** Releases the records' memory for reuse. The caller must not access the records afterward. */
   readonly release?: () => void;
 }
 
-export class TailBudget {
+export class TailCacheBudget {
   readonly #max: number;
   readonly maxPerLog: number;
-  readonly memory: TailMemory;
-  readonly #tails = new LruList<Tail>();
+  readonly memory: TailCacheMemory;
+  readonly #caches = new LruList<TailCache>();
   bytes = 0;
 
   constructor({ total, perLog }: { readonly total: number; readonly perLog: number }) {
     this.#max = total;
     this.maxPerLog = Math.min(total, perLog);
-    this.memory = new TailMemory(total * shareFree);
+    this.memory = new TailCacheMemory(total * shareFree);
   }
 
   /** Returns the cache limit for a log whose latest append is these records. */
@@ -77,15 +77,15 @@ export class TailBudget {
     return byteLength < largeBytes ? this.maxPerLog : Math.min(this.maxPerLog, largeAppendsMaxBytes);
   }
 
-  touch(tail: Tail): void {
-    this.#tails.touch(tail);
+  touch(cache: TailCache): void {
+    this.#caches.touch(cache);
   }
 
-  grow(tail: Tail, bytes: number): void {
+  grow(cache: TailCache, bytes: number): void {
     this.bytes += bytes;
-    for (const other of this.#tails) {
+    for (const other of this.#caches) {
       if (this.bytes <= this.#max) return;
-      if (other === tail) continue;
+      if (other === cache) continue;
       while (this.bytes > this.#max && other.dropFirst());
     }
   }
@@ -94,16 +94,16 @@ export class TailBudget {
     this.bytes -= bytes;
   }
 
-  forget(tail: Tail): void {
-    this.#tails.remove(tail);
+  forget(cache: TailCache): void {
+    this.#caches.remove(cache);
   }
 }
 
-export class Tail implements LruNode<Tail> {
-  older: Tail | undefined;
-  newer: Tail | undefined;
-  readonly #budget: TailBudget;
-  #kept: (TailEntry | undefined)[] = [];
+export class TailCache implements LruNode<TailCache> {
+  older: TailCache | undefined;
+  newer: TailCache | undefined;
+  readonly #budget: TailCacheBudget;
+  #kept: (TailCacheEntry | undefined)[] = [];
   /** The index of the first live entry. The array is compacted periodically. */
   #start = 0;
   #heldBytes = 0;
@@ -111,7 +111,7 @@ export class Tail implements LruNode<Tail> {
   #unreadBytes = 0;
   #unreadAppends = 0;
 
-  constructor(budget: TailBudget) {
+  constructor(budget: TailCacheBudget) {
     this.#budget = budget;
   }
 
@@ -142,7 +142,7 @@ export class Tail implements LruNode<Tail> {
   }
 
   /** Returns records starting with the batch that contains the offset, or undefined if the offset is not cached. */
-  read({ offset, maxBytes, minOneBatch, upTo }: TailRead): TailData | undefined {
+  read({ offset, maxBytes, minOneBatch, upTo }: TailCacheRead): TailCacheData | undefined {
     this.#unreadBytes = 0;
     this.#unreadAppends = 0;
     const first = this.#kept[this.#start];
@@ -231,7 +231,7 @@ export class Tail implements LruNode<Tail> {
     return low;
   }
 
-  #release({ block }: TailEntry): void {
+  #release({ block }: TailCacheEntry): void {
     if (--block.appends > 0) return;
     this.#heldBytes -= block.heldBytes;
     this.#budget.shrink(block.heldBytes);
@@ -248,7 +248,7 @@ class ReadResultBuilder {
   #end = 0;
 
   /** Adds part of an append and returns its length. */
-  add({ block, position }: TailEntry, start: number, length: number): number {
+  add({ block, position }: TailCacheEntry, start: number, length: number): number {
     const from = position + start;
     if (block !== this.#block || from !== this.#end) {
       this.#endPiece();
@@ -279,7 +279,7 @@ class ReadResultBuilder {
 
 /** Locates the batch that contains the offset within an append, and the length from there up to `upTo`. */
 function rangeOf(
-  kept: TailEntry,
+  kept: TailCacheEntry,
   offset: number,
   upTo: number,
 ): { start: number; length: number; firstBatchLength: number; firstOffset: number } {
