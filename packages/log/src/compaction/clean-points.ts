@@ -24,7 +24,8 @@ export class CleanPoints {
   onLoaded(directory: DirectoryHealth, offsets: ReadonlyMap<string, number>): void {
     let same = true;
     let known = 0;
-    for (const { name, cleanPoint } of this.#of(directory)) {
+    for (const { name, maintenance } of this.#of(directory)) {
+      const { cleanPoint } = maintenance;
       if (cleanPoint === undefined) continue;
       known++;
       same &&= offsets.get(name) === cleanPoint;
@@ -45,8 +46,8 @@ export class CleanPoints {
 
   #text(directory: DirectoryHealth): string {
     const entries: CheckpointEntry[] = [];
-    for (const { identity, checkpointOffsets } of this.#of(directory)) {
-      const { cleanPoint } = checkpointOffsets;
+    for (const { identity, checkpoint } of this.#of(directory)) {
+      const { cleanPoint } = checkpoint.offsets;
       if (cleanPoint === undefined) continue;
       entries.push({ topic: identity.topic, partition: identity.partition, offset: cleanPoint });
     }

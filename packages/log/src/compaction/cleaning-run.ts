@@ -3,6 +3,7 @@
  * and the abort conditions. Aborting is always safe, because segments that were already replaced stay valid and the
  * next cleaning resumes from the cleaner checkpoint.
  */
+import type { LogView } from '../partition/log-checkpoint.ts';
 import type { LogState } from '../partition/log-state.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { CleanerConfig } from './cleaner-config.ts';
@@ -21,7 +22,7 @@ export class CleaningRun {
   readonly expiryEndOffset: number;
   bytesRead = 0;
   bytesWritten = 0;
-  readonly #truncations: number;
+  readonly #view: LogView;
   readonly #leaderEpoch: number;
 
   constructor(
@@ -31,8 +32,8 @@ export class CleaningRun {
     this.state = state;
     this.throttler = throttler;
     this.config = config;
-    this.expiryEndOffset = Math.min(state.retainTombstonesFrom(), state.segments.active.baseOffset);
-    this.#truncations = state.truncations;
+    this.expiryEndOffset = Math.min(state.maintenance.retainTombstonesFrom, state.segments.active.baseOffset);
+    this.#view = state.view();
     this.#leaderEpoch = state.epochs.latest;
   }
 
@@ -45,7 +46,7 @@ export class CleaningRun {
 
   /** True if the log has not been closed or truncated since the cleaning started. */
   get isIntact(): boolean {
-    return !this.state.closed && this.state.truncations === this.#truncations;
+    return !this.#view.isStale;
   }
 
   /** Returns the options for `readBatches` that count and throttle reads and check the abort conditions. */
@@ -79,11 +80,11 @@ export class CleaningRun {
   #reasonToStop(segments: readonly Segment[]): string | undefined {
     const { state, throttler } = this;
     if (throttler.stopped) return 'the cleaner is shutting down';
-    if (state.closed || state.offline !== undefined) return 'the log is closed or offline';
-    if (state.isMoving) return 'the log is moving to another directory';
-    if (state.truncations !== this.#truncations) return 'the log was truncated';
+    if (!state.status.isOnline) return 'the log is closed or offline';
+    if (state.maintenance.isCleaningInterrupted) return 'the log is moving to another directory';
+    if (this.#view.isTruncated) return 'the log was truncated';
     if (state.epochs.latest !== this.#leaderEpoch) return 'the leader has changed';
-    if (state.retainTombstonesFrom() < this.expiryEndOffset) return 'a follower has started to copy the log';
+    if (state.maintenance.retainTombstonesFrom < this.expiryEndOffset) return 'a follower has started to copy the log';
     return state.segments.containsRun(segments) ? undefined : 'segments were deleted';
   }
 }

@@ -10,10 +10,9 @@ import { ProtocolError } from '@tidelog/protocol';
 import { agingTimestamp } from '../core/clock-jumps.ts';
 import { isDue, isFilthier, planCleaning, type CleaningPlan } from '../core/compaction/candidates.ts';
 import { cleaningBound } from '../core/remote-log.ts';
-import { CorruptLogError, reportCorruption } from '../partition/log-corruption.ts';
 import type { LogState } from '../partition/log-state.ts';
 import { toOfflineError, type DirectoryHealth } from '../shared/directory-health.ts';
-import { LogOfflineError } from '../shared/log-offline-error.ts';
+import { CorruptLogError, LogOfflineError } from '../shared/log-offline-error.ts';
 import { CleanPoints } from './clean-points.ts';
 import { defaultCleanerConfig, type CleanerConfig } from './cleaner-config.ts';
 import { CleanerMetrics } from './cleaner-metrics.ts';
@@ -139,15 +138,15 @@ export class LogCleaner {
   async #clean({ state }: Candidate): Promise<boolean> {
     const { world, logger } = this.#options;
     // Plan the cleaning again, because the log may have changed while the cleaner was choosing among the logs.
-    const plan = state.isMoving || state.isUploadingWhole ? undefined : planOf(state);
+    const plan = state.maintenance.canStart('clean') ? planOf(state) : undefined;
     if (plan === undefined || plan.cleanableBytes === 0) return false;
     const run = new CleaningRun(state, { throttler: this.#throttler, config: this.#config });
     const start = world.clock.monotonic();
-    state.isCleaning = true;
+    using _cleaning = state.maintenance.acquire('clean');
     try {
       const result = await cleanLog(run, plan);
       if (!run.isIntact) return false;
-      state.cleanPoint = Math.max(plan.firstDirtyOffset, result.cleanPoint);
+      state.maintenance.onCleaned(Math.max(plan.firstDirtyOffset, result.cleanPoint));
       this.points.write(state.directory);
       const tookMs = world.clock.monotonic() - start;
       this.#metrics.onCleaned({ result, tookMs });
@@ -157,39 +156,39 @@ export class LogCleaner {
       this.#onFailed(state, error);
       return false;
     } finally {
-      state.isCleaning = false;
       this.#metrics.onBytes(run);
     }
   }
 
   #onFailed(state: LogState, error: unknown): void {
     const { logger } = this.#options;
-    if (error instanceof CleaningInterrupted || state.closed) {
+    if (error instanceof CleaningInterrupted || state.status.isClosed) {
       logger.debug({ log: state.name, reason: String(error) }, 'compaction was interrupted');
     } else if (error instanceof LogOfflineError || error instanceof ProtocolError) {
-      state.uncleanable = error.message;
+      state.maintenance.markUncleanable(error.message);
       logger.error({ log: state.name }, `marked the log as uncleanable until the next restart: ${error.message}`);
-      if (error instanceof CorruptLogError) reportCorruption(state, error);
+      if (error instanceof CorruptLogError) state.status.reportCorruption(error);
     } else if (error instanceof DiskError && (error.isResourceExhausted || error.code === 'ENOENT')) {
       logger.warn({ log: state.name, path: error.path, code: error.code }, 'failed to compact the log; retrying later');
     } else if (error instanceof DiskError) {
       state.directory.takeOffline(toOfflineError(error, 'compacting'));
     } else {
-      state.uncleanable = String(error);
+      state.maintenance.markUncleanable(String(error));
       throw error;
     }
   }
 }
 
 function isCleanable(state: LogState): boolean {
-  const { config, configured, closed, offline, uncleanable, producers } = state;
-  if (producers.isLost || state.isMoving || state.isUploadingWhole) return false;
-  return config.cleanupPolicy.includes('compact') && configured && !closed && !(offline ?? uncleanable);
+  const { config, isConfigured, status, maintenance, producers } = state;
+  if (producers.isLost || !maintenance.canStart('clean') || maintenance.uncleanable !== undefined) return false;
+  return config.cleanupPolicy.includes('compact') && isConfigured && status.isOnline;
 }
 
 /** Plans a cleaning. Returns undefined if a file cannot be read; normal reads will report that error. */
 function planOf(state: LogState): CleaningPlan | undefined {
-  const { offsets, cleanPoint, config } = state;
+  const { offsets, config } = state;
+  const { cleanPoint } = state.maintenance;
   const lastStableOffset = Math.min(state.lastStableOffset, cleaningBound(state));
   const { wallNow, jumps } = state.context.aging.read();
   const segments = state.segments.all.map((segment) => ({
@@ -212,8 +211,8 @@ function planOf(state: LogState): CleaningPlan | undefined {
 
 function countUncleanable(logs: Iterable<LogState>): [Record<string, string>, number][] {
   const counts = new Map<DirectoryHealth, number>();
-  for (const { directory, uncleanable } of logs) {
-    counts.set(directory, (counts.get(directory) ?? 0) + (uncleanable === undefined ? 0 : 1));
+  for (const { directory, maintenance } of logs) {
+    counts.set(directory, (counts.get(directory) ?? 0) + (maintenance.uncleanable === undefined ? 0 : 1));
   }
   return [...counts].map(([{ path }, count]) => [{ logDirectory: path }, count]);
 }

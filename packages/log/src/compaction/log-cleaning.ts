@@ -84,7 +84,7 @@ async function cleanPart(run: CleaningRun, source: PartSource, buffer: Buffer): 
     await cleaned.finish(segments.at(-1)?.modifiedAt ?? first.modifiedAt);
     run.check(segments);
   } catch (error) {
-    if (state.closed) cleaned.segment.close();
+    if (state.status.isClosed) cleaned.segment.close();
     else cleaned.discard();
     throw error;
   }

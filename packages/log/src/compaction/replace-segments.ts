@@ -51,7 +51,7 @@ function swap(state: LogState, old: readonly Segment[], fresh: Segment): string[
     renameSegment(state, fresh, { suffix: '', logFirst: true });
     return toRemove;
   } catch (error) {
-    if (error instanceof DiskError) state.fail(toOfflineError(error, 'swapping the compacted segment'));
+    if (error instanceof DiskError) state.status.fail(toOfflineError(error, 'swapping the compacted segment'));
     throw error;
   }
 }

@@ -7,8 +7,8 @@
  */
 import { Chunks } from '@tidelog/core';
 import { readBatchHeader, verifyCrc, type BatchHeader } from '@tidelog/protocol';
-import { corruptionAt, type CorruptLogError } from '../partition/log-corruption.ts';
 import type { Segment } from '../segment/segment.ts';
+import { corruptionAt, type CorruptLogError } from '../shared/log-offline-error.ts';
 
 export interface SourceBatch {
   readonly header: BatchHeader;

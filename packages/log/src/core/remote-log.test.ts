@@ -34,7 +34,13 @@ test('total retention does not count a jump of the wall clock toward the age of 
 });
 
 test('after a long outage the cleaner passes the remote end, but keeps the tombstones above it', () => {
-  const log = { config, remote, offsets: { start: 0, localStart: 0 }, uploadLag: { bytes: 1e6 }, needsSpace: false };
+  const log = {
+    config,
+    tier: { remote },
+    offsets: { start: 0, localStart: 0 },
+    uploadLag: { bytes: 1e6 },
+    needsSpace: false,
+  };
   const lagging = { ...log, uploadLag: { bytes: 2e9 } };
   expect([cleaningBound(log), cleaningBound(lagging), tombstoneBound(lagging)]).toEqual([20, Infinity, 20]);
   expect(tombstoneBound({ ...log, offsets: { start: 0, localStart: 10 } })).toBe(0);

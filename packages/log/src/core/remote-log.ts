@@ -98,7 +98,7 @@ export function planTotalRetention(
 
 export interface CompactedLog {
   readonly config: LogConfig;
-  readonly remote: RemoteLog | undefined;
+  readonly tier: { readonly remote: RemoteLog | undefined };
   readonly offsets: { readonly start: number; readonly localStart: number };
   readonly uploadLag: { readonly bytes: number };
   readonly needsSpace: boolean;
@@ -125,6 +125,6 @@ export function tombstoneBound(log: CompactedLog): number {
 }
 
 /** Returns Infinity if the log is not being uploaded. */
-function uploadEndOf({ config, remote }: CompactedLog): number {
-  return config.remoteStorageEnable && !config.remoteLogCopyDisable ? (remote?.endOffset ?? 0) : Infinity;
+function uploadEndOf({ config, tier }: CompactedLog): number {
+  return config.remoteStorageEnable && !config.remoteLogCopyDisable ? (tier.remote?.endOffset ?? 0) : Infinity;
 }

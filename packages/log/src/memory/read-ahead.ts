@@ -28,23 +28,22 @@ export interface FileBytes {
   readonly pooled: Buffer | undefined;
 }
 
-interface Waiting extends AheadRead {
-  readonly segment: Segment;
-  readonly offset: number;
-  readonly length: number;
-  /** The log's truncation count at the time of the read. A later truncation invalidates the chunk. */
-  readonly truncations: number;
-  readonly since: Millis;
-}
-
 export interface AheadOf {
   readonly segment: Segment;
   readonly offset: number;
-  readonly truncations: number;
 }
 
-/** A read that arrived before the chunk that it needs was prefetched. */
-type Early = Pick<AheadOf, 'segment' | 'offset'>;
+interface Prefetch {
+  readonly position: number;
+  readonly length: number;
+  /** The log at the time of the read. A later truncation invalidates the chunk. */
+  readonly view: { readonly isTruncated: boolean };
+  readonly read: () => Promise<FileBytes>;
+}
+
+interface Waiting extends AheadRead, AheadOf, Omit<Prefetch, 'read'> {
+  readonly since: Millis;
+}
 
 export class ReadAhead {
   readonly #world: Pick<World, 'clock' | 'timers'>;
@@ -53,7 +52,7 @@ export class ReadAhead {
   #waiting: Waiting[] = [];
   #bytes = 0;
   /** The most recent reads that found no prefetched chunk, oldest first. */
-  readonly #early: Early[] = [];
+  readonly #early: AheadOf[] = [];
   #timer: Timer | undefined;
 
   constructor(world: Pick<World, 'clock' | 'timers'>, maxBytes: number) {
@@ -61,14 +60,12 @@ export class ReadAhead {
     this.#maxBytes = maxBytes;
   }
 
-  has({ segment, offset, truncations }: AheadOf): boolean {
-    return this.#waiting.some(
-      (one) => one.segment === segment && one.offset === offset && one.truncations === truncations,
-    );
+  has({ segment, offset }: AheadOf): boolean {
+    return this.#waiting.some((one) => one.segment === segment && one.offset === offset && !one.view.isTruncated);
   }
 
   /** Removes and returns the chunk that was prefetched for this offset, if it is still valid. */
-  take({ segment, offset, truncations }: AheadOf): AheadRead | undefined {
+  take({ segment, offset }: AheadOf): AheadRead | undefined {
     const index = this.#waiting.findIndex((one) => one.segment === segment && one.offset === offset);
     const found = this.#waiting[index];
     if (found === undefined) {
@@ -78,16 +75,13 @@ export class ReadAhead {
     }
     this.#waiting.splice(index, 1);
     this.#bytes -= found.length;
-    return found.truncations === truncations ? found : undefined;
+    return found.view.isTruncated ? undefined : found;
   }
 
-  begin(
-    of: AheadOf,
-    { position, length, read }: { position: number; length: number; read: () => Promise<FileBytes> },
-  ): void {
+  begin(of: AheadOf, { position, length, view, read }: Prefetch): void {
     if (length > this.#maxBytes || this.#cameEarly(of)) return;
     const bytes = read().catch(() => undefined);
-    this.#waiting.push({ ...of, position, length, bytes, since: this.#world.clock.monotonic() });
+    this.#waiting.push({ ...of, position, length, view, bytes, since: this.#world.clock.monotonic() });
     this.#bytes += length;
     while (this.#bytes > this.#maxBytes) this.#dropOldest();
     this.#timer ??= this.#world.timers.after(expiryMs, () => this.#dropStale());
@@ -100,7 +94,7 @@ export class ReadAhead {
     this.#bytes = 0;
   }
 
-  #cameEarly({ segment, offset }: Early): boolean {
+  #cameEarly({ segment, offset }: AheadOf): boolean {
     const index = this.#early.findIndex((one) => one.segment === segment && one.offset === offset);
     if (index >= 0) this.#early.splice(index, 1);
     return index >= 0;

@@ -6,13 +6,14 @@ import { encodeEpochs } from '../core/checkpoint-text.ts';
 import type { LeaderEpochs } from '../core/leader-epochs.ts';
 import { epochFileName } from '../core/segment-names.ts';
 import type { LogContext } from '../shared/log-context.ts';
+import type { LogStatus } from './log-status.ts';
 
 /** The parts of the log's state that EpochFile needs. */
 interface EpochFileOwner {
   readonly path: string;
   readonly context: LogContext;
   readonly epochs: LeaderEpochs;
-  readonly closed: boolean;
+  readonly status: LogStatus;
 }
 
 export class EpochFile {
@@ -53,7 +54,7 @@ export class EpochFile {
   /** Writes and syncs the file if needed. Returns true if the caller must also sync the directory. */
   async sync(): Promise<boolean> {
     // Do nothing once the log is closed, because the path may now belong to another log.
-    if (this.#state.closed) return false;
+    if (this.#state.status.isClosed) return false;
     this.writeIfChanged();
     if (!this.#unsynced) return false;
     // Clear the flag before syncing, so that a write during the sync can set it again.

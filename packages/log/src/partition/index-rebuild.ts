@@ -11,6 +11,8 @@ import { scanSegment } from '../segment/segment-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import { yieldToEventLoop } from '../shared/yield-to-event-loop.ts';
+import type { LogView } from './log-checkpoint.ts';
+import type { LogStatus } from './log-status.ts';
 
 /** The parts of the log's state that a rebuild needs. */
 interface IndexOwner {
@@ -18,8 +20,8 @@ interface IndexOwner {
   readonly context: LogContext;
   readonly config: LogConfig;
   readonly segments: LogSegments<Segment>;
-  readonly truncations: number;
-  readonly closed: boolean;
+  readonly status: LogStatus;
+  view(segment: Segment): LogView;
 }
 
 /** Ignores the timestamp of a batch that compaction has emptied, because it belongs to a removed record. */
@@ -55,7 +57,7 @@ async function rebuildOrReport(log: IndexOwner, segment: Segment): Promise<void>
 
 /** Returns the reason why the segment cannot be read to its end, if any. */
 async function rebuild(log: IndexOwner, segment: Segment): Promise<string | undefined> {
-  const { truncations } = log;
+  const view = log.view(segment);
   const indexes = segment.newIndexes();
   // The active segment may grow during a scan.
   for (let from = 0; isPartOf(log, segment);) {
@@ -70,13 +72,13 @@ async function rebuild(log: IndexOwner, segment: Segment): Promise<string | unde
       from,
       onBatch: ({ header, position }) => indexes.add(asWritten(header), position, log.config.indexIntervalBytes),
     });
-    if (log.truncations !== truncations) return rebuild(log, segment);
+    if (view.isStale) return rebuild(log, segment);
     if (problem !== undefined) return `${problem}, at byte ${end}`;
     from = end;
   }
   return undefined;
 }
 
-function isPartOf({ closed, segments }: IndexOwner, segment: Segment): boolean {
-  return !closed && segments.contains(segment);
+function isPartOf({ status, segments }: IndexOwner, segment: Segment): boolean {
+  return !status.isClosed && segments.contains(segment);
 }

@@ -31,6 +31,8 @@ const evictedPerSegmentMax = 1000;
 export class LogAppender {
   readonly #state: LogState;
   readonly #writer: LogWriter;
+  /** The number of producers evicted since the active segment was created. */
+  #evictedSinceRoll = 0;
 
   constructor(state: LogState, writer: LogWriter) {
     this.#state = state;
@@ -38,9 +40,10 @@ export class LogAppender {
   }
 
   append(records: Chunks, options: AppendOptions): AppendOutcome {
-    const { offline, context } = this.#state;
+    const { status, context } = this.#state;
+    const { offline } = status;
     if (offline !== undefined) return reject(ErrorCode.KAFKA_STORAGE_ERROR, offline.message);
-    if (this.#state.closed) return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'the log was closed or deleted');
+    if (status.isClosed) return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'the log was closed or deleted');
     if (this.#state.producers.isLost) {
       return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'the producer state is being rebuilt after a truncation');
     }
@@ -58,6 +61,10 @@ export class LogAppender {
       if (!(error instanceof DiskError)) throw error;
       return reject(ErrorCode.KAFKA_STORAGE_ERROR, `${error.code} at ${error.path}`);
     }
+  }
+
+  onProducersEvicted(count: number): void {
+    this.#evictedSinceRoll += count;
   }
 
   #appendAssigned(records: Chunks, options: AppendOptions): AppendOutcome {
@@ -193,7 +200,7 @@ export class LogAppender {
       indexEntries: active.indexes.offsets.count,
       timeIndexEntries: active.indexes.times.count,
     };
-    const hasEvictedMany = state.evictedSinceRoll >= evictedPerSegmentMax && active.sizeInBytes > 0;
+    const hasEvictedMany = this.#evictedSinceRoll >= evictedPerSegmentMax && active.sizeInBytes > 0;
     if (!hasEvictedMany && !shouldRoll(facts, incoming, state.config, incoming.wallNow)) return;
     const { segmentLimit, world } = state.context;
     const isOptional = !hasEvictedMany && canPostponeRoll(facts, incoming, state.segments.all.length);
@@ -207,7 +214,7 @@ export class LogAppender {
     } else {
       state.segments.roll(fresh, state.offsets.next);
       this.#writer.onRoll([...state.producers.entries()]);
-      state.evictedSinceRoll = 0;
+      this.#evictedSinceRoll = 0;
     }
   }
 

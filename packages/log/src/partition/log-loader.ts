@@ -9,6 +9,7 @@ import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { restoreEpochs, restoreIndexes } from './derived-files.ts';
 import { LogRecovery } from './log-recovery.ts';
 import type { LogState } from './log-state.ts';
+import type { UnsavedFiles } from './log-syncer.ts';
 import { readProducers, snapshotPath } from './producer-files.ts';
 import { removeIfExists, removeSegments } from './segment-files.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -21,20 +22,24 @@ export interface LogCheckpoints {
   readonly highWatermark: number | undefined;
 }
 
+/** The files that loading has left to LogSyncer. */
+type Loaded = Omit<UnsavedFiles, 'isMetadataUnsynced'>;
+
 /** Opens the log. It does not yield to the event loop if the shutdown was clean and all derived files are intact. */
-export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<void> {
+export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<Loaded> {
   const names = finishInterruptedOperations(state, state.context.world.disk.list(state.path));
-  state.hasLostSegments = !names.some((name) => parseFileName(name)?.suffix === suffixes.log);
+  if (!names.some((name) => parseFileName(name)?.suffix === suffixes.log)) state.status.onSegmentsLost();
   try {
-    await load(state, facts, names);
+    return await load(state, facts, names);
   } catch (error) {
     if (!(error instanceof LogOfflineError)) throw error;
-    state.failure = error;
+    state.status.fail(error);
     state.context.logger.error({ log: state.name, path: error.path, position: error.position }, error.message);
+    return { isRecovered: false, hasUnsavedState: false };
   }
 }
 
-async function load(state: LogState, facts: LogCheckpoints, names: readonly string[]): Promise<void> {
+async function load(state: LogState, facts: LogCheckpoints, names: readonly string[]): Promise<Loaded> {
   const { recoveryPoint = 0, highWatermark = 0 } = facts;
   const snapshots = loadSegments(state, facts, names);
   const { start, localStart } = state.offsets;
@@ -43,6 +48,8 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   // from the first segment's base offset, because the first batch may start before the log start offset.
   const durableEnd = recoveryPoint > localStart ? recoveryPoint : state.segments.first.baseOffset;
   const found = cleanEnd ?? (await recover(state, durableEnd));
+  const isRecovered = cleanEnd === undefined;
+  let hasUnsavedState = isRecovered && (found > localStart || state.segments.active.sizeInBytes > 0);
   if (localStart > found) restartAt(state, localStart);
   const end = Math.max(localStart, found);
   state.offsets.loaded({
@@ -53,9 +60,14 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
     recoveryPoint: cleanEnd ?? Math.min(recoveryPoint, found),
   });
   finishEpochs(state);
-  state.hasUnverifiedEpochs = start < localStart;
-  if (cleanEnd !== undefined && end > 0) await loadProducers(state, snapshots);
+  state.tier.onLoaded();
+  if (!isRecovered && end > 0) {
+    await loadProducers(state, snapshots);
+    // A corrupt snapshot has been deleted by now. The next shutdown writes a new one.
+    hasUnsavedState = state.context.world.disk.stat(snapshotPath(state, end)) === undefined;
+  }
   state.producers.onHighWatermark(state.offsets.highWatermark);
+  return { isRecovered, hasUnsavedState };
 }
 
 /** Returns the log end offset, or undefined if the files are inconsistent with a clean shutdown. */
@@ -88,9 +100,7 @@ async function loadProducers(state: LogState, snapshots: ReadonlySet<number>): P
     const path = snapshotPath(state, end);
     state.context.logger.warn({ log: state.name, path }, `${path} is missing; rebuilding the producer state`);
   }
-  state.producers = await readProducers(state, end);
-  // A corrupt snapshot has been deleted by now. The next shutdown writes a new one.
-  if (state.context.world.disk.stat(snapshotPath(state, end)) === undefined) state.hasUnsavedState = true;
+  state.replaceProducers(await readProducers(state, end));
 }
 
 /** Loads the segment list. Returns the offsets of the producer snapshots. */
@@ -105,7 +115,8 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
     if (parsed?.suffix === suffixes.log) bases.push(parsed.offset);
     else if (parsed !== undefined) others.add(name);
     if (parsed?.suffix === suffixes.snapshot) snapshots.add(parsed.offset);
-    state.remoteMarker ??= parseRemoteMarker(name);
+    const incarnation = parseRemoteMarker(name);
+    if (incarnation !== undefined) state.tier.onMarkerFound(incarnation);
   }
   const segments: Segment[] = [];
   for (const baseOffset of bases.sort((a, b) => a - b)) {
@@ -125,7 +136,7 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
   state.segments.load(segments);
   // Start with the checkpointed offsets, so that they are preserved if the log turns out to be corrupt.
   const localStart = Math.max(logStartOffset, state.segments.first.baseOffset);
-  const start = state.remoteMarker === undefined ? localStart : logStartOffset;
+  const start = state.tier.marker === undefined ? localStart : logStartOffset;
   const highWatermark = Math.max(localStart, facts.highWatermark ?? 0);
   const end = Math.max(highWatermark, recoveryPoint);
   state.offsets.loaded({ start, localStart, highWatermark, end, recoveryPoint });

@@ -1,18 +1,21 @@
 /**
  * Reads batches from the tail cache or, for lagging consumers, from the segment files. A call usually needs one file
  * read. It starts where the previous read ended or at a position from the offset index, and returns complete batches
- * below `upTo`.
+ * below `upTo`. A read verifies the CRCs of data that predates this process, and `scrubNext` does the same for data
+ * that is never read.
  */
 import { Chunks, DiskError, must } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { ReadData, ReadOptions, ReadOutcome } from '../core/outcomes.ts';
 import type { AheadRead, FileBytes } from '../memory/read-ahead.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
+import { scanSegment } from '../segment/segment-scan.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
-import { corruptionAt, CorruptLogError, reportCorruption } from './log-corruption.ts';
+import { corruptionAt, CorruptLogError } from '../shared/log-offline-error.ts';
+import type { LogView } from './log-checkpoint.ts';
 import type { LogState } from './log-state.ts';
-import { findSendableRange } from './region-reader.ts';
+import { findSendableRange } from './segment-region.ts';
 
 /** Extra bytes to read, because the index points somewhat before the requested offset. */
 const slackBytes = 8 * 1024;
@@ -28,11 +31,14 @@ const probeThresholdBytes = 256 * 1024;
 const largeReadBytes = 256 * 1024;
 /** The budget for synchronous reads is charged at least this much per read, to account for the system calls. */
 const minReadCostBytes = 16 * 1024;
+/** The number of bytes that one scrub step verifies. */
+const scrubStepBytes = 1024 * 1024;
 
 /** Serves a read that needs no disk access. Returns undefined if the files must be read. */
 export function readFromMemory(state: LogState, options: ReadOptions): ReadOutcome | undefined {
   const { offset } = options;
-  const { offsets, offline } = state;
+  const { offsets } = state;
+  const { offline } = state.status;
   if (offline !== undefined) return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: offline.message };
   if (offset < offsets.localStart || offset > offsets.end) return { kind: 'outOfRange' };
   const upTo = Math.min(options.upTo, offsets.end);
@@ -52,7 +58,7 @@ export function readFromMemory(state: LogState, options: ReadOptions): ReadOutco
  * including all errors, which `readFromFiles` then detects and reports.
  */
 export function readFromPageCache(state: LogState, options: ReadOptions): ReadData | undefined {
-  if (options.allowCachedRead !== true || state.closed) return undefined;
+  if (options.allowCachedRead !== true || state.status.isClosed) return undefined;
   try {
     return new SegmentRead(state, state.segments.floor(options.offset), options).runCached();
   } catch (error) {
@@ -62,26 +68,44 @@ export function readFromPageCache(state: LogState, options: ReadOptions): ReadDa
 }
 
 export async function readFromFiles(state: LogState, options: ReadOptions): Promise<ReadOutcome> {
-  const { truncations } = state;
+  const view = state.view();
   const segments = state.segments.all;
   try {
     const outcome = await readSegments(state, options);
-    return state.truncations === truncations ? outcome : readAgain(state, options);
+    return view.isTruncated ? readAgain(state, options) : outcome;
   } catch (error) {
     const isCorrupt = error instanceof CorruptLogError;
     if (!isCorrupt && !(error instanceof DiskError)) throw error;
-    if (state.truncations !== truncations && !state.closed) return readAgain(state, options);
+    if (view.isTruncated && !state.status.isClosed) return readAgain(state, options);
     if (isCorrupt) {
-      reportCorruption(state, error);
+      state.status.reportCorruption(error);
       return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: error.message };
     }
     // Compaction or retention has already deleted the segment's files.
     if (isMissing(error) && segments !== state.segments.all) return readAgain(state, options);
-    if (state.closed || options.offset < state.offsets.localStart || isMissing(error)) return { kind: 'outOfRange' };
+    if (state.status.isClosed || options.offset < state.offsets.localStart || isMissing(error))
+      return { kind: 'outOfRange' };
     const failure = toOfflineError(error, 'reading');
-    if (error.code === 'EIO') state.fail(failure);
+    if (error.code === 'EIO') state.status.fail(failure);
     return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: failure.message };
   }
+}
+
+/** Verifies the next chunk of data that predates this process, and its indexes. Returns false if nothing is left. */
+export async function scrubNext(state: LogState): Promise<boolean> {
+  const { status, segments } = state;
+  if (!status.isOnline || status.corruption !== undefined) return false;
+  const segment = segments.all.find(({ checked }) => checked.next !== undefined);
+  const from = segment?.checked.next;
+  if (segment === undefined || from === undefined) return false;
+  const view = state.view(segment);
+  if (from === 0) segment.indexes.verify();
+  const until = ({ position }: { readonly position: number }): boolean => position >= from + scrubStepBytes;
+  const { end, problem } = await scanSegment(segment, { from, checkCrc: true, until });
+  if (view.isStale) return true;
+  segment.checked.add(from, end);
+  if (problem !== undefined) status.reportCorruption(corruptionAt(segment.path, end, problem));
+  return true;
 }
 
 /**
@@ -118,7 +142,8 @@ class SegmentRead {
   readonly #segment: Segment;
   readonly #options: ReadOptions;
   readonly #upTo: number;
-  readonly #truncations: number;
+  /** Undefined for a synchronous read, whose result cannot be stale. */
+  #view: LogView | undefined;
   /** The prefetched chunk for this read, if any. */
   #ahead: AheadRead | undefined;
   /** The pooled buffer of the latest file read. */
@@ -134,7 +159,6 @@ class SegmentRead {
     this.#segment = segment;
     this.#options = options;
     this.#upTo = Math.min(options.upTo, state.offsets.end);
-    this.#truncations = state.truncations;
   }
 
   /** Makes one read that does not wait for the disk. Returns undefined if that read does not find the batch. */
@@ -165,8 +189,9 @@ class SegmentRead {
   /** Returns undefined if no batch in this segment reaches the offset. */
   async run(): Promise<ReadData | undefined> {
     const { offset } = this.#options;
-    const truncations = this.#truncations;
-    this.#ahead = this.#state.context.ahead.take({ segment: this.#segment, offset, truncations });
+    const view = this.#state.view();
+    this.#view = view;
+    this.#ahead = this.#state.context.ahead.take({ segment: this.#segment, offset });
     const { position: start, isIndexed } =
       this.#ahead === undefined
         ? this.#segment.positionBefore(offset)
@@ -176,7 +201,7 @@ class SegmentRead {
     if (found !== 'lost') return found;
     const { path } = this.#segment;
     // Treat the index as corrupt only if the log was not truncated during the read.
-    if (start > 0 && this.#state.truncations === truncations) {
+    if (start > 0 && !view.isTruncated) {
       this.#segment.discardIndex(start);
       this.#mustPrecede = false;
       const again = await this.#from(0);
@@ -282,10 +307,11 @@ class SegmentRead {
     const segment = this.#segment;
     const { ahead } = this.#state.context;
     const length = Math.min(this.#options.maxBytes + slackBytes, segment.writtenBytes - position);
-    if (length <= 0 || this.#state.closed || this.#state.truncations !== this.#truncations) return;
+    const view = this.#view;
+    if (length <= 0 || view === undefined || view.isStale) return;
     // The next read can use sendfile, which needs no prefetched chunk.
     if (findSendableRange(this.#state, { ...this.#options, offset }) !== undefined) return;
     const read = (): Promise<FileBytes> => this.#readFile(position, length);
-    ahead.begin({ segment, offset, truncations: this.#truncations }, { position, length, read });
+    ahead.begin({ segment, offset }, { position, length, view, read });
   }
 }

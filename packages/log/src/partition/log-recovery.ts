@@ -38,12 +38,10 @@ export class LogRecovery {
     const start = must(state.segments.all[first]).baseOffset;
     this.#checkpointedEpochs = state.epochs.entries;
     state.epochs.truncateFromEnd(start);
-    state.producers = await readProducers(state, start);
+    state.replaceProducers(await readProducers(state, start));
     removeSnapshots(state, (offset) => offset > start);
     this.#end = start;
     await this.#readFrom(first);
-    state.recovered = true;
-    state.hasUnsavedState = this.#end > state.offsets.localStart || state.segments.active.sizeInBytes > 0;
     state.epochFile.write();
     return this.#end;
   }

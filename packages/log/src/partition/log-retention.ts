@@ -8,6 +8,7 @@ import { planLocalRetention } from '../core/remote-log.ts';
 import { planRetention, type RetentionHold } from '../core/retention.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { LogState } from './log-state.ts';
+import type { LogSyncer } from './log-syncer.ts';
 import { saveSnapshot } from './producer-files.ts';
 import { removeSegments, removeSnapshots } from './segment-files.ts';
 
@@ -19,10 +20,11 @@ export interface RetentionRun {
 }
 
 /** Returns the number of deleted segments. The log must have no pending writes. Throws DiskError. */
-export async function applyRetention(state: LogState, run: RetentionRun): Promise<number> {
+export async function applyRetention(state: LogState, syncer: LogSyncer, run: RetentionRun): Promise<number> {
   const { wallNow, jumps = [] } = run;
-  const { config, context, remote } = state;
-  const isTiered = config.remoteStorageEnable || state.remoteMarker !== undefined;
+  const { config, context, tier } = state;
+  const { remote, uploadedUpTo } = tier;
+  const isTiered = config.remoteStorageEnable || tier.marker !== undefined;
   const hold = isTiered ? undefined : run.hold;
   const segments = state.segments.all.map((segment) => ({
     baseOffset: segment.baseOffset,
@@ -32,7 +34,6 @@ export async function applyRetention(state: LogState, run: RetentionRun): Promis
   }));
   const { start: logStartOffset, end: logEndOffset, highWatermark } = state.offsets;
   const facts = { logStartOffset, logEndOffset, highWatermark, segments };
-  const uploadedUpTo = state.remoteMarker === undefined ? 0 : (remote?.endOffset ?? 0);
   const rules = { config, wallNow, hold, uploadedUpTo, needsSpace: isTiered && state.needsSpace };
   const planOf = isTiered ? planLocalRetention : planRetention;
   let plan = planOf(facts, rules);
@@ -41,11 +42,11 @@ export async function applyRetention(state: LogState, run: RetentionRun): Promis
     const isSaved = state.producers.size === 0 || (await saveProducers(state));
     // If the log changed while the producer snapshot was being saved, delete nothing and leave the work to the next
     // run.
-    if (state.closed || state.segments.all !== before || state.offsets.next !== logEndOffset) return 0;
-    if (state.remote !== remote || state.pendingTruncation !== undefined) return 0;
+    if (state.status.isClosed || state.segments.all !== before || state.offsets.next !== logEndOffset) return 0;
+    if (tier.remote !== remote || state.checkpoint.pendingTruncation !== undefined) return 0;
     // The disk is too full to save the producer snapshot or roll a new segment. Delete only the older segments to free
     // space, and leave the active segment to a later run.
-    if (!isSaved || !rollAtEnd(state)) {
+    if (!isSaved || !rollAtEnd(state, syncer)) {
       plan = planOf({ ...facts, highWatermark: state.segments.active.baseOffset }, rules);
     }
   }
@@ -55,7 +56,7 @@ export async function applyRetention(state: LogState, run: RetentionRun): Promis
   }
   const expired = state.segments.removeOldest(plan.count);
   const first = state.segments.first.baseOffset;
-  if (isTiered) state.offsets.localStartMoved(first);
+  if (isTiered) tier.onLocalSegmentsDeleted(first);
   else state.offsets.startMoved(Math.max(first, state.offsets.start));
   // Defer writing the leader epoch file, because a full disk has no space until the segments are deleted.
   if (state.epochs.truncateFromStart(state.offsets.start)) state.epochFile.onChange();
@@ -79,7 +80,7 @@ async function saveProducers(state: LogState): Promise<boolean> {
 }
 
 /** Rolls a new active segment at the log end offset. Returns false if the disk is full. */
-export function rollAtEnd(state: LogState): boolean {
+export function rollAtEnd(state: LogState, syncer: LogSyncer): boolean {
   const fresh = state.newSegment(state.offsets.end);
   try {
     fresh.create();
@@ -87,7 +88,7 @@ export function rollAtEnd(state: LogState): boolean {
     return onDiskFull(state, error);
   }
   state.segments.roll(fresh, state.offsets.next);
-  state.hasUnsavedState = true;
+  syncer.onStateChanged();
   return true;
 }
 

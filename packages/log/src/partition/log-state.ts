@@ -1,41 +1,32 @@
 /**
  * The state of one open log, shared by the code that appends, writes, syncs, reads, truncates and applies retention.
+ * Each part has one owner, which is its only writer and asserts its invariants. LogState itself owns the log's
+ * identity, config and location.
  */
-import { must, type Uuid } from '@tidelog/core';
+import { assert, must, zeroUuid, type Uuid } from '@tidelog/core';
+import { encodePartitionMetadata } from '../core/checkpoint-text.ts';
 import { LeaderEpochs } from '../core/leader-epochs.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import { LogOffsets } from '../core/log-offsets.ts';
 import { LogSegments } from '../core/log-segments.ts';
 import { Producers } from '../core/producers.ts';
-import type { RemoteLog } from '../core/remote-log.ts';
-import { partitionDirectoryName } from '../core/segment-names.ts';
+import { partitionDirectoryName, partitionMetadataFileName } from '../core/segment-names.ts';
 import type { AbortedEntry, OffsetRange } from '../core/transaction-index.ts';
+import { TailCache } from '../memory/tail-cache.ts';
+import { Segment } from '../segment/segment.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
+import type { LogContext } from '../shared/log-context.ts';
 import { EpochFile } from './epoch-file.ts';
 import { onCorruptIndex } from './index-rebuild.ts';
-import type { LogContext } from '../shared/log-context.ts';
-import type { LogOfflineError } from '../shared/log-offline-error.ts';
-import { Segment } from '../segment/segment.ts';
-import { TailCache } from '../memory/tail-cache.ts';
+import { LogCheckpoint, type LogView } from './log-checkpoint.ts';
+import { LogMaintenance } from './log-maintenance.ts';
+import { LogStatus } from './log-status.ts';
+import { TierState } from './tier-state.ts';
 
 export interface LogIdentity {
   readonly topic: string;
   readonly partition: number;
   readonly topicId: Uuid;
-}
-
-/** A truncation that has been requested but not yet applied. */
-export interface PlannedTruncation {
-  readonly offset: number;
-  /** The highest recovery point that may be checkpointed until the truncation is applied. */
-  readonly recoveryPoint: number;
-}
-
-export interface CheckpointOffsets {
-  readonly start: number;
-  readonly highWatermark: number;
-  readonly recoveryPoint: number;
-  readonly cleanPoint: number | undefined;
 }
 
 export interface UploadLag {
@@ -44,118 +35,71 @@ export interface UploadLag {
 }
 
 export class LogState {
-  identity: LogIdentity;
-  /** The number of truncations so far. Asynchronous operations compare it to detect that their result is stale. */
-  truncations = 0;
-  /** The high watermark in the checkpoint file. It is outdated if the log has been truncated since. */
-  checkpointed = { highWatermark: 0, truncations: 0 };
-  /** The pending truncation. While it is set, checkpoints contain only offsets that remain valid after it. */
-  pendingTruncation: PlannedTruncation | undefined;
-  /** True if recovery ran, so the files may have changes that are only in the page cache. */
-  recovered = false;
-  /** True if the log had no segment at startup. It is reset when the log is restarted at another offset. */
-  hasLostSegments = false;
-  /**
-   * True if the log had remote-only records at startup. Their leader epochs come from the checkpoint file and could not
-   * be checked against local batches.
-   */
-  hasUnverifiedEpochs = false;
-  /** True if closing must save derived state, such as indexes. If false, the log closes without touching its files. */
-  hasUnsavedState = false;
-  /** The offset where the last compaction ended. The log has no duplicate keys below it. */
-  cleanPoint: number | undefined;
-  /** The committed remote log, or undefined if there is none or `LogTier.setRemote` has not been called yet. */
-  remote: RemoteLog | undefined;
-  /** The incarnation in the log's remote marker file, or undefined if there is no such file. */
-  remoteMarker: number | undefined;
-  /** True once the owner has supplied the topic config. Retention and compaction do not run before that. */
-  configured = false;
-  /** The reason why the cleaner skips this log until the next restart. */
-  uncleanable: string | undefined;
-  /** True if partition.metadata and the log's directory entry may not be synced yet. */
-  metadataUnsynced = false;
   readonly context: LogContext;
-  directory: DirectoryHealth;
-  /** The directory that the log is leaving. It keeps the log's checkpoint entries until the move is durable. */
-  formerDirectory: DirectoryHealth | undefined;
-  /** True while the log is being copied to another directory. The cleaner leaves it alone in the meantime. */
-  isMoving = false;
-  /** True while all segments are being uploaded to replace the remote log. No cleaning starts in the meantime. */
-  isUploadingWhole = false;
-  /** True while the cleaner is working on this log. */
-  isCleaning = false;
   readonly offsets: LogOffsets = new LogOffsets();
-  readonly epochs: LeaderEpochs = new LeaderEpochs();
-  producers: Producers = new Producers();
-  /** The number of producers evicted since the active segment was created. */
-  evictedSinceRoll = 0;
-  readonly tailCache: TailCache;
   readonly segments: LogSegments<Segment> = new LogSegments();
-  config: LogConfig;
-  path: string;
-  /** True once the log is closed or deleted. Operations in flight must not touch its files afterward. */
-  closed = false;
-  /** Called when only this log fails. It is not called when the whole directory fails. */
-  onFailure: ((error: LogOfflineError) => void) | undefined;
-  /** The error that took only this log offline. It is not set when the whole directory fails. */
-  failure: LogOfflineError | undefined;
-  /** Called each time an operation encounters corrupt data. */
-  onCorruption: ((error: LogOfflineError) => void) | undefined;
-  /** The last corruption found. The rest of the log remains readable. */
-  corruption: LogOfflineError | undefined;
-  /** Returns the offset from which compaction must keep expired tombstones and transaction markers. */
-  retainTombstonesFrom: () => number = () => Infinity;
-  #epochFile: EpochFile | undefined;
+  readonly epochs: LeaderEpochs = new LeaderEpochs();
+  readonly epochFile: EpochFile = new EpochFile(this);
+  readonly status: LogStatus = new LogStatus(this);
+  readonly checkpoint: LogCheckpoint = new LogCheckpoint(this);
+  readonly maintenance: LogMaintenance = new LogMaintenance();
+  readonly tier: TierState = new TierState(this);
+  readonly tailCache: TailCache;
+  #identity: LogIdentity;
+  #config: LogConfig;
+  #isConfigured = false;
+  #directory: DirectoryHealth;
+  #formerDirectory: DirectoryHealth | undefined;
+  #path: string;
+  #producers = new Producers();
 
   constructor(identity: LogIdentity, config: LogConfig, context: LogContext, directory: DirectoryHealth) {
-    this.identity = identity;
-    this.config = config;
     this.context = context;
-    this.directory = directory;
-    this.path = `${directory.path}/${partitionDirectoryName(identity)}`;
     this.tailCache = new TailCache(context.tailCacheBudget);
+    this.#identity = identity;
+    this.#config = config;
+    this.#directory = directory;
+    this.#path = `${directory.path}/${partitionDirectoryName(identity)}`;
+  }
+
+  get identity(): LogIdentity {
+    return this.#identity;
   }
 
   get name(): string {
-    return partitionDirectoryName(this.identity);
+    return partitionDirectoryName(this.#identity);
+  }
+
+  get config(): LogConfig {
+    return this.#config;
+  }
+
+  /** True once the owner has supplied the topic config. Retention and compaction do not run before that. */
+  get isConfigured(): boolean {
+    return this.#isConfigured;
+  }
+
+  get directory(): DirectoryHealth {
+    return this.#directory;
+  }
+
+  /** The directory that the log is leaving. It keeps the log's checkpoint entries until the move is durable. */
+  get formerDirectory(): DirectoryHealth | undefined {
+    return this.#formerDirectory;
+  }
+
+  get path(): string {
+    return this.#path;
+  }
+
+  get producers(): Producers {
+    return this.#producers;
   }
 
   get lastStableOffset(): number {
     const unstable = this.producers.firstUnstableOffset;
     const { localStart, highWatermark } = this.offsets;
     return unstable === undefined ? highWatermark : Math.max(localStart, Math.min(unstable, highWatermark));
-  }
-
-  /** Continues with the files at another path, which must have the same content. */
-  relocate(directory: DirectoryHealth, path: string): void {
-    this.directory.logCount--;
-    directory.logCount++;
-    this.directory = directory;
-    this.path = path;
-    for (const segment of this.segments.all) segment.setDirectory(path);
-  }
-
-  fail(error: LogOfflineError): void {
-    if (this.offline !== undefined) return;
-    this.failure = error;
-    this.onFailure?.(error);
-  }
-
-  get offline(): LogOfflineError | undefined {
-    return this.failure ?? this.directory.offline;
-  }
-
-  /** The offsets that are safe to checkpoint, given any pending truncation. */
-  get checkpointOffsets(): CheckpointOffsets {
-    const { offsets, pendingTruncation, cleanPoint } = this;
-    const { start, highWatermark, recoveryPoint } = offsets;
-    if (pendingTruncation === undefined) return { start, highWatermark, recoveryPoint, cleanPoint };
-    return {
-      start: Math.min(start, pendingTruncation.offset),
-      highWatermark,
-      recoveryPoint: Math.min(recoveryPoint, pendingTruncation.recoveryPoint),
-      cleanPoint: cleanPoint && Math.min(cleanPoint, pendingTruncation.offset),
-    };
   }
 
   get sizeInBytes(): number {
@@ -166,7 +110,8 @@ export class LogState {
 
   /** The inactive segments that are not completely in remote storage. */
   get uploadLag(): UploadLag {
-    const { segments, remote, offsets } = this;
+    const { segments, offsets } = this;
+    const { remote } = this.tier;
     const waiting = segments.all.slice(segments.floorIndex(Math.max(remote?.endOffset ?? 0, offsets.start)), -1);
     return { segments: waiting.length, bytes: waiting.reduce((sum, { writtenBytes }) => sum + writtenBytes, 0) };
   }
@@ -177,9 +122,58 @@ export class LogState {
     return this.directory.freeSpace.isFilling || segmentLimit.isNearlyFull(world.clock.monotonic());
   }
 
-  get epochFile(): EpochFile {
-    this.#epochFile ??= new EpochFile(this);
-    return this.#epochFile;
+  /** Returns a view that becomes stale when the log is truncated or closed, or when the segment leaves the log. */
+  view(segment?: Segment): LogView {
+    return this.checkpoint.view(segment);
+  }
+
+  configure(config: LogConfig): void {
+    this.#config = config;
+    this.#isConfigured = true;
+  }
+
+  /** Sets the topic ID of a log that lost it in a crash. */
+  adoptTopicId(topicId: Uuid): void {
+    assert(this.#identity.topicId === zeroUuid, () => `log ${this.name} already has a topic ID`);
+    this.#identity = { ...this.#identity, topicId };
+  }
+
+  /** Writes partition.metadata without syncing it. Throws DiskError. */
+  writeMetadata(): void {
+    const metadata = Buffer.from(encodePartitionMetadata(this.#identity.topicId));
+    this.context.handles.once(`${this.#path}/${partitionMetadataFileName}`, 'write', (file) => {
+      file.write([metadata], 0);
+      file.truncate(metadata.length);
+    });
+  }
+
+  /** Installs a producer state that was rebuilt from the log's files. */
+  replaceProducers(producers: Producers): void {
+    assert(this.offsets.next === this.offsets.end, 'a rebuilt producer state would lack the pending appends');
+    this.#producers = producers;
+  }
+
+  /** Starts the switch to another log directory. `path` must hold a complete copy of the log. */
+  beginMove(destination: DirectoryHealth, path: string): void {
+    assert(!this.maintenance.isCleaning, 'cannot switch the directory of a log during a cleaning');
+    this.#formerDirectory = this.#directory;
+    this.relocate(destination, path);
+  }
+
+  /** Ends the switch once it is durable. */
+  endMove(): void {
+    must(this.#formerDirectory, 'the log is not switching its directory').staleCheckpointEntries.add(this.name);
+    this.#formerDirectory = undefined;
+  }
+
+  /** Continues with the files at another path, which must have the same content. */
+  relocate(directory: DirectoryHealth, path: string): void {
+    assert(this.#formerDirectory !== undefined, 'only a move can change the path of a log');
+    this.#directory.logCount--;
+    directory.logCount++;
+    this.#directory = directory;
+    this.#path = path;
+    for (const segment of this.segments.all) segment.setDirectory(path);
   }
 
   /** Returns the aborted transactions that overlap the range, in the order of their markers. */

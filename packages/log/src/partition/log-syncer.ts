@@ -3,7 +3,7 @@
  * time, and later writes join the next one (group commit). A failed fsync is never retried, because the state of the
  * disk is then unknown. The directory goes offline instead.
  */
-import { DiskError, type DiskFile } from '@tidelog/core';
+import { assert, DiskError, type DiskFile } from '@tidelog/core';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import { partitionMetadataFileName } from '../core/segment-names.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -22,12 +22,24 @@ export interface SyncEvents {
   failed(error: LogOfflineError): void;
 }
 
+/** The work that creating or loading a log leaves to LogSyncer. */
+export interface UnsavedFiles {
+  /** True if recovery ran, so the files may have changes that are only in the page cache. */
+  readonly isRecovered: boolean;
+  /** True if closing must save derived state, such as indexes. If false, the log closes without touching its files. */
+  readonly hasUnsavedState: boolean;
+  /** True if partition.metadata and the log's directory entry may not be synced yet. */
+  readonly isMetadataUnsynced: boolean;
+}
+
 export class LogSyncer {
   readonly #state: LogState;
   readonly #events: SyncEvents;
   #dirty = new Set<Segment>();
   /** True if files were created since the directory was last synced. */
   #newFiles = true;
+  #isMetadataUnsynced: boolean;
+  #hasUnsavedState: boolean;
   #running = false;
   /** True if a sync was requested since the last one started. */
   #isRequested = false;
@@ -38,14 +50,17 @@ export class LogSyncer {
   #inFlight: Promise<void> = Promise.resolve();
   #saving: Promise<void> = Promise.resolve();
 
-  constructor(state: LogState, events: SyncEvents) {
+  constructor(state: LogState, unsaved: UnsavedFiles, events: SyncEvents) {
     this.#state = state;
     this.#events = events;
+    this.#isMetadataUnsynced = unsaved.isMetadataUnsynced;
+    this.#hasUnsavedState = unsaved.hasUnsavedState;
     // After an unclean shutdown, the page cache may hold data that is not on disk.
-    const { segments, offsets, recovered } = state;
+    const { segments, offsets } = state;
     segments.all.forEach((segment, index) => {
       const end = segments.all[index + 1]?.baseOffset ?? offsets.end;
-      if (end > offsets.recoveryPoint || (recovered && end === offsets.recoveryPoint)) this.#dirty.add(segment);
+      if (end > offsets.recoveryPoint || (unsaved.isRecovered && end === offsets.recoveryPoint))
+        this.#dirty.add(segment);
     });
   }
 
@@ -55,6 +70,15 @@ export class LogSyncer {
 
   onNewFiles(): void {
     this.#newFiles = true;
+  }
+
+  onMetadataWritten(): void {
+    this.#isMetadataUnsynced = true;
+  }
+
+  /** Records that the indexes, the leader epochs or the producer state have changed, so that `finish` saves them. */
+  onStateChanged(): void {
+    this.#hasUnsavedState = true;
   }
 
   /** Starts a sync of all written data, or schedules one after the sync in flight. */
@@ -72,7 +96,7 @@ export class LogSyncer {
     const target = this.#state.offsets.end;
     do await this.request();
     while (this.#mayReach(target));
-    const { offline } = this.#state;
+    const { offline } = this.#state.status;
     if (offline !== undefined) throw offline;
     if (this.#diskFullError !== undefined) throw toOfflineError(this.#diskFullError, 'flushing to');
   }
@@ -83,11 +107,11 @@ export class LogSyncer {
       // Sync again only on request. Otherwise a busy log would sync continuously.
       while (this.#isRequested && (state.offsets.recoveryPoint < state.offsets.end || this.#dirty.size > 0)) {
         this.#isRequested = false;
-        const { truncations } = state;
+        const view = state.view();
         const target = state.offsets.end;
         await this.#syncDirty();
-        if (state.closed) return;
-        if (truncations !== state.truncations) {
+        if (state.status.isClosed) return;
+        if (view.isTruncated) {
           this.#isRequested = true;
           continue;
         }
@@ -95,7 +119,7 @@ export class LogSyncer {
         this.#events.synced(target);
       }
     } catch (error) {
-      if (state.closed) return;
+      if (state.status.isClosed) return;
       if (!(error instanceof DiskError)) throw error;
       if (!this.#syncFailed && error.isResourceExhausted) {
         // An index could not be written. No data is lost, and the next sync retries.
@@ -124,7 +148,7 @@ export class LogSyncer {
       for (const segment of dirty) {
         if (isPartOf(this.#state, segment)) await this.#syncSegment(segment);
       }
-      if (state.metadataUnsynced) await this.#syncMetadata();
+      if (this.#isMetadataUnsynced) await this.#syncMetadata();
       if (await state.epochFile.sync()) this.#newFiles = true;
       if (this.#newFiles) await this.#syncLogDirectory();
     } catch (error) {
@@ -149,7 +173,7 @@ export class LogSyncer {
     this.#isRetryScheduled = true;
     this.#state.context.world.timers.after(retryMs, () => {
       this.#isRetryScheduled = false;
-      if (!this.#state.closed && this.#state.offline === undefined) void this.request();
+      if (this.#state.status.isOnline) void this.request();
     });
   }
 
@@ -189,20 +213,19 @@ export class LogSyncer {
 
   /** Returns true if the offset is not durable yet and another sync could reach it. */
   #mayReach(offset: number): boolean {
-    const { offsets, offline, closed } = this.#state;
-    return (
-      offsets.recoveryPoint < Math.min(offset, offsets.end) && offline === undefined && !closed && !this.#diskFullError
-    );
+    const { offsets, status } = this.#state;
+    return offsets.recoveryPoint < Math.min(offset, offsets.end) && status.isOnline && !this.#diskFullError;
   }
 
   async #syncMetadata(): Promise<void> {
     await this.#syncFile(`${this.#state.path}/${partitionMetadataFileName}`);
     await this.#syncDirectory(this.#state.directory.path);
-    this.#state.metadataUnsynced = false;
+    this.#isMetadataUnsynced = false;
   }
 
   /** Saves the producer state at the end of a segment that was rolled, and starts syncing the segment. */
   onSealed(segment: Segment, { baseOffset, producers }: SegmentStart): void {
+    assert(segment !== this.#state.segments.active, 'cannot seal the active segment');
     this.saveProducers(baseOffset, producers);
     this.onWritten([segment]);
     this.onNewFiles();
@@ -220,15 +243,15 @@ export class LogSyncer {
   }
 
   async #saveAfter(others: Promise<void>, offset: number, producers: readonly ProducerEntry[]): Promise<void> {
-    const { truncations } = this.#state;
+    const view = this.#state.view();
     await others;
-    if (truncations !== this.#state.truncations) return;
+    if (view.isStale) return;
     try {
       await saveSnapshot(this.#state, offset, producers);
       this.#newFiles = true;
     } catch (error) {
       this.#onNotSaved(error);
-      if (truncations === this.#state.truncations) this.#saveLater(offset, producers);
+      if (!view.isStale) this.#saveLater(offset, producers);
     }
   }
 
@@ -240,15 +263,15 @@ export class LogSyncer {
   #saveLater(offset: number, producers: readonly ProducerEntry[]): void {
     const state = this.#state;
     const segment = state.segments.all.find(({ baseOffset }) => baseOffset === offset);
-    if (segment === undefined || state.closed || state.offline !== undefined) return;
+    if (segment === undefined || !state.status.isOnline) return;
     state.context.world.timers.after(retryMs, () => {
-      if (isPartOf(state, segment) && state.offline === undefined) this.saveProducers(offset, producers);
+      if (isPartOf(state, segment) && state.status.offline === undefined) this.saveProducers(offset, producers);
     });
   }
 
   #onNotSaved(error: unknown): void {
-    const { closed, context, directory, name } = this.#state;
-    if (closed) return;
+    const { status, context, directory, name } = this.#state;
+    if (status.isClosed) return;
     if (!(error instanceof DiskError)) throw error;
     context.logger.warn(
       { log: name, path: error.path, code: error.code },
@@ -259,6 +282,7 @@ export class LogSyncer {
 
   /** Saves the snapshot, indexes and leader epochs after the last flush, so that startup need not scan the log. */
   async finish(): Promise<void> {
+    if (!this.#hasUnsavedState) return;
     const state = this.#state;
     const { offsets } = state;
     const { active } = state.segments;
@@ -290,6 +314,6 @@ export class LogSyncer {
   }
 }
 
-function isPartOf({ closed, segments }: LogState, segment: Segment): boolean {
-  return !closed && segments.contains(segment);
+function isPartOf({ status, segments }: LogState, segment: Segment): boolean {
+  return !status.isClosed && segments.contains(segment);
 }

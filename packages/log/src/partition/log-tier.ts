@@ -9,7 +9,6 @@ import type { LogState, UploadLag } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import type { LogTruncation, RemoteEnd, TruncateOptions } from './log-truncation.ts';
 import type { LogWriter } from './log-writer.ts';
-import { setRemoteMarker } from './remote-marker.ts';
 import { SealedSegment } from './sealed-segment.ts';
 
 /** The parts of PartitionLog that LogTier uses. */
@@ -37,7 +36,7 @@ export class LogTier {
 
   /** The committed remote log, or undefined if the partition has never been tiered. */
   get remote(): RemoteLog | undefined {
-    return this.#state.remote;
+    return this.#state.tier.remote;
   }
 
   /** The leader epochs of both tiers. */
@@ -52,16 +51,17 @@ export class LogTier {
 
   /** True if the cleaner is working on the log. */
   get isCleaning(): boolean {
-    return this.#state.isCleaning;
+    return this.#state.maintenance.isCleaning;
   }
 
   /** Compares the log with the remote log. It needs no access to remote storage. */
   compareWithRemote(): RemoteComparison {
-    const { remote, offsets, epochs, config, hasLostSegments } = this.#state;
+    const { offsets, epochs, config, status } = this.#state;
+    const { remote } = this;
     if (remote === undefined) return 'complete';
     if (offsets.end < remote.endOffset) return 'incomplete';
     if (remote.startOffset === remote.endOffset) return 'complete';
-    const lacksRecords = hasLostSegments || offsets.start < offsets.localStart;
+    const lacksRecords = status.hasLostSegments || offsets.start < offsets.localStart;
     if (config.keepsWholeLog && lacksRecords && offsets.localStart === offsets.end) return 'incomplete';
     if (remote.endOffset <= offsets.start) return 'complete';
     // Detect a divergence only from local batches. The leader epochs of deleted batches may come from a stale
@@ -79,12 +79,12 @@ export class LogTier {
    */
   setRemote(remote: RemoteLog | undefined): void {
     const state = this.#state;
-    const { offsets } = state;
-    state.remote = remote;
+    const { offsets, tier } = state;
+    tier.onCommitted(remote);
     this.#host.attempt(() => {
-      if (state.remoteMarker !== undefined && state.remoteMarker !== remote?.incarnation) {
+      if (tier.marker !== undefined && tier.marker !== remote?.incarnation) {
         // The remote log was discarded, so only the local records remain.
-        setRemoteMarker(state, undefined);
+        tier.setMarker(undefined);
         advanceStart(state, offsets.localStart);
       }
       if (remote === undefined) return;
@@ -92,9 +92,9 @@ export class LogTier {
       if (startOffset > offsets.start && startOffset <= offsets.highWatermark) advanceStart(state, startOffset);
       // A log with `keepsWholeLog` starts at its first local record, even if the bucket still has earlier records.
       if (state.config.keepsWholeLog) return;
-      if (state.remoteMarker !== undefined || startOffset === endOffset || offsets.localStart > endOffset) return;
+      if (tier.marker !== undefined || startOffset === endOffset || offsets.localStart > endOffset) return;
       offsets.remoteAttached(startOffset);
-      setRemoteMarker(state, incarnation);
+      tier.setMarker(incarnation);
     });
   }
 
@@ -114,22 +114,22 @@ export class LogTier {
     if (!isIdle && Math.abs(now - active.createdAt) <= Math.min(maxAgeMs, config.segmentMs)) return;
     if (segments.all.length > 1 && !context.segmentLimit.admit(1, context.world.clock.monotonic())) return;
     this.#host.attempt(() => {
-      if (!rollAtEnd(state)) return;
+      if (!rollAtEnd(state, this.#host.syncer)) return;
       this.#host.syncer.onSealed(active, { baseOffset: offsets.end, producers: [...state.producers.entries()] });
     });
   }
 
   /** True if the leader epochs of the remote-only records are missing, or come from a file that may be stale. */
   get needsRemoteEpochs(): boolean {
-    const { offsets, epochs, hasUnverifiedEpochs } = this.#state;
-    return offsets.start < offsets.localStart && (hasUnverifiedEpochs || epochs.epochAt(offsets.start) === -1);
+    const { offsets, epochs, tier } = this.#state;
+    return offsets.start < offsets.localStart && (tier.hasUnverifiedEpochs || epochs.epochAt(offsets.start) === -1);
   }
 
   /** Replaces the leader epochs before the local records with those from remote storage. */
   restoreRemoteEpochs(uploaded: readonly EpochStart[]): void {
     const { offsets, epochs, epochFile } = this.#state;
     if (!this.needsRemoteEpochs) return;
-    this.#state.hasUnverifiedEpochs = false;
+    this.#state.tier.onEpochsVerified();
     const { localStart } = offsets;
     const earlier = uploaded.filter(({ startOffset }) => startOffset < localStart);
     if (earlier.length === 0) return;
@@ -141,7 +141,7 @@ export class LogTier {
     for (const { epoch, startOffset } of [...earlier, ...known]) epochs.assign(epoch, startOffset);
     epochs.truncateFromStart(offsets.start);
     epochFile.onChange();
-    this.#state.hasUnsavedState = true;
+    this.#host.syncer.onStateChanged();
   }
 
   /** Yields the inactive segments from an offset up to the last stable offset. */
@@ -169,14 +169,13 @@ export class LogTier {
     return this.#state.segments.all.reduce((sum, one) => sum + (one.baseOffset < offset ? one.writtenBytes : 0), 0);
   }
 
-  /** Keeps the log cleaner from starting on this log while `task` runs, so that the task reads consistent segments. */
+  /**
+   * Keeps the log cleaner from starting on this log while `task` runs, so that the task reads consistent segments.
+   * `isCleaning` must be false.
+   */
   async withoutCleaning<T>(task: () => Promise<T>): Promise<T> {
-    this.#state.isUploadingWhole = true;
-    try {
-      return await task();
-    } finally {
-      this.#state.isUploadingWhole = false;
-    }
+    using _upload = this.#state.maintenance.acquire('upload');
+    return await task();
   }
 
   /** Plans the total retention. Only the remote objects before the local records count. */
@@ -201,7 +200,9 @@ export class LogTier {
   }
 
   get #isQuiescent(): boolean {
-    const { offline, closed, producers, pendingTruncation } = this.#state;
-    return this.#host.writer.isIdle && !closed && !producers.isLost && (offline ?? pendingTruncation) === undefined;
+    const { status, producers, checkpoint } = this.#state;
+    return (
+      this.#host.writer.isIdle && status.isOnline && !producers.isLost && checkpoint.pendingTruncation === undefined
+    );
   }
 }

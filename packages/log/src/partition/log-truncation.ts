@@ -6,27 +6,28 @@
  *
  * The checkpoints must be lowered first. Otherwise, after a power failure, recovery would treat truncated data that
  * reappears as durable, and missing data as corruption. A segment that may have been sent with sendfile is
- * also copied first; see unshare-segment.ts.
+ * also copied first; see `unshareSegment`.
  */
-import { DiskError } from '@tidelog/core';
+import { DiskError, type DiskFile } from '@tidelog/core';
 import type { EpochStart } from '../core/leader-epochs.ts';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
+import { suffixes } from '../core/segment-names.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 import { verifiedPositionBeforeSync } from '../segment/verified-position.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
 import { corruptLogError, LogOfflineError } from '../shared/log-offline-error.ts';
-import type { LogState, PlannedTruncation } from './log-state.ts';
+import type { PlannedTruncation } from './log-checkpoint.ts';
+import type { LogState } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import type { LogWriter } from './log-writer.ts';
 import { readProducers, saveSnapshot } from './producer-files.ts';
-import { setRemoteMarker } from './remote-marker.ts';
-import { removeSegments, removeSnapshots } from './segment-files.ts';
-import { sharedSegmentAt, unshareSegment } from './unshare-segment.ts';
+import { removeIfExists, removeSegments, removeSnapshots } from './segment-files.ts';
 
 /** The retry interval while the disk is too full to write the checkpoints or to copy a segment. */
 const retryMs = 1000;
+const copyChunkBytes = 1024 * 1024;
 
 export interface TruncateOptions {
   /** Called just before the truncation is applied, which may be delayed. Returning true cancels it. */
@@ -102,15 +103,15 @@ export class LogTruncation {
   async restartAtRemoteEnd(end: RemoteEnd, { unless = never }: TruncateOptions): Promise<boolean> {
     const state = this.#state;
     const offset = end.remote.endOffset;
-    const { truncations } = state;
+    const view = state.view();
     // Save the producer state first, so that no crash can leave the restarted log without it.
     await saveSnapshot(state, offset, end.producers);
-    if (truncations !== state.truncations) return false;
+    if (view.isStale) return false;
     const truncation = this.#plan({ offset, recoveryPoint: offset }, unless);
     while (this.#mustWait(truncation)) await this.#prepare(truncation);
     if (!this.#begin(truncation)) return false;
     this.#truncate(() => restartLog(state, truncation, end));
-    return state.offline === undefined;
+    return state.status.offline === undefined;
   }
 
   /**
@@ -122,13 +123,15 @@ export class LogTruncation {
     return offset > offsets.start ? segments.floor(offset).baseOffset : offset;
   }
 
-  #plan(truncation: PlannedTruncation, unless: () => boolean): Truncation {
-    return (this.#state.pendingTruncation = new Truncation(truncation, unless));
+  #plan(planned: PlannedTruncation, unless: () => boolean): Truncation {
+    const truncation = new Truncation(planned, unless);
+    this.#state.checkpoint.plan(truncation);
+    return truncation;
   }
 
   #isWanted(truncation: Truncation): boolean {
-    const { closed, offline } = this.#state;
-    return this.#state.pendingTruncation === truncation && !truncation.unless() && !closed && offline === undefined;
+    const { status, checkpoint } = this.#state;
+    return checkpoint.pendingTruncation === truncation && status.isOnline && !truncation.unless();
   }
 
   #mustWait(truncation: Truncation): boolean {
@@ -144,7 +147,8 @@ export class LogTruncation {
 
   /** Returns true if the checkpoints on disk may refer to data that the truncation removes. */
   #isCoveredByCheckpoints({ offset, recoveryPoint }: Truncation): boolean {
-    const { offsets, cleanPoint = 0 } = this.#state;
+    const { offsets } = this.#state;
+    const { cleanPoint = 0 } = this.#state.maintenance;
     const hidesTheEnd = offset < offsets.end && offsets.recoveryPoint > recoveryPoint;
     return hidesTheEnd || offsets.start > offset || cleanPoint > offset;
   }
@@ -182,7 +186,8 @@ export class LogTruncation {
   /** Clears the pending truncation. Returns false if it was canceled or superseded. */
   #begin(truncation: Truncation): boolean {
     const isWanted = this.#isWanted(truncation);
-    if (this.#state.pendingTruncation === truncation) this.#state.pendingTruncation = undefined;
+    const { checkpoint } = this.#state;
+    if (checkpoint.pendingTruncation === truncation) checkpoint.endPlan();
     return isWanted;
   }
 
@@ -192,22 +197,23 @@ export class LogTruncation {
    */
   async #readProducers(): Promise<void> {
     const state = this.#state;
-    const { truncations } = state;
+    const view = state.view();
     try {
       const producers = await readProducers(state, state.offsets.end);
-      if (truncations !== state.truncations || state.closed) return;
+      if (view.isStale) return;
       producers.onHighWatermark(state.offsets.highWatermark);
-      state.producers = producers;
+      state.replaceProducers(producers);
       this.#saveProducers();
     } catch (error) {
-      if (truncations === state.truncations && !state.closed) this.#onFailed(error);
+      if (!view.isStale) this.#onFailed(error);
     }
   }
 
   /** Saves a producer snapshot as a roll does, so that the state survives the deletion of the earlier segments. */
   #saveProducers(): void {
-    const { producers, offsets, offline } = this.#state;
-    if (producers.size > 0 && offline === undefined) this.#syncer.saveProducers(offsets.end, [...producers.entries()]);
+    const { producers, offsets, status } = this.#state;
+    if (producers.size > 0 && status.offline === undefined)
+      this.#syncer.saveProducers(offsets.end, [...producers.entries()]);
   }
 
   #truncate(operation: () => void): void {
@@ -219,7 +225,7 @@ export class LogTruncation {
 
   #attempt(operation: () => void): void {
     const state = this.#state;
-    state.hasUnsavedState = true;
+    this.#syncer.onStateChanged();
     try {
       operation();
       // Schedule a sync of the last two segments: the truncated one and the new active one.
@@ -232,7 +238,7 @@ export class LogTruncation {
 
   /** Takes the log or its directory offline, because a partly truncated log is in an unknown state. */
   #onFailed(error: unknown): void {
-    if (error instanceof LogOfflineError) this.#state.fail(error);
+    if (error instanceof LogOfflineError) this.#state.status.fail(error);
     else if (error instanceof DiskError) this.#state.directory.takeOffline(toOfflineError(error, 'truncating'));
     else throw error;
   }
@@ -251,7 +257,7 @@ function truncateEnd(state: LogState, truncation: PlannedTruncation): void {
   if (position > 0 ? end <= segment.baseOffset : end < segment.baseOffset) {
     throw corruptLogError(segment.path, position, `a batch has an offset below the base offset ${segment.baseOffset}`);
   }
-  forgetDurable(state, truncation);
+  state.checkpoint.onTruncated(truncation);
   const removed = state.segments.all.filter(({ baseOffset }) => baseOffset >= end);
   // Remove the newest first. Otherwise a power failure could leave a log that starts at a later segment.
   removeSegments(state, removed.toReversed(), 0);
@@ -280,8 +286,8 @@ function dropEmptyEpochs({ epochs, epochFile, offsets }: LogState): void {
 function restartLog(state: LogState, truncation: PlannedTruncation, remoteEnd?: RemoteEnd): void {
   const { offset } = truncation;
   const keptSnapshot = remoteEnd === undefined ? -1 : offset;
-  if (remoteEnd !== undefined) setRemoteMarker(state, remoteEnd.remote.incarnation);
-  forgetDurable(state, truncation);
+  if (remoteEnd !== undefined) state.tier.setMarker(remoteEnd.remote.incarnation);
+  state.checkpoint.onTruncated(truncation);
   const segments = state.segments.all;
   const fresh = state.newSegment(offset);
   const isBeyond = offset > state.offsets.end;
@@ -291,7 +297,7 @@ function restartLog(state: LogState, truncation: PlannedTruncation, remoteEnd?: 
   removeSegments(state, segments, 0);
   if (!isBeyond) fresh.create();
   state.segments.resetTo(fresh);
-  state.hasLostSegments = false;
+  state.status.onRestarted();
   state.tailCache.clear();
   state.producers.clear();
   removeSnapshots(state, (snapshot) => snapshot !== keptSnapshot);
@@ -305,13 +311,6 @@ function restartLog(state: LogState, truncation: PlannedTruncation, remoteEnd?: 
   state.epochs.truncateFromEnd(offset);
   state.epochs.truncateFromStart(start);
   state.epochFile.write();
-}
-
-/** Lowers the recovery point and the cleaner checkpoint, because data above the offset will be rewritten. */
-function forgetDurable(state: LogState, { offset, recoveryPoint }: PlannedTruncation): void {
-  state.truncations++;
-  state.offsets.unsynced(recoveryPoint);
-  if (state.cleanPoint !== undefined && state.cleanPoint > offset) state.cleanPoint = offset;
 }
 
 /** Returns the end of the last batch that is entirely below the offset. Throws LogOfflineError on corruption. */
@@ -330,4 +329,59 @@ function endBefore(segment: Segment, offset: number): { readonly position: numbe
   }
   if (position === segment.writtenBytes) return { position, end };
   throw corruptLogError(segment.path, position, `cannot find the batch for truncation offset ${offset}`);
+}
+
+/** Returns the segment whose file a truncation to `offset` would shorten, if the removed part may be shared. */
+function sharedSegmentAt({ context, segments, offsets }: LogState, offset: number): Segment | undefined {
+  if (context.sendfileMinBytes === Infinity) return undefined;
+  if (offset <= offsets.localStart || offset >= offsets.highWatermark) return undefined;
+  const segment = segments.floor(offset);
+  return segment.baseOffset < offset ? segment : undefined;
+}
+
+/**
+ * Replaces a segment's file with a copy before a truncation removes records that may have been served as file regions.
+ *
+ * sendfile puts references to the file's pages into socket buffers, where they stay for an unknown time. Truncating the
+ * file would zero the page or large folio at the new end, and a consumer would receive those zeros. A file that is only
+ * unlinked keeps its pages intact. Regions contain only committed records, so this is needed only after an unclean
+ * leader election. The rule depends on the high watermark instead of on what was sent, because socket buffers can
+ * outlive the process that filled them. Regions end at the checkpointed high watermark, so the high watermark that a
+ * restart recovers covers them too.
+ *
+ * Replaces the file atomically, unless the segment changes during the copy or `mayReplace` returns false. Returns true
+ * if it was replaced, in which case the caller must sync the directory. Rejects with DiskError.
+ */
+async function unshareSegment(state: LogState, segment: Segment, mayReplace: () => boolean): Promise<boolean> {
+  const { handles, world } = state.context;
+  const { path, writtenBytes } = segment;
+  const isCurrent = (): boolean =>
+    mayReplace() && state.segments.contains(segment) && segment.path === path && segment.writtenBytes === writtenBytes;
+  if (!isCurrent()) return false;
+  if (world.disk.freeBytes(state.path).usable < writtenBytes) throw new DiskError('ENOSPC', path);
+  // The suffix makes the next startup remove the copy after a crash.
+  const copyPath = `${path}.copy${suffixes.deleted}`;
+  try {
+    // The old file stays open during the rename, which would otherwise block while the file's space is freed.
+    return await segment.use('read', async (source) => {
+      await handles.useOnce(copyPath, (target) => copy(source, target, writtenBytes, isCurrent));
+      if (!isCurrent()) return false;
+      handles.forget(path);
+      world.disk.rename(copyPath, path);
+      return true;
+    });
+  } finally {
+    removeIfExists(state, copyPath);
+  }
+}
+
+/** Copies and syncs the first `size` bytes. Stops early once `isCurrent` returns false. */
+async function copy(source: DiskFile, target: DiskFile, size: number, isCurrent: () => boolean): Promise<void> {
+  const buffer = Buffer.allocUnsafe(Math.min(copyChunkBytes, size));
+  for (let position = 0; position < size; position += copyChunkBytes) {
+    const chunk = await source.readAsync(position, Math.min(copyChunkBytes, size - position), buffer);
+    if (!isCurrent()) return;
+    await target.writeAsync([chunk], position);
+  }
+  await target.sync();
 }

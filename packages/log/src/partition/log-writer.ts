@@ -83,7 +83,7 @@ export class LogWriter implements DeferredTask {
     const paused = this.#paused;
     if (paused === undefined) return;
     this.#paused = undefined;
-    if (this.#state.offline !== undefined) {
+    if (this.#state.status.offline !== undefined) {
       this.#runs = [];
       this.abandon();
     }
@@ -126,7 +126,7 @@ export class LogWriter implements DeferredTask {
 
   runDeferred(): void {
     this.#scheduled = false;
-    if (this.#runs.length === 0 || this.#writing || this.#paused !== undefined || this.#state.closed) return;
+    if (this.#runs.length === 0 || this.#writing || this.#paused !== undefined || this.#state.status.isClosed) return;
     if (this.#state.directory.slow) {
       this.#writing = true;
       this.#inFlight = this.#writeAsync();
@@ -141,7 +141,7 @@ export class LogWriter implements DeferredTask {
       if (this.#writing) await this.#inFlight;
       else if (this.#paused !== undefined) await this.#paused.promise;
       else this.runDeferred();
-      if (this.#state.closed || this.#state.offline !== undefined) return;
+      if (!this.#state.status.isOnline) return;
     }
   }
 
@@ -189,7 +189,7 @@ export class LogWriter implements DeferredTask {
         this.#writing = false;
         return this.#fail(run, error, []);
       }
-      if (this.#state.closed) break;
+      if (this.#state.status.isClosed) break;
       this.#finish(run);
       this.#events.written([run.segment]);
       if (directory.recordWriteLatency(clock.monotonic() - start, run.bytes)) {
@@ -247,12 +247,12 @@ export class LogWriter implements DeferredTask {
     this.#nextProducers = undefined;
     if (!error.isResourceExhausted) state.directory.takeOffline(toOfflineError(error, 'writing to'));
     // Do not touch the files of a closed log, because its paths may now belong to another log.
-    if (state.closed) return Promise.resolve();
+    if (state.status.isClosed) return Promise.resolve();
     const truncatedBytes = revertToWritten(state);
     // Sync the rollback only if it removed at least one whole batch. A partial batch is harmless if it reappears after
     // a crash, and syncing for it would be costly because every failed write on a full disk leaves a partial batch.
     const heldABatch = truncatedBytes >= must(run.appends[0]?.batches[0]).sizeInBytes;
-    const synced = heldABatch && state.offline === undefined ? this.#syncTrim(run) : Promise.resolve();
+    const synced = heldABatch && state.status.offline === undefined ? this.#syncTrim(run) : Promise.resolve();
     // The rollback keeps a newly rolled segment. Restore the pending producer state, so that the segment's first
     // successful write still seals the previous segment.
     if (state.segments.active === run.segment) this.#nextProducers = run.producers;
@@ -269,7 +269,7 @@ export class LogWriter implements DeferredTask {
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       this.#writing = false;
-      if (this.#state.closed) return;
+      if (this.#state.status.isClosed) return;
       // Even ENOSPC is fatal here, because the state of the disk is unknown after a failed fsync.
       this.#state.directory.takeOffline(toOfflineError(error, 'syncing'));
       return this.#fail(run, error, []);

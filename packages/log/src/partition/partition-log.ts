@@ -31,16 +31,15 @@ import type { Segment } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
 import type { LogOfflineError } from '../shared/log-offline-error.ts';
 import { LogAppender } from './log-appender.ts';
-import { scrubNext } from './log-corruption.ts';
 import { findByTimestamp, findMaxTimestamp, lookUp } from './log-lookup.ts';
-import { readFromFiles, readFromMemory, readFromPageCache } from './log-reader.ts';
-import { readRegion } from './region-reader.ts';
+import { readFromFiles, readFromMemory, readFromPageCache, scrubNext } from './log-reader.ts';
 import { advanceStart, applyRetention, type RetentionRun } from './log-retention.ts';
 import type { LogState } from './log-state.ts';
-import { LogSyncer } from './log-syncer.ts';
+import { LogSyncer, type UnsavedFiles } from './log-syncer.ts';
 import { LogTier } from './log-tier.ts';
 import { LogTruncation, type TruncateOptions } from './log-truncation.ts';
 import { LogWriter } from './log-writer.ts';
+import { readRegion } from './segment-region.ts';
 
 export class PartitionLog {
   readonly topic: string;
@@ -57,11 +56,11 @@ export class PartitionLog {
   #flushTimer = false;
 
   /** Only LogStore calls this constructor. */
-  constructor(state: LogState) {
+  constructor(state: LogState, unsaved: UnsavedFiles) {
     this.topic = state.identity.topic;
     this.partition = state.identity.partition;
     this.#state = state;
-    this.#syncer = new LogSyncer(state, {
+    this.#syncer = new LogSyncer(state, unsaved, {
       synced: (offset) => {
         if (state.config.flushBeforeAck) this.observer?.onAppended(offset);
       },
@@ -82,10 +81,13 @@ export class PartitionLog {
       truncation: this.#truncation,
       attempt: (operation) => this.#attempt(operation),
     });
-    state.onFailure = (error) => this.#onFailed(error.message);
-    state.onCorruption = (error) => this.observer?.onCorruption?.(error.message);
-    state.retainTombstonesFrom = () =>
-      Math.min(tombstoneBound(state), this.observer?.retainTombstonesFrom?.() ?? Infinity);
+    state.status.listen({
+      onFailure: (error) => this.#onFailed(error.message),
+      onCorruption: (error) => this.observer?.onCorruption?.(error.message),
+    });
+    state.maintenance.holdTombstones(() =>
+      Math.min(tombstoneBound(state), this.observer?.retainTombstonesFrom?.() ?? Infinity),
+    );
   }
 
   get topicId(): Uuid {
@@ -158,12 +160,12 @@ export class PartitionLog {
   }
 
   get offline(): LogOfflineError | undefined {
-    return this.#state.offline;
+    return this.#state.status.offline;
   }
 
   /** The last corruption found in the log's files, if any. The rest of the log remains readable. */
   get corruption(): LogOfflineError | undefined {
-    return this.#state.corruption;
+    return this.#state.status.corruption;
   }
 
   /** The log's directory. */
@@ -205,13 +207,19 @@ export class PartitionLog {
     }));
   }
 
+  /** Sets the topic ID of a log that lost it in a crash. Only LogStore calls it. Throws DiskError. */
+  adoptTopicId(topicId: Uuid): void {
+    this.#state.adoptTopicId(topicId);
+    this.#state.writeMetadata();
+    this.#syncer.onMetadataWritten();
+  }
+
   reconfigure(config: LogConfig): void {
     const state = this.#state;
     const waited = state.config.flushBeforeAck && !config.flushBeforeAck;
     const mayDeleteUploaded = state.config.keepsWholeLog && !config.keepsWholeLog;
-    state.config = config;
-    state.configured = true;
-    if (mayDeleteUploaded && state.remote !== undefined) this.tier.setRemote(state.remote);
+    state.configure(config);
+    if (mayDeleteUploaded && this.tier.remote !== undefined) this.tier.setRemote(this.tier.remote);
     // `flushBeforeAck` was just disabled. Acknowledge the appends that were waiting for a sync, because a completed
     // sync no longer acknowledges them.
     if (waited) this.observer?.onAppended(state.offsets.end);
@@ -348,7 +356,7 @@ export class PartitionLog {
   evictIdleProducers(pass: EvictionPass): number {
     const state = this.#state;
     const evicted = state.producers.evictIdle(state.offsets.highWatermark, pass);
-    state.evictedSinceRoll += evicted;
+    this.#appender.onProducersEvicted(evicted);
     return evicted;
   }
 
@@ -359,11 +367,11 @@ export class PartitionLog {
 
   /** Deletes expired segments and returns their number. It deletes nothing until the topic's config has been set. */
   async runRetention(run: RetentionRun): Promise<number> {
-    const { configured, offline, closed, producers } = this.#state;
-    if (!configured || offline !== undefined || closed || producers.isLost || !this.#writer.isIdle) return 0;
-    if (this.#state.pendingTruncation !== undefined) return 0;
+    const { isConfigured, status, producers } = this.#state;
+    if (!isConfigured || !status.isOnline || producers.isLost || !this.#writer.isIdle) return 0;
+    if (this.#state.checkpoint.pendingTruncation !== undefined) return 0;
     try {
-      return await applyRetention(this.#state, run);
+      return await applyRetention(this.#state, this.#syncer, run);
     } catch (error) {
       this.#takeOffline(error, 'deleting segments of');
       return 0;
@@ -373,10 +381,10 @@ export class PartitionLog {
   /** Writes and syncs all records, the producer snapshot and the indexes, then closes the files. */
   async close(): Promise<void> {
     const state = this.#state;
-    if (state.offline === undefined) {
+    if (state.status.offline === undefined) {
       await this.#writer.drain();
       await this.#syncer.flush();
-      if (state.hasUnsavedState) await this.#syncer.finish();
+      await this.#syncer.finish();
     }
     this.abandon();
   }
@@ -384,8 +392,8 @@ export class PartitionLog {
   /** Closes the files without flushing. The observer is not notified of operations in flight. */
   abandon(): void {
     const state = this.#state;
-    state.closed = true;
-    state.pendingTruncation = undefined;
+    state.status.close();
+    state.checkpoint.endPlan();
     this.#writer.abandon();
     state.tailCache.clear();
     for (const segment of state.segments.all) segment.close();
@@ -397,7 +405,7 @@ export class PartitionLog {
     const { config } = state;
     const { end } = state.offsets;
     this.#syncer.onWritten(segments);
-    this.#state.hasUnsavedState = true;
+    this.#syncer.onStateChanged();
     state.producers.onWritten(end);
     for (const segment of segments) if (segment.wantsSpill) this.#attempt(() => segment.spillIndexes());
     if (config.flushBeforeAck) {
@@ -417,7 +425,7 @@ export class PartitionLog {
       this.#flushTimer = true;
       context.world.timers.after(config.flushMs, () => {
         this.#flushTimer = false;
-        if (!this.#state.closed) this.sync();
+        if (!this.#state.status.isClosed) this.sync();
       });
     }
   }

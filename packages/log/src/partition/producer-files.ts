@@ -32,9 +32,9 @@ export async function encodeSnapshot(state: LogState, producers: Iterable<Produc
  * written if the log is truncated during encoding. Throws DiskError.
  */
 export async function saveSnapshot(state: LogState, offset: number, producers: Iterable<ProducerEntry>): Promise<void> {
-  const { truncations } = state;
+  const view = state.view();
   const bytes = await encodeSnapshot(state, producers);
-  if (truncations !== state.truncations || state.closed) return;
+  if (view.isStale) return;
   const path = snapshotPath(state, offset);
   await state.context.handles.useOnce(path, async (file) => {
     await file.writeAsync([bytes], 0);

@@ -5,7 +5,8 @@ import type { AbortedEntry } from '../core/transaction-index.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
 import { verifiedPositionBefore } from '../segment/verified-position.ts';
-import { corruptionAt, reportCorruption } from './log-corruption.ts';
+import { corruptionAt } from '../shared/log-offline-error.ts';
+import type { LogView } from './log-checkpoint.ts';
 import type { LogState } from './log-state.ts';
 import { encodeSnapshot, readProducers, snapshotPath } from './producer-files.ts';
 
@@ -34,7 +35,7 @@ export class SealedSegment {
   readonly modifiedAt: number;
   readonly #state: LogState;
   readonly #segment: Segment;
-  readonly #truncations: number;
+  readonly #view: LogView;
   readonly #snapshotsSaved: Promise<void>;
 
   constructor(state: LogState, segment: Segment, range: SealedRange) {
@@ -44,7 +45,7 @@ export class SealedSegment {
     this.modifiedAt = segment.modifiedAt;
     this.#state = state;
     this.#segment = segment;
-    this.#truncations = state.truncations;
+    this.#view = state.view(segment);
     this.#snapshotsSaved = range.snapshotsSaved;
   }
 
@@ -120,14 +121,15 @@ export class SealedSegment {
   }
 
   #checkUnchanged(): void {
-    const { closed, truncations, segments, name } = this.#state;
-    if (!closed && truncations === this.#truncations && segments.contains(this.#segment)) return;
-    throw new SegmentChangedError(`segment ${this.#segment.baseOffset} of ${name} changed during its upload`);
+    if (!this.#view.isStale) return;
+    throw new SegmentChangedError(
+      `segment ${this.#segment.baseOffset} of ${this.#state.name} changed during its upload`,
+    );
   }
 
   #corruption(position: number, problem: string): Error {
     const error = corruptionAt(this.#segment.path, position, problem);
-    reportCorruption(this.#state, error);
+    this.#state.status.reportCorruption(error);
     return error;
   }
 }

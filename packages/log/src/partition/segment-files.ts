@@ -4,10 +4,16 @@
  */
 import { DiskError } from '@tidelog/core';
 import { parseFileName, suffixes } from '../core/segment-names.ts';
-import type { LogState } from './log-state.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
+import type { LogContext } from '../shared/log-context.ts';
 
-export function removeSegments(state: LogState, segments: readonly Segment[], delayMs: number): void {
+/** The parts of the log's state that locate its files. */
+export interface LogFiles {
+  readonly path: string;
+  readonly context: LogContext;
+}
+
+export function removeSegments(state: LogFiles, segments: readonly Segment[], delayMs: number): void {
   const toRemove: string[] = [];
   for (const segment of segments) {
     segment.close();
@@ -21,7 +27,7 @@ export function removeSegments(state: LogState, segments: readonly Segment[], de
 }
 
 /** Removes `.deleted` files asynchronously after a delay. */
-export function removeLater(state: LogState, paths: readonly string[], delayMs: number): void {
+export function removeLater(state: LogFiles, paths: readonly string[], delayMs: number): void {
   const { removals, world } = state.context;
   const remove = (): void => {
     for (const path of paths) void removals.run(() => removeAsync(state, path));
@@ -32,7 +38,7 @@ export function removeLater(state: LogState, paths: readonly string[], delayMs: 
 
 /** Changes the suffix of a segment's files. Returns the new paths of the files that exist. */
 export function renameSegment(
-  state: LogState,
+  state: LogFiles,
   segment: Segment,
   { suffix, logFirst }: { readonly suffix: string; readonly logFirst: boolean },
 ): string[] {
@@ -44,14 +50,14 @@ export function renameSegment(
 }
 
 /** Removes the producer snapshots whose offset matches the predicate. */
-export function removeSnapshots(state: LogState, shouldRemove: (offset: number) => boolean): void {
+export function removeSnapshots(state: LogFiles, shouldRemove: (offset: number) => boolean): void {
   for (const offset of snapshotOffsets(state)) {
     if (shouldRemove(offset.offset)) removeIfExists(state, offset.path);
   }
 }
 
 /** Lists the producer snapshots on disk, newest first. */
-export function snapshotOffsets(state: LogState): { readonly offset: number; readonly path: string }[] {
+export function snapshotOffsets(state: LogFiles): { readonly offset: number; readonly path: string }[] {
   const found: { offset: number; path: string }[] = [];
   for (const name of state.context.world.disk.list(state.path)) {
     const parsed = parseFileName(name);
@@ -60,7 +66,7 @@ export function snapshotOffsets(state: LogState): { readonly offset: number; rea
   return found.sort((a, b) => b.offset - a.offset);
 }
 
-export function removeIfExists(state: LogState, path: string): void {
+export function removeIfExists(state: LogFiles, path: string): void {
   try {
     state.context.world.disk.remove(path);
   } catch (error) {
@@ -68,7 +74,7 @@ export function removeIfExists(state: LogState, path: string): void {
   }
 }
 
-async function removeAsync(state: LogState, path: string): Promise<void> {
+async function removeAsync(state: LogFiles, path: string): Promise<void> {
   try {
     await state.context.world.disk.removeAsync(path);
   } catch (error) {
@@ -76,13 +82,13 @@ async function removeAsync(state: LogState, path: string): Promise<void> {
   }
 }
 
-function onNotRemoved(state: LogState, path: string, error: unknown): void {
+function onNotRemoved(state: LogFiles, path: string, error: unknown): void {
   if (isMissing(error)) return;
   if (!(error instanceof DiskError)) throw error;
   state.context.logger.warn({ path, code: error.code }, 'failed to remove a file');
 }
 
-function renameIfExists(state: LogState, from: string, to: string): boolean {
+function renameIfExists(state: LogFiles, from: string, to: string): boolean {
   try {
     state.context.world.disk.rename(from, to);
     return true;

@@ -45,7 +45,7 @@ export interface LogContext {
   readonly lookups: Semaphore;
   /** Serializes file removals across all logs, so that they do not exhaust the thread pool. */
   readonly removals: Semaphore;
-  /** Serializes the copies that precede truncations (see unshare-segment.ts), which bounds their disk space. */
+  /** Serializes the copies that precede truncations (see log-truncation.ts), which bounds their disk space. */
   readonly segmentCopies: Semaphore;
   readonly limits: LogLimits;
   readonly producerRules: ProducerRules;

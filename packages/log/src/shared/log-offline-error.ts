@@ -28,3 +28,10 @@ interface LogOfflineWhere {
   readonly cause?: unknown;
   readonly isTransient?: boolean;
 }
+
+/** Data that was valid when it was written is corrupt. Only the operation that found it fails. */
+export class CorruptLogError extends LogOfflineError {}
+
+export function corruptionAt(path: string, position: number, problem: string): CorruptLogError {
+  return new CorruptLogError(`${path} is corrupt at byte ${position}: ${problem}`, { path, position });
+}

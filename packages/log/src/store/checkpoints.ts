@@ -77,16 +77,12 @@ export class Checkpoints {
   async #save(health: DirectoryHealth, files: CheckpointFiles): Promise<void> {
     let stale = [...health.staleCheckpointEntries];
     // A retry writes newer offsets. They are at least as high as these, unless the log was truncated.
-    const saved = [...this.#options.logs()]
+    const saves = [...this.#options.logs()]
       .filter(({ directory }) => directory === health)
-      .map((state) => ({
-        state,
-        highWatermark: state.checkpointOffsets.highWatermark,
-        truncations: state.truncations,
-      }));
+      .map(({ checkpoint }) => checkpoint.beginSave());
     // Retry a superseded write, because the synchronous write that superseded it may have failed.
     while (!(await files.write(this.#checkpointsOf(health)))) stale = [...health.staleCheckpointEntries];
-    for (const { state, highWatermark, truncations } of saved) state.checkpointed = { highWatermark, truncations };
+    for (const onSaved of saves) onSaved();
     this.#options.points.write(health);
     for (const name of stale) health.staleCheckpointEntries.delete(name);
   }
@@ -100,7 +96,7 @@ export class Checkpoints {
       if (state.directory !== health && state.formerDirectory !== health) continue;
       lost.delete(state.name);
       const { topic, partition } = state.identity;
-      const { recoveryPoint, highWatermark, start } = state.checkpointOffsets;
+      const { recoveryPoint, highWatermark, start } = state.checkpoint.offsets;
       recoveryPoints.push({ topic, partition, offset: recoveryPoint });
       highWatermarks.push({ topic, partition, offset: highWatermark });
       // Write the log start offset even if it equals the first segment's base offset, because deleted segments may

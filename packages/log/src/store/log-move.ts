@@ -14,15 +14,10 @@ import { DiskError } from '@tidelog/core';
 import { Throttler } from '../compaction/throttler.ts';
 import { moveDirectoryName, type MoveDirectory } from '../core/segment-names.ts';
 import type { LogState } from '../partition/log-state.ts';
-import type { PartitionLog } from '../partition/partition-log.ts';
 import { toOfflineError, type DirectoryHealth } from '../shared/directory-health.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { LogCopy } from './log-copy.ts';
-
-export interface OpenLog {
-  readonly log: PartitionLog;
-  readonly state: LogState;
-}
+import type { OpenLog } from './store-loader.ts';
 
 export interface MoveProgress {
   /** The size of the batches that have been copied. */
@@ -48,6 +43,7 @@ export class LogMove {
   movedPath: string | undefined;
   readonly throttler: Throttler;
   readonly #name: Omit<MoveDirectory, 'kind'>;
+  readonly #stopping = new AbortController();
   #copy: LogCopy | undefined;
 
   constructor(open: OpenLog, destination: DirectoryHealth, moveId: string) {
@@ -67,15 +63,15 @@ export class LogMove {
   }
 
   /**
-   * Resolves when the log has left its directory (see `movedPath`) or the throttler has been stopped. Rejects with
+   * Resolves when the log has left its directory (see `movedPath`) or the move has been stopped. Rejects with
    * DiskError or LogOfflineError if the copy fails, which leaves the log unchanged.
    */
   async run(onBytes: (bytes: number) => void): Promise<void> {
     const { state } = this.open;
     const { handles } = state.context;
-    state.isMoving = true;
+    using move = await state.maintenance.acquireForMove(this.#stopping.signal);
+    if (move === undefined) return;
     try {
-      while (state.isCleaning) await this.#wait();
       this.#check();
       const copy = new LogCopy(state, this.futurePath);
       this.#copy = copy;
@@ -83,11 +79,15 @@ export class LogMove {
       await state.context.world.disk.syncDirectory(this.destination.path);
       while (!(await this.#pass(copy, onBytes)));
     } catch (error) {
-      if (!(error instanceof MoveInterrupted) && !state.closed) throw error;
+      if (!(error instanceof MoveInterrupted) && !state.status.isClosed) throw error;
     } finally {
       handles.onWritten = undefined;
-      state.isMoving = false;
     }
+  }
+
+  stop(): void {
+    this.#stopping.abort();
+    this.throttler.stop();
   }
 
   /** Copies what is new, and switches to the copy if it has caught up. Returns true if it switched. */
@@ -139,8 +139,8 @@ export class LogMove {
   #check(): void {
     const { state } = this.open;
     const { offline, freeSpace, path } = this.destination;
-    if (this.throttler.stopped || state.closed) throw new MoveInterrupted();
-    const failure = state.offline ?? offline;
+    if (this.throttler.stopped || state.status.isClosed) throw new MoveInterrupted();
+    const failure = state.status.offline ?? offline;
     if (failure !== undefined) throw failure;
     if (freeSpace.level !== 'normal')
       throw new LogOfflineError(`${path} is nearly full (log.min.free.space)`, { path });
@@ -155,8 +155,7 @@ export class LogMove {
     const movedPath = `${source.path}/${moveDirectoryName({ ...this.#name, kind: 'moved' })}`;
     disk.rename(state.path, movedPath);
     this.movedPath = movedPath;
-    state.formerDirectory = source;
-    state.relocate(destination, this.futurePath);
+    state.beginMove(destination, this.futurePath);
     if (!(await this.#complete(source, () => disk.syncDirectory(source.path)))) return;
     if (!(await this.#complete(destination, () => destination.saveCheckpoints?.()))) return;
     const rename = (): undefined => {
@@ -166,14 +165,13 @@ export class LogMove {
     };
     if (!(await this.#complete(destination, rename))) return;
     if (!(await this.#complete(destination, () => disk.syncDirectory(destination.path)))) return;
-    state.formerDirectory = undefined;
-    source.staleCheckpointEntries.add(state.name);
+    state.endMove();
   }
 
   /** Runs a step that cannot be undone, and retries it while resources are exhausted. Returns false if it failed. */
   async #complete(directory: DirectoryHealth, step: () => Promise<void> | undefined): Promise<boolean> {
     const { state } = this.open;
-    while (!state.closed && state.offline === undefined) {
+    while (state.status.isOnline) {
       try {
         await step();
         return true;
@@ -191,11 +189,10 @@ export class LogMove {
 
   #fail(directory: DirectoryHealth, error: LogOfflineError, { isRetriable }: { readonly isRetriable: boolean }): void {
     const { state } = this.open;
-    if (isRetriable) return state.fail(error);
+    if (isRetriable) return state.status.fail(error);
     // The log belongs to the directory that failed. Its files are not used again, so their path does not matter.
-    if (!state.closed) state.relocate(directory, state.path);
-    directory.takeOffline(error);
-    state.onFailure?.(error);
+    if (!state.status.isClosed) state.relocate(directory, state.path);
+    state.status.failDirectory(directory, error);
   }
 }
 

@@ -27,8 +27,9 @@ import { toOfflineError, type DirectoryHealth } from '../shared/directory-health
 import type { LogContext } from '../shared/log-context.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import type { LogDirectories } from './log-directories.ts';
-import { LogMove, type MoveProgress, type OpenLog } from './log-move.ts';
+import { LogMove, type MoveProgress } from './log-move.ts';
 import type { LogRemover } from './log-remover.ts';
+import type { OpenLog } from './store-loader.ts';
 
 export interface LogMovesOptions {
   readonly context: LogContext;
@@ -105,7 +106,7 @@ export class LogMoves {
     if (!directories.has(path)) return ErrorCode.LOG_DIR_NOT_FOUND;
     const destination = directories.forReplicas.find((one) => isSamePath(one.path, path));
     const open = logs.get(name);
-    if (destination === undefined || (destination.offline ?? open?.state.offline) !== undefined)
+    if (destination === undefined || (destination.offline ?? open?.state.status.offline) !== undefined)
       return ErrorCode.KAFKA_STORAGE_ERROR;
     const earlier = this.#moves.get(name);
     if (earlier?.destination === destination) return ErrorCode.NONE;
@@ -158,7 +159,7 @@ export class LogMoves {
     if (this.#originals.size === 0) return;
     const name = partitionDirectoryName(partition);
     const state = this.#options.logs.get(name)?.state;
-    if (state?.directory.directoryId === directoryId && state.offline === undefined) this.#removeOriginals(name);
+    if (state?.directory.directoryId === directoryId && state.status.offline === undefined) this.#removeOriginals(name);
   }
 
   /** Must be called when a log is deleted or marked as stray. */
@@ -192,7 +193,7 @@ export class LogMoves {
   /** Interrupts the running move. Unfinished moves start over at the next startup. */
   async close(): Promise<void> {
     this.#state = 'closed';
-    this.#current?.throttler.stop();
+    this.#current?.stop();
     await this.#running;
   }
 
@@ -231,7 +232,7 @@ export class LogMoves {
     if (move === undefined) return;
     this.#moves.delete(move.open.state.name);
     if (move !== this.#current) this.#discard(move);
-    else if (move.movedPath === undefined) move.throttler.stop();
+    else if (move.movedPath === undefined) move.stop();
   }
 
   /** Deletes the copy. It is renamed first, so that a restart during the slow removal does not resume the move. */
@@ -272,8 +273,8 @@ export class LogMoves {
     const isWanted = this.#moves.get(state.name) === move;
     if (isWanted) this.#moves.delete(state.name);
     if (move.movedPath === undefined) return isWanted && this.#state === 'closed' ? undefined : this.#discard(move);
-    if (state.closed) return this.#options.remover.remove(move.movedPath);
-    if (state.offline === undefined) logger.info(fields, 'moved a log to another log directory');
+    if (state.status.isClosed) return this.#options.remover.remove(move.movedPath);
+    if (state.status.offline === undefined) logger.info(fields, 'moved a log to another log directory');
     else this.#failures.add();
     this.#keepOriginal(state.name, move.movedPath);
     this.onMoved?.(log);

@@ -4,14 +4,8 @@
  */
 import { isLegalTopicName, randomUuid, zeroUuid, type Logger, type Uuid, type World } from '@tidelog/core';
 import { LogCleaner } from '../compaction/log-cleaner.ts';
-import { encodePartitionMetadata } from '../core/checkpoint-text.ts';
 import type { RetentionHold } from '../core/retention.ts';
-import {
-  deletedDirectoryName,
-  partitionDirectoryName,
-  partitionMetadataFileName,
-  strayDirectoryName,
-} from '../core/segment-names.ts';
+import { deletedDirectoryName, partitionDirectoryName, strayDirectoryName } from '../core/segment-names.ts';
 import { LogState } from '../partition/log-state.ts';
 import { PartitionLog } from '../partition/partition-log.ts';
 import { AgingClock } from '../shared/aging-clock.ts';
@@ -31,10 +25,9 @@ import {
   type DirectoryState,
 } from './directory-files.ts';
 import { LogDirectories, type DirectoryStatus } from './log-directories.ts';
-import type { OpenLog } from './log-move.ts';
 import { LogMoves, type FoundMoveDirectory } from './log-moves.ts';
 import { LogRemover } from './log-remover.ts';
-import { loadLogs, loadOne } from './store-loader.ts';
+import { loadLogs, loadOne, type OpenLog } from './store-loader.ts';
 import type { CreateLog, LogStoreConfig, LogStoreOptions } from './store-options.ts';
 
 interface DetachedLog {
@@ -155,8 +148,10 @@ export class LogStore {
     } catch (error) {
       throw asOffline(error, state.path);
     }
-    state.configured = true;
-    return this.#add(state);
+    state.configure(config);
+    const log = new PartitionLog(state, { isRecovered: false, hasUnsavedState: false, isMetadataUnsynced: true });
+    this.#add({ log, state });
+    return log;
   }
 
   /** Removes the log from the store immediately, and deletes its files after file.delete.delay.ms. */
@@ -261,13 +256,14 @@ export class LogStore {
         // The log was not in this directory at the shutdown, so it needs recovery even if the shutdown was clean.
         const unclean = { ...load, facts: { ...facts, cleanBrokerEpoch: undefined } };
         const { topic, partition } = move;
-        found.push({ ...move, health, load: async () => void this.#add(await loadOne(unclean, { topic, partition })) });
+        found.push({ ...move, health, load: async () => this.#add(await loadOne(unclean, { topic, partition })) });
       }
-      for (const state of loaded) {
+      for (const open of loaded) {
+        const { state } = open;
         const other = this.#logs.get(state.name);
-        if (other === undefined) this.#add(state);
+        if (other === undefined) this.#add(open);
         else {
-          this.#duplicates = [...this.#duplicates, { log: new PartitionLog(state), state }];
+          this.#duplicates = [...this.#duplicates, open];
           state.directory.logCount++;
           this.#logger.warn(
             { one: other.state.path, other: state.path },
@@ -277,7 +273,7 @@ export class LogStore {
       }
       this.cleaner.points.onLoaded(health, facts.cleanPoints);
       for (const name of namesIn(facts)) health.staleCheckpointEntries.add(name);
-      for (const { name } of loaded) health.staleCheckpointEntries.delete(name);
+      for (const { state } of loaded) health.staleCheckpointEntries.delete(state.name);
       const tookMs = Math.round(this.#world.clock.monotonic() - start);
       this.#logger.info({ directory: health.path, logs: loaded.length, clean, tookMs }, 'log directory opened');
       return facts;
@@ -288,19 +284,14 @@ export class LogStore {
     }
   }
 
-  #add(state: LogState): PartitionLog {
-    const log = new PartitionLog(state);
-    this.#logs.set(state.name, { log, state });
-    state.directory.logCount++;
-    return log;
+  #add(open: OpenLog): void {
+    this.#logs.set(open.state.name, open);
+    open.state.directory.logCount++;
   }
 
   /** Reconfigures an existing log. If the log lost its topic ID in a crash, it adopts the requested one. */
   #adopt({ log, state }: OpenLog, { topicId, config }: CreateLog): PartitionLog {
-    if (state.identity.topicId === zeroUuid && topicId !== zeroUuid) {
-      state.identity = { ...state.identity, topicId };
-      this.#writeMetadata(state);
-    }
+    if (log.topicId === zeroUuid && topicId !== zeroUuid) log.adoptTopicId(topicId);
     if (log.topicId !== topicId)
       throw new Error(`cannot create log ${state.name}: it already exists with topic ID ${log.topicId}`);
     log.reconfigure(config);
@@ -328,19 +319,10 @@ export class LogStore {
 
   #createFiles(state: LogState): void {
     this.#world.disk.makeDirectory(state.path);
-    this.#writeMetadata(state);
+    state.writeMetadata();
     const first = state.newSegment(0);
     first.create();
     state.segments.load([first]);
-  }
-
-  #writeMetadata(state: LogState): void {
-    const metadata = Buffer.from(encodePartitionMetadata(state.identity.topicId));
-    this.#context.handles.once(`${state.path}/${partitionMetadataFileName}`, 'write', (file) => {
-      file.write([metadata], 0);
-      file.truncate(metadata.length);
-    });
-    state.metadataUnsynced = true;
   }
 
   #detach(open: OpenLog | undefined, renamed: typeof strayDirectoryName): DetachedLog | undefined {
@@ -374,7 +356,7 @@ export class LogStore {
     const logs = [...this.#logs.values(), ...duplicates].filter(({ state }) => state.directory === health);
     // The shutdown is unclean if a log has failed, because the next startup must recover it. The same applies to an
     // unresolved duplicate, which has no checkpoint entries.
-    const isUnclean = logs.some((one) => one.state.failure !== undefined || duplicates.includes(one));
+    const isUnclean = logs.some((one) => one.state.status.hasFailed || duplicates.includes(one));
     try {
       const next = logs.values();
       const worker = async (): Promise<void> => {

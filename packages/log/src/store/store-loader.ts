@@ -15,6 +15,7 @@ import {
 } from '../core/segment-names.ts';
 import { loadLog } from '../partition/log-loader.ts';
 import { LogState } from '../partition/log-state.ts';
+import { PartitionLog } from '../partition/partition-log.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import { yieldToEventLoop } from '../shared/yield-to-event-loop.ts';
@@ -32,8 +33,13 @@ export interface LoadDirectory {
   readonly concurrency: number;
 }
 
+export interface OpenLog {
+  readonly log: PartitionLog;
+  readonly state: LogState;
+}
+
 export interface LoadedDirectory {
-  readonly loaded: readonly LogState[];
+  readonly loaded: readonly OpenLog[];
   /** The directories of moves that the previous process did not finish. */
   readonly moves: readonly MoveDirectory[];
 }
@@ -56,7 +62,7 @@ export async function loadLogs(load: LoadDirectory): Promise<LoadedDirectory> {
     }
   }
   for (const name of missing) noteLoss(load, name);
-  const loaded: LogState[] = [];
+  const loaded: OpenLog[] = [];
   const next = found.values();
   const worker = async (): Promise<void> => {
     let since = context.world.clock.monotonic();
@@ -80,30 +86,29 @@ function noteLoss({ health, facts }: LoadDirectory, name: string, end = 0): void
 }
 
 /** Opens one log. Throws DiskError. */
-export async function loadOne(load: LoadDirectory, log: TopicPartition): Promise<LogState> {
+export async function loadOne(load: LoadDirectory, log: TopicPartition): Promise<OpenLog> {
   const { context, health, facts } = load;
   const name = partitionDirectoryName(log);
   const metadata = readIfExists(context.world.disk, `${health.path}/${name}/${partitionMetadataFileName}`);
   const topicId = decodePartitionMetadata(metadata ?? '') ?? zeroUuid;
   const state = new LogState({ ...log, topicId }, load.config, context, health);
-  await loadLog(state, {
+  const unsaved = await loadLog(state, {
     clean: facts.cleanBrokerEpoch !== undefined,
     recoveryPoint: facts.recoveryPoints.get(name),
     logStartOffset: facts.logStarts.get(name),
     highWatermark: facts.highWatermarks.get(name),
   });
   for (const segment of state.segments.all) segment.close();
-  if (topicId === zeroUuid || state.hasLostSegments) noteLoss(load, name, state.offsets.end);
+  if (topicId === zeroUuid || state.status.hasLostSegments) noteLoss(load, name, state.offsets.end);
   // Formatting creates the metadata log's directory without a topic ID, and that log never becomes a stray.
   if (topicId === zeroUuid && state.sizeInBytes > 0 && log.topic !== '__cluster_metadata') {
     const path = `${state.path}/${partitionMetadataFileName}`;
     const problem = `${path} is ${metadata === undefined ? 'missing' : 'corrupt'}, so the log's topic ID is unknown`;
     context.logger.warn({ log: name, path }, `${problem}. The broker keeps the files as a stray log`);
   }
+  const cleanPoint = facts.cleanPoints.get(name);
+  if (cleanPoint !== undefined) state.maintenance.onLoaded(Math.min(cleanPoint, state.offsets.end));
   // Sync partition.metadata again. The previous process may not have synced it, and a log that loses its topic ID is
   // treated as stray.
-  state.metadataUnsynced = metadata !== undefined;
-  const cleanPoint = facts.cleanPoints.get(name);
-  if (cleanPoint !== undefined) state.cleanPoint = Math.min(cleanPoint, state.offsets.end);
-  return state;
+  return { log: new PartitionLog(state, { ...unsaved, isMetadataUnsynced: metadata !== undefined }), state };
 }
