@@ -173,6 +173,9 @@ importers:
       '@tidelog/testing':
         specifier: workspace:*
         version: link:../testing
+      lru-cache:
+        specifier: 11.6.8
+        version: 11.6.8
 
   packages/cli:
     dependencies:

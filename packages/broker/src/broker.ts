@@ -143,7 +143,7 @@ export class Broker {
       topicCreation: this.#topicCreation,
     });
     this.shares = this.#createShares();
-    this.lags = new GroupLags({ world, replicas, peers, nodeId, cores: () => this.groups.cores() });
+    this.lags = new GroupLags({ world, logger, replicas, peers, nodeId, cores: () => this.groups.cores() });
     const settingsOf = (image: MetadataImage, topic: string): WaitSettings | undefined => this.#waitsOf(image, topic);
     this.#retention = new GroupRetention({ ...options, replicas, settingsOf, shareState: this.shareState.persister });
     const brokerEpoch = (): number => this.#lifecycle?.brokerEpoch ?? -1;

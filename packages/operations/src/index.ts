@@ -1,9 +1,9 @@
 /** Cluster health, consumer lag, offset resets and broker draining, shared by the CLI and the console. */
-export { readConsumerLag, readListedLag, readShareLag } from './cluster/consumer-lag.ts';
+export { readConsumerLag, readListedLag, readShareLag, type PartitionLag } from './cluster/consumer-lag.ts';
 export { groupRequests, kindOf, readGroupKind, type GroupKind } from './cluster/group-kinds.ts';
 export type { ResetTarget } from './cluster/core/reset-offset.ts';
 export { hangingAmong, type KnownTransactions, type PartitionProducer } from './cluster/core/hanging-transactions.ts';
-export { readGroup, readGroups, type GroupReader } from './cluster/groups.ts';
+export { readGroup, readGroups } from './cluster/groups.ts';
 export { readDirectories, readLogDirs, type BrokerDisk } from './cluster/log-dirs.ts';
 export { dateOf, readOffsets } from './cluster/offsets.ts';
 export { isOffline, isUnderReplicated } from './cluster/partition-health.ts';
@@ -18,7 +18,7 @@ export {
   type TransactionVisibility,
 } from './cluster/transactions.ts';
 export { readReassignments } from './reassignment/reassignment-progress.ts';
-export { RecordTimestampCache } from './cluster/record-timestamp-cache.ts';
+export { readTimeLag, totalLag } from './cluster/time-lag.ts';
 export { allVisible, type Visibility } from './cluster/visibility.ts';
 export { planDrain, type DrainPlan, type PartitionState } from './drain/core/drain-plan.ts';
 export { DrainProgress, unplaceableReason, stallThresholdMs, type DrainStatus } from './drain/core/drain-progress.ts';

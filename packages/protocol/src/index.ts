@@ -27,6 +27,7 @@ export type { MessageDeclaration } from './schema/plan.ts';
 export * from './messages.ts';
 export { AlterRemotePointers } from './apis/alter-remote-pointers.ts';
 export { DescribeNode } from './apis/describe-node.ts';
+export { DescribeRecordAges, maxRecordAgesPerRequest } from './apis/describe-record-ages.ts';
 export { apiByKey, apis } from './apis/all.ts';
 export {
   attributeBits,

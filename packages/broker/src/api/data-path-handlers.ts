@@ -11,6 +11,7 @@ import { offsetForLeaderEpoch } from '../fetch/offset-for-leader-epoch.ts';
 import type { RemoteReads } from '../fetch/remote-reads.ts';
 import { SessionCache } from '../fetch/session-cache.ts';
 import { UnsentRegions } from '../fetch/unsent-regions.ts';
+import { describeRecordAges, RecordAges } from '../lag/describe-record-ages.ts';
 import { produce } from '../produce/produce.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import { alterReplicaLogDirs } from './admin/alter-replica-log-dirs.ts';
@@ -49,6 +50,7 @@ export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
     bind(produce, { world, replicas, authorizer, quotas, metrics: topicMetrics, verifier, log: deps.log }),
     bind(fetch, { ...deps, sessions, followers: new FollowerConnections(), unsentRegions, metrics: topicMetrics }),
     bind(listOffsets, deps),
+    bind(describeRecordAges, new RecordAges(deps)),
     bind(offsetForLeaderEpoch, deps),
     bind(deleteRecords, deps),
     bind(describeProducers, deps),

@@ -1,48 +1,108 @@
 import { commitOffset, GroupHarness } from '@tidelog/coordinator/testing';
-import { TimeSlicer, type PeerConnections } from '@tidelog/net';
+import { silentLogger } from '@tidelog/core';
+import { NetworkError, type PeerConnections } from '@tidelog/net';
+import { DescribeRecordAges, ErrorCode, ListOffsets, type Api } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { produce } from '../testing/client.ts';
+import { batchOf } from '../testing/records.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
-import { GroupLags, type GroupLag } from './group-lag.ts';
+import { GroupLags, type PartitionLag } from './group-lag.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
+const hourMs = 3_600_000;
 let cluster: TestCluster;
 
 afterEach(() => cluster.stop());
 
-test('the coordinator computes the lag of remote partitions with one request per leader', async () => {
+/**
+ * Makes broker 1 the coordinator of a group that has committed offset N in partition N. Each partition has three
+ * records, which are three, two and one hours old. `onRequest` runs before each request to a leader.
+ */
+async function start(onRequest: (api: Api, brokerId: number) => unknown = () => undefined) {
   cluster = await TestCluster.start({ brokers: 2 });
   cluster.controller.createTopic({ name: 't', topicId, replicas: [[1], [2], [2]] });
-  for (const partition of [0, 1, 2]) {
-    await produce(cluster.broker(partition === 0 ? 1 : 2), { topicId, partition, values: ['a', 'b', 'c'] });
-  }
   const groups = new GroupHarness();
   groups.createTopic('t', 3, topicId);
-  const simple = { groupId: 'g', memberId: '', generationId: -1 };
-  for (const partition of [0, 1, 2]) commitOffset(groups, { ...simple, partition, offset: partition });
-  const queriedBrokers: number[] = [];
+  const commit = (partition: number, offset: number): unknown =>
+    commitOffset(groups, { groupId: 'g', memberId: '', generationId: -1, partition, offset });
+  for (const partition of [0, 1, 2]) {
+    for (const hours of [3, 2, 1]) {
+      const records = batchOf([], { records: [{ key: null, value: null, timestamp: Date.now() - hours * hourMs }] });
+      await produce(cluster.broker(partition === 0 ? 1 : 2), { topicId, partition, records });
+    }
+    commit(partition, partition);
+  }
   const peers: PeerConnections = {
     open: (brokerId) => ({
-      send: (api, request) => {
-        queriedBrokers.push(brokerId);
+      send: async (api, request) => {
+        await onRequest(api, brokerId);
         return cluster.broker(brokerId).request(api, request);
       },
       close: () => undefined,
     }),
   };
   const { replicas, world } = cluster.broker(1);
-  const lags = new GroupLags({ world, replicas, peers, nodeId: 1, cores: () => [groups.core] });
-  const read = async (): Promise<readonly GroupLag[]> => new TimeSlicer(world).run(lags.read());
-  const [group] = await read();
-  expect(group).toMatchObject({ groupId: 'g', state: 'Empty', commits: 3 });
-  expect(group?.partitions.map(({ partition, lag }) => [partition, lag])).toEqual([
-    [0, 3],
-    [1, 2],
-    [2, 1],
-  ]);
-  expect(queriedBrokers).toEqual([2]);
-  commitOffset(groups, { ...simple, partition: 0, offset: 3 });
-  const [later] = await read();
-  expect(later?.partitions[0]).toMatchObject({ lag: 0, lagMs: 0 });
-  expect(later?.partitions[1]?.lagMs).toBeGreaterThan(0);
+  const lags = new GroupLags({ world, logger: silentLogger, replicas, peers, nodeId: 1, cores: () => [groups.core] });
+  const read = async (): Promise<readonly PartitionLag[]> => {
+    const steps = lags.read();
+    for (let step = steps.next(); ; step = steps.next()) {
+      if (step.done === true) return step.value[0]?.partitions ?? [];
+      await step.value;
+    }
+  };
+  const records = async (): Promise<unknown[]> => (await read()).map(({ lag }) => lag);
+  const hours = async (): Promise<unknown[]> => (await read()).map(({ lagMs }) => lagMs && Math.round(lagMs / hourMs));
+  return { commit, records, hours };
+}
+
+test('the coordinator reads the high watermarks of remote partitions with one request per leader', async () => {
+  const queried: number[] = [];
+  const { records } = await start((api, brokerId) => api === ListOffsets && queried.push(brokerId));
+  expect(await records()).toEqual([3, 2, 1]);
+  expect(queried).toEqual([2]);
+});
+
+test('the lag in time is the age of the first unread record, even for a coordinator that has just started', async () => {
+  const { commit, hours } = await start();
+  await expect.poll(hours).toEqual([3, 2, 1]);
+  commit(0, 3);
+  commit(1, 2);
+  await expect.poll(hours).toEqual([0, 1, 1]);
+});
+
+test('a reader does not wait for the timestamps, and the lag in time is unknown until they arrive', async () => {
+  const disk = Promise.withResolvers<void>();
+  const { hours } = await start((api) => api === DescribeRecordAges && disk.promise);
+  expect(await hours()).toEqual([undefined, undefined, undefined]);
+  disk.resolve();
+  await expect.poll(hours).toEqual([3, 2, 1]);
+});
+
+test('the sample of a later offset is not used after an offset reset', async () => {
+  const { commit, hours } = await start();
+  commit(0, 3);
+  expect((await hours())[0]).toBe(0);
+  commit(0, 0);
+  expect((await hours())[0]).toBeUndefined();
+  await expect.poll(hours).toEqual([3, 2, 1]);
+});
+
+test('a group that had no lag has an unknown lag while the leader is unreachable', async () => {
+  let isReachable = true;
+  const { commit, records, hours } = await start(() => {
+    if (!isReachable) throw new NetworkError('closed', 'broker 2 is unreachable');
+  });
+  commit(1, 3);
+  expect(await records()).toEqual([3, 0, 1]);
+  isReachable = false;
+  expect(await records()).toEqual([3, undefined, undefined]);
+  expect((await hours()).slice(1)).toEqual([undefined, undefined]);
+});
+
+test('the leader reports the age of its first record for an earlier offset, and none at the high watermark', async () => {
+  await start();
+  const records = [-5, 3].map((offset) => ({ topic: 't', partition: 0, offset }));
+  const [first, atEnd] = (await cluster.broker(1).request(DescribeRecordAges, { records })).results;
+  expect(Math.round((first?.ageMs ?? 0) / hourMs)).toBe(3);
+  expect(atEnd).toMatchObject({ errorCode: ErrorCode.OFFSET_NOT_AVAILABLE });
 });

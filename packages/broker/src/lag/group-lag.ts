@@ -1,12 +1,16 @@
 /**
  * Computes consumer lag, in records and in time, for the groups that this broker coordinates. Each group has one
  * coordinator, so its lag is reported exactly once in the cluster. The computation runs on demand and yields regularly
- * so that it does not block the event loop.
+ * so that it does not block the event loop. It waits for the high watermarks of other brokers, but never for a disk or
+ * the bucket.
  */
 import type { Group, GroupCore, GroupOffsets } from '@tidelog/coordinator';
-import type { Millis, TopicPartition } from '@tidelog/core';
+import type { Logger, Millis, TopicPartition, World } from '@tidelog/core';
+import type { PeerConnections } from '@tidelog/net';
+import type { Replicas } from '../replication/replicas.ts';
 import { assignedMemberOf, type AssignedMember } from './assigned-members.ts';
-import { LogEnds, type LogEndsDeps } from './log-ends.ts';
+import { RemoteEndOffsets } from './remote-end-offsets.ts';
+import { TimeLags, type CommittedPosition } from './time-lags.ts';
 
 /** The lag of a group on a partition for which it has committed an offset. */
 export interface PartitionLag extends TopicPartition {
@@ -14,8 +18,8 @@ export interface PartitionLag extends TopicPartition {
   readonly offset: number;
   /** Records between the committed offset and the high watermark. Undefined if the high watermark is unknown. */
   readonly lag: number | undefined;
-  /** The age of the oldest record that the group has not consumed, or 0 if it has consumed everything. */
-  readonly lagMs: Millis;
+  /** The age of the oldest record that the group has not consumed, or 0 if there is none. Undefined if unknown. */
+  readonly lagMs: Millis | undefined;
   /** The member that the partition is currently assigned to, if any. */
   readonly member: AssignedMember | undefined;
 }
@@ -34,7 +38,12 @@ export interface GroupLag {
   readonly commits: number;
 }
 
-export interface GroupLagsDeps extends LogEndsDeps {
+export interface GroupLagsDeps {
+  readonly world: World;
+  readonly logger: Logger;
+  readonly replicas: Replicas;
+  readonly peers: PeerConnections;
+  readonly nodeId: number;
   readonly cores: () => Iterable<GroupCore>;
 }
 
@@ -46,28 +55,77 @@ interface GroupSnapshot {
   readonly commits: number;
 }
 
+/** High watermarks by topic and partition. A value is undefined if it is unknown. */
+type EndOffsets = Map<string, Map<number, number | undefined>>;
+
+const partitionsPerStep = 256;
+
 export class GroupLags {
   readonly #deps: GroupLagsDeps;
-  readonly #ends: LogEnds;
+  readonly #remote: RemoteEndOffsets;
+  readonly #times: TimeLags;
 
   constructor(deps: GroupLagsDeps) {
     this.#deps = deps;
-    this.#ends = new LogEnds(deps);
+    this.#remote = new RemoteEndOffsets(deps.peers);
+    this.#times = new TimeLags(deps.world.clock, deps.peers);
   }
 
   *read(): Generator<unknown, readonly GroupLag[], undefined> {
     const groups = Array.from(this.#groups());
-    yield* this.#ends.sample(partitionsRead(groups));
+    const ends = yield* this.#endOffsets(partitionsRead(groups));
+    const lagging: CommittedPosition[] = [];
     const lags: GroupLag[] = [];
     for (const known of groups) {
-      lags.push(this.#lagOf(known));
+      lags.push(this.#lagOf(known, ends, lagging));
       yield;
     }
+    this.#times
+      .refresh(lagging)
+      .catch((error: unknown) => this.#deps.logger.error({ err: error }, 'failed to sample the consumer lag in time'));
     return lags;
   }
 
   close(): void {
-    this.#ends.close();
+    this.#remote.close();
+    this.#times.close();
+  }
+
+  /**
+   * Reads high watermarks from the local in-sync replicas, and otherwise from the leaders. That of an offline partition
+   * is unknown, because a replica that has lost its leader may not have the latest one.
+   */
+  *#endOffsets(partitions: Iterable<TopicPartition>): Generator<unknown, EndOffsets, undefined> {
+    const { replicas, nodeId } = this.#deps;
+    const ends: EndOffsets = new Map();
+    const elsewhere: TopicPartition[] = [];
+    let steps = 0;
+    for (const one of partitions) {
+      if (++steps % partitionsPerStep === 0) yield;
+      let ofTopic = ends.get(one.topic);
+      if (ofTopic === undefined) ends.set(one.topic, (ofTopic = new Map()));
+      if (ofTopic.has(one.partition)) continue;
+      ofTopic.set(one.partition, undefined);
+      const leader = this.#leaderOf(one);
+      if (leader < 0) continue;
+      const replica = replicas.get(one.topic, one.partition);
+      const isInSync = replica?.log !== undefined && replica.inSyncReplicas.includes(nodeId);
+      if (isInSync && (leader !== nodeId || replica.core.isHighWatermarkCurrent)) {
+        ofTopic.set(one.partition, replica.highWatermark);
+      } else if (leader !== nodeId) elsewhere.push(one);
+    }
+    const onEnd = ({ topic, partition }: TopicPartition, end: number): void =>
+      void ends.get(topic)?.set(partition, end);
+    const byLeader = Map.groupBy(elsewhere, (one) => this.#leaderOf(one));
+    byLeader.delete(-1);
+    if (byLeader.size > 0) {
+      yield Promise.allSettled(Array.from(byLeader, ([leader, led]) => this.#remote.fetch(leader, led, onEnd)));
+    }
+    return ends;
+  }
+
+  #leaderOf({ topic, partition }: TopicPartition): number {
+    return this.#deps.replicas.image.topics.get(topic)?.partitions.get(partition)?.leader ?? -1;
   }
 
   *#groups(): Generator<GroupSnapshot> {
@@ -85,9 +143,10 @@ export class GroupLags {
     }
   }
 
-  #lagOf({ groupId, group, core, offsets = new Map(), commits }: GroupSnapshot): GroupLag {
-    const { replicas, world } = this.#deps;
-    const now = world.clock.monotonic();
+  /** Adds the positions that have unread records to `lagging`. */
+  #lagOf(snapshot: GroupSnapshot, ends: EndOffsets, lagging: CommittedPosition[]): GroupLag {
+    const { groupId, group, core, offsets = new Map(), commits } = snapshot;
+    const { replicas } = this.#deps;
     const members =
       (group && core.typeOf(group).members(group))?.map((one) => assignedMemberOf(one, replicas.image)) ?? [];
     const partitions: PartitionLag[] = [];
@@ -95,17 +154,13 @@ export class GroupLags {
       const reader = new Map<number, AssignedMember>();
       for (const member of members) for (const one of member.partitions.get(topic) ?? []) reader.set(one, member);
       for (const [partition, { offset }] of committed) {
-        const history = this.#ends.of({ topic, partition });
-        const isKnown = history !== undefined && history.end >= 0;
-        partitions.push({
-          groupId,
-          topic,
-          partition,
-          offset,
-          lag: isKnown ? Math.max(0, history.end - offset) : undefined,
-          lagMs: isKnown ? history.ageOf(offset, now) : 0,
-          member: reader.get(partition),
-        });
+        const end = ends.get(topic)?.get(partition);
+        const lag = end === undefined ? undefined : Math.max(0, end - offset);
+        const position = { offsets: committed, topic, partition, offset, leader: this.#leaderOf({ topic, partition }) };
+        if (lag === 0) this.#times.onCaughtUp(position);
+        else if (lag !== undefined) lagging.push(position);
+        const lagMs = lag === undefined || lag === 0 ? lag : this.#times.get(position);
+        partitions.push({ groupId, topic, partition, offset, lag, lagMs, member: reader.get(partition) });
       }
     }
     return {

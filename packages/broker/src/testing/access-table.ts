@@ -21,6 +21,7 @@ import {
   DescribeLogDirs,
   DescribeProducers,
   DescribeShareGroupOffsets,
+  DescribeRecordAges,
   DescribeTopicPartitions,
   DescribeTransactions,
   DescribeUserScramCredentials,
@@ -110,6 +111,9 @@ export const accessTable: readonly Access[] = [
     replicaId: -1,
     isolationLevel: 0,
     topics: [{ name, partitions: [{ partitionIndex: 0, timestamp: -1 }] }],
+  })),
+  access(DescribeRecordAges, ['DESCRIBE TOPIC'], ({ name: topic }) => ({
+    records: [{ topic, partition: 0, offset: 0 }],
   })),
   access(OffsetForLeaderEpoch, ['DESCRIBE TOPIC'], ({ name: topic }) => ({
     topics: [{ topic, partitions: [{ partition: 0, currentLeaderEpoch: -1, leaderEpoch: 0 }] }],

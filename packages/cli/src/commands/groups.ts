@@ -49,7 +49,7 @@ function addDescribe(groups: Command): void {
   withGroups(groups.command('describe').description("show a group's offsets and consumer lag, members or state"))
     .option('--offsets', 'show committed offset, end offset, lag and consumer per partition (default)')
     .option('--members', "show the group's members")
-    .option('--verbose', "with --members, show each member's assigned partitions")
+    .option('--verbose', "also show the lag in seconds or, with --members, each member's assigned partitions")
     .option('--state', "show the group's state, coordinator and assignor")
     .addHelpText('after', examples('groups describe billing', 'groups describe --all-groups --state'))
     .action(groupsAction('consumer', describe));

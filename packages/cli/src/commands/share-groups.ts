@@ -27,7 +27,7 @@ export function addShareGroups(program: Command): void {
     .option('--offsets', 'show the start offset and lag per partition (default)')
     .option('--members', "show the group's members and their assigned partitions")
     .option('--state', "show the group's state, coordinator and assignor")
-    .option('--verbose', 'accepted for compatibility with kafka-share-groups; has no effect')
+    .option('--verbose', 'also show the lag in seconds')
     .addHelpText('after', examples('share-groups describe mailers', 'share-groups describe --all-groups --members'))
     .action(groupsAction('share', describe));
   withGroups(groups.command('delete').description('delete empty share groups and their delivery state'))

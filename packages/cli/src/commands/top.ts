@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka } from '@tidelog/client';
-import { allVisible, readGroups, readOffsets, readTopics, RecordTimestampCache } from '@tidelog/operations';
+import { allVisible, readGroups, readOffsets, readTopics } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { bytesText } from '../support/bytes-text.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
@@ -41,14 +41,13 @@ async function watch(kafka: Kafka, flags: TopFlags): Promise<void> {
   const output = new LineOutput();
   const stopping = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stopping.abort());
-  const times = new RecordTimestampCache(kafka.cluster);
-  let before = await takeSnapshot(kafka, times);
+  let before = await takeSnapshot(kafka);
   if (isScreen) output.text('Loading...\r');
   await output.flush({ all: true });
   for (let shown = 0; shown < frames; shown++) {
     await sleep(Number(flags.interval), undefined, { signal: stopping.signal }).catch(() => undefined);
     if (stopping.signal.aborted) return;
-    const now = await takeSnapshot(kafka, times);
+    const now = await takeSnapshot(kafka);
     const frame = frameOf(before, now);
     before = now;
     if (flags.json === true) output.line(JSON.stringify({ at: new Date(), ...frame }));
@@ -58,8 +57,8 @@ async function watch(kafka: Kafka, flags: TopFlags): Promise<void> {
   }
 }
 
-async function takeSnapshot(kafka: Kafka, times: RecordTimestampCache): Promise<Snapshot> {
-  const [topics, groups] = await Promise.all([readTopics(kafka, allVisible), readGroups({ kafka, times }, allVisible)]);
+async function takeSnapshot(kafka: Kafka): Promise<Snapshot> {
+  const [topics, groups] = await Promise.all([readTopics(kafka, allVisible), readGroups(kafka, allVisible)]);
   const partitions = topics.flatMap(({ name: topic, partitions: count }) => {
     return Array.from({ length: count }, (_, partition) => ({ topic, partition }));
   });

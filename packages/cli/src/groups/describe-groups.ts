@@ -10,7 +10,7 @@ import {
   type MemberDescription,
 } from '@tidelog/client';
 import { addressText, type TopicPartition } from '@tidelog/core';
-import { readConsumerLag, readShareLag, type GroupKind } from '@tidelog/operations';
+import { readConsumerLag, readShareLag, readTimeLag, type GroupKind, type PartitionLag } from '@tidelog/operations';
 import { ErrorCode, FindCoordinator } from '@tidelog/protocol';
 import type { CommonFlags } from '../support/common-options.ts';
 import { printFailures, printJson, printTable } from '../support/output.ts';
@@ -23,7 +23,12 @@ export interface DescribeFlags extends GroupFlags {
   readonly state?: boolean;
 }
 
-interface OffsetRow {
+interface TimeLagField {
+  /** Present only with `--verbose`, and null if the lag is unknown. */
+  readonly lagMs?: number | null;
+}
+
+interface OffsetRow extends TimeLagField {
   readonly group: string;
   readonly topic: string;
   readonly partition: number;
@@ -66,7 +71,7 @@ export async function describe(kafka: Kafka, flags: DescribeFlags, selected: Sel
   }
   if (flags.members === true) return printMembers(groups, flags, kind);
   if (kind === 'share') return await showShareOffsets(kafka, groups, flags);
-  printOffsets(await offsetRows(kafka, groups), flags);
+  printOffsets(await offsetRows(kafka, groups, flags), flags);
 }
 
 type Failures = Readonly<Record<string, KafkaError>>;
@@ -99,13 +104,16 @@ async function withCommandAdvice(kafka: Kafka, kind: GroupKind, failures: Failur
   });
 }
 
-async function showShareOffsets({ admin }: Kafka, groups: readonly Group[], flags: CommonFlags): Promise<void> {
+async function showShareOffsets(kafka: Kafka, groups: readonly Group[], flags: DescribeFlags): Promise<void> {
+  const { admin } = kafka;
   const { results, failures } = await settle(admin.listShareGroupOffsets(groups.map(({ groupId }) => groupId)));
   printFailures(Object.values(failures));
   const lags = await readShareLag(admin, Object.values(results));
+  const timeOf = await timeLagFields(kafka, lags.flat(), flags);
   const rows = Object.keys(results).flatMap((group, index) =>
-    (lags[index] ?? []).map(({ topic, partition, committed = null, end = null, lag = null }) => {
-      return { group, topic, partition, startOffset: committed, logEndOffset: end, lag };
+    (lags[index] ?? []).map((position) => {
+      const { topic, partition, committed = null, end = null, lag = null } = position;
+      return { group, topic, partition, startOffset: committed, logEndOffset: end, lag, ...timeOf(position) };
     }),
   );
   if (flags.json === true) return printJson(rows);
@@ -115,31 +123,63 @@ async function showShareOffsets({ admin }: Kafka, groups: readonly Group[], flag
     { title: 'PARTITION', value: ({ partition }) => partition, right: true },
     { title: 'START-OFFSET', value: ({ startOffset }) => orDash(startOffset), right: true },
     { title: 'LAG', value: ({ lag }) => orDash(lag), right: true },
+    ...(flags.verbose === true ? [lagSecondsColumn] : []),
   ]);
 }
+
+/** Reads the lag in time if `--verbose` is given. Without it, the columns are those of Kafka's tools. */
+async function timeLagFields(
+  { cluster }: Kafka,
+  positions: readonly PartitionLag[],
+  { verbose }: DescribeFlags,
+): Promise<(position: PartitionLag) => TimeLagField> {
+  if (verbose !== true) return () => ({});
+  const times = await readTimeLag(cluster, positions);
+  return (position) => ({ lagMs: times.get(position) ?? null });
+}
+
+const lagSecondsColumn = {
+  title: 'LAG-SECONDS',
+  value: ({ lagMs = null }: TimeLagField) => (lagMs === null ? '-' : (lagMs / 1000).toFixed(1)),
+  right: true,
+};
 
 /**
  * Returns one row per group and partition, for the partitions that have a committed offset or are assigned to a member.
  */
-async function offsetRows({ admin }: Kafka, groups: readonly Group[]): Promise<OffsetRow[]> {
+async function offsetRows(kafka: Kafka, groups: readonly Group[], flags: DescribeFlags): Promise<OffsetRow[]> {
+  const { admin } = kafka;
   const { results: committed, failures } = await settle(
     admin.listConsumerGroupOffsets(groups.map(({ groupId }) => groupId)),
   );
   printFailures(Object.values(failures));
   const positions = groups.map(({ groupId, members }) => ({ members, offsets: committed[groupId] }));
   const lags = await readConsumerLag(admin, positions);
+  const timeOf = await timeLagFields(kafka, lags.flat(), flags);
   return groups.flatMap(({ groupId: group }, index) =>
-    (lags[index] ?? []).map(({ topic, partition, member, lag = null, ...offsets }) => {
+    (lags[index] ?? []).map((position) => {
+      const { topic, partition, member, lag = null, ...offsets } = position;
       const { committed: currentOffset = null, end: logEndOffset = null } = offsets;
       const { memberId: consumerId = null, host = null, clientId = null } = member ?? {};
-      return { group, topic, partition, currentOffset, logEndOffset, lag, consumerId, host, clientId };
+      return {
+        group,
+        topic,
+        partition,
+        currentOffset,
+        logEndOffset,
+        lag,
+        ...timeOf(position),
+        consumerId,
+        host,
+        clientId,
+      };
     }),
   );
 }
 
 const orDash = (value: string | number | null | undefined): string | number => value ?? '-';
 
-function printOffsets(rows: readonly OffsetRow[], flags: CommonFlags): void {
+function printOffsets(rows: readonly OffsetRow[], flags: DescribeFlags): void {
   if (flags.json === true) return printJson(rows);
   printTable(rows, [
     { title: 'GROUP', value: ({ group }) => group },
@@ -148,6 +188,7 @@ function printOffsets(rows: readonly OffsetRow[], flags: CommonFlags): void {
     { title: 'CURRENT-OFFSET', value: ({ currentOffset }) => orDash(currentOffset), right: true },
     { title: 'LOG-END-OFFSET', value: ({ logEndOffset }) => orDash(logEndOffset), right: true },
     { title: 'LAG', value: ({ lag }) => orDash(lag), right: true },
+    ...(flags.verbose === true ? [lagSecondsColumn] : []),
     { title: 'CONSUMER-ID', value: ({ consumerId }) => orDash(consumerId) },
     { title: 'HOST', value: ({ host }) => orDash(host) },
     { title: 'CLIENT-ID', value: ({ clientId }) => orDash(clientId) },

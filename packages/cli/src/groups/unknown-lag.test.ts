@@ -1,5 +1,5 @@
 import { Kafka } from '@tidelog/client';
-import { allVisible, readGroup, readGroups, RecordTimestampCache } from '@tidelog/operations';
+import { allVisible, readGroup, readGroups } from '@tidelog/operations';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 
@@ -9,12 +9,11 @@ test('the lag of a group is unknown, not zero, while one of its partitions is of
   await kafka.admin.createTopics({ spread: { assignment: [[1], [2], [3]] }, local: { assignment: [[1]] } });
   await kafka.producer().send('spread', { value: 'unread', partition: 2 });
   await kafka.admin.alterConsumerGroupOffsets('billing', { spread: 'earliest', local: 'earliest' });
-  const reader = { kafka, times: new RecordTimestampCache(kafka.cluster) };
-  expect((await readGroup(reader, 'billing', allVisible)).lag).toBe(1);
+  expect((await readGroup(kafka, 'billing', allVisible)).lag).toBe(1);
 
   await cluster.stop(3);
   const totals = async () => {
-    const views = [await readGroup(reader, 'billing', allVisible), ...(await readGroups(reader, allVisible))];
+    const views = [await readGroup(kafka, 'billing', allVisible), ...(await readGroups(kafka, allVisible))];
     return views.map(({ lag, lagMs, topics }) => [lag, lagMs, topics.map((topic) => topic.lag)]);
   };
   const unknown = [undefined, undefined, [0, undefined]];

@@ -20,7 +20,7 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
       needs: 'nothing',
       response: Type.Array(GroupSummary),
     }),
-    (request) => readGroups(context, viewerOf(request)),
+    (request) => readGroups(context.kafka, viewerOf(request)),
   );
   app.get<OfGroup>(
     '/groups/:group',
@@ -29,7 +29,7 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
       needs: 'DESCRIBE GROUP',
       response: GroupView,
     }),
-    (request) => readGroup(context, request.params.group, viewerOf(request)),
+    (request) => readGroup(context.kafka, request.params.group, viewerOf(request)),
   );
   app.get<OfGroup>(
     '/groups/:group/history',

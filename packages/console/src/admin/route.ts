@@ -2,7 +2,8 @@
  * Declares a route's OpenAPI description and the permission that the route requires. Every route needs both, or the
  * admin API fails at startup.
  */
-import type { Drains, GroupReader, RemoteLogLookup } from '@tidelog/operations';
+import type { Kafka } from '@tidelog/client';
+import type { Drains, RemoteLogLookup } from '@tidelog/operations';
 import type { AuthenticatedUser } from '@tidelog/security';
 import type { FastifyReply, FastifyRequest, RouteShorthandOptions } from 'fastify';
 import { Type, type TObject, type TSchema } from 'typebox';
@@ -25,7 +26,8 @@ declare module 'fastify' {
 }
 
 /** The dependencies of the route handlers. */
-export interface AdminContext extends GroupReader {
+export interface AdminContext {
+  readonly kafka: Kafka;
   readonly traffic: Traffic;
   readonly history: EventHistory;
   readonly health: ClusterHealth;

@@ -1,6 +1,6 @@
 /** Registers all routes under `/api`, and the hook that authorizes each request. */
 import { KafkaError, type Kafka } from '@tidelog/client';
-import { Drains, readDirectories, RecordTimestampCache } from '@tidelog/operations';
+import { Drains, readDirectories } from '@tidelog/operations';
 import {
   ClusterView,
   ConfigChanges,
@@ -54,8 +54,7 @@ export interface RoutesOptions {
 
 export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   const { kafka, authorizer, callerOf } = options;
-  const times = new RecordTimestampCache(kafka.cluster);
-  const traffic = new Traffic({ kafka, times }, options.trafficIntervalMs);
+  const traffic = new Traffic(kafka, options.trafficIntervalMs);
   const groupEvents = new GroupEvents(kafka);
   const viewerOf: AdminContext['viewerOf'] = (request) =>
     new Viewer({ authorizer, principal: callerOf(request).principal }, request.ip);
@@ -67,7 +66,7 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
     raw.once('close', () => client.abort());
     return limiter.run(callerOf(request).principal, client.signal, () => read(client.signal));
   };
-  const context = { ...options, traffic, times, drains, groupEvents, limited, viewerOf };
+  const context = { ...options, traffic, drains, groupEvents, limited, viewerOf };
   app.addHook('onListen', async () => traffic.sampleWhileIdle(options.idleIntervalMs ?? 0));
   app.addHook('onClose', async () => {
     traffic.close();

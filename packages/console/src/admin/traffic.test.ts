@@ -1,6 +1,6 @@
 import { Kafka } from '@tidelog/client';
 import { createNodeWorld } from '@tidelog/core';
-import { allVisible, RecordTimestampCache } from '@tidelog/operations';
+import { allVisible } from '@tidelog/operations';
 import { createCluster } from '@tidelog/testing';
 import { expect, test, vi } from 'vitest';
 import { Traffic } from './traffic.ts';
@@ -9,7 +9,7 @@ test('produce throughput is reported by topic, only for topics that the viewer m
   await using cluster = await createCluster();
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ busy: {}, hidden: {}, idle: {} });
-  const traffic = new Traffic({ kafka, times: new RecordTimestampCache(kafka.cluster) }, 20);
+  const traffic = new Traffic(kafka, 20);
   const producer = kafka.producer();
   const seen = async (): Promise<readonly string[]> => {
     await Promise.all(['busy', 'hidden'].map((topic) => producer.send(topic, { value: 'x' })));
@@ -26,7 +26,7 @@ test('consume throughput and lag history are derived from committed offsets', as
   await using cluster = await createCluster();
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ read: {} });
-  const traffic = new Traffic({ kafka, times: new RecordTimestampCache(kafka.cluster) }, 20);
+  const traffic = new Traffic(kafka, 20);
   const producer = kafka.producer();
   const value = 'x'.repeat(1000);
   await Promise.all(Array.from({ length: 20 }, () => producer.send('read', { value })));
@@ -53,7 +53,7 @@ test('the first request gets the history that was sampled while the console was 
   await kafka.admin.alterConsumerGroupOffsets('slow', { orders: 'earliest' });
   const idleMs = 3_600_001;
   const timers = vi.spyOn(world.timers, 'after');
-  const traffic = new Traffic({ kafka, times: new RecordTimestampCache(kafka.cluster) }, 20);
+  const traffic = new Traffic(kafka, 20);
   traffic.sampleWhileIdle(idleMs);
   await expect.poll(() => timers.mock.calls.some(([delayMs]) => delayMs === idleMs), { timeout: 60_000 }).toBe(true);
   expect(traffic.read(allVisible).times).toHaveLength(2);

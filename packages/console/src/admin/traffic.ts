@@ -2,7 +2,7 @@
  * Estimates produce and consume throughput by sampling end offsets, log sizes and committed offsets every few seconds.
  * While the console is not in use, samples are taken less often, so that the charts have a history when it is opened.
  */
-import { partitionName, type Cluster } from '@tidelog/client';
+import { partitionName, type Cluster, type Kafka } from '@tidelog/client';
 import type { Timer, TopicPartition } from '@tidelog/core';
 import {
   allVisible,
@@ -10,7 +10,6 @@ import {
   readGroups,
   readLogDirs,
   readOffsets,
-  type GroupReader,
   type Visibility,
 } from '@tidelog/operations';
 import type { GroupHistory, TrafficView } from '@tidelog/operations/views';
@@ -68,7 +67,7 @@ interface Rates {
 }
 
 export class Traffic {
-  readonly #reader: GroupReader;
+  readonly #kafka: Kafka;
   readonly #cluster: Cluster;
   readonly #groups = new GroupSamples(maxSamples, historyMs);
   readonly #intervalMs: number;
@@ -84,9 +83,9 @@ export class Traffic {
   #isClosed = false;
   #timer: Timer | undefined;
 
-  constructor(reader: GroupReader, intervalMs = defaultIntervalMs) {
-    this.#reader = reader;
-    this.#cluster = reader.kafka.cluster;
+  constructor(kafka: Kafka, intervalMs = defaultIntervalMs) {
+    this.#kafka = kafka;
+    this.#cluster = kafka.cluster;
     this.#intervalMs = intervalMs;
   }
 
@@ -186,10 +185,10 @@ export class Traffic {
 
   async #sample(): Promise<void> {
     // Ignore a failure to read the consumer groups, because produce throughput can be measured without them.
-    const listed = await readGroups(this.#reader, allVisible).catch(() => []);
+    const listed = await readGroups(this.#kafka, allVisible).catch(() => []);
     // Skip a group whose offsets could not be read. Its empty list of topics would be charted as no lag.
     const groups = listed.filter(({ lag, topics }) => lag !== undefined || topics.length > 0);
-    const { admin } = this.#reader.kafka;
+    const { admin } = this.#kafka;
     await this.#cluster.metadata.refreshAll();
     const partitions = [...this.#cluster.metadata.image.topics.values()].flatMap(partitionsOfTopic);
     const [ends, disks] = await Promise.all([readOffsets(admin, partitions, 'latest'), readLogDirs(admin)]);
@@ -232,7 +231,7 @@ export class Traffic {
 
   /** Returns the mean record size in bytes, by topic. */
   async #recordSizes(partitions: readonly TopicPartition[], { ends, sizes }: Sample): Promise<Map<string, number>> {
-    const starts = await readOffsets(this.#reader.kafka.admin, partitions, 'earliest');
+    const starts = await readOffsets(this.#kafka.admin, partitions, 'earliest');
     const sumOf = (all: readonly TopicPartition[], valueOf: (name: string) => number): number =>
       all.reduce((sum, one) => sum + valueOf(partitionName(one)), 0);
     return new Map(

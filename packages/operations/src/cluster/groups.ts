@@ -4,22 +4,14 @@ import { must } from '@tidelog/core';
 import type { GroupOffset, GroupSummary, GroupView } from '../views/groups.ts';
 import { readConsumerLag, readListedLag, readShareLag, type PartitionLag } from './consumer-lag.ts';
 import { kindOf, readGroupKind, type GroupKind } from './group-kinds.ts';
-import type { RecordPosition, RecordTimestampCache } from './record-timestamp-cache.ts';
+import { readTimeLag, totalLag } from './time-lag.ts';
 import type { Visibility } from './visibility.ts';
 
-export interface GroupReader {
-  readonly kafka: Kafka;
-  readonly times: RecordTimestampCache;
-}
-
 /** Returns all visible groups, sorted by time lag with the highest first. Unknown lag counts as the highest. */
-export async function readGroups(
-  { kafka: { admin }, times }: GroupReader,
-  visibility: Visibility,
-): Promise<GroupSummary[]> {
+export async function readGroups({ admin, cluster }: Kafka, visibility: Visibility): Promise<GroupSummary[]> {
   const groups = (await admin.listGroups()).filter(({ groupId }) => visibility.canDescribe('GROUP', groupId));
   const lags = await readListedLag(admin, groups, { visibility });
-  await times.load([...lags.values()].flat().flatMap(firstUnread));
+  const times = await readTimeLag(cluster, [...lags.values()].flat());
   return groups
     .map(({ groupId, type, state }) => {
       const offsets = lags.get(groupId)?.map((one) => offsetView(one, times));
@@ -40,13 +32,16 @@ function byLag(a: GroupSummary, b: GroupSummary): number {
 }
 
 /** @throws {KafkaError} `GROUP_ID_NOT_FOUND` if the group does not exist. */
-export async function readGroup(reader: GroupReader, groupId: string, visibility: Visibility): Promise<GroupView> {
-  const { admin } = reader.kafka;
+export async function readGroup(
+  { admin, cluster }: Kafka,
+  groupId: string,
+  visibility: Visibility,
+): Promise<GroupView> {
   const kind = await readGroupKind(admin, groupId);
   const describe = kind === 'share' ? describeShareGroup : describeConsumerGroup;
   const { type, state, assignor, members, lags } = await describe(admin, groupId, visibility);
-  await reader.times.load(lags.flatMap(firstUnread));
-  const offsets = lags.map((one) => offsetView(one, reader.times));
+  const times = await readTimeLag(cluster, lags);
+  const offsets = lags.map((one) => offsetView(one, times));
   return {
     groupId,
     type,
@@ -80,16 +75,9 @@ async function describeShareGroup(admin: Admin, groupId: string, visibility: Vis
   return { ...group, type: 'share', lags };
 }
 
-/** Returns the position of the first unconsumed record, or nothing if the group has no lag in the partition. */
-function firstUnread({ topic, partition, committed, lag = 0 }: PartitionLag): RecordPosition[] {
-  return committed === undefined || lag === 0 ? [] : [{ topic, partition, offset: committed }];
-}
-
-function offsetView(position: PartitionLag, times: RecordTimestampCache): GroupOffset {
+function offsetView(position: PartitionLag, times: ReadonlyMap<PartitionLag, number>): GroupOffset {
   const { member, ...offset } = position;
-  const [timestamp] = firstUnread(position).map((record) => times.get(record));
-  const ageMs = timestamp === undefined ? undefined : Math.max(0, Date.now() - timestamp);
-  return { ...offset, lagMs: offset.lag === 0 ? 0 : ageMs, memberId: member?.memberId };
+  return { ...offset, lagMs: times.get(position), memberId: member?.memberId };
 }
 
 /** Sums the lag by topic and overall. `offsets` must be sorted by topic. */
@@ -102,25 +90,12 @@ function totalsOf(offsets: readonly GroupOffset[], kind: GroupKind): Pick<GroupS
     ([name, partitions]) => ({
       name,
       committed: sumOf(partitions.map(({ committed }) => committed)),
-      ...combinedLag(partitions),
+      ...totalLag(partitions),
     }),
   );
-  return { ...combinedLag(counted), topics };
-}
-
-/** The combined lag is unknown if the lag of any partition is, because a partial sum would hide a backlog. */
-function combinedLag(partitions: readonly GroupOffset[]): Pick<GroupSummary, 'lag' | 'lagMs'> {
-  if (partitions.some(({ lag }) => lag === undefined)) return {};
-  const lagging = partitions.filter(({ lag }) => lag !== 0);
-  if (lagging.length === 0) return { lag: 0, lagMs: 0 };
-  return { lag: sumOf(lagging.map(({ lag }) => lag)), lagMs: maxOf(lagging.map(({ lagMs }) => lagMs)) };
+  return { ...totalLag(counted), topics };
 }
 
 function sumOf(values: readonly (number | undefined)[]): number {
   return values.reduce<number>((sum, value = 0) => sum + value, 0);
-}
-
-/** Returns undefined if all values are undefined. */
-function maxOf(values: readonly (number | undefined)[]): number | undefined {
-  return values.reduce((max, value) => (value === undefined ? max : Math.max(max ?? 0, value)), undefined);
 }

@@ -5,6 +5,7 @@ import type { Api } from '../schema/api.ts';
 import type { Message } from '../schema/message.ts';
 import { AlterRemotePointers } from './alter-remote-pointers.ts';
 import { DescribeNode } from './describe-node.ts';
+import { DescribeRecordAges } from './describe-record-ages.ts';
 
 /** All APIs of Kafka 4.4, sorted by API key. Keys 4 to 7 were used by the ZooKeeper controller and have been removed. */
 export const apis: readonly Api[] = Object.values<Api | Message>(messages)
@@ -12,7 +13,7 @@ export const apis: readonly Api[] = Object.values<Api | Message>(messages)
   .sort((one, other) => one.key - other.key);
 
 /** The APIs that Kafka does not have. */
-const privateApis: readonly Api[] = [AlterRemotePointers, DescribeNode];
+const privateApis: readonly Api[] = [AlterRemotePointers, DescribeNode, DescribeRecordAges];
 
 const byKey = new Map<number, Api>();
 for (const api of [...apis, ...privateApis]) {

@@ -4,7 +4,7 @@
  */
 import { waitingOffsetOf, type Broker, type GroupLag } from '@tidelog/broker';
 import type { Clock, Millis, TopicPartition } from '@tidelog/core';
-import { maxReportedItems, rebalanceWindowMs, type GroupReport, type NodeReport } from '@tidelog/operations';
+import { maxReportedItems, rebalanceWindowMs, totalLag, type GroupReport, type NodeReport } from '@tidelog/operations';
 import { UnchangedSince } from './core/unchanged-since.ts';
 import type { Reassignment } from './metadata-summary.ts';
 
@@ -164,7 +164,7 @@ export class BrokerObserver {
       groupId,
       recentRebalances,
       members: members.length,
-      lag: lagging.reduce((sum, { lag }) => sum + lag, 0),
+      ...totalLag(partitions),
       rebalancingMs: isSettled ? 0 : this.#unchangedMs(`rebalance ${groupId}`, epoch),
       awaited: members
         .filter(({ isAwaited }) => isAwaited)

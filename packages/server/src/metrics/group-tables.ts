@@ -1,11 +1,14 @@
 /** Consumer group metrics: members, committed offsets and consumer lag. Only a group's coordinator exports them. */
 import type { AssignedMember, GroupLag, PartitionLag } from '@tidelog/broker';
+import { totalLag } from '@tidelog/operations';
 import type { MetricTable } from './metric-tables.ts';
 
-const sum = (partitions: readonly PartitionLag[]): number => partitions.reduce((all, { lag = 0 }) => all + lag, 0);
-const maxLagSeconds = (partitions: readonly PartitionLag[]): number => {
-  return partitions.reduce((most, { lagMs }) => Math.max(most, lagMs), 0) / 1000;
-};
+// A series is omitted while its value is unknown.
+const seconds = (ms: number | undefined): number | undefined => (ms === undefined ? undefined : ms / 1000);
+const sum = (partitions: readonly PartitionLag[]): number | undefined => totalLag(partitions).lag;
+const maxLagSeconds = (partitions: readonly PartitionLag[]): number | undefined => seconds(totalLag(partitions).lagMs);
+const maxLag = (partitions: readonly PartitionLag[]): number | undefined =>
+  sum(partitions) === undefined ? undefined : partitions.reduce((most, { lag = 0 }) => Math.max(most, lag), 0);
 
 const memberCount = ({ members }: GroupLag): number => members.length;
 
@@ -54,7 +57,7 @@ export const groupTables: readonly MetricTable<GroupLag>[] = [
     metrics: {
       kafka_consumergroup_group_max_lag: [
         'Maximum consumer lag of the group across partitions, in records.',
-        ({ partitions }) => partitions.reduce((most, { lag = 0 }) => Math.max(most, lag), 0),
+        ({ partitions }) => maxLag(partitions),
       ],
       kafka_consumergroup_group_max_lag_seconds: [
         'Maximum consumer lag of the group across partitions, in seconds.',
@@ -82,7 +85,7 @@ export interface GroupTopic {
   readonly members: readonly AssignedMember[];
 }
 
-const topicLag = ({ partitions }: GroupTopic): number => sum(partitions);
+const topicLag = ({ partitions }: GroupTopic): number | undefined => sum(partitions);
 const committed = ({ partitions }: GroupTopic): number => partitions.reduce((all, { offset }) => all + offset, 0);
 
 export const groupTopicTables: readonly MetricTable<GroupTopic>[] = [
@@ -170,7 +173,7 @@ export const groupPartitionTables: readonly MetricTable<PartitionLag>[] = [
       kafka_consumergroup_group_lag: ['Consumer lag of the group on the partition, in records.', partitionLag],
       kafka_consumergroup_group_lag_seconds: [
         'Consumer lag of the group on the partition, in seconds.',
-        ({ lagMs }) => lagMs / 1000,
+        ({ lagMs }) => seconds(lagMs),
       ],
     },
   },

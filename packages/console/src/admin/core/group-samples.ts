@@ -3,7 +3,7 @@
  * samples, and keeps fewer of them when there are many groups.
  */
 import type { Millis } from '@tidelog/core';
-import type { Visibility } from '@tidelog/operations';
+import { totalLag, type Visibility } from '@tidelog/operations';
 import type { GroupHistory, GroupSummary } from '@tidelog/operations/views';
 
 type GroupTopic = GroupSummary['topics'][number];
@@ -64,12 +64,13 @@ export class GroupSamples {
   historyOf(groupId: string, viewer: Visibility): GroupHistory {
     const seen = this.#samples.flatMap(({ time, groups }) => {
       const topics = groups.get(groupId)?.filter(({ name }) => viewer.canDescribe('TOPIC', name));
-      return topics === undefined || topics.some(({ lag }) => lag === undefined) ? [] : [{ time, topics }];
+      const { lag, lagMs } = topics === undefined ? {} : totalLag(topics);
+      return lag === undefined || lagMs === undefined ? [] : [{ time, lag, lagMs }];
     });
     return {
       times: seen.map(({ time }) => time),
-      lag: seen.map(({ topics }) => topics.reduce((sum, { lag = 0 }) => sum + lag, 0)),
-      lagMs: seen.map(({ topics }) => topics.reduce((most, { lagMs = 0 }) => Math.max(most, lagMs), 0)),
+      lag: seen.map(({ lag }) => lag),
+      lagMs: seen.map(({ lagMs }) => lagMs),
     };
   }
 }

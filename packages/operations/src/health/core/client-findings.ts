@@ -86,7 +86,7 @@ function orphanFinding(held: readonly Blockage[], examination: Examination): Fin
 }
 
 function groupFinding(
-  { groupId: group, members, lag, rebalancingMs, awaited, recentRebalances, lagging, uncommitted }: GroupReport,
+  { groupId: group, members, lag, lagMs, rebalancingMs, awaited, recentRebalances, lagging, uncommitted }: GroupReport,
   { stallMs }: NodeReport,
   blockages: readonly Blockage[],
 ): Finding | undefined {
@@ -111,7 +111,9 @@ function groupFinding(
   if (members === 0) {
     // Consumers that assign their own partitions commit without being members.
     if (stalled === undefined) return undefined;
-    const problem = `Group ${group} has no members and a lag of ${counted(lag, 'record')}.`;
+    const records = lag === undefined ? `at least ${counted(stalled.lag, 'record')}` : counted(lag, 'record');
+    const age = lagMs === undefined ? '' : ` The oldest has waited for ${duration(lagMs)}.`;
+    const problem = `Group ${group} has no members and a lag of ${records}.${age}`;
     return finding('group-without-members', problem, { group });
   }
   const blockage = blockages.find(({ partition, lastStableOffset }) => {

@@ -144,7 +144,10 @@ export interface HeldPartition {
 export interface GroupReport {
   readonly groupId: string;
   readonly members: number;
-  readonly lag: number;
+  /** Absent if the lag of any partition is unknown. */
+  readonly lag?: number | undefined;
+  /** The age of the oldest unconsumed record. Absent if it is unknown. */
+  readonly lagMs?: number | undefined;
   /** The duration of the rebalance in progress, or 0. */
   readonly rebalancingMs: number;
   /** The members that the rebalance in progress waits for. */

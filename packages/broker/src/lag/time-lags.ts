@@ -1,0 +1,108 @@
+/**
+ * Remembers the lag in time of each committed offset, so that a reader never waits for a disk or the bucket. Each round
+ * of reads starts a background refresh, which requests the age of the first unread records from their leaders. Until the
+ * next response, a lag grows with the clock. It can thus be too high for one round after the group has made progress.
+ */
+import type { GroupOffsets } from '@tidelog/coordinator';
+import type { Clock, Millis, TopicPartition } from '@tidelog/core';
+import { NetworkError, type PeerConnection, type PeerConnections } from '@tidelog/net';
+import { DescribeRecordAges, maxRecordAgesPerRequest, ProtocolError } from '@tidelog/protocol';
+
+/** One group's committed offsets for one topic. */
+type TopicOffsets = NonNullable<ReturnType<GroupOffsets['get']>>;
+
+export interface CommittedPosition extends TopicPartition {
+  /** Identifies the group and the topic. The samples are freed together with it. */
+  readonly offsets: TopicOffsets;
+  readonly offset: number;
+  readonly leader: number;
+}
+
+interface Sample {
+  readonly offset: number;
+  readonly ageMs: Millis;
+  /** The monotonic time at which the first unread record had that age. */
+  readonly takenAt: Millis;
+}
+
+/** After this time without a new sample, the lag is unknown. */
+const maxSampleAgeMs: Millis = 30_000;
+const requestTimeoutMs: Millis = 3000;
+
+export class TimeLags {
+  readonly #clock: Clock;
+  readonly #peers: PeerConnections;
+  readonly #connections = new Map<number, PeerConnection>();
+  readonly #samples = new WeakMap<TopicOffsets, Map<number, Sample>>();
+  /** The leaders with a refresh in flight. */
+  readonly #refreshing = new Set<number>();
+  #isClosed = false;
+
+  constructor(clock: Clock, peers: PeerConnections) {
+    this.#clock = clock;
+    this.#peers = peers;
+  }
+
+  /** Returns the lag in time of a position that has unread records, or undefined if it is unknown. */
+  get({ offsets, partition, offset }: CommittedPosition): Millis | undefined {
+    const sample = this.#samples.get(offsets)?.get(partition);
+    // After an offset reset, the first unread record can be much older than the sampled one.
+    if (sample === undefined || offset < sample.offset) return undefined;
+    const elapsedMs = this.#clock.monotonic() - sample.takenAt;
+    return elapsedMs < maxSampleAgeMs ? sample.ageMs + elapsedMs : undefined;
+  }
+
+  /** Notes that the group has no lag now. This stands in for the age of the next record until its leader reports it. */
+  onCaughtUp(position: CommittedPosition): void {
+    this.#set(position, 0);
+  }
+
+  /** Requests new samples, except from the leaders that have not completed the previous refresh. */
+  async refresh(lagging: readonly CommittedPosition[]): Promise<void> {
+    const byLeader = Map.groupBy(lagging, ({ leader }) => leader);
+    await Promise.all(Array.from(byLeader, ([leader, positions]) => this.#refreshFrom(leader, positions)));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const connection of this.#connections.values()) connection.close();
+  }
+
+  async #refreshFrom(leader: number, positions: readonly CommittedPosition[]): Promise<void> {
+    if (this.#refreshing.has(leader)) return;
+    this.#refreshing.add(leader);
+    // The oldest samples go first, so that a leader that runs out of time does not always skip the same positions.
+    const takenAt = ({ offsets, partition }: CommittedPosition): Millis =>
+      this.#samples.get(offsets)?.get(partition)?.takenAt ?? -1;
+    const pending = positions.toSorted((a, b) => takenAt(a) - takenAt(b));
+    try {
+      while (pending.length > 0 && !this.#isClosed) {
+        const records = pending.splice(0, maxRecordAgesPerRequest);
+        const options = { timeoutMs: requestTimeoutMs };
+        const { results } = await this.#connectionTo(leader).send(DescribeRecordAges, { records }, options);
+        for (const [index, position] of records.entries()) {
+          const ageMs = results[index]?.ageMs ?? -1;
+          if (ageMs >= 0) this.#set(position, ageMs);
+        }
+      }
+    } catch (error) {
+      // The next round retries, and the samples expire if the leader stays unreachable.
+      if (!(error instanceof NetworkError || error instanceof ProtocolError)) throw error;
+    } finally {
+      this.#refreshing.delete(leader);
+    }
+  }
+
+  /** The connection is not shared with ListOffsets, because a scrape waits for those responses. */
+  #connectionTo(leader: number): PeerConnection {
+    const connection = this.#connections.get(leader) ?? this.#peers.open(leader, 'record-ages');
+    this.#connections.set(leader, connection);
+    return connection;
+  }
+
+  #set({ offsets, partition, offset }: CommittedPosition, ageMs: Millis): void {
+    let samples = this.#samples.get(offsets);
+    if (samples === undefined) this.#samples.set(offsets, (samples = new Map()));
+    samples.set(partition, { offset, ageMs, takenAt: this.#clock.monotonic() });
+  }
+}
