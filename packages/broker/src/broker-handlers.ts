@@ -2,6 +2,7 @@
  * The handler table of a broker listener. ApiVersions is derived from it, so an API that is not listed here is not
  * advertised.
  */
+import type { Settings } from '@tidelog/config';
 import type {
   GroupCoordinator,
   PartitionMarkers,
@@ -12,7 +13,7 @@ import type {
 import { RateLimitedLog, type Logger, type Metrics, type World } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
 import { bind, type BoundHandler, type ControllerChannel } from '@tidelog/net';
-import type { Authorizer, ClientQuotas } from '@tidelog/security';
+import { tokenSecretOf, type Authorizer, type ClientQuotas } from '@tidelog/security';
 import { describeAcls } from './api/admin/describe-acls.ts';
 import { describeClientQuotas } from './api/admin/describe-client-quotas.ts';
 import { describeConfigs } from './api/admin/describe-configs.ts';
@@ -28,7 +29,6 @@ import { findCoordinator, type CoordinatorKind } from './api/metadata/find-coord
 import { metadata } from './api/metadata/metadata.ts';
 import { shareStateHandlers } from './api/share-state/share-state-handlers.ts';
 import { transactionHandlers } from './api/transactions/transaction-handlers.ts';
-import type { BrokerConfig } from './broker-config.ts';
 import type { RemoteReads } from './fetch/remote-reads.ts';
 import type { ControllerForwarding } from './forwarding/controller-forwarding.ts';
 import type { Replicas } from './replication/replicas.ts';
@@ -44,7 +44,7 @@ export interface BrokerParts {
   readonly metrics: Metrics;
   readonly store: LogStore;
   readonly clusterId: string;
-  readonly config: BrokerConfig;
+  readonly settings: Settings;
   readonly controller: ControllerChannel;
   readonly replicas: Replicas;
   readonly remoteReads: RemoteReads;
@@ -62,22 +62,21 @@ export interface BrokerParts {
 }
 
 export function brokerHandlers(parts: BrokerParts): BoundHandler[] {
-  const { groups: coordinator, authorizer, config } = parts;
+  const { groups: coordinator, authorizer, settings } = parts;
   const log = new RateLimitedLog(parts.world, parts.logger);
   return [
     ...dataHandlers(parts, log),
     ...metadataHandlers(parts),
-    ...forwardedHandlers({ ...parts, nodeId: parts.config.nodeId }),
+    ...forwardedHandlers({ ...parts, nodeId: parts.settings.nodeId }),
     ...groupHandlers({ coordinator, authorizer, log, shareState: parts.shareState }),
     ...shareHandlers({ ...parts, coordinator, log }),
     ...shareStateHandlers({ coordinator: parts.shareState.coordinator, authorizer, image: () => parts.replicas.image }),
-    ...transactionHandlers({ ...parts, log, offsetsTopic: offsetsTopicSpec(config.internalTopics) }),
+    ...transactionHandlers({ ...parts, log, offsetsTopic: offsetsTopicSpec(settings.current) }),
   ];
 }
 
 function dataHandlers(parts: BrokerParts, log: RateLimitedLog): BoundHandler[] {
-  const { world, metrics, replicas, authorizer, quotas, store, config, producerIds, transactions, verifier } = parts;
-  const { nodeId, fetchMaxBytes, fetchSessionSlots } = config;
+  const { world, metrics, replicas, authorizer, quotas, store, settings, producerIds, transactions, verifier } = parts;
   return dataPathHandlers({
     log,
     world,
@@ -88,17 +87,14 @@ function dataHandlers(parts: BrokerParts, log: RateLimitedLog): BoundHandler[] {
     authorizer,
     quotas,
     producerIds,
-    nodeId,
-    fetchMaxBytes,
-    fetchSessionSlots,
-    rackAwareReads: config.replication.rackAwareReads,
+    settings,
     transactions,
     verifier,
   });
 }
 
 function metadataHandlers(parts: BrokerParts): BoundHandler[] {
-  const { world, logger, replicas, authorizer, clusterId, config, topicCreation } = parts;
+  const { world, logger, replicas, authorizer, clusterId, settings, topicCreation } = parts;
   const image = (): Replicas['image'] => replicas.image;
   const pick = (count: number): number => world.random.below(count);
   const coordinators = coordinatorKinds(parts);
@@ -114,41 +110,49 @@ function metadataHandlers(parts: BrokerParts): BoundHandler[] {
         // Internal topics are always created with their required configs, even if a Metadata request triggers their
         // creation.
         const internal = coordinators.find(({ topic }) => topic.name === name)?.topic;
-        return internal ?? (config.autoCreateTopics ? plainTopic(name) : undefined);
+        return internal ?? (settings.current['auto.create.topics.enable'] ? plainTopic(name) : undefined);
       },
     }),
     bind(describeCluster, { clusterId, image, authorizer, pick }),
-    bind(describeTopicPartitions, { image, authorizer, maxPartitions: config.maxRequestPartitions }),
+    bind(describeTopicPartitions, {
+      image,
+      authorizer,
+      maxPartitions: settings.current['max.request.partition.size.limit'],
+    }),
     bind(findCoordinator, {
       world,
-      nodeId: config.nodeId,
+      nodeId: settings.nodeId,
       image,
       authorizer,
       topicCreation,
       coordinators,
     }),
     bind(describeConfigs, {
-      nodeId: config.nodeId,
+      nodeId: settings.nodeId,
       logger,
       image,
       authorizer,
-      staticConfig: config.staticConfig,
+      staticConfig: settings.staticConfig,
     }),
     bind(listConfigResources, { image, authorizer }),
     bind(describeUserScramCredentials, { image, authorizer }),
     bind(describeAcls, { image, authorizer }),
     bind(describeClientQuotas, { image, authorizer }),
-    bind(describeDelegationToken, { image, authorizer, tokenSecret: config.tokenSecret }),
+    bind(describeDelegationToken, {
+      image,
+      authorizer,
+      tokenSecret: tokenSecretOf(settings.current['delegation.token.secret.key']),
+    }),
   ];
 }
 
 /** Returns the coordinators in the order of their FindCoordinator key types. */
-function coordinatorKinds({ config, groups, transactions, shareState }: BrokerParts): CoordinatorKind[] {
-  const { internalTopics } = config;
+function coordinatorKinds({ settings, groups, transactions, shareState }: BrokerParts): CoordinatorKind[] {
+  const { current } = settings;
   return [
-    { topic: offsetsTopicSpec(internalTopics), serves: (partition) => groups.serves(partition) },
-    { topic: transactionTopicSpec(internalTopics), serves: (partition) => transactions.serves(partition) },
-    { topic: shareStateTopicSpec(internalTopics), serves: (partition) => shareState.coordinator.serves(partition) },
+    { topic: offsetsTopicSpec(current), serves: (partition) => groups.serves(partition) },
+    { topic: transactionTopicSpec(current), serves: (partition) => transactions.serves(partition) },
+    { topic: shareStateTopicSpec(current), serves: (partition) => shareState.coordinator.serves(partition) },
   ];
 }
 

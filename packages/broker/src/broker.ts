@@ -4,13 +4,11 @@
  */
 import {
   cleanerConfigOf,
-  ConfigResourceType,
-  effectiveBrokerConfig,
   effectiveTopicConfig,
-  minFreeSpaceOf,
   producerRulesOf,
   topicConfigValues,
-  type EffectiveConfigs,
+  type BrokerSettings,
+  type Settings,
 } from '@tidelog/config';
 import {
   GroupCoordinator,
@@ -21,26 +19,18 @@ import {
 } from '@tidelog/coordinator';
 import { zeroUuid, type Logger, type Metrics, type Timer, type Uuid, type World } from '@tidelog/core';
 import type { DirectoryStatus, LogStore } from '@tidelog/log';
-import {
-  DirectoryId,
-  resourceOfKey,
-  type MetadataDelta,
-  type MetadataImage,
-  type MetadataLoader,
-} from '@tidelog/metadata';
+import { DirectoryId, type MetadataDelta, type MetadataImage, type MetadataLoader } from '@tidelog/metadata';
 import type { BoundHandler, ControllerChannel, PeerConnections } from '@tidelog/net';
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
-import type { BrokerConfig } from './broker-config.ts';
 import { brokerHandlers } from './broker-handlers.ts';
 import { RemoteReads } from './fetch/remote-reads.ts';
 import { ControllerForwarding } from './forwarding/controller-forwarding.ts';
 import { GroupLags } from './lag/group-lag.ts';
 import { BrokerLifecycle, type BrokerIdentity } from './lifecycle/broker-lifecycle.ts';
-import type { LifecycleState } from './lifecycle/core/lifecycle-core.ts';
+import type { LifecycleState, LifecycleTimings } from './lifecycle/core/lifecycle-core.ts';
 import { laggingReplicas, RestartReadiness, type LaggingReplica } from './lifecycle/core/restart-readiness.ts';
 import { ProducerEviction } from './produce/producer-eviction.ts';
 import { Replicas } from './replication/replicas.ts';
-import type { ReplicationRates } from './replication/replication-quotas.ts';
 import { checkClockSkew, type ControllerTime } from './retention/clock-skew.ts';
 import { GroupRetention, type WaitSettings } from './retention/group-retention.ts';
 import { SharePartitionManager } from './share/share-partition-manager.ts';
@@ -58,7 +48,7 @@ export interface BrokerOptions {
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly clusterId: string;
-  readonly config: BrokerConfig;
+  readonly settings: Settings;
   readonly controller: ControllerChannel;
   /**
    * A separate controller connection for forwarded requests. Such a request can block its connection until the
@@ -105,7 +95,7 @@ export class Broker {
 
   constructor(options: BrokerOptions) {
     this.#options = options;
-    const { world, logger, metrics, store, config, controller, forwardingController, peers } = options;
+    const { world, logger, metrics, store, settings, controller, forwardingController, peers } = options;
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     promise.catch(() => undefined);
     this.ready = promise;
@@ -118,16 +108,15 @@ export class Broker {
       controller,
       peers,
       remoteStorage: options.remote,
-      config: config.replication,
+      settings,
       brokerEpoch: () => this.#lifecycle?.brokerEpoch ?? -1,
       mayLead: () => this.#lifecycle?.mayLead ?? true,
-      topicSettings: (image, topic) => topicSettingsOf(this.#options.config, image, topic),
-      replicationRates: (image) => this.#replicationRatesOf(image),
+      topicSettings: (image, topic) => topicSettingsOf(settings, image, topic),
     });
     const { replicas } = this;
-    const { nodeId, groups, transactions, staticConfig } = config;
+    const { nodeId } = settings;
     const clockLeadMs = (since: number): number => store.aging.leadSince(since);
-    this.groups = new GroupCoordinator({ ...options, nodeId, staticConfig, config: groups, replicas, clockLeadMs });
+    this.groups = new GroupCoordinator({ ...options, replicas, clockLeadMs });
     this.remoteReads = new RemoteReads({ ...options, replicas });
     this.#topicCreation = new TopicCreation({
       world,
@@ -147,10 +136,10 @@ export class Broker {
     const settingsOf = (image: MetadataImage, topic: string): WaitSettings | undefined => this.#waitsOf(image, topic);
     this.#retention = new GroupRetention({ ...options, replicas, settingsOf, shareState: this.shareState.persister });
     const brokerEpoch = (): number => this.#lifecycle?.brokerEpoch ?? -1;
-    this.#eviction = new ProducerEviction({ ...options, config: config.producerEviction, replicas: this.replicas });
+    this.#eviction = new ProducerEviction({ ...options, replicas });
     this.#producerIds = new ProducerIds({ world, logger, controller, nodeId, brokerEpoch });
     const producerIds = this.#producerIds;
-    const timeoutMs = transactions.requestTimeoutMs;
+    const timeoutMs = settings.current['request.timeout.ms'];
     this.#markers = new PartitionMarkers({ world, replicas, groups: this.groups, timeoutMs });
     this.transactions = new TransactionCoordinator({
       world,
@@ -159,14 +148,13 @@ export class Broker {
       replicas,
       peers,
       producerIds,
-      config: transactions,
+      settings,
       here: { nodeId, markers: this.#markers },
       clockLeadMs,
     });
     const here = { nodeId, coordinator: this.transactions };
-    const verifies = (): boolean => store.producerRules.transactionVerification;
     const image = (): MetadataImage => replicas.image;
-    this.#verifier = new TransactionVerifier({ ...transactions, world, peers, timeoutMs, here, image, verifies });
+    this.#verifier = new TransactionVerifier({ world, peers, settings, here, image });
   }
 
   get state(): LifecycleState {
@@ -174,16 +162,17 @@ export class Broker {
   }
 
   handlers(): BoundHandler[] {
-    const { world, logger, metrics, store, clusterId, config, authorizer, quotas } = this.#options;
+    const { world, logger, metrics, store, clusterId, settings, authorizer, quotas } = this.#options;
     const { controller, forwardingController } = this.#options;
-    const { requestTimeoutMs: timeoutMs, socketRequestMaxBytes: maxBytes } = config;
+    const timeoutMs = settings.current['request.timeout.ms'];
+    const maxBytes = settings.current['socket.request.max.bytes'];
     return brokerHandlers({
       world,
       logger,
       metrics,
       store,
       clusterId,
-      config,
+      settings,
       controller,
       replicas: this.replicas,
       remoteReads: this.remoteReads,
@@ -203,26 +192,33 @@ export class Broker {
 
   /** Subscribes to the metadata, registers with the controller and starts the periodic tasks. See `ready`. */
   start(start: BrokerStart): void {
-    const { world, logger, store, loader, clusterId, config, controller } = this.#options;
-    const identity = { ...start, nodeId: config.nodeId, clusterId };
+    const { world, logger, store, loader, clusterId, settings, controller } = this.#options;
+    const identity = { ...start, nodeId: settings.nodeId, clusterId };
     this.#lifecycle = new BrokerLifecycle({
       world,
       logger,
       controller,
       identity,
-      timings: config.lifecycle,
+      timings: lifecycleTimingsOf(settings.current),
       offlineLogDirs: () => idsOf(store, ({ offline }) => offline),
       cordonedLogDirs: () => cordonedIdsOf(store),
       onChange: (state, detail) => this.#onLifecycle(state, detail),
     });
-    this.#configure(loader.image);
+    this.replicas.tiering?.start();
+    this.#configure();
+    settings.onChange(() => this.#configure());
     store.onDirectoryOffline(() => this.#onDirectoryOffline());
     loader.addPublisher({ name: 'broker', onMetadata: (image, delta) => this.#onMetadata(image, delta) });
     this.#lifecycle.start();
-    this.#every('check retention', config.retentionCheckIntervalMs, () => this.#checkRetention());
-    this.#every('write checkpoints', config.checkpointIntervalMs, () => store.checkpoint());
-    this.#every('evict producers', config.producerEviction.idleMs, () => this.#eviction.run());
-    this.#every('expire producers', config.producerIdExpirationCheckIntervalMs, () => store.expireProducers());
+    const { current } = settings;
+    const checkpointIntervalMs = Math.min(
+      current['log.flush.offset.checkpoint.interval.ms'],
+      current['replica.high.watermark.checkpoint.interval.ms'],
+    );
+    this.#every('check retention', current['log.retention.check.interval.ms'], () => this.#checkRetention());
+    this.#every('write checkpoints', checkpointIntervalMs, () => store.checkpoint());
+    this.#every('evict producers', current['producer.id.eviction.idle.ms'], () => this.#eviction.run());
+    this.#every('expire producers', current['producer.id.expiration.check.interval.ms'], () => store.expireProducers());
   }
 
   /**
@@ -295,15 +291,15 @@ export class Broker {
       remoteReads,
       persister: shareState.persister,
       topicCreation: this.#topicCreation,
-      logConfigOf: (topic) => topicSettingsOf(this.#options.config, replicas.image, topic).log,
+      logConfigOf: (topic) => topicSettingsOf(this.#options.settings, replicas.image, topic).log,
     });
   }
 
   #laggingReplicas(): readonly LaggingReplica[] {
     const { image } = this.replicas;
     return laggingReplicas(image, {
-      nodeId: this.#options.config.nodeId,
-      minInsyncReplicas: (topic) => topicSettingsOf(this.#options.config, image, topic).minInsyncReplicas,
+      nodeId: this.#options.settings.nodeId,
+      minInsyncReplicas: (topic) => topicSettingsOf(this.#options.settings, image, topic).minInsyncReplicas,
       logEndOffset: (topic, partition) => this.replicas.get(topic, partition)?.log?.logEndOffset,
     });
   }
@@ -321,22 +317,17 @@ export class Broker {
     // Report the metadata offset only after the replicas have applied it, because the controller assumes that a
     // reported offset is fully applied.
     this.replicas.whenSettled(() => this.#lifecycle?.onMetadata(image));
-    const changed = [...delta.changes.configs.keys()];
-    const isBrokers = changed.some((key) => resourceOfKey(key).resourceType === ConfigResourceType.BROKER);
-    if (isBrokers) this.#configure(image);
   }
 
-  /** Applies the dynamic broker configs, both per-broker and cluster-wide. */
-  #configure(image: MetadataImage): void {
-    const { store } = this.#options;
-    const effective = this.#effectiveConfig(image);
-    this.replicas.tiering?.configure(effective);
-    store.cleaner.reconfigure(cleanerConfigOf(effective));
-    Object.assign(store.producerRules, producerRulesOf(effective));
-    store.logDirs.setMinFreeSpace(minFreeSpaceOf(effective));
-    store.moves.setRate(Number(effective.get('replica.alter.log.dirs.io.max.bytes.per.second')?.value));
-    const cordoned = effective.get('cordoned.log.dirs')?.value ?? '';
-    if (store.logDirs.cordon(cordoned.split(','))) this.#lifecycle?.directoriesChanged();
+  /** Passes the dynamic settings to the log store, which cannot read them. */
+  #configure(): void {
+    const { store, settings } = this.#options;
+    const { current } = settings;
+    store.cleaner.reconfigure(cleanerConfigOf(current));
+    Object.assign(store.producerRules, producerRulesOf(current));
+    store.logDirs.setMinFreeSpace(current['log.min.free.space']);
+    store.moves.setRate(current['replica.alter.log.dirs.io.max.bytes.per.second']);
+    if (store.logDirs.cordon(current['cordoned.log.dirs'])) this.#lifecycle?.directoriesChanged();
   }
 
   #onLifecycle(state: LifecycleState, detail: string): void {
@@ -351,11 +342,11 @@ export class Broker {
   }
 
   async #checkRetention(): Promise<void> {
-    const { store, controllerTime, config, peers } = this.#options;
+    const { store, controllerTime, settings, peers } = this.#options;
     if (controllerTime !== undefined) {
       // Pass no metadata image until the broker is running, because the image may not list all other brokers yet.
       const image = this.state === 'running' ? this.replicas.image : undefined;
-      const others = { nodeId: config.nodeId, image, peers, controller: controllerTime() };
+      const others = { nodeId: settings.nodeId, image, peers, controller: controllerTime() };
       if (!(await checkClockSkew(store.aging, others)) || this.#closed) return;
     }
     await this.#retention.run();
@@ -371,20 +362,8 @@ export class Broker {
 
   #waitsOf({ configs }: MetadataImage, topic: string): WaitSettings | undefined {
     if (!configs.topic(topic).has('retention.waits.for.groups')) return undefined;
-    const { nodeId: brokerId, staticConfig } = this.#options.config;
-    const values = topicConfigValues(effectiveTopicConfig({ configs, brokerId, staticConfig }, topic));
+    const values = topicConfigValues(effectiveTopicConfig(this.#options.settings.contextOf(configs), topic));
     return { groups: values['retention.waits.for.groups'], maxBytes: values['retention.waits.max.bytes'] };
-  }
-
-  #replicationRatesOf(image: MetadataImage): ReplicationRates {
-    const effective = this.#effectiveConfig(image);
-    const rateOf = (side: string): number => Number(effective.get(`${side}.replication.throttled.rate`)?.value);
-    return { leader: rateOf('leader'), follower: rateOf('follower') };
-  }
-
-  #effectiveConfig(image: MetadataImage): EffectiveConfigs {
-    const { nodeId, staticConfig } = this.#options.config;
-    return effectiveBrokerConfig({ configs: image.configs, brokerId: nodeId, staticConfig });
   }
 
   /** Runs a task periodically, with `intervalMs` between the end of one run and the start of the next. */
@@ -404,6 +383,16 @@ export class Broker {
     };
     arm();
   }
+}
+
+function lifecycleTimingsOf(settings: BrokerSettings): LifecycleTimings {
+  return {
+    heartbeatIntervalMs: settings['broker.heartbeat.interval.ms'],
+    sessionTimeoutMs: settings['broker.session.timeout.ms'],
+    retryMs: 50,
+    shutdownTimeoutMs: settings['controlled.shutdown.enable'] ? 30_000 : 0,
+    shutdownWithoutControllerMs: 2000,
+  };
 }
 
 /** Returns the directories that are cordoned or nearly full, and ALL_CORDONED if the operator has cordoned all. */

@@ -1,7 +1,6 @@
 export { withLoggers } from './api/admin/broker-loggers.ts';
 export { describeConfigs } from './api/admin/describe-configs.ts';
 export { dataPathHandlers, type DataPathDeps } from './api/data-path-handlers.ts';
-export type { BrokerConfig } from './broker-config.ts';
 export { Broker, type BrokerOptions, type BrokerStart } from './broker.ts';
 export type { AssignedMember } from './lag/assigned-members.ts';
 export type { GroupLag, PartitionLag } from './lag/group-lag.ts';
@@ -19,7 +18,7 @@ export type {
   ReplicaRead,
   ReplicaWatcher,
 } from './replication/replica.ts';
-export type { ReplicasDeps, ReplicationConfig, TopicSettings } from './replication/replication-deps.ts';
+export type { ReplicasDeps, TopicSettings } from './replication/replication-deps.ts';
 export { Replicas } from './replication/replicas.ts';
 export type { ControllerTime } from './retention/clock-skew.ts';
 export type { TieredOutcome } from './fetch/remote-reads.ts';

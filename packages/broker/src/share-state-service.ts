@@ -1,4 +1,5 @@
 /** Assembles the parts of a broker that store and access the persistent state of share groups (KIP-932). */
+import type { Settings } from '@tidelog/config';
 import {
   ShareCoordinator,
   ShareGroupStateManager,
@@ -9,7 +10,6 @@ import {
 import type { Logger, Metrics, World } from '@tidelog/core';
 import type { MetadataDelta } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
-import type { BrokerConfig } from './broker-config.ts';
 import { ShareGroupOffsets } from './lag/share-group-offsets.ts';
 import type { Replicas } from './replication/replicas.ts';
 import type { RemoteStorage } from './tiering/tiering-deps.ts';
@@ -21,7 +21,7 @@ export interface ShareStateServiceDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly peers: PeerConnections;
-  readonly config: BrokerConfig;
+  readonly settings: Settings;
   readonly replicas: Replicas;
   readonly remote?: RemoteStorage | undefined;
   readonly groups: GroupCoordinator;
@@ -38,10 +38,9 @@ export class ShareStateService {
   readonly offsets: ShareGroupOffsets;
 
   constructor(deps: ShareStateServiceDeps) {
-    const { config, replicas, remote, topicCreation } = deps;
+    const { settings, replicas, remote, topicCreation } = deps;
     this.coordinator = new ShareCoordinator({
       ...deps,
-      config: config.shareCoordinator,
       backedUpOffset: (partition) => {
         const replica = replicas.get(shareStateTopic, partition);
         return (replica && remote?.backup?.endOffsetOf(replica)) ?? Infinity;
@@ -50,9 +49,9 @@ export class ShareStateService {
     this.persister = new ShareStateClient({
       ...deps,
       image: () => replicas.image,
-      here: { nodeId: config.nodeId, coordinator: this.coordinator },
-      createStateTopic: () => topicCreation.ensure(shareStateTopicSpec(config.internalTopics)),
-      writeTimeoutMs: config.shareCoordinator.writeTimeoutMs,
+      here: { nodeId: settings.nodeId, coordinator: this.coordinator },
+      createStateTopic: () => topicCreation.ensure(shareStateTopicSpec(settings.current)),
+      writeTimeoutMs: settings.current['share.coordinator.write.timeout.ms'],
     });
     this.manager = new ShareGroupStateManager(deps.groups, this.persister, deps.logger);
     this.offsets = new ShareGroupOffsets({ ...deps, client: this.persister });

@@ -51,5 +51,7 @@ export type ConfigValidator =
   | { readonly kind: 'throttledReplicas' }
   /** Each item is a number of bytes or a percentage of the disk, such as 5%. */
   | { readonly kind: 'diskSpace' }
+  /** Each item is a kind of state and a number of bytes, such as acls:1048576. */
+  | { readonly kind: 'stateBudgets' }
   /** latest, earliest or by_duration:<ISO 8601 duration> */
   | { readonly kind: 'offsetReset' };

@@ -23,30 +23,33 @@ import { clientMetricsSpecs } from './client-metrics-configs.ts';
 import { groupSpecs } from './group-configs.ts';
 import { topicSpecs } from './topic-configs.ts';
 
-const brokerSpecs = [
-  serverConfigs,
-  kraftConfigs,
-  socketServerConfigs,
-  replicationConfigs,
-  logConfigs,
-  groupCoordinatorConfigs,
-  modernGroupConfigs,
-  shareConfigs,
-  transactionConfigs,
-  quotaAndMetricConfigs,
-  saslConfigs,
-  oauthbearerConfigs,
-  sslConfigs,
-  tieredStorageConfigs,
-  tidelogConfigs,
-] as const;
+const brokerSpecs = {
+  ...serverConfigs,
+  ...kraftConfigs,
+  ...socketServerConfigs,
+  ...replicationConfigs,
+  ...logConfigs,
+  ...groupCoordinatorConfigs,
+  ...modernGroupConfigs,
+  ...shareConfigs,
+  ...transactionConfigs,
+  ...quotaAndMetricConfigs,
+  ...saslConfigs,
+  ...oauthbearerConfigs,
+  ...sslConfigs,
+  ...tieredStorageConfigs,
+  ...tidelogConfigs,
+};
 
 /** The parsed values of a table, by key. */
 export type ValuesOf<Specs> = {
   readonly [K in keyof Specs]: Specs[K] extends ConfigSpec<infer T> ? T : never;
 };
 
+export type BrokerSettings = ValuesOf<typeof brokerSpecs>;
+export type BrokerKey = keyof BrokerSettings;
 export type TopicConfigValues = ValuesOf<typeof topicSpecs>;
+export type GroupConfigValues = ValuesOf<typeof groupSpecs>;
 
 /** The key definitions of one resource type, by name. */
 export type ConfigTable = ReadonlyMap<string, ConfigDefinition>;
@@ -58,15 +61,13 @@ export interface ConfigDefinitions {
   readonly clientMetrics: ConfigTable;
 }
 
-function tableOf(...specs: readonly Readonly<Record<string, ConfigSpec>>[]): ConfigTable {
-  const table = new Map<string, ConfigDefinition>();
-  for (const part of specs) for (const [name, spec] of Object.entries(part)) table.set(name, { name, ...spec });
-  return table;
+function tableOf(specs: Readonly<Record<string, ConfigSpec>>): ConfigTable {
+  return new Map(Object.entries(specs).map(([name, spec]) => [name, { name, ...spec }]));
 }
 
 export const configDefinitions: ConfigDefinitions = {
   topic: tableOf(topicSpecs),
-  broker: tableOf(...brokerSpecs),
+  broker: tableOf(brokerSpecs),
   group: tableOf(groupSpecs),
   clientMetrics: tableOf(clientMetricsSpecs),
 };
@@ -97,9 +98,22 @@ export function isListenerKey(name: string): boolean {
   return listenerPrefix.test(name);
 }
 
-/** Returns the values of all topic keys, using `parse` to obtain each one. */
-export function topicValuesOf(parse: (definition: ConfigDefinition) => ConfigValue): TopicConfigValues {
-  const values = [...configDefinitions.topic].map(([name, definition]) => [name, parse(definition)]);
+interface ValuesByTable {
+  readonly topic: TopicConfigValues;
+  readonly broker: BrokerSettings;
+  readonly group: GroupConfigValues;
+}
+
+/**
+ * Returns the values of all keys of a table, using `parse` to obtain each one. Reading a key of the result is a plain
+ * field access: `Object.fromEntries` creates an object with fast properties, whereas assigning this many keys in a
+ * loop would make V8 switch to a hash table.
+ */
+export function valuesOf<Table extends keyof ValuesByTable>(
+  table: Table,
+  parse: (definition: ConfigDefinition) => ConfigValue,
+): ValuesByTable[Table] {
+  const values = Array.from(configDefinitions[table], ([name, definition]) => [name, parse(definition)]);
   // The cast is safe because the type and the definitions are derived from the same specifications.
-  return Object.fromEntries(values) as TopicConfigValues;
+  return Object.fromEntries(values) as ValuesByTable[Table];
 }

@@ -11,6 +11,7 @@ import { effectiveBrokerValue, type ConfigContext } from './effective-config.ts'
 import { ignoredKey } from './ignored-keys.ts';
 import { limitsByAddress, overridesKey } from './limits-by-address.ts';
 import { hintFor } from './nearest-key.ts';
+import { budgetKeyError } from './state-limits.ts';
 
 export type ConfigValues = ReadonlyMap<string, ConfigValue>;
 
@@ -126,7 +127,8 @@ function enforcedValue(definition: ConfigDefinition, text: string): ConfigValue 
 }
 
 function unknownKey(table: ConfigTable, name: string, kind: string): ConfigError {
-  return new ConfigError(name, `Unknown ${kind} config name: ${name}${hintFor(name, table.keys())}`);
+  const unknown = `Unknown ${kind} config name: ${name}`;
+  return new ConfigError(name, budgetKeyError(name) ?? unknown + hintFor(name, table.keys()));
 }
 
 function numberOr(table: ConfigTable, values: ConfigValues, name: string): number {

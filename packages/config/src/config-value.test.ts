@@ -73,7 +73,7 @@ describe("invalid values are rejected with Kafka's error messages", () => {
 test('boundary and special values are accepted', () => {
   expect(parseConfigValue(definition('compression.gzip.level'), '-1')).toBe(-1);
   expect(parseConfigValue(definition('cleanup.policy'), '')).toEqual([]);
-  expect(parseConfigValue(definition('group.consumer.migration.policy'), 'UPGRADE')).toBe('UPGRADE');
+  expect(parseConfigValue(definition('group.consumer.migration.policy'), 'UPGRADE')).toBe('upgrade');
   expect(parseConfigValue(definition('share.auto.offset.reset'), 'by_duration:PT1H')).toBe('by_duration:PT1H');
 });
 

@@ -2,6 +2,7 @@
 import type { ConfigDefinition, ConfigValidator, ConfigValue } from './config-definition.ts';
 import { formatValue } from './config-format.ts';
 import { parseOffsetReset } from './offset-reset.ts';
+import { stateBudgetsError } from './state-limits.ts';
 
 /** Thrown for an invalid value or an unknown key. The message is safe to return to a client. */
 export class ConfigError extends Error {
@@ -22,7 +23,20 @@ export function parseConfigValue(definition: ConfigDefinition, text: string): Co
   const value = parseType(definition, text);
   const problem = validationError(definition, value);
   if (problem !== undefined) throw invalid(definition, text, problem);
-  return value;
+  const { validator } = definition;
+  if (validator?.kind !== 'oneOf' || typeof value !== 'string') return value;
+  // A choice that ignores case is returned as the table spells it, because the type of the key lists only those.
+  return validator.values.find((choice) => choice.toLowerCase() === value.toLowerCase()) ?? value;
+}
+
+/** Parses a value, falling back to the default if it is absent or invalid. */
+export function parsedOrDefault(definition: ConfigDefinition, text: string | null | undefined): ConfigValue {
+  if (text === undefined || text === null || text === definition.default) return defaultValue(definition);
+  try {
+    return parseConfigValue(definition, text);
+  } catch {
+    return defaultValue(definition);
+  }
 }
 
 /** Formats a value as DescribeConfigs returns it. */
@@ -124,6 +138,8 @@ function validationError({ name, validator }: ConfigDefinition, value: ConfigVal
       return areAmounts(value)
         ? undefined
         : 'Each item must be a number of bytes or a percentage of the disk, such as 5%';
+    case 'stateBudgets':
+      return Array.isArray(value) ? stateBudgetsError(value) : undefined;
     case 'offsetReset':
       return typeof value === 'string' && parseOffsetReset(value) !== undefined
         ? undefined

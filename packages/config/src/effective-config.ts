@@ -7,8 +7,15 @@
  */
 import type { ConfigDefinition, ConfigSynonym } from './config-definition.ts';
 import type { ConfigTexts, DynamicConfigs } from './config-resource.ts';
-import { brokerDefinition, configDefinitions, isListenerKey, type ConfigTable } from './config-tables.ts';
-import { ConfigError, formatConfigValue, parseConfigValue } from './config-value.ts';
+import {
+  brokerDefinition,
+  configDefinitions,
+  isListenerKey,
+  valuesOf,
+  type ConfigTable,
+  type GroupConfigValues,
+} from './config-tables.ts';
+import { ConfigError, formatConfigValue, parseConfigValue, parsedOrDefault } from './config-value.ts';
 
 /** Kafka's protocol codes for the source of a value. */
 export const ConfigSource = {
@@ -62,6 +69,12 @@ export function topicConfigOf(context: ConfigContext, texts: ConfigTexts): Effec
 export function effectiveGroupConfig(context: ConfigContext, groupId: string): EffectiveConfigs {
   const texts = context.configs.group(groupId);
   return effectiveOf(configDefinitions.group, { texts, source: ConfigSource.DYNAMIC_GROUP_CONFIG }, context);
+}
+
+/** Returns the parsed configuration of a group. An invalid value is replaced by the default. */
+export function groupConfigValues(context: ConfigContext, groupId: string): GroupConfigValues {
+  const effective = effectiveGroupConfig(context, groupId);
+  return valuesOf('group', (definition) => parsedOrDefault(definition, effective.get(definition.name)?.value));
 }
 
 export function effectiveClientMetricsConfig(context: ConfigContext, subscription: string): EffectiveConfigs {

@@ -10,19 +10,25 @@ const elsewhere = [
   /config\/src\/(broker\/|ignored|ineffective|.*-configs|config-validation)/,
 ];
 
+/** The values of the variables with which the code builds keys. */
+const prefixes: Readonly<Record<string, readonly string[]>> = {
+  side: ['leader', 'follower'],
+  kind: ['consumer', 'share'],
+};
+
 /** Returns a predicate that tests whether a key appears in the source, as `'num.partitions'` or `${side}.some.key`. */
 function readKeys(): (name: string) => boolean {
   const root = join(import.meta.dirname, '../../..');
   const names = new Set<string>();
-  const templates: RegExp[] = [];
   for (const file of globSync('packages/*/src/**/*.ts', { cwd: root })) {
     if (elsewhere.some((pattern) => pattern.test(file))) continue;
     const source = readFileSync(join(root, file), 'utf8');
     for (const [, name = ''] of source.matchAll(/'([a-z][a-z0-9.]+)'(?!:)/g)) names.add(name);
-    for (const [, end = ''] of source.matchAll(/`\$\{\w+\}(\.[a-z]+\.[a-z.]+)`/g))
-      templates.push(new RegExp(`^\\w+${end}$`));
+    for (const [, variable = '', end = ''] of source.matchAll(/`\$\{(\w+)\}(\.[a-z]+\.[a-z.]+)`/g)) {
+      for (const prefix of prefixes[variable] ?? []) names.add(prefix + end);
+    }
   }
-  return (name) => names.has(name) || templates.some((template) => template.test(name));
+  return (name) => names.has(name);
 }
 
 test('every key is either used by the code or listed as ignored, but not both', () => {

@@ -1,7 +1,14 @@
 /** Configuration key tables, parsing and validation. */
 export type { ConfigDefinition, ConfigType } from './config-definition.ts';
 export { ConfigResourceType, type ConfigTexts } from './config-resource.ts';
-export { brokerDefinition, configDefinitions, unprefixedKey, type ConfigTable } from './config-tables.ts';
+export {
+  brokerDefinition,
+  configDefinitions,
+  unprefixedKey,
+  type BrokerKey,
+  type BrokerSettings,
+  type ConfigTable,
+} from './config-tables.ts';
 export {
   validateClientMetricsConfig,
   validateDynamicBrokerConfig,
@@ -17,6 +24,7 @@ export {
   effectiveClientMetricsConfig,
   effectiveGroupConfig,
   effectiveTopicConfig,
+  groupConfigValues,
   type ConfigContext,
   type EffectiveConfig,
   type EffectiveConfigs,
@@ -25,7 +33,7 @@ export { ignoredKey } from './ignored-keys.ts';
 export { staticWarnings, whyIneffective, type NodeLayout } from './ineffective-settings.ts';
 export { limitsByAddress } from './limits-by-address.ts';
 export { logConfigOf, topicConfigValues } from './log-config.ts';
-export { minFreeSpaceOf, cleanerConfigOf, producerRulesOf } from './log-store-config.ts';
+export { cleanerConfigOf, producerRulesOf } from './log-store-config.ts';
 export { Checks, SettingsError } from './node/checks.ts';
 export { withImpliedSettings } from './node/implied-settings.ts';
 export { hasPlaceholder } from './node/config-providers.ts';
@@ -53,6 +61,8 @@ export { memoryLimitKey, memoryScale } from './node/memory-budgets.ts';
 export { collectProperties, type Properties } from './node/properties.ts';
 export { rejectUnenforcedSetting } from './node/unenforced-settings.ts';
 export { isSecretKey } from './secret-keys.ts';
+export { Settings } from './settings.ts';
+export type { StateKind, StateLimitSetting } from './state-limits.ts';
 export type { OffsetReset } from './offset-reset.ts';
 export {
   shareGroupConfigOf,

@@ -4,9 +4,8 @@
  * caller.
  */
 import { arrayMax, longMax } from './config-spec.ts';
-import type { ConfigDefinition, ConfigValue } from './config-definition.ts';
-import { topicValuesOf, type TopicConfigValues } from './config-tables.ts';
-import { defaultValue, parseConfigValue } from './config-value.ts';
+import { valuesOf, type TopicConfigValues } from './config-tables.ts';
+import { parsedOrDefault } from './config-value.ts';
 import { ConfigSource, type EffectiveConfigs } from './effective-config.ts';
 
 /**
@@ -14,20 +13,7 @@ import { ConfigSource, type EffectiveConfigs } from './effective-config.ts';
  * accepted, is replaced by the default.
  */
 export function topicConfigValues(effective: EffectiveConfigs): TopicConfigValues {
-  return topicValuesOf((definition) => {
-    const text = effective.get(definition.name)?.value;
-    return text === undefined || text === null ? defaultValue(definition) : parsedOrDefault(definition, text);
-  });
-}
-
-/** Parses a value, falling back to the default if it is invalid. */
-export function parsedOrDefault(definition: ConfigDefinition, text: string): ConfigValue {
-  if (text === definition.default) return defaultValue(definition);
-  try {
-    return parseConfigValue(definition, text);
-  } catch {
-    return defaultValue(definition);
-  }
+  return valuesOf('topic', (definition) => parsedOrDefault(definition, effective.get(definition.name)?.value));
 }
 
 /**

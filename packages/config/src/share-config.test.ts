@@ -2,7 +2,9 @@ import { expect, test } from 'vitest';
 import { validateGroupConfig } from './config-validation.ts';
 import type { ConfigContext } from './effective-config.ts';
 import { withImpliedSettings } from './node/implied-settings.ts';
-import { shareGroupConfigOf } from './share-config.ts';
+import { Settings } from './settings.ts';
+import { shareGroupConfigOf, type ShareGroupConfig } from './share-config.ts';
+import { testSettings } from './testing/index.ts';
 
 const texts = (entries: Record<string, string> = {}): Map<string, string> => new Map(Object.entries(entries));
 
@@ -10,6 +12,11 @@ function contextOf(group: Record<string, string>, broker: Record<string, string>
   const none = (): Map<string, string> => texts();
   const configs = { topic: none, broker: none, clusterDefault: none, clientMetrics: none, group: () => texts(group) };
   return { configs, brokerId: 1, staticConfig: texts(broker) };
+}
+
+function configOf({ configs, staticConfig }: ConfigContext): ShareGroupConfig {
+  const settings = new Settings(new Map([...testSettings().staticConfig, ...staticConfig]), Infinity);
+  return shareGroupConfigOf(settings, configs, 'g');
 }
 
 test("a share group's settings override the broker's", () => {
@@ -21,14 +28,14 @@ test("a share group's settings override the broker's", () => {
     'errors.deadletterqueue.topic.name': 'dlq.jobs',
   };
   const broker = { 'group.share.delivery.count.limit': '7', 'group.share.record.lock.duration.ms': '20000' };
-  expect(shareGroupConfigOf(contextOf(group, broker), 'g')).toMatchObject({
+  expect(configOf(contextOf(group, broker))).toMatchObject({
     deliveryCountLimit: 3,
     recordLockDurationMs: 20_000,
     autoOffsetReset: { kind: 'byDuration', durationMs: 26 * 3_600_000 + 500 },
     retryBackoffMaxMs: 5000,
     deadLetters: { topic: 'dlq.jobs', copyRecord: false, requiredPrefix: 'dlq.', autoCreate: false },
   });
-  expect(shareGroupConfigOf(contextOf({}, broker), 'g')).toMatchObject({
+  expect(configOf(contextOf({}, broker))).toMatchObject({
     deliveryCountLimit: 7,
     deadLetters: undefined,
   });

@@ -1,11 +1,11 @@
 /** Resolves the settings that apply to one share group (KIP-932, KIP-1191), and the share settings of one topic. */
-import type { ConfigValue } from './config-definition.ts';
-import { configDefinitions, type ConfigTable } from './config-tables.ts';
-import { defaultValue } from './config-value.ts';
-import { effectiveBrokerValue, effectiveGroupConfig, type ConfigContext } from './effective-config.ts';
-import { parsedOrDefault } from './log-config.ts';
-import { parseOffsetReset, type OffsetReset } from './offset-reset.ts';
 import { must } from '@tidelog/core';
+import type { DynamicConfigs } from './config-resource.ts';
+import { configDefinitions, type TopicConfigValues } from './config-tables.ts';
+import { parsedOrDefault } from './config-value.ts';
+import { groupConfigValues, type ConfigContext } from './effective-config.ts';
+import { parseOffsetReset, type OffsetReset } from './offset-reset.ts';
+import type { Settings } from './settings.ts';
 
 /** Durations are in milliseconds. */
 export interface ShareGroupConfig {
@@ -53,45 +53,37 @@ export interface ShareTopicConfig {
   readonly acceptsDeadLetters: boolean;
 }
 
-/** Takes tens of microseconds, so keep the result until `context.configs` changes. */
-export function shareGroupConfigOf(context: ConfigContext, groupId: string): ShareGroupConfig {
-  const effective = effectiveGroupConfig(context, groupId);
-  const ofGroup = (key: string): ConfigValue => parse(configDefinitions.group, key, effective.get(key)?.value);
-  const ofBroker = (key: string): ConfigValue =>
-    parse(configDefinitions.broker, key, effectiveBrokerValue(context, key));
-  const retryBackoffMs = Number(ofGroup('share.retry.backoff.ms'));
+/** Takes tens of microseconds, so keep the result until `configs` changes. */
+export function shareGroupConfigOf(settings: Settings, configs: DynamicConfigs, groupId: string): ShareGroupConfig {
+  const group = groupConfigValues(settings.contextOf(configs), groupId);
+  const retryBackoffMs = group['share.retry.backoff.ms'];
   const deadLetters = {
-    topic: String(ofGroup('errors.deadletterqueue.topic.name')),
-    copyRecord: ofGroup('errors.deadletterqueue.copy.record.enable') === true,
-    requiredPrefix: String(ofBroker('errors.deadletterqueue.topic.name.prefix')),
-    autoCreate: ofBroker('errors.deadletterqueue.auto.create.topics.enable') === true,
+    topic: group['errors.deadletterqueue.topic.name'],
+    copyRecord: group['errors.deadletterqueue.copy.record.enable'],
+    requiredPrefix: settings.current['errors.deadletterqueue.topic.name.prefix'],
+    autoCreate: settings.current['errors.deadletterqueue.auto.create.topics.enable'],
   };
   return {
-    sessionTimeoutMs: Number(ofGroup('share.session.timeout.ms')),
-    heartbeatIntervalMs: Number(ofGroup('share.heartbeat.interval.ms')),
-    assignmentIntervalMs: Number(ofGroup('share.assignment.interval.ms')),
-    autoOffsetReset: must(parseOffsetReset(String(ofGroup('share.auto.offset.reset'))), 'a validated offset reset'),
-    readCommitted: ofGroup('share.isolation.level') === 'read_committed',
-    recordLockDurationMs: Number(ofGroup('share.record.lock.duration.ms')),
-    deliveryCountLimit: Number(ofGroup('share.delivery.count.limit')),
-    maxRecordLocks: Number(ofGroup('share.partition.max.record.locks')),
-    renewEnabled: ofGroup('share.renew.acknowledge.enable') === true,
+    sessionTimeoutMs: group['share.session.timeout.ms'],
+    heartbeatIntervalMs: group['share.heartbeat.interval.ms'],
+    assignmentIntervalMs: group['share.assignment.interval.ms'],
+    autoOffsetReset: must(parseOffsetReset(group['share.auto.offset.reset']), 'a validated offset reset'),
+    readCommitted: group['share.isolation.level'] === 'read_committed',
+    recordLockDurationMs: group['share.record.lock.duration.ms'],
+    deliveryCountLimit: group['share.delivery.count.limit'],
+    maxRecordLocks: group['share.partition.max.record.locks'],
+    renewEnabled: group['share.renew.acknowledge.enable'],
     retryBackoffMs,
-    retryBackoffMaxMs: Math.max(retryBackoffMs, Number(ofGroup('share.retry.backoff.max.ms'))),
+    retryBackoffMaxMs: Math.max(retryBackoffMs, group['share.retry.backoff.max.ms']),
     deadLetters: deadLetters.topic === '' ? undefined : deadLetters,
   };
 }
 
 export function shareTopicConfigOf({ configs }: Pick<ConfigContext, 'configs'>, topic: string): ShareTopicConfig {
-  const isEnabled = (key: string): boolean =>
-    parse(configDefinitions.topic, key, configs.topic(topic).get(key)) === true;
+  const isEnabled = (key: keyof TopicConfigValues): boolean =>
+    parsedOrDefault(must(configDefinitions.topic.get(key)), configs.topic(topic).get(key)) === true;
   return {
     deliverAtTimestamp: isEnabled('share.deliver.at.timestamp'),
     acceptsDeadLetters: isEnabled('errors.deadletterqueue.group.enable'),
   };
-}
-
-function parse(table: ConfigTable, key: string, text: string | null | undefined): ConfigValue {
-  const definition = must(table.get(key), key);
-  return text === undefined || text === null ? defaultValue(definition) : parsedOrDefault(definition, text);
 }

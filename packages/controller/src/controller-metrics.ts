@@ -1,8 +1,9 @@
 /** The controller's metrics, under Kafka's names. Gauges are computed at scrape time from existing counts. */
+import type { Settings } from '@tidelog/config';
 import { noMetrics, RateLimitedLog, type Counter, type Logger, type Metrics, type World } from '@tidelog/core';
 import { LeaderRecoveryState, type MetadataRecord } from '@tidelog/metadata';
 import type { ControllerState } from './core/controller-state.ts';
-import { limitSettingOf, metadataKinds, type LimitedKind, type MetadataLimits } from './core/metadata-limits.ts';
+import { metadataKinds, type LimitedKind } from './core/metadata-limits.ts';
 
 interface Source {
   readonly state: ControllerState;
@@ -73,24 +74,23 @@ interface LimitsSource {
   readonly world: Pick<World, 'clock'>;
   readonly logger: Logger;
   readonly metrics?: Metrics;
-  readonly limits: MetadataLimits;
+  readonly settings: Settings;
   readonly state: ControllerState;
 }
 
 /** Exports the metadata limits as `tidelog_state_*` metrics. Returns a function that counts and logs a rejection. */
 export function monitorLimits(source: LimitsSource): (kind: LimitedKind, message: string) => void {
-  const { world, logger, metrics = noMetrics, limits, state } = source;
+  const { world, logger, metrics = noMetrics, settings, state } = source;
   const rejected = new Map<LimitedKind, Counter>();
-  const publish = (kind: LimitedKind, unit: 'bytes' | 'entries', used: () => number): void => {
+  const publish = (kind: LimitedKind, used: () => number): void => {
     const prefix = `tidelog_state_${kind}`;
-    const setting = limitSettingOf(kind);
+    const { unit, setting, max } = settings.stateLimit(kind);
     metrics.gaugeOf({ name: `${prefix}_used_${unit}`, help: `Current usage of ${setting}.` }, used);
-    const max = limits[kind] ?? Infinity;
     metrics.gaugeOf({ name: `${prefix}_max_${unit}`, help: `The value of ${setting}.` }, () => max);
     rejected.set(kind, metrics.counter({ name: `${prefix}_rejected_total`, help: `Rejections caused by ${setting}.` }));
   };
-  for (const kind of metadataKinds) publish(kind, 'bytes', () => state.usage.bytesOf(kind));
-  publish('broker_replicas', 'entries', () => {
+  for (const kind of metadataKinds) publish(kind, () => state.usage.bytesOf(kind));
+  publish('broker_replicas', () => {
     return Math.max(0, ...state.index.holders().map((id) => state.index.replicasOn(id)));
   });
   const log = new RateLimitedLog(world, logger);

@@ -10,6 +10,7 @@
  *
  * The decision logic is in core/. This class encodes and appends records, waits for commits and runs the timers.
  */
+import type { Settings } from '@tidelog/config';
 import {
   Driver,
   firstStepOf,
@@ -39,7 +40,7 @@ import {
   type RaftNodeState,
   type SnapshotReader,
 } from '@tidelog/raft';
-import type { Authorizer, ClientQuotas } from '@tidelog/security';
+import { tokenSecretOf, type Authorizer, type ClientQuotas } from '@tidelog/security';
 import type { Reject } from './api/controller-deps.ts';
 import { envelopeHandler } from './api/envelope.ts';
 import { controllerHandlers } from './api/handlers.ts';
@@ -47,7 +48,6 @@ import { BrokerProbes } from './broker-probes.ts';
 import { CommitQueue } from './commit-queue.ts';
 import { countElections, monitorLimits, publishMetrics, type ControllerCounters } from './controller-metrics.ts';
 import { BrokerSessions } from './core/broker-sessions.ts';
-import type { ControllerConfig } from './core/controller-config.ts';
 import { ControllerState } from './core/controller-state.ts';
 import type { Decision, DecisionContext } from './core/decision.ts';
 import { decideBootstrap } from './core/decisions/bootstrap.ts';
@@ -63,7 +63,9 @@ export interface ControllerOptions {
   readonly raft: RaftNode;
   readonly nodeId: number;
   readonly clusterId: string;
-  readonly config: ControllerConfig;
+  readonly settings: Settings;
+  /** Additional records to write when a new cluster is bootstrapped. */
+  readonly bootstrapRecords?: readonly MetadataRecord[];
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   /** Called if committed metadata cannot be decoded or replayed. The process should then exit. */
@@ -92,7 +94,7 @@ export class Controller {
 
   constructor(options: ControllerOptions) {
     this.#options = options;
-    this.#sessions = new BrokerSessions(options.config);
+    this.#sessions = new BrokerSessions(options.settings);
     this.#probes = new BrokerProbes({
       world: options.world,
       nodeId: options.nodeId,
@@ -106,7 +108,7 @@ export class Controller {
     });
     this.#periodic = new Driver({
       world: options.world,
-      core: new PeriodicCore(options.config, this.#sessions),
+      core: new PeriodicCore(options.settings, this.#sessions),
       tick: { kind: 'ticked' },
       perform: (work) => this.#guarded(() => work.forEach((item) => this.#perform(item))),
     });
@@ -114,7 +116,7 @@ export class Controller {
       state: this.#state,
       isActive: () => this.isActive,
     });
-    this.#onLimit = monitorLimits({ ...options, limits: options.config.metadataLimits, state: this.#state });
+    this.#onLimit = monitorLimits({ ...options, state: this.#state });
   }
 
   /** True if this node is the active controller. */
@@ -158,13 +160,13 @@ export class Controller {
    * `maxRequestElements` is socket.request.max.elements, which also applies to the request inside an envelope.
    */
   handlers(others: readonly BoundHandler[] = [], maxRequestElements?: number): readonly BoundHandler[] {
-    const { world, logger, metrics = noMetrics, nodeId, clusterId, raft, authorizer, quotas, config } = this.#options;
+    const { world, logger, metrics = noMetrics, nodeId, clusterId, raft, authorizer, quotas, settings } = this.#options;
     const log = new RateLimitedLog(world, logger);
     const own = controllerHandlers({
       controller: this,
       authorizer,
       quotas,
-      tokenSecret: config.tokenSecret,
+      tokenSecret: tokenSecretOf(settings.current['delegation.token.secret.key']),
       nodeId,
       clusterId,
       logger,
@@ -260,15 +262,15 @@ export class Controller {
   }
 
   #context(): DecisionContext {
-    const { world, clusterId, config, raft } = this.#options;
+    const { world, clusterId, settings, raft } = this.#options;
     const { image, index, collisions, usage } = this.#state;
     return {
       clusterId,
-      config,
+      settings,
       image,
       index,
       collisions,
-      budget: new MetadataBudget({ limits: config.metadataLimits, usage, index, onRejected: this.#onLimit }),
+      budget: new MetadataBudget({ settings, usage, index, onRejected: this.#onLimit }),
       sessions: this.#sessions,
       now: world.clock.monotonic(),
       wallNow: world.clock.wall(),
@@ -360,7 +362,7 @@ export class Controller {
   }
 
   #becomeActive(epoch: number): void {
-    const { world, logger, config } = this.#options;
+    const { world, logger, settings, bootstrapRecords } = this.#options;
     const now = world.clock.monotonic();
     this.#activeEpoch = epoch;
     const { image } = this.#state;
@@ -371,7 +373,7 @@ export class Controller {
       void this.#probes.probe(id);
     }
     logger.info({ epoch, offset: image.offset }, 'became the active controller');
-    this.#append(decideBootstrap({ image, config }), false);
+    this.#append(decideBootstrap({ image, settings }, { records: bootstrapRecords }), false);
     this.#periodic.submit({ kind: 'activated' });
   }
 

@@ -3,4 +3,4 @@ export { Controller, type ControllerOptions } from './controller.ts';
 export { quorumHandlers } from './api/quorum.ts';
 export { planRecovery, type Recovery, type RecoveryPlan } from './core/recovery-plan.ts';
 export { planRestore, type RestorePlan } from './core/restore-plan.ts';
-export { defaultControllerConfig, type ControllerConfig } from './core/controller-config.ts';
+export { baseFeatures, managedFeatures } from './core/supported-features.ts';

@@ -5,12 +5,12 @@ export type { LeaveResponse } from './group/core/classic/classic-membership.ts';
 export { joinError, syncError, type JoinResponse, type SyncResponse } from './group/core/classic/classic-responses.ts';
 export type { DescribedConsumerGroup } from './group/core/consumer/consumer-groups.ts';
 export { heartbeatError, type ConsumerHeartbeatResponse } from './group/core/consumer/consumer-responses.ts';
-export { defaultConsumerGroupTimings, defaultGroupConfig, type MigrationPolicy } from './group/core/group-config.ts';
 export { GroupCore } from './group/core/group-core.ts';
 export type { Group } from './group/core/group-host.ts';
 export type { CommitTopic, FetchGroup, FetchInput, GroupInput } from './group/core/group-inputs.ts';
 export { decodeGroupRecord } from './group/core/group-record-codec.ts';
 export type { GroupRecord } from './group/core/group-records.ts';
+export { groupTimingsOf } from './group/core/group-settings.ts';
 export type { GroupType, MemberSummary } from './group/core/group-type.ts';
 export { undescribedGroup, type DescribedGroup } from './group/core/group-views.ts';
 export type { DescribedShareGroup } from './group/core/share/share-groups.ts';
@@ -23,7 +23,7 @@ export {
   type OffsetDeleteResponse,
 } from './group/core/offsets/offset-requests.ts';
 export type { GroupOffsets } from './group/core/offsets/offset-store.ts';
-export { GroupCoordinator, type GroupCoordinatorConfig } from './group/group-coordinator.ts';
+export { GroupCoordinator } from './group/group-coordinator.ts';
 export { Re2TopicPatterns } from './group/topic-patterns.ts';
 export { compilePattern, type Pattern } from './pattern.ts';
 export { OffsetRewind, ShareStateRewind, type RestoredEnds, type Rewind } from './restore/core/rewind.ts';
@@ -47,7 +47,6 @@ export {
 } from './share/core/share-state-calls.ts';
 export { ShareCoordinator } from './share/share-coordinator.ts';
 export { ShareStateClient } from './share/share-state-client.ts';
-export type { ShareCoordinatorConfig } from './share/share-coordinator-config.ts';
 export type {
   ShareState,
   ShareStatePersister,
@@ -60,5 +59,5 @@ export { TransactionsCore } from './transaction/core/transactions-core.ts';
 export { MarkerWriter, type MarkerJob, type MarkerWriterDeps } from './transaction/marker-writer.ts';
 export { PartitionMarkers, type TransactionMarker } from './transaction/partition-markers.ts';
 export { ProducerIds } from './transaction/producer-ids.ts';
-export { TransactionCoordinator, type TransactionCoordinatorConfig } from './transaction/transaction-coordinator.ts';
+export { TransactionCoordinator } from './transaction/transaction-coordinator.ts';
 export { admissionError, TransactionVerifier } from './transaction/transaction-verifier.ts';

@@ -1,30 +1,20 @@
 /** The supported and finalized feature levels, as reported in ApiVersions responses and broker registrations. */
-import { defaultControllerConfig, type ControllerConfig } from '@tidelog/controller';
-import { remoteStorageFeature, type MetadataImage } from '@tidelog/metadata';
+import { baseFeatures, managedFeatures } from '@tidelog/controller';
+import type { MetadataImage, SupportedFeature } from '@tidelog/metadata';
 import type { AdvertisedFeatures } from '@tidelog/net';
 import type { NodeConfig } from './config/node-config.ts';
 
-type Features = ControllerConfig['supportedFeatures'];
+type Features = readonly SupportedFeature[];
 
 const quorumFeature = 'kraft.version';
 const quorumRange = { name: quorumFeature, minSupportedVersion: 0, maxSupportedVersion: 1 };
 
 /** The features of every node: those that the controller manages, plus `kraft.version`, which Raft manages. */
-export const supportedFeatures: Features = [...defaultControllerConfig.supportedFeatures, quorumRange];
-
-/**
- * Returns the features that the controller manages. Only a node with a bucket supports tiered storage. A node without
- * one therefore cannot join a cluster that uses it, and it cannot be enabled while such a node is registered.
- */
-export function managedFeatures({ reader }: NodeConfig): Features {
-  const always = defaultControllerConfig.supportedFeatures;
-  if (reader.optionalString('remote.storage.url') === undefined) return always;
-  return [...always, { name: remoteStorageFeature, minSupportedVersion: 0, maxSupportedVersion: 1 }];
-}
+export const supportedFeatures: Features = [...baseFeatures, quorumRange];
 
 /** Returns all features that a node with this configuration supports. */
 export function featuresOf(config: NodeConfig): Features {
-  return [...managedFeatures(config), quorumRange];
+  return [...managedFeatures(config.settings), quorumRange];
 }
 
 export function advertisedFeatures(config: NodeConfig, image: MetadataImage, kraftVersion: number): AdvertisedFeatures {

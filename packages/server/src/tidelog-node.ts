@@ -200,6 +200,8 @@ async function assemble(
     // them.
     ...(config.isController ? {} : { writeSnapshot: (image: MetadataImage) => writeSnapshot(raft, image, logger) }),
   });
+  // The settings come first, so that the other publishers see the dynamic configuration of the same image.
+  loader.addPublisher({ name: 'settings', onMetadata: ({ configs }) => config.settings.update(configs) });
   security.subscribe(loader, config.nodeId);
   const authorizer = authorizerOf(options, config, loader);
   const quotas = new ClientQuotas({ clock: world.clock, metrics: options.metrics, ...quotaWindows(config) });
@@ -246,7 +248,7 @@ async function openLogStore(
 }
 
 /**
- * Creates the authorizer and adds it as the first metadata publisher. That way, if an ACL is created before a topic,
+ * Creates the authorizer and adds it as a metadata publisher before the broker. That way, if an ACL is created before a topic,
  * the ACL is in effect by the time the topic becomes visible.
  */
 function authorizerOf({ world, logger }: NodeOptions, { authorizer }: NodeConfig, loader: MetadataLoader): Authorizer {

@@ -25,9 +25,7 @@ beforeAll(async () => {
   const settings = {
     'max.producer.ids': 2,
     'producer.id.eviction.idle.ms': 1000,
-    'max.transactional.ids.bytes': 400,
-    'max.groups.bytes': 2000,
-    'max.group.configs.bytes': 1,
+    'max.state.bytes': 'transactional_ids:400,groups:2000,group_configs:1',
     'topic.policy.max.partitions': 3,
     'topic.policy.allowed.configs': 'retention.ms=1000..',
     'offsets.topic.num.partitions': 4,
@@ -69,7 +67,7 @@ test('new producers are rejected at max.producer.ids until idle ones are evicted
   await expect.poll(() => cluster.node(1).output(), wait).toContain('evicted producer IDs');
 });
 
-test('new transactional IDs are rejected at max.transactional.ids.bytes', async () => {
+test('new transactional IDs are rejected at the transactional_ids budget', async () => {
   const init = async (transactionalId: string): Promise<string> => {
     await client.request(FindCoordinator, 3, { key: transactionalId, keyType: 1, coordinatorKeys: [] });
     return nameOf(await client.request(InitProducerId, 4, { transactionalId, transactionTimeoutMs: 60_000 }));
@@ -79,7 +77,7 @@ test('new transactional IDs are rejected at max.transactional.ids.bytes', async 
   expect(await init('a')).toBe('NONE');
 });
 
-test('max.groups.bytes applies across the partitions of __consumer_offsets', async () => {
+test('the groups budget applies across the partitions of __consumer_offsets', async () => {
   const commit = async (groupId: string): Promise<string> => {
     await client.request(FindCoordinator, 3, { key: groupId, keyType: 0, coordinatorKeys: [] });
     const partitions = [{ partitionIndex: 0, committedOffset: 0, committedMetadata: '' }];
@@ -88,7 +86,9 @@ test('max.groups.bytes applies across the partitions of __consumer_offsets', asy
   };
   await expect.poll(() => commit('a'), wait).toBe('NONE');
   await expect.poll(() => commit('b'), wait).toBe('INVALID_COMMIT_OFFSET_SIZE');
-  await expect.poll(() => cluster.node(1).output(), wait).toContain('would exceed 2000 bytes (max.groups.bytes)');
+  await expect
+    .poll(() => cluster.node(1).output(), wait)
+    .toContain('would exceed 2000 bytes (groups in max.state.bytes)');
 });
 
 test('the controller enforces the topic policy', async () => {
@@ -98,10 +98,12 @@ test('the controller enforces the topic policy', async () => {
   ]);
 });
 
-test('the controller rejects group configs at max.group.configs.bytes and logs the setting', async () => {
+test('the controller rejects group configs at the group_configs budget and logs the setting', async () => {
   const configs = [{ name: 'consumer.session.timeout.ms', value: '50000', configOperation: 0 }];
   const resources = [{ resourceType: 32, resourceName: 'g', configs }];
   const response = await client.request(IncrementalAlterConfigs, 1, { resources, validateOnly: false });
   expect(nameOf(response?.responses[0])).toBe('POLICY_VIOLATION');
-  await expect.poll(() => cluster.node(1).output(), wait).toContain('the maximum is 1 (max.group.configs.bytes)');
+  await expect
+    .poll(() => cluster.node(1).output(), wait)
+    .toContain('the maximum is 1 (group_configs in max.state.bytes)');
 });

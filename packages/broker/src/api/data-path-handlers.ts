@@ -1,4 +1,5 @@
 /** Binds the data path handlers (Produce, Fetch, ListOffsets and related APIs) to their dependencies. */
+import type { Settings } from '@tidelog/config';
 import type { ProducerIds, TransactionCoordinator, TransactionVerifier } from '@tidelog/coordinator';
 import type { Metrics, RateLimitedLog, World } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
@@ -30,31 +31,28 @@ export interface DataPathDeps {
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly producerIds: ProducerIds;
-  readonly nodeId: number;
-  /** fetch.max.bytes */
-  readonly fetchMaxBytes: number;
-  /** max.incremental.fetch.session.cache.slots */
-  readonly fetchSessionSlots: number;
-  readonly rackAwareReads: boolean;
+  readonly settings: Settings;
   readonly transactions: TransactionCoordinator;
   readonly verifier: TransactionVerifier;
 }
 
 export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
   const { world, metrics, replicas, authorizer, quotas, transactions, verifier } = deps;
-  const sessions = new SessionCache(deps.fetchSessionSlots, world.random);
+  const sessions = new SessionCache(deps.settings.current['max.incremental.fetch.session.cache.slots'], world.random);
   exposeSessions(metrics, sessions);
   const unsentRegions = new UnsentRegions();
   const { topicMetrics } = replicas;
+  const rackAwareReads = deps.settings.current['replica.selector.class'] !== null;
+  const followers = new FollowerConnections();
   return [
     bind(produce, { world, replicas, authorizer, quotas, metrics: topicMetrics, verifier, log: deps.log }),
-    bind(fetch, { ...deps, sessions, followers: new FollowerConnections(), unsentRegions, metrics: topicMetrics }),
+    bind(fetch, { ...deps, sessions, followers, unsentRegions, rackAwareReads, metrics: topicMetrics }),
     bind(listOffsets, deps),
     bind(describeRecordAges, new RecordAges(deps)),
     bind(offsetForLeaderEpoch, deps),
     bind(deleteRecords, deps),
     bind(describeProducers, deps),
-    bind(describeLogDirs, deps),
+    bind(describeLogDirs, { ...deps, nodeId: deps.settings.nodeId }),
     bind(alterReplicaLogDirs, deps),
     bind(initProducerId, { producerIds: deps.producerIds, authorizer, transactions }),
   ];

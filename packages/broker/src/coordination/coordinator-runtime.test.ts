@@ -1,6 +1,6 @@
 /** Tests the coordinator runtime with the group coordinator, on real logs with real replication. */
+import { testSettings } from '@tidelog/config/testing';
 import {
-  defaultGroupConfig,
   GroupCoordinator,
   heartbeatError,
   joinError,
@@ -35,18 +35,15 @@ function coordinatorOn(cluster: TestCluster, broker: TestBroker, commitTimeoutMs
   const coordinator = new GroupCoordinator({
     world,
     replicas,
-    nodeId,
     logger: silentLogger,
     metrics: noMetrics,
-    staticConfig: new Map(),
     clockLeadMs: () => 0,
-    config: {
-      ...defaultGroupConfig,
-      initialRebalanceDelayMs: 0,
-      offsetsCommitTimeoutMs: commitTimeoutMs,
-      offsetsLoadBufferSize: 65_536,
-      offsetsTopicCodec: 'none',
-    },
+    settings: testSettings({
+      'node.id': nodeId,
+      'group.initial.rebalance.delay.ms': 0,
+      'offsets.commit.timeout.ms': commitTimeoutMs,
+      'offsets.load.buffer.size': 65_536,
+    }),
   });
   const publisher = {
     name: 'groups',
@@ -68,7 +65,12 @@ interface ClusterSpec {
 
 async function clusterOf(brokers: number, minInsyncReplicas = 1, spec: ClusterSpec = {}): Promise<TestCluster> {
   const { replicaLagTimeMaxMs = 300, ...log } = spec;
-  const cluster = await TestCluster.start({ brokers, minInsyncReplicas, log, replication: { replicaLagTimeMaxMs } });
+  const cluster = await TestCluster.start({
+    brokers,
+    minInsyncReplicas,
+    log,
+    settings: { 'replica.lag.time.max.ms': replicaLagTimeMaxMs },
+  });
   cleanups.push(() => cluster.stop());
   return cluster;
 }
@@ -498,14 +500,19 @@ test('a coordinator partition that is closed while it is loading stays closed', 
   createTopics(cluster, [1]);
   const { world, replicas } = cluster.broker(1);
   await eventually(() => Promise.resolve(replicas.isSettled), true);
-  const config = { maxTimeoutMs: 1000, idExpirationMs: 1000, abortIntervalMs: 1000, expiryIntervalMs: 1000 };
+  const settings = testSettings({
+    'transaction.max.timeout.ms': 1000,
+    'transactional.id.expiration.ms': 1000,
+    'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1000,
+    'transaction.remove.expired.transaction.cleanup.interval.ms': 1000,
+  });
   const shard = new Shard({
     world,
     logger: silentLogger,
     deadlines: replicas.deadlines,
     replica: must(replicas.get('t', 0)),
     leaderEpoch: 0,
-    core: new TransactionsCore({ config, writeMarkers: () => undefined, clockLeadMs: () => 0 }),
+    core: new TransactionsCore({ settings, writeMarkers: () => undefined, clockLeadMs: () => 0 }),
     timings: { commitTimeoutMs: 1000, loadBufferBytes: 1000, codec: 'none' },
     onLost: () => undefined,
   });

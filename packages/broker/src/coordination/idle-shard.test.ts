@@ -1,11 +1,6 @@
 /** Tests a coordinator shard (the state of one internal topic partition) that writes no records for a long time. */
-import {
-  defaultConsumerGroupTimings,
-  defaultGroupConfig,
-  GroupCore,
-  Re2TopicPatterns,
-  Shard,
-} from '@tidelog/coordinator';
+import { testSettings } from '@tidelog/config/testing';
+import { GroupCore, groupTimingsOf, Re2TopicPatterns, Shard } from '@tidelog/coordinator';
 import { Deadlines, must, silentLogger } from '@tidelog/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { TestCluster } from '../testing/test-cluster.ts';
@@ -16,9 +11,10 @@ test('the undo log does not retain groups that were created and removed without 
   await expect.poll(() => cluster.isSettled).toBe(true);
   const { world, replicas } = cluster.broker(1);
   const replica = must(replicas.get('__consumer_offsets', 0));
+  const settings = testSettings({ 'offsets.retention.check.interval.ms': 1 });
   const core = new GroupCore({
-    config: { ...defaultGroupConfig, offsetsRetentionCheckIntervalMs: 1 },
-    timingsOf: () => defaultConsumerGroupTimings,
+    settings,
+    timingsOf: (group) => groupTimingsOf(settings, replicas.image, group),
     patterns: new Re2TopicPatterns({ monotonic: () => 0 }),
     image: () => replicas.image,
   });

@@ -61,8 +61,8 @@ test('records that may be delayed are written with the next regular write or whe
 });
 
 test('a write that spans several batches is acknowledged only when the last one is committed', async () => {
-  const replication = { replicaFetchMaxBytes: 1 };
-  const cluster = await TestCluster.start({ brokers: 2, log: { maxMessageBytes: 300 }, replication });
+  const settings = { 'replica.fetch.max.bytes': 1 };
+  const cluster = await TestCluster.start({ brokers: 2, log: { maxMessageBytes: 300 }, settings });
   cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1, 2]] });
   await expect.poll(() => cluster.isSettled).toBe(true);
   const { world, replicas } = cluster.broker(1);

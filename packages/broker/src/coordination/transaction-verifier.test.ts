@@ -1,3 +1,4 @@
+import { testSettings } from '@tidelog/config/testing';
 import { TransactionVerifier } from '@tidelog/coordinator';
 import { createNodeWorld } from '@tidelog/core';
 import { newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
@@ -45,10 +46,7 @@ async function start(authorizer: Authorizer = allowAll) {
       nodeId: 2,
       coordinator: { admit: () => Promise.reject(new Error('unexpected call to the local coordinator')) },
     },
-    verifies: () => true,
-    timeoutMs: 1000,
-    retryMs: 0,
-    retryMaxMs: 0,
+    settings: testSettings({ 'add.partitions.to.txn.retry.backoff.max.ms': 0 }),
   });
   const { producerId, producerEpoch } = producer;
   const admission = { transactionalId, producerId, producerEpoch, topics: [{ name: 't', partitions: [0] }] };

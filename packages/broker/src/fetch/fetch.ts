@@ -3,6 +3,7 @@
  * than min bytes waits without polling. Requests are pipelined, so the next request of a session can arrive during that
  * wait. The handler then completes the waiting request before the new one changes the session.
  */
+import type { Settings } from '@tidelog/config';
 import { must, type Millis, type World } from '@tidelog/core';
 import { SegmentRegion } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
@@ -31,8 +32,7 @@ export interface FetchDeps {
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly metrics: TopicMetrics;
-  /** fetch.max.bytes */
-  readonly fetchMaxBytes: number;
+  readonly settings: Settings;
   /** True if replica.selector.class is the rack-aware selector (KIP-392). */
   readonly rackAwareReads: boolean;
 }
@@ -76,7 +76,8 @@ function serve(
   if (isFollower && !isUnauthorizedFollower) admitFollower(deps, reader, context);
   const delayMs = isFollower ? 0 : deps.quotas.admissionDelayMs('consumer_byte_rate', context);
   if (delayMs > 0) return throttledResponse(deps, request, context, delayMs);
-  const maxBytes = Math.min(request.maxBytes, deps.fetchMaxBytes, isFollower ? Infinity : quotaMaxBytes(deps, context));
+  const fetchMaxBytes = deps.settings.current['fetch.max.bytes'];
+  const maxBytes = Math.min(request.maxBytes, fetchMaxBytes, isFollower ? Infinity : quotaMaxBytes(deps, context));
   const params = paramsOf(request, { version: context.apiVersion, reader, deps, isUnauthorizedFollower });
   const opened = openFetch(deps.sessions, params, deps.world.clock.monotonic(), () => delayed.wake());
   if (opened.kind === 'rejected') return { errorCode: opened.errorCode, responses: [] };

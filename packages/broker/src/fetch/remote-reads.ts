@@ -2,7 +2,7 @@
  * Serves the offsets of a replica that are below its local log start offset, and so only in the bucket (KIP-405).
  * Leaders and followers read alike, through the manifest that the controller has committed.
  */
-import { effectiveBrokerConfig, type EffectiveConfigs } from '@tidelog/config';
+import type { Settings } from '@tidelog/config';
 import {
   BucketError,
   Chunks,
@@ -20,7 +20,6 @@ import {
   type ReadOutcome,
   type TimestampedOffset,
 } from '@tidelog/log';
-import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode, ProtocolError } from '@tidelog/protocol';
 import {
   Miss,
@@ -38,7 +37,7 @@ export interface RemoteReadsDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly replicas: Replicas;
-  readonly config: { readonly nodeId: number; readonly staticConfig: ReadonlyMap<string, string> };
+  readonly settings: Settings;
   /** Undefined unless remote.storage.url is set. */
   readonly remote?: { readonly bucket: Bucket; readonly manifests: Manifests } | undefined;
 }
@@ -55,7 +54,6 @@ export class RemoteReads {
   readonly #deps: RemoteReadsDeps;
   readonly #log: RateLimitedLog;
   readonly #reader: RemoteReader | undefined;
-  #settings: { readonly configs: MetadataImage['configs']; readonly effective: EffectiveConfigs } | undefined;
 
   constructor(deps: RemoteReadsDeps) {
     const { world, logger, metrics, replicas, remote } = deps;
@@ -66,8 +64,8 @@ export class RemoteReads {
       ...remote,
       world,
       deadlines: replicas.deadlines,
-      cacheBytes: this.#setting('remote.fetch.cache.bytes'),
-      maxBytesPerSecond: () => this.#setting('remote.log.manager.fetch.max.bytes.per.second'),
+      cacheBytes: this.#deps.settings.current['remote.fetch.cache.bytes'],
+      maxBytesPerSecond: () => this.#deps.settings.current['remote.log.manager.fetch.max.bytes.per.second'],
     });
     this.#reader = reader;
     const help = 'Memory that the cache for remote reads uses, including downloads in flight.';
@@ -76,7 +74,7 @@ export class RemoteReads {
 
   /** remote.list.offsets.request.timeout.ms */
   get lookupTimeoutMs(): Millis {
-    return this.#setting('remote.list.offsets.request.timeout.ms');
+    return this.#deps.settings.current['remote.list.offsets.request.timeout.ms'];
   }
 
   /**
@@ -175,16 +173,6 @@ export class RemoteReads {
       'an object in the bucket is missing or corrupt; reads of its offsets fail with KAFKA_STORAGE_ERROR. Check the ' +
       'bucket with "tidelog remote verify", then restore the object or move the consumers past it';
     this.#log.write('error', 'fault', fields, message);
-  }
-
-  #setting(key: string): number {
-    const { replicas, config } = this.#deps;
-    const { configs } = replicas.image;
-    if (this.#settings?.configs !== configs) {
-      const effective = effectiveBrokerConfig({ configs, brokerId: config.nodeId, staticConfig: config.staticConfig });
-      this.#settings = { configs, effective };
-    }
-    return Number(this.#settings.effective.get(key)?.value);
   }
 }
 

@@ -3,21 +3,15 @@
  * `producer.id.eviction.idle.ms` are evicted. At the limit, new producers are rejected. Eviction is early expiration:
  * each replica decides on its own, and the log contents do not change.
  */
-import { monitoredLimit, type Counter, type Logger, type Metrics, type Millis, type World } from '@tidelog/core';
+import type { Settings } from '@tidelog/config';
+import { monitoredLimit, type Counter, type Logger, type Metrics, type World } from '@tidelog/core';
 import { ProducerLimit, type LogStore, type PartitionLog } from '@tidelog/log';
-
-export interface ProducerEvictionConfig {
-  /** max.producer.ids */
-  readonly max: number;
-  /** producer.id.eviction.idle.ms */
-  readonly idleMs: Millis;
-}
 
 export interface ProducerEvictionDeps {
   readonly world: Pick<World, 'clock' | 'timers'>;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  readonly config: ProducerEvictionConfig;
+  readonly settings: Settings;
   readonly store: Pick<LogStore, 'producerRules'>;
   readonly replicas: { all(): Iterable<{ readonly log: PartitionLog | undefined }> };
 }
@@ -32,10 +26,8 @@ export class ProducerEviction {
   /** Installs the limit in the log store. */
   constructor(deps: ProducerEvictionDeps) {
     this.#deps = deps;
-    const { max } = deps.config;
-    const options = { kind: 'producer_ids', unit: 'entries', setting: 'max.producer.ids', max } as const;
     deps.store.producerRules.limit = new ProducerLimit(
-      monitoredLimit(deps, { ...options, measure: () => this.#count() }),
+      monitoredLimit(deps, { ...deps.settings.stateLimit('producer_ids'), measure: () => this.#count() }),
     );
     this.#evicted = deps.metrics.counter({
       name: 'tidelog_state_producer_ids_evicted_total',
@@ -43,15 +35,17 @@ export class ProducerEviction {
     });
   }
 
-  /** Evicts the producers that have not written since the previous call. Call it every `idleMs`. */
+  /** Evicts the producers that have not written since the previous call. Call it every `producer.id.eviction.idle.ms`. */
   async run(): Promise<void> {
-    const { world, logger, config, replicas } = this.#deps;
-    const shouldEvict = this.#count() > config.max / 2;
+    const { world, logger, settings, replicas } = this.#deps;
+    const { max } = settings.stateLimit('producer_ids');
+    const idleMs = settings.current['producer.id.eviction.idle.ms'];
+    const shouldEvict = this.#count() > max / 2;
     let evicted = 0;
     let checked = 0;
     for (const replica of Array.from(replicas.all())) {
       if (shouldEvict) checked += replica.log?.producerCount ?? 0;
-      evicted += replica.log?.evictIdleProducers({ shouldEvict, idleSince: world.clock.wall() - config.idleMs }) ?? 0;
+      evicted += replica.log?.evictIdleProducers({ shouldEvict, idleSince: world.clock.wall() - idleMs }) ?? 0;
       if (checked < producersPerSlice) continue;
       checked = 0;
       await new Promise<void>((resolve) => void world.timers.after(0, resolve));
@@ -60,8 +54,8 @@ export class ProducerEviction {
     this.#evicted.add(evicted);
     logger.warn(
       { evicted },
-      `evicted producer IDs that were idle for ${config.idleMs} ms because more than half of max.producer.ids ` +
-        `(${config.max}) is in use. Stop the client that creates producers, or raise the limit`,
+      `evicted producer IDs that were idle for ${idleMs} ms because more than half of max.producer.ids ` +
+        `(${max}) is in use. Stop the client that creates producers, or raise the limit`,
     );
   }
 

@@ -6,6 +6,7 @@
  * The commands that FetcherCore emits (effects) run in order. If running one effect produces another, the new effect
  * goes to the end of the queue.
  */
+import type { Settings } from '@tidelog/config';
 import type { Deadline, Deadlines, Logger, Millis, World } from '@tidelog/core';
 import type { PeerConnection } from '@tidelog/net';
 import { ErrorCode, errorName, Fetch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
@@ -16,13 +17,12 @@ import type { ApplyResult, SessionResponse, FetcherEffect, FetcherInput, FetchPl
 import type { FollowedPartition } from './core/followed-partition.ts';
 import { applyFetched, type FetchedPartitionData } from './follower-append.ts';
 import type { Replica } from './replica.ts';
-import type { ReplicationConfig } from './replication-deps.ts';
 import type { ReplicationQuotas } from './replication-quotas.ts';
 
 export interface BrokerFetcherDeps {
   readonly world: World;
   readonly logger: Logger;
-  readonly config: ReplicationConfig;
+  readonly settings: Settings;
   readonly brokerEpoch: () => number;
   readonly deadlines: Deadlines;
   readonly quotas: ReplicationQuotas;
@@ -57,9 +57,9 @@ export class BrokerFetcher {
     this.#connection = connection;
     this.#deps = deps;
     this.#brokerEpoch = deps.brokerEpoch();
-    const { config, quotas } = deps;
+    const { settings, quotas } = deps;
     this.#core = new FetcherCore({
-      backoffMaxMs: config.replicaFetchBackoffMs,
+      backoffMaxMs: settings.current['replica.fetch.backoff.ms'],
       isThrottled: ({ topic, partition }) =>
         quotas.isThrottled('follower', topic, partition) && quotas.isExceeded('follower'),
     });
@@ -132,21 +132,23 @@ export class BrokerFetcher {
   }
 
   #fetch({ sequence, sessionId, sessionEpoch, mayWait, partitions, forgotten }: FetchPlan<Replica>): void {
-    const { config, brokerEpoch } = this.#deps;
+    const { settings, brokerEpoch } = this.#deps;
     const request = {
-      replicaState: { replicaId: config.nodeId, replicaEpoch: brokerEpoch() },
-      maxWaitMs: mayWait ? config.replicaFetchWaitMaxMs : 0,
-      minBytes: config.replicaFetchMinBytes,
-      maxBytes: config.replicaFetchResponseMaxBytes,
+      replicaState: { replicaId: settings.nodeId, replicaEpoch: brokerEpoch() },
+      maxWaitMs: mayWait ? settings.current['replica.fetch.wait.max.ms'] : 0,
+      minBytes: settings.current['replica.fetch.min.bytes'],
+      maxBytes: settings.current['replica.fetch.response.max.bytes'],
       sessionId,
       sessionEpoch,
       topics: this.#positionsOf(partitions),
       forgottenTopicsData: topicsOf(forgotten),
     };
-    this.#connection.send(Fetch, request, { timeoutMs: config.replicaFetchWaitMaxMs + 30_000, version: 17 }).then(
-      (response) => this.#onResponse(sequence, response),
-      (cause: unknown) => this.submit({ type: 'fetchFailed', sequence, reason: String(cause) }),
-    );
+    this.#connection
+      .send(Fetch, request, { timeoutMs: settings.current['replica.fetch.wait.max.ms'] + 30_000, version: 17 })
+      .then(
+        (response) => this.#onResponse(sequence, response),
+        (cause: unknown) => this.submit({ type: 'fetchFailed', sequence, reason: String(cause) }),
+      );
   }
 
   #onResponse(sequence: number, response: ResponseOf<typeof Fetch>): void {
@@ -171,7 +173,7 @@ export class BrokerFetcher {
         fetchOffset: sentOffset,
         lastFetchedEpoch: replica.log?.latestEpoch ?? -1,
         logStartOffset: sentLogStartOffset,
-        partitionMaxBytes: this.#deps.config.replicaFetchMaxBytes,
+        partitionMaxBytes: this.#deps.settings.current['replica.fetch.max.bytes'],
       });
     }
     return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));

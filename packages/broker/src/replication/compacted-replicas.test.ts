@@ -22,7 +22,7 @@ async function start(replicas: number[], name = 'table'): Promise<void> {
   cluster = await TestCluster.start({
     brokers: 3,
     log: { cleanupPolicy: ['compact'], segmentBytes: 139, deleteRetentionMs: 0, minCleanableDirtyRatio: 0 },
-    replication: { replicaFetchMaxBytes: 1, replicaFetchBackoffMs: 20, replicaFetchWaitMaxMs: 20 },
+    settings: { 'replica.fetch.max.bytes': 1, 'replica.fetch.backoff.ms': 20, 'replica.fetch.wait.max.ms': 20 },
     logger: { ...silentLogger, info: (_, message) => void (message.includes('has compacted') && refetches++) },
   });
   cluster.controller.createTopic({ name, topicId, replicas: [replicas] });

@@ -16,8 +16,8 @@ afterEach(() => cluster.stop());
 
 /** Starts three replicas that have committed the record `a`. Every fetch returns one batch. */
 async function start(): Promise<void> {
-  const replication = { replicaFetchMaxBytes: 1, replicaFetchBackoffMs: 20, replicaFetchWaitMaxMs: 20 };
-  cluster = await TestCluster.start({ brokers: 3, replication: { ...replication, replicaLagTimeMaxMs: 600_000 } });
+  const settings = { 'replica.fetch.max.bytes': 1, 'replica.fetch.backoff.ms': 20, 'replica.fetch.wait.max.ms': 20 };
+  cluster = await TestCluster.start({ brokers: 3, settings: { ...settings, 'replica.lag.time.max.ms': 600_000 } });
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2, 3]] });
   await produce(cluster.broker(1), { topicId, values: ['a'], timeoutMs: 60_000 });
   await until(() => [2, 3].every((id) => replicaOn(id).highWatermark === 1), 'the high watermark to propagate');

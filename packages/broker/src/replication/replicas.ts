@@ -62,15 +62,15 @@ export class Replicas {
 
   constructor(deps: ReplicasDeps) {
     this.#deps = deps;
-    const { world, logger, metrics, config, brokerEpoch, controller, peers, replicationRates } = deps;
+    const { world, logger, metrics, settings, brokerEpoch, controller, peers } = deps;
     const { remoteStorage: storage } = deps;
     this.deadlines = new Deadlines(world, { keepTimerUntilClose: true });
     this.#rateLimitedLog = new RateLimitedLog(world, logger);
     this.#work = new SlicedWork(world);
-    const { nodeId, quotaWindows: windows, quotaWindowMs: windowMs } = config;
-    this.quotas = new ReplicationQuotas({ clock: world.clock, nodeId, windows, windowMs, ratesOf: replicationRates });
+    const { nodeId } = settings;
+    this.quotas = new ReplicationQuotas({ clock: world.clock, settings });
     this.topicMetrics = new TopicMetrics(metrics, () => this.#image);
-    this.#directories = new DirectoryAssignments({ world, logger, controller, nodeId: config.nodeId, brokerEpoch });
+    this.#directories = new DirectoryAssignments({ world, logger, controller, nodeId, brokerEpoch });
     this.degraded = new DegradedReplicas(world.clock, this.#directories);
     const refetches = metrics.counter({
       name: 'tidelog_replica_refetches_total',
@@ -79,7 +79,7 @@ export class Replicas {
     this.#fetchers = new ReplicaFetchers(peers, {
       world,
       logger,
-      config,
+      settings,
       brokerEpoch,
       topicMetrics: this.topicMetrics,
       deadlines: this.deadlines,
@@ -95,11 +95,11 @@ export class Replicas {
         );
       },
     });
-    this.#isrSender = new IsrSender({ world, logger, metrics, controller, nodeId: config.nodeId, brokerEpoch });
+    this.#isrSender = new IsrSender({ world, logger, metrics, controller, nodeId, brokerEpoch });
     this.#brokers = brokerViewOf(() => this.#image);
     this.#host = this.#createHost();
     const { store } = deps;
-    this.#logs = new ReplicaLogs({ store, logger, nodeId: config.nodeId, assignments: this.#directories });
+    this.#logs = new ReplicaLogs({ store, logger, nodeId, assignments: this.#directories });
     store.moves.onMoved = (log) => this.#logs.onMoved(log, this.#image);
     deps.store.onDirectoryOffline((directory) => this.#onDirectoryOffline(directory.directoryId));
     const reassign = ({ topicId: id, topic: name, partition }: Replica): void => {
@@ -209,8 +209,8 @@ export class Replicas {
    */
   join(): void {
     if (this.#joined || this.#closed) return;
-    const { config, brokerEpoch } = this.#deps;
-    const registered = this.#image.cluster.brokerEpoch(config.nodeId);
+    const { settings, brokerEpoch } = this.#deps;
+    const registered = this.#image.cluster.brokerEpoch(settings.nodeId);
     if (registered === -1 || registered !== brokerEpoch()) return;
     this.#joined = true;
     this.#logs.findLostLogs(this.#image);
@@ -230,7 +230,7 @@ export class Replicas {
     const metadata = this.#image;
     let settings: TopicSettings | undefined;
     this.#work.addEach(partitions, ([partition, image]) => {
-      if (!image.replicas.includes(this.#deps.config.nodeId)) {
+      if (!image.replicas.includes(this.#deps.settings.nodeId)) {
         return this.#remove(this.#table.get(topic.id, partition));
       }
       settings ??= this.#deps.topicSettings(metadata, topic.name);
@@ -278,7 +278,7 @@ export class Replicas {
   }
 
   #open(assignedPartition: AssignedPartition): Replica {
-    const { config, brokerEpoch, mayLead = () => true } = this.#deps;
+    const { settings, brokerEpoch, mayLead = () => true } = this.#deps;
     const { topic, topicId, partition } = assignedPartition;
     const log = this.#logs.open(assignedPartition, { mayJoin: this.degraded.mayJoin(assignedPartition) });
     const replica = new Replica({
@@ -288,11 +288,11 @@ export class Replicas {
       log: log === 'resourceExhausted' ? undefined : log,
       host: this.#host,
       core: {
-        localId: config.nodeId,
+        localId: settings.nodeId,
         localEpoch: brokerEpoch,
         mayLead,
         brokers: brokersOfPartition(this.#brokers, { image: () => this.#image, topicId, partition }),
-        replicaLagTimeMaxMs: config.replicaLagTimeMaxMs,
+        replicaLagTimeMaxMs: settings.current['replica.lag.time.max.ms'],
       },
     });
     if (log === 'resourceExhausted') this.#scheduleOpenRetry(replica);
@@ -381,15 +381,18 @@ export class Replicas {
    * Schedules the periodic ISR check. One timer covers all leader replicas and fires twice per replica.lag.time.max.ms.
    */
   #scheduleIsrCheck(): void {
-    this.#isrCheckTimer = this.#deps.world.timers.after(this.#deps.config.replicaLagTimeMaxMs / 2, () => {
-      for (const { topic, partition } of this.degraded.checkDisks(this.#table, this.#deps.world.clock.monotonic())) {
-        const message = 'the disk is not completing writes; another in-sync replica takes over if there is one';
-        this.#rateLimitedLog.write('error', 'diskHung', { topic, partition }, message);
-      }
-      this.#submitToLeaders({ type: 'tick' });
-      this.#work.run();
-      this.#scheduleIsrCheck();
-    });
+    this.#isrCheckTimer = this.#deps.world.timers.after(
+      this.#deps.settings.current['replica.lag.time.max.ms'] / 2,
+      () => {
+        for (const { topic, partition } of this.degraded.checkDisks(this.#table, this.#deps.world.clock.monotonic())) {
+          const message = 'the disk is not completing writes; another in-sync replica takes over if there is one';
+          this.#rateLimitedLog.write('error', 'diskHung', { topic, partition }, message);
+        }
+        this.#submitToLeaders({ type: 'tick' });
+        this.#work.run();
+        this.#scheduleIsrCheck();
+      },
+    );
   }
 
   #createHost(): ReplicaHost {

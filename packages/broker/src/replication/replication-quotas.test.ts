@@ -19,8 +19,12 @@ function endOf(nodeId: number): number {
 
 /** Produces 10 kB records while broker 2 is down, then restarts it with `side` throttled to one byte per second. */
 async function start(side: 'leader' | 'follower', throttledReplicas: string): Promise<void> {
-  const replication = { replicaFetchMaxBytes: 15_000, replicaFetchWaitMaxMs: 20, replicaFetchBackoffMs: 20 };
-  cluster = await TestCluster.start({ brokers: 2, replication });
+  const settings = {
+    'replica.fetch.max.bytes': 15_000,
+    'replica.fetch.wait.max.ms': 20,
+    'replica.fetch.backoff.ms': 20,
+  };
+  cluster = await TestCluster.start({ brokers: 2, settings });
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
   configure(2, 'events', `${side}.replication.throttled.replicas`, throttledReplicas);
   configure(4, '', `${side}.replication.throttled.rate`, '1');

@@ -3,22 +3,15 @@
  * throttled replicas. Topic configs select the throttled replicas and broker configs set the rates; both are dynamic.
  * Callers apply the throttle only to lagging replicas.
  */
-import { ConfigResourceType } from '@tidelog/config';
-import { WindowedRate, type Clock, type Millis } from '@tidelog/core';
+import { ConfigResourceType, type Settings } from '@tidelog/config';
+import { WindowedRate, type Clock } from '@tidelog/core';
 import { resourceOfKey, type MetadataDelta, type MetadataImage } from '@tidelog/metadata';
 
 export type ReplicationSide = 'leader' | 'follower';
 
-/** leader.replication.throttled.rate and follower.replication.throttled.rate, in bytes per second. */
-export type ReplicationRates = Readonly<Record<ReplicationSide, number>>;
-
 export interface ReplicationQuotasOptions {
   readonly clock: Clock;
-  readonly nodeId: number;
-  /** replication.quota.window.num and replication.quota.window.size.seconds */
-  readonly windows: number;
-  readonly windowMs: Millis;
-  readonly ratesOf: (image: MetadataImage) => ReplicationRates;
+  readonly settings: Settings;
 }
 
 type Throttled = 'all' | ReadonlySet<number>;
@@ -30,21 +23,22 @@ export class ReplicationQuotas {
   readonly #measured: Readonly<Record<ReplicationSide, WindowedRate>>;
   /** The throttled partitions on this broker, by topic name. */
   readonly #throttled = { leader: new Map<string, Throttled>(), follower: new Map<string, Throttled>() };
-  #bounds: ReplicationRates | undefined;
 
   constructor(options: ReplicationQuotasOptions) {
     this.#options = options;
-    this.#measured = { leader: new WindowedRate(options), follower: new WindowedRate(options) };
+    const { current } = options.settings;
+    const sampling = {
+      windows: current['replication.quota.window.num'],
+      windowMs: current['replication.quota.window.size.seconds'] * 1000,
+    };
+    this.#measured = { leader: new WindowedRate(sampling), follower: new WindowedRate(sampling) };
   }
 
   onMetadata(image: MetadataImage, delta: MetadataDelta): void {
-    let haveRatesChanged = false;
     for (const key of delta.changes.configs.keys()) {
       const { resourceType, resourceName } = resourceOfKey(key);
-      if (resourceType === ConfigResourceType.BROKER) haveRatesChanged = true;
-      else if (resourceType === ConfigResourceType.TOPIC) this.#onTopicConfigs(image, resourceName);
+      if (resourceType === ConfigResourceType.TOPIC) this.#onTopicConfigs(image, resourceName);
     }
-    if (haveRatesChanged || this.#bounds === undefined) this.#bounds = this.#options.ratesOf(image);
   }
 
   isThrottled(side: ReplicationSide, topic: string, partition: number): boolean {
@@ -53,7 +47,11 @@ export class ReplicationQuotas {
   }
 
   isExceeded(side: ReplicationSide): boolean {
-    return this.#measured[side].perSecond(this.#options.clock.monotonic()) > (this.#bounds?.[side] ?? Infinity);
+    const { clock, settings } = this.#options;
+    const { current } = settings;
+    const rate =
+      side === 'leader' ? current['leader.replication.throttled.rate'] : current['follower.replication.throttled.rate'];
+    return this.#measured[side].perSecond(clock.monotonic()) > rate;
   }
 
   /** Records replicated bytes. Bytes of partitions that are not throttled are ignored. */
@@ -65,7 +63,7 @@ export class ReplicationQuotas {
   #onTopicConfigs(image: MetadataImage, topic: string): void {
     for (const side of sides) {
       const text = image.configs.topic(topic).get(`${side}.replication.throttled.replicas`) ?? '';
-      const throttled = parseThrottledReplicas(text, this.#options.nodeId);
+      const throttled = parseThrottledReplicas(text, this.#options.settings.nodeId);
       if (throttled === undefined) this.#throttled[side].delete(topic);
       else this.#throttled[side].set(topic, throttled);
     }

@@ -47,7 +47,7 @@ test('followers roll segments by segment.ms like the leader when records have no
 });
 
 test('the first acks=all produce to a new topic is not delayed by a waiting follower fetch', async () => {
-  await start({ replication: { replicaFetchWaitMaxMs: 600_000 } });
+  await start({ settings: { 'replica.fetch.wait.max.ms': 600_000 } });
   await produce(cluster.broker(1), { topicId });
   const other = 'SSSSSSSSSSSSSSSSSSSSSQ';
   await pause(50);
@@ -126,7 +126,7 @@ async function loopIterations(count: number): Promise<void> {
 
 test('an idle cluster sends no fetch requests until replica.fetch.wait.max.ms expires', async () => {
   await start(
-    { replication: { replicaFetchWaitMaxMs: 600_000 } },
+    { settings: { 'replica.fetch.wait.max.ms': 600_000 } },
     Array.from({ length: 50 }, () => [1, 2, 3]),
   );
   const response = await produce(cluster.broker(1), { topicId, partition: 7 });
@@ -142,7 +142,7 @@ test('an idle cluster sends no fetch requests until replica.fetch.wait.max.ms ex
 });
 
 test('a disconnected follower leaves the ISR and rejoins after it has caught up', async () => {
-  await start({ replication: { replicaLagTimeMaxMs: 200 } });
+  await start({ settings: { 'replica.lag.time.max.ms': 200 } });
   await produce(cluster.broker(1), { topicId });
   cluster.disconnect(3, 1);
   const response = await produce(cluster.broker(1), { topicId, values: ['without 3'] });
@@ -155,7 +155,7 @@ test('a disconnected follower leaves the ISR and rejoins after it has caught up'
 });
 
 test('a follower that was added during the leader epoch leaves the ISR when it is disconnected', async () => {
-  await start({ brokers: 2, replication: { replicaLagTimeMaxMs: 200 } }, [[1]]);
+  await start({ brokers: 2, settings: { 'replica.lag.time.max.ms': 200 } }, [[1]]);
   await produce(cluster.broker(1), { topicId });
   cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, replicas: [1, 2] });
   await until(() => isr().length === 2, 'the ISR to grow');
@@ -184,7 +184,7 @@ test('an ISR check of many partitions yields to the event loop between batches',
 });
 
 test('below min.insync.replicas, acks=all is rejected and the high watermark does not advance', async () => {
-  await start({ minInsyncReplicas: 2, replication: { replicaLagTimeMaxMs: 500 } });
+  await start({ minInsyncReplicas: 2, settings: { 'replica.lag.time.max.ms': 500 } });
   await produce(cluster.broker(1), { topicId });
   cluster.disconnect(2, 1);
   cluster.disconnect(3, 1);
@@ -242,7 +242,7 @@ test('an empty follower starts at the log start offset of the leader', async () 
 });
 
 test('an ISR change is retried until the controller is available again', async () => {
-  await start({ replication: { replicaLagTimeMaxMs: 100 } });
+  await start({ settings: { 'replica.lag.time.max.ms': 100 } });
   await produce(cluster.broker(1), { topicId });
   cluster.controller.isDown = true;
   cluster.disconnect(3, 1);
@@ -287,7 +287,7 @@ test('a produce to a recreated topic is not appended to the replica of the delet
 });
 
 test('a consumer is redirected to the follower in its rack and reads committed records from it', async () => {
-  await start({ replication: { rackAwareReads: true } });
+  await start({ settings: { 'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector' } });
   await produce(cluster.broker(1), { topicId, values: ['near'] });
   const hint = await fetch(cluster.broker(1), { topicId, offset: 0, rackId: 'rack-2' });
   expect([hint.preferredReadReplica, hint.records?.byteLength]).toEqual([2, 0]);
@@ -296,7 +296,7 @@ test('a consumer is redirected to the follower in its rack and reads committed r
 });
 
 test('a sessionless follower fetch does not return early for an unchanged high watermark', async () => {
-  await start({ replication: { rackAwareReads: true } });
+  await start({ settings: { 'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector' } });
   await produce(cluster.broker(1), { topicId });
   const startedAt = performance.now();
   const replicaState = { replicaId: 2, replicaEpoch: -1 };

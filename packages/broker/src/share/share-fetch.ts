@@ -143,7 +143,8 @@ async function fetchRecords(deps: ShareRequestDeps, state: FetchState): Promise<
   if (!sessions.isOpen(session) || partitions.length === 0 || request.maxRecords <= 0) return;
   const throttleMs = quotas.admissionDelayMs('consumer_byte_rate', context);
   if (throttleMs > 0) return context.throttle(throttleMs);
-  const maxBytes = Math.min(request.maxBytes, deps.fetchMaxBytes, quotaMaxBytes(deps, context));
+  const fetchMaxBytes = deps.settings.current['fetch.max.bytes'];
+  const maxBytes = Math.min(request.maxBytes, fetchMaxBytes, quotaMaxBytes(deps, context));
   // The first partition can use up MaxRecords, so each request starts with another one.
   const first = session.fetchCount++ % partitions.length;
   const fetch = new DelayedShareFetch({

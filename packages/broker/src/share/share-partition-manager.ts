@@ -2,12 +2,11 @@
  * The share-partitions that are loaded on this broker, like Kafka's SharePartitionManager. A share-partition is loaded
  * by its first ShareFetch and dropped when the leader epoch ends or no member has used it for five minutes.
  */
-import { shareGroupConfigOf, shareTopicConfigOf, type ShareGroupConfig } from '@tidelog/config';
+import { shareGroupConfigOf, shareTopicConfigOf, type Settings, type ShareGroupConfig } from '@tidelog/config';
 import { shareVersionOf } from '@tidelog/coordinator';
 import { RateLimitedLog, type Logger, type Metrics, type Millis } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
-import type { BrokerConfig } from '../broker-config.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { SharePartitionConfig } from './core/delivery-policy.ts';
 import { WaitingLimit } from './core/waiting-limit.ts';
@@ -20,7 +19,7 @@ export interface SharePartitionManagerOptions
   extends DeadLetterServices, Pick<ShareDeps, 'world' | 'replicas' | 'remoteReads' | 'persister'> {
   readonly logger: Logger;
   readonly metrics: Metrics;
-  readonly config: Pick<BrokerConfig, 'nodeId' | 'staticConfig' | 'maxShareWaitingRecords'>;
+  readonly settings: Settings;
 }
 
 const idleMs: Millis = 300_000;
@@ -41,7 +40,7 @@ export class SharePartitionManager {
     this.#options = options;
     const { world, logger, metrics, replicas, remoteReads, persister } = options;
     const log = new RateLimitedLog(world, logger);
-    const waitingLimit = new WaitingLimit(options.config.maxShareWaitingRecords);
+    const waitingLimit = new WaitingLimit(options.settings.stateLimit('share_waiting_records').max);
     const shareMetrics = new ShareMetrics(metrics, { stats: () => this.stats(), waitingLimit });
     this.#deps = { world, log, metrics: shareMetrics, replicas, remoteReads, persister, waitingLimit };
     this.#deadLetters = new DeadLetterWriter({ ...options, ...this.#deps });
@@ -79,9 +78,8 @@ export class SharePartitionManager {
   groupConfigOf(groupId: string): ShareGroupConfig {
     const cached = this.#groupConfigs.get(groupId);
     if (cached !== undefined) return cached;
-    const { replicas } = this.#options;
-    const { nodeId: brokerId, staticConfig } = this.#options.config;
-    const config = shareGroupConfigOf({ configs: replicas.image.configs, brokerId, staticConfig }, groupId);
+    const { replicas, settings } = this.#options;
+    const config = shareGroupConfigOf(settings, replicas.image.configs, groupId);
     const effective = shareVersionOf(replicas.image) >= 2 ? config : { ...config, deadLetters: undefined };
     if (this.#groupConfigs.size >= maxCachedConfigs) this.#groupConfigs.clear();
     this.#groupConfigs.set(groupId, effective);

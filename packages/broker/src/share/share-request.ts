@@ -1,4 +1,5 @@
 /** The parts that ShareFetch and ShareAcknowledge have in common: request checks, acknowledgements and leader hints. */
+import type { Settings } from '@tidelog/config';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode, SessionEpoch, type RequestOf, type ShareAcknowledge } from '@tidelog/protocol';
 import type { ClientQuotas } from '@tidelog/security';
@@ -18,8 +19,7 @@ export interface ShareRequestDeps extends GroupDeps {
   readonly shares: SharePartitionManager;
   readonly sessions: ShareSessions;
   readonly quotas: ClientQuotas;
-  /** fetch.max.bytes */
-  readonly fetchMaxBytes: number;
+  readonly settings: Settings;
 }
 
 /** A ShareFetch request has all fields of a ShareAcknowledge request. */

@@ -3,7 +3,7 @@
  * controller accepts every registration and responds to heartbeats as the test specifies.
  */
 import { tmpdir } from 'node:os';
-import { defaultGroupConfig } from '@tidelog/coordinator';
+import { testSettings, type TestSettings } from '@tidelog/config/testing';
 import { Chunks, createNodeWorld, noMetrics, randomUuid, silentLogger, type World } from '@tidelog/core';
 import { defaultLogConfig, LogStore } from '@tidelog/log';
 import { encodeRecord, MetadataLoader, type AnyMetadataRecord } from '@tidelog/metadata';
@@ -20,12 +20,8 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import { allowAll, type Authorizer, type StandardAuthorizer } from '@tidelog/security';
-import { TokenSecret } from '@tidelog/security/sasl';
-import type { BrokerConfig } from '../broker-config.ts';
 import { Broker } from '../broker.ts';
 import { quotasWith } from './quotas.ts';
-import { defaultReplicationConfig } from './test-broker.ts';
-import { transactionConfig } from './transactions.ts';
 
 type HeartbeatRequest = RequestInputOf<typeof BrokerHeartbeat>;
 type HeartbeatResponse = Partial<ResponseOf<typeof BrokerHeartbeat>>;
@@ -62,6 +58,8 @@ export class StandaloneBroker {
     this.store = store;
     this.#slices = new TimeSlicer(world);
     this.#remove = remove;
+    const settings = testSettings(standaloneSettings);
+    this.#loader.addPublisher({ name: 'settings', onMetadata: ({ configs }) => settings.update(configs) });
     if ('onMetadata' in authorizer) this.#loader.addPublisher(authorizer);
     const quotas = quotasWith(world.clock);
     this.#loader.addPublisher(quotas);
@@ -82,7 +80,7 @@ export class StandaloneBroker {
       authorizer,
       quotas,
       clusterId: 'cluster',
-      config,
+      settings,
       peers: { open: () => ({ send: (api, request) => this.request(api, request, peer), close: () => undefined }) },
     });
     this.#handlers = new Map(this.broker.handlers().map((handler) => [handler.api.key, handler]));
@@ -204,59 +202,30 @@ export class StandaloneBroker {
   }
 }
 
-const config: BrokerConfig = {
-  nodeId,
-  replication: { ...defaultReplicationConfig, nodeId },
-  internalTopics: {
-    offsetsTopicNumPartitions: 1,
-    offsetsTopicReplicationFactor: 1,
-    offsetsTopicSegmentBytes: 1 << 20,
-    transactionTopicNumPartitions: 1,
-    transactionTopicReplicationFactor: 1,
-    transactionTopicMinIsr: 1,
-    transactionTopicSegmentBytes: 1 << 20,
-    shareTopicNumPartitions: 1,
-    shareTopicReplicationFactor: 1,
-    shareTopicMinIsr: 1,
-    shareTopicSegmentBytes: 1 << 24,
-  },
-  shareCoordinator: {
-    writeTimeoutMs: 5000,
-    loadBufferBytes: 65_536,
-    codec: 'none',
-    updatesPerSnapshot: 500,
-    pruneIntervalMs: dayMs,
-  },
-  maxShareSessions: 20,
-  maxShareWaitingRecords: 10_000,
-  transactions: transactionConfig,
-  groups: {
-    ...defaultGroupConfig,
-    initialRebalanceDelayMs: 0,
-    offsetsCommitTimeoutMs: 5000,
-    offsetsLoadBufferSize: 65_536,
-    offsetsTopicCodec: 'none',
-  },
-  lifecycle: {
-    heartbeatIntervalMs: 20,
-    sessionTimeoutMs: dayMs,
-    retryMs: 10,
-    shutdownTimeoutMs: 1000,
-    shutdownWithoutControllerMs: 1000,
-  },
-  autoCreateTopics: true,
-  requestTimeoutMs: 5000,
-  socketRequestMaxBytes: 104_857_600,
-  maxRequestPartitions: 2000,
-  fetchMaxBytes: 1 << 20,
-  fetchSessionSlots: 10,
-  retentionCheckIntervalMs: dayMs,
-  producerEviction: { max: Infinity, idleMs: 600_000 },
-  producerIdExpirationCheckIntervalMs: dayMs,
-  checkpointIntervalMs: dayMs,
-  tokenSecret: new TokenSecret('secret'),
-  staticConfig: new Map([
-    ['log.cleaner.backoff.ms', '5'],
-    ['group.consumer.assignment.interval.ms', '0'],
-  ]),
+const standaloneSettings: TestSettings = {
+  'node.id': nodeId,
+  'offsets.topic.num.partitions': 1,
+  'offsets.topic.replication.factor': 1,
+  'transaction.state.log.num.partitions': 1,
+  'transaction.state.log.replication.factor': 1,
+  'transaction.state.log.min.isr': 1,
+  'share.coordinator.state.topic.num.partitions': 1,
+  'share.coordinator.state.topic.replication.factor': 1,
+  'share.coordinator.state.topic.min.isr': 1,
+  'share.coordinator.state.topic.prune.interval.ms': dayMs,
+  'group.share.max.share.sessions': 20,
+  'max.share.waiting.records': 10_000,
+  'group.initial.rebalance.delay.ms': 0,
+  'group.consumer.assignment.interval.ms': 0,
+  'broker.heartbeat.interval.ms': 20,
+  'broker.session.timeout.ms': dayMs,
+  'request.timeout.ms': 5000,
+  'fetch.max.bytes': 1 << 20,
+  'max.incremental.fetch.session.cache.slots': 10,
+  'log.cleaner.backoff.ms': 5,
+  'log.retention.check.interval.ms': dayMs,
+  'producer.id.expiration.check.interval.ms': dayMs,
+  'log.flush.offset.checkpoint.interval.ms': dayMs,
+  'replica.high.watermark.checkpoint.interval.ms': dayMs,
+  'delegation.token.secret.key': 'secret',
 };

@@ -3,7 +3,8 @@
  * handlers. Requests and responses are encoded and decoded as on the wire.
  */
 import { tmpdir } from 'node:os';
-import { effectiveBrokerConfig, effectiveTopicConfig, logConfigOf, type ConfigContext } from '@tidelog/config';
+import { effectiveTopicConfig, logConfigOf, type Settings } from '@tidelog/config';
+import { testSettings, type TestSettings } from '@tidelog/config/testing';
 import { PartitionMarkers, ProducerIds, TransactionCoordinator, TransactionVerifier } from '@tidelog/coordinator';
 import {
   createNodeWorld,
@@ -17,7 +18,7 @@ import {
   type World,
 } from '@tidelog/core';
 import { defaultLogConfig, LogStore, type LogConfig } from '@tidelog/log';
-import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
+import type { MetadataPublisher } from '@tidelog/metadata';
 import {
   TimeSlicer,
   type BoundHandler,
@@ -32,26 +33,11 @@ import { allowAll, type Authorizer } from '@tidelog/security';
 import { dataPathHandlers } from '../api/data-path-handlers.ts';
 import { RemoteReads, type RemoteReadsDeps } from '../fetch/remote-reads.ts';
 import { Replicas } from '../replication/replicas.ts';
-import type { ReplicationRates } from '../replication/replication-quotas.ts';
-import type { ReplicasDeps, ReplicationConfig } from '../replication/replication-deps.ts';
+import type { ReplicasDeps } from '../replication/replication-deps.ts';
 import type { RemoteStorage } from '../tiering/tiering-deps.ts';
 import { faultyDisk, type FaultyDisk } from './faulty-disk.ts';
 import { quotasWith } from './quotas.ts';
 import { readableMetrics } from './readable-metrics.ts';
-import { transactionConfig } from './transactions.ts';
-
-export const defaultReplicationConfig: Omit<ReplicationConfig, 'nodeId'> = {
-  rack: undefined,
-  replicaLagTimeMaxMs: 30_000,
-  replicaFetchWaitMaxMs: 500,
-  replicaFetchMinBytes: 1,
-  replicaFetchMaxBytes: 1_048_576,
-  replicaFetchResponseMaxBytes: 10_485_760,
-  replicaFetchBackoffMs: 1000,
-  rackAwareReads: false,
-  quotaWindows: 11,
-  quotaWindowMs: 1000,
-};
 
 export interface TestBrokerOptions {
   readonly nodeId: number;
@@ -61,12 +47,12 @@ export interface TestBrokerOptions {
   readonly directory?: string;
   readonly log?: Partial<LogConfig>;
   readonly minInsyncReplicas?: number;
-  readonly replication?: Partial<ReplicationConfig>;
+  readonly settings?: TestSettings;
   readonly authorizer?: Authorizer;
   readonly logger?: Logger;
   readonly bucket?: Bucket;
   /** Enables uploads to `bucket`. Topics then use their configs from the metadata instead of `log`. */
-  readonly tiering?: Pick<RemoteStorage, 'ownership'> & { readonly settings: ReadonlyMap<string, string> };
+  readonly tiering?: Pick<RemoteStorage, 'ownership'>;
 }
 
 type FaultyWorld = Omit<World, 'disk'> & { readonly disk: FaultyDisk };
@@ -76,6 +62,12 @@ export class TestBroker {
   readonly world: FaultyWorld;
   readonly directory: string;
   readonly store: LogStore;
+  readonly settings: Settings;
+  /** Keeps `settings` up to date. It must receive the metadata before the replicas. */
+  readonly settingsPublisher: MetadataPublisher = {
+    name: 'settings',
+    onMetadata: ({ configs }) => this.settings.update(configs),
+  };
   readonly replicas: Replicas;
   readonly remoteReads: RemoteReads;
   /** The replica and topic metrics. */
@@ -92,12 +84,18 @@ export class TestBroker {
     this.#slices = new TimeSlicer(world);
     this.directory = directory;
     this.store = store;
-    const config = { ...defaultReplicationConfig, nodeId, ...options.replication };
+    const settings = testSettings({
+      'node.id': nodeId,
+      'request.timeout.ms': 5000,
+      'max.incremental.fetch.session.cache.slots': 10,
+      ...options.settings,
+    });
+    this.settings = settings;
     const brokerEpoch = (): number => this.brokerEpoch;
-    this.replicas = createReplicas(options, { world, store, config, brokerEpoch, logger, metrics: this.metrics });
+    this.replicas = createReplicas(options, { world, store, settings, brokerEpoch, logger, metrics: this.metrics });
     const producerIds = new ProducerIds({ world, logger: silentLogger, controller, nodeId, brokerEpoch });
     const { replicas } = this;
-    this.remoteReads = remoteReadsOf(options, { world, logger, metrics: this.metrics, replicas });
+    this.remoteReads = remoteReadsOf(options, { world, logger, metrics: this.metrics, replicas, settings });
     const image = (): typeof replicas.image => replicas.image;
     const groups = { serves: () => false, transactionEnded: () => undefined };
     const markers = new PartitionMarkers({ world, replicas, groups, timeoutMs: 1000 });
@@ -108,28 +106,24 @@ export class TestBroker {
       replicas,
       peers,
       producerIds,
-      config: transactionConfig,
+      settings,
       here: { nodeId, markers },
       clockLeadMs: () => 0,
     });
     const here = { nodeId, coordinator: transactions };
-    const verifies = (): boolean => true;
     const handlers = dataPathHandlers({
       log: new RateLimitedLog(world, silentLogger),
       world,
       store,
-      nodeId,
+      settings,
       replicas,
       remoteReads: this.remoteReads,
       transactions,
-      verifier: new TransactionVerifier({ world, peers, image, here, verifies, timeoutMs: 1000, ...transactionConfig }),
+      verifier: new TransactionVerifier({ world, peers, image, here, settings }),
       metrics: noMetrics,
       authorizer: options.authorizer ?? allowAll,
       quotas: quotasWith(world.clock),
       producerIds,
-      fetchMaxBytes: 57671680,
-      fetchSessionSlots: 10,
-      rackAwareReads: config.rackAwareReads,
     });
     this.#handlers = new Map(handlers.map((handler) => [handler.api.key, handler]));
   }
@@ -200,37 +194,29 @@ export class TestBroker {
   }
 }
 
-function replicationRates({ configs }: MetadataImage): ReplicationRates {
-  const rateOf = (side: string): number =>
-    Number(configs.clusterDefault().get(`${side}.replication.throttled.rate`) ?? Infinity);
-  return { leader: rateOf('leader'), follower: rateOf('follower') };
-}
-
-function remoteReadsOf({ nodeId, bucket }: TestBrokerOptions, deps: Omit<RemoteReadsDeps, 'config'>): RemoteReads {
+function remoteReadsOf({ bucket }: TestBrokerOptions, deps: RemoteReadsDeps): RemoteReads {
   const remote = bucket && { bucket, manifests: new Manifests(bucket) };
-  return new RemoteReads({ ...deps, remote, config: { nodeId, staticConfig: new Map() } });
+  return new RemoteReads({ ...deps, remote });
 }
 
 function createReplicas(
   options: TestBrokerOptions,
-  deps: Pick<ReplicasDeps, 'world' | 'store' | 'config' | 'brokerEpoch' | 'logger' | 'metrics'>,
+  deps: Pick<ReplicasDeps, 'world' | 'store' | 'settings' | 'brokerEpoch' | 'logger' | 'metrics'>,
 ): Replicas {
-  const { nodeId, controller, peers, minInsyncReplicas = 1, bucket, tiering } = options;
+  const { controller, peers, minInsyncReplicas = 1, bucket, tiering } = options;
   const log = { ...defaultLogConfig, ...options.log };
-  const staticConfig = tiering?.settings ?? new Map<string, string>();
-  const configContextOf = ({ configs }: MetadataImage): ConfigContext => ({ configs, brokerId: nodeId, staticConfig });
   const replicas = new Replicas({
     ...deps,
     controller,
     peers,
-    replicationRates,
     topicSettings: (image, topic) => ({
-      log: tiering === undefined ? log : logConfigOf(effectiveTopicConfig(configContextOf(image), topic)),
+      log:
+        tiering === undefined ? log : logConfigOf(effectiveTopicConfig(deps.settings.contextOf(image.configs), topic)),
       minInsyncReplicas,
     }),
     remoteStorage: bucket && tiering && { ...tiering, bucket, manifests: new Manifests(bucket, { pageEntries: 4 }) },
   });
-  replicas.tiering?.configure(effectiveBrokerConfig(configContextOf(emptyMetadataImage)));
+  replicas.tiering?.start();
   return replicas;
 }
 

@@ -42,12 +42,14 @@ export class TestCluster {
       ...(previous !== undefined && { directory: previous.directory }),
     });
     this.#brokers.set(nodeId, broker);
+    this.controller.addPublisher(broker.settingsPublisher);
     this.controller.addPublisher(broker.replicas);
     return broker;
   }
 
   async stopBroker(nodeId: number, how: { readonly clean?: boolean } = {}): Promise<TestBroker> {
     const broker = this.broker(nodeId);
+    this.controller.removePublisher(broker.settingsPublisher);
     this.controller.removePublisher(broker.replicas);
     this.#brokers.delete(nodeId);
     await broker.stop(how);

@@ -1,5 +1,6 @@
 /** A test cluster with one tiered partition and a bucket in memory. By default, every batch gets its own segment. */
 import { ConfigResourceType } from '@tidelog/config';
+import { type TestSettings } from '@tidelog/config/testing';
 import { BucketError, Chunks, must, NodeClock, type Timers } from '@tidelog/core';
 import type { PartitionLog, RetentionHold } from '@tidelog/log';
 import { initialRemotePointer, remoteStorageFeature, type PartitionImage, type RemotePointer } from '@tidelog/metadata';
@@ -24,7 +25,7 @@ type Settings = Readonly<Record<string, string | number | boolean>>;
 export interface TieredClusterOptions {
   readonly replicas: number[];
   readonly topic?: Settings;
-  readonly broker?: Settings;
+  readonly broker?: TestSettings;
 }
 
 export class TieredCluster {
@@ -42,8 +43,6 @@ export class TieredCluster {
   }
 
   static async start({ replicas, topic, broker }: TieredClusterOptions): Promise<TieredCluster> {
-    const entries = Object.entries({ 'remote.upload.check.interval.ms': 5, ...broker });
-    const settings = new Map(entries.map(([key, value]) => [key, String(value)]));
     const parts = { bucket: new MemoryBucket(), ownership: { generation: 1 }, deadlines: new Set<() => void>() };
     const after: Timers['after'] = (_, expire) => {
       parts.deadlines.add(expire);
@@ -51,12 +50,18 @@ export class TieredCluster {
     };
     const nodes = await TestCluster.start({
       brokers: 2,
-      replication: { replicaFetchBackoffMs: 10, replicaFetchWaitMaxMs: 10, replicaFetchMaxBytes: 1 },
+      settings: {
+        'replica.fetch.backoff.ms': 10,
+        'replica.fetch.wait.max.ms': 10,
+        'replica.fetch.max.bytes': 1,
+        'remote.upload.check.interval.ms': 5,
+        ...broker,
+      },
       bucket: new DeadlineBucket(parts.bucket, {
         clock: new NodeClock(),
         timers: { after, endOfTurn: (run) => run() },
       }),
-      tiering: { ownership: parts.ownership, settings },
+      tiering: { ownership: parts.ownership },
     });
     const cluster = new TieredCluster(nodes, parts);
     cluster.nodes.controller.commit({ type: 'featureLevel', name: remoteStorageFeature, featureLevel: 1 });

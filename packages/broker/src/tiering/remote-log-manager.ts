@@ -3,10 +3,10 @@
  * old segments and deletes uploaded ones from disk. On leaders it also uploads segments and applies the total
  * retention. It never deletes from the bucket. See docs/design/tiered-storage.md.
  */
-import { effectiveBrokerConfig, type EffectiveConfigs } from '@tidelog/config';
+import type { Settings } from '@tidelog/config';
 import { BucketError, RateLimitedLog, type Logger, type Metrics, type Timer, type World } from '@tidelog/core';
 import type { LogStore, PartitionLog, RetentionHold } from '@tidelog/log';
-import { emptyMetadataImage, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
+import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
 import type { ControllerChannel } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
@@ -15,7 +15,7 @@ import type { TopicMetrics } from '../topic-metrics.ts';
 import { LeaderRestarts } from './leader-restarts.ts';
 import { PointerSender } from './pointer-sender.ts';
 import { applyTotalRetention, hasRetentionLimit, neededManifest } from './remote-retention.ts';
-import { tieringSettingsOf, type RemoteStorage, type TieringSettings } from './tiering-deps.ts';
+import type { RemoteStorage } from './tiering-deps.ts';
 import { exposeTiering } from './tiering-metrics.ts';
 import { Uploader } from './uploader.ts';
 
@@ -34,6 +34,7 @@ export interface RemoteLogManagerDeps {
   readonly storage: RemoteStorage;
   readonly controller: ControllerChannel;
   readonly nodeId: number;
+  readonly settings: Settings;
   readonly brokerEpoch: () => number;
   readonly replicas: TieredReplicas;
   /** Applies the replica's current metadata again. */
@@ -53,22 +54,18 @@ export class RemoteLogManager {
   readonly #moved = new WeakSet<PartitionLog>();
   /** For each log, the key of the last manifest that was requested to restore its leader epochs. */
   readonly #epochSources = new WeakMap<PartitionLog, string>();
-  #settings: TieringSettings;
   #timer: Timer | undefined;
   #isClosed = false;
 
   constructor(deps: RemoteLogManagerDeps) {
     const { replicas } = deps;
     this.#deps = deps;
-    const defaults = { configs: emptyMetadataImage.configs, brokerId: -1, staticConfig: new Map<string, string>() };
-    this.#settings = tieringSettingsOf(effectiveBrokerConfig(defaults));
     this.#sender = new PointerSender(deps);
     this.#uploader = new Uploader({
       ...deps,
       sender: this.#sender,
       topicMetrics: replicas.topicMetrics,
       image: () => replicas.image,
-      settings: () => this.#settings,
     });
     this.#restarts = new LeaderRestarts(deps);
     this.#work = new SlicedWork(deps.world);
@@ -76,9 +73,8 @@ export class RemoteLogManager {
     exposeTiering(deps.metrics, () => replicas.all());
   }
 
-  /** Applies the broker's effective configuration. The first call starts the periodic checks. */
-  configure(effective: EffectiveConfigs): void {
-    this.#settings = tieringSettingsOf(effective);
+  /** Starts the periodic checks. */
+  start(): void {
     this.#scheduleCheck();
   }
 
@@ -155,7 +151,7 @@ export class RemoteLogManager {
   #scheduleCheck(): void {
     this.#timer?.cancel();
     if (this.#isClosed) return;
-    this.#timer = this.#deps.world.timers.after(this.#settings.checkIntervalMs, () => {
+    this.#timer = this.#deps.world.timers.after(this.#deps.settings.current['remote.upload.check.interval.ms'], () => {
       this.#work.addEach([...this.#deps.replicas.all()], (replica) => this.#check(replica));
       this.#work.add(() => this.#scheduleCheck());
       this.#work.run();
@@ -165,7 +161,8 @@ export class RemoteLogManager {
   #check(replica: Replica): void {
     const { log } = replica;
     if (replica.isClosed || log?.config.remoteStorageEnable !== true) return;
-    if (!log.config.remoteLogCopyDisable) log.tier.rollIfOld(this.#settings.maxSegmentAgeMs);
+    const maxAgeMs = this.#deps.settings.current['remote.segment.max.age.ms'];
+    if (!log.config.remoteLogCopyDisable) log.tier.rollIfOld(maxAgeMs);
     // Run local retention now, because the periodic check is too infrequent for a busy partition or a nearly full disk.
     const hasMoved = canDeleteUploaded(log) && this.#moved.delete(log);
     if (hasMoved || log.tier.needsSpace) void log.runRetention(this.#deps.store.aging.read());

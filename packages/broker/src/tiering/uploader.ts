@@ -2,6 +2,7 @@
  * Uploads the sealed segments of the tiered partitions that this broker leads. Each partition has at most one step in
  * flight. Partitions with work wait for a free slot in FIFO order, and a step is planned only when it gets its slot.
  */
+import type { Settings } from '@tidelog/config';
 import { BucketError, RateLimitedLog, type Bucket, type Logger, type Millis, type World } from '@tidelog/core';
 import { SegmentChangedError, type PartitionLog, type SealedSegment } from '@tidelog/log';
 import { initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
@@ -13,7 +14,7 @@ import { CopyQuota } from './copy-quota.ts';
 import { backoffMs } from './core/backoff.ts';
 import { planUpload, type UploadPlan } from './core/upload-plan.ts';
 import type { PointerSender } from './pointer-sender.ts';
-import type { RemoteStorage, TieringSettings } from './tiering-deps.ts';
+import type { RemoteStorage } from './tiering-deps.ts';
 import { CleanedRangeError, writeObjects } from './upload-step.ts';
 
 export interface UploaderDeps {
@@ -23,7 +24,7 @@ export interface UploaderDeps {
   readonly sender: PointerSender;
   readonly topicMetrics: TopicMetrics;
   readonly image: () => MetadataImage;
-  readonly settings: () => TieringSettings;
+  readonly settings: Settings;
 }
 
 interface UploadState {
@@ -63,7 +64,10 @@ export class Uploader {
   constructor(deps: UploaderDeps) {
     this.#deps = deps;
     this.#stamps = new Stamps(deps.world.random);
-    this.#quota = new CopyQuota(deps.world, () => deps.settings().maxBytesPerSecond);
+    this.#quota = new CopyQuota(
+      deps.world,
+      () => deps.settings.current['remote.log.manager.copy.max.bytes.per.second'],
+    );
     this.#bucket = this.#quota.throttle(deps.storage.bucket);
     this.#log = new RateLimitedLog(deps.world, deps.logger);
   }
@@ -77,7 +81,7 @@ export class Uploader {
 
   #fillSlots(): void {
     for (const replica of this.#waiting) {
-      if (this.#running >= this.#deps.settings().maxConcurrentUploads) return;
+      if (this.#running >= this.#deps.settings.current['remote.log.manager.copier.thread.pool.size']) return;
       this.#waiting.delete(replica);
       const attempt = this.#plan(replica);
       if (attempt !== undefined) void this.#run(replica, attempt);
@@ -97,7 +101,7 @@ export class Uploader {
     const state = this.#stateOf(replica);
     const now = this.#deps.world.clock.monotonic();
     if (state.isRunning || now < state.retryAt || state.supersededManifest === pointer.manifestOffset) return undefined;
-    const mayReplace = now - state.replacedAt >= this.#deps.settings().replaceIntervalMs;
+    const mayReplace = now - state.replacedAt >= this.#deps.settings.current['remote.compacted.upload.interval.ms'];
     const facts = {
       logStartOffset: log.logStartOffset,
       mayCopy: !log.config.remoteLogCopyDisable,

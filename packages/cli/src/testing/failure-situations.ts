@@ -295,9 +295,9 @@ const clientSituations: readonly Situation[] = [
   },
   {
     name: 'a state limit',
-    settings: () => ({ 'max.transactional.ids.bytes': 1 }),
+    settings: () => ({ 'max.state.bytes': 'transactional_ids:1' }),
     inflict: ({ kafka }) => kafka.admin.fenceProducers(['new']).catch(ignore),
-    expected: [is('limit-reached', /max.transactional.ids.bytes/, /raise the limit/)],
+    expected: [is('limit-reached', /transactional_ids in max.state.bytes/, /raise the limit/)],
   },
   {
     name: 'records above max.message.bytes',

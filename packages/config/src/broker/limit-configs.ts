@@ -6,25 +6,9 @@ export const limitConfigs = {
     min: 1,
     doc: "Memory from which the buffer budgets are derived. If unset, the container's or machine's memory.",
   }),
-  'max.groups.bytes': long(null, {
-    min: 1,
-    doc: 'Memory for the groups that a broker coordinates. If unset, 1/16 of the heap limit.',
-  }),
-  'max.group.members.bytes': long(null, {
-    min: 1,
-    doc: 'Memory for the group members that a broker coordinates. If unset, 1/16 of the heap limit.',
-  }),
-  'max.committed.offsets.bytes': long(null, {
-    min: 1,
-    doc: 'Memory for the committed offsets on a broker. If unset, 1/8 of the heap limit.',
-  }),
-  'max.transactional.ids.bytes': long(null, {
-    min: 1,
-    doc: 'Memory for the transactional IDs that a broker coordinates. If unset, 1/16 of the heap limit.',
-  }),
-  'max.transaction.partitions.bytes': long(null, {
-    min: 1,
-    doc: 'Memory for the partitions of open transactions. If unset, 1/64 of the heap limit.',
+  'max.state.bytes': list([], {
+    validator: { kind: 'stateBudgets' },
+    doc: 'Memory for each kind of state, as in acls:1048576. Other kinds get a share of the heap.',
   }),
   'max.log.segments': long(null, {
     min: 1,
@@ -46,34 +30,6 @@ export const limitConfigs = {
     min: 1,
     doc: 'Maximum number of replicas on a broker. If unset, one per 64 KiB of the heap limit.',
   }),
-  'max.topic.configs.bytes': long(null, {
-    min: 1,
-    doc: 'Memory for the topic configs of the cluster. If unset, 1/32 of the heap limit.',
-  }),
-  'max.group.configs.bytes': long(null, {
-    min: 1,
-    doc: 'Memory for the group configs of the cluster. If unset, 1/128 of the heap limit.',
-  }),
-  'max.broker.configs.bytes': long(null, {
-    min: 1,
-    doc: 'Memory for the dynamic broker configs of the cluster. If unset, 1/256 of the heap limit.',
-  }),
-  'max.client.metrics.bytes': long(null, {
-    min: 1,
-    doc: 'Memory for the client metrics subscriptions. If unset, 1/256 of the heap limit.',
-  }),
-  'max.client.quotas.bytes': long(null, {
-    min: 1,
-    doc: 'Memory for the client quotas of the cluster. If unset, 1/64 of the heap limit.',
-  }),
-  'max.scram.credentials.bytes': long(null, {
-    min: 1,
-    doc: 'Memory for the SCRAM credentials of the cluster. If unset, 1/64 of the heap limit.',
-  }),
-  'max.acls.bytes': long(null, {
-    min: 1,
-    doc: 'Memory for the ACLs of the cluster. If unset, 1/32 of the heap limit.',
-  }),
   'max.delegation.tokens': int(10_000, { min: 0, doc: 'Maximum number of delegation tokens in the cluster.' }),
   'max.delegation.tokens.per.user': int(1000, {
     min: 0,
@@ -81,6 +37,7 @@ export const limitConfigs = {
   }),
   'max.delegation.token.bytes': int(4096, {
     min: 1,
+    internal: true,
     doc: 'Maximum size of the owner, requester and renewers of a delegation token.',
   }),
   'prometheus.max.scrape.bytes': long(134_217_728, {

@@ -19,6 +19,7 @@ export const tidelogConfigs = {
   }),
   'health.stall.ms': long(30_000, {
     min: 1,
+    internal: true,
     doc: 'Time without progress after which a consumer group or a reassignment is reported as stalled.',
   }),
   'prometheus.names': list(['kafka'], {
@@ -42,6 +43,7 @@ export const tidelogConfigs = {
   }),
   'admin.chart.idle.interval.ms': int(30_000, {
     min: 0,
+    internal: true,
     doc: 'Interval between samples for the charts while the console is not in use; 0 disables these samples.',
   }),
   'admin.schema.registry.url': string(null, {

@@ -8,6 +8,7 @@ import type { ConfigValue } from '../config-definition.ts';
 import { brokerDefinition, configDefinitions } from '../config-tables.ts';
 import { ConfigError, defaultValue, parseConfigValue } from '../config-value.ts';
 import { nearestKey } from '../nearest-key.ts';
+import { budgetKeyError } from '../state-limits.ts';
 import type { Checks } from './checks.ts';
 import { authorizerKeys } from './extra-keys.ts';
 import { imageSecretKeys } from './image-secrets.ts';
@@ -101,7 +102,9 @@ const otherKeys: readonly string[] = [...authorizerKeys, ...imageSecretKeys];
 function warningsOf(texts: Properties): string[] {
   const known = [...configDefinitions.broker.keys()];
   const unknown = [...texts.keys()]
-    .filter((key) => brokerDefinition(key) === undefined && !otherKeys.includes(key))
+    .filter(
+      (key) => brokerDefinition(key) === undefined && !otherKeys.includes(key) && budgetKeyError(key) === undefined,
+    )
     .map((key) => {
       const nearest = nearestKey(key, known);
       return nearest === undefined ? key : `${key} (did you mean ${nearest}?)`;

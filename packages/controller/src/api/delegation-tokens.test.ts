@@ -2,7 +2,6 @@ import { silentLogger } from '@tidelog/core';
 import type { RequestContext } from '@tidelog/net';
 import { CreateDelegationToken, ErrorCode, RenewDelegationToken } from '@tidelog/protocol';
 import { StandardAuthorizer } from '@tidelog/security';
-import { TokenSecret } from '@tidelog/security/sasl';
 import { expect, test } from 'vitest';
 import { ShellHarness } from '../testing/shell-harness.ts';
 
@@ -10,8 +9,8 @@ const world = { clock: { monotonic: () => 0, wall: () => 0 } };
 const options = { world, logger: silentLogger, superUsers: ['User:admin'], allowEveryoneIfNoAclFound: false };
 const alice = { principal: 'User:alice', isByToken: false };
 
-function start(tokenSecret: TokenSecret | undefined) {
-  const harness = new ShellHarness({ tokenSecret }, [], new StandardAuthorizer(options));
+function start(secret: string | null) {
+  const harness = new ShellHarness({ 'delegation.token.secret.key': secret }, [], new StandardAuthorizer(options));
   harness.quorum.lead();
   const create = async (context: Partial<RequestContext>, ownerPrincipalName: string | null = null) => {
     const request = { ownerPrincipalType: 'User', ownerPrincipalName, renewers: [], maxLifetimeMs: -1 };
@@ -23,7 +22,7 @@ function start(tokenSecret: TokenSecret | undefined) {
 }
 
 test('creating a token requires password authentication, and CREATE_TOKENS for another owner', async () => {
-  const { create } = start(new TokenSecret('key'));
+  const { create } = start('key');
   expect(await create(alice)).toMatchObject({ errorCode: 0, principalName: 'alice' });
   expect(await create({ principal: 'User:admin' }, 'alice')).toMatchObject({
     errorCode: 0,
@@ -39,7 +38,7 @@ test('creating a token requires password authentication, and CREATE_TOKENS for a
 });
 
 test('renewing with an unknown HMAC fails with DELEGATION_TOKEN_NOT_FOUND', async () => {
-  const { harness, create } = start(new TokenSecret('key'));
+  const { harness, create } = start('key');
   const { hmac } = await create(alice);
   const renew = async (shown: Buffer) => {
     const response = harness.send(RenewDelegationToken, { hmac: shown, renewPeriodMs: -1 }, alice);
@@ -51,6 +50,6 @@ test('renewing with an unknown HMAC fails with DELEGATION_TOKEN_NOT_FOUND', asyn
 });
 
 test('creating a token fails if no token secret is configured', async () => {
-  const { create } = start(undefined);
+  const { create } = start(null);
   expect(await create(alice)).toMatchObject({ errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED });
 });

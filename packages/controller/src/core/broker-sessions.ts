@@ -13,8 +13,8 @@
  * Both grace periods end early if the broker's listeners refuse connections. If the listeners accept connections, the
  * process is alive, and the full session timeout applies again (see `BrokerProbes`).
  */
+import type { Settings } from '@tidelog/config';
 import type { Millis } from '@tidelog/core';
-import type { ControllerConfig } from './controller-config.ts';
 import { OfflineBrokers } from './offline-brokers.ts';
 
 export interface Contact {
@@ -43,15 +43,23 @@ interface Session {
   controlledShutdownOffset: number;
 }
 
-type Timeouts = Pick<
-  ControllerConfig,
-  'brokerSessionTimeoutMs' | 'brokerReconnectGraceMs' | 'controllerFailoverGraceMs'
->;
+/**
+ * How long the controller waits for a broker to reconnect after its heartbeat connection closes. The broker is fenced
+ * after this time, or earlier if its session expires. A live broker reconnects immediately, so this detects a killed
+ * process long before its session times out. Kafka has no such setting.
+ */
+export const brokerReconnectGraceMs: Millis = 500;
+/**
+ * How long a new active controller waits for a heartbeat from a broker that was unfenced before the failover. Brokers
+ * contact a new controller immediately, so a silent broker has either failed or cannot reach the controller. Kafka
+ * has no such setting and waits for a full session timeout.
+ */
+const controllerFailoverGraceMs: Millis = 1000;
 
 export class BrokerSessions {
   /** Tracks the offline brokers that host replicas. */
   readonly offlineBrokers = new OfflineBrokers();
-  readonly #timeouts: Timeouts;
+  readonly #settings: Settings;
   readonly #sessions = new Map<number, Session>();
   /**
    * For each broker, the metadata offset at which it last lost partition leaderships. Until the broker has replayed
@@ -60,13 +68,13 @@ export class BrokerSessions {
   readonly #catchUpOffsets = new Map<number, number>();
   #beganAt = -1;
 
-  constructor(timeouts: Timeouts) {
-    this.#timeouts = timeouts;
+  constructor(settings: Settings) {
+    this.#settings = settings;
   }
 
   /** Starts a failover grace period for a registered broker that has not contacted this controller yet. */
   expect({ brokerId, brokerEpoch }: { brokerId: number; brokerEpoch: number }, now: Millis): void {
-    const { brokerSessionTimeoutMs, controllerFailoverGraceMs } = this.#timeouts;
+    const brokerSessionTimeoutMs = this.#settings.current['broker.session.timeout.ms'];
     const expiresAt = now + Math.min(brokerSessionTimeoutMs, controllerFailoverGraceMs);
     const initial = { metadataOffset: -1, connectionId: undefined, controlledShutdownOffset: -1 };
     const timeoutAt = now + brokerSessionTimeoutMs;
@@ -78,7 +86,7 @@ export class BrokerSessions {
     const { brokerId, brokerEpoch, metadataOffset, connectionId } = contact;
     const previous = this.#sessions.get(brokerId);
     const same = previous?.brokerEpoch === brokerEpoch ? previous : undefined;
-    const timeoutAt = now + this.#timeouts.brokerSessionTimeoutMs;
+    const timeoutAt = now + this.#settings.current['broker.session.timeout.ms'];
     this.#sessions.set(brokerId, {
       brokerEpoch,
       expiresAt: timeoutAt,
@@ -96,7 +104,7 @@ export class BrokerSessions {
     if (session?.connectionId !== connectionId) return;
     session.connectionId = undefined;
     session.cause = 'connectionLost';
-    session.expiresAt = Math.min(session.expiresAt, now + this.#timeouts.brokerReconnectGraceMs);
+    session.expiresAt = Math.min(session.expiresAt, now + brokerReconnectGraceMs);
   }
 
   /** Returns true if the broker has a session but no open heartbeat connection. */
@@ -126,7 +134,7 @@ export class BrokerSessions {
    * that heartbeats that are still unread in the sockets arrive in time.
    */
   postpone(now: Millis): void {
-    const atLeast = now + this.#timeouts.brokerSessionTimeoutMs / 2;
+    const atLeast = now + this.#settings.current['broker.session.timeout.ms'] / 2;
     for (const session of this.#sessions.values()) {
       session.expiresAt = Math.max(session.expiresAt, atLeast);
       session.timeoutAt = Math.max(session.timeoutAt, atLeast);

@@ -209,7 +209,7 @@ function checkElr(
 }
 
 function validate(
-  { image, config }: DecisionContext,
+  { image, settings }: DecisionContext,
   { resourceType, resourceName }: ConfigResource,
   texts: ConfigTexts,
 ): void {
@@ -219,7 +219,7 @@ function validate(
       return;
     case ConfigResourceType.BROKER: {
       const clusterDefault = resourceName === '';
-      const below = new Map([...config.staticConfigs, ...(clusterDefault ? [] : image.configs.clusterDefault())]);
+      const below = new Map([...settings.staticConfig, ...(clusterDefault ? [] : image.configs.clusterDefault())]);
       validateDynamicBrokerConfig(texts, {
         clusterDefault,
         below,
@@ -228,7 +228,7 @@ function validate(
       return;
     }
     case ConfigResourceType.GROUP:
-      validateGroupConfig(texts, { configs: image.configs, brokerId: -1, staticConfig: config.staticConfigs });
+      validateGroupConfig(texts, { configs: image.configs, brokerId: -1, staticConfig: settings.staticConfig });
       return;
     default:
       validateClientMetricsConfig(texts);

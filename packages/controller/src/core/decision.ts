@@ -2,10 +2,10 @@
  * A decision is a function from the controller's state and a request to metadata records and a response, like Kafka's
  * `ControllerResult`. Later decisions see the records immediately, but the response is sent only after they commit.
  */
+import type { Settings } from '@tidelog/config';
 import type { Millis, Random } from '@tidelog/core';
 import type { MetadataImage, MetadataRecord } from '@tidelog/metadata';
 import type { BrokerSessions } from './broker-sessions.ts';
-import type { ControllerConfig } from './controller-config.ts';
 import type { MetadataBudget } from './metadata-limits.ts';
 import type { PartitionIndex } from './partition-index.ts';
 import type { MaybeRejection } from './rejection.ts';
@@ -14,7 +14,7 @@ import type { TopicCollisions } from './topic-names.ts';
 /** The controller state that a decision can read. */
 export interface DecisionContext {
   readonly clusterId: string;
-  readonly config: ControllerConfig;
+  readonly settings: Settings;
   /** The latest metadata image, including uncommitted records. */
   readonly image: MetadataImage;
   readonly index: PartitionIndex;

@@ -9,9 +9,10 @@ import { CoreHarness } from '../testing/core-harness.ts';
 import { decideAlterConfigs } from './decisions/alter-configs.ts';
 import { decideBrokerHeartbeat } from './decisions/broker-heartbeat.ts';
 import { decideRegisterBroker } from './decisions/register-broker.ts';
+import { managedFeatures } from './supported-features.ts';
 
 const count = 20_000;
-const harness = new CoreHarness({ staticConfigs: new Map([['min.insync.replicas', '2']]) });
+const harness = new CoreHarness({ settings: { 'min.insync.replicas': 2 } });
 const broker = () => must(harness.state.image.cluster.broker(1));
 
 /** Runs `decide` with stack space for only `count / 2` call arguments. A default stack holds about 125,000. */
@@ -46,7 +47,7 @@ test('registering after a crash with 20,000 ELR entries does not overflow the st
     clusterId: 'cluster',
     incarnationId: randomUuid(harness.random),
     listeners: [],
-    features: [...harness.config.supportedFeatures],
+    features: [...managedFeatures(harness.settings)],
     rack: null,
     isMigratingZkBroker: false,
     logDirs: [randomUuid(harness.random)],

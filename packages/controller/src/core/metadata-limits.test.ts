@@ -8,21 +8,20 @@ import { decideAlterUserScramCredentials } from './decisions/alter-user-scram-cr
 import { decideCreateAcls } from './decisions/create-acls.ts';
 import { decideCreatePartitions } from './decisions/create-partitions.ts';
 import { decideCreateTopics } from './decisions/create-topics.ts';
-import {
-  limitSettingOf,
-  metadataKinds,
-  MetadataUsage,
-  type MetadataKind,
-  type MetadataLimits,
-} from './metadata-limits.ts';
+import { metadataKinds, MetadataUsage, type MetadataKind, type LimitedKind } from './metadata-limits.ts';
 
 const { NONE, POLICY_VIOLATION } = ErrorCode;
 type Result = { readonly errorCode: number; readonly errorMessage?: string | null | undefined };
 /** Sends one request that creates or updates an item for each name. The names are broker IDs and topic names too. */
 type Upsert = (harness: CoreHarness, names: readonly string[]) => readonly Result[];
 
-function cluster(metadataLimits: MetadataLimits): CoreHarness {
-  const harness = new CoreHarness({ metadataLimits });
+type MetadataLimits = Partial<Record<LimitedKind, number>>;
+
+function cluster({ broker_replicas: replicas, ...bytes }: MetadataLimits): CoreHarness {
+  const budgets = Object.entries(bytes).map(([kind, max]) => `${kind}:${max}`);
+  const harness = new CoreHarness({
+    settings: { 'max.broker.replicas': replicas ?? null, 'max.state.bytes': budgets },
+  });
   harness.bringUp([1, 2, 3]);
   return harness;
 }
@@ -82,7 +81,10 @@ test.each(metadataKinds)('%s cannot grow beyond the limit, within one request or
   const harness = withTopics({ [kind]: max });
   expect(codesOf(upsert(harness, ['1', '2', '3']))).toEqual([NONE, NONE, POLICY_VIOLATION]);
   const [existing, added] = upsert(harness, ['1', '3']);
-  expect([existing?.errorCode, added?.errorMessage]).toEqual([NONE, expect.stringContaining(limitSettingOf(kind))]);
+  expect([existing?.errorCode, added?.errorMessage]).toEqual([
+    NONE,
+    expect.stringContaining(`(${kind} in max.state.bytes)`),
+  ]);
   expect(MetadataUsage.of(harness.state.image).bytesOf(kind)).toBe(max);
   harness.revert();
   expect(codesOf(upsert(harness, ['3']))).toEqual([NONE]);

@@ -4,7 +4,7 @@
  *
  * The limits reject only growth by client requests. Replay and deletion always succeed.
  */
-import { ConfigResourceType, type ConfigTexts } from '@tidelog/config';
+import { ConfigResourceType, type ConfigTexts, type Settings } from '@tidelog/config';
 import { textBytes } from '@tidelog/core';
 import {
   resourceKey,
@@ -19,7 +19,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import type { PartitionIndex } from './partition-index.ts';
 import { rejection, type MaybeRejection } from './rejection.ts';
 
-/** The kinds of metadata that are limited by size. Each name is part of its setting and of its metrics. */
+/** The kinds of metadata that are limited by size. */
 export const metadataKinds = [
   'topic_configs',
   'group_configs',
@@ -32,12 +32,8 @@ export const metadataKinds = [
 export type MetadataKind = (typeof metadataKinds)[number];
 export type LimitedKind = MetadataKind | 'broker_replicas';
 
-/** The maximum number of replicas per broker, and the maximum bytes of each other kind. A missing kind is unlimited. */
-export type MetadataLimits = Readonly<Partial<Record<LimitedKind, number>>>;
-
-export function limitSettingOf(kind: LimitedKind): string {
-  return kind === 'broker_replicas' ? 'max.broker.replicas' : `max.${kind.replace('_', '.')}.bytes`;
-}
+/** A CreateTopics or CreatePartitions request that adds more partitions than this fails with POLICY_VIOLATION. */
+export const maxPartitionsPerRequest = 10_000;
 
 /** The estimated heap usage of each kind of metadata in an image. It is updated in time proportional to the changes. */
 export class MetadataUsage {
@@ -85,7 +81,7 @@ const notValidated = rejection(
 );
 
 export interface BudgetOptions {
-  readonly limits: MetadataLimits;
+  readonly settings: Settings;
   readonly usage: MetadataUsage;
   readonly index: PartitionIndex;
   readonly onRejected?: (kind: LimitedKind, message: string) => void;
@@ -107,10 +103,10 @@ export class MetadataBudget {
 
   take(kind: MetadataKind, growth: number): MaybeRejection {
     if (growth <= 0) return undefined;
-    const { limits, usage } = this.#options;
+    const { settings, usage } = this.#options;
     const added = (this.#addedBytes.get(kind) ?? 0) + growth;
     const total = usage.bytesOf(kind) + added;
-    if (total > (limits[kind] ?? Infinity)) {
+    if (total > settings.stateLimit(kind).max) {
       return this.#reject(kind, `The ${descriptions[kind]} of the cluster would take ${total} bytes`);
     }
     this.#addedBytes.set(kind, added);
@@ -126,14 +122,15 @@ export class MetadataBudget {
   }
 
   takeReplicas(partitions: readonly PartitionRecord[]): MaybeRejection {
-    const { limits, index } = this.#options;
+    const { settings, index } = this.#options;
+    const { max } = settings.stateLimit('broker_replicas');
     const added = new Map<number, number>();
     for (const { replicas } of partitions) {
       for (const id of replicas) added.set(id, (added.get(id) ?? this.#addedReplicas.get(id) ?? 0) + 1);
     }
     for (const [id, count] of added) {
       const total = index.replicasOn(id) + count;
-      if (total > (limits.broker_replicas ?? Infinity)) {
+      if (total > max) {
         return this.#reject('broker_replicas', `Broker ${id} would have ${total} replicas`);
       }
     }
@@ -153,8 +150,9 @@ export class MetadataBudget {
   }
 
   #reject(kind: LimitedKind, detail: string): MaybeRejection {
-    const { limits, onRejected } = this.#options;
-    const message = `${detail}; the maximum is ${limits[kind]} (${limitSettingOf(kind)}).`;
+    const { settings, onRejected } = this.#options;
+    const { max, setting } = settings.stateLimit(kind);
+    const message = `${detail}; the maximum is ${max} (${setting}).`;
     onRejected?.(kind, message);
     return rejection(ErrorCode.POLICY_VIOLATION, message);
   }

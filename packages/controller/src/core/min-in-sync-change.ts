@@ -6,7 +6,7 @@
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from './decision.ts';
 import { planChange, topicsOf } from './partition-changes.ts';
-import { minInSyncReplicas, minInSyncReplicasKey } from './topic-settings.ts';
+import { minInSyncReplicas, minInSyncReplicasKey, staticMinInSyncReplicas } from './topic-settings.ts';
 
 export interface MinInSyncReplicasChange {
   /** The new topic-level values by topic name. Null means that the override is deleted. */
@@ -29,11 +29,11 @@ export function planMinInSyncReplicas(context: DecisionContext, change: MinInSyn
   return records;
 }
 
-function valueAfter({ image, config }: DecisionContext, change: MinInSyncReplicasChange, topic: string): number {
+function valueAfter({ image, settings }: DecisionContext, change: MinInSyncReplicasChange, topic: string): number {
   const { topics, clusterDefault } = change;
   const { configs } = image;
   const own = topics.has(topic) ? topics.get(topic) : configs.topic(topic).get(minInSyncReplicasKey);
   const cluster =
     clusterDefault === undefined ? configs.clusterDefault().get(minInSyncReplicasKey) : clusterDefault.value;
-  return Number(own ?? cluster ?? config.staticConfigs.get(minInSyncReplicasKey) ?? 1);
+  return Number(own ?? cluster ?? staticMinInSyncReplicas(settings));
 }

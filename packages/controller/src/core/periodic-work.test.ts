@@ -1,10 +1,11 @@
+import { testSettings } from '@tidelog/config/testing';
 import { expect, it } from 'vitest';
 import { BrokerSessions } from './broker-sessions.ts';
-import { defaultControllerConfig as config } from './controller-config.ts';
 import { partPauseMs, PeriodicCore, type PeriodicWork } from './periodic-work.ts';
 
 it('continues an unfinished leader balancing round after a short pause', () => {
-  const core = new PeriodicCore(config, new BrokerSessions(config));
+  const settings = testSettings();
+  const core = new PeriodicCore(settings, new BrokerSessions(settings));
   const work: PeriodicWork[] = [];
   core.step({ kind: 'activated' }, 0, work);
   core.step({ kind: 'balanceUnfinished' }, 0, work);

@@ -5,9 +5,9 @@
  * If the timer fires late, this process has stalled, for example in a long GC pause. Broker sessions are then extended,
  * because their heartbeats may still be waiting unread in the socket buffers.
  */
+import type { Settings } from '@tidelog/config';
 import type { Core, Millis } from '@tidelog/core';
 import type { BrokerSessions } from './broker-sessions.ts';
-import type { ControllerConfig } from './controller-config.ts';
 
 export type PeriodicInput =
   | { readonly kind: 'activated' }
@@ -32,7 +32,7 @@ const lateMs = 500;
 const offlineCheckIntervalMs: Millis = 1000;
 
 export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
-  readonly #config: ControllerConfig;
+  readonly #settings: Settings;
   readonly #sessions: BrokerSessions;
   #active = false;
   #balanceAt: Millis = Infinity;
@@ -40,8 +40,8 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
   #offlineCheckAt: Millis = Infinity;
   #tokensAt: Millis = Infinity;
 
-  constructor(config: ControllerConfig, sessions: BrokerSessions) {
-    this.#config = config;
+  constructor(settings: Settings, sessions: BrokerSessions) {
+    this.#settings = settings;
     this.#sessions = sessions;
   }
 
@@ -53,7 +53,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
         // Check immediately, because the previous controller may have failed in the middle of a series of elections.
         this.#missingLeadersAt = now;
         this.#offlineCheckAt = this.#nextOfflineCheck(now);
-        this.#tokensAt = now + this.#config.tokenExpiryCheckIntervalMs;
+        this.#tokensAt = now + this.#settings.current['delegation.token.expiry.check.interval.ms'];
         return;
       case 'deactivated':
         this.#active = false;
@@ -87,7 +87,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
       out.push('balancePreferredLeaders');
     }
     if (this.#missingLeadersAt <= now) {
-      this.#missingLeadersAt = now + this.#config.uncleanLeaderElectionIntervalMs;
+      this.#missingLeadersAt = now + this.#settings.current['unclean.leader.election.interval.ms'];
       out.push('electMissingLeaders');
     }
     if (this.#offlineCheckAt <= now) {
@@ -95,17 +95,18 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
       out.push('replaceLostReplicas');
     }
     if (this.#tokensAt <= now) {
-      this.#tokensAt = now + this.#config.tokenExpiryCheckIntervalMs;
+      this.#tokensAt = now + this.#settings.current['delegation.token.expiry.check.interval.ms'];
       out.push('removeExpiredTokens');
     }
   }
 
   #nextBalance(now: Millis): Millis {
-    const { autoLeaderRebalanceEnable, leaderImbalanceCheckIntervalMs } = this.#config;
-    return autoLeaderRebalanceEnable ? now + leaderImbalanceCheckIntervalMs : Infinity;
+    const { current } = this.#settings;
+    if (!current['auto.leader.rebalance.enable']) return Infinity;
+    return now + current['leader.imbalance.check.interval.seconds'] * 1000;
   }
 
   #nextOfflineCheck(now: Millis): Millis {
-    return this.#config.replaceLostReplicasAfterMs < Infinity ? now + offlineCheckIntervalMs : Infinity;
+    return this.#settings.current['replace.lost.replicas.after.ms'] < 0 ? Infinity : now + offlineCheckIntervalMs;
   }
 }

@@ -31,7 +31,7 @@ class Chaos {
   constructor(seed: number, elr: boolean) {
     this.random = new SeededRandom(seed);
     const bootstrapFeatures = new Map([['eligible.leader.replicas.version', elr ? 1 : 0]]);
-    this.harness = new CoreHarness({ seed, bootstrapFeatures, replaceLostReplicasAfterMs: 0 });
+    this.harness = new CoreHarness({ seed, bootstrapFeatures, settings: { 'replace.lost.replicas.after.ms': 1 } });
     this.harness.bringUp([1, 2, 3]);
   }
 

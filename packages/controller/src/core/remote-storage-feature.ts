@@ -10,6 +10,7 @@ import {
   type SupportedFeature,
 } from '@tidelog/metadata';
 import type { Decision, DecisionContext } from './decision.ts';
+import { managedFeatures } from './supported-features.ts';
 import { tieringKey } from './tiering-rules.ts';
 import { coordinatorTopics } from './topic-policy.ts';
 
@@ -19,9 +20,9 @@ export function withRemoteStorageEnabled<D extends Decision<unknown>>(
   decision: D,
   voterIds: readonly number[],
 ): D {
-  const { image, config } = context;
+  const { image, settings } = context;
   const record = decision.records.at(-1);
-  if (record === undefined || isRemoteStorageEnabled(image) || !supports(config.supportedFeatures)) return decision;
+  if (record === undefined || isRemoteStorageEnabled(image) || !supports(managedFeatures(settings))) return decision;
   const brokers = new Map<number, { readonly features: readonly SupportedFeature[] }>(image.cluster.brokers);
   const controllers = new Map<number, { readonly features: readonly SupportedFeature[] }>(image.cluster.controllers);
   if (record.type === 'registerBroker') brokers.set(record.brokerId, record);

@@ -1,5 +1,14 @@
-/** Checks that a registering node supports all of the cluster's finalized feature levels (KIP-584). */
-import { remoteStorageFeature, type FeaturesImage, type SupportedFeature } from '@tidelog/metadata';
+/**
+ * The features that this build supports (KIP-584), and the check that a registering node supports all of the cluster's
+ * finalized levels.
+ */
+import type { Settings } from '@tidelog/config';
+import {
+  remoteStorageFeature,
+  supportedMetadataLevel,
+  type FeaturesImage,
+  type SupportedFeature,
+} from '@tidelog/metadata';
 
 const requiredFeature = 'metadata.version';
 
@@ -12,6 +21,24 @@ export const MetadataLevel = {
   /** 4.4-IV2 */
   UNREGISTER_CONTROLLER: 33,
 } as const;
+
+/** The features of every node, with the levels of Kafka 4.4. A new cluster starts at the highest level of each. */
+export const baseFeatures: readonly SupportedFeature[] = [
+  { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: supportedMetadataLevel },
+  { name: 'group.version', minSupportedVersion: 0, maxSupportedVersion: 1 },
+  { name: 'transaction.version', minSupportedVersion: 0, maxSupportedVersion: 2 },
+  { name: 'eligible.leader.replicas.version', minSupportedVersion: 0, maxSupportedVersion: 1 },
+  { name: 'share.version', minSupportedVersion: 0, maxSupportedVersion: 2 },
+];
+
+/**
+ * Returns the features that a node supports. Only a node with a bucket supports tiered storage. A node without one
+ * therefore cannot join a cluster that uses it, and it cannot be enabled while such a node is registered.
+ */
+export function managedFeatures(settings: Settings): readonly SupportedFeature[] {
+  if (settings.current['remote.storage.url'] === null) return baseFeatures;
+  return [...baseFeatures, { name: remoteStorageFeature, minSupportedVersion: 0, maxSupportedVersion: 1 }];
+}
 
 export function metadataLevelOf(finalized: FeaturesImage): number {
   return finalized.get(requiredFeature) ?? 0;

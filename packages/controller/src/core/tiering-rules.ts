@@ -106,8 +106,8 @@ function checkCompaction(context: DecisionContext, { topic, current, next }: Top
   );
 }
 
-function valuesOf({ image, config }: DecisionContext, texts: ConfigTexts): ReturnType<typeof topicConfigValues> {
-  const configContext = { configs: image.configs, brokerId: -1, staticConfig: config.staticConfigs };
+function valuesOf({ image, settings }: DecisionContext, texts: ConfigTexts): ReturnType<typeof topicConfigValues> {
+  const configContext = { configs: image.configs, brokerId: -1, staticConfig: settings.staticConfig };
   return topicConfigValues(topicConfigOf(configContext, texts));
 }
 

@@ -1,4 +1,5 @@
 import { ConfigResourceType, parseTopicConfigRules } from '@tidelog/config';
+import { type TestSettings } from '@tidelog/config/testing';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { CoreHarness, type NewTopic } from '../testing/core-harness.ts';
@@ -6,24 +7,23 @@ import { decideAlterConfigs, decideIncrementalAlterConfigs } from './decisions/a
 import { decideAlterPartitionReassignments } from './decisions/alter-partition-reassignments.ts';
 import { decideCreatePartitions } from './decisions/create-partitions.ts';
 import { decideCreateTopics } from './decisions/create-topics.ts';
-import { noTopicPolicy, type TopicPolicy } from './topic-policy.ts';
 
 const { NONE, POLICY_VIOLATION } = ErrorCode;
 
-function cluster(policy: Partial<TopicPolicy>): CoreHarness {
-  const harness = new CoreHarness({ topicPolicy: { ...noTopicPolicy, ...policy } });
+function cluster(policy: TestSettings): CoreHarness {
+  const harness = new CoreHarness({ settings: policy });
   harness.bringUp([1, 2, 3]);
   return harness;
 }
 
-const rules = (...entries: string[]) => ({ configRules: parseTopicConfigRules(entries) });
+const rules = (...entries: string[]) => ({ 'topic.policy.allowed.configs': entries });
 
-test.each<[Partial<TopicPolicy>, Partial<NewTopic>, number]>([
-  [{ minReplicationFactor: 2 }, {}, POLICY_VIOLATION],
-  [{ minReplicationFactor: 2 }, { assignments: [[1]] }, POLICY_VIOLATION],
-  [{ minReplicationFactor: 2 }, { replicationFactor: 2 }, NONE],
-  [{ maxPartitions: 1 }, { numPartitions: 2 }, POLICY_VIOLATION],
-  [{ maxPartitions: 1 }, { assignments: [[1], [2]] }, POLICY_VIOLATION],
+test.each<[TestSettings, Partial<NewTopic>, number]>([
+  [{ 'topic.policy.min.replication.factor': 2 }, {}, POLICY_VIOLATION],
+  [{ 'topic.policy.min.replication.factor': 2 }, { assignments: [[1]] }, POLICY_VIOLATION],
+  [{ 'topic.policy.min.replication.factor': 2 }, { replicationFactor: 2 }, NONE],
+  [{ 'topic.policy.max.partitions': 1 }, { numPartitions: 2 }, POLICY_VIOLATION],
+  [{ 'topic.policy.max.partitions': 1 }, { assignments: [[1], [2]] }, POLICY_VIOLATION],
   [rules('retention.ms=..1000'), {}, POLICY_VIOLATION],
   [rules('retention.ms=..1000'), { configs: { 'retention.ms': '-1' } }, POLICY_VIOLATION],
   [rules('retention.ms=..1000'), { configs: { 'retention.ms': ' 1000' } }, NONE],
@@ -39,7 +39,7 @@ test.each<[Partial<TopicPolicy>, Partial<NewTopic>, number]>([
 });
 
 test('the partition limits count the earlier topics of the same request', () => {
-  const harness = cluster({ maxPartitions: 4, maxClusterPartitions: 6 });
+  const harness = cluster({ 'topic.policy.max.partitions': 4, 'topic.policy.max.cluster.partitions': 6 });
   const options = { timeoutMs: 0, validateOnly: false };
   const topic = { numPartitions: 2, replicationFactor: 1, assignments: [], configs: [] };
   const topics = [
@@ -59,7 +59,7 @@ test('the partition limits count the earlier topics of the same request', () => 
 });
 
 test('a reassignment cannot reduce the replicas below the minimum', () => {
-  const harness = cluster({ minReplicationFactor: 2 });
+  const harness = cluster({ 'topic.policy.min.replication.factor': 2 });
   harness.createTopic('t', { assignments: [[1, 2, 3]] });
   const reassign = (replicas: number[]) => {
     const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas }] }];
@@ -95,5 +95,5 @@ test.each([
   'cleanup.policy=1..2',
   'preallocate=x',
 ])('the rule %s is invalid', (entry) =>
-  expect(() => rules(entry)).toThrow(`invalid entry "${entry}" in topic.policy.allowed.configs`),
+  expect(() => parseTopicConfigRules([entry])).toThrow(`invalid entry "${entry}" in topic.policy.allowed.configs`),
 );

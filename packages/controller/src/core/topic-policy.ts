@@ -3,29 +3,18 @@
  * the values that a request changes are checked, so a topic that predates the policy can still be managed. The
  * coordinators' internal topics are exempt, because broker settings determine their layout.
  */
-import { ConfigResourceType, effectiveTopicConfig, type ConfigTexts, type TopicConfigRule } from '@tidelog/config';
+import {
+  ConfigResourceType,
+  effectiveTopicConfig,
+  parseTopicConfigRules,
+  type ConfigTexts,
+  type Settings,
+  type TopicConfigRule,
+} from '@tidelog/config';
 import { ConfigsImage, resourceKey } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { rejection, type MaybeRejection, type Rejection } from './rejection.ts';
 import { topicDefaults } from './topic-defaults.ts';
-
-export interface TopicPolicy {
-  /** topic.policy.min.replication.factor */
-  readonly minReplicationFactor: number;
-  /** topic.policy.max.partitions */
-  readonly maxPartitions: number;
-  /** topic.policy.max.cluster.partitions */
-  readonly maxClusterPartitions: number;
-  /** topic.policy.allowed.configs */
-  readonly configRules: readonly TopicConfigRule[];
-}
-
-export const noTopicPolicy: TopicPolicy = {
-  minReplicationFactor: 1,
-  maxPartitions: Infinity,
-  maxClusterPartitions: Infinity,
-  configRules: [],
-};
 
 export const coordinatorTopics: ReadonlySet<string> = new Set([
   '__consumer_offsets',
@@ -34,24 +23,25 @@ export const coordinatorTopics: ReadonlySet<string> = new Set([
 ]);
 
 interface PolicyContext {
-  readonly config: { readonly topicPolicy: TopicPolicy; readonly staticConfigs: ConfigTexts };
+  readonly settings: Settings;
   readonly image: { readonly configs: ConfigsImage };
 }
 
-export function checkReplicationPolicy({ config }: PolicyContext, topic: string, replicas: number): MaybeRejection {
-  const min = config.topicPolicy.minReplicationFactor;
+export function checkReplicationPolicy({ settings }: PolicyContext, topic: string, replicas: number): MaybeRejection {
+  const min = settings.current['topic.policy.min.replication.factor'];
   if (replicas >= min || coordinatorTopics.has(topic)) return undefined;
   return violation(`Replication factor ${replicas} is below the minimum of ${min}`, 'min.replication.factor');
 }
 
 /** Checks the number of partitions that the topic and the cluster would have after the request. */
 export function checkPartitionPolicy(
-  { config }: PolicyContext,
+  { settings }: PolicyContext,
   topic: string,
   { inTopic, inCluster }: { readonly inTopic: number; readonly inCluster: number },
 ): MaybeRejection {
   if (coordinatorTopics.has(topic)) return undefined;
-  const { maxPartitions, maxClusterPartitions } = config.topicPolicy;
+  const maxPartitions = settings.current['topic.policy.max.partitions'];
+  const maxClusterPartitions = settings.current['topic.policy.max.cluster.partitions'];
   if (inTopic > maxPartitions) {
     return violation(`The topic would have ${inTopic} partitions; the maximum is ${maxPartitions}`, 'max.partitions');
   }
@@ -73,15 +63,15 @@ export interface ConfigUpdate {
  * Checks the effective topic configs that result from an update. This covers a deleted override, which exposes the
  * default, and a broker config, which changes the default of existing topics.
  */
-export function checkConfigPolicy({ config, image }: PolicyContext, update: ConfigUpdate): MaybeRejection {
+export function checkConfigPolicy({ settings, image }: PolicyContext, update: ConfigUpdate): MaybeRejection {
   const { resourceType, resourceName, isNew } = update;
-  const { configRules } = config.topicPolicy;
+  const configRules = rulesOf(settings.current['topic.policy.allowed.configs']);
   const isTopic = resourceType === ConfigResourceType.TOPIC;
   const applies = isTopic ? !coordinatorTopics.has(resourceName) : resourceType === ConfigResourceType.BROKER;
   if (!applies || configRules.length === 0) return undefined;
   const current = isNew ? undefined : image.configs.get(resourceType, resourceName);
-  const before = current && effectiveValues({ config, image }, { ...update, texts: current });
-  const after = effectiveValues({ config, image }, update);
+  const before = current && effectiveValues({ settings, image }, { ...update, texts: current });
+  const after = effectiveValues({ settings, image }, update);
   for (const rule of configRules) {
     const value = after(rule.name);
     if (value === null || value === before?.(rule.name) || rule.allows(value)) continue;
@@ -103,8 +93,17 @@ function effectiveValues(
     context.image.configs.byResource.set(resourceKey(resourceType, resourceName), texts),
   );
   const brokerId = resourceName === '' ? -1 : Number(resourceName);
-  const effective = effectiveTopicConfig({ configs, brokerId, staticConfig: context.config.staticConfigs }, '');
+  const effective = effectiveTopicConfig({ configs, brokerId, staticConfig: context.settings.staticConfig }, '');
   return (name) => effective.get(name)?.value ?? null;
+}
+
+/** The parsed rules are cached, because one request can name 10,000 topics. */
+const parsedRules = new WeakMap<readonly string[], readonly TopicConfigRule[]>();
+
+function rulesOf(entries: readonly string[]): readonly TopicConfigRule[] {
+  const rules = parsedRules.get(entries) ?? parseTopicConfigRules(entries);
+  parsedRules.set(entries, rules);
+  return rules;
 }
 
 function violation(detail: string, setting: string): Rejection {

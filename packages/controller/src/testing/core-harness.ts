@@ -2,10 +2,11 @@
  * Runs the controller's decisions in tests without Raft. Records are applied immediately, as if appended, and the test
  * calls `commit()` or `revert()`.
  */
+import type { Settings } from '@tidelog/config';
+import { testSettings, type TestSettings } from '@tidelog/config/testing';
 import { randomUuid, SeededRandom, type Millis, type Uuid } from '@tidelog/core';
 import { decodeRecord, encodeRecord, type MetadataRecord, type PartitionImage } from '@tidelog/metadata';
 import { BrokerSessions } from '../core/broker-sessions.ts';
-import { defaultControllerConfig, type ControllerConfig } from '../core/controller-config.ts';
 import { ControllerState } from '../core/controller-state.ts';
 import type { Decision, DecisionContext } from '../core/decision.ts';
 import { decideBootstrap } from '../core/decisions/bootstrap.ts';
@@ -14,6 +15,7 @@ import { decideCreateTopics, type CreatableTopicResult } from '../core/decisions
 import { decideFenceStaleBroker } from '../core/decisions/fence-stale-brokers.ts';
 import { decideRegisterBroker } from '../core/decisions/register-broker.ts';
 import { MetadataBudget } from '../core/metadata-limits.ts';
+import { managedFeatures } from '../core/supported-features.ts';
 
 export interface BrokerOptions {
   readonly rack?: string | null;
@@ -27,10 +29,17 @@ export interface BrokerOptions {
 
 const wallStart = 1_700_000_000_000;
 
+export interface CoreHarnessOptions {
+  readonly seed?: number;
+  readonly settings?: TestSettings;
+  /** Overrides the initial feature levels, by feature name. */
+  readonly bootstrapFeatures?: ReadonlyMap<string, number>;
+}
+
 export class CoreHarness {
   readonly state = new ControllerState();
   readonly random: SeededRandom;
-  readonly config: ControllerConfig;
+  readonly settings: Settings;
   readonly sessions: BrokerSessions;
   now: Millis = 1000;
   nextOffset = 0;
@@ -38,19 +47,21 @@ export class CoreHarness {
   readonly log: Buffer[] = [];
   #committedOffset = 0;
 
-  constructor({ seed = 1, ...config }: Partial<ControllerConfig> & { readonly seed?: number } = {}) {
+  constructor({ seed = 1, settings, bootstrapFeatures }: CoreHarnessOptions = {}) {
     this.random = new SeededRandom(seed);
-    this.config = { ...defaultControllerConfig, ...config };
-    this.sessions = new BrokerSessions(this.config);
-    this.apply(decideBootstrap({ image: this.state.image, config: this.config }));
+    this.settings = testSettings(settings);
+    this.sessions = new BrokerSessions(this.settings);
+    this.apply(
+      decideBootstrap({ image: this.state.image, settings: this.settings }, { featureLevels: bootstrapFeatures }),
+    );
   }
 
   get context(): DecisionContext {
-    const { config, sessions, now, nextOffset, random, state } = this;
+    const { settings, sessions, now, nextOffset, random, state } = this;
     const { image, index, collisions, usage } = state;
     return {
       clusterId: 'cluster',
-      config,
+      settings,
       sessions,
       now,
       wallNow: wallStart + now,
@@ -59,7 +70,7 @@ export class CoreHarness {
       image,
       index,
       collisions,
-      budget: new MetadataBudget({ limits: config.metadataLimits, usage, index }),
+      budget: new MetadataBudget({ settings, usage, index }),
     };
   }
 
@@ -106,7 +117,7 @@ export class CoreHarness {
       clusterId,
       incarnationId: options.incarnationId ?? randomUuid(this.random),
       listeners: [{ name: 'PLAINTEXT', host: 'localhost', port: 9092, securityProtocol: 0 }],
-      features: [...(options.features ?? this.config.supportedFeatures)],
+      features: [...(options.features ?? managedFeatures(this.settings))],
       rack,
       isMigratingZkBroker: false,
       logDirs: [...(options.logDirs ?? [this.#directoryOf(brokerId)])],
@@ -151,7 +162,7 @@ export class CoreHarness {
 
   /** Lets the sessions of the given brokers expire and fences them. All other unfenced brokers keep heartbeating. */
   expireSessions(...brokerIds: readonly number[]): void {
-    this.now += this.config.brokerSessionTimeoutMs;
+    this.now += this.settings.current['broker.session.timeout.ms'];
     for (const { id, fenced } of this.state.image.cluster.brokers.values()) {
       if (!fenced && !brokerIds.includes(id)) this.heartbeat(id);
     }

@@ -1,4 +1,5 @@
 /** Runs a `Controller` on a `MemoryQuorum` and a `ManualWorld`, and calls its request handlers directly. */
+import { testSettings, type TestSettings } from '@tidelog/config/testing';
 import { noMetrics, randomUuid, SeededRandom, silentLogger, type Uuid } from '@tidelog/core';
 import { TimeSlicer, type BoundHandler, type RequestContext } from '@tidelog/net';
 import {
@@ -11,7 +12,7 @@ import {
 } from '@tidelog/protocol';
 import { allowAll, ClientQuotas, type Authorizer } from '@tidelog/security';
 import { Controller } from '../controller.ts';
-import { defaultControllerConfig, type ControllerConfig } from '../core/controller-config.ts';
+import { baseFeatures } from '../core/supported-features.ts';
 import { ManualWorld } from './manual-world.ts';
 import { MemoryQuorum } from './memory-quorum.ts';
 
@@ -26,11 +27,7 @@ export class ShellHarness {
   readonly #disconnect = new Map<number, () => void>();
   #handlers: readonly BoundHandler[];
 
-  constructor(
-    config: Partial<ControllerConfig> = {},
-    others: readonly BoundHandler[] = [],
-    authorizer: Authorizer = allowAll,
-  ) {
+  constructor(settings: TestSettings = {}, others: readonly BoundHandler[] = [], authorizer: Authorizer = allowAll) {
     const windows = { windows: 11, windowMs: 1000 };
     const { clock } = this.world;
     this.quotas = new ClientQuotas({ clock, metrics: noMetrics, windows, controllerWindows: windows });
@@ -40,7 +37,7 @@ export class ShellHarness {
       raft: this.quorum.node,
       nodeId: 1,
       clusterId: 'cluster',
-      config: { ...defaultControllerConfig, ...config },
+      settings: testSettings(settings),
       authorizer,
       quotas: this.quotas,
       onFatal: (error) => this.fatal.push(error),
@@ -100,7 +97,7 @@ export class ShellHarness {
         clusterId: 'cluster',
         incarnationId: incarnationId ?? randomUuid(random),
         listeners: [{ name: 'PLAINTEXT', host: 'localhost', port: 9092, securityProtocol: 0 }],
-        features: [...defaultControllerConfig.supportedFeatures],
+        features: [...baseFeatures],
         rack: null,
         isMigratingZkBroker: false,
         logDirs: [randomUuid(random)],

@@ -4,42 +4,32 @@
  * group's shard is on another broker or still loading, the request gets NOT_COORDINATOR or
  * COORDINATOR_LOAD_IN_PROGRESS.
  */
-import { effectiveGroupConfig, shareGroupConfigOf, type ConfigContext } from '@tidelog/config';
+import type { Settings } from '@tidelog/config';
 import type { Logger, Metrics, World } from '@tidelog/core';
 import type { MetadataDelta, MetadataImage } from '@tidelog/metadata';
-import { ErrorCode, type Codec } from '@tidelog/protocol';
+import { ErrorCode } from '@tidelog/protocol';
 import { offsetsTopic } from '../coordinator-topics.ts';
 import { CoordinatorRuntime, type ShardCall } from '../runtime/coordinator-runtime.ts';
 import type { Requester } from '../runtime/core/step-context.ts';
 import type { LocalReplicas } from '../runtime/local-replicas.ts';
-import type { ConsumerGroupTimings, GroupConfig } from './core/group-config.ts';
+import { configuredCodec } from '../runtime/shard.ts';
 import { GroupCore } from './core/group-core.ts';
 import type { GroupHost } from './core/group-host.ts';
 import type { GroupInput } from './core/group-inputs.ts';
 import type { GroupRecord } from './core/group-records.ts';
+import { groupTimingsOf, type GroupTimings } from './core/group-settings.ts';
 import type { ListedGroup } from './core/group-views.ts';
 import { fitsWire } from './core/text-limit.ts';
 import { exposeGroups } from './group-metrics.ts';
 import { monitoredGroupLimits } from './monitored-group-limits.ts';
 import { Re2TopicPatterns } from './topic-patterns.ts';
 
-export interface GroupCoordinatorConfig extends GroupConfig {
-  /** offsets.commit.timeout.ms */
-  readonly offsetsCommitTimeoutMs: number;
-  /** offsets.load.buffer.size */
-  readonly offsetsLoadBufferSize: number;
-  /** offsets.topic.compression.codec */
-  readonly offsetsTopicCodec: Codec;
-}
-
 export interface GroupCoordinatorDeps {
   readonly world: World;
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly replicas: LocalReplicas;
-  readonly nodeId: number;
-  readonly staticConfig: ReadonlyMap<string, string>;
-  readonly config: GroupCoordinatorConfig;
+  readonly settings: Settings;
   /**
    * Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Offset expiration
    * subtracts this from the current time, so that a clock jump does not make older state expire early.
@@ -50,14 +40,14 @@ export interface GroupCoordinatorDeps {
 export class GroupCoordinator {
   readonly #deps: GroupCoordinatorDeps;
   readonly #runtime: CoordinatorRuntime<GroupInput, GroupRecord, GroupCore>;
-  #timings = new Map<string, ConsumerGroupTimings>();
+  #timings = new Map<string, GroupTimings>();
   #image: MetadataImage;
 
   constructor(deps: GroupCoordinatorDeps) {
-    const { world, logger, replicas, config } = deps;
+    const { world, logger, replicas, settings } = deps;
     this.#deps = deps;
     this.#image = replicas.image;
-    const limits = monitoredGroupLimits(deps, config, () => this.cores());
+    const limits = monitoredGroupLimits(deps, settings, () => this.cores());
     const patterns = new Re2TopicPatterns(world.clock);
     this.#runtime = new CoordinatorRuntime({
       world,
@@ -65,13 +55,13 @@ export class GroupCoordinator {
       replicas,
       topic: offsetsTopic,
       timings: {
-        commitTimeoutMs: config.offsetsCommitTimeoutMs,
-        loadBufferBytes: config.offsetsLoadBufferSize,
-        codec: config.offsetsTopicCodec,
+        commitTimeoutMs: settings.current['offsets.commit.timeout.ms'],
+        loadBufferBytes: settings.current['offsets.load.buffer.size'],
+        codec: configuredCodec(settings.current['offsets.topic.compression.codec']),
       },
       makeCore: () =>
         new GroupCore({
-          config,
+          settings,
           timingsOf: (group) => this.#timingsOf(group),
           patterns,
           limits,
@@ -82,8 +72,8 @@ export class GroupCoordinator {
     exposeGroups(deps.metrics, () => this.cores());
   }
 
-  get config(): GroupCoordinatorConfig {
-    return this.#deps.config;
+  get settings(): Settings {
+    return this.#deps.settings;
   }
 
   get image(): MetadataImage {
@@ -174,28 +164,15 @@ export class GroupCoordinator {
     this.#runtime.close();
   }
 
-  #timingsOf({ kind, groupId }: Parameters<GroupHost['timingsOf']>[0]): ConsumerGroupTimings {
-    const { nodeId, staticConfig } = this.#deps;
+  #timingsOf({ kind, groupId }: Parameters<GroupHost['timingsOf']>[0]): GroupTimings {
     const { configs } = this.#image;
     // All groups of a type that have no dynamic configuration share one cache entry.
     const key = configs.group(groupId).size === 0 ? kind : `${kind}/${groupId}`;
     let timings = this.#timings.get(key);
     if (timings === undefined) {
-      timings = timingsByKind[kind]({ configs, brokerId: nodeId, staticConfig }, groupId);
+      timings = groupTimingsOf(this.#deps.settings, this.#image, { kind, groupId });
       this.#timings.set(key, timings);
     }
     return timings;
   }
-}
-
-const timingsByKind = { consumer: consumerTimingsOf, share: shareGroupConfigOf };
-
-function consumerTimingsOf(context: ConfigContext, groupId: string): ConsumerGroupTimings {
-  const effective = effectiveGroupConfig(context, groupId);
-  const number = (name: string): number => Number(effective.get(name)?.value);
-  return {
-    sessionTimeoutMs: number('consumer.session.timeout.ms'),
-    heartbeatIntervalMs: number('consumer.heartbeat.interval.ms'),
-    assignmentIntervalMs: number('consumer.assignment.interval.ms'),
-  };
 }

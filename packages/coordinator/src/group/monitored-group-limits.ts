@@ -1,6 +1,6 @@
 /** Creates the limits that the group coordinator's shards share, with their metrics and log messages. */
+import type { Settings, StateKind } from '@tidelog/config';
 import { monitoredLimit, type StateLimit } from '@tidelog/core';
-import type { GroupConfig } from './core/group-config.ts';
 import type { GroupCore } from './core/group-core.ts';
 import { groupBytes, type GroupLimits } from './core/group-limits.ts';
 import type { Group } from './core/group-host.ts';
@@ -8,27 +8,23 @@ import type { GroupType } from './core/group-type.ts';
 
 export function monitoredGroupLimits(
   deps: Parameters<typeof monitoredLimit>[0],
-  config: GroupConfig,
+  settings: Settings,
   cores: () => Iterable<GroupCore>,
 ): GroupLimits {
-  const limit = (kind: string, max: number, bytesOf: (core: GroupCore) => number): StateLimit => {
-    const setting = `max.${kind.replaceAll('_', '.')}.bytes`;
-    return monitoredLimit(deps, { kind, unit: 'bytes', setting, max, measure: () => sum(cores(), bytesOf) });
-  };
+  const limit = (kind: StateKind, bytesOf: (core: GroupCore) => number): StateLimit =>
+    monitoredLimit(deps, { ...settings.stateLimit(kind), measure: () => sum(cores(), bytesOf) });
   const perGroup = (bytesOf: (group: Group, type: GroupType) => number) => (core: GroupCore) =>
     sum(core.groups.values(), (group) => bytesOf(group, core.typeOf(group)));
   return {
     groups: limit(
       'groups',
-      config.groupsMaxBytes,
       perGroup((group, type) => groupBytes(group.groupId) + (type.externalStateBytes?.(group) ?? 0)),
     ),
     members: limit(
       'group_members',
-      config.membersMaxBytes,
       perGroup((group, type) => type.membersBytes(group)),
     ),
-    offsets: limit('committed_offsets', config.offsetsMaxBytes, ({ offsets }) => offsets.bytes),
+    offsets: limit('committed_offsets', ({ offsets }) => offsets.bytes),
   };
 }
 

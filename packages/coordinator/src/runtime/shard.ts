@@ -9,7 +9,7 @@
  * (shard-writer.ts). If the state machine throws, the request fails and only this shard is reloaded.
  */
 import type { Deadlines, Logger, Timer, World } from '@tidelog/core';
-import { ErrorCode, errorName, type Codec } from '@tidelog/protocol';
+import { codecOf, ErrorCode, errorName, type Codec } from '@tidelog/protocol';
 import { clientError } from './coordinator-errors.ts';
 import type { EncodedRecord, ShardCore } from './core/shard-core.ts';
 import { StepContext, type Requester, type TransactionalProducer } from './core/step-context.ts';
@@ -27,6 +27,12 @@ export interface ShardTimings {
   readonly loadBufferBytes: number;
   /** The compression codec for the shard's record batches. */
   readonly codec: Codec;
+}
+
+/** Returns the codec that a setting such as `offsets.topic.compression.codec` selects by its ID. */
+export function configuredCodec(id: number): Codec {
+  const codec = codecOf(id);
+  return codec === 'unknown' ? 'none' : codec;
 }
 
 export interface ShardDeps<Input, Rec> {

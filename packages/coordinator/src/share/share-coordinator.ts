@@ -2,6 +2,7 @@
  * This broker's share coordinator (KIP-932). It runs a shard for each `__share_group_state` partition that the broker
  * leads, and prunes those partitions, which are not compacted.
  */
+import type { Settings } from '@tidelog/config';
 import type { Counter, Histogram, Logger, Metrics, Millis, Timer, World } from '@tidelog/core';
 import type { MetadataDelta } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
@@ -9,18 +10,18 @@ import { shareStateTopic } from '../coordinator-topics.ts';
 import { fitsWire } from '../group/core/text-limit.ts';
 import { CoordinatorRuntime, type ShardCall } from '../runtime/coordinator-runtime.ts';
 import type { LocalReplica, LocalReplicas } from '../runtime/local-replicas.ts';
+import { configuredCodec } from '../runtime/shard.ts';
 import { coordinatorKeyOf } from './core/share-partition-key.ts';
 import { emptyResult, type ShareStateCall, type ShareStateResult } from './core/share-state-calls.ts';
 import { ShareStateCore, type ShareStateInput } from './core/share-state-core.ts';
 import type { ShareStateRecord } from './core/share-state-records.ts';
-import type { ShareCoordinatorConfig } from './share-coordinator-config.ts';
 
 export interface ShareCoordinatorDeps {
   readonly world: World;
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly replicas: LocalReplicas;
-  readonly config: ShareCoordinatorConfig;
+  readonly settings: Settings;
   /** Returns the offset up to which the backup has a partition of `__share_group_state`, or Infinity without backup. */
   readonly backedUpOffset: (partition: number) => number;
 }
@@ -52,15 +53,19 @@ export class ShareCoordinator {
   readonly #writeLatency: Histogram;
 
   constructor(deps: ShareCoordinatorDeps) {
-    const { world, logger, metrics, replicas, config } = deps;
+    const { world, logger, metrics, replicas, settings } = deps;
     this.#deps = deps;
-    const { writeTimeoutMs: commitTimeoutMs, loadBufferBytes, codec, updatesPerSnapshot } = config;
+    const updatesPerSnapshot = settings.current['share.coordinator.snapshot.update.records.per.snapshot'];
     this.#runtime = new CoordinatorRuntime({
       world,
       logger,
       replicas,
       topic: shareStateTopic,
-      timings: { commitTimeoutMs, loadBufferBytes, codec },
+      timings: {
+        commitTimeoutMs: settings.current['share.coordinator.write.timeout.ms'],
+        loadBufferBytes: settings.current['share.coordinator.load.buffer.size'],
+        codec: configuredCodec(settings.current['share.coordinator.state.topic.compression.codec']),
+      },
       makeCore: () => new ShareStateCore({ image: () => replicas.image, updatesPerSnapshot }),
     });
     this.#writes = metrics.counter({
@@ -120,10 +125,11 @@ export class ShareCoordinator {
   /** Only a partition that has grown is pruned, so an idle cluster writes nothing. */
   #schedulePruning(partition: number): void {
     if (!this.serves(partition)) return;
-    const { world, config } = this.#deps;
+    const { world, settings } = this.#deps;
+    const intervalMs = settings.current['share.coordinator.state.topic.prune.interval.ms'];
     let pruning = this.#prunings.get(partition);
     if (pruning === undefined) {
-      pruning = { calls: 0, timer: world.timers.after(config.pruneIntervalMs, () => void this.#prune(partition)) };
+      pruning = { calls: 0, timer: world.timers.after(intervalMs, () => void this.#prune(partition)) };
       this.#prunings.set(partition, pruning);
     }
     if (++pruning.calls === callsPerPruning) void this.#prune(partition);

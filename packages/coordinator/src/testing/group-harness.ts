@@ -2,6 +2,8 @@
  * Runs a `GroupCore` in tests with an in-memory log and a manual clock. Appends commit immediately unless `holds` is
  * set. `failOver()` replays the log into a new `GroupCore`, as a new coordinator would.
  */
+import type { Settings } from '@tidelog/config';
+import { testSettings, type TestSettings } from '@tidelog/config/testing';
 import { noMetrics, silentLogger } from '@tidelog/core';
 import {
   emptyMetadataImage,
@@ -11,23 +13,17 @@ import {
   type MetadataImage,
 } from '@tidelog/metadata';
 import { ErrorCode, errorName } from '@tidelog/protocol';
-import {
-  defaultConsumerGroupTimings,
-  defaultGroupConfig,
-  type ConsumerGroupTimings,
-  type GroupConfig,
-} from '../group/core/group-config.ts';
 import { GroupCore } from '../group/core/group-core.ts';
 import type { GroupInput } from '../group/core/group-inputs.ts';
 import type { GroupRecord } from '../group/core/group-records.ts';
+import { groupTimingsOf, type GroupTimings } from '../group/core/group-settings.ts';
 import { monitoredGroupLimits } from '../group/monitored-group-limits.ts';
 import { Re2TopicPatterns } from '../group/topic-patterns.ts';
 import type { EncodedRecord } from '../runtime/core/shard-core.ts';
 import { StepContext, type Requester, type ShardEffect } from '../runtime/core/step-context.ts';
 
 export interface GroupHarnessOptions {
-  readonly config?: Partial<GroupConfig>;
-  readonly timings?: Partial<ConsumerGroupTimings>;
+  readonly settings?: TestSettings;
 }
 
 interface Held {
@@ -60,12 +56,12 @@ export class GroupHarness {
   readonly log: EncodedRecord[] = [];
   /** If true, appends stay in flight until `commit()` or `fail()` is called. */
   holds = false;
-  readonly #options: GroupHarnessOptions;
+  readonly #settings: Settings;
   #held: Held[] = [];
   #requestCount = 0;
 
   constructor(options: GroupHarnessOptions = {}) {
-    this.#options = options;
+    this.#settings = testSettings(options.settings);
     this.core = this.#newCore();
     this.#run((ctx) => this.core.loaded(ctx));
   }
@@ -156,15 +152,19 @@ export class GroupHarness {
     this.submit({ type: 'metadataChanged', image: this.image, deletedTopics, changedTopics });
   }
 
+  #timingsOf(kind: 'consumer' | 'share'): GroupTimings {
+    return groupTimingsOf(this.#settings, emptyMetadataImage, { kind, groupId: '' });
+  }
+
   #newCore(): GroupCore {
-    const { timings } = this.#options;
-    const config = { ...defaultGroupConfig, ...this.#options.config };
+    const settings = this.#settings;
+    const timings = { consumer: this.#timingsOf('consumer'), share: this.#timingsOf('share') };
     const clock = { monotonic: () => this.now, wall: () => this.now };
     const deps = { world: { clock }, logger: silentLogger, metrics: noMetrics };
     return new GroupCore({
-      config,
-      limits: monitoredGroupLimits(deps, config, () => [this.core]),
-      timingsOf: () => ({ ...defaultConsumerGroupTimings, ...timings }),
+      settings,
+      limits: monitoredGroupLimits(deps, settings, () => [this.core]),
+      timingsOf: ({ kind }) => timings[kind],
       patterns: new Re2TopicPatterns({ monotonic: () => (this.#matchClockMs += this.matchCostMs) }),
       image: () => this.image,
       clockLeadMs: (since) => (since < this.clockJumpAt ? this.clockLeadMs : 0),

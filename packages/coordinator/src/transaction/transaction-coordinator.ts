@@ -3,6 +3,7 @@
  * state machine (a shard) that holds the partition's transactions. It supplies the shards with producer IDs and writes
  * their transaction markers.
  */
+import type { Settings } from '@tidelog/config';
 import { monitoredLimit, type Logger, type Metrics, type Millis, type StateLimit, type World } from '@tidelog/core';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
@@ -21,25 +22,10 @@ import type {
 } from './core/transaction-inputs.ts';
 import type { TransactionRecord } from './core/transaction-record-codec.ts';
 import { partitionsBytes, transactionalIdBytes, type Transaction } from './core/transaction.ts';
-import { TransactionsCore, type TransactionsConfig } from './core/transactions-core.ts';
+import { TransactionsCore } from './core/transactions-core.ts';
 import { MarkerWriter, type MarkerWriterDeps } from './marker-writer.ts';
 import type { ProducerIds } from './producer-ids.ts';
 import { exposeTransactions } from './transaction-metrics.ts';
-
-export interface TransactionCoordinatorConfig extends TransactionsConfig {
-  /** add.partitions.to.txn.retry.backoff.ms */
-  readonly retryMs: Millis;
-  /** add.partitions.to.txn.retry.backoff.max.ms */
-  readonly retryMaxMs: Millis;
-  /** transaction.state.log.load.buffer.size */
-  readonly loadBufferBytes: number;
-  /** request.timeout.ms */
-  readonly requestTimeoutMs: Millis;
-  /** max.transactional.ids.bytes */
-  readonly idsMaxBytes: number;
-  /** max.transaction.partitions.bytes */
-  readonly partitionsMaxBytes: number;
-}
 
 export interface TransactionCoordinatorDeps extends Pick<MarkerWriterDeps, 'here'> {
   readonly world: World;
@@ -48,7 +34,7 @@ export interface TransactionCoordinatorDeps extends Pick<MarkerWriterDeps, 'here
   readonly replicas: LocalReplicas;
   readonly peers: PeerConnections;
   readonly producerIds: ProducerIds;
-  readonly config: TransactionCoordinatorConfig;
+  readonly settings: Settings;
   /**
    * Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Transactional ID expiration
    * subtracts this from the current time, so that a clock jump does not make older state expire early.
@@ -69,34 +55,32 @@ export class TransactionCoordinator {
   readonly #partitionsLimit: StateLimit;
 
   constructor(deps: TransactionCoordinatorDeps) {
-    const { world, logger, metrics, replicas, peers, config, here } = deps;
+    const { world, logger, metrics, replicas, peers, settings, here } = deps;
     this.#deps = deps;
     this.#limit = monitoredLimit(deps, {
-      kind: 'transactional_ids',
-      unit: 'bytes',
-      setting: 'max.transactional.ids.bytes',
-      max: config.idsMaxBytes,
+      ...settings.stateLimit('transactional_ids'),
       measure: () => this.#sum(transactionalIdBytes),
     });
     this.#partitionsLimit = monitoredLimit(deps, {
-      kind: 'transaction_partitions',
-      unit: 'bytes',
-      setting: 'max.transaction.partitions.bytes',
-      max: config.partitionsMaxBytes,
+      ...settings.stateLimit('transaction_partitions'),
       measure: () => this.#sum((_id, { partitions }) => partitionsBytes(partitions)),
     });
-    const timeoutMs = config.requestTimeoutMs;
+    const timeoutMs = settings.current['request.timeout.ms'];
     this.#markers = new MarkerWriter({ world, logger, peers, timeoutMs, here, image: () => replicas.image });
     this.#runtime = new CoordinatorRuntime({
       world,
       logger,
       replicas,
       topic: transactionTopic,
-      timings: { commitTimeoutMs: timeoutMs, loadBufferBytes: config.loadBufferBytes, codec: 'none' },
+      timings: {
+        commitTimeoutMs: timeoutMs,
+        loadBufferBytes: settings.current['transaction.state.log.load.buffer.size'],
+        codec: 'none',
+      },
       makeCore: (partition, leaderEpoch) => this.#makeCore(partition, leaderEpoch),
     });
     const { clock } = world;
-    const { maxTimeoutMs } = config;
+    const maxTimeoutMs = settings.current['transaction.max.timeout.ms'];
     exposeTransactions({ metrics, clock, cores: () => this.#runtime.cores(), replicas, maxTimeoutMs });
   }
 
@@ -196,7 +180,7 @@ export class TransactionCoordinator {
 
   #makeCore(partition: number, coordinatorEpoch: number): TransactionsCore {
     const core: TransactionsCore = new TransactionsCore({
-      config: this.#deps.config,
+      settings: this.#deps.settings,
       clockLeadMs: this.#deps.clockLeadMs,
       limit: this.#limit,
       partitionsLimit: this.#partitionsLimit,

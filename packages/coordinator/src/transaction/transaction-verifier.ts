@@ -3,7 +3,8 @@
  * For older clients, which add partitions themselves, it verifies that the partition was added. For newer clients, it
  * adds the partition. Without this check, a delayed batch could start a hanging transaction.
  */
-import type { Millis, Uuid, World } from '@tidelog/core';
+import type { Settings } from '@tidelog/config';
+import type { Uuid, World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { PeerConnection, PeerConnections } from '@tidelog/net';
 import { AddPartitionsToTxn, ErrorCode, Metadata } from '@tidelog/protocol';
@@ -16,14 +17,7 @@ export interface TransactionVerifierDeps {
   readonly image: () => MetadataImage;
   /** This broker's own transaction coordinator, which is called directly instead of over the network. */
   readonly here: { readonly nodeId: number; readonly coordinator: Pick<TransactionCoordinator, 'admit'> };
-  /** request.timeout.ms */
-  readonly timeoutMs: Millis;
-  /** transaction.partition.verification.enable */
-  readonly verifies: () => boolean;
-  /** add.partitions.to.txn.retry.backoff.ms */
-  readonly retryMs: Millis;
-  /** add.partitions.to.txn.retry.backoff.max.ms: the total time to keep retrying. */
-  readonly retryMaxMs: Millis;
+  readonly settings: Settings;
 }
 
 /** A transaction coordinator on another broker. */
@@ -50,8 +44,10 @@ export class TransactionVerifier {
 
   /** Adds or verifies the partitions. Resolves with NONE if they are in the transaction, and never rejects. */
   async admit(admission: Admission): Promise<ErrorCode> {
-    const { world, verifies, retryMs, retryMaxMs } = this.#deps;
-    if (admission.verifyOnly && !verifies()) return ErrorCode.NONE;
+    const { world, settings } = this.#deps;
+    const retryMs = settings.current['add.partitions.to.txn.retry.backoff.ms'];
+    const retryMaxMs = settings.current['add.partitions.to.txn.retry.backoff.max.ms'];
+    if (admission.verifyOnly && !settings.current['transaction.partition.verification.enable']) return ErrorCode.NONE;
     const { clock, timers } = world;
     const until = clock.monotonic() + retryMaxMs;
     for (;;) {
@@ -92,7 +88,8 @@ export class TransactionVerifier {
       if (unconfirmed.length > 0 && !(await this.#knowsTopics(peer, unconfirmed)))
         return ErrorCode.COORDINATOR_NOT_AVAILABLE;
       const request = { transactions: [transaction] };
-      const response = await peer.connection.send(AddPartitionsToTxn, request, { timeoutMs: this.#deps.timeoutMs });
+      const timeoutMs = this.#deps.settings.current['request.timeout.ms'];
+      const response = await peer.connection.send(AddPartitionsToTxn, request, { timeoutMs });
       if (response.errorCode !== ErrorCode.NONE) return response.errorCode as ErrorCode;
       const results = response.resultsByTransaction[0]?.topicResults ?? [];
       const codes = results.flatMap(({ resultsByPartition }) =>
@@ -116,7 +113,8 @@ export class TransactionVerifier {
    * add the partition, drop it on applying the deletion, and never write its marker.
    */
   async #knowsTopics({ connection, knownTopicIds }: Peer, topicIds: readonly Uuid[]): Promise<boolean> {
-    const { image, timeoutMs } = this.#deps;
+    const { image, settings } = this.#deps;
+    const timeoutMs = settings.current['request.timeout.ms'];
     const request = { topics: topicIds.map((topicId) => ({ topicId, name: null })), allowAutoTopicCreation: false };
     const { topics } = await connection.send(Metadata, request, { timeoutMs });
     // Only UNKNOWN_TOPIC_ID counts as a failure. An authorization error proves that the coordinator knows the topic.

@@ -7,8 +7,10 @@ import {
   effectiveGroupConfig,
   effectiveTopicConfig,
   logConfigOf,
+  Settings,
   type ConfigContext,
 } from '@tidelog/config';
+import { testSettings } from '@tidelog/config/testing';
 import { expect, test } from 'vitest';
 import { MetadataDelta } from '../delta/metadata-delta.ts';
 import type { ConfigsImage } from './configs-image.ts';
@@ -121,7 +123,9 @@ test('an invalid stored value falls back to the default', () => {
 test('dynamic cleaner configs override static ones, and invalid values fall back to the default', () => {
   const image = configs([BROKER, '', 'log.cleaner.io.max.bytes.per.second', '1000.5']);
   const file = { 'log.cleaner.io.max.bytes.per.second': '5', 'log.cleaner.backoff.ms': 'soon' };
-  expect(cleanerConfigOf(effectiveBrokerConfig(context(image, file)))).toEqual({
+  const settings = new Settings(new Map([...testSettings().staticConfig, ...Object.entries(file)]), Infinity);
+  settings.update(image);
+  expect(cleanerConfigOf(settings.current)).toEqual({
     backoffMs: 15_000,
     dedupeBufferBytes: 134_217_728,
     loadFactor: 0.9,

@@ -126,7 +126,7 @@ export class NodeSasl {
   /** Returns the delegation token lookup for SCRAM, or undefined if delegation tokens are disabled. */
   #tokens(mechanism: ScramMechanism): ScramTokens | undefined {
     const { reader, world } = this.#options;
-    const secret = tokenSecretOf(reader);
+    const secret = tokenSecretOf(reader.optionalString('delegation.token.secret.key') ?? null);
     if (secret === undefined) return undefined;
     return async (tokenId) => {
       const token = this.#image.delegationTokens.get(tokenId);

@@ -92,8 +92,7 @@ function rejectCustomClass(reader: ConfigReader, key: string): void {
   throw new ConfigError(key, `${key}: custom Java authentication classes are not supported. Remove this setting`);
 }
 
-/** Returns the delegation token secret, or undefined if `delegation.token.secret.key` is not set. */
-export function tokenSecretOf(reader: ConfigReader): TokenSecret | undefined {
-  const key = reader.optionalString('delegation.token.secret.key');
-  return key === undefined ? undefined : new TokenSecret(key);
+/** Returns the secret for a value of `delegation.token.secret.key`. Without one, delegation tokens are disabled. */
+export function tokenSecretOf(key: string | null): TokenSecret | undefined {
+  return key === null ? undefined : new TokenSecret(key);
 }

@@ -2,20 +2,22 @@
  * Parses and validates one node's settings: roles, listeners, directories and quorum. It applies the same consistency
  * checks as Kafka, and each error explains the fix. This module reads no files and no environment variables.
  */
+import { getHeapStatistics } from 'node:v8';
 import {
+  allowedConfigsKey,
   Checks,
-  withImpliedSettings,
   ConfigError,
   ConfigReader,
   limitsByAddress,
   parseEndpoints,
   parseHostPorts,
   parsePort,
-  parseVoters,
-  allowedConfigsKey,
   parseTopicConfigRules,
+  parseVoters,
   rejectUnenforcedSetting,
+  Settings,
   staticWarnings,
+  withImpliedSettings,
   type Endpoint,
   type NodeLayout,
   type Properties,
@@ -36,6 +38,7 @@ import {
 import { schemaRegistryOf } from './schema-registry-settings.ts';
 
 export interface NodeConfig extends SecurityConfig {
+  readonly settings: Settings;
   readonly nodeId: number;
   readonly isBroker: boolean;
   readonly isController: boolean;
@@ -100,6 +103,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
   const layout = { protocols: protocolsInUse(used, securityProtocols(), http), logDirs: logDirs(), ...roles() };
   return {
     reader,
+    settings: new Settings(reader.texts, getHeapStatistics().heap_size_limit),
     layout,
     nodeId: nodeId(),
     ...roles(),

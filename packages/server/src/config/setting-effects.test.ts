@@ -23,7 +23,6 @@ import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import { nodeConfigOf } from './node-config.ts';
-import { groupConfig } from './settings.ts';
 
 const { TOPIC, BROKER, GROUP, CLIENT_METRICS } = ConfigResourceType;
 
@@ -61,14 +60,17 @@ function dynamicallyRead(): (name: string) => boolean {
   const root = join(import.meta.dirname, '../../..');
   // These files declare, validate or describe keys, or read only the static configuration.
   const excluded = /\.test\.ts$|\/testing\/|-configs\.ts$|config-validation|ineffective|config\/settings\.ts$/;
-  const readsDynamic = /effective\w+Config\(|EffectiveConfigs|configs\.(topic|broker|clusterDefault)\(|SslSettings/;
+  const readsDynamic =
+    /effective\w+Config\(|EffectiveConfigs|\.current\b|BrokerSettings|ConfigValues\(|configs\.(topic|broker|clusterDefault)\(|SslSettings/;
   const source = globSync('{config,broker,controller,coordinator,security,server}/src/**/*.ts', { cwd: root })
     .filter((file) => !excluded.test(file))
     .map((file) => readFileSync(join(root, file), 'utf8'))
     .filter((text) => readsDynamic.test(text))
     .join('\n');
   const isNamed = (name: string): boolean =>
-    source.includes(`'${name}'`) || source.includes(`\${side}${name.replace(/^(leader|follower)/, '')}\``);
+    [`'${name}'`, name.replace(/^(leader|follower)/, '`${side}'), name.replace(/^(consumer|share)/, '`${kind}')].some(
+      (text) => /^['`]/.test(text) && source.includes(text),
+    );
   const { topic, group } = configDefinitions;
   const inherited = [...topic.values(), ...group.values()].filter(({ name }) => isNamed(name));
   const defaults = new Set(inherited.flatMap(({ synonyms }) => synonyms.map(({ name }) => name)));
@@ -160,14 +162,6 @@ test('an unknown value of a static setting causes a warning or is rejected', asy
     if (type !== 'password' && (await isSilent({ [name]: 'com.example.Unknown' }))) silent.push(name);
   }
   expect(silent.filter((name) => !freeForm.includes(name))).toEqual([]);
-});
-
-test("the class names of Kafka's built-in assignors select those assignors", () => {
-  const assignors = 'org.apache.kafka.coordinator.group.assignor.RangeAssignor,uniform';
-  expect(groupConfig(configOf({ 'group.consumer.assignors': assignors })).consumerAssignors).toEqual([
-    'range',
-    'uniform',
-  ]);
 });
 
 test.each([

@@ -6,7 +6,6 @@ import type { Broker } from '@tidelog/broker';
 import type { Millis, Timer } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { causes, diagnoseNode, type BrokerPeer, type Finding, type NodeReport, type Peer } from '@tidelog/operations';
-import { brokerConfig } from '../config/settings.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { BrokerObserver, noBrokerObservation, type Steps } from './broker-observer.ts';
 import { UnchangedSince } from './core/unchanged-since.ts';
@@ -205,7 +204,7 @@ export class HealthMonitor {
       return known;
     }
     const { nodeId: brokerId, interBrokerListenerName } = config;
-    const options = { brokerId, interBrokerListenerName, staticConfig: brokerConfig(config).staticConfig };
+    const options = { brokerId, interBrokerListenerName, staticConfig: config.settings.staticConfig };
     this.#summarized = { ...summarizeMetadata(image, options), image };
     return this.#summarized;
   }

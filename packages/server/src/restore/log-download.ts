@@ -91,7 +91,7 @@ export class LogDownload {
   async #restart(pending: PendingPartition): Promise<Download> {
     const { world, config, store, image, signal } = this.#options;
     const { topic, partition, startOffset } = pending;
-    const settings = topicSettingsOf({ nodeId: config.nodeId, staticConfig: config.reader.texts }, image, topic.name);
+    const settings = topicSettingsOf(config.settings, image, topic.name);
     const log = store.create({ topic: topic.name, topicId: topic.id, partition, config: settings.log });
     log.reconfigure(settings.log);
     const restored = new RestoredLog(world, log, this.#restore.leaderEpoch);

@@ -3,7 +3,7 @@ import { Broker } from '@tidelog/broker';
 import { bind, Dispatcher, KafkaListener, type BoundHandler } from '@tidelog/net';
 import { withCertificateChecks, type FirstImage } from '@tidelog/security';
 import { connectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
-import { brokerConfig, networkLimits } from '../config/settings.ts';
+import { networkLimits } from '../config/settings.ts';
 import { advertisedFeatures, featuresOf } from '../features.ts';
 import { describeNode } from '../health/describe-node.ts';
 import type { HealthMonitor } from '../health/health-monitor.ts';
@@ -47,7 +47,7 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
     authorizer: parts.authorizer,
     quotas: parts.quotas,
     clusterId: parts.realClusterId,
-    config: brokerConfig(config),
+    settings: config.settings,
     remote: bucket && manifests && ownership && { bucket, manifests, ownership, backup },
     controllerTime: () => controllerTime({ nodeId: config.nodeId, raft, loader }),
     controller: controllerLink('controller', () => broker.controllerLost()),

@@ -6,8 +6,8 @@ import { bind, Dispatcher, KafkaListener, type BoundHandler } from '@tidelog/net
 import { IncrementalAlterConfigs } from '@tidelog/protocol';
 import { readBootstrapUsers, withCertificateChecks } from '@tidelog/security';
 import { controllerConnectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
-import { controllerConfig, networkLimits } from '../config/settings.ts';
-import { advertisedFeatures, managedFeatures } from '../features.ts';
+import { networkLimits } from '../config/settings.ts';
+import { advertisedFeatures } from '../features.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { backUpController } from './backup.ts';
 import { keepControllerRegistered } from './controller-registration.ts';
@@ -33,7 +33,8 @@ export async function startController(parts: NodeParts): Promise<RunningControll
     onFatal,
     nodeId: config.nodeId,
     clusterId: parts.realClusterId,
-    config: { ...controllerConfig(config), bootstrapRecords, supportedFeatures: managedFeatures(config) },
+    settings: config.settings,
+    bootstrapRecords,
   });
   const quorum = quorumHandlers(raft, authorizer);
   const maxRequestElements = config.reader.number('socket.request.max.elements');

@@ -4,6 +4,7 @@
  * load that state.
  */
 import { routeTo } from '@tidelog/client';
+import { testSettings } from '@tidelog/config/testing';
 import { TransactionsCore } from '@tidelog/coordinator';
 import { coordinatorPartition, type SeededRandom } from '@tidelog/core';
 import { InitProducerId } from '@tidelog/protocol';
@@ -42,7 +43,7 @@ export function ageTransactionalIds(options: AgingOptions): () => boolean {
 async function writeStates({ kafka, random }: Application, ids: readonly string[]): Promise<void> {
   const producer = kafka.producer();
   const core = new TransactionsCore({
-    config: { maxTimeoutMs: 0, idExpirationMs: 0, abortIntervalMs: 0, expiryIntervalMs: 0 },
+    settings: testSettings(),
     writeMarkers: () => undefined,
     clockLeadMs: () => 0,
   });

@@ -23,7 +23,8 @@ export const consumerGroupHeartbeat = handler(
     const { groupId } = request;
     const failed = (error: ErrorCode): ConsumerHeartbeatResponse => heartbeatError(error, null);
     const isOn =
-      coordinator.config.consumerProtocolEnabled && coordinator.image.features.get(groupVersionFeature) === 1;
+      coordinator.settings.current['group.coordinator.rebalance.protocols'].includes('consumer') &&
+      coordinator.image.features.get(groupVersionFeature) === 1;
     if (!isOn) return failed(ErrorCode.UNSUPPORTED_VERSION);
     const rejection = checkHeartbeat({ authorizer, log }, request, context);
     if (rejection !== undefined) return rejection;

@@ -12,7 +12,7 @@ const messages: ReadonlyMap<ErrorCode, string> = new Map([
   [ErrorCode.UNSUPPORTED_VERSION, disabled],
   [ErrorCode.NON_EMPTY_GROUP, 'The group has active members. Stop them, or wait until their sessions time out.'],
   [ErrorCode.GROUP_ID_NOT_FOUND, 'There is no share group with this ID.'],
-  [ErrorCode.GROUP_MAX_SIZE_REACHED, 'The coordinator has no capacity for more groups (max.groups.bytes).'],
+  [ErrorCode.GROUP_MAX_SIZE_REACHED, 'The coordinator has no capacity for more groups (groups in max.state.bytes).'],
 ]);
 
 /** Returns the `errorCode` and `errorMessage` fields of a response. */

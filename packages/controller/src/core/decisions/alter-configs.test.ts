@@ -41,7 +41,7 @@ describe('IncrementalAlterConfigs', () => {
   });
 
   it('rejects group timeouts outside the bounds configured for the cluster', () => {
-    const harness = new CoreHarness({ staticConfigs: new Map([['group.consumer.max.session.timeout.ms', '90000']]) });
+    const harness = new CoreHarness({ settings: { 'group.consumer.max.session.timeout.ms': 90000 } });
     const set = (name: string, value: string): number => alter(harness, GROUP, 'g', [name, SET, value]);
     expect(set('consumer.heartbeat.interval.ms', '1')).toBe(ErrorCode.INVALID_CONFIG);
     expect(set('consumer.session.timeout.ms', '90001')).toBe(ErrorCode.INVALID_CONFIG);
@@ -125,7 +125,7 @@ describe('IncrementalAlterConfigs', () => {
     ['the topic', TOPIC, 't'],
     ['the cluster', BROKER, ''],
   ])('clears the ELR when min.insync.replicas is lowered for %s', (_case, type, name) => {
-    const harness = new CoreHarness({ staticConfigs: new Map([['min.insync.replicas', '2']]) });
+    const harness = new CoreHarness({ settings: { 'min.insync.replicas': 2 } });
     harness.bringUp([1, 2]);
     harness.createTopic('t', { assignments: [[1, 2]] });
     harness.expireSessions(2);

@@ -1,24 +1,23 @@
 import { ConfigResourceType } from '@tidelog/config';
+import { testSettings } from '@tidelog/config/testing';
 import { must } from '@tidelog/core';
 import { deltaFromEmpty, imageToRecords, isRemoteStorageEnabled, remoteStorageFeature } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, test } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
-import { defaultControllerConfig } from '../controller-config.ts';
 import { withRemoteStorageEnabled } from '../remote-storage-feature.ts';
+import { baseFeatures, managedFeatures } from '../supported-features.ts';
 import { decideAlterConfigs } from './alter-configs.ts';
 import { decideAlterRemotePointers } from './alter-remote-pointers.ts';
 import { decideRegisterController } from './register-controller.ts';
 import { decideUpdateFeatures } from './update-features.ts';
 
-const olderFeatures = defaultControllerConfig.supportedFeatures;
-const supportedFeatures = [
-  ...olderFeatures,
-  { name: remoteStorageFeature, minSupportedVersion: 0, maxSupportedVersion: 1 },
-];
+const olderFeatures = baseFeatures;
+const settings = { 'remote.storage.url': 's3://bucket' };
+const supportedFeatures = [...managedFeatures(testSettings(settings))];
 
 function tieredCluster(): CoreHarness {
-  const harness = new CoreHarness({ supportedFeatures });
+  const harness = new CoreHarness({ settings });
   harness.bringUp([1, 2]);
   harness.createTopic('t', { assignments: [[1, 2]] });
   return harness;
@@ -127,7 +126,7 @@ describe('the topic configs of tiered storage', () => {
 
 describe('remote.storage.version', () => {
   test('is finalized when the last node registers with a bucket, which tiers only the internal topics', () => {
-    const harness = new CoreHarness({ supportedFeatures, bootstrapFeatures: new Map([[remoteStorageFeature, 0]]) });
+    const harness = new CoreHarness({ settings, bootstrapFeatures: new Map([[remoteStorageFeature, 0]]) });
     harness.bringUp([1], { features: olderFeatures });
     for (const topic of ['t', '__consumer_offsets']) harness.createTopic(topic);
     const register = (controllerId: number, incarnationId: string): boolean => {

@@ -2,31 +2,42 @@
 import { ConfigResourceType } from '@tidelog/config';
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from '../decision.ts';
-import { elrFeature, minInSyncReplicasKey } from '../topic-settings.ts';
+import { managedFeatures } from '../supported-features.ts';
+import { elrFeature, minInSyncReplicasKey, staticMinInSyncReplicas } from '../topic-settings.ts';
 
 /** The Raft layer stores this feature's level in its own control records. */
 const quorumFeature = 'kraft.version';
 
+export interface BootstrapOptions {
+  /** Additional records to write. */
+  readonly records?: readonly MetadataRecord[] | undefined;
+  /** Overrides the initial feature levels, by feature name. */
+  readonly featureLevels?: ReadonlyMap<string, number> | undefined;
+}
+
 /** Returns the bootstrap records, or none if the cluster already has feature levels. */
-export function decideBootstrap({ image, config }: Pick<DecisionContext, 'image' | 'config'>): MetadataRecord[] {
+export function decideBootstrap(
+  { image, settings }: Pick<DecisionContext, 'image' | 'settings'>,
+  options: BootstrapOptions = {},
+): MetadataRecord[] {
   if (image.features.size > 0) return [];
-  const records: MetadataRecord[] = [...config.bootstrapRecords];
-  for (const { name, maxSupportedVersion } of config.supportedFeatures) {
-    const featureLevel = config.bootstrapFeatures.get(name) ?? maxSupportedVersion;
+  const records: MetadataRecord[] = [...(options.records ?? [])];
+  for (const { name, maxSupportedVersion } of managedFeatures(settings)) {
+    const featureLevel = options.featureLevels?.get(name) ?? maxSupportedVersion;
     if (featureLevel === 0 || name === quorumFeature) continue;
     records.push({ type: 'featureLevel', name, featureLevel });
-    if (name === elrFeature) records.push(...planElrSafety({ image, config }));
+    if (name === elrFeature) records.push(...planElrSafety({ image, settings }));
   }
   return records;
 }
 
 /** Returns the records that set a cluster-level min.insync.replicas and delete per-broker values, as ELR requires. */
-export function planElrSafety({ image, config }: Pick<DecisionContext, 'image' | 'config'>): MetadataRecord[] {
+export function planElrSafety({ image, settings }: Pick<DecisionContext, 'image' | 'settings'>): MetadataRecord[] {
   const { configs } = image;
   const resource = { type: 'config', resourceType: ConfigResourceType.BROKER, name: minInSyncReplicasKey } as const;
   const records: MetadataRecord[] = [];
   if (!configs.clusterDefault().has(minInSyncReplicasKey)) {
-    const value = config.staticConfigs.get(minInSyncReplicasKey) ?? '1';
+    const value = String(staticMinInSyncReplicas(settings));
     records.push({ ...resource, resourceName: '', value });
   }
   for (const resourceName of configs.resourcesOf(ConfigResourceType.BROKER)) {

@@ -2,6 +2,7 @@ import { must, randomUuid, SeededRandom } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
+import { brokerReconnectGraceMs } from '../broker-sessions.ts';
 import { planDirectoriesOffline } from '../offline-directories.ts';
 
 describe('BrokerHeartbeat', () => {
@@ -62,9 +63,9 @@ describe('BrokerHeartbeat', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.sessions.connectionLost(1, 1, harness.now);
-    expect(harness.sessions.nextExpiry()).toBe(harness.now + harness.config.brokerReconnectGraceMs);
+    expect(harness.sessions.nextExpiry()).toBe(harness.now + brokerReconnectGraceMs);
     harness.heartbeat(1);
-    expect(harness.sessions.nextExpiry()).toBe(harness.now + harness.config.brokerSessionTimeoutMs);
+    expect(harness.sessions.nextExpiry()).toBe(harness.now + harness.settings.current['broker.session.timeout.ms']);
   });
 
   it('moves leadership from a cordoned directory to another ISR member without changing the ISR', () => {

@@ -2,6 +2,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
 import { checkAssignment } from '../manual-assignment.ts';
+import { managedFeatures } from '../supported-features.ts';
 import { decideAllocateProducerIds } from './allocate-producer-ids.ts';
 import { decideAlterClientQuotas } from './alter-client-quotas.ts';
 import { decideBootstrap } from './bootstrap.ts';
@@ -160,7 +161,7 @@ describe('node registration and bootstrap', () => {
   it('registers a controller once per incarnation', () => {
     const harness = cluster();
     const listeners = [{ name: 'CONTROLLER', host: 'localhost', port: 9093, securityProtocol: 0 }];
-    const features = [...harness.config.supportedFeatures];
+    const features = [...managedFeatures(harness.settings)];
     const whole = { controllerId: 3, incarnationId: 'KAFKAKAFKAKAFKAKAFKAKA', zkMigrationReady: false, listeners };
     const register = (): number =>
       harness.decide((context) => decideRegisterController(context, { ...whole, features })).errorCode;

@@ -4,7 +4,7 @@ import { CoreHarness } from '../../testing/core-harness.ts';
 import { decideCreatePartitions } from './create-partitions.ts';
 
 function cluster(): CoreHarness {
-  const harness = new CoreHarness({ maxPartitionsPerRequest: 100 });
+  const harness = new CoreHarness();
   harness.bringUp([1, 2, 3]);
   harness.register(4);
   harness.createTopic('t', { numPartitions: 2, replicationFactor: 2 });
@@ -50,7 +50,7 @@ describe('CreatePartitions', () => {
   const rejections: [string, number, number[][] | null, ErrorCode][] = [
     ['an unchanged partition count', 2, null, ErrorCode.INVALID_PARTITIONS],
     ['a lower partition count', 1, null, ErrorCode.INVALID_PARTITIONS],
-    ['too many partitions in one request', 103, null, ErrorCode.POLICY_VIOLATION],
+    ['too many partitions in one request', 10_003, null, ErrorCode.POLICY_VIOLATION],
     ['too few assignments', 4, [[1, 2]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['a different replication factor', 3, [[1]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['an unknown broker', 3, [[1, 9]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],

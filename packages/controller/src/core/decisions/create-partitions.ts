@@ -7,6 +7,7 @@ import { ErrorCode, type CreatePartitions, type RequestOf, type ResponseInputOf 
 import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
 import { checkAssignment } from '../manual-assignment.ts';
+import { maxPartitionsPerRequest } from '../metadata-limits.ts';
 import { newPartitionRecord } from '../new-partition.ts';
 import { rejection, type Rejection, type MaybeRejection } from '../rejection.ts';
 import { checkPartitionPolicy, coordinatorTopics } from '../topic-policy.ts';
@@ -48,14 +49,13 @@ export function decideCreatePartitions(
   return { records, response: { results } };
 }
 
-function checkPartitionTotal({ config, image }: DecisionContext, request: CreatePartitionsRequest): MaybeRejection {
+function checkPartitionTotal({ image }: DecisionContext, request: CreatePartitionsRequest): MaybeRejection {
   let added = 0;
   for (const { name, count } of request.topics) {
     const existing = image.topics.get(name)?.partitions.size;
     if (existing !== undefined && count > existing) added += count - existing;
   }
-  if (added <= config.maxPartitionsPerRequest) return undefined;
-  const { maxPartitionsPerRequest } = config;
+  if (added <= maxPartitionsPerRequest) return undefined;
   const detail = `Excessively large number of partitions per request: ${added} (limit ${maxPartitionsPerRequest})`;
   return rejection(ErrorCode.POLICY_VIOLATION, detail);
 }

@@ -26,7 +26,7 @@ describe('CreateTopics', () => {
   });
 
   it('uses num.partitions and default.replication.factor if the request has -1', () => {
-    const harness = new CoreHarness({ numPartitions: 5, defaultReplicationFactor: 2 });
+    const harness = new CoreHarness({ settings: { 'num.partitions': 5, 'default.replication.factor': 2 } });
     harness.bringUp([1, 2]);
     expect(harness.createTopic('t')).toMatchObject({ numPartitions: 5, replicationFactor: 2 });
   });

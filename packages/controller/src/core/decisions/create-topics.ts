@@ -14,7 +14,7 @@ import { createdTopicConfigs } from '../created-topic-configs.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
 import { checkAssignment } from '../manual-assignment.ts';
-import { checkListElements } from '../metadata-limits.ts';
+import { checkListElements, maxPartitionsPerRequest } from '../metadata-limits.ts';
 import { newPartitionRecord, placementOf } from '../new-partition.ts';
 import { PlacementError } from '../placement.ts';
 import { rejection, type MaybeRejection, type Rejection } from '../rejection.ts';
@@ -62,15 +62,14 @@ export function rejectedTopic(name: string, { errorCode, errorMessage }: Rejecti
 }
 
 /** Limits the partitions per request, so that its records do not overload the metadata log or the brokers. */
-function checkPartitionTotal({ config }: DecisionContext, request: CreateTopicsRequest): MaybeRejection {
+function checkPartitionTotal({ settings }: DecisionContext, request: CreateTopicsRequest): MaybeRejection {
   let total = 0;
   for (const { assignments, numPartitions } of request.topics) {
-    const wanted = numPartitions === -1 ? config.numPartitions : numPartitions;
+    const wanted = numPartitions === -1 ? settings.current['num.partitions'] : numPartitions;
     // A negative count is rejected later and must not reduce the total.
     total += assignments.length > 0 ? assignments.length : Math.max(0, wanted);
   }
-  if (total <= config.maxPartitionsPerRequest) return undefined;
-  const { maxPartitionsPerRequest } = config;
+  if (total <= maxPartitionsPerRequest) return undefined;
   const detail = `Excessively large number of partitions per request: ${total} (limit ${maxPartitionsPerRequest})`;
   return rejection(ErrorCode.POLICY_VIOLATION, detail);
 }
@@ -172,9 +171,10 @@ function placed(context: DecisionContext, topic: CreatableTopic, topicId: Uuid):
   if (topic.numPartitions < -1 || topic.numPartitions === 0) {
     return rejection(ErrorCode.INVALID_PARTITIONS, 'Number of partitions was set to an invalid non-positive value.');
   }
-  const { config } = context;
-  const replicationFactor = topic.replicationFactor === -1 ? config.defaultReplicationFactor : topic.replicationFactor;
-  const count = topic.numPartitions === -1 ? config.numPartitions : topic.numPartitions;
+  const { settings } = context;
+  const replicationFactor =
+    topic.replicationFactor === -1 ? settings.current['default.replication.factor'] : topic.replicationFactor;
+  const count = topic.numPartitions === -1 ? settings.current['num.partitions'] : topic.numPartitions;
   return placePartitions(context, { topicId, from: 0, count, replicationFactor });
 }
 

@@ -11,7 +11,7 @@ import {
 } from './delegation-tokens.ts';
 
 const hour = 3_600_000;
-const limits = { tokenMaxLifetimeMs: 10 * hour, tokenExpiryMs: 2 * hour };
+const limits = { 'delegation.token.max.lifetime.ms': 10 * hour, 'delegation.token.expiry.time.ms': 2 * hour };
 const owner = 'User:alice';
 
 function create(harness: CoreHarness, maxLifetimeMs = -1, renewerType = 'User'): DelegationTokenImage | ErrorCode {
@@ -34,7 +34,7 @@ function change(
 }
 
 test("a token's lifetime is the requested one, capped by the configured maximum", () => {
-  const harness = new CoreHarness(limits);
+  const harness = new CoreHarness({ settings: limits });
   const { wallNow } = harness.context;
   expect(create(harness)).toMatchObject({
     issueTimestamp: wallNow,
@@ -48,12 +48,14 @@ test("a token's lifetime is the requested one, capped by the configured maximum"
 });
 
 test('an unlimited token lifetime is clamped to the largest safe timestamp', () => {
-  const harness = new CoreHarness({ ...limits, tokenMaxLifetimeMs: Number.MAX_SAFE_INTEGER });
+  const harness = new CoreHarness({
+    settings: { ...limits, 'delegation.token.max.lifetime.ms': Number.MAX_SAFE_INTEGER },
+  });
   expect(create(harness)).toMatchObject({ maxTimestamp: Number.MAX_SAFE_INTEGER });
 });
 
 test('only the owner and the renewers can renew a token, up to its maximum lifetime', () => {
-  const harness = new CoreHarness(limits);
+  const harness = new CoreHarness({ settings: limits });
   create(harness);
   harness.now += hour;
   expect(change(harness, decideRenewDelegationToken)).toBe(2 * hour);
@@ -70,7 +72,7 @@ test('only the owner and the renewers can renew a token, up to its maximum lifet
 });
 
 test('the requester of a token for another owner can also renew and expire it', () => {
-  const harness = new CoreHarness(limits);
+  const harness = new CoreHarness({ settings: limits });
   const request = { ownerPrincipalType: 'User', ownerPrincipalName: 'alice', renewers: [], maxLifetimeMs: -1 };
   const requester = 'User:scheduler';
   harness.decide((context) => decideCreateDelegationToken(context, { owner, requester, request }));
@@ -80,7 +82,7 @@ test('the requester of a token for another owner can also renew and expire it', 
 });
 
 test('a token is removed when its owner expires it or when its expiry time passes', () => {
-  const harness = new CoreHarness(limits);
+  const harness = new CoreHarness({ settings: limits });
   create(harness);
   expect(change(harness, decideExpireDelegationToken, { periodMs: hour })).toBe(hour);
   change(harness, decideExpireDelegationToken);
@@ -95,15 +97,18 @@ test('a token is removed when its owner expires it or when its expiry time passe
   expect(harness.state.image.delegationTokens.size).toBe(1);
 });
 
-test.each([{ maxTokens: 1 }, { maxTokensPerUser: 1 }])('%o rejects a token until another one is removed', (limit) => {
-  const harness = new CoreHarness(limit);
-  expect(create(harness)).toHaveProperty('tokenId');
-  expect(create(harness)).toBe(ErrorCode.POLICY_VIOLATION);
-  change(harness, decideExpireDelegationToken);
-  expect(create(harness)).toHaveProperty('tokenId');
-});
+test.each([{ 'max.delegation.tokens': 1 }, { 'max.delegation.tokens.per.user': 1 }])(
+  '%o rejects a token until another one is removed',
+  (limit) => {
+    const harness = new CoreHarness({ settings: limit });
+    expect(create(harness)).toHaveProperty('tokenId');
+    expect(create(harness)).toBe(ErrorCode.POLICY_VIOLATION);
+    change(harness, decideExpireDelegationToken);
+    expect(create(harness)).toHaveProperty('tokenId');
+  },
+);
 
 test('a token whose principals exceed max.delegation.token.bytes is rejected', () => {
-  expect(create(new CoreHarness({ maxTokenBytes: 124 }))).toHaveProperty('tokenId');
-  expect(create(new CoreHarness({ maxTokenBytes: 123 }))).toBe(ErrorCode.POLICY_VIOLATION);
+  expect(create(new CoreHarness({ settings: { 'max.delegation.token.bytes': 124 } }))).toHaveProperty('tokenId');
+  expect(create(new CoreHarness({ settings: { 'max.delegation.token.bytes': 123 } }))).toBe(ErrorCode.POLICY_VIOLATION);
 });

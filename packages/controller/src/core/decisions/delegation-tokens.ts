@@ -27,13 +27,13 @@ export function decideCreateDelegationToken(
   context: DecisionContext,
   { owner, requester, request, onLimit }: NewToken,
 ): Decision<DelegationTokenImage | ErrorCode> {
-  const { image, config, wallNow, random } = context;
+  const { image, settings, wallNow, random } = context;
   const { renewers, maxLifetimeMs } = request;
   if ((image.features.get('metadata.version') ?? 0) < neededMetadataVersion)
     return rejected(ErrorCode.UNSUPPORTED_VERSION);
   if (renewers.some(({ principalType }) => principalType !== userType))
     return rejected(ErrorCode.INVALID_PRINCIPAL_TYPE);
-  const lifetimeMs = shorter(config.tokenMaxLifetimeMs, maxLifetimeMs);
+  const lifetimeMs = shorter(settings.current['delegation.token.max.lifetime.ms'], maxLifetimeMs);
   const maxTimestamp = Math.min(wallNow + lifetimeMs, Number.MAX_SAFE_INTEGER);
   const token = {
     tokenId: randomUuid(random),
@@ -42,7 +42,7 @@ export function decideCreateDelegationToken(
     renewers: renewers.map(principalOf),
     issueTimestamp: wallNow,
     maxTimestamp,
-    expirationTimestamp: Math.min(maxTimestamp, wallNow + config.tokenExpiryMs),
+    expirationTimestamp: Math.min(maxTimestamp, wallNow + settings.current['delegation.token.expiry.time.ms']),
   };
   const reason = exceededLimit(context, token);
   if (reason !== undefined) {
@@ -52,8 +52,10 @@ export function decideCreateDelegationToken(
   return { records: [{ type: 'delegationToken', ...token }], response: token };
 }
 
-function exceededLimit({ image, config }: DecisionContext, token: DelegationTokenImage): string | undefined {
-  const { maxTokens, maxTokensPerUser, maxTokenBytes } = config;
+function exceededLimit({ image, settings }: DecisionContext, token: DelegationTokenImage): string | undefined {
+  const maxTokens = settings.current['max.delegation.tokens'];
+  const maxTokensPerUser = settings.current['max.delegation.tokens.per.user'];
+  const maxTokenBytes = settings.current['max.delegation.token.bytes'];
   let bytes = 0;
   for (const principal of [token.owner, token.requester, ...token.renewers]) {
     bytes += principalOverheadBytes + Buffer.byteLength(principal);
@@ -85,7 +87,11 @@ export interface Expiry {
 }
 
 export function decideRenewDelegationToken(context: DecisionContext, change: TokenChange): Decision<Expiry> {
-  return changed(context, change, shorter(context.config.tokenExpiryMs, change.periodMs));
+  return changed(
+    context,
+    change,
+    shorter(context.settings.current['delegation.token.expiry.time.ms'], change.periodMs),
+  );
 }
 
 export function decideExpireDelegationToken(context: DecisionContext, change: TokenChange): Decision<Expiry> {

@@ -10,7 +10,7 @@ interface Named {
 }
 
 function cluster(deleteTopicEnable = true): CoreHarness {
-  const harness = new CoreHarness({ deleteTopicEnable });
+  const harness = new CoreHarness({ settings: { 'delete.topic.enable': deleteTopicEnable } });
   harness.bringUp([1]);
   harness.createTopic('t', { configs: { 'retention.ms': '1' } });
   return harness;

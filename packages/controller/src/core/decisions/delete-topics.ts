@@ -27,7 +27,9 @@ export function decideDeleteTopics(
   const records: MetadataRecord[] = [];
   const deleted = new Set<Uuid>();
   const responses = wanted.map((topic): DeletableTopicResult => {
-    const found = context.config.deleteTopicEnable ? findTopic(context, topic) : deletionDisabled(apiVersion);
+    const found = context.settings.current['delete.topic.enable']
+      ? findTopic(context, topic)
+      : deletionDisabled(apiVersion);
     if ('errorCode' in found) return failedDeletion(topic, found);
     const repeated = duplicateNames.has(found.name) || duplicateIds.has(found.id) || deleted.has(found.id);
     if (repeated) {

@@ -9,7 +9,7 @@ function silentLeader(): CoreHarness {
   const harness = new CoreHarness();
   harness.bringUp([1, 2, 3]);
   harness.createTopic('many', { numPartitions: partitions, replicationFactor: 3 });
-  harness.now += harness.config.brokerSessionTimeoutMs;
+  harness.now += harness.settings.current['broker.session.timeout.ms'];
   harness.heartbeat(2);
   harness.heartbeat(3);
   return harness;

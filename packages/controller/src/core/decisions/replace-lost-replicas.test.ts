@@ -6,7 +6,7 @@ const afterMs = 60_000;
 
 class Cluster extends CoreHarness {
   constructor(racks: Readonly<Record<number, string | null>>) {
-    super({ replaceLostReplicasAfterMs: afterMs });
+    super({ settings: { 'replace.lost.replicas.after.ms': afterMs } });
     for (const [id, rack] of Object.entries(racks)) this.bringUp([Number(id)], { rack });
   }
 

@@ -29,7 +29,7 @@ export interface LostReplicas {
 }
 
 export function decideReplaceLostReplicas(context: DecisionContext): LostReplicas {
-  const { config, index, now, sessions } = context;
+  const { settings, index, now, sessions } = context;
   const { offlineBrokers } = sessions;
   const { cluster } = context.image;
   const offline = index.holders().filter((id) => !cluster.isActive(id));
@@ -38,7 +38,8 @@ export function decideReplaceLostReplicas(context: DecisionContext): LostReplica
   const serving = [...cluster.brokers.keys()].filter((id) => cluster.isActive(id));
   const maxOffline = Math.max(1, Math.floor((serving.length + offline.length) / 10));
   if (offline.length === 0 || offline.length > maxOffline) return { records: returned, begun: [] };
-  const lost = offlineBrokers.longerThan(config.replaceLostReplicasAfterMs, now);
+  const afterMs = settings.current['replace.lost.replicas.after.ms'];
+  const lost = offlineBrokers.longerThan(afterMs < 0 ? Infinity : afterMs, now);
   const substitutes = new Substitutes(context);
   const begun: Replacement[] = [];
   const records: MetadataRecord[] = [...returned];

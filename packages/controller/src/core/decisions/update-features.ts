@@ -16,7 +16,7 @@ import { hasDuplicates } from '../lists.ts';
 import { topicsOf } from '../partition-changes.ts';
 import { rejection, type MaybeRejection, type Rejection } from '../rejection.ts';
 import { planInternalTiering } from '../remote-storage-feature.ts';
-import { MetadataLevel, metadataLevelOf } from '../supported-features.ts';
+import { managedFeatures, MetadataLevel, metadataLevelOf } from '../supported-features.ts';
 import { isTopicTiered } from '../tiering-rules.ts';
 import { elrFeature, isElrEnabled } from '../topic-settings.ts';
 import { planElrSafety } from './bootstrap.ts';
@@ -89,13 +89,13 @@ function upgradeTypeOf({ upgradeType, allowDowngrade }: FeatureUpdate, apiVersio
 }
 
 function checkUpdate(context: UpdateFeaturesContext, update: FeatureUpdate, upgradeType: number): MaybeRejection {
-  const { image, config } = context;
+  const { image, settings } = context;
   const { feature, maxVersionLevel: level } = update;
   const { UPGRADE, SAFE_DOWNGRADE, UNSAFE_DOWNGRADE } = UpgradeType;
   if (upgradeType !== UPGRADE && upgradeType !== SAFE_DOWNGRADE && upgradeType !== UNSAFE_DOWNGRADE) {
     return rejection(ErrorCode.INVALID_REQUEST, `Unknown upgrade type ${upgradeType}.`);
   }
-  const range = config.supportedFeatures.find(({ name }) => name === feature);
+  const range = managedFeatures(settings).find(({ name }) => name === feature);
   if (range === undefined) return invalid('The controller does not support the given feature.');
   if (level < range.minSupportedVersion || level > range.maxSupportedVersion) {
     const { minSupportedVersion, maxSupportedVersion } = range;

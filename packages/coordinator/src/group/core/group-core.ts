@@ -7,6 +7,7 @@
  *
  * Whatever depends on the type of a group goes through `GroupType`.
  */
+import type { Settings } from '@tidelog/config';
 import type { Millis } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
@@ -23,7 +24,6 @@ import { joinError } from './classic/classic-responses.ts';
 import { noClassicMembers } from './classic/no-classic-members.ts';
 import { consumerGroupType } from './consumer/consumer-group-type.ts';
 import { ConsumerGroups } from './consumer/consumer-groups.ts';
-import type { GroupConfig } from './group-config.ts';
 import type { Group, GroupHost, TopicPatterns } from './group-host.ts';
 import type { GroupInput } from './group-inputs.ts';
 import { noGroupLimits, rejectOverLimit, type GroupLimits } from './group-limits.ts';
@@ -41,7 +41,7 @@ import type { ShareInput } from './share/share-inputs.ts';
 import { isShareRecord } from './share/share-records.ts';
 
 export interface GroupCoreOptions {
-  readonly config: GroupConfig;
+  readonly settings: Settings;
   readonly timingsOf: GroupHost['timingsOf'];
   readonly patterns: TopicPatterns;
   /**
@@ -65,7 +65,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   readonly typeOf: TypeOf = (group) => this.#types[group.kind];
   readonly #types: Readonly<Record<Group['kind'], GroupType>>;
   readonly #timers = new SoftDeadlines<OnDue>();
-  readonly #config: GroupConfig;
+  readonly #settings: Settings;
   readonly #classic: ClassicGroups;
   readonly #joins: ClassicJoin;
   readonly #membership: ClassicMembership;
@@ -77,13 +77,20 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   readonly #newestImage: () => MetadataImage;
   #image: MetadataImage;
 
-  constructor({ config, timingsOf, patterns, image, clockLeadMs = () => 0, limits = noGroupLimits }: GroupCoreOptions) {
+  constructor({
+    settings,
+    timingsOf,
+    patterns,
+    image,
+    clockLeadMs = () => 0,
+    limits = noGroupLimits,
+  }: GroupCoreOptions) {
     this.limits = limits;
-    this.#config = config;
+    this.#settings = settings;
     this.#newestImage = image;
     this.#image = image();
     const host: GroupHost = {
-      config,
+      settings,
       timingsOf,
       patterns,
       timeline: this.timeline,
@@ -233,7 +240,10 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     const { request, to } = input;
     const { sessionTimeoutMs, memberId, groupId } = request;
     if (!fitsStringLimits(input)) return ctx.replyNow(to, joinError(ErrorCode.INVALID_REQUEST, ''));
-    if (sessionTimeoutMs < this.#config.minSessionTimeoutMs || sessionTimeoutMs > this.#config.maxSessionTimeoutMs) {
+    if (
+      sessionTimeoutMs < this.#settings.current['group.min.session.timeout.ms'] ||
+      sessionTimeoutMs > this.#settings.current['group.max.session.timeout.ms']
+    ) {
       return ctx.replyNow(to, joinError(ErrorCode.INVALID_SESSION_TIMEOUT, memberId));
     }
     const group = this.groups.get(groupId);

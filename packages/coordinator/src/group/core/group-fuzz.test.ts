@@ -27,8 +27,13 @@ class Fuzzer {
     const migrationPolicy = this.pick(['bidirectional', 'upgrade', 'downgrade', 'disabled'] as const);
     const initialRebalanceDelayMs = this.pick([0, 3000]);
     this.harness = new GroupHarness({
-      config: { migrationPolicy, initialRebalanceDelayMs, maxSize: this.pick([3, 1000]), offsetsRetentionMs: 300_000 },
-      timings: { assignmentIntervalMs: this.pick([0, 1000]) },
+      settings: {
+        'group.consumer.migration.policy': migrationPolicy,
+        'group.initial.rebalance.delay.ms': initialRebalanceDelayMs,
+        'group.max.size': this.pick([3, 1000]),
+        'offsets.retention.minutes': 5,
+        'group.consumer.assignment.interval.ms': this.pick([0, 1000]),
+      },
     });
     this.harness.createTopic('t', 6);
   }

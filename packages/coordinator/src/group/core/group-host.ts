@@ -2,14 +2,15 @@
  * The state that the components of `GroupCore` share: configuration, groups, offsets, metadata and timers. Only
  * `GroupCore` creates a `GroupHost`.
  */
+import type { Settings } from '@tidelog/config';
 import type { StateLimit } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { SoftDeadlines } from '../../runtime/core/soft-deadlines.ts';
 import type { Timeline } from '../../runtime/core/timeline.ts';
 import type { ClassicGroup } from './classic/classic-group.ts';
 import type { ConsumerGroup } from './consumer/consumer-group.ts';
-import type { ConsumerGroupTimings, GroupConfig } from './group-config.ts';
 import type { GroupRecord } from './group-records.ts';
+import type { GroupTimings } from './group-settings.ts';
 import type { GroupContext, OnDue } from './group-timers.ts';
 import type { OffsetStore } from './offsets/offset-store.ts';
 import type { ShareGroup } from './share/share-group.ts';
@@ -37,8 +38,8 @@ export interface TopicPatterns {
 }
 
 export interface GroupHost {
-  readonly config: GroupConfig;
-  readonly timingsOf: (group: ConsumerGroup | ShareGroup) => ConsumerGroupTimings;
+  readonly settings: Settings;
+  readonly timingsOf: (group: ConsumerGroup | ShareGroup) => GroupTimings;
   readonly patterns: TopicPatterns;
   readonly timeline: Timeline;
   readonly timers: SoftDeadlines<OnDue>;

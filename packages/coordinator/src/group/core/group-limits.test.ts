@@ -1,22 +1,22 @@
+import { type TestSettings } from '@tidelog/config/testing';
 import { expect, test } from 'vitest';
 import { ClassicMembers, commitOffset, type CommitSpec } from '../../testing/classic-members.ts';
 import { ConsumerMembers } from '../../testing/consumer-members.ts';
 import { GroupHarness } from '../../testing/group-harness.ts';
-import type { GroupConfig } from './group-config.ts';
 
 const full = 'GROUP_MAX_SIZE_REACHED';
 const tooLarge = 'INVALID_COMMIT_OFFSET_SIZE';
 
-function setUp(config: Partial<GroupConfig>) {
-  const harness = new GroupHarness({ config: { initialRebalanceDelayMs: 0, ...config } });
+function setUp(settings: TestSettings) {
+  const harness = new GroupHarness({ settings: { 'group.initial.rebalance.delay.ms': 0, ...settings } });
   harness.createTopic('t', 3);
   const commit = (spec: Partial<CommitSpec>): string =>
     commitOffset(harness, { groupId: 'g', memberId: '', generationId: -1, offset: 1, ...spec });
   return { harness, commit };
 }
 
-test('max.groups.bytes rejects every way to create a group until one is deleted', () => {
-  const { harness, commit } = setUp({ groupsMaxBytes: 2000 });
+test('the groups budget rejects every way to create a group until one is deleted', () => {
+  const { harness, commit } = setUp({ 'max.state.bytes': ['groups:2000'] });
   expect(commit({})).toBe('NONE');
   harness.failOver();
   expect(commit({ groupId: 'h' })).toBe(tooLarge);
@@ -29,8 +29,8 @@ test('max.groups.bytes rejects every way to create a group until one is deleted'
   expect(commit({ groupId: 'h' })).toBe('NONE');
 });
 
-test('max.group.members.bytes rejects new classic members and growth, but not a rejoin', () => {
-  const members = new ClassicMembers(setUp({ membersMaxBytes: 3000 }).harness);
+test('the group_members budget rejects new classic members and growth, but not a rejoin', () => {
+  const members = new ClassicMembers(setUp({ 'max.state.bytes': ['group_members:3000'] }).harness);
   members.join('a');
   members.harness.wait(1);
   expect(members.joinResult('a')).toContain('generation 1');
@@ -42,8 +42,8 @@ test('max.group.members.bytes rejects new classic members and growth, but not a 
   expect(members.join('a', { metadata: 'changed' })).toContain('generation 2');
 });
 
-test('max.group.members.bytes rejects new members of a consumer group, whichever protocol they use', () => {
-  const { harness } = setUp({ membersMaxBytes: 3000 });
+test('the group_members budget rejects new members of a consumer group, whichever protocol they use', () => {
+  const { harness } = setUp({ 'max.state.bytes': ['group_members:3000'] });
   const members = new ConsumerMembers(harness);
   expect(members.join('a')).not.toContain(full);
   harness.wait(1000);
@@ -53,8 +53,8 @@ test('max.group.members.bytes rejects new members of a consumer group, whichever
   expect(members.join('a', { topics: ['t'.repeat(5000)] })).toContain(full);
 });
 
-test('max.committed.offsets.bytes rejects new offsets and longer metadata, but not updates', () => {
-  const { harness, commit } = setUp({ offsetsMaxBytes: 700 });
+test('the committed_offsets budget rejects new offsets and longer metadata, but not updates', () => {
+  const { harness, commit } = setUp({ 'max.state.bytes': ['committed_offsets:700'] });
   expect([0, 1, 2].map((partition) => commit({ partition }))).toEqual(['NONE', 'NONE', tooLarge]);
   harness.failOver();
   expect(commit({ partition: 2 })).toBe(tooLarge);

@@ -61,10 +61,13 @@ function limitResponse({ limits, groups, typeOf }: LimitedGroups, input: GroupIn
     case 'shareHeartbeat': {
       const { groupId, memberEpoch } = input.request;
       if (memberEpoch === joinEpoch && !hasGroup(groupId)) {
-        return heartbeatError(full, 'The coordinator has no capacity for more groups (max.groups.bytes).');
+        return heartbeatError(full, 'The coordinator has no capacity for more groups (groups in max.state.bytes).');
       }
       if (limits.members.admit(heartbeatGrowth(groups.get(groupId), input), now)) return undefined;
-      return heartbeatError(full, 'The coordinator has no capacity for this member (max.group.members.bytes).');
+      return heartbeatError(
+        full,
+        'The coordinator has no capacity for this member (group_members in max.state.bytes).',
+      );
     }
     case 'commitOffsets':
       if (input.generationIdOrMemberEpoch >= 0 || hasGroup(input.groupId)) return undefined;

@@ -44,7 +44,7 @@ class History extends RandomGroupHistory<TestConsumer> {
   #names = 0;
 
   constructor(seed: number) {
-    const harness = new GroupHarness({ timings: { assignmentIntervalMs: 500 } });
+    const harness = new GroupHarness({ settings: { 'group.consumer.assignment.interval.ms': 500 } });
     super({ harness, seed, groupId, weights, rejections, ...limits });
     this.harness = harness;
     this.group = new ConsumerMembers(harness, groupId);

@@ -18,10 +18,10 @@ export interface GroupType<G extends Group = Group> {
   readonly offsetRules: OffsetRules<G>;
   summarize(group: G): GroupSummary;
   members(group: G): MemberSummary[];
-  /** Estimates the memory of the group's members, for `max.group.members.bytes`. */
+  /** Estimates the memory of the group's members, for `group_members` in `max.state.bytes`. */
   membersBytes(group: G): number;
   /**
-   * Estimates the memory of the state that other coordinators keep for the group, for `max.groups.bytes`. A group with
+   * Estimates the memory of the state that other coordinators keep for the group, for `groups` in `max.state.bytes`. A group with
    * such state does not expire, and the state must be deleted before the group.
    */
   externalStateBytes?(group: G): number;

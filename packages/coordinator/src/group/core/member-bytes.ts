@@ -1,4 +1,4 @@
-/** Estimates the memory of group members, for `max.group.members.bytes`. */
+/** Estimates the memory of group members, for `group_members` in `max.state.bytes`. */
 import { textBytes } from '@tidelog/core';
 import type { ClassicProtocol } from './classic/classic-group.ts';
 import type { MemberSubscription } from './consumer/consumer-member.ts';

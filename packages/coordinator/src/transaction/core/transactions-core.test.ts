@@ -1,3 +1,4 @@
+import { testSettings } from '@tidelog/config/testing';
 import { StateLimit } from '@tidelog/core';
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -9,12 +10,11 @@ import { TransactionsCore } from './transactions-core.ts';
 
 const transactionalId = 't';
 const minuteMs = 60_000;
-const config = {
-  maxTimeoutMs: 900_000,
-  idExpirationMs: 7 * 86_400_000,
-  abortIntervalMs: 10_000,
-  expiryIntervalMs: 3_600_000,
-};
+const settings = testSettings();
+const maxTimeoutMs = settings.current['transaction.max.timeout.ms'];
+const idExpirationMs = settings.current['transactional.id.expiration.ms'];
+const abortIntervalMs = settings.current['transaction.abort.timed.out.transaction.cleanup.interval.ms'];
+const expiryIntervalMs = settings.current['transaction.remove.expired.transaction.cleanup.interval.ms'];
 type TestInput = TransactionInput extends infer Each
   ? Each extends { readonly to: unknown }
     ? Omit<Each, 'to'>
@@ -123,7 +123,7 @@ class TransactionHarness {
 
   #make(): TransactionsCore {
     return new TransactionsCore({
-      config,
+      settings,
       clockLeadMs: () => this.clockLeadMs,
       partitionsLimit: new StateLimit({
         max: 1000,
@@ -216,7 +216,7 @@ test('AddPartitionsToTxn waits up to 100 ms for the previous transaction to comp
 test('requests with an invalid timeout, producer ID or epoch are rejected without a state change', () => {
   const harness = begun();
   harness.add(0);
-  for (const timeoutMs of [0, config.maxTimeoutMs + 1]) {
+  for (const timeoutMs of [0, maxTimeoutMs + 1]) {
     expect(harness.init({ timeoutMs })).toBe('INVALID_TRANSACTION_TIMEOUT | Ongoing 7@0');
   }
   expect(harness.add(0, { producerId: 8 })).toBe('INVALID_PRODUCER_ID_MAPPING | Ongoing 7@0');
@@ -261,7 +261,7 @@ test('a transaction that times out is aborted, and its producer recovers by abor
   harness.add(0);
   harness.now = 2 * minuteMs;
   harness.failOver();
-  harness.now += config.abortIntervalMs;
+  harness.now += abortIntervalMs;
   harness.tick();
   expect(harness.markers).toEqual(['abort 7@1 a,0']);
   harness.written();
@@ -372,12 +372,12 @@ test('a wall clock jump neither shortens nor extends the transaction timeout', (
   harness.failOver();
   harness.add(0);
   harness.wallOffset = 60 * minuteMs;
-  harness.now = config.abortIntervalMs;
+  harness.now = abortIntervalMs;
   harness.tick();
   expect(harness.markers).toEqual([]);
   harness.wallOffset = -60 * minuteMs;
   harness.failOver();
-  harness.now += minuteMs + config.abortIntervalMs;
+  harness.now += minuteMs + abortIntervalMs;
   harness.tick();
   expect(harness.markers).toEqual(['abort 7@1 a,0']);
 });
@@ -395,7 +395,7 @@ test('transactional IDs do not expire when the wall clock jumps forward by days'
   harness.failOver();
   harness.wallOffset = 8 * 86_400_000;
   harness.clockLeadMs = harness.wallOffset;
-  harness.now = config.expiryIntervalMs;
+  harness.now = expiryIntervalMs;
   harness.tick();
   expect(harness.add(0)).toBe('NONE | Ongoing 7@0');
 });
@@ -403,7 +403,7 @@ test('transactional IDs do not expire when the wall clock jumps forward by days'
 test('an unused transactional ID expires after transactional.id.expiration.ms', () => {
   const harness = begun();
   harness.failOver();
-  harness.now = config.idExpirationMs + config.expiryIntervalMs;
+  harness.now = idExpirationMs + expiryIntervalMs;
   harness.tick();
   expect(harness.log.at(-1)).toEqual({ transactionalId, value: null });
   expect(harness.end(0)).toBe('INVALID_PRODUCER_ID_MAPPING | none -@-');
@@ -473,7 +473,7 @@ test('a transactional ID that exceeds the maximum string length is rejected with
   expect(results).toEqual(['INVALID_REQUEST | none -@-', unknown, unknown]);
 });
 
-test('new partitions are rejected at max.transaction.partitions.bytes, and existing ones are accepted', () => {
+test('new partitions are rejected at the transaction_partitions budget, and existing ones are accepted', () => {
   const harness = new TransactionHarness();
   harness.init({ freshProducerId: 7 });
   const add = (from: number): string => harness.add(0, { partitions: Array.from({ length: 100 }, (_, i) => from + i) });

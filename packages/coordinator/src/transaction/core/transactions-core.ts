@@ -6,6 +6,7 @@
  * With transaction.version 2 (KIP-890), EndTxn bumps the producer epoch, so a delayed record or marker cannot be
  * mistaken for part of the next transaction.
  */
+import type { Settings } from '@tidelog/config';
 import type { Millis, StateLimit } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { fitsWire } from '../../group/core/text-limit.ts';
@@ -39,19 +40,8 @@ import {
   type Transaction,
 } from './transaction.ts';
 
-export interface TransactionsConfig {
-  /** transaction.max.timeout.ms */
-  readonly maxTimeoutMs: Millis;
-  /** transactional.id.expiration.ms */
-  readonly idExpirationMs: Millis;
-  /** transaction.abort.timed.out.transaction.cleanup.interval.ms */
-  readonly abortIntervalMs: Millis;
-  /** transaction.remove.expired.transaction.cleanup.interval.ms */
-  readonly expiryIntervalMs: Millis;
-}
-
 export interface TransactionsCoreOptions {
-  readonly config: TransactionsConfig;
+  readonly settings: Settings;
   /** Writes the markers of a transaction whose prepare record is committed. Must submit `markersWritten` when done. */
   readonly writeMarkers: (ending: PreparedTransaction) => void;
   /**
@@ -141,10 +131,10 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   }
 
   tick(ctx: TransactionContext): void {
-    const { abortIntervalMs, expiryIntervalMs } = this.#options.config;
+    const { current } = this.#options.settings;
     this.#expireDeferred(ctx);
     if (ctx.now >= this.#abortAt) {
-      this.#abortAt = ctx.now + abortIntervalMs;
+      this.#abortAt = ctx.now + current['transaction.abort.timed.out.transaction.cleanup.interval.ms'];
       this.#abortTimedOut(ctx);
     }
     if (ctx.now >= this.#endAt) {
@@ -152,7 +142,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
       this.#endPrepared(ctx);
     }
     if (ctx.now >= this.#expireAt) {
-      this.#expireAt = ctx.now + expiryIntervalMs;
+      this.#expireAt = ctx.now + current['transaction.remove.expired.transaction.cleanup.interval.ms'];
       this.#expireIdleIds(ctx);
     }
   }
@@ -177,9 +167,9 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   loadMarker(): void {}
 
   loaded(ctx: TransactionContext): void {
-    const { abortIntervalMs, expiryIntervalMs } = this.#options.config;
-    this.#abortAt = ctx.now + abortIntervalMs;
-    this.#expireAt = ctx.now + expiryIntervalMs;
+    const { current } = this.#options.settings;
+    this.#abortAt = ctx.now + current['transaction.abort.timed.out.transaction.cleanup.interval.ms'];
+    this.#expireAt = ctx.now + current['transaction.remove.expired.transaction.cleanup.interval.ms'];
     this.#endPrepared(ctx);
     for (const [transactionalId, known] of this.transactions) {
       if (known.status !== 'Ongoing') continue;
@@ -200,7 +190,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   #init(input: InitInput, ctx: TransactionContext): void {
     const { to, transactionalId, timeoutMs, freshProducerId } = input;
     if (!fitsWire(transactionalId)) return ctx.replyNow(to, rejected(ErrorCode.INVALID_REQUEST));
-    if (timeoutMs <= 0 || timeoutMs > this.#options.config.maxTimeoutMs) {
+    if (timeoutMs <= 0 || timeoutMs > this.#options.settings.current['transaction.max.timeout.ms']) {
       return ctx.replyNow(to, rejected(ErrorCode.INVALID_TRANSACTION_TIMEOUT));
     }
     const known = this.transactions.get(transactionalId);
@@ -397,8 +387,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   }
 
   #expireIdleIds(ctx: TransactionContext): void {
-    const { config, clockLeadMs } = this.#options;
-    const before = ctx.wall - config.idExpirationMs;
+    const { settings, clockLeadMs } = this.#options;
+    const before = ctx.wall - settings.current['transactional.id.expiration.ms'];
     for (const [transactionalId, known] of this.transactions) {
       if (!isIdle(known) || known.updatedAt >= before) continue;
       if (known.updatedAt + clockLeadMs(known.updatedAt) >= before) continue;

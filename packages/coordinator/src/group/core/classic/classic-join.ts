@@ -87,7 +87,7 @@ export class ClassicJoin {
   }
 
   #hasCapacity(group: ClassicGroup, memberId: string): boolean {
-    const { maxSize } = this.#host.config;
+    const maxSize = this.#host.settings.current['group.max.size'];
     const member = group.members.get(memberId);
     if (group.state === 'Empty') return true;
     if (group.state === 'PreparingRebalance') return member?.awaitingJoin !== undefined || group.awaitingJoin < maxSize;

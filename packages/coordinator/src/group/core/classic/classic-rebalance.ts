@@ -4,12 +4,14 @@
  * transitions.
  */
 import { ErrorCode } from '@tidelog/protocol';
-import { newMemberJoinTimeoutMs } from '../group-config.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { GroupContext } from '../group-timers.ts';
 import { emptyBytes, type ClassicGroup, type ClassicMember } from './classic-group.ts';
 import { classicGroupRecord, subscribedTopicsOf } from './classic-records.ts';
 import { currentGeneration, joinError, syncError, syncResponse } from './classic-responses.ts';
+
+/** How long a new member's JoinGroup may stay pending, as in Kafka's `classic.group.new.member.join.timeout`. */
+const newMemberJoinTimeoutMs = 300_000;
 
 /**
  * The minimum timeout of the join and sync phases, regardless of the members' rebalance timeouts. The join phase
@@ -31,7 +33,7 @@ export class ClassicRebalance {
   }
 
   prepareRebalance(group: ClassicGroup, ctx: GroupContext): void {
-    const { timers, config } = this.#host;
+    const { timers, settings } = this.#host;
     if (group.state === 'CompletingRebalance') this.failSyncs(group, ErrorCode.REBALANCE_IN_PROGRESS, ctx);
     group.pendingSyncs.clear();
     timers.cancel(group.syncTimer);
@@ -39,7 +41,7 @@ export class ClassicRebalance {
     group.become('PreparingRebalance', ctx.wall);
     if (isInitial) {
       group.newMemberAdded = false;
-      const delayMs = Math.min(config.initialRebalanceDelayMs, group.rebalanceTimeoutMs);
+      const delayMs = Math.min(settings.current['group.initial.rebalance.delay.ms'], group.rebalanceTimeoutMs);
       this.#delayInitial(group, { delayMs, remainingMs: group.rebalanceTimeoutMs - delayMs }, ctx);
     } else if (group.allMembersJoined) {
       this.completeJoin(group, ctx);
@@ -172,12 +174,12 @@ export class ClassicRebalance {
    * Applies `group.initial.rebalance.delay.ms`, and extends it while new members arrive, up to the rebalance timeout.
    */
   #delayInitial(group: ClassicGroup, wait: { delayMs: number; remainingMs: number }, ctx: GroupContext): void {
-    const { timers, config } = this.#host;
+    const { timers, settings } = this.#host;
     const { joinTimer } = group;
     this.#onJoinDue.set(group, (timerCtx) => {
       if (!group.newMemberAdded || wait.remainingMs <= 0) return this.completeJoin(group, timerCtx);
       group.newMemberAdded = false;
-      const delayMs = Math.min(config.initialRebalanceDelayMs, wait.remainingMs);
+      const delayMs = Math.min(settings.current['group.initial.rebalance.delay.ms'], wait.remainingMs);
       this.#delayInitial(group, { delayMs, remainingMs: wait.remainingMs - delayMs }, timerCtx);
     });
     timers.arm(joinTimer, ctx.now + wait.delayMs);

@@ -42,7 +42,7 @@ test('the initial delay is not extended beyond the rebalance timeout', () => {
 });
 
 test("SyncGroup responses are sent only after the leader's assignment is committed", () => {
-  const group = members({ config: { initialRebalanceDelayMs: 0 } });
+  const group = members({ settings: { 'group.initial.rebalance.delay.ms': 0 } });
   group.join('a');
   group.harness.wait(0);
   group.joinResult('a');
@@ -129,7 +129,7 @@ test('a dynamic member that does not rejoin is removed after the rebalance timeo
 });
 
 test('a member that does not send SyncGroup is removed after the rebalance timeout', () => {
-  const group = members({ config: { initialRebalanceDelayMs: 0 } });
+  const group = members({ settings: { 'group.initial.rebalance.delay.ms': 0 } });
   group.join('a', { rebalanceTimeoutMs: 8000 });
   group.harness.wait(0);
   group.joinResult('a');
@@ -174,7 +174,7 @@ test('rejoining with unchanged metadata triggers a rebalance only if the member 
 });
 
 test('JoinGroup is rejected when the group has reached group.max.size', () => {
-  const group = stablePair({ config: { maxSize: 2 } });
+  const group = stablePair({ settings: { 'group.max.size': 2 } });
   expect(group.join('c')).toBe('GROUP_MAX_SIZE_REACHED');
   expect(group.state).toBe('Stable');
 });

@@ -47,7 +47,7 @@ export class ClassicBridge {
       request.protocolType === protocolType ? subscriptionIn(request.protocols, this.#host.image()) : undefined;
     if (embedded === undefined || !supports(group, request)) return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     const isKnown = group.members.has(request.memberId);
-    if (!isKnown && group.members.size >= this.#host.config.consumerMaxSize)
+    if (!isKnown && group.members.size >= this.#host.settings.current['group.consumer.max.size'])
       return reject(ErrorCode.GROUP_MAX_SIZE_REACHED);
     const memberId = request.memberId === '' ? `${groupInstanceId ?? client.clientId}-${uuid}` : request.memberId;
     if (request.memberId === '' && groupInstanceId === null && apiVersion >= memberIdRequiredSince) {

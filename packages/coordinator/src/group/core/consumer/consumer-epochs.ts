@@ -5,6 +5,7 @@
  */
 import type { GroupHost } from '../group-host.ts';
 import type { TopicFilter } from '../group-inputs.ts';
+import { enabledAssignors } from '../group-settings.ts';
 import type { GroupContext } from '../group-timers.ts';
 import { sameAssignment } from './assignment.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
@@ -51,10 +52,12 @@ export class ConsumerEpochs {
     { regex, canDescribe }: { regex: string; canDescribe: TopicFilter },
     ctx: GroupContext,
   ): boolean | undefined {
-    const { patterns, config } = this.#host;
+    const { patterns, settings } = this.#host;
     const image = this.#host.image();
     const before = group.regexes.get(regex);
-    const isFresh = before !== undefined && ctx.wall - before.timestamp < config.regexRefreshIntervalMs;
+    const isFresh =
+      before !== undefined &&
+      ctx.wall - before.timestamp < settings.current['group.consumer.regex.refresh.interval.ms'];
     if (isFresh && (!group.metadataIsStale || before.version >= image.offset)) return false;
     const topics = patterns.match(regex, image.topics.byName, ctx)?.filter(canDescribe);
     if (topics === undefined) return undefined;
@@ -123,7 +126,7 @@ export class ConsumerEpochs {
       if (serverAssignor !== null) votes.set(serverAssignor, (votes.get(serverAssignor) ?? 0) + 1);
     }
     const [mostRequested] = Array.from(votes).sort(([, a], [, b]) => b - a);
-    return mostRequested?.[0] ?? this.#host.config.consumerAssignors[0] ?? 'uniform';
+    return mostRequested?.[0] ?? enabledAssignors(this.#host.settings)[0] ?? 'uniform';
   }
 
   /** Performs one reconciliation step toward the member's target assignment and returns the updated member. */

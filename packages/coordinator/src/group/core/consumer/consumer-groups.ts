@@ -49,7 +49,9 @@ export class ConsumerGroups {
     const group = this.#groupFor(input, ctx);
     if (typeof group === 'string') return ctx.replyNow(to, heartbeatError(ErrorCode.GROUP_ID_NOT_FOUND, group));
     if (isLeaving(request)) return this.#heartbeat.leave(group, input, ctx);
-    const isFull = !group.members.has(request.memberId) && group.members.size >= this.#host.config.consumerMaxSize;
+    const isFull =
+      !group.members.has(request.memberId) &&
+      group.members.size >= this.#host.settings.current['group.consumer.max.size'];
     if (isFull && request.memberEpoch === joinEpoch) {
       const message =
         `The consumer group has reached its maximum capacity of ${group.members.size} members ` +

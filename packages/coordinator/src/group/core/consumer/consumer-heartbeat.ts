@@ -5,6 +5,7 @@
 import { ErrorCode } from '@tidelog/protocol';
 import type { GroupHost } from '../group-host.ts';
 import type { ConsumerHeartbeatInput, ConsumerHeartbeatRequest } from '../group-inputs.ts';
+import { enabledAssignors } from '../group-settings.ts';
 import type { GroupContext } from '../group-timers.ts';
 import { fitsWire } from '../text-limit.ts';
 import { isSubset, sameAssignment } from './assignment.ts';
@@ -235,8 +236,8 @@ export function requestRejection(input: ConsumerHeartbeatInput, host: GroupHost)
     }
   }
   const { serverAssignor, subscribedTopicRegex } = request;
-  if (serverAssignor !== null && serverAssignor !== '' && !host.config.consumerAssignors.includes(serverAssignor)) {
-    const known = host.config.consumerAssignors.join(', ');
+  if (serverAssignor !== null && serverAssignor !== '' && !enabledAssignors(host.settings).includes(serverAssignor)) {
+    const known = enabledAssignors(host.settings).join(', ');
     return rejection(
       ErrorCode.UNSUPPORTED_ASSIGNOR,
       `Assignor ${serverAssignor} is not supported. Supported assignors (group.consumer.assignors): ${known}.`,

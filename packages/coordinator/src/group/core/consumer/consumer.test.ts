@@ -32,7 +32,7 @@ test('a second member receives half of the partitions after the first member rev
 });
 
 test('the target assignment is computed once per assignment interval for all new members', () => {
-  const group = members(6, { timings: { assignmentIntervalMs: 1000 } });
+  const group = members(6, { settings: { 'group.consumer.assignment.interval.ms': 1000 } });
   group.join('a');
   group.join('b');
   group.join('c');

@@ -31,7 +31,7 @@ class Mixed {
 
   /** Creates a stable classic group of two members with three partitions each. */
   constructor(options: GroupHarnessOptions = {}) {
-    this.harness = new GroupHarness({ timings: { assignmentIntervalMs: 0 }, ...options });
+    this.harness = new GroupHarness({ settings: { 'group.consumer.assignment.interval.ms': 0, ...options.settings } });
     this.harness.createTopic('t', 6);
     this.classic = new ClassicMembers(this.harness);
     this.consumer = new ConsumerMembers(this.harness);
@@ -97,12 +97,12 @@ test('the group is downgraded to classic when the last consumer-protocol member 
 });
 
 describe.each([
-  { migrationPolicy: 'disabled', upgrades: false, admits: false, downgrades: false },
-  { migrationPolicy: 'upgrade', upgrades: true, admits: true, downgrades: false },
-  { migrationPolicy: 'downgrade', upgrades: false, admits: true, downgrades: true },
-  { migrationPolicy: 'bidirectional', upgrades: true, admits: true, downgrades: true },
-] as const)('group.consumer.migration.policy=$migrationPolicy', ({ migrationPolicy, upgrades, admits, downgrades }) => {
-  const options = { config: { migrationPolicy } };
+  { policy: 'disabled', upgrades: false, admits: false, downgrades: false },
+  { policy: 'upgrade', upgrades: true, admits: true, downgrades: false },
+  { policy: 'downgrade', upgrades: false, admits: true, downgrades: true },
+  { policy: 'bidirectional', upgrades: true, admits: true, downgrades: true },
+] as const)('group.consumer.migration.policy=$policy', ({ policy, upgrades, admits, downgrades }) => {
+  const options = { settings: { 'group.consumer.migration.policy': policy } };
 
   test('decides whether a consumer-protocol member upgrades a classic group', () => {
     const group = new Mixed(options);
@@ -145,7 +145,7 @@ test('a classic group with a protocol type other than consumer is not upgraded',
 });
 
 test('a classic member can join a consumer group and receives a server-side assignment', () => {
-  const harness = new GroupHarness({ timings: { assignmentIntervalMs: 0 } });
+  const harness = new GroupHarness({ settings: { 'group.consumer.assignment.interval.ms': 0 } });
   harness.createTopic('t', 6);
   const consumer = new ConsumerMembers(harness);
   const classic = new ClassicMembers(harness);
@@ -251,9 +251,9 @@ test('the group is downgraded when a classic member replaces the last consumer-p
 });
 
 test('a group is not migrated if it exceeds the maximum size for the other protocol', () => {
-  const small = new Mixed({ config: { consumerMaxSize: 1 } });
+  const small = new Mixed({ settings: { 'group.consumer.max.size': 1 } });
   expect(small.consumer.join('n')).toBe('GROUP_ID_NOT_FOUND');
-  const large = new Mixed({ config: { maxSize: 2 } });
+  const large = new Mixed({ settings: { 'group.max.size': 2 } });
   large.consumer.join('n');
   large.classic.join('c', { metadata: subscription() });
   large.consumer.leave('n');
@@ -271,7 +271,7 @@ test('a pending classic member ID does not prevent a consumer-protocol member fr
 
 /** Creates a stable classic group of two static members with three partitions each. */
 function staticGroup(): { harness: GroupHarness; classic: ClassicMembers; consumer: ConsumerMembers } {
-  const harness = new GroupHarness({ timings: { assignmentIntervalMs: 0 } });
+  const harness = new GroupHarness({ settings: { 'group.consumer.assignment.interval.ms': 0 } });
   harness.createTopic('t', 6);
   const classic = new ClassicMembers(harness);
   for (const name of ['a', 'b']) classic.join(name, { metadata: subscription(), instanceId: name });

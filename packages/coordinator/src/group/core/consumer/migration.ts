@@ -54,12 +54,13 @@ export class Migration {
    * because a member that is fenced during an upgrade must be able to return.
    */
   get admitsClassicMembers(): boolean {
-    return this.#host.config.migrationPolicy !== 'disabled';
+    return this.#host.settings.current['group.consumer.migration.policy'] !== 'disabled';
   }
 
   /** Converts a non-empty classic group to a consumer group. Returns the reason if that is not possible. */
   upgrade(group: ClassicGroup, ctx: GroupContext): string | undefined {
-    const { migrationPolicy, consumerMaxSize } = this.#host.config;
+    const migrationPolicy = this.#host.settings.current['group.consumer.migration.policy'];
+    const consumerMaxSize = this.#host.settings.current['group.consumer.max.size'];
     const allowed = migrationPolicy === 'upgrade' || migrationPolicy === 'bidirectional';
     if (!allowed) return `group.consumer.migration.policy is ${migrationPolicy}`;
     if (!group.usesConsumerProtocol) return 'its members are not consumers';
@@ -149,7 +150,8 @@ export class Migration {
 
   /** Converts the group to a classic group if only classic members remain. Returns false if it was not converted. */
   maybeDowngrade(group: ConsumerGroup, ctx: GroupContext): boolean {
-    const { migrationPolicy, maxSize } = this.#host.config;
+    const migrationPolicy = this.#host.settings.current['group.consumer.migration.policy'];
+    const maxSize = this.#host.settings.current['group.max.size'];
     const allowed = migrationPolicy === 'downgrade' || migrationPolicy === 'bidirectional';
     const members = Array.from(group.members.values());
     if (!allowed || members.length === 0 || members.length > maxSize) return false;

@@ -59,7 +59,7 @@ export class OffsetExpiry {
   }
 
   get #checkIntervalMs(): Millis {
-    return this.#host.config.offsetsRetentionCheckIntervalMs;
+    return this.#host.settings.current['offsets.retention.check.interval.ms'];
   }
 
   /** Runs the next part of a pass, then schedules either the following part or the next pass. */
@@ -107,7 +107,7 @@ export class OffsetExpiry {
 
   /** Deletes a group's expired offsets for one topic. Returns the number of offsets checked. */
   #expire({ groupId, topic, from }: { groupId: string; topic: string; from: ExpiresFrom }, ctx: GroupContext): number {
-    const { offsets, config } = this.#host;
+    const { offsets, settings } = this.#host;
     const current = this.#host.image().topics.get(topic);
     const partitions = Array.from(offsets.ofGroup(groupId)?.get(topic) ?? []);
     for (const [partition, offset] of partitions) {
@@ -115,7 +115,9 @@ export class OffsetExpiry {
       const start = from(topic, offset);
       if (!isGone && (start === undefined || !this.#appliesRetention)) continue;
       const due =
-        offset.expireTimestamp >= 0 ? offset.expireTimestamp : (start ?? ctx.wall) + config.offsetsRetentionMs;
+        offset.expireTimestamp >= 0
+          ? offset.expireTimestamp
+          : (start ?? ctx.wall) + settings.current['offsets.retention.minutes'] * 60_000;
       const since = offset.expireTimestamp >= 0 ? offset.commitTimestamp : (start ?? ctx.wall);
       if (isGone || (ctx.wall >= due && ctx.wall - this.#host.clockLeadMs(since) >= due)) {
         this.#host.write({ type: 'offset', groupId, topic, partition, value: null }, ctx);

@@ -91,7 +91,7 @@ export class OffsetRequests {
   ): OffsetRecord | ErrorCode {
     const { partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata } = partition;
     const metadata = committedMetadata ?? '';
-    if (Buffer.byteLength(metadata) > this.#host.config.offsetMetadataMaxBytes || !fitsWire(metadata)) {
+    if (Buffer.byteLength(metadata) > this.#host.settings.current['offset.metadata.max.bytes'] || !fitsWire(metadata)) {
       return ErrorCode.OFFSET_METADATA_TOO_LARGE;
     }
     const { name, topicId } = topic;

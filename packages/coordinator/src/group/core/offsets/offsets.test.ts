@@ -136,7 +136,7 @@ test('offsets of a deleted topic are removed by expiration if the first deletion
 });
 
 test('offset expiration deletes a limited number of offsets per step until none is left', () => {
-  const groups = new GroupHarness({ config: { offsetsRetentionMs: 60_000 } });
+  const groups = new GroupHarness({ settings: { 'offsets.retention.minutes': 1 } });
   groups.createTopic('t', 1);
   for (let i = 0; i < 10_000; i++) commitOffset(groups, { ...simple, groupId: `s${i}`, offset: 5 });
   groups.wait(500_000);
@@ -385,11 +385,15 @@ test('a group that is loaded with only pending transactional offsets can be dele
 });
 
 test("JoinGroup with an unknown member ID does not shorten an empty consumer group's offset retention", () => {
-  const groups = new GroupHarness({ config: { offsetsRetentionMs: 30_000, offsetsRetentionCheckIntervalMs: 1000 } });
+  const groups = new GroupHarness({
+    settings: { 'offsets.retention.minutes': 1, 'offsets.retention.check.interval.ms': 1000 },
+  });
   groups.createTopic('t', 2);
   const group = new ConsumerMembers(groups);
   group.join('a');
   commitOffset(groups, { groupId: 'g', memberId: 'a', generationId: 2, offset: 4 });
+  groups.wait(40_000);
+  group.heartbeat('a');
   groups.wait(40_000);
   group.leave('a');
   expect(new ClassicMembers(groups).join('c', { memberId: 'forgotten' })).toBe('UNKNOWN_MEMBER_ID');

@@ -1,10 +1,10 @@
+import { type TestSettings } from '@tidelog/config/testing';
 import { must } from '@tidelog/core';
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { ClassicMembers, commitOffset } from '../../../testing/classic-members.ts';
 import { ConsumerMembers } from '../../../testing/consumer-members.ts';
 import { codeOf, GroupHarness, idOf } from '../../../testing/group-harness.ts';
-import type { GroupConfig } from '../group-config.ts';
 import type { DescribedShareGroup } from './share-groups.ts';
 import type { ShareHeartbeatResponse } from './share-heartbeat.ts';
 import type { ShareStateChange } from './share-inputs.ts';
@@ -17,8 +17,8 @@ class TestGroup {
   readonly harness: GroupHarness;
   readonly #epochs = new Map<string, number>();
 
-  constructor(config: Partial<GroupConfig> = {}) {
-    this.harness = new GroupHarness({ config });
+  constructor(settings: TestSettings = {}) {
+    this.harness = new GroupHarness({ settings });
     this.harness.createTopic('t', 2);
   }
 
@@ -137,7 +137,7 @@ test('a partition that is added to a consumed topic starts at offset 0', () => {
 });
 
 test('a fenced member may rejoin with epoch 0 (KAFKA-19233)', () => {
-  const group = new TestGroup({ shareMaxSize: 1 });
+  const group = new TestGroup({ 'group.share.max.size': 1 });
   group.start('a');
   expect(codeOf(group.heartbeat('a', 99))).toBe('FENCED_MEMBER_EPOCH');
   expect(group.heartbeat('a', 0)?.assignment?.topicPartitions).toEqual([{ topicId, partitions: [0, 1] }]);
@@ -297,9 +297,11 @@ test("a consumer group's ID cannot be used by share consumers", () => {
 });
 
 test('the state limits apply to share groups, their members and their partitions', () => {
-  expect(codeOf(new TestGroup({ groupsMaxBytes: 100 }).heartbeat('a'))).toBe('GROUP_MAX_SIZE_REACHED');
-  expect(codeOf(new TestGroup({ membersMaxBytes: 100 }).heartbeat('a'))).toBe('GROUP_MAX_SIZE_REACHED');
-  const group = new TestGroup({ groupsMaxBytes: 2000 });
+  expect(codeOf(new TestGroup({ 'max.state.bytes': ['groups:100'] }).heartbeat('a'))).toBe('GROUP_MAX_SIZE_REACHED');
+  expect(codeOf(new TestGroup({ 'max.state.bytes': ['group_members:100'] }).heartbeat('a'))).toBe(
+    'GROUP_MAX_SIZE_REACHED',
+  );
+  const group = new TestGroup({ 'max.state.bytes': ['groups:2000'] });
   group.heartbeat('a');
   expect(group.begin({ kind: 'initialize' }).error).toBe(ErrorCode.GROUP_MAX_SIZE_REACHED);
 });

@@ -69,7 +69,7 @@ export class ShareHeartbeat {
     if (memberEpoch === joinEpoch) {
       // A fenced member rejoins with epoch 0 and its previous member ID (KAFKA-19233).
       const { size } = group.members;
-      if (member !== undefined || size < this.#host.config.shareMaxSize) return undefined;
+      if (member !== undefined || size < this.#host.settings.current['group.share.max.size']) return undefined;
       const message = `The share group has reached its maximum capacity of ${size} members (group.share.max.size).`;
       return heartbeatError(ErrorCode.GROUP_MAX_SIZE_REACHED, message);
     }

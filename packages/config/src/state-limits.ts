@@ -1,0 +1,92 @@
+/**
+ * The limits on the state that clients can create. Each kind of state has its own limit, so that one kind cannot starve
+ * the others. The name of a kind is also part of its `tidelog_state_*` metrics.
+ */
+import { hintFor } from './nearest-key.ts';
+
+/** The kinds that `max.state.bytes` limits. The default budget is the heap limit divided by the number. */
+const heapDivisors = {
+  groups: 16,
+  group_members: 16,
+  committed_offsets: 8,
+  transactional_ids: 16,
+  transaction_partitions: 64,
+  topic_configs: 32,
+  group_configs: 128,
+  broker_configs: 256,
+  client_metrics: 256,
+  client_quotas: 64,
+  scram_credentials: 64,
+  acls: 32,
+};
+
+/** The kinds that are limited by count. The default allows one entry per `heapBytes` of the heap limit. */
+const countedKinds = {
+  broker_replicas: { setting: 'max.broker.replicas', heapBytes: 65_536 },
+  log_segments: { setting: 'max.log.segments', heapBytes: 16_384 },
+  producer_ids: { setting: 'max.producer.ids', heapBytes: 4096 },
+  share_waiting_records: { setting: 'max.share.waiting.records', heapBytes: 2048 },
+} as const;
+
+type SizedKind = keyof typeof heapDivisors;
+type CountedKind = keyof typeof countedKinds;
+export type StateKind = SizedKind | CountedKind;
+
+const sizedKinds = Object.keys(heapDivisors);
+
+export interface StateLimitSetting {
+  readonly kind: StateKind;
+  readonly unit: 'bytes' | 'entries';
+  /** How messages name the setting, for example `max.producer.ids` or `acls in max.state.bytes`. */
+  readonly setting: string;
+  readonly max: number;
+}
+
+type LimitValues = Readonly<
+  Record<(typeof countedKinds)[CountedKind]['setting'], number | null> & Record<'max.state.bytes', readonly string[]>
+>;
+
+export function stateLimitOf(kind: StateKind, values: LimitValues, heapLimitBytes: number): StateLimitSetting {
+  if (isCounted(kind)) {
+    const { setting, heapBytes } = countedKinds[kind];
+    return { kind, unit: 'entries', setting, max: values[setting] ?? Math.floor(heapLimitBytes / heapBytes) };
+  }
+  const budget = values['max.state.bytes'].map(parseBudget).find((one) => one?.kind === kind);
+  const max = budget?.bytes ?? Math.floor(heapLimitBytes / heapDivisors[kind]);
+  return { kind, unit: 'bytes', setting: `${kind} in max.state.bytes`, max };
+}
+
+/** Returns the reason why the items of `max.state.bytes` are invalid, or undefined if they are valid. */
+export function stateBudgetsError(items: readonly string[]): string | undefined {
+  const seen = new Set<string>();
+  for (const item of items) {
+    const budget = parseBudget(item);
+    if (budget === undefined || budget.bytes < 1) {
+      return `invalid entry "${item}": expected <kind>:<bytes> with at least 1 byte, for example acls:1048576`;
+    }
+    const { kind } = budget;
+    if (isCounted(kind)) return `${kind} is limited by count: set ${countedKinds[kind].setting} instead`;
+    if (!sizedKinds.includes(kind)) {
+      return `unknown kind "${kind}"${hintFor(kind, sizedKinds)}: expected one of ${sizedKinds.join(', ')}`;
+    }
+    if (seen.has(kind)) return `${kind} is listed more than once`;
+    seen.add(kind);
+  }
+  return undefined;
+}
+
+/** Returns the error message for a key such as `max.acls.bytes`, or undefined if the key does not name a budget. */
+export function budgetKeyError(key: string): string | undefined {
+  const kind = /^max\.(.+)\.bytes$/.exec(key)?.[1]?.replaceAll('.', '_');
+  if (kind === undefined || !sizedKinds.includes(kind)) return undefined;
+  return `${key} is not a setting: add ${kind}:<bytes> to max.state.bytes in the static configuration instead`;
+}
+
+function isCounted(kind: string): kind is CountedKind {
+  return Object.hasOwn(countedKinds, kind);
+}
+
+function parseBudget(item: string): { readonly kind: string; readonly bytes: number } | undefined {
+  const [, kind, bytes] = /^([^:\s]+)\s*:\s*(\d+)$/.exec(item) ?? [];
+  return kind === undefined ? undefined : { kind, bytes: Number(bytes) };
+}
