@@ -13,12 +13,19 @@ await (await producer.transaction()).abort();
 await consumer.connect();
 await consumer.subscribe({ topic: from, fromBeginning: true });
 consumer.on(consumer.events.CRASH, () => process.exit(1));
+// A rebalance fetches the offsets again, possibly before the last transaction's markers have made them stable.
+let hasJoined = false;
+consumer.on(consumer.events.GROUP_JOIN, () => {
+  if (hasJoined) process.exit(1);
+  hasJoined = true;
+});
 await consumer.run({
   autoCommit: false,
   eachBatch: async ({ batch: { partition, messages }, ...group }) => {
     for (let at = 0; at < messages.length; at += atOnce) {
       await copy(partition, messages.slice(at, at + atOnce));
-      await group.heartbeat();
+      // If this handler throws, kafkajs delivers the batch again, including the part that is already copied.
+      await group.heartbeat().catch(exit);
     }
   },
 });
@@ -32,8 +39,13 @@ async function copy(partition: number, messages: readonly kafkajs.KafkaMessage[]
     await transaction.sendOffsets({ consumerGroupId: to, topics });
     await transaction.commit();
   } catch (error) {
-    // The transaction's outcome is unknown, so exit. The next process resumes from the committed offsets.
-    console.error(error);
-    process.exit(1);
+    // The transaction's outcome is unknown.
+    exit(error);
   }
+}
+
+/** Ends this process. The next one resumes from the committed offsets. */
+function exit(error: unknown): never {
+  console.error(error);
+  process.exit(1);
 }
