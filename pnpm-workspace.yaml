@@ -13,3 +13,7 @@ allowBuilds:
 onlyBuiltDependencies:
   - node
 savePrefix: ""
+# npm cannot install this workspace, and fails before it runs any script. Its error quotes the first dependency that it
+# cannot parse, so package.json starts with a placeholder whose version tells the user what to run. pnpm removes it.
+overrides:
+  '@_/npm-notice': '-'

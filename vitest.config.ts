@@ -1,18 +1,99 @@
-import { defineConfig } from 'vitest/config';
+/** The test projects, from fastest to slowest. CONTRIBUTING.md explains which one a test belongs to. */
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from 'vitest/config';
+
+// The tests start dozens of processes, and compilation dominates their startup time.
+process.env['NODE_COMPILE_CACHE'] ??= join(tmpdir(), 'tidelog-compiled');
+
+const resolve = { conditions: ['source', 'node', 'default'] };
+const fromSource = { resolve, ssr: { resolve } };
+const besideSources = (suffix: string): string[] =>
+  ['{packages,test}/*/src', 'bench/src', 'scripts'].map((folder) => `${folder}/**/*${suffix}`);
+
+// The timeouts only catch hangs. A busy machine can be ten times slower than an idle one.
+const oneMinute = { testTimeout: 60_000, hookTimeout: 60_000, expect: { poll: { timeout: 30_000 } } };
+const tenMinutes = { testTimeout: 600_000, hookTimeout: 600_000, expect: { poll: { timeout: 60_000 } } };
+
+/** Substitutes an Apache Kafka cluster for @tidelog/testing in the client's tests. */
+const apacheKafka: Plugin = {
+  name: 'apache kafka',
+  enforce: 'pre',
+  resolveId: (source, importer) =>
+    source === '@tidelog/testing' && importer?.startsWith(join(import.meta.dirname, 'packages/client/')) === true
+      ? join(import.meta.dirname, 'test/conformance/src/support/kafka-cluster.ts')
+      : undefined,
+};
+const isAgainstKafka = process.env['TIDELOG_TEST_BROKER'] === 'kafka';
+
+const unit: TestProjectInlineConfiguration = {
+  ...fromSource,
+  test: {
+    name: 'unit',
+    include: besideSources('.test.ts'),
+    exclude: ['**/node_modules/**', '**/*.integration.test.ts', 'test/simulation/**'],
+    pool: 'threads',
+    isolate: false,
+    ...oneMinute,
+  },
+};
+
+const integration: TestProjectInlineConfiguration = {
+  ...fromSource,
+  plugins: isAgainstKafka ? [apacheKafka] : [],
+  test: {
+    name: 'integration',
+    include: besideSources('.integration.test.ts'),
+    pool: 'threads',
+    isolate: false,
+    ...(isAgainstKafka && { fileParallelism: false, sequence: { groupOrder: 1 } }),
+    ...tenMinutes,
+  },
+};
+
+// The simulator is CPU-bound, so its tests use Node's own module loader and a large young generation. Together these
+// save about a fifth of the CPU time.
+const simulation: TestProjectInlineConfiguration = {
+  test: {
+    name: 'simulation',
+    include: ['test/simulation/src/**/*.test.ts'],
+    pool: 'forks',
+    isolate: false,
+    sequence: { groupOrder: 2 },
+    execArgv: [
+      '--conditions=source',
+      '--disable-warning=ExperimentalWarning',
+      '--min-semi-space-size=64',
+      '--max-semi-space-size=64',
+    ],
+    experimental: { viteModuleRunner: false, nodeLoader: false },
+    ...tenMinutes,
+  },
+};
+
+/** Returns a project that runs third-party clients against broker processes, one file at a time. */
+function againstProcesses(name: 'conformance' | 'long', groupOrder: number): TestProjectInlineConfiguration {
+  return {
+    ...fromSource,
+    // The global setup runs in this environment and needs the same module resolution.
+    environments: { __vitest__: { resolve } },
+    test: {
+      name,
+      include: [`test/conformance/src/**/*.${name}.ts`],
+      ...(name === 'long' && { env: { TIDELOG_CONFORMANCE: 'all' } }),
+      globalSetup: 'test/conformance/src/support/shared-cluster.ts',
+      pool: 'forks',
+      isolate: false,
+      fileParallelism: false,
+      sequence: { groupOrder },
+      ...tenMinutes,
+    },
+  };
+}
 
 export default defineConfig({
-  resolve: { conditions: ['source', 'node', 'default'] },
-  ssr: { resolve: { conditions: ['source', 'node', 'default'] } },
   test: {
-    include: ['{packages,test}/*/src/**/*.test.ts', 'bench/src/**/*.test.ts', 'scripts/**/*.test.ts'],
-    pool: 'threads',
-    maxWorkers: 2,
-    isolate: false,
-    // The timeout only catches hangs. A simulator seed takes 20 seconds, or ten times that on a busy machine.
-    testTimeout: 600_000,
-    hookTimeout: 600_000,
-    // The default of one second would make tests fail on a busy machine.
-    expect: { poll: { timeout: 60_000 } },
+    projects: [unit, integration, simulation, againstProcesses('conformance', 3), againstProcesses('long', 4)],
     coverage: {
       include: ['packages/*/src/**/*.ts'],
       // The console's pages run in a browser, in the conformance tests.

@@ -14,9 +14,10 @@ COPY . .
 RUN set -e; \
     for ca in deploy/ca-*.crt; do [ -f "$ca" ] && export NODE_EXTRA_CA_CERTS="/src/$ca"; done; \
     export CI=true; \
-    npx --yes pnpm@12.21.0 install --frozen-lockfile --reporter=append-only; \
+    pnpm=$(node -p "require('./package.json').packageManager"); \
+    npx --yes "$pnpm" install --frozen-lockfile --reporter=append-only; \
     node_modules/node/bin/node --conditions=source scripts/build.ts --bundle; \
-    npx --yes pnpm@12.21.0 --filter tidelog deploy --legacy --prod /app; \
+    npx --yes "$pnpm" --filter tidelog deploy --legacy --prod /app; \
     chmod -R u=rwX,go=rX /app
 
 FROM node:26-bookworm-slim

@@ -10,8 +10,8 @@ import { existsSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync 
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const pnpm = 'pnpm@12.21.0';
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const pnpm = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).packageManager;
 const node = join(root, 'node_modules/node/bin/node');
 const stamp = join(root, 'node_modules/.tidelog-installed');
 
@@ -21,8 +21,10 @@ const flags = ['--conditions=source', '--disable-warning=ExperimentalWarning'];
 const tasks = {
   start: ['packages/cli/src/main.ts', 'dev'],
   tidelog: ['packages/cli/src/main.ts'],
-  test: ['scripts/test.ts'],
-  check: ['scripts/test.ts', '--fast'],
+  test: ['scripts/test.ts', 'test'],
+  check: ['scripts/test.ts', 'check'],
+  long: ['scripts/long.ts'],
+  setup: ['scripts/setup.ts'],
   build: ['scripts/build.ts'],
   generate: ['scripts/generate.ts'],
   release: ['scripts/release.ts'],
@@ -35,7 +37,7 @@ const tasks = {
   simulate: ['test/simulation/src/main.ts'],
   chaos: ['test/conformance/src/chaos/main.ts'],
   fuzz: ['test/conformance/src/fuzz/main.ts'],
-  conformance: ['scripts/test.ts', '--conformance'],
+  conformance: ['scripts/test.ts', 'conformance'],
   explore: ['test/conformance/src/explore/main.ts'],
 };
 

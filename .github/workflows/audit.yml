@@ -13,4 +13,4 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
         with: { node-version: 24, package-manager-cache: false }
-      - run: npx --yes pnpm@12.21.0 audit --audit-level moderate
+      - run: npx --yes "$(node -p "require('./package.json').packageManager")" audit --audit-level moderate

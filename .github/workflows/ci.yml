@@ -16,9 +16,8 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      # With CI=true, the tests that compare Tidelog's schemas with Kafka's reference files would have to run. Those
-      # files are not in the repository.
-      - run: CI=false npm test
+      - run: npm run setup
+      - run: npm test
 
   pack:
     runs-on: ubuntu-latest

@@ -12,11 +12,13 @@ jobs:
         command: ['explore -- --minutes 120', 'conformance -- --all']
     runs-on: ubuntu-latest
     timeout-minutes: 240
-    container:
-      image: node:24-bookworm
-      options: --privileged --init
     steps:
       - uses: actions/checkout@v5
         # The upgrade test builds an earlier commit.
         with: { persist-credentials: false, fetch-depth: 0 }
-      - run: CI=false npm run ${{ matrix.command }}
+      - uses: actions/setup-node@v5
+        with: { node-version: 24, package-manager-cache: false }
+      - uses: mamba-org/setup-micromamba@v2
+      # The long tests need the runner's Docker engine, and root to mount and freeze file systems.
+      - run: sudo --preserve-env env "PATH=$PATH" npm run setup -- --all
+      - run: sudo --preserve-env env "PATH=$PATH" npm run ${{ matrix.command }}

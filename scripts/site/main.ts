@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readFlags } from '@tidelog/harness';
+import workspace from '../../package.json' with { type: 'json' };
 import { brokenAnchors } from './broken-anchors.ts';
 import { checkCodeSamples } from './code-samples.ts';
 import { contentOf, guideSidebar, pageOf, sources } from './pages.ts';
@@ -24,7 +25,7 @@ const flags = readFlags(help, { serve: { type: 'boolean', default: false } });
 const cache = 'site/.cache';
 
 console.log('Installing the site generator...');
-runInSite('npx', '--yes', 'pnpm@12.21.0', 'install', '--frozen-lockfile', '--reporter=silent');
+runInSite('npx', '--yes', workspace.packageManager, 'install', '--frozen-lockfile', '--reporter=silent');
 console.log('Checking the code samples...');
 failOn(checkCodeSamples(sources));
 console.log('Generating the pages...');

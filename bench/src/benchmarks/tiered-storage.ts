@@ -7,7 +7,7 @@ import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Chunks, createNodeWorld, must, type Bucket } from '@tidelog/core';
-import { findObjectStore, logEndOffset, ObjectStore } from '@tidelog/harness';
+import { findTool, logEndOffset, ObjectStore } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import { batchesOf, Fetch, ListOffsets } from '@tidelog/protocol';
 import { listAll, openBucket, topicsPrefix } from '@tidelog/remote';
@@ -37,12 +37,12 @@ export const tieredStorage: Benchmark = {
   name: 'tiered-storage',
   description: 'produce CPU, cold reads and restore time with tiered storage on SeaweedFS',
   async run({ rounds, scaled, skip, note }) {
-    const program = findObjectStore('SeaweedFS');
+    const program = findTool('seaweedfs');
     if (typeof program !== 'string') {
       skip(`all measurements: ${program.missing}`);
       return [];
     }
-    await using store = await ObjectStore.start('SeaweedFS');
+    await using store = await ObjectStore.start('seaweedfs');
     await using plain = await startBroker(tidelog);
     await using tiered = await startBroker(tidelog, { ...store.settings('bench'), ...tieredSettings });
     using cleanup = new DisposableStack();

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findKafka as findClassPath } from '@tidelog/harness';
+import { findTool } from '@tidelog/harness';
 
 export interface KafkaJars {
   readonly classPath: string;
@@ -10,7 +10,7 @@ export interface KafkaJars {
 
 /** Returns Kafka's jars, or the reason why they are unavailable. Benchmarks that need them are then skipped. */
 export function findKafka(): KafkaJars | { readonly missing: string } {
-  const classPath = findClassPath();
+  const classPath = findTool('kafka');
   return typeof classPath === 'string' ? { classPath } : classPath;
 }
 

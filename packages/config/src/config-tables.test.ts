@@ -1,17 +1,12 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { limitConfigs } from './broker/limit-configs.ts';
 import { brokerDefinition, configDefinitions, type ConfigTable } from './config-tables.ts';
 import { nearestKey } from './nearest-key.ts';
 
-const besideTheRepository = resolve(import.meta.dirname, '../../../../shared/reference/kafka-configs.md');
-const file = process.env['TIDELOG_KAFKA_CONFIGS'] ?? besideTheRepository;
-if (!existsSync(file)) {
-  console.log("skipping the comparison with Kafka's keys: set TIDELOG_KAFKA_CONFIGS to the path of kafka-configs.md");
-  if (process.env['CI'] === 'true')
-    throw new Error(`TIDELOG_KAFKA_CONFIGS points to a file that does not exist: ${file}`);
-}
+const file = process.env['TIDELOG_KAFKA_CONFIGS'];
+const skipReason =
+  "Kafka's configuration tables are not in the repository. Set TIDELOG_KAFKA_CONFIGS as CONTRIBUTING.md describes";
 
 /** Tidelog's own keys, which Kafka does not have. */
 const own = new Set([
@@ -76,7 +71,7 @@ const readOnlyInTidelog = new Set([
 
 /** Returns the table rows between two headings of the reference file. */
 function rows(from: RegExp, to: RegExp): string[][] {
-  const text = readFileSync(file, 'utf8');
+  const text = readFileSync(file as string, 'utf8');
   const part = text.slice(text.search(from), text.search(to));
   return part
     .split('\n')
@@ -105,7 +100,8 @@ function compare(table: ConfigTable, expected: string[][]): void {
   }
 }
 
-test.runIf(existsSync(file))("broker keys match Kafka's types, defaults and update modes", () => {
+test("broker keys match Kafka's types, defaults and update modes", ({ skip }) => {
+  skip(file === undefined, skipReason);
   const expected = rows(/^## 1\./m, /^## 3\./m);
   compare(configDefinitions.broker, expected);
   for (const [, name = '', , , , , update] of expected) {
@@ -114,7 +110,8 @@ test.runIf(existsSync(file))("broker keys match Kafka's types, defaults and upda
   }
 });
 
-test.runIf(existsSync(file))("topic keys and their synonyms match Kafka's", () => {
+test("topic keys and their synonyms match Kafka's", ({ skip }) => {
+  skip(file === undefined, skipReason);
   const expected = rows(/^## 4\./m, /^Rules \(`LogConfig/m);
   compare(configDefinitions.topic, expected);
   for (const [, name = '', , , , , synonyms = ''] of expected) {
@@ -123,7 +120,8 @@ test.runIf(existsSync(file))("topic keys and their synonyms match Kafka's", () =
   }
 });
 
-test.runIf(existsSync(file))("group and client metrics keys match Kafka's", () => {
+test("group and client metrics keys match Kafka's", ({ skip }) => {
+  skip(file === undefined, skipReason);
   compare(configDefinitions.group, rows(/^## 5\./m, /^## 6\./m));
   compare(configDefinitions.clientMetrics, rows(/^## 6\./m, /^## 7\./m));
 });

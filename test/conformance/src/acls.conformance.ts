@@ -4,14 +4,12 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findKcat, type ProcessCluster } from '@tidelog/harness';
+import { type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { hasKafka, java } from './support/java.ts';
+import { java } from './support/java.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
-
-const kcat = findKcat();
-if (typeof kcat !== 'string' && process.env['CI'] === 'true') throw new Error(kcat.missing);
 
 const module = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
 const users = ['node', 'admin', 'alice'].map((name) => `user_${name}="${name}-secret"`).join(' ');
@@ -29,7 +27,7 @@ const settings = {
   'super.users': 'User:node;User:admin',
 };
 
-describe.skipIf(!hasKafka || typeof kcat !== 'string')('ACLs', () => {
+describe('ACLs', requireTools('kafka', 'kcat'), () => {
   let cluster: ProcessCluster;
 
   beforeAll(async () => (cluster = await startCluster({ brokers: 2, settings })));

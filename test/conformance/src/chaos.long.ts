@@ -3,20 +3,14 @@
  * acknowledged record may be lost, duplicated, reordered or different between replicas. Use `npm run chaos` for longer
  * runs.
  */
-import { findKcat } from '@tidelog/harness';
 import { describe, expect, test } from 'vitest';
 import { runChaos } from './chaos/chaos-run.ts';
 import { formatResult } from './chaos/report.ts';
-
-const kcat = findKcat();
-if (typeof kcat !== 'string') {
-  console.log(`chaos skipped: ${kcat.missing}`);
-  if (process.env['CI'] === 'true') throw new Error(kcat.missing);
-}
+import { requireTools } from './support/requirements.ts';
 
 const seed = Number(process.env['TIDELOG_CHAOS_SEED'] ?? 1);
 
-describe.skipIf(typeof kcat !== 'string')('chaos', () => {
+describe('chaos', requireTools('kcat', 'librdkafka'), () => {
   test.each([{ proxies: false }, { proxies: true }])('a short run (%o) finds no anomalies', async ({ proxies }) => {
     const lines: string[] = [];
     const result = await runChaos({ seed, minutes: 0.6, proxies, log: (line) => lines.push(line) });

@@ -1,7 +1,8 @@
 /** Runs Apache Kafka's admin tools against a three-node cluster while its brokers stop and restart. */
 import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { hasKafka, java } from './support/java.ts';
+import { java } from './support/java.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { pollOptions } from './support/timeouts.ts';
@@ -21,7 +22,7 @@ async function createTopic(name: string, partitions: number): Promise<void> {
   await runProgram(tidelogCommand('topics', 'create', '--bootstrap-server', cluster.bootstrap, ...what));
 }
 
-describe.skipIf(!hasKafka)("Apache Kafka's tools", () => {
+describe("Apache Kafka's tools", requireTools('kafka'), () => {
   const quorum = async (...what: string[]): Promise<string> =>
     await runProgram(
       java('org.apache.kafka.tools.MetadataQuorumCommand', '--bootstrap-server', cluster.bootstrap, ...what),

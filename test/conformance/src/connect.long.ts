@@ -5,10 +5,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
-import { findKafkaConnect, type ProcessCluster } from '@tidelog/harness';
+import { type ProcessCluster } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { JavaProgram } from './support/java-program.ts';
+import { requireTools } from './support/requirements.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { numbersIn } from './support/steady-writer.ts';
 import { SupervisedProcess } from './support/supervised-process.ts';
@@ -17,33 +18,37 @@ const partitions = 4;
 const testMs = 3_600_000;
 const pollOptions = { timeout: testMs / 4, interval: 1000 };
 
-test('a Kafka Connect source writes exactly once despite broker and worker failures', { timeout: testMs }, async () => {
-  using program = new JavaProgram('Numbers', findKafkaConnect());
-  await using cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
-  await using kafka = new Kafka(cluster.bootstrap);
-  await kafka.admin.createTopics({ numbers: { partitions } });
-  const [port = 0, otherPort = 0] = await freePorts(2);
-  using one = startWorker(program, cluster, port);
-  using other = startWorker(program, cluster, otherPort);
-  try {
-    for (const [round, ids] of [[1], [2], [1, 2, 3], [3]].entries()) {
-      // Changing the task count makes the leader fence the producers of all previous tasks.
-      await expect.poll(() => configure({ port, tasks: 3 - (round % 2) }), pollOptions).toMatch(/^20/);
+test(
+  'a Kafka Connect source writes exactly once despite broker and worker failures',
+  { ...requireTools('kafka-connect'), timeout: testMs },
+  async () => {
+    using program = new JavaProgram('Numbers', 'kafka-connect');
+    await using cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
+    await using kafka = new Kafka(cluster.bootstrap);
+    await kafka.admin.createTopics({ numbers: { partitions } });
+    const [port = 0, otherPort = 0] = await freePorts(2);
+    using one = startWorker(program, cluster, port);
+    using other = startWorker(program, cluster, otherPort);
+    try {
+      for (const [round, ids] of [[1], [2], [1, 2, 3], [3]].entries()) {
+        // Changing the task count makes the leader fence the producers of all previous tasks.
+        await expect.poll(() => configure({ port, tasks: 3 - (round % 2) }), pollOptions).toMatch(/^20/);
+        await waitForProgress(kafka);
+        const killed = ids.map((id) => cluster.node(id));
+        await Promise.all(killed.map((node) => node.signal('SIGKILL')));
+        for (const node of killed) node.spawn();
+        await Promise.all(killed.map((node) => node.ready()));
+        await waitForProgress(kafka);
+        (round % 2 === 0 ? one : other).kill('SIGKILL');
+      }
       await waitForProgress(kafka);
-      const killed = ids.map((id) => cluster.node(id));
-      await Promise.all(killed.map((node) => node.signal('SIGKILL')));
-      for (const node of killed) node.spawn();
-      await Promise.all(killed.map((node) => node.ready()));
-      await waitForProgress(kafka);
-      (round % 2 === 0 ? one : other).kill('SIGKILL');
+      for (const numbers of await numbersIn(kafka, 'numbers', partitions)) expect(numbers).toEqual([...numbers.keys()]);
+    } catch (error) {
+      console.log([one, other].map(({ output }) => output).join('\n---\n'));
+      throw error;
     }
-    await waitForProgress(kafka);
-    for (const numbers of await numbersIn(kafka, 'numbers', partitions)) expect(numbers).toEqual([...numbers.keys()]);
-  } catch (error) {
-    console.log([one, other].map(({ output }) => output).join('\n---\n'));
-    throw error;
-  }
-});
+  },
+);
 
 /**
  * Waits until every partition has received new records. The required growth exceeds what could already have been in

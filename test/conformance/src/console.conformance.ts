@@ -2,23 +2,19 @@
  * Tests the web console in a real browser by creating a topic, a record and a consumer group, as a new user would. Also
  * checks every page for accessibility with axe-core, and checks that record content is never interpreted as HTML.
  */
+import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { Kafka } from '@tidelog/client';
-import { findChromium } from '@tidelog/harness';
+import { toolPath } from '@tidelog/harness';
 import { createCluster, freePorts, type TestCluster } from '@tidelog/testing';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { buildConsole } from '../../../scripts/console.ts';
+import { requireTools } from './support/requirements.ts';
 import { scaled } from './support/scale.ts';
-
-const program = findChromium();
-if (typeof program !== 'string') {
-  console.log(`console tests skipped: ${program.missing}`);
-  if (process.env['CI'] === 'true') throw new Error(program.missing);
-}
 
 /** Stops Chromium from contacting Google's servers at startup. */
 const offlineFlags = [
@@ -39,7 +35,10 @@ const saslSettings = {
   'admin.token': 'operator-token',
 };
 
-describe.skipIf(typeof program !== 'string')('web console', () => {
+/** Playwright needs an absolute path. */
+const chromiumPath = (): string => execFileSync('which', [toolPath('chromium')], { encoding: 'utf8' }).trim();
+
+describe('web console', requireTools('chromium'), () => {
   let cluster: TestCluster;
   let browser: Browser;
   let page: Page;
@@ -51,7 +50,7 @@ describe.skipIf(typeof program !== 'string')('web console', () => {
     const [port = 0] = await freePorts(1);
     address = `http://localhost:${port}/`;
     cluster = await createCluster({ settings: { 'admin.listeners': address.slice(0, -1) } });
-    browser = await chromium.launch({ executablePath: program as string, args: offlineFlags });
+    browser = await chromium.launch({ executablePath: chromiumPath(), args: offlineFlags });
     page = await browser.newPage({ viewport: { width: 360, height: 740 } });
     // This timeout only catches hangs, so it allows for a heavily loaded machine.
     page.setDefaultTimeout(300_000);

@@ -26,6 +26,7 @@ import { expect, test } from 'vitest';
 import { suspiciousLines } from './support/broker-health.ts';
 import { Canary } from './support/canary.ts';
 import { RawClient } from './support/raw-client.ts';
+import { requireThat } from './support/requirements.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { waitTimeoutMs, pollOptions } from './support/timeouts.ts';
 
@@ -125,6 +126,7 @@ test('a broker limited to 256 file descriptors survives 200 partitions and 400 c
 });
 
 const canMount = process.getuid?.() === 0 && process.platform === 'linux' && mountWorks();
+const requireMount = requireThat(canMount, 'only root may mount a small file system. Run as root on Linux');
 if (!canMount) console.log('full disk tests skipped: mounting a tmpfs requires root');
 
 function mountWorks(): boolean {
@@ -135,7 +137,7 @@ function mountWorks(): boolean {
   return works;
 }
 
-test.skipIf(!canMount)('a full disk causes KAFKA_STORAGE_ERROR until space is freed, without data loss', async () => {
+test('a full disk causes KAFKA_STORAGE_ERROR until space is freed, without data loss', requireMount, async () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-full-'));
   const data = join(directory, 'node-1', 'data');
   mkdirSync(data, { recursive: true });
@@ -168,7 +170,7 @@ test.skipIf(!canMount)('a full disk causes KAFKA_STORAGE_ERROR until space is fr
   }
 });
 
-test.skipIf(!canMount)('a full disk on one broker does not block replicated partitions', async () => {
+test('a full disk on one broker does not block replicated partitions', requireMount, async () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-full-'));
   const data = join(directory, 'node-2', 'data');
   mkdirSync(data, { recursive: true });

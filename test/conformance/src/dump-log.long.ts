@@ -7,9 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { tidelogCommand, type NodeProcess } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { hasKafka, java } from './support/java.ts';
+import { java } from './support/java.ts';
 import { startKafka } from './support/kafka-cluster.ts';
 import { writeLines } from './support/records.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 
 const count = 30_000;
@@ -23,7 +24,7 @@ interface Summary {
   readonly problems: readonly string[];
 }
 
-describe.skipIf(!hasKafka)('dump-log on files written by Apache Kafka', () => {
+describe('dump-log on files written by Apache Kafka', requireTools('kafka'), () => {
   let kafka: NodeProcess;
   let input: string;
   let directory: string;

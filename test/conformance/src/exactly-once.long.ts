@@ -3,16 +3,17 @@
  * Copiers and brokers are killed throughout. The copy must contain every record once, in partition order. To run it
  * with one million records per client, 50 copier kills and 20 broker kills:
  *
- *    TIDELOG_CONFORMANCE=all TIDELOG_CONFORMANCE_RECORDS=1000000 TIDELOG_CONFORMANCE_KILLS=70 \
- *      npx vitest run --config vitest.conformance.config.ts exactly-once
+ *    TIDELOG_CONFORMANCE_RECORDS=1000000 TIDELOG_CONFORMANCE_KILLS=70 \
+ *      npx vitest run exactly-once.long
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
 import { SeededRandom } from '@tidelog/core';
-import { findLibrdkafka, type ProcessCluster } from '@tidelog/harness';
+import { type ProcessCluster, toolPath } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { JavaProgram } from './support/java-program.ts';
+import { requireTools } from './support/requirements.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { numbersBy, numbersIn } from './support/steady-writer.ts';
 import { SupervisedProcess } from './support/supervised-process.ts';
@@ -53,16 +54,23 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-test('a Java consume-transform-produce loop writes each record exactly once', { timeout: testMs }, async () => {
-  using copier = new JavaProgram('Copier');
-  await copyUnderKills('java', copier.command());
-});
+test(
+  'a Java consume-transform-produce loop writes each record exactly once',
+  { ...requireTools('kafka-streams'), timeout: testMs },
+  async () => {
+    using copier = new JavaProgram('Copier');
+    await copyUnderKills('java', copier.command());
+  },
+);
 
-test('a librdkafka consume-transform-produce loop writes each record exactly once', { timeout: testMs }, async () => {
-  const modules = findLibrdkafka();
-  if (typeof modules !== 'string') throw new Error(modules.missing);
-  await copyUnderKills('librdkafka', ['env', `PYTHONPATH=${modules}`, 'python3', program('copier.py')]);
-});
+test(
+  'a librdkafka consume-transform-produce loop writes each record exactly once',
+  { ...requireTools('librdkafka'), timeout: testMs },
+  async () => {
+    const modules = toolPath('librdkafka');
+    await copyUnderKills('librdkafka', ['env', `PYTHONPATH=${modules}`, 'python3', program('copier.py')]);
+  },
+);
 
 test('a kafkajs consume-transform-produce loop writes each record exactly once', { timeout: testMs }, () =>
   copyUnderKills('kafkajs', nodeProgram('kafkajs-copier.ts')),

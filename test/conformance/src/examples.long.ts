@@ -1,6 +1,6 @@
 /** Runs the examples that need PostgreSQL or a large install. */
-import { findPostgres } from '@tidelog/harness';
 import { expect, test } from 'vitest';
+import { requireTools } from './support/requirements.ts';
 import { runExample } from './support/run-example.ts';
 
 test('nestjs', async () => {
@@ -9,8 +9,7 @@ test('nestjs', async () => {
   expect(output).toContain('the price is 30');
 });
 
-test('outbox', async () => {
-  expect(findPostgres()).toBe('pg_virtualenv');
+test('outbox', requireTools('postgres'), async () => {
   expect(await runExample('outbox')).toContain(
     'order-2 was rolled back\npublished order-1: {"quantity":2}\npublished order-3: {"quantity":1}\n',
   );

@@ -7,17 +7,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { findKcat, tidelogCommand, type NodeProcess, type ProcessCluster } from '@tidelog/harness';
+import { tidelogCommand, type NodeProcess, type ProcessCluster } from '@tidelog/harness';
 import { Metadata } from '@tidelog/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { RawClient } from './support/raw-client.ts';
 import { writeLines } from './support/records.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { scaled } from './support/scale.ts';
 import { startCluster } from './support/start-cluster.ts';
-
-const kcat = findKcat();
-if (typeof kcat !== 'string' && process.env['CI'] === 'true') throw new Error(kcat.missing);
 
 const count = scaled(50_000, 1_000_000);
 
@@ -69,7 +67,7 @@ async function linesOf(path: string): Promise<string[]> {
   return lines;
 }
 
-describe.skipIf(typeof kcat !== 'string')('kcat', () => {
+describe('kcat', requireTools('kcat'), () => {
   test('a consumer reads exactly the acknowledged records after each broker was killed', async () => {
     await createTopic('failover', 3);
     const input = join(directory, 'input');

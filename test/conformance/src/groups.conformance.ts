@@ -7,6 +7,7 @@ import kafkajs, { type Admin, type Producer } from 'kafkajs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { groupClients, MemberProcess } from './support/group-clients.ts';
+import { requireTools } from './support/requirements.ts';
 
 const { Kafka, logLevel } = kafkajs;
 const bootstrap = inject('bootstrap');
@@ -57,9 +58,9 @@ async function produceUntil(topic: string, condition: () => boolean): Promise<st
   return values;
 }
 
-test.concurrent.each(groupClients.filter(({ isMissing }) => !isMissing))(
-  '$name: two members share the partitions, and one takes over when the other leaves',
-  async ({ name, command }) => {
+for (const { name, tools, command } of groupClients) {
+  const options = { ...requireTools(...tools), concurrent: true };
+  test(`${name}: two members share the partitions, and one takes over when the other leaves`, options, async () => {
     const topic = `groups-${name}`;
     await createTopic(topic);
     const membership = { bootstrap, group: `group-${name}`, topic, sessionMs };
@@ -74,11 +75,12 @@ test.concurrent.each(groupClients.filter(({ isMissing }) => !isMissing))(
       new Set(Array.from(values, (value) => value.split('-')[0])).size;
     await produceUntil(topic, () => partitionsOf(staying.values) === partitions);
     staying.kill();
-  },
-);
+  });
+}
 
-test.skipIf(groupClients.some(({ name, isMissing }) => name === 'kcat' && isMissing))(
+test(
   'no partitions are revoked from the other members when a cooperative member leaves',
+  requireTools('kcat'),
   async () => {
     const topic = 'groups-cooperative';
     await createTopic(topic);

@@ -8,7 +8,8 @@ import { coordinatorPartition } from '@tidelog/core';
 import type { ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { groupClients, MemberProcess } from './support/group-clients.ts';
-import { hasKafka, java } from './support/java.ts';
+import { java } from './support/java.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
 import kafkajs, { type Admin, type Kafka as KafkaClient } from 'kafkajs';
@@ -82,8 +83,8 @@ describe('consumer groups', () => {
     return offsets.find(({ partitionId }) => partitionId === index)?.leader ?? -1;
   };
 
-  for (const { name, isMissing, command } of groupClients) {
-    test.skipIf(isMissing)(`${name} survives the loss of a member and of its coordinator`, async () => {
+  for (const { name, tools, command } of groupClients) {
+    test(`${name} survives the loss of a member and of its coordinator`, requireTools('kafka', ...tools), async () => {
       const topic = `groups-${name}`;
       const group = `group-${name}`;
       await admin.createTopics({
@@ -108,10 +109,10 @@ describe('consumer groups', () => {
       await delivered(members, 3 * perPhase);
       node.spawn();
       await node.ready();
-      if (hasKafka) expect(await lagOf(group, 0)).toBe(0);
+      expect(await lagOf(group, 0)).toBe(0);
       for (const member of members) member.kill();
       await produce(topic, 3 * perPhase);
-      if (hasKafka) expect(await lagOf(group, perPhase)).toBe(perPhase);
+      expect(await lagOf(group, perPhase)).toBe(perPhase);
     });
   }
 

@@ -3,16 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@tidelog/core';
-import {
-  findHelm,
-  findKubernetesSchemas,
-  findMonitoringSchemas,
-  repositoryRoot,
-  tidelogCommand,
-} from '@tidelog/harness';
+import { repositoryRoot, tidelogCommand, toolPath } from '@tidelog/harness';
 import { createCertificateAuthority, issueCertificate } from '@tidelog/security';
 import { afterAll, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { clusterDns, podAddress, StatefulSetPods, type Manifest } from './support/statefulset-pods.ts';
 import { pollOptions } from './support/timeouts.ts';
@@ -21,11 +16,7 @@ const chart = join(repositoryRoot, 'deploy/helm/tidelog');
 const domain = 'tidelog-nodes.streaming.svc.cluster.local';
 const work = mkdtempSync(join(tmpdir(), 'tidelog-chart-'));
 afterAll(() => rmSync(work, { recursive: true }));
-
-function required(tool: string | { readonly missing: string }): string {
-  if (typeof tool !== 'string') throw new Error(tool.missing);
-  return tool;
-}
+const requireHelm = requireTools('helm', 'kubernetes-schemas', 'monitoring-schemas');
 
 function write(name: string, text: string): string {
   writeFileSync(join(work, name), text);
@@ -34,7 +25,7 @@ function write(name: string, text: string): string {
 
 function helm(command: readonly string[], values: object): Promise<string> {
   const args = [...command, chart, '--namespace', 'streaming', '-f', write('values.json', JSON.stringify(values))];
-  return runProgram({ program: required(findHelm()), args });
+  return runProgram({ program: toolPath('helm'), args });
 }
 
 async function render(values: object): Promise<Manifest[]> {
@@ -77,7 +68,7 @@ test.each([
     'five controllers',
     { replicas: 6, controllers: 5, external: { enabled: true, domain: 'example.com', allowUnauthenticated: true } },
   ],
-])('the chart passes helm lint and schema validation with %s', async (_, values) => {
+])('the chart passes helm lint and schema validation with %s', requireHelm, async (_, values) => {
   await helm(['lint', '--strict'], values);
   const manifests = await render(values);
   const builtIn = manifests.filter(({ kind }) => kind !== 'ServiceMonitor');
@@ -85,7 +76,7 @@ test.each([
   for (const monitor of manifests.filter(({ kind }) => kind === 'ServiceMonitor')) await validateMonitor(monitor);
 });
 
-test('the schema validation rejects an unknown field and a wrong type', async () => {
+test('the schema validation rejects an unknown field and a wrong type', requireHelm, async () => {
   const manifests = await render(secured);
   const changed = (kind: string, spec: object): Manifest => {
     const manifest = must(manifests.find((one) => one.kind === kind));
@@ -99,7 +90,7 @@ async function validateBuiltIn(manifests: readonly Manifest[]): Promise<void> {
   const script = `import json, sys, kubernetes_validate
 for manifest in json.load(open(sys.argv[1])): kubernetes_validate.validate(manifest, "1.34", strict=True)`;
   const args = ['-c', script, write('manifests.json', JSON.stringify(manifests))];
-  await runProgram({ program: 'python3', args, environment: { PYTHONPATH: required(findKubernetesSchemas()) } });
+  await runProgram({ program: 'python3', args, environment: { PYTHONPATH: toolPath('kubernetes-schemas') } });
 }
 
 async function validateMonitor(manifest: Manifest): Promise<void> {
@@ -109,7 +100,7 @@ new ServiceMonitor(JSON.parse(process.argv[1])).validate();`;
   await runProgram({
     program: process.execPath,
     args: ['--input-type=module', '-e', script, JSON.stringify(manifest), models],
-    cwd: required(findMonitoringSchemas()),
+    cwd: toolPath('monitoring-schemas'),
   });
 }
 
@@ -124,18 +115,18 @@ test.each([
   [{ authorization: { enabled: true } }, 'requires sasl.secretName'],
   [{ remoteStorage: { restore: { generation: 1 } } }, 'requires remoteStorage.url'],
   [{ tls: { misspelled: 'secret' } }, 'misspelled'],
-])('the chart rejects the values %j', async (values, message) => {
+])('the chart rejects the values %j', requireHelm, async (values, message) => {
   await expect(render(values)).rejects.toThrow(message);
 });
 
-test('adding brokers does not restart the existing pods or change their settings', async () => {
+test('adding brokers does not restart the existing pods or change their settings', requireHelm, async () => {
   const [three, five] = [await render({ replicas: 3 }), await render({ replicas: 5 })];
   const find = (manifests: Manifest[], kind: string): Manifest => must(manifests.find((one) => one.kind === kind));
   expect(find(five, 'StatefulSet').spec).toEqual({ ...find(three, 'StatefulSet').spec, replicas: 5 });
   expect(find(five, 'ConfigMap').data).toMatchObject(must(find(three, 'ConfigMap').data));
 });
 
-test('the restore and the node get the settings and credentials of the bucket', async () => {
+test('the restore and the node get the settings and credentials of the bucket', requireHelm, async () => {
   const manifests = await render(restoring);
   const envFrom = [{ secretRef: { name: 'credentials' } }];
   expect(manifests.find(({ kind }) => kind === 'StatefulSet')?.spec?.template?.spec).toMatchObject({
@@ -171,7 +162,7 @@ async function certificates(): Promise<Record<string, string>> {
   return { 'tls.crt': cert, 'tls.key': key, 'ca.crt': ca.cert };
 }
 
-test('a cluster with TLS, SASL and ACLs serves internal and external clients', async () => {
+test('a cluster with TLS, SASL and ACLs serves internal and external clients', requireHelm, async () => {
   const tls = await certificates();
   const users = { users: 'tidelog=hush\nadmin=hush\nalice=hush\n' };
   await using pods = await StatefulSetPods.create(await render(secured), { certificates: tls, users });
@@ -193,12 +184,12 @@ sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule require
   await expect(runCli(external, as('alice'), 'topics', 'create', 'other')).rejects.toThrow(/authoriz/i);
 });
 
-test('a single node with mutual TLS becomes ready', async () => {
+test('a single node with mutual TLS becomes ready', requireHelm, async () => {
   await using pods = await StatefulSetPods.create(await render(mutualTls), { certificates: await certificates() });
   await startAll(pods, [0]);
 });
 
-test('two pods that lost their volumes do not form a second cluster', async () => {
+test('two pods that lost their volumes do not form a second cluster', requireHelm, async () => {
   await using pods = await StatefulSetPods.create(await render({}));
   await startAll(pods, [0, 1, 2]);
   for (const ordinal of [0, 1, 2]) await pods.destroy(ordinal);

@@ -5,16 +5,14 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findKcat, type ProcessCluster } from '@tidelog/harness';
+import { type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
-import { hasKafka, java } from './support/java.ts';
+import { java } from './support/java.ts';
 import { digestOf, writeLines } from './support/records.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { scaled } from './support/scale.ts';
 import { startCluster } from './support/start-cluster.ts';
-
-const kcat = findKcat();
-if (typeof kcat !== 'string' && process.env['CI'] === 'true') throw new Error(kcat.missing);
 
 const count = scaled(20_000, 200_000);
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
@@ -23,7 +21,7 @@ const byJava = scaled(['lz4'], codecs);
 /** Matches the problems that DumpLogSegments reports for a file. */
 const problemPattern = /mismatch|corrupt|invalid|exception|not found/i;
 
-describe.skipIf(!hasKafka || typeof kcat !== 'string')("Apache Kafka's tools", () => {
+describe("Apache Kafka's tools", requireTools('kafka', 'kcat'), () => {
   let cluster: ProcessCluster;
   let directory: string;
   let input: string;

@@ -2,20 +2,18 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findKcat, type ProcessCluster } from '@tidelog/harness';
+import { type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { digestOf, writeLines } from './support/records.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { scaled } from './support/scale.ts';
 import { startCluster } from './support/start-cluster.ts';
 
-const kcat = findKcat();
-if (typeof kcat !== 'string' && process.env['CI'] === 'true') throw new Error(kcat.missing);
-
 const count = scaled(20_000, 1_000_000);
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 
-describe.skipIf(typeof kcat !== 'string')('kcat', () => {
+describe('kcat', requireTools('kcat'), () => {
   const bootstrap = inject('bootstrap');
   let directory: string;
   let input: string;

@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
 import { createCluster } from '@tidelog/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { hasKafka, java } from './support/java.ts';
+import { java } from './support/java.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { pollOptions } from './support/timeouts.ts';
 
-test.skipIf(!hasKafka)('kafka-reassign-partitions moves a replica to another disk and back', async () => {
+test('kafka-reassign-partitions moves a replica to another disk and back', requireTools('kafka'), async () => {
   const home = mkdtempSync(join(tmpdir(), 'tidelog-disks-'));
   onTestFinished(() => rmSync(home, { recursive: true, force: true }));
   const paths = [join(home, 'a'), join(home, 'b')];

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, SeededRandom } from '@tidelog/core';
 import { apis, ApiVersions, buildBatch, Fetch, Metadata, Produce } from '@tidelog/protocol';
 import { sampleValue } from '@tidelog/protocol/testing';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { AttackTarget } from './support/attack-target.ts';
 import { framed, requestFrame, type RawClient } from './support/raw-client.ts';
 import { pollOptions } from './support/timeouts.ts';
@@ -45,10 +45,6 @@ async function inParallel<T>(items: readonly T[], work: (item: T) => Promise<voi
     }),
   );
 }
-
-afterEach(({ task }) => {
-  console.log(`${task.name}: peak memory +${Math.round(broker.growthMebibytes())} MiB`);
-});
 
 test('closes the connection on other protocols and invalid frame lengths', async () => {
   const lengths = [-1, 0, 7, -2_147_483_648, 2_147_483_647, 104_857_601].map((length) => {

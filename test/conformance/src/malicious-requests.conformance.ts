@@ -24,7 +24,7 @@ import {
   type Codec,
 } from '@tidelog/protocol';
 import { sampleValue } from '@tidelog/protocol/testing';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { AttackTarget } from './support/attack-target.ts';
 import { requestFrame, type RawClient } from './support/raw-client.ts';
 import { scaled } from './support/scale.ts';
@@ -42,10 +42,6 @@ beforeAll(async () => {
   const metadata = await client.request(Metadata, 13, { topics: [{ name: target }], allowAutoTopicCreation: false });
   targetId = must(metadata?.topics[0]).topicId;
   client.destroy();
-});
-
-afterEach(({ task }) => {
-  console.log(`${task.name}: peak memory +${Math.round(broker.growthMebibytes())} MiB`);
 });
 
 /**

@@ -6,10 +6,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, sticky, string, topic, type Message } from '@tidelog/client';
-import { findKcat } from '@tidelog/harness';
 import { afterAll, describe, expect, inject, test } from 'vitest';
 import { groupClients, MemberProcess } from './support/group-clients.ts';
-import { hasKafka, java } from './support/java.ts';
+import { java } from './support/java.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { pollOptions } from './support/timeouts.ts';
 
@@ -17,7 +17,7 @@ const partitions = 6;
 const keys = Array.from({ length: 60 }, (_, i) => `key-${i}`);
 const lines = (writer: string): string => keys.map((key) => `${key}:${writer}/${key}\n`).join('');
 
-describe.skipIf(!hasKafka || typeof findKcat() !== 'string')('clients in different languages', () => {
+describe('clients in different languages', requireTools('kafka', 'kcat'), () => {
   const bootstrap = inject('bootstrap');
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-mixed-'));
   const mixed = topic('mixed', { key: string, value: string });

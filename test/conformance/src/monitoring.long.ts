@@ -8,13 +8,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { Kafka } from '@tidelog/client';
-import { findPrometheus, type ProcessCluster } from '@tidelog/harness';
+import { type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { exporterNames } from './support/exporter-names.ts';
 import { Prometheus } from './support/prometheus.ts';
+import { requireTools } from './support/requirements.ts';
 import { startCluster } from './support/start-cluster.ts';
 
-const prometheus = findPrometheus();
 const dashboards = join(import.meta.dirname, '../../../deploy/grafana/dashboards');
 const bucket = mkdtempDisposableSync(join(tmpdir(), 'tidelog-bucket-'));
 
@@ -107,7 +107,7 @@ async function panelsWithoutData(queries: readonly PublicQuery[], must: 'some' |
   return empty;
 }
 
-describe.skipIf(typeof prometheus !== 'string')('Prometheus', () => {
+describe('Prometheus', requireTools('prometheus'), () => {
   test("has data for every panel of Tidelog's dashboards", async () => {
     const queries = readdirSync(dashboards).flatMap((file) => {
       const { panels } = JSON.parse(readFileSync(join(dashboards, file), 'utf8')) as { readonly panels: Panel[] };

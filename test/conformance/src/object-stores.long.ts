@@ -1,14 +1,15 @@
 /** Runs the bucket contract and the startup checks against real S3-compatible servers. */
 import { createNodeWorld, silentLogger } from '@tidelog/core';
-import { findObjectStore, ObjectStore } from '@tidelog/harness';
+import { ObjectStore } from '@tidelog/harness';
 import { checkBucket, openBucket } from '@tidelog/remote';
 import { S3Bucket, testBucketContract } from '@tidelog/remote/testing';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { requireTools } from './support/requirements.ts';
 
 const world = createNodeWorld();
 
-for (const name of ['SeaweedFS', 'rclone'] as const) {
-  describe.skipIf(typeof findObjectStore(name) !== 'string')(name, () => {
+for (const name of ['seaweedfs', 'rclone'] as const) {
+  describe(name, requireTools(name), () => {
     let store: ObjectStore;
     let prefixes = 0;
     beforeAll(async () => void (store = await ObjectStore.start(name)));

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { ProcessCluster, repositoryRoot, tidelogCommand, tidelogSource } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
 import { expect, test } from 'vitest';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { pollOptions } from './support/timeouts.ts';
 
@@ -28,7 +29,7 @@ test('kafka-server-start -daemon starts a node that survives SIGHUP and stops on
   }
 });
 
-test('closing the terminal of a node shuts it down cleanly', async () => {
+test('closing the terminal of a node shuts it down cleanly', requireTools('python'), async () => {
   await using cluster = await ProcessCluster.prepare({ brokers: 1 });
   const { propertiesFile, dataDirectory } = cluster.node(1);
   // Node.js cannot create a pseudo-terminal.

@@ -1,9 +1,10 @@
 /** Tests setting and describing quotas with Apache Kafka's kafka-configs. */
 import { describe, expect, inject, test } from 'vitest';
-import { hasKafka, java } from './support/java.ts';
+import { java } from './support/java.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 
-describe.skipIf(!hasKafka)('quotas', () => {
+describe('quotas', requireTools('kafka'), () => {
   const configs = (...args: readonly string[]): Promise<string> =>
     runProgram(java('org.apache.kafka.tools.ConfigCommand', '--bootstrap-server', inject('bootstrap'), ...args));
 

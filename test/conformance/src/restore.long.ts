@@ -6,8 +6,9 @@ import { promisify } from 'node:util';
 import { Kafka } from '@tidelog/client';
 import { replicationSettings } from '@tidelog/config';
 import { silentLogger } from '@tidelog/core';
-import { findObjectStore, ObjectStore, ProcessCluster, tidelogCommand } from '@tidelog/harness';
+import { ObjectStore, ProcessCluster, tidelogCommand } from '@tidelog/harness';
 import { expect, test } from 'vitest';
+import { requireTools } from './support/requirements.ts';
 
 const partitions = [0, 1, 2, 3, 4, 5];
 const padding = 'x'.repeat(2000);
@@ -45,9 +46,10 @@ async function runLoad(kafka: Kafka, signal: AbortSignal, records: Acknowledgmen
   }
 }
 
-for (const name of ['SeaweedFS', 'rclone'] as const) {
-  test.skipIf(typeof findObjectStore(name) !== 'string')(
+for (const name of ['seaweedfs', 'rclone'] as const) {
+  test(
     `${name}: everything acknowledged ten seconds before the loss of all disks is restored`,
+    requireTools(name),
     async ({ annotate }) => {
       await using store = await ObjectStore.start(name);
       const settings = {

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, type SaslOptions } from '@tidelog/client';
 import { describe, expect, test } from 'vitest';
-import { hasKafka } from './support/java.ts';
 import { startKafka } from './support/kafka-cluster.ts';
+import { requireTools } from './support/requirements.ts';
 import { waitTimeoutMs } from './support/timeouts.ts';
 
 const auth = 'username="admin" password="secret" user_admin="secret"';
@@ -27,7 +27,7 @@ function unsignedToken(): string {
   return `${encoded({ alg: 'none' })}.${encoded({ sub: 'alice', iat: now, exp: now + 600 })}.`;
 }
 
-describe.skipIf(!hasKafka)('Apache Kafka', () => {
+describe('Apache Kafka', requireTools('kafka'), () => {
   test('authenticates and reauthenticates @tidelog/client with every mechanism', async () => {
     await using broker = await startKafka(1, settings);
     const open = (sasl: SaslOptions): Kafka => new Kafka({ brokers: broker.bootstrap, sasl });

@@ -4,16 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Kafka, type SaslOptions } from '@tidelog/client';
-import { findKcat, type ProcessCluster } from '@tidelog/harness';
+import { type ProcessCluster } from '@tidelog/harness';
 import { Kafka as KafkaJs, logLevel, type SASLOptions } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { hasKafka, java } from './support/java.ts';
+import { java } from './support/java.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { signedToken, tokenAudience, tokenIssuer, tokenKeys } from './support/token-issuer.ts';
-
-const kcat = findKcat();
-if (typeof kcat !== 'string' && process.env['CI'] === 'true') throw new Error(kcat.missing);
 
 const scram = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 const passwords = ['PLAIN', ...scram] as const;
@@ -41,7 +39,7 @@ function escaped(text: string): string {
   return text.replaceAll(/["\\]/g, '\\$&');
 }
 
-describe.skipIf(!hasKafka || typeof kcat !== 'string')('SASL authentication', () => {
+describe('SASL authentication', requireTools('kafka', 'kcat'), () => {
   let cluster: ProcessCluster;
   let directory: string;
 

@@ -8,10 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, type SaslOptions } from '@tidelog/client';
 import type { NodeSettings } from '@tidelog/config';
-import { findKcat, findLibrdkafka, ProcessCluster } from '@tidelog/harness';
+import { ProcessCluster, toolPath } from '@tidelog/harness';
 import { Kafka as KafkaJs, logLevel, type SASLOptions } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { hasKafka, java } from './support/java.ts';
+import { java } from './support/java.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import {
   openTokenEndpoint,
@@ -21,7 +22,6 @@ import {
   type TokenEndpoint,
 } from './support/token-issuer.ts';
 
-const kcat = findKcat();
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const;
 type Mechanism = (typeof mechanisms)[number];
 const security = 'org.apache.kafka.common.security';
@@ -34,7 +34,7 @@ const auth = (user: string): string => `username="${user}" password="${user}-sec
 const plainUsers = ['admin', 'alice'].map((user) => `\\\n    user_${user}="${user}-secret"`).join(' ');
 const storePassword = 'test1234';
 
-describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster secured as Kafka documents it', () => {
+describe('a cluster secured as Kafka documents it', requireTools('kafka', 'kcat', 'librdkafka'), () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-secured-'));
   const file = (name: string): string => join(directory, name);
   let endpoint: TokenEndpoint;
@@ -208,8 +208,7 @@ const oidc = ({ tokensUrl }: TokenEndpoint): Record<string, string> => ({
 
 /** Produces with librdkafka through Python, because Debian's kcat is built without OIDC support. */
 async function writeByLibrdkafka(options: Readonly<Record<string, string>>): Promise<void> {
-  const modules = findLibrdkafka();
-  if (typeof modules !== 'string') throw new Error(modules.missing);
+  const modules = toolPath('librdkafka');
   const program = [
     'import json, sys',
     'from confluent_kafka import Producer',

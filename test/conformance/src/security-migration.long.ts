@@ -9,15 +9,15 @@ import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
 import type { NodeSettings } from '@tidelog/config';
 import { testCa, testNode } from '@tidelog/core';
-import { findKcat, tidelogCommand, type NodeProcess } from '@tidelog/harness';
+import { tidelogCommand, type NodeProcess } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
 import { afterAll, expect, test } from 'vitest';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { numbersBy, numbersIn, SteadyWriter } from './support/steady-writer.ts';
 import { pollOptions } from './support/timeouts.ts';
 
-const kcat = findKcat();
 const partitions = 6;
 const testMs = 1_800_000;
 
@@ -49,7 +49,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test.each(['static', 'dynamic'])(
   'a cluster with a %s quorum is secured under load without data loss',
-  { timeout: testMs },
+  { ...requireTools('kcat'), timeout: testMs },
   async (quorum) => {
     await using cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
     const { nodes } = cluster;
@@ -152,10 +152,8 @@ test.each(['static', 'dynamic'])(
     await using stranger = as('stranger');
     const rejected = { code: 'TOPIC_AUTHORIZATION_FAILED' };
     await expect(stranger.producer().send('orders', { value: 'x' })).rejects.toMatchObject(rejected);
-    if (typeof kcat === 'string') {
-      expect(await readWithKcat(secure, 'shop')).toBe(count);
-      await expect(readWithKcat(secure, 'stranger')).rejects.toThrow(/authorization failed/i);
-    }
+    expect(await readWithKcat(secure, 'shop')).toBe(count);
+    await expect(readWithKcat(secure, 'stranger')).rejects.toThrow(/authorization failed/i);
     await shop.close();
     await readingSecurely;
   },

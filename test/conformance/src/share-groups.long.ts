@@ -4,15 +4,15 @@
  */
 import { join } from 'node:path';
 import { flattenPartitions, Kafka } from '@tidelog/client';
-import { findLibrdkafka, type ProcessCluster } from '@tidelog/harness';
+import { type ProcessCluster, toolPath } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { suspiciousLines } from './support/broker-health.ts';
-import { hasKafka, java } from './support/java.ts';
+import { java } from './support/java.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { pollOptions } from './support/timeouts.ts';
 
-const librdkafka = findLibrdkafka();
 const partitions = 3;
 
 let cluster: ProcessCluster;
@@ -58,7 +58,7 @@ async function consume(name: string, count: number, ...args: readonly string[]):
   return sortedLines(await tool('consumer.ConsoleShareConsumer', '--topic', name, '--group', name, ...limit, ...args));
 }
 
-describe.skipIf(!hasKafka)("Apache Kafka's tools", () => {
+describe("Apache Kafka's tools", requireTools('kafka'), () => {
   test('the console share consumer receives and accepts every record', async () => {
     await fill('accepted', numbered(3000));
     expect(await consume('accepted', 3000)).toEqual(numbered(3000).toSorted());
@@ -113,12 +113,12 @@ describe.skipIf(!hasKafka)("Apache Kafka's tools", () => {
   });
 });
 
-test.skipIf(typeof librdkafka !== 'string')('librdkafka accepts, releases and rejects records', async () => {
+test('librdkafka accepts, releases and rejects records', requireTools('librdkafka'), async () => {
   const values = [...numbered(3000), 'release', 'reject'];
   await fill('python', values);
   const program = join(import.meta.dirname, 'programs/share-consumer.py');
   const args = [program, cluster.bootstrap, 'python', 'python', String(values.length + 1)];
-  const output = await runProgram({ program: 'python3', args, environment: { PYTHONPATH: librdkafka as string } });
+  const output = await runProgram({ program: 'python3', args, environment: { PYTHONPATH: toolPath('librdkafka') } });
   expect(sortedLines(output)).toEqual([...values.map((value) => `${value} 1`), 'release 2'].toSorted());
   await expect.poll(() => lagOf('python'), pollOptions).toBe(0);
 });

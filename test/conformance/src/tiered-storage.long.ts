@@ -8,10 +8,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
 import { must } from '@tidelog/core';
-import { findKcat, findObjectStore, ObjectStore, type NodeProcess, type ProcessCluster } from '@tidelog/harness';
+import { ObjectStore, type NodeProcess, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, test, vi } from 'vitest';
-import { hasKafka, java } from './support/java.ts';
+import { java } from './support/java.ts';
 import { digestOf, writeLines } from './support/records.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { numbersBy, numbersIn, SteadyWriter } from './support/steady-writer.ts';
@@ -24,7 +25,6 @@ const config = { 'segment.bytes': segmentBytes, 'local.retention.bytes': 2 * seg
 const historyCount = 600_000;
 /** The stores are tested concurrently, and the tests of one store in order. */
 const inOrder = { concurrent: false };
-const hasClients = hasKafka && typeof findKcat() === 'string';
 
 /** Returns the value of a BrokerTopicMetrics series for a topic, summed over the nodes. */
 async function topicMetric(nodes: readonly NodeProcess[], name: string, topic: string): Promise<number> {
@@ -35,8 +35,8 @@ async function topicMetric(nodes: readonly NodeProcess[], name: string, topic: s
   return texts.reduce((sum, text) => sum + Number(pattern.exec(text)?.[1] ?? 0), 0);
 }
 
-for (const name of ['SeaweedFS', 'rclone'] as const) {
-  describe.skipIf(!hasClients || typeof findObjectStore(name) !== 'string')(name, { concurrent: true }, () => {
+for (const name of ['seaweedfs', 'rclone'] as const) {
+  describe(name, { ...requireTools('kafka', 'kcat', name), concurrent: true }, () => {
     const resources = new AsyncDisposableStack();
     const directory = mkdtempSync(join(tmpdir(), 'tidelog-tiered-'));
     let store: ObjectStore;

@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, string, topic } from '@tidelog/client';
 import { testCa, testClient, testNode } from '@tidelog/core';
-import { findKcat } from '@tidelog/harness';
 import { createCluster, type LogLine } from '@tidelog/testing';
 import { Kafka as KafkaJs, logLevel } from 'kafkajs';
 import { expect, test } from 'vitest';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 
 const settings = {
@@ -23,9 +23,8 @@ const settings = {
   'ssl.client.auth': 'required',
 };
 const secrets = topic('secrets', { key: string, value: string });
-const clientNames = ['tidelog', 'kafkajs', ...(typeof findKcat() === 'string' ? ['kcat'] : [])];
 
-test('kcat, kafkajs and @tidelog/client exchange records over mutual TLS', async () => {
+test('kafkajs and @tidelog/client exchange records over mutual TLS', async () => {
   const warnings: LogLine[] = [];
   const onLog = (line: LogLine): void => void (line.level === 'warn' && warnings.push(line));
   await using cluster = await createCluster({ brokers: 3, settings, onLog });
@@ -36,13 +35,12 @@ test('kcat, kafkajs and @tidelog/client exchange records over mutual TLS', async
 
   await kafka.producer().send(secrets, { key: 'tidelog', value: 'from tidelog' });
   await writeWithKafkaJs(new KafkaJs({ brokers, ssl, logLevel: logLevel.NOTHING }));
-  if (clientNames.includes('kcat')) expect(await writeAndReadWithKcat(cluster.bootstrap)).toEqual(expected());
 
   const seen: string[] = [];
   for await (const { key, value } of kafka.consumer({ group: 'all', topics: [secrets], stopAtEnd: true })) {
     seen.push(`${key} ${value}`);
   }
-  expect(seen.toSorted()).toEqual(expected());
+  expect(seen.toSorted()).toEqual(['kafkajs from kafkajs', 'tidelog from tidelog']);
   expect(warnings).toEqual([]);
 
   await using plaintext = new Kafka({ brokers, timeoutMs: 1000 });
@@ -50,7 +48,13 @@ test('kcat, kafkajs and @tidelog/client exchange records over mutual TLS', async
   expect(warnings[0]?.message).toContain('the client sent plaintext to a TLS port');
 });
 
-const expected = (): string[] => clientNames.map((name) => `${name} from ${name}`).toSorted();
+test('kcat and @tidelog/client exchange records over mutual TLS', requireTools('kcat'), async () => {
+  await using cluster = await createCluster({ brokers: 3, settings });
+  await using kafka = new Kafka({ brokers: cluster.bootstrapBrokers, tls: { ca: [testCa], ...testClient } });
+  await kafka.admin.createTopics({ secrets: { partitions: 3 } });
+  await kafka.producer().send(secrets, { key: 'tidelog', value: 'from tidelog' });
+  expect(await writeAndReadWithKcat(cluster.bootstrap)).toEqual(['kcat from kcat', 'tidelog from tidelog']);
+});
 
 async function writeWithKafkaJs(kafka: KafkaJs): Promise<void> {
   const producer = kafka.producer();

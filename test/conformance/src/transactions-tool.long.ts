@@ -7,7 +7,8 @@ import { Chunks } from '@tidelog/core';
 import type { ProcessCluster } from '@tidelog/harness';
 import { buildBatch, ErrorCode, Produce } from '@tidelog/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { hasKafka, java } from './support/java.ts';
+import { java } from './support/java.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { pollOptions } from './support/timeouts.ts';
@@ -48,7 +49,7 @@ async function hang(topic: string): Promise<void> {
   expect(responses[0]?.partitionResponses[0]).toMatchObject({ errorCode: ErrorCode.NONE });
 }
 
-describe.skipIf(!hasKafka)('kafka-transactions', () => {
+describe('kafka-transactions', requireTools('kafka'), () => {
   beforeAll(async () => {
     const settings = { 'transaction.partition.verification.enable': 'false' };
     cluster = await startCluster({ brokers: 3, settings });

@@ -1,21 +1,8 @@
 /** Infrastructure shared by tests and benchmarks. Product code must not import this package. */
 export { readFlags } from './flags.ts';
 export { clusterId, NodeProcess } from './node-process.ts';
-export { findObjectStore, ObjectStore, type ObjectStoreName } from './object-store.ts';
+export { ObjectStore, type ObjectStoreName } from './object-store.ts';
 export { ProcessCluster, type ProcessClusterOptions } from './process-cluster.ts';
 export { apacheKafka, repositoryRoot, tidelogBundle, tidelogCommand, tidelogSource, type Runtime } from './runtimes.ts';
-export {
-  findChromium,
-  findHelm,
-  findKafka,
-  findKafkaConnect,
-  findKafkaStreams,
-  findKcat,
-  findKubernetesSchemas,
-  findLibrdkafka,
-  findMonitoringSchemas,
-  findPostgres,
-  findPrometheus,
-  kafkaVersion,
-} from './third-party-tools.ts';
+export { findTool, kafkaVersion, missingPrograms, toolNames, toolPath, type ToolName } from './third-party-tools.ts';
 export { connectTo, createTopics, firstAcknowledgedRecord, logEndOffset, WireClient } from './wire-client.ts';

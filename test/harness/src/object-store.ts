@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeSettings } from '@tidelog/config';
 import { freePorts } from '@tidelog/testing';
-import { findRclone, findSeaweedFs } from './third-party-tools.ts';
+import { toolPath } from './third-party-tools.ts';
 
-export type ObjectStoreName = 'SeaweedFS' | 'rclone';
+export type ObjectStoreName = 'seaweedfs' | 'rclone';
 
 const bucket = 'tidelog';
 const region = 'us-east-1';
@@ -19,11 +19,6 @@ const seaweedPortFlags = ['s3', 'master', 'volume', 'filer', 'admin'].flatMap((n
   `${name}.port`,
   `${name}.port.grpc`,
 ]);
-
-/** Returns the server's command, or the reason why it is unavailable. If necessary, installs it. */
-export function findObjectStore(name: ObjectStoreName): string | { readonly missing: string } {
-  return name === 'SeaweedFS' ? findSeaweedFs() : findRclone();
-}
 
 /** A server with one bucket. Disposing of it kills the process and deletes the data. */
 export class ObjectStore implements AsyncDisposable {
@@ -36,7 +31,7 @@ export class ObjectStore implements AsyncDisposable {
     const data = join(this.#directory, 'data');
     mkdirSync(data);
     const args =
-      name === 'SeaweedFS'
+      name === 'seaweedfs'
         ? [
             'mini',
             `-dir=${data}`,
@@ -54,8 +49,7 @@ export class ObjectStore implements AsyncDisposable {
 
   /** Starts the server and puts its credentials into this process's environment, which nodes inherit. */
   static async start(name: ObjectStoreName): Promise<ObjectStore> {
-    const program = findObjectStore(name);
-    if (typeof program !== 'string') throw new Error(program.missing);
+    const program = toolPath(name);
     Object.assign(process.env, { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey });
     const store = new ObjectStore(name, program, await freePorts(seaweedPortFlags.length));
     try {

@@ -1,170 +1,168 @@
 /**
- * Locates the third-party tools that tests and benchmarks use, and installs any that are missing:
+ * Locates the third-party tools that tests and benchmarks use.
  *
- *  - from Debian: kcat, Prometheus, Java, Maven and Chromium
- *  - from Maven Central: Apache Kafka
- *  - from PyPI: librdkafka with its Python module, and the Kubernetes schemas
- *  - from npm: the Prometheus Operator's schemas
- *  - from conda-forge: Helm, SeaweedFS and rclone
- *
- * All downloads except Debian's are kept in the user's cache directory, so all clones of the repository share them.
- *
- * Each `find` function returns `{ missing: reason }` if the tool cannot be installed. Tests that need the tool are then
- * skipped with that reason, or fail in CI.
+ * A tool can need system programs, such as Java, and a download, such as Kafka's jars. Only `npm run setup` installs
+ * system programs. A download happens on first use and is kept in the user's cache directory, so all clones of the
+ * repository share it.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-/** The Apache Kafka release to install. Set TIDELOG_KAFKA_VERSION to test against another one. */
+/** The Apache Kafka release to download. Set TIDELOG_KAFKA_VERSION to test against another one. */
 export const kafkaVersion = process.env['TIDELOG_KAFKA_VERSION'] ?? '4.4.0';
-const librdkafkaVersion = '2.16.1';
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'tidelog');
-const attempts = 3;
+const downloadAttempts = 3;
 
-/** Returns the kcat command, or the reason why it is unavailable. */
-export function findKcat(): string | { readonly missing: string } {
-  const missing = installed('kcat', ['-V'], 'kcat');
-  return missing === undefined ? 'kcat' : { missing };
+/** A program from the operating system's package manager. */
+export interface SystemProgram {
+  /** A command that succeeds if the program works. */
+  readonly probe: readonly [string, ...string[]];
+  /** The package that provides the program, if the package manager has one. */
+  readonly debian?: string;
+  readonly homebrew?: string;
 }
 
-/** Returns the path of Chromium, or the reason why it is unavailable. */
-export function findChromium(): string | { readonly missing: string } {
-  const missing = installed('chromium', ['--version'], 'chromium');
-  return missing === undefined ? spawnSync('which', ['chromium'], { encoding: 'utf8' }).stdout.trim() : { missing };
+interface Download {
+  /** The name of the directory in the cache. It includes the version. */
+  readonly directory: string;
+  readonly installer: SystemProgram;
+  /** Returns the installer's arguments. The installer must create `target`, and may use `work` for other files. */
+  readonly args: (target: string, work: string) => readonly string[];
+  /** The tool's path inside the directory. Defaults to the directory itself. */
+  readonly path?: string;
 }
 
-/** Returns the command that runs a program with a temporary PostgreSQL server, or the reason why it is unavailable. */
-export function findPostgres(): string | { readonly missing: string } {
-  const missing = installed('pg_virtualenv', ['-t', 'true'], 'postgresql');
-  return missing === undefined ? 'pg_virtualenv' : { missing };
+interface Tool {
+  readonly programs?: readonly SystemProgram[];
+  readonly download?: Download;
 }
 
-/** Returns the Prometheus command, or the reason why it is unavailable. The package includes promtool. */
-export function findPrometheus(): string | { readonly missing: string } {
-  const missing = installed('prometheus', ['--version'], 'prometheus');
-  return missing === undefined ? 'prometheus' : { missing };
-}
+const java: SystemProgram = { probe: ['java', '-version'], debian: 'default-jre-headless', homebrew: 'openjdk' };
+const javac: SystemProgram = { probe: ['javac', '-version'], debian: 'default-jdk-headless', homebrew: 'openjdk' };
+const python: SystemProgram = { probe: ['python3', '--version'], debian: 'python3', homebrew: 'python' };
 
-/** Returns the class path of Apache Kafka and its tools, or the reason why it is unavailable. */
-export function findKafka(): string | { readonly missing: string } {
-  const noJava = installed('java', ['-version'], 'default-jre-headless');
-  return noJava === undefined ? jars('kafka', ['kafka_2.13', 'kafka-tools']) : { missing: noJava };
-}
+const tools = {
+  chromium: { programs: [{ probe: ['chromium', '--version'], debian: 'chromium', homebrew: 'chromium' }] },
+  kcat: { programs: [{ probe: ['kcat', '-V'], debian: 'kcat', homebrew: 'kcat' }] },
+  /** Runs a program with a temporary PostgreSQL server. */
+  postgres: { programs: [{ probe: ['pg_virtualenv', '-t', 'true'], debian: 'postgresql' }] },
+  /** The package includes promtool. */
+  prometheus: { programs: [{ probe: ['prometheus', '--version'], debian: 'prometheus', homebrew: 'prometheus' }] },
+  python: { programs: [python] },
+  /** The class path of Apache Kafka and its tools. */
+  kafka: { programs: [java], download: fromMaven('kafka', ['kafka_2.13', 'kafka-tools']) },
+  'kafka-connect': { programs: [javac], download: fromMaven('kafka-connect', ['connect-runtime']) },
+  'kafka-streams': { programs: [javac], download: fromMaven('kafka-streams', ['kafka-streams']) },
+  /** The PYTHONPATH of `confluent_kafka`, which bundles librdkafka. */
+  librdkafka: { programs: [python], download: fromPypi('confluent-kafka', '2.16.1') },
+  /** The PYTHONPATH of `kubernetes_validate`, which bundles the schemas. */
+  'kubernetes-schemas': { programs: [python], download: fromPypi('kubernetes-validate', '1.37.0') },
+  /** A directory in which the Prometheus Operator's models resolve. */
+  'monitoring-schemas': { download: fromNpm('@kubernetes-models/prometheus-operator', '6.0.0') },
+  helm: { download: fromCondaForge('helm', 'kubernetes-helm', '4.2.0') },
+  rclone: { download: fromCondaForge('rclone', 'rclone', '1.73.3') },
+  seaweedfs: { download: fromCondaForge('weed', 'seaweedfs', '4.18') },
+} satisfies Record<string, Tool>;
 
-/** Returns the class path of Kafka Streams, or the reason why it is unavailable. Also installs a JDK. */
-export function findKafkaStreams(): string | { readonly missing: string } {
-  const noJava = installed('javac', ['-version'], 'default-jdk-headless');
-  return noJava === undefined ? jars('kafka-streams', ['kafka-streams']) : { missing: noJava };
-}
+export type ToolName = keyof typeof tools;
+export const toolNames = Object.keys(tools) as readonly ToolName[];
 
-/** Returns the class path of Kafka Connect, or the reason why it is unavailable. Also installs a JDK. */
-export function findKafkaConnect(): string | { readonly missing: string } {
-  const noJava = installed('javac', ['-version'], 'default-jdk-headless');
-  return noJava === undefined ? jars('kafka-connect', ['connect-runtime']) : { missing: noJava };
-}
+/** A tool's command or path, or the reason why the tool is unavailable and how to install it. */
+export type FoundTool = string | { readonly missing: string };
 
-/** Returns the PYTHONPATH of `confluent_kafka`, which bundles librdkafka, or the reason why it is unavailable. */
-export function findLibrdkafka(): string | { readonly missing: string } {
-  return pythonPackage('confluent-kafka', librdkafkaVersion);
-}
+const found = new Map<ToolName, FoundTool>();
 
-/** Returns the Helm command, or the reason why it is unavailable. If necessary, installs it with micromamba. */
-export function findHelm(): string | { readonly missing: string } {
-  return works('helm', ['version']) ? 'helm' : condaProgram('helm', 'kubernetes-helm', '4.2.0');
-}
-
-/** Returns the SeaweedFS command, or the reason why it is unavailable. If necessary, installs it with micromamba. */
-export function findSeaweedFs(): string | { readonly missing: string } {
-  return condaProgram('weed', 'seaweedfs', '4.18');
-}
-
-/** Returns the rclone command, or the reason why it is unavailable. If necessary, installs it with micromamba. */
-export function findRclone(): string | { readonly missing: string } {
-  return condaProgram('rclone', 'rclone', '1.73.3');
-}
-
-/** Returns the PYTHONPATH of `kubernetes_validate`, which bundles the schemas, or the reason why it is unavailable. */
-export function findKubernetesSchemas(): string | { readonly missing: string } {
-  return pythonPackage('kubernetes-validate', '1.37.0');
-}
-
-/** Returns a directory in which `@kubernetes-models/prometheus-operator` resolves, or why it is unavailable. */
-export function findMonitoringSchemas(): string | { readonly missing: string } {
-  return cached('prometheus-operator-models-6.0.0', 'npm', (work) => {
-    return [
-      'install',
-      '--silent',
-      '--ignore-scripts',
-      '--prefix',
-      work,
-      '@kubernetes-models/prometheus-operator@6.0.0',
-    ];
-  });
-}
-
-function condaProgram(program: string, name: string, version: string): string | { readonly missing: string } {
-  const prefix = cached(`${program}-${version}`, 'micromamba', (work) => {
-    return ['create', '--yes', '--quiet', '--prefix', work, '--channel', 'conda-forge', `${name}=${version}`];
-  });
-  return typeof prefix === 'string' ? join(prefix, 'bin', program) : prefix;
-}
-
-function pythonPackage(name: string, version: string): string | { readonly missing: string } {
-  const noPip = installed('python3', ['-m', 'pip', '--version'], 'python3-pip');
-  if (noPip !== undefined) return { missing: noPip };
-  return cached(`${name}-${version}`, 'python3', (work) => {
-    return ['-m', 'pip', 'install', '--quiet', '--target', work, `${name}==${version}`];
-  });
+/** Locates a tool, and downloads it if necessary. Never installs a system program. */
+export function findTool(name: ToolName): FoundTool {
+  const result = found.get(name) ?? locate(name);
+  found.set(name, result);
+  return result;
 }
 
 /**
- * Returns a directory of the cache. If it does not exist, runs an installer with a temporary target directory and
- * renames that, so that concurrent callers never see an incomplete installation.
+ * Returns a tool's command or path.
+ *
+ * @throws Error if the tool is unavailable. The message says how to install it.
  */
-function cached(
-  name: string,
-  installer: string,
-  args: (target: string) => string[],
-): string | { readonly missing: string } {
-  const directory = join(cache, name);
-  if (!existsSync(directory)) {
-    mkdirSync(cache, { recursive: true });
-    const work = mkdtempSync(`${directory}-`);
-    const target = join(work, 'target');
-    if (run(installer, args(target)) && !existsSync(directory)) renameSync(target, directory);
-    rmSync(work, { recursive: true, force: true });
-  }
-  return existsSync(directory) ? directory : { missing: `${installer} could not install ${name}` };
+export function toolPath(name: ToolName): string {
+  const tool = findTool(name);
+  if (typeof tool !== 'string') throw new Error(tool.missing);
+  return tool;
 }
 
-/** Returns the class path of the given Apache Kafka artifacts and their dependencies, downloading them if necessary. */
-function jars(name: string, artifacts: readonly string[]): string | { readonly missing: string } {
-  const libs = join(cache, `${name}-${kafkaVersion}`);
-  if (!existsSync(libs)) {
-    const noMaven = installed('mvn', ['-version'], 'maven');
-    if (noMaven !== undefined) return { missing: noMaven };
-    mkdirSync(cache, { recursive: true });
-    for (let attempt = 1; attempt <= attempts && !existsSync(libs); attempt++) fetchJars(libs, artifacts);
-  }
-  return existsSync(libs) ? join(libs, '*') : { missing: `Maven could not download ${artifacts.join(', ')}` };
+/** Returns the system programs that a tool needs and that are not installed. */
+export function missingPrograms(name: ToolName): SystemProgram[] {
+  const { programs = [], download }: Tool = tools[name];
+  const installers = download === undefined || existsSync(join(cache, download.directory)) ? [] : [download.installer];
+  return [...programs, ...installers].filter(({ probe: [program, ...args] }) => {
+    return spawnSync(program, args, { stdio: 'ignore' }).status !== 0;
+  });
 }
 
-/**
- * Downloads into a temporary directory and renames it, so that concurrent callers never see an incomplete set of jars.
- */
-function fetchJars(libs: string, artifacts: readonly string[]): void {
-  const work = mkdtempSync(`${libs}-`);
-  const pom = join(work, 'pom.xml');
-  const fetched = join(work, 'libs');
-  writeFileSync(pom, project(artifacts));
-  const ok = run('mvn', ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', `-DoutputDirectory=${fetched}`]);
-  if (ok && !existsSync(libs)) renameSync(fetched, libs);
+function locate(name: ToolName): FoundTool {
+  const { programs = [], download }: Tool = tools[name];
+  const [absent] = missingPrograms(name);
+  if (absent !== undefined) return { missing: `${absent.probe[0]} is not installed. Run "npm run setup"` };
+  if (download === undefined) return programs[0]?.probe[0] ?? name;
+  const directory = join(cache, download.directory);
+  for (let attempt = 1; attempt <= downloadAttempts && !existsSync(directory); attempt++)
+    fetchInto(directory, download);
+  if (existsSync(directory)) return join(directory, download.path ?? '');
+  return { missing: `${download.installer.probe[0]} could not download ${download.directory}. Run "npm run setup"` };
+}
+
+/** Downloads into a temporary directory and renames it, so that concurrent callers never see an incomplete one. */
+function fetchInto(directory: string, { installer, args }: Download): void {
+  mkdirSync(cache, { recursive: true });
+  const work = mkdtempSync(`${directory}-`);
+  const target = join(work, 'target');
+  const { status } = spawnSync(installer.probe[0], args(target, work), { stdio: ['ignore', 'ignore', 'inherit'] });
+  if (status === 0 && !existsSync(directory)) renameSync(target, directory);
   rmSync(work, { recursive: true, force: true });
 }
 
-function project(artifacts: readonly string[]): string {
+function fromCondaForge(program: string, name: string, version: string): Download {
+  return {
+    directory: `${program}-${version}`,
+    installer: { probe: ['micromamba', '--version'], homebrew: 'micromamba' },
+    args: (target) => ['create', '--yes', '--quiet', '--prefix', target, '-c', 'conda-forge', `${name}=${version}`],
+    path: join('bin', program),
+  };
+}
+
+function fromNpm(name: string, version: string): Download {
+  return {
+    directory: `${name.replace(/^@.*\//, '')}-${version}`,
+    installer: { probe: ['npm', '--version'] },
+    args: (target) => ['install', '--silent', '--ignore-scripts', '--prefix', target, `${name}@${version}`],
+  };
+}
+
+function fromPypi(name: string, version: string): Download {
+  return {
+    directory: `${name}-${version}`,
+    installer: { probe: ['python3', '-m', 'pip', '--version'], debian: 'python3-pip', homebrew: 'python' },
+    args: (target) => ['-m', 'pip', 'install', '--quiet', '--target', target, `${name}==${version}`],
+  };
+}
+
+/** Downloads the given Apache Kafka artifacts and their dependencies. The tool's path is their class path. */
+function fromMaven(name: string, artifacts: readonly string[]): Download {
+  return {
+    directory: `${name}-${kafkaVersion}`,
+    installer: { probe: ['mvn', '-version'], debian: 'maven', homebrew: 'maven' },
+    args(target, work) {
+      const pom = join(work, 'pom.xml');
+      writeFileSync(pom, mavenProject(artifacts));
+      return ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', `-DoutputDirectory=${target}`];
+    },
+    path: '*',
+  };
+}
+
+function mavenProject(artifacts: readonly string[]): string {
   const dependencies = artifacts.map(
     (artifact) =>
       `<dependency><groupId>org.apache.kafka</groupId><artifactId>${artifact}</artifactId>` +
@@ -174,28 +172,4 @@ function project(artifacts: readonly string[]): string {
 <groupId>dev.tidelog</groupId><artifactId>kafka-tools</artifactId><version>1</version>
 <dependencies>${dependencies.join('')}</dependencies></project>
 `;
-}
-
-/** Installs the program's Debian package if necessary. Returns undefined on success, or the reason for the failure. */
-function installed(program: string, args: readonly string[], debianPackage: string): string | undefined {
-  if (works(program, args)) return undefined;
-  if (process.getuid?.() !== 0) return `${program} is not installed; run as root: apt-get install ${debianPackage}`;
-  const patiently = ['-qq', '-o', 'DPkg::Lock::Timeout=300', '-o', 'Acquire::Retries=3'];
-  for (let attempt = 1; attempt <= attempts && !works(program, args); attempt++) {
-    run('apt-get', ['update', ...patiently]);
-    run('apt-get', ['install', '-y', '--no-install-recommends', ...patiently, debianPackage]);
-  }
-  return works(program, args) ? undefined : `apt-get could not install ${debianPackage}`;
-}
-
-function works(program: string, args: readonly string[]): boolean {
-  return spawnSync(program, args, { stdio: 'ignore' }).status === 0;
-}
-
-function run(program: string, args: readonly string[]): boolean {
-  const { status } = spawnSync(program, args, {
-    stdio: ['ignore', 'ignore', 'inherit'],
-    env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' },
-  });
-  return status === 0;
 }

@@ -14,7 +14,7 @@ export const quickShareGroups = {
   'share.coordinator.state.topic.num.partitions': 1,
 };
 
-/** True if vitest.kafka.config.ts has substituted Apache Kafka for the test cluster. */
+/** True if TIDELOG_TEST_BROKER=kafka has substituted Apache Kafka for the test cluster. */
 export const isApacheKafka = ({ servers }: SharedCluster): boolean => !('clock' in servers);
 
 /** Retries an assertion until it passes. Unlike `expect.poll`, it also works in concurrent tests. */

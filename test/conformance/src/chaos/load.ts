@@ -6,7 +6,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, createReadStream, globSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { findLibrdkafka } from '@tidelog/harness';
+import { toolPath } from '@tidelog/harness';
 import { rejectedPrefix, type Acknowledged, type Observed } from './history.ts';
 import { Outage } from './outage.ts';
 
@@ -27,8 +27,7 @@ const common = ['-X', 'reconnect.backoff.ms=20', '-X', 'reconnect.backoff.max.ms
  * producer fails fatally after some failovers (docs/troubleshooting.md, "sequence desynchronization").
  */
 function withPinnedLibrdkafka(): NodeJS.ProcessEnv {
-  const modules = findLibrdkafka();
-  if (typeof modules !== 'string') throw new Error(modules.missing);
+  const modules = toolPath('librdkafka');
   // The library exists only on Linux.
   const [library] = globSync(join(modules, 'confluent_kafka.libs', 'librdkafka*'));
   return { ...process.env, LD_PRELOAD: library };

@@ -3,7 +3,7 @@
  * restarted and partitioned. Prints one line per result, and exits with code 1 if any record was lost, duplicated or
  * inconsistent.
  */
-import { findKcat, readFlags } from '@tidelog/harness';
+import { readFlags, toolPath } from '@tidelog/harness';
 import { runChaos } from './chaos-run.ts';
 import { formatResult } from './report.ts';
 
@@ -25,8 +25,8 @@ const flags = readFlags(help, {
   quiet: { type: 'boolean', default: false },
 });
 
-const kcat = findKcat();
-if (typeof kcat !== 'string') throw new Error(kcat.missing);
+// Fail before the run, because kcat reads the results only at its end.
+toolPath('kcat');
 const seed = Number(flags.seed);
 console.log(`chaos seed=${seed} minutes=${flags.minutes}`);
 const result = await runChaos({

@@ -12,6 +12,9 @@ import { RawClient } from './raw-client.ts';
 import { isAll } from './scale.ts';
 import { startCluster } from './start-cluster.ts';
 
+/** The memory and event loop checks read Linux's /proc. They depend on the machine's load, so CI cannot run them. */
+const checksResources = isAll && process.platform === 'linux';
+
 /** Limit on the CPU time of one event loop iteration. */
 const iterationMaxMs = 1000;
 
@@ -41,8 +44,10 @@ export class AttackTarget {
     const broker = new AttackTarget(await startCluster({ brokers: 1, settings, probe: true }));
     await broker.canary.served();
     broker.#servedAt = Date.now();
-    resetPeak(broker.#pid);
-    broker.#initialMebibytes = peakMebibytes(broker.#pid);
+    if (checksResources) {
+      resetPeak(broker.#pid);
+      broker.#initialMebibytes = peakMebibytes(broker.#pid);
+    }
     return broker;
   }
 
@@ -50,19 +55,11 @@ export class AttackTarget {
     return new RawClient(this.node.port, options);
   }
 
-  growthMebibytes(): number {
-    return peakMebibytes(this.#pid) - this.#initialMebibytes;
-  }
-
   /** Stops the broker and the canary, and asserts that the attacks did no harm. */
   async verify({ growthMebibytes, expectedErrors = /^$/ }: Expectations): Promise<void> {
-    const growth = this.growthMebibytes();
+    const growth = checksResources ? peakMebibytes(this.#pid) - this.#initialMebibytes : 0;
     const report = await this.canary.end();
-    const summary = `${report.rounds} rounds, p50 ${report.p50Ms} ms, p99 ${report.p99Ms} ms, max ${report.maxMs} ms`;
     const iterationMs = longestIterationMs(this.node.output(), this.#servedAt);
-    console.log(
-      `canary: ${summary}; peak memory grew by ${Math.round(growth)} MiB; longest iteration ${iterationMs} ms`,
-    );
     const lines = suspiciousLines(this.node.output()).filter((line) => !expectedErrors.test(line));
     const unexpected = unexpectedFiles(this.node);
     const alive = this.node.isRunning;
@@ -72,9 +69,11 @@ export class AttackTarget {
     expect(report.rounds).toBeGreaterThan(0);
     expect(lines).toEqual([]);
     expect(unexpected).toEqual([]);
-    // Run the memory and event loop checks only with --all. Their results depend on the machine's load, so they would
-    // be flaky in CI.
-    if (!isAll) return;
+    if (!checksResources) return;
+    const summary = `${report.rounds} rounds, p50 ${report.p50Ms} ms, p99 ${report.p99Ms} ms, max ${report.maxMs} ms`;
+    console.log(
+      `canary: ${summary}; peak memory grew by ${Math.round(growth)} MiB; longest iteration ${iterationMs} ms`,
+    );
     expect(growth).toBeLessThan(growthMebibytes);
     expect(iterationMs).toBeLessThan(iterationMaxMs);
   }

@@ -1,11 +1,9 @@
 /** Runs consumer group members as child processes, using librdkafka, kafkajs, @platformatic/kafka or Java. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { resolve } from 'node:path';
-import { findKcat } from '@tidelog/harness';
-import { hasKafka, java } from './java.ts';
+import type { ToolName } from '@tidelog/harness';
+import { java } from './java.ts';
 
-const kcat = findKcat();
-if (typeof kcat !== 'string' && process.env['CI'] === 'true') throw new Error(kcat.missing);
 const script = resolve(import.meta.dirname, 'group-member.ts');
 
 interface Membership {
@@ -20,7 +18,8 @@ interface Membership {
 
 export interface GroupClient {
   readonly name: string;
-  readonly isMissing: boolean;
+  /** The third-party tools that the client needs. */
+  readonly tools: readonly ToolName[];
   readonly command: (as: Membership) => readonly [string, ...string[]];
 }
 
@@ -49,22 +48,22 @@ const scripted =
 export const groupClients: readonly GroupClient[] = [
   {
     name: 'kcat',
-    isMissing: typeof kcat !== 'string',
+    tools: ['kcat'],
     command: ({ bootstrap, group, topic, sessionMs }) => {
       const settings = ['auto.offset.reset=earliest', `session.timeout.ms=${sessionMs}`, 'auto.commit.interval.ms=500'];
       return ['kcat', '-b', bootstrap, '-u', ...settings.flatMap((setting) => ['-X', setting]), '-G', group, topic];
     },
   },
-  { name: 'kafkajs', isMissing: false, command: scripted('kafkajs') },
-  { name: 'platformatic', isMissing: false, command: scripted('platformatic') },
+  { name: 'kafkajs', tools: [], command: scripted('kafkajs') },
+  { name: 'platformatic', tools: [], command: scripted('platformatic') },
   {
     name: 'java-classic',
-    isMissing: !hasKafka,
+    tools: ['kafka'],
     command: javaConsumer('classic'),
   },
   {
     name: 'java-consumer',
-    isMissing: !hasKafka,
+    tools: ['kafka'],
     command: javaConsumer('consumer'),
   },
 ];

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findKafkaStreams } from '@tidelog/harness';
+import { toolPath } from '@tidelog/harness';
 
 export class JavaProgram implements Disposable {
   /** Temporary directory for the compiled classes and the program's own files. It is deleted on disposal. */
@@ -11,8 +11,8 @@ export class JavaProgram implements Disposable {
   readonly #name: string;
   readonly #jars: string;
 
-  constructor(name: string, jars = findKafkaStreams()) {
-    if (typeof jars !== 'string') throw new Error(jars.missing);
+  constructor(name: string, library: 'kafka-streams' | 'kafka-connect' = 'kafka-streams') {
+    const jars = toolPath(library);
     this.#name = name;
     this.#jars = jars;
     this.directory = mkdtempSync(join(tmpdir(), 'tidelog-java-'));

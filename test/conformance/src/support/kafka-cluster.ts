@@ -1,20 +1,20 @@
 /**
- * An Apache Kafka cluster with the subset of the `TestCluster` API that the client's tests use. vitest.kafka.config.ts
- * substitutes this module for `@tidelog/testing`, so that those tests run unchanged against Kafka.
+ * An Apache Kafka cluster with the subset of the `TestCluster` API that the client's tests use. With
+ * TIDELOG_TEST_BROKER=kafka, vitest.config.ts substitutes this module for `@tidelog/testing`, so that those tests run
+ * unchanged against Kafka.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
 import { replicationSettings, type NodeSettings } from '@tidelog/config';
-import { apacheKafka, clusterId, ProcessCluster } from '@tidelog/harness';
+import { apacheKafka, clusterId, ProcessCluster, toolPath } from '@tidelog/harness';
 import type { ClusterOptions, TestCluster } from '@tidelog/testing';
-import { classPath } from './java.ts';
 import { waitTimeoutMs } from './timeouts.ts';
 
 /** Starts Apache Kafka processes in combined KRaft mode. */
 export function startKafka(brokers: number, settings: NodeSettings = {}): Promise<ProcessCluster> {
   return ProcessCluster.start({
     brokers,
-    runtime: apacheKafka(['-Xmx512m', '-cp', classPath]),
+    runtime: apacheKafka(['-Xmx512m', '-cp', toolPath('kafka')]),
     // Raise the registration timeout, because the default of one minute can expire on a loaded machine. Kafka then
     // exits without logging an error.
     settings: {

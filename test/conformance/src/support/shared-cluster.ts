@@ -1,8 +1,7 @@
 /**
- * Global setup for the conformance tests. Installs the third-party tools and starts a shared three-broker cluster. A
+ * Global setup for the conformance tests. Starts a shared three-broker cluster. A
  * test that kills, stops or reconfigures brokers must start its own cluster.
  */
-import { findKafka, findKcat } from '@tidelog/harness';
 import type { TestProject } from 'vitest/node';
 import { suspiciousLines } from './broker-health.ts';
 import { startCluster } from './start-cluster.ts';
@@ -15,7 +14,6 @@ declare module 'vitest' {
 }
 
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
-  for (const one of [findKcat(), findKafka()]) if (typeof one !== 'string') console.log(one.missing);
   const cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
   project.provide('bootstrap', cluster.bootstrap);
   return async () => {

@@ -1,4 +1,4 @@
-/** The ambiguous cases of the health model. The CLI's health-model.test.ts covers real clusters. */
+/** The ambiguous cases of the health model. The CLI's health-model.integration.test.ts covers real clusters. */
 import { expect, test } from 'vitest';
 import { finding, redacted } from './causes.ts';
 import { abridged, diagnose, diagnoseNode } from './diagnosis.ts';

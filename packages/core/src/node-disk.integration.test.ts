@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdtempSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -42,7 +42,8 @@ test('lock() writes nothing, so that it works on a full disk', () => {
 
 // Reading a file cannot show whether it was synced. Instead, sync /dev/null and /proc, which Linux rejects with EINVAL.
 // That error proves that the system call was made.
-test.skipIf(process.platform !== 'linux')('every kind of sync reaches the kernel and reports its error', async () => {
+test('every kind of sync reaches the kernel and reports its error', async ({ skip }) => {
+  skip(!existsSync('/proc/self'), 'the test reads /proc. Run it on Linux');
   const disk = new NodeDisk();
   const rejected = { name: 'DiskError', cause: { code: 'EINVAL' } };
   const file = disk.open('/dev/null', 'write');

@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { createNodeWorld } from '@tidelog/core';
@@ -74,7 +74,8 @@ test('a disconnected broker whose port is closed is fenced before the grace peri
   expect(controller.warnings).toEqual([expect.stringContaining('its listeners refuse connections')]);
 });
 
-test.runIf(process.platform === 'linux')('a full accept backlog does not end the grace period early', async () => {
+test('a full accept backlog does not end the grace period early', async ({ skip }) => {
+  skip(!existsSync('/proc/self'), 'the test reads /proc. Run it on Linux');
   const script = `const server = net.createServer().listen({ host: '${host}', port: 0, backlog: 1 }, () =>
     process.stdout.write(String(server.address().port)))`;
   const child = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -396,7 +396,7 @@ test('the authorization table covers every route', async () => {
     'GET /findings',
     'GET /transactions',
     'POST /topics/:topic/resend',
-    // See queue-routes.test.ts.
+    // See queue-routes.integration.test.ts.
     'GET /queues',
     'GET /queues/:queue/dead',
     'POST /queues/:queue/redrive',

@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { nodeSendfile } from './node-sendfile.ts';
 
 const isAvailable = nodeSendfile() !== undefined;
+const unavailable = 'sendfile is unavailable on this platform. Run the test on Linux';
 
 function loadInProcess(...flags: string[]): { readonly stdout: string; readonly stderr: string } {
   const script = `
@@ -22,12 +23,14 @@ test('node:ffi is loaded on first use, and only its own warning is suppressed', 
   expect(stderr).toContain('a later warning');
 });
 
-test.runIf(isAvailable).each(['--no-experimental-ffi', '--permission'])('sendfile is unavailable with %s', (flag) => {
+test.for(['--no-experimental-ffi', '--permission'])('sendfile is unavailable with %s', (flag, { skip }) => {
+  skip(!isAvailable, unavailable);
   const flags = flag === '--permission' ? [flag, '--allow-fs-read=*'] : [flag];
   expect(loadInProcess(...flags).stdout).toBe('false false\n');
 });
 
-test.runIf(isAvailable)('a range is cached only if all of its pages are in the page cache', () => {
+test('a range is cached only if all of its pages are in the page cache', ({ skip }) => {
+  skip(!isAvailable, unavailable);
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-sendfile-'));
   const file = openSync(join(directory, 'sparse'), 'w+');
   onTestFinished(() => {
