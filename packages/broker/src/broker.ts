@@ -239,10 +239,7 @@ export class Broker {
     this.groups.close();
     this.shares.close();
     this.shareState.close();
-    this.lags.close();
-    this.#retention.close();
     this.transactions.close();
-    this.#verifier.close();
     await this.replicas.close();
   }
 
@@ -309,10 +306,7 @@ export class Broker {
     this.groups.onMetadata(image, delta);
     this.shareState.onMetadata(delta);
     this.shares.onMetadata(image);
-    for (const brokerId of delta.changes.brokers.keys()) {
-      this.transactions.onBrokerChanged(brokerId);
-      this.#verifier.onBrokerChanged(brokerId);
-    }
+    for (const brokerId of delta.changes.brokers.keys()) this.transactions.onBrokerChanged(brokerId);
     this.#topicCreation.onMetadata(image);
     // Report the metadata offset only after the replicas have applied it, because the controller assumes that a
     // reported offset is fully applied.

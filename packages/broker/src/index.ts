@@ -20,6 +20,7 @@ export type {
 } from './replication/replica.ts';
 export type { ReplicasDeps, TopicSettings } from './replication/replication-deps.ts';
 export { Replicas } from './replication/replicas.ts';
+export { Peers } from './peers.ts';
 export type { ControllerTime } from './retention/clock-skew.ts';
 export type { TieredOutcome } from './fetch/remote-reads.ts';
 export { restartAtRemoteEnd, type RemoteRestart } from './tiering/remote-restart.ts';

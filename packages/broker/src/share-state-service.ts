@@ -60,11 +60,9 @@ export class ShareStateService {
   /** Call it after the replicas have applied the change. */
   onMetadata(delta: MetadataDelta): void {
     this.coordinator.onMetadata(delta);
-    for (const brokerId of delta.changes.brokers.keys()) this.persister.onBrokerChanged(brokerId);
   }
 
   close(): void {
-    this.offsets.close();
     this.persister.close();
     this.coordinator.close();
   }

@@ -16,14 +16,41 @@ export interface ControllerChannel {
   send<A extends Api>(api: A, request: RequestInputOf<A>, options?: ChannelSendOptions): Promise<ResponseOf<A>>;
 }
 
+export interface PeerSendOptions extends ChannelSendOptions {
+  /**
+   * By default, a request in flight fails when the broker is fenced. Set this if the request must not be retried while
+   * the broker could still process it.
+   */
+  readonly outlastsFencing?: boolean;
+}
+
+/**
+ * Responses arrive in request order and a timeout closes the connection, so each purpose has its own connection. The
+ * purpose is part of the client ID.
+ */
+export type PeerPurpose =
+  | 'clock'
+  | 'dead-letters'
+  | 'lag'
+  | 'record-ages'
+  | 'replication'
+  | 'retention'
+  | 'share-lag'
+  | 'share-state'
+  | 'transaction-markers'
+  | 'transactions';
+
 /** A connection to one broker's inter-broker listener. Responses arrive in request order. */
 export interface PeerConnection {
-  send<A extends Api>(api: A, request: RequestInputOf<A>, options?: ChannelSendOptions): Promise<ResponseOf<A>>;
+  send<A extends Api>(api: A, request: RequestInputOf<A>, options?: PeerSendOptions): Promise<ResponseOf<A>>;
   /** Closes the connection and rejects all in-flight requests. A later `send` reconnects. */
   close(): void;
 }
 
 export interface PeerConnections {
-  /** Returns a dedicated connection to the broker. It connects on first use and reconnects after a failure. */
-  open(brokerId: number, purpose: string): PeerConnection;
+  /**
+   * Returns the connection to the broker for this purpose. It connects on first use and reconnects after a failure. The
+   * caller does not need to keep or close it.
+   */
+  to(brokerId: number, purpose: PeerPurpose): PeerConnection;
 }

@@ -29,5 +29,13 @@ export { NetworkError, type NetworkErrorCode } from './network-error.ts';
 export type { ClientMechanism, ServerAddress } from './sasl/mechanism.ts';
 export type { ListenerSasl } from './sasl/server-authenticator.ts';
 export type { ServerExchange, ServerMechanism } from './sasl/mechanism.ts';
-export type { ChannelSendOptions, ControllerChannel, PeerConnection, PeerConnections } from './channels.ts';
+export { BatchSender, type Batch } from './batch-sender.ts';
+export type {
+  ChannelSendOptions,
+  ControllerChannel,
+  PeerConnection,
+  PeerConnections,
+  PeerPurpose,
+  PeerSendOptions,
+} from './channels.ts';
 export { authenticated, challenge, failed, type ServerStep } from './sasl/core/server-exchange.ts';

@@ -5,6 +5,7 @@ import { ErrorCode, WriteTxnMarkers, type Api, type RequestInputOf, type Respons
 import { expect, test } from 'vitest';
 import { pause } from '../testing/client.ts';
 import { TestController } from '../testing/test-controller.ts';
+import { UnresponsivePeers } from '../testing/unresponsive-peers.ts';
 
 /** A fake remote broker that supports one WriteTxnMarkers version and counts the requests it receives. */
 class Peer implements PeerConnections {
@@ -16,7 +17,7 @@ class Peer implements PeerConnections {
     this.#version = version;
   }
 
-  open(): ReturnType<PeerConnections['open']> {
+  to(): ReturnType<PeerConnections['to']> {
     const send = async <A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> => {
       await Promise.resolve();
       const { markers } = WriteTxnMarkers.request.decode(api.request.encode(request, this.#version), this.#version);
@@ -121,14 +122,14 @@ test('a marker is sent to the new leader after a leader change', async () => {
 async function withUnresponsiveBroker(clientVersion: 0 | 2) {
   const controller = new TestController();
   controller.registerBroker(1, 10);
-  const done: string[] = [];
-  const send = ({ name }: Api): Promise<never> => new Promise(() => void done.push(name));
-  const peers = { open: () => ({ send, close: () => void done.push('close') }) };
+  const peers = new UnresponsivePeers();
+  const done = peers.events;
+  controller.addPublisher(peers);
   const write = (): Promise<ErrorCode>[] => [Promise.resolve<ErrorCode>(ErrorCode.NONE)];
   const writer = writerOf(peers, { nodeId: 2, markers: { write } }, controller);
   const job = jobOf({ isCancelled: () => false, onWritten: () => undefined });
   writer.write({ ...job, ending: { ...job.ending, clientVersion } });
-  await expect.poll(() => done.splice(0)).toEqual(['WriteTxnMarkers']);
+  await expect.poll(() => done.splice(0)).toEqual(['connect broker-1', 'WriteTxnMarkers']);
   const second = new Promise<void>((onWritten) => writer.write({ ...job, onWritten }));
   for (let turn = 0; turn < 3; turn++) await new Promise<void>((resolve) => world.timers.endOfTurn(resolve));
   return { controller, writer, done, second };
@@ -136,7 +137,7 @@ async function withUnresponsiveBroker(clientVersion: 0 | 2) {
 
 test.each([
   { clientVersion: 2, fenced: true, does: 'close' },
-  { clientVersion: 2, fenced: false, does: 'ApiVersions' },
+  { clientVersion: 0, fenced: false, does: 'ApiVersions' },
   { clientVersion: 0, fenced: true, does: 'ApiVersions' },
 ] as const)('an unresponsive broker (fenced: $fenced, version $clientVersion) triggers $does', async (row) => {
   const { controller, writer, done } = await withUnresponsiveBroker(row.clientVersion);

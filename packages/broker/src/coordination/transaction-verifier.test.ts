@@ -40,7 +40,7 @@ async function start(authorizer: Authorizer = allowAll) {
   };
   const verifier = new TransactionVerifier({
     world,
-    peers: { open: () => ({ send, close: () => undefined }) },
+    peers: { to: () => ({ send, close: () => undefined }) },
     image: () => leader.image,
     here: {
       nodeId: 2,

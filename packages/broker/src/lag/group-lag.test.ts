@@ -33,7 +33,7 @@ async function start(onRequest: (api: Api, brokerId: number) => unknown = () => 
     commit(partition, partition);
   }
   const peers: PeerConnections = {
-    open: (brokerId) => ({
+    to: (brokerId) => ({
       send: async (api, request) => {
         await onRequest(api, brokerId);
         return cluster.broker(brokerId).request(api, request);

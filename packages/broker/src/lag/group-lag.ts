@@ -9,7 +9,7 @@ import type { Logger, Millis, TopicPartition, World } from '@tidelog/core';
 import type { PeerConnections } from '@tidelog/net';
 import type { Replicas } from '../replication/replicas.ts';
 import { assignedMemberOf, type AssignedMember } from './assigned-members.ts';
-import { RemoteEndOffsets } from './remote-end-offsets.ts';
+import { fetchEndOffsets } from './remote-end-offsets.ts';
 import { TimeLags, type CommittedPosition } from './time-lags.ts';
 
 /** The lag of a group on a partition for which it has committed an offset. */
@@ -62,12 +62,10 @@ const partitionsPerStep = 256;
 
 export class GroupLags {
   readonly #deps: GroupLagsDeps;
-  readonly #remote: RemoteEndOffsets;
   readonly #times: TimeLags;
 
   constructor(deps: GroupLagsDeps) {
     this.#deps = deps;
-    this.#remote = new RemoteEndOffsets(deps.peers);
     this.#times = new TimeLags(deps.world.clock, deps.peers);
   }
 
@@ -86,17 +84,12 @@ export class GroupLags {
     return lags;
   }
 
-  close(): void {
-    this.#remote.close();
-    this.#times.close();
-  }
-
   /**
    * Reads high watermarks from the local in-sync replicas, and otherwise from the leaders. That of an offline partition
    * is unknown, because a replica that has lost its leader may not have the latest one.
    */
   *#endOffsets(partitions: Iterable<TopicPartition>): Generator<unknown, EndOffsets, undefined> {
-    const { replicas, nodeId } = this.#deps;
+    const { replicas, peers, nodeId } = this.#deps;
     const ends: EndOffsets = new Map();
     const elsewhere: TopicPartition[] = [];
     let steps = 0;
@@ -119,7 +112,9 @@ export class GroupLags {
     const byLeader = Map.groupBy(elsewhere, (one) => this.#leaderOf(one));
     byLeader.delete(-1);
     if (byLeader.size > 0) {
-      yield Promise.allSettled(Array.from(byLeader, ([leader, led]) => this.#remote.fetch(leader, led, onEnd)));
+      yield Promise.allSettled(
+        Array.from(byLeader, ([leader, led]) => fetchEndOffsets(peers.to(leader, 'lag'), led, onEnd)),
+      );
     }
     return ends;
   }

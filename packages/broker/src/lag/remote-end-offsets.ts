@@ -1,6 +1,6 @@
-/** Fetches the high watermarks of partitions from their leaders, with batched ListOffsets requests. */
+/** Fetches the high watermarks of partitions from their leader, with batched ListOffsets requests. */
 import type { Millis, TopicPartition } from '@tidelog/core';
-import type { PeerConnection, PeerConnections } from '@tidelog/net';
+import type { PeerConnection } from '@tidelog/net';
 import { ErrorCode, ListOffsets } from '@tidelog/protocol';
 
 /** The timeout is short, so that an unresponsive broker does not stall a metrics scrape. */
@@ -8,42 +8,26 @@ const requestTimeoutMs: Millis = 1000;
 const partitionsPerRequest = 1000;
 const latest = -1;
 
-export class RemoteEndOffsets {
-  readonly #peers: PeerConnections;
-  readonly #connections = new Map<number, PeerConnection>();
-
-  constructor(peers: PeerConnections) {
-    this.#peers = peers;
-  }
-
-  /** Calls `onEnd` for each partition that the leader returns without an error. Rejects if a request fails. */
-  async fetch(
-    leader: number,
-    partitions: readonly TopicPartition[],
-    onEnd: (partition: TopicPartition, end: number) => void,
-  ): Promise<void> {
-    let connection = this.#connections.get(leader);
-    if (connection === undefined) this.#connections.set(leader, (connection = this.#peers.open(leader, 'lag')));
-    const options = { timeoutMs: requestTimeoutMs };
-    for (let from = 0; from < partitions.length; from += partitionsPerRequest) {
-      const topics = Array.from(
-        Map.groupBy(partitions.slice(from, from + partitionsPerRequest), ({ topic }) => topic),
-        ([name, of]) => ({
-          name,
-          partitions: of.map(({ partition }) => ({ partitionIndex: partition, timestamp: latest })),
-        }),
-      );
-      const response = await connection.send(ListOffsets, { replicaId: -1, isolationLevel: 0, topics }, options);
-      for (const { name, partitions: results } of response.topics) {
-        for (const { partitionIndex, errorCode, offset } of results) {
-          if (errorCode === ErrorCode.NONE && offset >= 0) onEnd({ topic: name, partition: partitionIndex }, offset);
-        }
+/** Calls `onEnd` for each partition that the leader returns without an error. Rejects if a request fails. */
+export async function fetchEndOffsets(
+  leader: PeerConnection,
+  partitions: readonly TopicPartition[],
+  onEnd: (partition: TopicPartition, end: number) => void,
+): Promise<void> {
+  const options = { timeoutMs: requestTimeoutMs };
+  for (let from = 0; from < partitions.length; from += partitionsPerRequest) {
+    const topics = Array.from(
+      Map.groupBy(partitions.slice(from, from + partitionsPerRequest), ({ topic }) => topic),
+      ([name, of]) => ({
+        name,
+        partitions: of.map(({ partition }) => ({ partitionIndex: partition, timestamp: latest })),
+      }),
+    );
+    const response = await leader.send(ListOffsets, { replicaId: -1, isolationLevel: 0, topics }, options);
+    for (const { name, partitions: results } of response.topics) {
+      for (const { partitionIndex, errorCode, offset } of results) {
+        if (errorCode === ErrorCode.NONE && offset >= 0) onEnd({ topic: name, partition: partitionIndex }, offset);
       }
     }
-  }
-
-  close(): void {
-    for (const connection of this.#connections.values()) connection.close();
-    this.#connections.clear();
   }
 }

@@ -4,7 +4,7 @@ import { must, type Millis, type TopicPartition, type Uuid } from '@tidelog/core
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replicas } from '../replication/replicas.ts';
-import { RemoteEndOffsets } from './remote-end-offsets.ts';
+import { fetchEndOffsets } from './remote-end-offsets.ts';
 
 export interface SharePartitionOffset extends TopicPartition {
   readonly topicId: Uuid;
@@ -37,11 +37,9 @@ const retryMs: Millis = 2000;
 
 export class ShareGroupOffsets {
   readonly #deps: ShareGroupOffsetsDeps;
-  readonly #remote: RemoteEndOffsets;
 
   constructor(deps: ShareGroupOffsetsDeps) {
     this.#deps = deps;
-    this.#remote = new RemoteEndOffsets(deps.peers);
   }
 
   /** Returns the group's initialized partitions, optionally only of some topics. An unknown group has none. */
@@ -72,13 +70,10 @@ export class ShareGroupOffsets {
     return { error: ErrorCode.NONE, partitions };
   }
 
-  close(): void {
-    this.#remote.close();
-  }
-
   /** Returns high watermarks by partition name. Omits the partitions whose leader is not available. */
   async endOffsets(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, number>> {
-    const { topics } = this.#deps.replicas.image;
+    const { replicas, peers } = this.#deps;
+    const { topics } = replicas.image;
     const byLeader = Map.groupBy(
       partitions,
       ({ topic, partition }) => topics.get(topic)?.partitions.get(partition)?.leader ?? -1,
@@ -86,7 +81,9 @@ export class ShareGroupOffsets {
     byLeader.delete(-1);
     const ends = new Map<string, number>();
     const onEnd = (partition: TopicPartition, end: number): void => void ends.set(nameOf(partition), end);
-    await Promise.allSettled(Array.from(byLeader, ([leader, led]) => this.#remote.fetch(leader, led, onEnd)));
+    await Promise.allSettled(
+      Array.from(byLeader, ([leader, led]) => fetchEndOffsets(peers.to(leader, 'share-lag'), led, onEnd)),
+    );
     return ends;
   }
 }

@@ -5,7 +5,7 @@
  */
 import type { GroupOffsets } from '@tidelog/coordinator';
 import type { Clock, Millis, TopicPartition } from '@tidelog/core';
-import { NetworkError, type PeerConnection, type PeerConnections } from '@tidelog/net';
+import { NetworkError, type PeerConnections } from '@tidelog/net';
 import { DescribeRecordAges, maxRecordAgesPerRequest, ProtocolError } from '@tidelog/protocol';
 
 /** One group's committed offsets for one topic. */
@@ -32,11 +32,9 @@ const requestTimeoutMs: Millis = 3000;
 export class TimeLags {
   readonly #clock: Clock;
   readonly #peers: PeerConnections;
-  readonly #connections = new Map<number, PeerConnection>();
   readonly #samples = new WeakMap<TopicOffsets, Map<number, Sample>>();
   /** The leaders with a refresh in flight. */
   readonly #refreshing = new Set<number>();
-  #isClosed = false;
 
   constructor(clock: Clock, peers: PeerConnections) {
     this.#clock = clock;
@@ -63,11 +61,6 @@ export class TimeLags {
     await Promise.all(Array.from(byLeader, ([leader, positions]) => this.#refreshFrom(leader, positions)));
   }
 
-  close(): void {
-    this.#isClosed = true;
-    for (const connection of this.#connections.values()) connection.close();
-  }
-
   async #refreshFrom(leader: number, positions: readonly CommittedPosition[]): Promise<void> {
     if (this.#refreshing.has(leader)) return;
     this.#refreshing.add(leader);
@@ -76,10 +69,10 @@ export class TimeLags {
       this.#samples.get(offsets)?.get(partition)?.takenAt ?? -1;
     const pending = positions.toSorted((a, b) => takenAt(a) - takenAt(b));
     try {
-      while (pending.length > 0 && !this.#isClosed) {
+      while (pending.length > 0) {
         const records = pending.splice(0, maxRecordAgesPerRequest);
         const options = { timeoutMs: requestTimeoutMs };
-        const { results } = await this.#connectionTo(leader).send(DescribeRecordAges, { records }, options);
+        const { results } = await this.#peers.to(leader, 'record-ages').send(DescribeRecordAges, { records }, options);
         for (const [index, position] of records.entries()) {
           const ageMs = results[index]?.ageMs ?? -1;
           if (ageMs >= 0) this.#set(position, ageMs);
@@ -91,13 +84,6 @@ export class TimeLags {
     } finally {
       this.#refreshing.delete(leader);
     }
-  }
-
-  /** The connection is not shared with ListOffsets, because a scrape waits for those responses. */
-  #connectionTo(leader: number): PeerConnection {
-    const connection = this.#connections.get(leader) ?? this.#peers.open(leader, 'record-ages');
-    this.#connections.set(leader, connection);
-    return connection;
   }
 
   #set({ offsets, partition, offset }: CommittedPosition, ageMs: Millis): void {

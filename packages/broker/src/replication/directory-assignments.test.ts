@@ -47,7 +47,7 @@ test('a replica with a disk problem is reported to the controller without a back
     },
   };
   const assignments = new DirectoryAssignments({
-    world: { ...world, timers: { ...world.timers, after } },
+    world: { ...world, timers: { after, endOfTurn: (task) => world.timers.endOfTurn(task) } },
     logger: silentLogger,
     controller,
     nodeId: 1,
@@ -55,7 +55,7 @@ test('a replica with a disk problem is reported to the controller without a back
   });
   assignments.report({ ...replica, directoryId: randomUuid(world.random) });
   await until(() => requests === 2, 'the second report');
-  expect(delaysMs).toEqual([0, 0]);
+  expect(delaysMs).toEqual([]);
   assignments.close();
 });
 

@@ -5,7 +5,7 @@
  */
 import type { Logger, Uuid, World } from '@tidelog/core';
 import { DirectoryId } from '@tidelog/metadata';
-import type { ControllerChannel } from '@tidelog/net';
+import { BatchSender, type ControllerChannel } from '@tidelog/net';
 import { AssignReplicasToDirs, ErrorCode, errorName } from '@tidelog/protocol';
 
 export interface DirectoryAssignment {
@@ -23,6 +23,8 @@ export interface DirectoryAssignmentsDeps {
 }
 
 const retryBackoffMs = 500;
+/** While replicas keep being created, a pause between requests saves the controller many small commits. */
+const lingerMs = 500;
 /**
  * The maximum number of assignments per request. The controller writes them as one batch and cannot handle other
  * requests meanwhile.
@@ -31,53 +33,41 @@ const assignmentsMax = 500;
 
 export class DirectoryAssignments {
   readonly #deps: DirectoryAssignmentsDeps;
-  readonly #waiting = new Map<string, DirectoryAssignment>();
-  #busy = false;
-  #closed = false;
+  readonly #sender: BatchSender<DirectoryAssignment>;
 
   constructor(deps: DirectoryAssignmentsDeps) {
     this.#deps = deps;
+    this.#sender = new BatchSender({
+      world: deps.world,
+      maxItems: assignmentsMax,
+      latestBy: ({ topicId, partition }) => `${topicId}:${partition}`,
+      retryBackoffMs,
+      lingerMs: (sent, queued) =>
+        sent.length === assignmentsMax || [...queued].some(({ directoryId }) => isUnhealthyDirectoryId(directoryId))
+          ? 0
+          : lingerMs,
+      send: (batch) => this.#send(batch),
+    });
   }
 
   report(assignment: DirectoryAssignment): void {
-    this.#waiting.set(`${assignment.topicId}:${assignment.partition}`, assignment);
-    this.#schedule(0);
+    this.#sender.add(assignment);
   }
 
   close(): void {
-    this.#closed = true;
+    this.#sender.close();
   }
 
-  #schedule(delayMs: number): void {
-    if (this.#busy || this.#closed) return;
-    this.#busy = true;
-    this.#deps.world.timers.after(delayMs, () => this.#send());
-  }
-
-  #send(): void {
-    if (this.#closed) return;
-    const batch = [...this.#waiting].slice(0, assignmentsMax);
-    const { controller, nodeId, brokerEpoch } = this.#deps;
-    const directories = groupByDirectory(batch.map(([, assignment]) => assignment));
-    controller.send(AssignReplicasToDirs, { brokerId: nodeId, brokerEpoch: brokerEpoch(), directories }).then(
-      ({ errorCode }) => this.#onResponse(batch, errorCode === ErrorCode.NONE ? undefined : errorName(errorCode)),
-      (cause: unknown) => this.#onResponse(batch, String(cause)),
-    );
-  }
-
-  #onResponse(batch: readonly (readonly [string, DirectoryAssignment])[], failure: string | undefined): void {
-    this.#busy = false;
-    if (failure === undefined) {
-      for (const [key, sent] of batch) if (this.#waiting.get(key) === sent) this.#waiting.delete(key);
-    } else {
-      this.#deps.logger.debug({ reason: failure, replicas: batch.length }, 'AssignReplicasToDirs failed; retrying');
-    }
-    if (this.#waiting.size === 0) return;
-    const hasUnhealthyReplica = [...this.#waiting.values()].some(({ directoryId }) =>
-      isUnhealthyDirectoryId(directoryId),
-    );
-    const isUrgent = batch.length === assignmentsMax || hasUnhealthyReplica;
-    this.#schedule(failure === undefined && isUrgent ? 0 : retryBackoffMs);
+  /** Returns the assignments to retry. */
+  async #send(batch: readonly DirectoryAssignment[]): Promise<readonly DirectoryAssignment[]> {
+    const { logger, controller, nodeId, brokerEpoch } = this.#deps;
+    const request = { brokerId: nodeId, brokerEpoch: brokerEpoch(), directories: groupByDirectory(batch) };
+    const failure = await controller
+      .send(AssignReplicasToDirs, request)
+      .then(({ errorCode }) => (errorCode === ErrorCode.NONE ? undefined : errorName(errorCode)), String);
+    if (failure === undefined) return [];
+    logger.debug({ reason: failure, replicas: batch.length }, 'AssignReplicasToDirs failed; retrying');
+    return batch;
   }
 }
 

@@ -4,7 +4,7 @@
  * or its leader no longer waits for it. PartitionCore guarantees at most one pending proposal per partition (KIP-497).
  */
 import type { Counter, Logger, Metrics, Millis, World } from '@tidelog/core';
-import type { ControllerChannel } from '@tidelog/net';
+import { BatchSender, type ControllerChannel } from '@tidelog/net';
 import { AlterPartition, ErrorCode, errorName, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
 import type { IsrProposal } from './core/partition-events.ts';
 import type { Replica } from './replica.ts';
@@ -18,6 +18,11 @@ export interface IsrSenderDeps {
   readonly brokerEpoch: () => number;
 }
 
+interface IsrChange {
+  readonly replica: Replica;
+  readonly proposal: IsrProposal;
+}
+
 const retryBackoffMs: Millis = 50;
 /** Keeps an AlterPartition request well below the default of socket.request.max.elements. */
 const maxProposalsPerRequest = 5000;
@@ -25,9 +30,7 @@ const maxProposalsPerRequest = 5000;
 export class IsrSender {
   readonly #deps: IsrSenderDeps;
   readonly #counters: Readonly<Record<'shrinks' | 'expands' | 'failed', Counter>>;
-  #waiting = new Map<Replica, IsrProposal>();
-  #inFlight = false;
-  #scheduled = false;
+  readonly #sender: BatchSender<IsrChange>;
   #closed = false;
 
   constructor(deps: IsrSenderDeps) {
@@ -40,56 +43,50 @@ export class IsrSender {
       expands: counter('isrexpands', 'ISR changes that added a replica.'),
       failed: counter('failedisrupdates', 'ISR changes that the controller rejected.'),
     };
+    this.#sender = new BatchSender({
+      world: deps.world,
+      maxItems: maxProposalsPerRequest,
+      latestBy: ({ replica }) => replica,
+      // A proposal is obsolete once it is not the pending one of the replica's current leader epoch.
+      isObsolete: ({ replica, proposal }) => replica.core.leader?.inSync.pending !== proposal,
+      retryBackoffMs,
+      send: (batch) => this.#send(batch),
+    });
   }
 
   send(replica: Replica, proposal: IsrProposal): void {
-    this.#waiting.set(replica, proposal);
-    if (this.#scheduled) return;
-    this.#scheduled = true;
-    this.#deps.world.timers.endOfTurn(() => {
-      this.#scheduled = false;
-      this.#next();
-    });
+    this.#sender.add({ replica, proposal });
   }
 
   close(): void {
     this.#closed = true;
-    this.#waiting.clear();
+    this.#sender.close();
   }
 
-  #next(): void {
-    if (this.#inFlight || this.#closed) return;
-    const batch = new Map<Replica, IsrProposal>();
-    for (const [replica, proposal] of this.#waiting) {
-      if (batch.size === maxProposalsPerRequest) break;
-      this.#waiting.delete(replica);
-      if (isCurrent(replica, proposal)) batch.set(replica, proposal);
-    }
-    if (batch.size === 0) return;
-    this.#inFlight = true;
+  /** Returns the changes to retry. */
+  #send(batch: readonly IsrChange[]): Promise<readonly IsrChange[]> {
     const { controller, nodeId, brokerEpoch } = this.#deps;
     const request = { brokerId: nodeId, brokerEpoch: brokerEpoch(), topics: topicsOf(batch) };
-    controller.send(AlterPartition, request).then(
+    return controller.send(AlterPartition, request).then(
       (response) => this.#onResponse(batch, response),
       (cause: unknown) => this.#onFailure(batch, String(cause)),
     );
   }
 
-  #onResponse(batch: ReadonlyMap<Replica, IsrProposal>, response: ResponseOf<typeof AlterPartition>): void {
+  #onResponse(batch: readonly IsrChange[], response: ResponseOf<typeof AlterPartition>): readonly IsrChange[] {
     if (response.errorCode !== ErrorCode.NONE) return this.#onFailure(batch, errorName(response.errorCode));
-    this.#inFlight = false;
     const results = new Map<string, (typeof response.topics)[number]['partitions'][number]>();
     for (const { topicId, partitions } of response.topics) {
       for (const partition of partitions) results.set(`${topicId}:${partition.partitionIndex}`, partition);
     }
-    let retry = false;
-    for (const [replica, proposal] of batch) {
+    const retries: IsrChange[] = [];
+    for (const change of batch) {
+      const { replica, proposal } = change;
       const result = results.get(`${replica.topicId}:${replica.partition}`);
       const error = result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
       if (error !== ErrorCode.NONE) this.#logRejection(replica, proposal, error);
       if (!definitiveErrors.has(error)) {
-        if (!this.#waiting.has(replica)) this.#waiting.set(replica, proposal);
-        retry = true;
+        retries.push(change);
         continue;
       }
       if (error === ErrorCode.NONE) this.#count(proposal);
@@ -97,20 +94,13 @@ export class IsrSender {
       const { partitionEpoch = -1 } = result ?? {};
       replica.submit({ type: 'alterIsrCompleted', response: { proposal, error, partitionEpoch } });
     }
-    if (retry) this.#retryLater();
-    else this.#next();
+    return retries;
   }
 
-  #onFailure(batch: ReadonlyMap<Replica, IsrProposal>, reason: string): void {
-    this.#inFlight = false;
-    if (this.#closed) return;
-    this.#deps.logger.warn({ reason, partitions: batch.size }, 'AlterPartition request failed; retrying');
-    for (const [replica, proposal] of batch) if (!this.#waiting.has(replica)) this.#waiting.set(replica, proposal);
-    this.#retryLater();
-  }
-
-  #retryLater(): void {
-    this.#deps.world.timers.after(retryBackoffMs, () => this.#next());
+  #onFailure(batch: readonly IsrChange[], reason: string): readonly IsrChange[] {
+    const fields = { reason, partitions: batch.length };
+    if (!this.#closed) this.#deps.logger.warn(fields, 'AlterPartition request failed; retrying');
+    return batch;
   }
 
   #count({ isr, before }: IsrProposal): void {
@@ -123,11 +113,6 @@ export class IsrSender {
     const isr = proposal.isr.map((member) => member.brokerId);
     this.#deps.logger.info({ topic, partition, isr, error: errorName(error) }, 'the controller rejected an ISR change');
   }
-}
-
-/** Returns true if the proposal is still the pending one of the replica's current leader epoch. */
-function isCurrent(replica: Replica, proposal: IsrProposal): boolean {
-  return replica.core.leader?.inSync.pending === proposal;
 }
 
 /** Error codes that settle a proposal. After any other error, the proposal is retried with a backoff. */
@@ -143,21 +128,16 @@ const definitiveErrors: ReadonlySet<number> = new Set([
   ErrorCode.NEW_LEADER_ELECTED,
 ]);
 
-function topicsOf(batch: ReadonlyMap<Replica, IsrProposal>): EncodeOf<(typeof AlterPartition)['request']>['topics'] {
-  const topics = new Map<
-    string,
-    EncodeOf<(typeof AlterPartition)['request']>['topics'][number]['partitions'][number][]
-  >();
-  for (const [replica, proposal] of batch) {
-    const partitions = topics.get(replica.topicId) ?? [];
-    if (partitions.length === 0) topics.set(replica.topicId, partitions);
-    partitions.push({
+function topicsOf(batch: readonly IsrChange[]): EncodeOf<(typeof AlterPartition)['request']>['topics'] {
+  const byTopic = Map.groupBy(batch, ({ replica }) => replica.topicId);
+  return Array.from(byTopic, ([topicId, changes]) => ({
+    topicId,
+    partitions: changes.map(({ replica, proposal }) => ({
       partitionIndex: replica.partition,
       leaderEpoch: proposal.leaderEpoch,
       newIsrWithEpochs: proposal.isr,
       leaderRecoveryState: proposal.recovering ? 1 : 0,
       partitionEpoch: proposal.partitionEpoch,
-    });
-  }
-  return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));
+    })),
+  }));
 }

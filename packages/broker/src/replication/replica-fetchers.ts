@@ -18,7 +18,7 @@ export class ReplicaFetchers {
     this.unfollow(replica);
     let fetcher = this.#byLeader.get(leaderId);
     if (fetcher === undefined) {
-      fetcher = new BrokerFetcher(leaderId, this.#peers.open(leaderId, 'replication'), this.#deps);
+      fetcher = new BrokerFetcher(leaderId, this.#peers.to(leaderId, 'replication'), this.#deps);
       this.#byLeader.set(leaderId, fetcher);
     }
     fetcher.submit({ type: 'followed', replica });

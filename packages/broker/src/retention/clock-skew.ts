@@ -47,7 +47,7 @@ export async function checkClockSkew(aging: LogStore['aging'], others: OtherNode
 }
 
 async function clockOf(peers: PeerConnections, brokerId: number): Promise<Millis | undefined> {
-  const connection = peers.open(brokerId, 'clock');
+  const connection = peers.to(brokerId, 'clock');
   try {
     const { errorCode, nodeId, wallClockMs } = await connection.send(DescribeNode, {}, { timeoutMs });
     // If another broker has taken over the address, its clock must not be counted twice.
@@ -55,7 +55,5 @@ async function clockOf(peers: PeerConnections, brokerId: number): Promise<Millis
   } catch {
     // Ignore the failure. The broker is queried again before the next retention run.
     return undefined;
-  } finally {
-    connection.close();
   }
 }

@@ -33,7 +33,7 @@ async function startAfterRun(responseReady: Promise<void>): Promise<number | und
     metrics: noMetrics,
     store,
     replicas,
-    peers: { open: () => ({ send: () => responseReady.then(() => response as never), close: () => undefined }) },
+    peers: { to: () => ({ send: () => responseReady.then(() => response as never), close: () => undefined }) },
     settingsOf: ({ configs }, topic) =>
       configs.topic(topic).has(key) ? { groups: ['billing'], maxBytes: Infinity } : undefined,
   }).run();

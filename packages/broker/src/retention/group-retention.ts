@@ -51,7 +51,6 @@ const offsetFetchVersion = 9;
 
 export class GroupRetention {
   readonly #deps: GroupRetentionDeps;
-  readonly #connections = new Map<number, PeerConnection>();
   readonly #settings = new Map<string, WaitSettings | undefined>();
   /** The metadata image that the cached settings were read from. */
   #image: MetadataImage | undefined;
@@ -95,10 +94,6 @@ export class GroupRetention {
       this.#deps.logger.warn(fields, 'retention is delayed by a lagging group (retention.waits.for.groups)');
     }
     this.#waiting = waiting;
-  }
-
-  close(): void {
-    for (const connection of this.#connections.values()) connection.close();
   }
 
   #settingsOf(topic: string): WaitSettings | undefined {
@@ -183,12 +178,7 @@ export class GroupRetention {
   #coordinatorOf(groupId: string): PeerConnection {
     const brokerId = coordinatorOf(this.#deps.replicas.image, offsetsTopic, groupId);
     if (brokerId === undefined) throw new Error('the group coordinator is not available');
-    let connection = this.#connections.get(brokerId);
-    if (connection === undefined) {
-      connection = this.#deps.peers.open(brokerId, 'retention');
-      this.#connections.set(brokerId, connection);
-    }
-    return connection;
+    return this.#deps.peers.to(brokerId, 'retention');
   }
 
   #waitOf({ topic, topicId, partition }: PartitionLog, waiting: Map<string, RetainedData>): RetentionHold | undefined {

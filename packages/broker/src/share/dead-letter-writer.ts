@@ -5,10 +5,10 @@
  */
 import { shareTopicConfigOf, type DeadLetterConfig } from '@tidelog/config';
 import type { SharePartitionKey } from '@tidelog/coordinator';
-import { Chunks, type Millis } from '@tidelog/core';
+import { backoffMs, Chunks, type Backoff, type Millis } from '@tidelog/core';
 import type { LogConfig } from '@tidelog/log';
 import type { TopicImage } from '@tidelog/metadata';
-import type { PeerConnection, PeerConnections } from '@tidelog/net';
+import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, Produce } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import type { TopicCreation } from '../topics/topic-creation.ts';
@@ -50,13 +50,11 @@ interface Failure {
 
 const enableKey = 'errors.deadletterqueue.group.enable';
 const produceTimeoutMs: Millis = 10_000;
-const firstRetryMs: Millis = 100;
-const firstLoggedRetryMs: Millis = 400;
-const maxRetryMs: Millis = 5000;
+const backoff: Backoff = { baseMs: 100, maxMs: 5000 };
+const firstLoggedFailure = 3;
 
 export class DeadLetterWriter {
   readonly #deps: ShareDeps & DeadLetterServices;
-  readonly #connections = new Map<number, PeerConnection>();
   /** Records are copied for one share-partition at a time, which bounds the memory for decompression. */
   #copying: Promise<unknown> = Promise.resolve();
 
@@ -70,7 +68,7 @@ export class DeadLetterWriter {
    */
   async drain(source: ArchivingPartition, onAttempt: (problem: string | undefined) => void): Promise<void> {
     const log = new ShareLog(this.#deps, source.replica, () => undefined);
-    let retryMs = firstRetryMs;
+    let failures = 0;
     let omitsTimestamp = false;
     for (let { core } = source; core !== undefined && core.ranges.archiving.count > 0; { core } = source) {
       const config = source.config.deadLetters;
@@ -83,19 +81,15 @@ export class DeadLetterWriter {
       const problem = failure?.detail;
       omitsTimestamp ||= failure?.error === ErrorCode.INVALID_TIMESTAMP;
       onAttempt(problem);
+      failures = problem === undefined ? 0 : failures + 1;
       if (problem !== undefined && source.core !== undefined) {
         this.#deps.metrics.deadLetterFailures.add();
         // The first attempts also fail for harmless reasons, such as a leader change or a download from remote storage.
-        if (retryMs >= firstLoggedRetryMs) this.#report(source, config, problem);
-        await sleep(this.#deps, retryMs);
+        if (failures >= firstLoggedFailure) this.#report(source, config, problem);
+        await sleep(this.#deps, backoffMs(failures, backoff));
       }
-      retryMs = problem === undefined ? firstRetryMs : Math.min(maxRetryMs, 2 * retryMs);
     }
     log.close();
-  }
-
-  close(): void {
-    for (const connection of this.#connections.values()) connection.close();
   }
 
   /** Writes one batch. */
@@ -156,10 +150,7 @@ export class DeadLetterWriter {
   async #produce(topic: TopicImage, index: number, records: Buffer): Promise<Failure | undefined> {
     const leader = topic.partitions.get(index)?.leader ?? -1;
     if (leader < 0) return { detail: `partition ${index} has no leader` };
-    let connection = this.#connections.get(leader);
-    if (connection === undefined) {
-      this.#connections.set(leader, (connection = this.#deps.peers.open(leader, 'dead-letters')));
-    }
+    const connection = this.#deps.peers.to(leader, 'dead-letters');
     const partitionData = [{ index, records: Chunks.of(records) }];
     const topicData = [{ name: topic.name, topicId: topic.id, partitionData }];
     try {

@@ -119,7 +119,6 @@ export class SharePartitionManager {
 
   close(): void {
     for (const partition of this.#all()) partition.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    this.#deadLetters.close();
   }
 
   #configOf(groupId: string, topic: string): SharePartitionConfig {

@@ -7,7 +7,7 @@ import { testSettings, type TestSettings } from '@tidelog/config/testing';
 import { Chunks, createNodeWorld, noMetrics, randomUuid, silentLogger, type World } from '@tidelog/core';
 import { defaultLogConfig, LogStore } from '@tidelog/log';
 import { encodeRecord, MetadataLoader, type AnyMetadataRecord } from '@tidelog/metadata';
-import { TimeSlicer, type BoundHandler, type RequestContext } from '@tidelog/net';
+import { TimeSlicer, type BoundHandler, type PeerConnection, type RequestContext } from '@tidelog/net';
 import {
   AllocateProducerIds,
   BrokerHeartbeat,
@@ -22,6 +22,7 @@ import {
 import { allowAll, type Authorizer, type StandardAuthorizer } from '@tidelog/security';
 import { Broker } from '../broker.ts';
 import { quotasWith } from './quotas.ts';
+import { UnresponsivePeers } from './unresponsive-peers.ts';
 
 type HeartbeatRequest = RequestInputOf<typeof BrokerHeartbeat>;
 type HeartbeatResponse = Partial<ResponseOf<typeof BrokerHeartbeat>>;
@@ -46,6 +47,8 @@ export class StandaloneBroker {
   readonly forwarded: { readonly apiKey: number; readonly principal: string }[] = [];
   /** The topics that the broker requested with CreateTopics. The fake controller does not create them. */
   readonly requestedTopics: RequestInputOf<typeof CreateTopics>['topics'][number][] = [];
+  /** The other brokers. They never respond. */
+  readonly peers = new UnresponsivePeers();
   /** Produces the controller's response to a heartbeat. */
   onHeartbeat: (request: HeartbeatRequest) => HeartbeatResponse = () => ({ isCaughtUp: true, isFenced: false });
   readonly #loader = new MetadataLoader({ logger: silentLogger });
@@ -63,6 +66,11 @@ export class StandaloneBroker {
     if ('onMetadata' in authorizer) this.#loader.addPublisher(authorizer);
     const quotas = quotasWith(world.clock);
     this.#loader.addPublisher(quotas);
+    this.#loader.addPublisher(this.peers);
+    const loopback: PeerConnection = {
+      send: (api, request) => this.request(api, request, peer),
+      close: () => undefined,
+    };
     const controller = {
       send: async <A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> => {
         await Promise.resolve();
@@ -81,7 +89,7 @@ export class StandaloneBroker {
       quotas,
       clusterId: 'cluster',
       settings,
-      peers: { open: () => ({ send: (api, request) => this.request(api, request, peer), close: () => undefined }) },
+      peers: { to: (brokerId, purpose) => (brokerId === nodeId ? loopback : this.peers.to(brokerId, purpose)) },
     });
     this.#handlers = new Map(this.broker.handlers().map((handler) => [handler.api.key, handler]));
   }

@@ -110,7 +110,7 @@ export class TestCluster {
       return response;
     };
     return {
-      open: (brokerId) => {
+      to: (brokerId) => {
         let closed = false;
         return {
           send: async (api, request, options) => {

@@ -1,10 +1,12 @@
 /** Sends AlterRemotePointers requests. Changes that arrive while a request is in flight share the next one. */
-import type { ControllerChannel } from '@tidelog/net';
+import type { World } from '@tidelog/core';
+import { BatchSender, type ControllerChannel } from '@tidelog/net';
 import { AlterRemotePointers, ErrorCode, type RequestInputOf } from '@tidelog/protocol';
 
 export type PointerChange = RequestInputOf<typeof AlterRemotePointers>['partitions'][number];
 
 export interface PointerSenderDeps {
+  readonly world: World;
   readonly controller: ControllerChannel;
   readonly nodeId: number;
   readonly brokerEpoch: () => number;
@@ -20,11 +22,16 @@ const maxChangesPerRequest = 500;
 
 export class PointerSender {
   readonly #deps: PointerSenderDeps;
-  #waiting: Pending[] = [];
-  #isSending = false;
+  readonly #sender: BatchSender<Pending>;
 
   constructor(deps: PointerSenderDeps) {
     this.#deps = deps;
+    this.#sender = new BatchSender({
+      world: deps.world,
+      maxItems: maxChangesPerRequest,
+      distinctBy: ({ change }) => `${change.topicId}:${change.partitionIndex}`,
+      send: (batch) => this.#send(batch),
+    });
   }
 
   /**
@@ -32,37 +39,17 @@ export class PointerSender {
    * the change may still take effect. Never rejects.
    */
   send(change: PointerChange): Promise<number> {
-    const { promise, resolve } = Promise.withResolvers<number>();
-    this.#waiting.push({ change, resolve });
-    if (!this.#isSending) void this.#sendAll();
-    return promise;
+    return new Promise((resolve) => this.#sender.add({ change, resolve }));
   }
 
-  async #sendAll(): Promise<void> {
+  async #send(batch: readonly Pending[]): Promise<void> {
     const { controller, nodeId: brokerId, brokerEpoch } = this.#deps;
-    this.#isSending = true;
-    while (this.#waiting.length > 0) {
-      const batch = this.#takeBatch();
-      const request = { brokerId, brokerEpoch: brokerEpoch(), partitions: batch.map(({ change }) => change) };
-      const { errorCode, partitions } = await controller
-        .send(AlterRemotePointers, request)
-        .catch(() => ({ errorCode: ErrorCode.NETWORK_EXCEPTION, partitions: [] }));
-      batch.forEach(({ resolve }, index) =>
-        resolve(errorCode || (partitions[index]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR)),
-      );
-    }
-    this.#isSending = false;
-  }
-
-  /** A request may name each partition only once. */
-  #takeBatch(): Pending[] {
-    const batch = new Map<string, Pending>();
-    this.#waiting = this.#waiting.filter((pending) => {
-      const key = `${pending.change.topicId}:${pending.change.partitionIndex}`;
-      if (batch.has(key) || batch.size === maxChangesPerRequest) return true;
-      batch.set(key, pending);
-      return false;
-    });
-    return [...batch.values()];
+    const request = { brokerId, brokerEpoch: brokerEpoch(), partitions: batch.map(({ change }) => change) };
+    const { errorCode, partitions } = await controller
+      .send(AlterRemotePointers, request)
+      .catch(() => ({ errorCode: ErrorCode.NETWORK_EXCEPTION, partitions: [] }));
+    batch.forEach(({ resolve }, index) =>
+      resolve(errorCode || (partitions[index]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR)),
+    );
   }
 }

@@ -28,7 +28,7 @@ function setUp(errorOf: (partition: number, attempt: number) => ErrorCode) {
   const client = new ShareStateClient({
     world,
     logger: silentLogger,
-    peers: { open: () => ({ send, close: () => undefined }) as PeerConnection },
+    peers: { to: () => ({ send, close: () => undefined }) as PeerConnection },
     image: () => image,
     here: { nodeId: 1, coordinator: { call: () => Promise.reject(new Error('unexpected local call')) } },
     createStateTopic: () => Promise.reject(new Error('unexpected topic creation')),

@@ -3,19 +3,13 @@
  * for this broker's own coordinator skip the network. The others are batched per event loop iteration, into one request
  * per broker, operation and group.
  */
-import { RateLimitedLog, type Logger, type Millis, type World } from '@tidelog/core';
+import { backoffMs, RateLimitedLog, sleep, type Backoff, type Logger, type Millis, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
-import type { PeerConnection, PeerConnections } from '@tidelog/net';
+import { BatchSender, type Batch, type PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, type Api } from '@tidelog/protocol';
 import { coordinatorOf, shareStateTopic } from '../coordinator-topics.ts';
 import { coordinatorKeyOf, type SharePartitionKey } from './core/share-partition-key.ts';
-import {
-  emptyResult,
-  shareStateApis,
-  type ShareStateCall,
-  type ShareStateOperation,
-  type ShareStateResult,
-} from './core/share-state-calls.ts';
+import { emptyResult, shareStateApis, type ShareStateCall, type ShareStateResult } from './core/share-state-calls.ts';
 import type { ShareCoordinator } from './share-coordinator.ts';
 import type { ShareStatePersister, ShareStateRead, ShareStateWrite } from './share-state-persister.ts';
 
@@ -32,15 +26,9 @@ export interface ShareStateClientDeps {
 }
 
 interface QueuedCall {
+  readonly nodeId: number;
   readonly call: ShareStateCall;
   readonly resolve: (result: ShareStateResult) => void;
-}
-
-interface Batch {
-  readonly nodeId: number;
-  readonly operation: ShareStateOperation;
-  readonly groupId: string;
-  readonly calls: QueuedCall[];
 }
 
 /** The fields that the responses of all five APIs have in common, and those that some have. */
@@ -58,10 +46,8 @@ const retriable: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 
 const unavailable = emptyResult(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 const callsPerIteration = 250;
-const minBackoffMs: Millis = 5;
-const maxBackoffMs: Millis = 200;
 /** The backoff grows slowly, so that a call succeeds soon after a new coordinator has loaded. */
-const backoffGrowth = 1.25;
+const backoff: Backoff = { baseMs: 5, maxMs: 200, factor: 1.25 };
 /** The time to keep retrying, as a multiple of the write timeout. */
 const retryTimeouts = 2;
 /** The time that a response may take in addition to the write timeout. */
@@ -72,14 +58,15 @@ const maxPendingCalls = 100_000;
 export class ShareStateClient implements ShareStatePersister {
   readonly #deps: ShareStateClientDeps;
   readonly #log: RateLimitedLog;
-  readonly #connections = new Map<number, PeerConnection>();
-  readonly #batches = new Map<string, Batch>();
+  /** Has one lane for each broker, operation and group. */
+  readonly #sender: BatchSender<QueuedCall, string>;
   #pending = 0;
   #closed = false;
 
   constructor(deps: ShareStateClientDeps) {
     this.#deps = deps;
     this.#log = new RateLimitedLog(deps.world, deps.logger);
+    this.#sender = new BatchSender({ world: deps.world, pipelined: true, send: (batch) => this.#send(batch) });
   }
 
   read(key: SharePartitionKey, leaderEpoch: number): Promise<ShareStateRead> {
@@ -93,17 +80,17 @@ export class ShareStateClient implements ShareStatePersister {
   /** Never rejects. Resolves with COORDINATOR_NOT_AVAILABLE if the call still fails after `retryMs`. */
   async call(call: ShareStateCall, retryMs = retryTimeouts * this.#deps.writeTimeoutMs): Promise<ShareStateResult> {
     if (this.#pending >= maxPendingCalls) return unavailable;
-    const { clock, timers } = this.#deps.world;
-    const deadline = clock.monotonic() + retryMs;
+    const { world } = this.#deps;
+    const deadline = world.clock.monotonic() + retryMs;
     this.#pending++;
     let result = await this.#route(call);
-    for (let backoffMs = minBackoffMs; this.#isRetriable(call, result); backoffMs *= backoffGrowth) {
-      if (this.#closed || clock.monotonic() >= deadline) {
+    for (let failures = 1; this.#isRetriable(call, result); failures++) {
+      if (this.#closed || world.clock.monotonic() >= deadline) {
         this.#logUnavailable(call, result.error);
         result = unavailable;
         break;
       }
-      await new Promise<void>((resolve) => void timers.after(Math.min(backoffMs, maxBackoffMs), resolve));
+      await sleep(world, backoffMs(failures, backoff));
       result = await this.#route(call);
     }
     this.#pending--;
@@ -115,21 +102,14 @@ export class ShareStateClient implements ShareStatePersister {
     const results: Promise<ShareStateResult>[] = [];
     for (const call of calls) {
       results.push(this.call(call, retryMs));
-      if (results.length % callsPerIteration !== 0) continue;
-      await new Promise<void>((resolve) => void this.#deps.world.timers.after(0, resolve));
+      if (results.length % callsPerIteration === 0) await sleep(this.#deps.world, 0);
     }
     return await Promise.all(results);
   }
 
-  /** Closes the connection to a fenced broker, so that the calls in flight to it are retried with its successor. */
-  onBrokerChanged(brokerId: number): void {
-    const isFenced = this.#deps.image().cluster.broker(brokerId)?.fenced ?? true;
-    if (isFenced) this.#connections.get(brokerId)?.close();
-  }
-
+  /** Fails the pending calls when they are next sent or retried. */
   close(): void {
     this.#closed = true;
-    for (const connection of this.#connections.values()) connection.close();
   }
 
   #isRetriable({ key }: ShareStateCall, { error }: ShareStateResult): boolean {
@@ -146,7 +126,7 @@ export class ShareStateClient implements ShareStatePersister {
   }
 
   #route(call: ShareStateCall): Promise<ShareStateResult> | ShareStateResult {
-    const { world, image, here, createStateTopic } = this.#deps;
+    const { image, here, createStateTopic } = this.#deps;
     const { operation, key } = call;
     if (this.#closed) return unavailable;
     if (image().topics.get(shareStateTopic) === undefined) {
@@ -155,26 +135,18 @@ export class ShareStateClient implements ShareStatePersister {
     const nodeId = coordinatorOf(image(), shareStateTopic, coordinatorKeyOf(key));
     if (nodeId === undefined) return unavailable;
     if (nodeId === here.nodeId) return here.coordinator.call(call);
-    if (this.#batches.size === 0) world.timers.endOfTurn(() => this.#flush());
-    const name = `${nodeId} ${operation} ${key.groupId}`;
-    const batch = this.#batches.get(name) ?? { nodeId, operation, groupId: key.groupId, calls: [] };
-    this.#batches.set(name, batch);
-    return new Promise((resolve) => batch.calls.push({ call, resolve }));
+    const lane = `${nodeId} ${operation} ${key.groupId}`;
+    return new Promise((resolve) => this.#sender.add({ nodeId, call, resolve }, lane));
   }
 
-  #flush(): void {
-    for (const batch of this.#batches.values()) void this.#send(batch);
-    this.#batches.clear();
-  }
-
-  async #send(batch: Batch): Promise<void> {
-    const byTopic = Map.groupBy(batch.calls, ({ call }) => call.key.topicId);
+  async #send(batch: Batch<QueuedCall>): Promise<void> {
+    const byTopic = Map.groupBy(batch, ({ call }) => call.key.topicId);
     const topics = Array.from(byTopic, ([topicId, calls]) => ({
       topicId,
       partitions: calls.map(({ call }) => partitionOf(call)),
     }));
     // A failed request is retried like any other call to an unavailable coordinator.
-    const response = this.#closed ? undefined : await this.#request(batch, topics).catch(() => undefined);
+    const response = this.#closed ? undefined : await this.#request(batch[0], topics).catch(() => undefined);
     // A partition can appear more than once, so results are matched by position.
     for (const [topicIndex, calls] of [...byTopic.values()].entries()) {
       for (const [index, { resolve }] of calls.entries()) {
@@ -184,13 +156,12 @@ export class ShareStateClient implements ShareStatePersister {
     }
   }
 
-  async #request({ nodeId, operation, groupId }: Batch, topics: readonly object[]): Promise<StateResponse> {
+  async #request({ nodeId, call }: QueuedCall, topics: readonly object[]): Promise<StateResponse> {
     const { peers, writeTimeoutMs } = this.#deps;
-    const connection = this.#connections.get(nodeId) ?? peers.open(nodeId, 'share-state');
-    this.#connections.set(nodeId, connection);
-    const api: Api = shareStateApis[operation];
+    const api: Api = shareStateApis[call.operation];
+    const request = { groupId: call.key.groupId, topics };
     const options = { timeoutMs: writeTimeoutMs + responseMarginMs };
-    return (await connection.send(api, { groupId, topics }, options)) as StateResponse;
+    return (await peers.to(nodeId, 'share-state').send(api, request, options)) as StateResponse;
   }
 }
 

@@ -6,15 +6,8 @@
  */
 import type { Logger, Millis, Timers, TopicPartition, World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
-import type { PeerConnection, PeerConnections } from '@tidelog/net';
-import {
-  ApiVersions,
-  ErrorCode,
-  errorName,
-  WriteTxnMarkers,
-  type RequestInputOf,
-  type ResponseOf,
-} from '@tidelog/protocol';
+import { BatchSender, type PeerConnections } from '@tidelog/net';
+import { ErrorCode, errorName, WriteTxnMarkers, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import type { PreparedTransaction } from './core/transaction-inputs.ts';
 import type { PartitionMarkers, TransactionMarker } from './partition-markers.ts';
 
@@ -41,14 +34,6 @@ interface Marker extends TopicPartition {
   readonly left: { count: number };
 }
 
-interface Outbox {
-  readonly connection: PeerConnection;
-  waiting: Marker[];
-  isSending: boolean;
-  /** The markers of the request that is waiting for a response. */
-  inFlight: readonly Marker[];
-}
-
 type Request = RequestInputOf<typeof WriteTxnMarkers>;
 
 const retryMs: Millis = 20;
@@ -57,12 +42,19 @@ const markersPerRequest = 2000;
 
 export class MarkerWriter {
   readonly #deps: MarkerWriterDeps;
-  readonly #outboxes = new Map<number, Outbox>();
+  /** Has one lane for each leader. */
+  readonly #sender: BatchSender<Marker, number>;
   #decided: MarkerJob[] = [];
   #isClosed = false;
 
   constructor(deps: MarkerWriterDeps) {
     this.#deps = deps;
+    this.#sender = new BatchSender({
+      world: deps.world,
+      maxItems: markersPerRequest,
+      isObsolete: ({ job }) => job.isCancelled(),
+      send: (markers, leader) => this.#send(markers, leader),
+    });
   }
 
   write(job: MarkerJob): void {
@@ -70,28 +62,15 @@ export class MarkerWriter {
     if (this.#decided.length === 1) void this.#writeAfterResponses();
   }
 
-  /**
-   * Reroutes markers when a broker is fenced or restarts. A crashed host does not reset its connections, so the markers
-   * sent to it would otherwise wait for `request.timeout.ms`.
-   *
-   * Before transaction version 2 (KIP-890), in-flight markers cannot be rerouted safely, because the original could
-   * still arrive and end the producer's next transaction. For those markers, the writer instead sends an ApiVersions
-   * request on the connection, which makes a restarted host reset it.
-   */
+  /** Reroutes the markers that are queued for a fenced broker, because its request in flight may take long to fail. */
   onBrokerChanged(brokerId: number): void {
-    const outbox = this.#outboxes.get(brokerId);
-    if (outbox === undefined) return;
-    const { image, timeoutMs } = this.#deps;
-    const { connection, inFlight, waiting } = outbox;
-    const isFenced = image().cluster.broker(brokerId)?.fenced ?? true;
-    if (isFenced) this.#routeLater(waiting.splice(0));
-    if (isFenced && inFlight.every(({ job }) => job.ending.clientVersion >= 2)) connection.close();
-    else if (inFlight.length > 0) connection.send(ApiVersions, {}, { version: 0, timeoutMs }).catch(() => undefined);
+    const isFenced = this.#deps.image().cluster.broker(brokerId)?.fenced ?? true;
+    if (isFenced) this.#routeLater(this.#sender.withdraw(brokerId));
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const { connection } of this.#outboxes.values()) connection.close();
+    this.#sender.close();
   }
 
   /**
@@ -126,7 +105,7 @@ export class MarkerWriter {
       if (leader === undefined) this.#written(marker);
       else if (leader === here.nodeId) ledHere.push(marker);
       else if (leader < 0) this.#routeLater([marker]);
-      else this.#post(leader, marker);
+      else this.#sender.add(marker, leader);
     }
     if (ledHere.length > 0) this.#writeHere(job, ledHere);
   }
@@ -145,36 +124,20 @@ export class MarkerWriter {
     }
   }
 
-  #post(leader: number, marker: Marker): void {
-    let outbox = this.#outboxes.get(leader);
-    if (outbox === undefined) {
-      const connection = this.#deps.peers.open(leader, 'transaction-markers');
-      outbox = { connection, waiting: [], inFlight: [], isSending: false };
-      this.#outboxes.set(leader, outbox);
+  /** A failed marker is routed again instead of being retried by the sender, because its leader may have changed. */
+  async #send(markers: readonly Marker[], leader: number): Promise<void> {
+    const { peers, logger, timeoutMs } = this.#deps;
+    // Before transaction version 2 (KIP-890), a marker in flight cannot be rerouted safely, because the original could
+    // still arrive and end the producer's next transaction.
+    const outlastsFencing = markers.some(({ job }) => job.ending.clientVersion < 2);
+    const connection = peers.to(leader, 'transaction-markers');
+    try {
+      const response = await connection.send(WriteTxnMarkers, requestOf(markers), { timeoutMs, outlastsFencing });
+      this.#onResponse(markers, response);
+    } catch (error) {
+      logger.debug({ error: String(error), markers: markers.length }, 'WriteTxnMarkers failed; retrying');
+      this.#routeLater(markers);
     }
-    outbox.waiting.push(marker);
-    if (outbox.isSending) return;
-    outbox.isSending = true;
-    const target = outbox;
-    this.#deps.world.timers.endOfTurn(() => void this.#send(target));
-  }
-
-  async #send(outbox: Outbox): Promise<void> {
-    while (outbox.waiting.length > 0 && !this.#isClosed) {
-      const markers = outbox.waiting.splice(0, markersPerRequest).filter(({ job }) => !job.isCancelled());
-      if (markers.length === 0) continue;
-      outbox.inFlight = markers;
-      try {
-        const { timeoutMs } = this.#deps;
-        const response = await outbox.connection.send(WriteTxnMarkers, requestOf(markers), { timeoutMs });
-        this.#onResponse(markers, response);
-      } catch (error) {
-        this.#deps.logger.debug({ error: String(error), markers: markers.length }, 'WriteTxnMarkers failed; retrying');
-        this.#routeLater(markers);
-      }
-    }
-    outbox.inFlight = [];
-    outbox.isSending = false;
   }
 
   #onResponse(markers: readonly Marker[], response: ResponseOf<typeof WriteTxnMarkers>): void {

@@ -4,9 +4,9 @@
  * adds the partition. Without this check, a delayed batch could start a hanging transaction.
  */
 import type { Settings } from '@tidelog/config';
-import type { Uuid, World } from '@tidelog/core';
+import { sleep, type Uuid, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
-import type { PeerConnection, PeerConnections } from '@tidelog/net';
+import type { PeerConnections } from '@tidelog/net';
 import { AddPartitionsToTxn, ErrorCode, Metadata } from '@tidelog/protocol';
 import { coordinatorOf, transactionTopic } from '../coordinator-topics.ts';
 import type { Admission, TransactionCoordinator } from './transaction-coordinator.ts';
@@ -20,13 +20,6 @@ export interface TransactionVerifierDeps {
   readonly settings: Settings;
 }
 
-/** A transaction coordinator on another broker. */
-interface Peer {
-  readonly connection: PeerConnection;
-  /** The IDs of topics that are confirmed to be in that broker's metadata. */
-  readonly knownTopicIds: Set<Uuid>;
-}
-
 const retriable: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   ErrorCode.CONCURRENT_TRANSACTIONS,
   ErrorCode.NOT_COORDINATOR,
@@ -36,7 +29,8 @@ const retriable: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 
 export class TransactionVerifier {
   readonly #deps: TransactionVerifierDeps;
-  readonly #peers = new Map<number, Peer>();
+  /** For each other broker, the IDs of the topics that are confirmed to be in its metadata. */
+  readonly #knownTopicIds = new Map<number, Set<Uuid>>();
 
   constructor(deps: TransactionVerifierDeps) {
     this.#deps = deps;
@@ -48,26 +42,13 @@ export class TransactionVerifier {
     const retryMs = settings.current['add.partitions.to.txn.retry.backoff.ms'];
     const retryMaxMs = settings.current['add.partitions.to.txn.retry.backoff.max.ms'];
     if (admission.verifyOnly && !settings.current['transaction.partition.verification.enable']) return ErrorCode.NONE;
-    const { clock, timers } = world;
+    const { clock } = world;
     const until = clock.monotonic() + retryMaxMs;
     for (;;) {
       const error = await this.#send(admission);
       if (!retriable.has(error) || clock.monotonic() >= until) return error;
-      await new Promise<void>((resolve) => void timers.after(retryMs, resolve));
+      await sleep(world, retryMs);
     }
-  }
-
-  /**
-   * Closes the connection to a fenced broker, so that the requests in flight to it fail and are retried. A crashed host
-   * would never reset the connection itself.
-   */
-  onBrokerChanged(brokerId: number): void {
-    const isFenced = this.#deps.image().cluster.broker(brokerId)?.fenced ?? true;
-    if (isFenced) this.#peers.get(brokerId)?.connection.close();
-  }
-
-  close(): void {
-    for (const { connection } of this.#peers.values()) connection.close();
   }
 
   #send(admission: Admission): Promise<ErrorCode> | ErrorCode {
@@ -78,18 +59,18 @@ export class TransactionVerifier {
   }
 
   async #sendToPeer(nodeId: number, { topics, ...producer }: Admission): Promise<ErrorCode> {
-    const peer = this.#peerOf(nodeId);
+    const { peers, settings } = this.#deps;
     const transaction = {
       ...producer,
       topics: topics.map(({ name, partitions }) => ({ name, partitions: [...partitions] })),
     };
     try {
-      const unconfirmed = this.#unconfirmedTopics(peer, topics);
-      if (unconfirmed.length > 0 && !(await this.#knowsTopics(peer, unconfirmed)))
+      const unconfirmed = this.#unconfirmedTopics(nodeId, topics);
+      if (unconfirmed.length > 0 && !(await this.#knowsTopics(nodeId, unconfirmed)))
         return ErrorCode.COORDINATOR_NOT_AVAILABLE;
       const request = { transactions: [transaction] };
-      const timeoutMs = this.#deps.settings.current['request.timeout.ms'];
-      const response = await peer.connection.send(AddPartitionsToTxn, request, { timeoutMs });
+      const timeoutMs = settings.current['request.timeout.ms'];
+      const response = await peers.to(nodeId, 'transactions').send(AddPartitionsToTxn, request, { timeoutMs });
       if (response.errorCode !== ErrorCode.NONE) return response.errorCode as ErrorCode;
       const results = response.resultsByTransaction[0]?.topicResults ?? [];
       const codes = results.flatMap(({ resultsByPartition }) =>
@@ -102,9 +83,10 @@ export class TransactionVerifier {
     }
   }
 
-  #unconfirmedTopics({ knownTopicIds }: Peer, topics: Admission['topics']): Uuid[] {
+  #unconfirmedTopics(nodeId: number, topics: Admission['topics']): Uuid[] {
+    const confirmed = this.#knownTopicIds.get(nodeId);
     const known = this.#deps.image().topics;
-    return topics.flatMap(({ name }) => known.get(name)?.id ?? []).filter((id) => !knownTopicIds.has(id));
+    return topics.flatMap(({ name }) => known.get(name)?.id ?? []).filter((id) => confirmed?.has(id) !== true);
   }
 
   /**
@@ -112,26 +94,19 @@ export class TransactionVerifier {
    * transactions identify topics only by name. If the coordinator still had a deleted topic of the same name, it would
    * add the partition, drop it on applying the deletion, and never write its marker.
    */
-  async #knowsTopics({ connection, knownTopicIds }: Peer, topicIds: readonly Uuid[]): Promise<boolean> {
-    const { image, settings } = this.#deps;
+  async #knowsTopics(nodeId: number, topicIds: readonly Uuid[]): Promise<boolean> {
+    const { image, peers, settings } = this.#deps;
     const timeoutMs = settings.current['request.timeout.ms'];
     const request = { topics: topicIds.map((topicId) => ({ topicId, name: null })), allowAutoTopicCreation: false };
-    const { topics } = await connection.send(Metadata, request, { timeoutMs });
+    const { topics } = await peers.to(nodeId, 'transactions').send(Metadata, request, { timeoutMs });
     // Only UNKNOWN_TOPIC_ID counts as a failure. An authorization error proves that the coordinator knows the topic.
     if (topics.some(({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_ID)) return false;
+    const knownTopicIds = this.#knownTopicIds.get(nodeId) ?? new Set();
+    this.#knownTopicIds.set(nodeId, knownTopicIds);
     // Clear the cache so that the IDs of deleted topics do not accumulate.
     if (knownTopicIds.size > image().topics.size) knownTopicIds.clear();
     for (const topicId of topicIds) knownTopicIds.add(topicId);
     return true;
-  }
-
-  #peerOf(nodeId: number): Peer {
-    let peer = this.#peers.get(nodeId);
-    if (peer === undefined) {
-      peer = { connection: this.#deps.peers.open(nodeId, 'transactions'), knownTopicIds: new Set() };
-      this.#peers.set(nodeId, peer);
-    }
-    return peer;
   }
 }
 

@@ -8,7 +8,7 @@ import { advertisedFeatures, featuresOf } from '../features.ts';
 import { describeNode } from '../health/describe-node.ts';
 import type { HealthMonitor } from '../health/health-monitor.ts';
 import { ActiveController } from '../links/active-controller.ts';
-import { Peers } from '../links/peers.ts';
+import { startPeers } from '../links/peers.ts';
 import { localHostName } from '../local-host-name.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { restoreBroker } from '../restore/broker-restore.ts';
@@ -53,14 +53,7 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
     controller: controllerLink('controller', () => broker.controllerLost()),
     // Forwarded requests wait for commits, so they use a separate connection that cannot block heartbeats.
     forwardingController: controllerLink('forwarding'),
-    peers: new Peers({
-      world,
-      logger,
-      nodeId: config.nodeId,
-      listenerName: config.interBrokerListenerName,
-      security: parts.security.outbound(config.interBrokerListenerName),
-      image: () => loader.image,
-    }),
+    peers: startPeers(parts),
   });
   const { nodeId } = config;
   const firstImage = firstImageOf({ loader, nodeId, incarnationId: parts.incarnationId });
