@@ -1,4 +1,5 @@
 /** The entry point of `tidelog <command> <subcommand>`, with about one command per tool in Kafka's bin/ directory. */
+import { errorMessage } from '@tidelog/core';
 import { saveCodeCache } from './loader/script-loader.ts';
 import { createProgram } from './program.ts';
 import { reorderCommonOptions } from './support/argument-order.ts';
@@ -19,7 +20,7 @@ async function main(typed: readonly string[]): Promise<void> {
 main(process.argv.slice(2)).catch((error: unknown) => {
   const { code, path } = error as NodeJS.ErrnoException;
   const isMissing = code === 'ENOENT' && path !== undefined;
-  const text = isMissing ? `file not found: ${path}` : error instanceof Error ? error.message : String(error);
+  const text = isMissing ? `file not found: ${path}` : errorMessage(error);
   console.error(`tidelog: ${text}`);
   process.exitCode = 1;
 });

@@ -16,6 +16,7 @@ import {
   firstStepOf,
   noMetrics,
   RateLimitedLog,
+  toError,
   type Logger,
   type Metrics,
   type Steps,
@@ -344,7 +345,7 @@ export class Controller {
       this.#state.replay(decoded, { offset: lastOffset, epoch });
       this.#probes.onCluster(this.image.cluster);
     } catch (error) {
-      this.#options.onFatal(asError(error));
+      this.#options.onFatal(toError(error));
     }
   }
 
@@ -428,15 +429,11 @@ export class Controller {
     try {
       work();
     } catch (error) {
-      this.#options.onFatal(asError(error));
+      this.#options.onFatal(toError(error));
     }
   }
 }
 
 function* decoded(values: Iterable<Buffer>): Generator<AnyMetadataRecord> {
   for (const value of values) yield decodeRecord(value);
-}
-
-function asError(thrown: unknown): Error {
-  return thrown instanceof Error ? thrown : new Error(String(thrown));
 }

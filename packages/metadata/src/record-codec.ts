@@ -7,6 +7,7 @@
  * A node that does not support `required_level` rejects the record, because its metadata would otherwise diverge.
  * Other unknown records and fields are preserved as bytes, so decoding and re-encoding a record loses nothing.
  */
+import { errorMessage } from '@tidelog/core';
 import minimal, { type Writer } from 'protobufjs/dist/minimal/protobuf.min.js';
 import { converters, decodeEnvelope, encodeEnvelope } from './generated/codec.ts';
 import type { AnyMetadataRecord, UnknownRecord } from './metadata-record.ts';
@@ -73,7 +74,7 @@ export function decodeRecord(bytes: Buffer, supportedLevel: number = supportedMe
     return fromEnvelope(envelope);
   } catch (error) {
     if (error instanceof MetadataRecordError) throw error;
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw new MetadataRecordError('corrupt', `corrupt metadata record: ${reason}`, { cause: error });
   }
 }

@@ -9,7 +9,7 @@
  * stuck too. A timeout is also the only way to detect a dead network path. If a connection attempt fails, the queued
  * requests are rejected instead of being kept for the next attempt.
  */
-import { addressText, Deadlines, type Deadline, type Logger, type Millis, type World } from '@tidelog/core';
+import { addressText, Deadlines, toError, type Deadline, type Logger, type Millis, type World } from '@tidelog/core';
 import { Vote, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import type { ConnectionSecurity } from './connection-security.ts';
 import { FlushScheduler } from './flush-scheduler.ts';
@@ -293,6 +293,6 @@ function run(waiting: Waiting, link: PeerLink): void {
     waiting.link = link;
     waiting.use(link, waiting);
   } catch (error) {
-    waiting.onError(error instanceof Error ? error : new Error(String(error)));
+    waiting.onError(toError(error));
   }
 }

@@ -9,6 +9,7 @@
  */
 import {
   addressText,
+  errorMessage,
   tidelogVersion,
   type Chunks,
   type Millis,
@@ -267,7 +268,7 @@ export class PeerLink {
         this.#onFrame(frame);
       }
     } catch (error) {
-      const text = error instanceof Error ? error.message : String(error);
+      const text = errorMessage(error);
       this.#fail(new NetworkError('protocol', `${this.#peerName} sent an invalid response: ${text}`, error));
     }
   }

@@ -2,7 +2,7 @@
  * Performs the core's effects on the `quorum-state` file, the log, the snapshots, peers and listeners. The result of an
  * asynchronous effect is fed back to the core as an input.
  */
-import { unreachable, type Logger, type World } from '@tidelog/core';
+import { errorMessage, unreachable, type Logger, type World } from '@tidelog/core';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
 import type { QuorumState, RaftEffect, RaftInput } from './core/events.ts';
 import type { LogBatch } from './core/log-batch.ts';
@@ -125,7 +125,7 @@ export class EffectPerformer {
     send(to, request).then(
       (response) => step({ kind: 'responseReceived', correlation, response }),
       (error: unknown) => {
-        const detail = error instanceof Error ? error.message : String(error);
+        const detail = errorMessage(error);
         logger.debug({ ...to, request: request.kind, detail }, 'request to a quorum peer failed');
         step({ kind: 'requestFailed', correlation, detail });
       },
@@ -142,7 +142,7 @@ export class EffectPerformer {
     snapshots.install(id, size).then(
       ({ voters, kraftVersion }) => step({ kind: 'snapshotInstalled', id, voters, kraftVersion }),
       (error: unknown) => {
-        step({ kind: 'snapshotRejected', id, detail: error instanceof Error ? error.message : String(error) });
+        step({ kind: 'snapshotRejected', id, detail: errorMessage(error) });
       },
     );
   }

@@ -3,7 +3,7 @@
  * it connects RaftCore to the log, the `quorum-state` file, snapshots and the transport, and delivers committed batches
  * to listeners.
  */
-import { assert, noMetrics, type Chunks, type DiskError } from '@tidelog/core';
+import { assert, noMetrics, toError, type Chunks, type DiskError } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
 import type { OutboundResponse, ReadRange, ServedRequest } from './core/messages.ts';
@@ -346,7 +346,7 @@ export class RaftNode {
 
   #fail(error: unknown): void {
     if (this.#isStopped) return;
-    const cause = error instanceof Error ? error : new Error(String(error));
+    const cause = toError(error);
     this.#options.logger.error(
       { error: cause.message, stack: cause.stack },
       'stopping the Raft node after a fatal error',

@@ -1,5 +1,6 @@
 /** Implements `cluster.waitForGroup`, and describes groups for the message of a timeout. */
 import type { ByPartition, MemberDescription } from '@tidelog/client';
+import { errorMessage } from '@tidelog/core';
 import type { ClusterRuntime } from './cluster-runtime.ts';
 import type { GroupProgress } from './group-progress.ts';
 import { leadersOf, readCommitted } from './log-reader.ts';
@@ -64,7 +65,7 @@ async function readProgress(runtime: ClusterRuntime, groupId: string): Promise<G
     if (types.get(groupId) === 'share') return await readShareGroupProgress(runtime, groupId, requestOptions);
     return await readConsumerGroupProgress(runtime, groupId);
   } catch (error) {
-    return `Cannot describe the group "${groupId}": ${error instanceof Error ? error.message : String(error)}`;
+    return `Cannot describe the group "${groupId}": ${errorMessage(error)}`;
   }
 }
 

@@ -9,6 +9,7 @@
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { parseArgs } from 'node:util';
+import { errorMessage } from '@tidelog/core';
 import { createCluster } from './test-cluster.ts';
 
 const help = `Starts a temporary Kafka-compatible cluster, runs a command, and deletes the cluster.
@@ -86,7 +87,7 @@ export async function main(args: readonly string[]): Promise<void> {
     if (run === 'help') console.log(help);
     process.exitCode = run === 'help' ? 2 : await runWithCluster(run);
   } catch (error) {
-    console.error(`@tidelog/testing: ${error instanceof Error ? error.message : String(error)}`);
+    console.error(`@tidelog/testing: ${errorMessage(error)}`);
     process.exitCode = 2;
   }
 }

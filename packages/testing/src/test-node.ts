@@ -6,7 +6,7 @@
  *                       └───── kill, fatal ───────┴───────▶ down
  */
 import type { Properties } from '@tidelog/config';
-import type { Disk, LogFields, Timers, World } from '@tidelog/core';
+import { toError, type Disk, type LogFields, type Timers, type World } from '@tidelog/core';
 import type { BoundHandler } from '@tidelog/net';
 import { MetricsRegistry, TidelogNode, type ServerLogger } from '@tidelog/server';
 import type { ClusterTime } from './cluster-time.ts';
@@ -110,7 +110,7 @@ export class TestNode {
       if (this.#process === process) this.#node = node;
       this.confirmTime();
     } catch (error) {
-      this.#fail(process, error instanceof Error ? error : new Error(String(error)));
+      this.#fail(process, toError(error));
       throw error;
     }
   }

@@ -6,6 +6,8 @@
  *    running ◀──pause, resume──▶ paused
  *       └──────── kill ────────────┴──▶ dead
  */
+import { toError } from '@tidelog/core';
+
 export class VirtualProcess {
   #state: 'running' | 'paused' | 'dead' = 'running';
   #queued: (() => void)[] = [];
@@ -34,7 +36,7 @@ export class VirtualProcess {
     return new Promise((resolve, reject) => {
       promise.then(
         (value) => this.dispatch(() => resolve(value)),
-        (error: unknown) => this.dispatch(() => reject(error instanceof Error ? error : new Error(String(error)))),
+        (error: unknown) => this.dispatch(() => reject(toError(error))),
       );
     });
   }

@@ -1,6 +1,6 @@
 /** `tidelog metadata-shell`: the equivalent of kafka-metadata-shell. It reads one node's files and needs no broker. */
 import { createInterface } from 'node:readline/promises';
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createNodeWorld, errorMessage, silentLogger } from '@tidelog/core';
 import { readImage, type MetadataFiles } from '@tidelog/server';
 import type { Command } from 'commander';
 import { commands, MetadataShell } from '../metadata-shell/core/shell.ts';
@@ -49,7 +49,7 @@ async function runInteractive(shell: MetadataShell): Promise<void> {
     try {
       print(shell.run(words));
     } catch (error) {
-      console.error(error instanceof Error ? error.message : String(error));
+      console.error(errorMessage(error));
     }
     prompt();
   }

@@ -7,6 +7,7 @@
  * because ignoring a misspelled field could cause an operation that cannot be undone.
  */
 import { readFileSync } from 'node:fs';
+import { errorMessage } from '@tidelog/core';
 
 export interface PartitionEntry {
   readonly topic: string;
@@ -74,7 +75,7 @@ function parsed(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));
   } catch (error) {
-    throw new Error(`cannot read ${path}: ${error instanceof Error ? error.message : String(error)}`, {
+    throw new Error(`cannot read ${path}: ${errorMessage(error)}`, {
       cause: error,
     });
   }

@@ -1,4 +1,5 @@
 /** Writes messages that could not be processed to a dead-letter topic, so that consumption continues without loss. */
+import { errorMessage } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
 import { Producer } from '../producer/producer.ts';
 import type { Message } from './message.ts';
@@ -31,7 +32,7 @@ export class DeadLetters {
       partition: String(partition),
       offset: String(offset),
       attempts: String(message.attempts),
-      error: (error instanceof Error ? error.message : String(error)).slice(0, maxErrorLength),
+      error: errorMessage(error).slice(0, maxErrorLength),
     };
     const headers = [
       ...message.headers.entries(maxCopiedHeaders),

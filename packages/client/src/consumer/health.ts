@@ -2,7 +2,7 @@
  * Consumer health checks. The consumer retries indefinitely instead of throwing, so these checks are the only way for
  * the application to notice problems such as an unreachable broker.
  */
-import type { Millis } from '@tidelog/core';
+import { errorMessage, type Millis } from '@tidelog/core';
 import type { PartitionBuffer } from './partition-buffer.ts';
 
 /** The result of `Consumer.health`. */
@@ -41,7 +41,7 @@ export function healthOf(inputs: HealthInputs): ConsumerHealth {
   const problems = overdue.slice(0, maxReportedHandlers);
   const secondsSince = (time: Millis): number => Math.round((now - time) / 1000);
   if (failure !== undefined) {
-    problems.push(`The consumer has stopped: ${messageOf(failure)}`);
+    problems.push(`The consumer has stopped: ${errorMessage(failure)}`);
   } else if (searchingSince !== undefined && now - searchingSince > unresponsiveAfterMs) {
     problems.push(`No response from any broker for ${secondsSince(searchingSince)} s: check the bootstrap addresses`);
   } else if (group !== undefined && now - group.lastResponseAt > unresponsiveAfterMs) {
@@ -56,5 +56,3 @@ export function healthOf(inputs: HealthInputs): ConsumerHealth {
   }
   return { isHealthy: problems.length === 0, problems };
 }
-
-const messageOf = (failure: unknown): string => (failure instanceof Error ? failure.message : String(failure));

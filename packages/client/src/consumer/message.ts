@@ -1,4 +1,5 @@
 /** Deserializes fetched records into messages. */
+import { errorMessage } from '@tidelog/core';
 import type { BatchRecord } from '@tidelog/protocol';
 import { KafkaError } from '../kafka-error.ts';
 import { MessageHeaders, noHeaders } from '../message-headers.ts';
@@ -96,7 +97,7 @@ export class DeserializationError extends KafkaError {
     record: string,
     { cause, isAsynchronous }: { readonly cause: unknown; readonly isAsynchronous: boolean },
   ) {
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = errorMessage(cause);
     super('INVALID_RECORD', `Cannot deserialize the record at ${record}: ${why}`, { cause });
     this.isAsynchronous = isAsynchronous;
   }

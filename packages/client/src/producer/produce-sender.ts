@@ -3,7 +3,7 @@
  * completes or retries the batches. It checks for sendable batches at the end of any event loop iteration that changed
  * the producer's state, and whenever a linger, backoff or delivery timer fires.
  */
-import { Chunks, zeroUuid, type Millis, type Timer } from '@tidelog/core';
+import { Chunks, toError, zeroUuid, type Millis, type Timer } from '@tidelog/core';
 import {
   compress,
   compressAsync,
@@ -281,7 +281,7 @@ export class ProduceSender {
   }
 
   #onRequestFailed(nodeId: number, parts: readonly Sendable[], cause: unknown): void {
-    const error = cause instanceof Error ? cause : new Error(String(cause));
+    const error = toError(cause);
     if (!isRetriableError(error)) {
       for (const part of parts) {
         this.#options.accumulator.settled(part, { delivered: false });

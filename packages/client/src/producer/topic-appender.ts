@@ -2,7 +2,7 @@
  * Moves a topic's records from `send` into partition batches, usually synchronously. If a record must wait for
  * metadata, an asynchronous serializer or buffer space, later records of the topic queue after it to preserve order.
  */
-import { must, type Millis, type World } from '@tidelog/core';
+import { must, toError, type Millis, type World } from '@tidelog/core';
 import type { Codec } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Topic } from '../cluster/core/cluster-image.ts';
@@ -162,7 +162,7 @@ export class TopicAppender {
         try {
           await this.#forward(next);
         } catch (error) {
-          const failure = error instanceof Error ? error : new Error(String(error));
+          const failure = toError(error);
           this.#fail([next], failure);
           if (this.#topic !== undefined) continue;
           // The topic lookup failed. Fail all waiting records now instead of repeating the lookup for each.

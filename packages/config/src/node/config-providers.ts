@@ -8,6 +8,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { errorMessage } from '@tidelog/core';
 import { parse } from 'dot-properties';
 import { ConfigError } from '../config-value.ts';
 
@@ -71,7 +72,7 @@ function valueOf(key: string, whole: string, provide: () => string | undefined):
     const value = provide();
     if (value !== undefined) return value;
   } catch (error) {
-    why = error instanceof Error ? error.message : String(error);
+    why = errorMessage(error);
   }
   throw new ConfigError(key, `${key}: cannot resolve ${whole}: ${why}`);
 }

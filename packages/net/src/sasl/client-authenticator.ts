@@ -1,7 +1,7 @@
 /**
  * The client side of SASL: authenticates a new connection, or re-authenticates before the session expires (KIP-368).
  */
-import { addressText, type Millis } from '@tidelog/core';
+import { addressText, errorMessage, type Millis } from '@tidelog/core';
 import {
   ErrorCode,
   ProtocolError,
@@ -66,11 +66,7 @@ async function next(
     return await (response === undefined ? steps.next(Buffer.alloc(0)) : steps.next(response));
   } catch (error) {
     if (error instanceof NetworkError) throw error;
-    throw rejected(
-      server,
-      ErrorCode.SASL_AUTHENTICATION_FAILED,
-      error instanceof Error ? error.message : String(error),
-    );
+    throw rejected(server, ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage(error));
   }
 }
 

@@ -1,4 +1,5 @@
 /** The errors that compression codecs throw for corrupt or oversized input. */
+import { errorMessage } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 
 export function corrupt(codec: string, detail: string, cause?: unknown): ProtocolError {
@@ -17,5 +18,5 @@ export function codecError(codec: string, error: unknown, maxOutputLength: numbe
   if (error instanceof ProtocolError) return error;
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   if (code === 'ERR_BUFFER_TOO_LARGE') return tooLarge(codec, maxOutputLength);
-  return corrupt(codec, error instanceof Error ? error.message : String(error), error);
+  return corrupt(codec, errorMessage(error), error);
 }

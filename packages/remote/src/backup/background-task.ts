@@ -1,5 +1,5 @@
 /** Repeats an asynchronous step that uses the bucket. Steps never overlap, and a failed step is retried later. */
-import { BucketError, type Millis, type Timer, type World } from '@tidelog/core';
+import { BucketError, toError, type Millis, type Timer, type World } from '@tidelog/core';
 
 export interface BackgroundTaskOptions {
   readonly world: Pick<World, 'timers'>;
@@ -61,7 +61,7 @@ export class BackgroundTask {
     try {
       delayMs = await step();
     } catch (error) {
-      if (!(error instanceof BucketError)) return onFatal(error instanceof Error ? error : new Error(String(error)));
+      if (!(error instanceof BucketError)) return onFatal(toError(error));
       if (!this.#isStopped) onBucketError(error);
     }
     if (this.#isWoken) delayMs = 0;

@@ -1,5 +1,5 @@
 /** Translates the errors of the AWS SDK into BucketErrors whose messages name the setting to check. */
-import { BucketError, type BucketErrorKind } from '@tidelog/core';
+import { BucketError, toError, type BucketErrorKind } from '@tidelog/core';
 
 interface SdkError extends Error {
   readonly code?: string;
@@ -29,7 +29,7 @@ export function statusOf(error: unknown): number | undefined {
 
 export function toBucketError(key: string, cause: unknown): BucketError {
   if (cause instanceof BucketError) return cause;
-  const error: SdkError = cause instanceof Error ? cause : new Error(String(cause));
+  const error: SdkError = toError(cause);
   const status = statusOf(error);
   const kind = kindOf(error, status);
   // A failed connection to a host with several addresses has a code but no message.

@@ -7,7 +7,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { ConfigError, type ConfigReader } from '@tidelog/config';
-import type { Disk, World } from '@tidelog/core';
+import { errorMessage, type Disk, type World } from '@tidelog/core';
 import type { JSONWebKeySet, JWTVerifyGetKey, JWTVerifyOptions } from 'jose';
 import type { CheckToken } from '../sasl/server-mechanisms.ts';
 
@@ -140,7 +140,7 @@ function reasonOf(error: unknown): string {
   const reason = reasons[codeOf(error)];
   if (reason !== undefined) return reason;
   const { claim } = error as { readonly claim?: string };
-  const text = error instanceof Error ? error.message : String(error);
+  const text = errorMessage(error);
   return claim === undefined
     ? `cannot validate the token: ${text}`
     : `the token's ${claim} claim is missing or invalid`;

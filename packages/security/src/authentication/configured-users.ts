@@ -6,7 +6,7 @@
  * `name=password` entry per line and serves both PLAIN and SCRAM. `sasl.users` holds such entries inline.
  */
 import { ConfigError, hasPlaceholder, type ConfigReader } from '@tidelog/config';
-import type { Disk } from '@tidelog/core';
+import { errorMessage, type Disk } from '@tidelog/core';
 import { parse } from 'dot-properties';
 import type { ClientCredentials } from '../sasl/client-credentials.ts';
 import { parseJaasFile, parseJaasConfig, type JaasLoginModule } from '../sasl/core/jaas.ts';
@@ -153,6 +153,6 @@ function withConfigError<T>(key: string, problem: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw new ConfigError(key, `${key}: ${problem}: ${error instanceof Error ? error.message : String(error)}`);
+    throw new ConfigError(key, `${key}: ${problem}: ${errorMessage(error)}`);
   }
 }

@@ -3,7 +3,7 @@
  * server's responses. It returns if authentication succeeds and throws if a response is invalid. Custom mechanisms can
  * be written the same way.
  */
-import { addressText, type Random } from '@tidelog/core';
+import { addressText, errorMessage, type Random } from '@tidelog/core';
 import { NetworkError, type ClientMechanism, type ServerAddress } from '@tidelog/net';
 import { bearerMessage, bearerErrorAck } from './core/oauthbearer.ts';
 import { plainMessage } from './core/plain.ts';
@@ -66,7 +66,7 @@ export function bearerClient(token: (server: ServerAddress) => Promise<Token>): 
     async *authenticate(server) {
       const { value, extensions } = await token(server).catch((error: unknown) => {
         // The identity provider may recover, so report a retriable connection error.
-        const text = error instanceof Error ? error.message : String(error);
+        const text = errorMessage(error);
         throw new NetworkError(
           'connect',
           `cannot obtain an OAUTHBEARER token for ${addressText(server)}: ${text}`,

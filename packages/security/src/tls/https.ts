@@ -4,7 +4,7 @@
  */
 import type { Server, ServerOptions } from 'node:https';
 import type { Socket } from 'node:net';
-import { must } from '@tidelog/core';
+import { errorMessage, must } from '@tidelog/core';
 import type { ListenerTls } from '@tidelog/net';
 import type { FastifyInstance } from 'fastify';
 
@@ -54,7 +54,7 @@ export function listenFailure(error: unknown, key: string): string {
     const why = 'the HTTP server generates code, which --disallow-code-generation-from-strings forbids';
     return `${why}. Remove that Node.js option, or set ${key} to an empty value`;
   }
-  const text = error instanceof Error ? error.message : String(error);
+  const text = errorMessage(error);
   const { code, syscall } = Object(error) as NodeJS.ErrnoException;
   if (code === 'EADDRINUSE') return `the port is in use. Set ${key} to a different port`;
   return syscall === 'listen' || syscall === 'getaddrinfo' ? `${text}. Check the address in ${key}` : text;

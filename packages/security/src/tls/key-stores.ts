@@ -4,6 +4,7 @@
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { ConfigError } from '@tidelog/config';
+import { errorMessage } from '@tidelog/core';
 import { pemBlocks } from './pem.ts';
 import { readPkcs12, type KeyStoreContent } from './pkcs12.ts';
 import type { SslSettings } from './ssl-settings.ts';
@@ -60,7 +61,7 @@ async function readKeyStore(ssl: SslSettings, readFile: ReadFile): Promise<KeySt
     return { ...content, key: secret.export({ type: 'pkcs8', format: 'pem' }) };
   } catch (error) {
     if (error instanceof ConfigError) throw error;
-    return reject(`cannot read the private key (check ssl.key.password): ${textOf(error)}`);
+    return reject(`cannot read the private key (check ssl.key.password): ${errorMessage(error)}`);
   }
 }
 
@@ -95,7 +96,7 @@ async function readFileOf(
   try {
     bytes = readFile(path);
   } catch (error) {
-    return reject(`cannot be read: ${textOf(error)}`);
+    return reject(`cannot be read: ${errorMessage(error)}`);
   }
   if (bytes.length > 4 && bytes.readUInt32BE(0) === javaKeyStore) {
     return reject(
@@ -113,7 +114,7 @@ async function readFileOf(
   try {
     return await readPkcs12(bytes, ssl.of(keys.password));
   } catch (error) {
-    return reject(`cannot be read as PKCS#12 (check ${keys.password}): ${textOf(error)}`);
+    return reject(`cannot be read as PKCS#12 (check ${keys.password}): ${errorMessage(error)}`);
   }
 }
 
@@ -126,8 +127,4 @@ function contentOfPem(text: string): KeyStoreContent {
 function rejected(ssl: SslSettings, key: string, why: string): never {
   const name = ssl.nameOf(key);
   throw new ConfigError(name, `${name}: ${why}`);
-}
-
-function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

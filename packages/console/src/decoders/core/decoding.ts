@@ -1,4 +1,5 @@
 /** The types and limits that all record decoders share. */
+import { errorMessage } from '@tidelog/core';
 import type { Decoded } from '../../api/records.ts';
 
 /** The maximum size of a key or value that is decoded. Filters read at most this many bytes of a larger one. */
@@ -25,5 +26,5 @@ export type PayloadDecoder = (bytes: Buffer) => string;
 
 /** Returns an error's message, shortened because it can quote an untrusted schema. */
 export function messageOf(error: unknown): string {
-  return (error instanceof Error ? error.message : String(error)).slice(0, 300);
+  return errorMessage(error).slice(0, 300);
 }
