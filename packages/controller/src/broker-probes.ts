@@ -6,7 +6,7 @@
  * container. Every controller, active or standby, therefore connects once to each unfenced broker, and later
  * probes only the listeners that accepted that connection.
  */
-import type { Millis, Socket, Timer, World } from '@tidelog/core';
+import { sleep, type Millis, type Socket, type Timer, type World } from '@tidelog/core';
 import type { ClusterImage, Endpoint } from '@tidelog/metadata';
 
 export interface BrokerProbesOptions {
@@ -64,7 +64,7 @@ export class BrokerProbes {
     const broker = this.#brokers.get(brokerId);
     if (broker === undefined || broker.reachable.length === 0) return;
     for (const delayMs of [0, ...retryDelaysMs]) {
-      if (delayMs > 0) await new Promise<void>((resolve) => void world.timers.after(delayMs, resolve));
+      if (delayMs > 0) await sleep(world, delayMs);
       if (this.#isStopped || !isDisconnected(brokerId)) return;
       const outcomes = await Promise.all(broker.reachable.map((endpoint) => this.#connect(endpoint)));
       if (outcomes.every((outcome) => outcome === 'closedPort')) return onProbed(brokerId, broker.epoch, false);

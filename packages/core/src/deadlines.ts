@@ -37,6 +37,11 @@ export class Deadlines {
     return entry;
   }
 
+  /** Resolves after the delay, or never if `close()` comes first, so that the caller does not continue after a close. */
+  wait(delayMs: Millis): Promise<void> {
+    return new Promise((resolve) => void this.after(delayMs, resolve));
+  }
+
   /**
    * Cancels a deadline. Canceling the last deadline also cancels the timer, so that the timer does not keep an idle
    * process alive. With `keepTimerUntilClose`, the timer keeps running.

@@ -9,7 +9,16 @@
  * stuck too. A timeout is also the only way to detect a dead network path. If a connection attempt fails, the queued
  * requests are rejected instead of being kept for the next attempt.
  */
-import { addressText, Deadlines, toError, type Deadline, type Logger, type Millis, type World } from '@tidelog/core';
+import {
+  addressText,
+  backoffMs,
+  Deadlines,
+  toError,
+  type Deadline,
+  type Logger,
+  type Millis,
+  type World,
+} from '@tidelog/core';
 import { Vote, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import type { ConnectionSecurity } from './connection-security.ts';
 import { FlushScheduler } from './flush-scheduler.ts';
@@ -236,9 +245,8 @@ export class Connection {
     this.#deadlines.cancel(this.#idleCheck);
     if (this.#closed) return;
     const { world, reconnectBackoffMs, reconnectBackoffMaxMs, logger } = this.#options;
-    const backoff = Math.min(reconnectBackoffMaxMs, reconnectBackoffMs * 2 ** Math.min(this.#failures++, 30));
-    const jittered = backoff * (0.8 + 0.4 * world.random.next());
-    this.#nextAttemptAt = world.clock.monotonic() + jittered;
+    const backoff = { baseMs: reconnectBackoffMs, maxMs: reconnectBackoffMaxMs };
+    this.#nextAttemptAt = world.clock.monotonic() + backoffMs(++this.#failures, backoff, world.random);
     logger.debug({ peer: this.#peerName, code: error.code, err: error }, 'connection to peer lost');
     this.#rejectWaiting(
       error.code === 'protocol' || error.code === 'authentication'

@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MemoryDisk, NodeDisk, NodeTimers, type Clock, type Disk } from '@tidelog/core';
+import { MemoryDisk, NodeDisk, NodeTimers, sleep, type Clock, type Disk } from '@tidelog/core';
 
 export interface ClusterStorage {
   /** The parent of the nodes' log directories. */
@@ -34,7 +34,7 @@ export function diskStorage(): ClusterStorage {
   openDirectories.add(directory);
   const clear = async (): Promise<void> => {
     // Yield first, because in-flight thread pool operations may still create files.
-    await new Promise<void>((resolve) => timers.after(1, resolve));
+    await sleep({ timers }, 1);
     remove(directory);
   };
   const close = async (): Promise<void> => {

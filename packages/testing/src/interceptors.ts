@@ -1,5 +1,5 @@
 /** Applies the interceptions of `cluster.intercept` to client requests. The oldest matching interception wins. */
-import type { Timers } from '@tidelog/core';
+import { sleep, type Timers } from '@tidelog/core';
 import { noResponse, RejectedRequestError } from '@tidelog/net';
 import { apis, ErrorCode } from '@tidelog/protocol';
 import { groupsOf, topicOf, topicsOf, type ClientRequest } from './client-request.ts';
@@ -80,7 +80,7 @@ async function intercept(
   const response = await (error === undefined
     ? handle(request.body)
     : reject(request, { errorCode: ErrorCode[error], topic }, handle));
-  if (delayMs !== undefined) await new Promise<void>((resolve) => timers.after(delayMs, resolve));
+  if (delayMs !== undefined) await sleep({ timers }, delayMs);
   if (disconnect === 'after') throw disconnection(request);
   if (dropResponse === true) await new Promise<void>((resolve) => request.context.onClose(resolve));
   return response;

@@ -3,7 +3,7 @@
  * and address, and returns the response. While no controller is available, it retries until request.timeout.ms expires.
  * A request whose envelope would exceed the controller's size limit is rejected.
  */
-import { Chunks, type Logger, type Millis, type World } from '@tidelog/core';
+import { Chunks, sleep, type Logger, type Millis, type World } from '@tidelog/core';
 import { RejectedRequestError, type ControllerChannel, type RequestContext } from '@tidelog/net';
 import {
   DefaultPrincipalData,
@@ -64,7 +64,7 @@ export class ControllerForwarding {
       if (response === 'rejected') return undefined;
       if (response !== undefined) return decodeResponse(api, response, context.apiVersion);
       logger.debug({ api: api.name }, 'no active controller responded to a forwarded request; retrying');
-      await new Promise<void>((resolve) => void world.timers.after(retryMs, resolve));
+      await sleep(world, retryMs);
     }
   }
 

@@ -136,7 +136,7 @@ function* chargeQuota(
     const delayMs = quotas.admissionDelayMs('producer_byte_rate', context);
     if (delayMs === 0) break;
     // Wait at most one second before checking again, so that a raised quota or a closed connection is noticed.
-    yield new Promise((resolve) => void replicas.deadlines.after(Math.min(delayMs, 1000), resolve));
+    yield replicas.deadlines.wait(Math.min(delayMs, 1000));
     if (context.closed) return false;
   }
   context.throttle(quotas.charge('producer_byte_rate', context, recordsBytesOf(request)));

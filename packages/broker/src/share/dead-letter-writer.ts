@@ -16,7 +16,7 @@ import { DeadLetterBatch } from './core/dead-letter-batch.ts';
 import type { SharePartitionConfig } from './core/delivery-policy.ts';
 import type { SharePartitionCore } from './core/share-partition-core.ts';
 import { addReferences, copyRecords } from './dead-letter-source.ts';
-import { fieldsOf, sleep, type ShareDeps } from './share-deps.ts';
+import { fieldsOf, type ShareDeps } from './share-deps.ts';
 import { ShareLog } from './share-log.ts';
 
 export interface DeadLetterServices {
@@ -86,7 +86,7 @@ export class DeadLetterWriter {
         this.#deps.metrics.deadLetterFailures.add();
         // The first attempts also fail for harmless reasons, such as a leader change or a download from remote storage.
         if (failures >= firstLoggedFailure) this.#report(source, config, problem);
-        await sleep(this.#deps, backoffMs(failures, backoff));
+        await this.#deps.replicas.deadlines.wait(backoffMs(failures, backoff));
       }
     }
     log.close();

@@ -154,7 +154,7 @@ export class DelayedShareFetch {
       if (result.acquired.length > 0) continue;
       if (this.#records > 0 || nextOffset() === undefined) return;
       growth *= skipGrowth;
-      yield new Promise<void>((resolve) => void deadlines.after(1, resolve));
+      yield deadlines.wait(1);
     }
   }
 

@@ -1,6 +1,6 @@
 /** The dependencies that all share-partitions of a broker have in common. */
 import type { SharePartitionKey, ShareStatePersister } from '@tidelog/coordinator';
-import type { LogFields, Millis, RateLimitedLog, World } from '@tidelog/core';
+import type { LogFields, RateLimitedLog, World } from '@tidelog/core';
 import type { RemoteReads } from '../fetch/remote-reads.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
@@ -25,9 +25,4 @@ export function fieldsOf({ key, replica }: { readonly key: SharePartitionKey; re
 
 export function nowOf({ world: { clock } }: Pick<ShareDeps, 'world'>): Now {
   return { monotonic: clock.monotonic(), wall: clock.wall() };
-}
-
-/** Resolves after the delay, or never if the broker shuts down first. */
-export function sleep({ replicas }: Pick<ShareDeps, 'replicas'>, delayMs: Millis): Promise<void> {
-  return new Promise((resolve) => void replicas.deadlines.after(delayMs, resolve));
 }

@@ -9,7 +9,7 @@ import type { Replica } from '../replication/replica.ts';
 import type { SharePartitionConfig } from './core/delivery-policy.ts';
 import { SharePartitionCore } from './core/share-partition-core.ts';
 import { endOffsetOf } from './core/state-changes.ts';
-import { fieldsOf, nowOf, sleep, type ShareDeps } from './share-deps.ts';
+import { fieldsOf, nowOf, type ShareDeps } from './share-deps.ts';
 
 export interface SyncedPartition {
   readonly key: SharePartitionKey;
@@ -96,7 +96,7 @@ export class ShareStateSync {
       const isRead = !this.#needsRead || (await this.#read());
       const core = this.#core;
       const isWritten = core?.changes.needsWrite !== true || (await this.#write(core));
-      if (!isRead || !isWritten) await sleep(this.#deps, retryMs);
+      if (!isRead || !isWritten) await this.#deps.replicas.deadlines.wait(retryMs);
     }
     this.#isRunning = false;
   }

@@ -12,6 +12,7 @@ import {
   randomUuid,
   RateLimitedLog,
   silentLogger,
+  sleep,
   type Bucket,
   type Chunks,
   type Logger,
@@ -167,7 +168,7 @@ export class TestBroker {
 
   /** Waits until the metadata is fully applied, so that tests do not get retriable errors while logs are opening. */
   async #settled(): Promise<void> {
-    while (!this.replicas.isSettled) await new Promise<void>((done) => void this.world.timers.after(1, done));
+    while (!this.replicas.isSettled) await sleep(this.world, 1);
   }
 
   #context(apiVersion: number, clientId: string | null, closed: AbortSignal | undefined): RequestContext {

@@ -3,11 +3,11 @@
  * happen after an unclean election or the loss of the only disk. The replica stays offline until the restart is
  * complete. Otherwise it would give new records offsets that are already used in the bucket.
  */
-import { RateLimitedLog, type Logger, type World } from '@tidelog/core';
+import { backoffMs, RateLimitedLog, type Deadlines, type Logger, type World } from '@tidelog/core';
 import { Semaphore, type PartitionLog } from '@tidelog/log';
 import { LeaderRecoveryState, type PartitionImage, type RemotePointer } from '@tidelog/metadata';
 import type { Replica } from '../replication/replica.ts';
-import { backoffMs } from './core/backoff.ts';
+import { tieringBackoff } from './core/backoff.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
 
@@ -15,6 +15,7 @@ export interface LeaderRestartsDeps {
   readonly world: World;
   readonly logger: Logger;
   readonly storage: RemoteStorage;
+  readonly replicas: { readonly deadlines: Deadlines };
   /** Applies the replica's current metadata again. */
   readonly reassign: (replica: Replica) => void;
 }
@@ -63,7 +64,7 @@ export class LeaderRestarts {
   }
 
   async #restart(replica: Replica, { log, leaderEpoch, pointer }: Election): Promise<void> {
-    const { world, logger, storage, reassign } = this.#deps;
+    const { logger, storage, replicas, reassign } = this.#deps;
     const { topic, partition } = replica;
     const fields = { topic, partition, logEndOffset: log.logEndOffset, remoteEndOffset: pointer.endOffset };
     logger.warn(
@@ -84,7 +85,7 @@ export class LeaderRestarts {
         const message =
           'failed to restart the leader at the remote end; the partition is unavailable until this succeeds';
         this.#log.write('error', 'failed', { topic, partition, reason: String(error) }, message);
-        await new Promise<void>((resolve) => void world.timers.after(backoffMs(failures), resolve));
+        await replicas.deadlines.wait(backoffMs(failures, tieringBackoff));
       }
     }
     this.#restarting.delete(replica);

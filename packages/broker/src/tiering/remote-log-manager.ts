@@ -4,7 +4,15 @@
  * retention. It never deletes from the bucket. See docs/design/tiered-storage.md.
  */
 import type { Settings } from '@tidelog/config';
-import { BucketError, RateLimitedLog, type Logger, type Metrics, type Timer, type World } from '@tidelog/core';
+import {
+  BucketError,
+  RateLimitedLog,
+  type Deadlines,
+  type Logger,
+  type Metrics,
+  type Timer,
+  type World,
+} from '@tidelog/core';
 import type { LogStore, PartitionLog, RetentionHold } from '@tidelog/log';
 import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
 import type { ControllerChannel } from '@tidelog/net';
@@ -21,6 +29,7 @@ import { Uploader } from './uploader.ts';
 
 /** The replicas of the broker. */
 export interface TieredReplicas {
+  readonly deadlines: Deadlines;
   readonly image: MetadataImage;
   readonly topicMetrics: TopicMetrics;
   all(): Iterable<Replica>;

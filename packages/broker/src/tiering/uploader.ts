@@ -3,7 +3,15 @@
  * flight. Partitions with work wait for a free slot in FIFO order, and a step is planned only when it gets its slot.
  */
 import type { Settings } from '@tidelog/config';
-import { BucketError, RateLimitedLog, type Bucket, type Logger, type Millis, type World } from '@tidelog/core';
+import {
+  backoffMs,
+  BucketError,
+  RateLimitedLog,
+  type Bucket,
+  type Logger,
+  type Millis,
+  type World,
+} from '@tidelog/core';
 import { SegmentChangedError, type PartitionLog, type SealedSegment } from '@tidelog/log';
 import { initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
 import { ErrorCode, errorName } from '@tidelog/protocol';
@@ -11,7 +19,7 @@ import { generationsPrefix, Stamps } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
 import { CopyQuota } from './copy-quota.ts';
-import { backoffMs } from './core/backoff.ts';
+import { tieringBackoff } from './core/backoff.ts';
 import { planUpload, type UploadPlan } from './core/upload-plan.ts';
 import type { PointerSender } from './pointer-sender.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
@@ -173,7 +181,7 @@ export class Uploader {
   }
 
   #onFailed({ topic, partition }: Replica, state: UploadState, error: unknown): void {
-    const delayMs = backoffMs(++state.failures);
+    const delayMs = backoffMs(++state.failures, tieringBackoff);
     state.retryAt = this.#deps.world.clock.monotonic() + delayMs;
     // If reading the segment failed during the upload, the original error is the `cause` of the BucketError.
     const cause = error instanceof BucketError ? (error.cause ?? error) : error;

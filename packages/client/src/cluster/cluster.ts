@@ -1,11 +1,11 @@
 /** Request routing, retries and connection management, shared by producers, consumers and the admin client. */
-import type { Logger, Millis, World } from '@tidelog/core';
+import type { Backoff, Logger, Millis, World } from '@tidelog/core';
 import type { ConnectionSecurity, Endpoint, RequestFor } from '@tidelog/net';
 import { ErrorCode, FindCoordinator, Metadata, type Api, type ResponseOf } from '@tidelog/protocol';
 import { asKafkaError, brokerError, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { AnyBroker, type Bootstrap } from './any-broker.ts';
 import { ConnectionPool, type ConnectionPurpose } from './connection-pool.ts';
-import { defaultBackoff, type Backoff } from './core/backoff.ts';
+import { defaultBackoff } from './core/backoff.ts';
 import { Coordinators, type Coordinator } from './coordinators.ts';
 import type { Topic } from './core/cluster-image.ts';
 import { codesOf, isTransient } from './core/error-codes.ts';

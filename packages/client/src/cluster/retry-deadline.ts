@@ -1,7 +1,6 @@
 /** Timeouts, cancellation and retry backoff. */
-import type { Millis, World } from '@tidelog/core';
+import { backoffMs, sleep, type Backoff, type Millis, type World } from '@tidelog/core';
 import { KafkaError } from '../kafka-error.ts';
-import { backoffMs, type Backoff } from './core/backoff.ts';
 
 export interface RetryDeadlineOptions {
   readonly world: World;
@@ -42,7 +41,7 @@ export class RetryDeadline {
   /** Waits for the retry backoff. Returns false immediately if the deadline would pass during the wait. */
   async backOff(): Promise<boolean> {
     const { world, backoff } = this.#options;
-    const waitMs = backoffMs(this.#failures, backoff, () => world.random.next());
+    const waitMs = backoffMs(this.#failures, backoff, world.random);
     if (waitMs >= this.remainingMs || this.#options.retry === false) return false;
     await this.sleep(waitMs);
     return true;
@@ -66,17 +65,6 @@ export class RetryDeadline {
     return new KafkaError('TIMED_OUT', `${what} timed out after ${Math.round(timeoutMs)} ms${last}`, {
       cause: this.#lastFailure,
     });
-  }
-}
-
-/** Waits for `ms` milliseconds. Rejects if the signal aborts first. */
-export async function sleep(world: World, ms: Millis, signal?: AbortSignal): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<void>();
-  const timer = world.timers.after(ms, resolve);
-  try {
-    await untilAborted(promise, signal);
-  } finally {
-    timer.cancel();
   }
 }
 

@@ -1,7 +1,6 @@
 /** The consumer's internals. Coordinates partition assignment, initial positions, fetching and offset commits. */
-import { randomUuid, type Millis, type Timer, type Uuid } from '@tidelog/core';
+import { randomUuid, sleep, type Millis, type Timer, type Uuid } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
-import { sleep } from '../cluster/retry-deadline.ts';
 import { isRetriableError, KafkaError } from '../kafka-error.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';
 import { AssignedPartitions } from './assigned-partitions.ts';

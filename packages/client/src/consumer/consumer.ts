@@ -1,8 +1,7 @@
 /** The public consumer API. */
-import type { Millis } from '@tidelog/core';
+import { sleep, type Millis } from '@tidelog/core';
 import { checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { sleep } from '../cluster/retry-deadline.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { Producer } from '../producer/producer.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';

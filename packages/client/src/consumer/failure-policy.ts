@@ -1,8 +1,7 @@
 /** Decides what happens after a handler or deserializer fails: retries, `onFailed` and the dead-letter topic. */
+import { backoffMs, sleep } from '@tidelog/core';
 import type { BatchRecord } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { backoffMs } from '../cluster/core/backoff.ts';
-import { sleep } from '../cluster/retry-deadline.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { DeadLetters, type FailedMessage } from './dead-letters.ts';
 import { Interrupted } from './handler-calls.ts';
@@ -78,7 +77,7 @@ export class FailurePolicy {
       const isFinal = attempts > retry || (error instanceof DeserializationError && !error.isAsynchronous);
       if (isFinal || (retryIf !== undefined && !retryIf(error))) return { error, attempts };
       logger.warn({ partition: lease.buffer.name, offset: lease.from, err: error }, 'message handler failed; retrying');
-      const waitMs = backoffMs(attempts, backoff, () => world.random.next());
+      const waitMs = backoffMs(attempts, backoff, world.random);
       await sleep(world, waitMs, signal).catch(() => undefined);
       if (lease.isStale || signal.aborted) throw new Interrupted(error);
       try {

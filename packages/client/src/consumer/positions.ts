@@ -3,7 +3,7 @@
  * position is known or the partition is revoked. Also validates positions after a leader change (KIP-320).
  */
 import { isDate } from 'node:util/types';
-import { zeroUuid, type Uuid } from '@tidelog/core';
+import { sleep, zeroUuid, type Uuid } from '@tidelog/core';
 import {
   ErrorCode,
   isRetriable,
@@ -13,7 +13,6 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { sleep } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
 import { brokerError, isRetriableError } from '../kafka-error.ts';
 import type { AssignedPartitions } from './assigned-partitions.ts';

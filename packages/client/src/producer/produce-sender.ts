@@ -3,7 +3,7 @@
  * completes or retries the batches. It checks for sendable batches at the end of any event loop iteration that changed
  * the producer's state, and whenever a linger, backoff or delivery timer fires.
  */
-import { Chunks, toError, zeroUuid, type Millis, type Timer } from '@tidelog/core';
+import { backoffMs, Chunks, sleep, toError, zeroUuid, type Millis, type Timer } from '@tidelog/core';
 import {
   compress,
   compressAsync,
@@ -14,8 +14,6 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { backoffMs } from '../cluster/core/backoff.ts';
-import { sleep } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
 import { brokerError, isRetriableError, KafkaError, throwIfError } from '../kafka-error.ts';
 import type { Accumulator, PlannedRequest, Sendable } from './core/accumulator.ts';
@@ -303,7 +301,7 @@ export class ProduceSender {
 
   #notBefore({ failures }: PartitionQueue): Millis {
     const { clock, random } = this.#cluster.world;
-    return clock.monotonic() + backoffMs(failures + 1, this.#cluster.backoff, () => random.next());
+    return clock.monotonic() + backoffMs(failures + 1, this.#cluster.backoff, random);
   }
 
   #refresh(topic: string): void {

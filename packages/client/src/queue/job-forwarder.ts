@@ -1,8 +1,7 @@
 /** Moves a job to another topic of its queue. It writes the copy first, so a failure can duplicate but not lose it. */
 import { setMaxListeners } from 'node:events';
-import type { Millis } from '@tidelog/core';
+import { sleep, type Millis } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
-import { sleep } from '../cluster/retry-deadline.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { HeadersInput } from '../message-headers.ts';
 import type { ProducerOptions } from '../producer/options.ts';

@@ -1,8 +1,8 @@
 /** A queue worker: one share consumer runs jobs, and a second one moves delayed jobs to the job topic when due. */
 import { setMaxListeners } from 'node:events';
-import { RateLimitedLog, type Millis } from '@tidelog/core';
+import { RateLimitedLog, sleep, type Millis } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
-import { sleep, untilAborted } from '../cluster/retry-deadline.ts';
+import { untilAborted } from '../cluster/retry-deadline.ts';
 import type { ConsumerHealth } from '../consumer/health.ts';
 import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { notify } from '../notify.ts';

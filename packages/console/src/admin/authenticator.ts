@@ -6,7 +6,7 @@
  *
  * The web console exchanges the password for a session token, so that the browser does not store the password.
  */
-import type { Millis, World } from '@tidelog/core';
+import { sleep, type Millis, type World } from '@tidelog/core';
 import { isSameSecret, type AuthenticatedUser, type UserAuthenticator, type UserVerdict } from '@tidelog/security';
 import type { SignInMethod } from '../api/problem.ts';
 
@@ -117,7 +117,7 @@ export class Authenticator {
     }
     const verdict = await this.#enqueue(() => users.checkPassword(user, pair.slice(colon + 1)));
     if (!('rejected' in verdict)) return { ...verdict, credential: 'password' };
-    await new Promise<void>((resolve) => void this.#world.timers.after(failedDelayMs, resolve));
+    await sleep(this.#world, failedDelayMs);
     return { kind: 'invalid', reason: verdict.rejected, user };
   }
 

@@ -5,7 +5,7 @@
 import { performance } from 'node:perf_hooks';
 import { Readable } from 'node:stream';
 import type { Kafka } from '@tidelog/client';
-import type { World } from '@tidelog/core';
+import { sleep, type World } from '@tidelog/core';
 import { fetchTopic } from '@tidelog/operations';
 import type { ClientQuotas } from '@tidelog/security';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -118,7 +118,7 @@ function throttled(source: Readable, client: Admitted['client'], { world, quotas
       while (!source.destroyed) {
         const delayMs = quotas.admissionDelayMs('consumer_byte_rate', client);
         if (delayMs === 0) break;
-        await new Promise<void>((resolve) => void world.timers.after(Math.min(delayMs, 1000), resolve));
+        await sleep(world, Math.min(delayMs, 1000));
       }
     }
   }

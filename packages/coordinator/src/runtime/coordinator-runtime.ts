@@ -4,7 +4,7 @@
  * partition's leader, unloads it when the broker resigns, and routes each request to the shard for its key. The group
  * and transaction coordinators both use this class.
  */
-import { coordinatorPartition, Deadlines, type Logger, type World } from '@tidelog/core';
+import { backoffMs, coordinatorPartition, Deadlines, type Backoff, type Logger, type World } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { ShardCore } from './core/shard-core.ts';
 import type { Requester } from './core/step-context.ts';
@@ -38,10 +38,12 @@ export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>>
   readonly #toLoad: Shard<Input, Rec>[] = [];
   #loading = 0;
   #requests = 0;
+  readonly #reloads: Deadlines;
   #closed = false;
 
   constructor(deps: CoordinatorRuntimeDeps<Input, Rec, State>) {
     this.#deps = deps;
+    this.#reloads = new Deadlines(deps.world);
     this.#deadlines = new Deadlines(deps.world, { keepTimerUntilClose: true });
     deps.replicas.addLeadershipListener(this);
   }
@@ -127,6 +129,7 @@ export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>>
 
   close(): void {
     this.#closed = true;
+    this.#reloads.close();
     for (const shard of this.#shards.values()) shard.close();
     this.#shards.clear();
     this.#deadlines.close();
@@ -155,10 +158,9 @@ export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>>
 
   /** Reloads a failed shard after an exponential backoff, if this broker still leads the partition. */
   #reopen(shard: Shard<Input, Rec>, attempt: number): void {
-    const { world, replicas, topic } = this.#deps;
-    const delayMs = Math.min(reloadDelayMs * 2 ** attempt, maxReloadDelayMs);
-    world.timers.after(delayMs, () => {
-      if (this.#closed || this.#shards.get(shard.partition) !== shard) return;
+    const { replicas, topic } = this.#deps;
+    this.#reloads.after(backoffMs(attempt + 1, reloadBackoff), () => {
+      if (this.#shards.get(shard.partition) !== shard) return;
       const replica = replicas.get(topic, shard.partition);
       this.#shards.delete(shard.partition);
       if (replica?.role === 'leader') this.#open(shard.partition, replica.leaderEpoch, attempt);
@@ -178,5 +180,4 @@ export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>>
   }
 }
 
-const reloadDelayMs = 100;
-const maxReloadDelayMs = 10_000;
+const reloadBackoff: Backoff = { baseMs: 100, maxMs: 10_000 };

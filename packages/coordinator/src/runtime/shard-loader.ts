@@ -4,7 +4,7 @@
  * The last loaded records can be above the high watermark, so `ShardWriter` delays responses until those records are
  * committed.
  */
-import type { World } from '@tidelog/core';
+import { sleep, type World } from '@tidelog/core';
 import type { ReadOutcome } from '@tidelog/log';
 import { batchesOf, readControlRecord, recordCursor, recordsOf, type BatchSlice } from '@tidelog/protocol';
 import type { LocalReplica } from './local-replicas.ts';
@@ -43,7 +43,7 @@ export async function loadShard(options: LoadOptions): Promise<Loaded | undefine
   while (offset < (replica.log?.nextOffset ?? replica.logEndOffset)) {
     const written = replica.logEndOffset;
     if (offset >= written) {
-      await new Promise<void>((resolve) => void world.timers.after(1, resolve));
+      await sleep(world, 1);
       if (isCancelled()) return undefined;
       continue;
     }

@@ -8,7 +8,7 @@
  * reappears as durable, and missing data as corruption. A segment that may have been sent with sendfile is
  * also copied first; see `unshareSegment`.
  */
-import { DiskError, type DiskFile } from '@tidelog/core';
+import { DiskError, sleep, type DiskFile } from '@tidelog/core';
 import type { EpochStart } from '../core/leader-epochs.ts';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
@@ -170,7 +170,7 @@ export class LogTruncation {
         context.logger.warn(fields, `truncation is delayed because ${activity} needs disk space or file descriptors`);
       }
       truncation.isDelayed = true;
-      await new Promise<void>((resolve) => void context.world.timers.after(retryMs, resolve));
+      await sleep(context.world, retryMs);
     }
   }
 

@@ -3,7 +3,7 @@
  * rename that fails for lack of disk space or file descriptors is retried. Until it succeeds, the log's name cannot be
  * reused, but the other logs in the directory keep working.
  */
-import { DiskError } from '@tidelog/core';
+import { DiskError, sleep } from '@tidelog/core';
 import type { CleanPoints } from '../compaction/clean-points.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import { asOffline } from './directory-files.ts';
@@ -34,7 +34,6 @@ export class LogRemover {
    * Renames a log's directory, immediately if possible. Resolves when that is durable. Rejects with LogOfflineError.
    */
   async move(state: LogState, path: string): Promise<void> {
-    const { timers } = this.#context.world;
     this.#unmoved.add(state.name);
     try {
       for (
@@ -42,7 +41,7 @@ export class LogRemover {
         failed !== undefined;
         failed = await this.#tryMove(state, path)
       ) {
-        await new Promise<void>((resolve) => timers.after(retryMs, resolve));
+        await sleep(this.#context.world, retryMs);
         if (this.#closed || state.directory.offline !== undefined) throw failed;
       }
     } finally {

@@ -170,7 +170,7 @@ export class SaslServerAuthenticator implements PendingAuthentication {
     end();
     const errorMessage = `${mechanism} authentication failed: check the user name and the password or token`;
     const response = { errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage, authBytes: noBytes };
-    return new Promise((resolve) => deadlines.after(sasl.failedDelayMs, () => resolve(response)));
+    return deadlines.wait(sasl.failedDelayMs).then(() => response);
   }
 
   #warn(detail: string, fields: Readonly<Record<string, unknown>> = {}): void {

@@ -1,5 +1,14 @@
 /** Retries requests that fail transiently, for work that cannot be resumed cheaply, such as a restore. */
-import { BucketError, RateLimitedLog, type Bucket, type Logger, type Millis, type World } from '@tidelog/core';
+import {
+  backoffMs,
+  BucketError,
+  RateLimitedLog,
+  sleep,
+  type Backoff,
+  type Bucket,
+  type Logger,
+  type World,
+} from '@tidelog/core';
 
 export interface RetryOptions {
   readonly world: Pick<World, 'clock' | 'timers'>;
@@ -8,8 +17,7 @@ export interface RetryOptions {
   readonly mayRetry: (failures: number) => boolean;
 }
 
-const firstDelayMs: Millis = 50;
-const maxDelayMs: Millis = 2000;
+const backoff: Backoff = { baseMs: 50, maxMs: 2000 };
 
 export function withRetries(bucket: Bucket, { world, logger, mayRetry }: RetryOptions): Bucket {
   const log = new RateLimitedLog(world, logger);
@@ -21,8 +29,7 @@ export function withRetries(bucket: Bucket, { world, logger, mayRetry }: RetryOp
         if (!(error instanceof BucketError && error.isTransient && mayRetry(failures))) throw error;
         log.write('warn', 'retry', {}, `a request to remote storage failed: ${error.message}; retrying`);
       }
-      const delayMs = Math.min(firstDelayMs * 2 ** (failures - 1), maxDelayMs);
-      await new Promise<void>((resolve) => world.timers.after(delayMs, resolve));
+      await sleep(world, backoffMs(failures, backoff));
     }
   };
   return {

@@ -3,7 +3,7 @@
  * unknown and the caller retries. Requests in flight to a former controller are failed shortly after an election,
  * because a crashed machine does not reset its connections.
  */
-import type { Millis, Timer, World } from '@tidelog/core';
+import { sleep, type Millis, type Timer, type World } from '@tidelog/core';
 import {
   NetworkError,
   type ChannelSendOptions,
@@ -59,7 +59,7 @@ export class ActiveController implements ControllerChannel {
       if (left <= 0)
         throw new NetworkError('timeout', `timed out after ${timeoutMs} ms waiting for an active controller`);
       if (to !== undefined) return this.#track(to, connections.send(to, api, request, { ...options, timeoutMs: left }));
-      await new Promise<void>((resolve) => void world.timers.after(Math.min(pollIntervalMs, left), resolve));
+      await sleep(world, Math.min(pollIntervalMs, left));
     }
   }
 

@@ -4,7 +4,7 @@
  * the same state even if the bucket is still changing.
  */
 import { transactionTopic } from '@tidelog/coordinator';
-import { randomUuid, silentLogger, type Bucket, type Logger, type Millis } from '@tidelog/core';
+import { randomUuid, silentLogger, sleep, type Bucket, type Logger, type Millis } from '@tidelog/core';
 import { RemoteOwnerState, type RemoteOwnerImage } from '@tidelog/metadata';
 import {
   BackupReader,
@@ -167,7 +167,7 @@ async function claim(
   if (isForced !== true) {
     const quietMs = 2 * config.reader.number('remote.tail.interval.ms');
     const waitMs = Math.min(quietMs, backup.lastWrittenAt + quietMs - world.clock.wall());
-    if (waitMs > 0) await new Promise<void>((resolve) => world.timers.after(waitMs, resolve));
+    if (waitMs > 0) await sleep(world, waitMs);
     if (await hasGrown(bucket, backup)) {
       throw new StorageError(
         'a running cluster is still writing to the bucket, and a restore would end its backup. Stop that cluster, ' +

@@ -1,6 +1,6 @@
 /** Rebuilds the log of one partition from a backup, before any replica uses it. */
 import { loadBatch, type RestoredEnds, type Rewind } from '@tidelog/coordinator';
-import { Chunks, type World } from '@tidelog/core';
+import { Chunks, sleep, type World } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 import { batchesOf, buildBatch, buildEndTxnMarker } from '@tidelog/protocol';
 import { StorageError } from '../storage.ts';
@@ -35,7 +35,7 @@ export class RestoredLog {
     const { nextOffset } = log;
     while (log.logEndOffset < nextOffset) {
       if (log.nextOffset < nextOffset || log.offline !== undefined) throw this.#writeFailure();
-      await new Promise<void>((resolve) => this.#world.timers.after(0, resolve));
+      await sleep(this.#world, 0);
     }
   }
 

@@ -8,7 +8,7 @@
  * if they reach the coordinator and get COORDINATOR_LOAD_IN_PROGRESS.
  */
 import { isCoordinatorKey, shareVersionOf } from '@tidelog/coordinator';
-import { coordinatorPartition, type Millis, type World } from '@tidelog/core';
+import { coordinatorPartition, sleep, type Millis, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, FindCoordinator } from '@tidelog/protocol';
@@ -147,7 +147,7 @@ function checkShareKey(deps: FindCoordinatorDeps, key: string, context: RequestC
 async function awaitLocalCoordinator(deps: FindCoordinatorDeps, keyType: number, partition: number): Promise<boolean> {
   for (let waitedMs = 0; waitedMs < loadWaitMs; waitedMs += loadPollMs) {
     if (deps.coordinators[keyType]?.serves(partition) === true) return true;
-    await new Promise<void>((resolve) => void deps.world.timers.after(loadPollMs, resolve));
+    await sleep(deps.world, loadPollMs);
   }
   return false;
 }

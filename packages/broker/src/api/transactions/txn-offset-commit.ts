@@ -4,7 +4,7 @@
  * verifies that it was added (KIP-890).
  */
 import { admissionError, commitFailure, offsetsTopic, type CommitResponse } from '@tidelog/coordinator';
-import type { Millis } from '@tidelog/core';
+import { sleep, type Millis } from '@tidelog/core';
 import type { VerificationGuard } from '@tidelog/log';
 import { handler } from '@tidelog/net';
 import { ErrorCode, TxnOffsetCommit, type RequestOf } from '@tidelog/protocol';
@@ -73,7 +73,7 @@ async function awaitCoordinator({ world, groups }: TransactionDeps, groupId: str
   for (let waitedMs = 0; waitedMs < loadWaitMs; waitedMs += loadPollMs) {
     const partition = groups.partitionOf(groupId);
     if (partition !== undefined && groups.serves(partition)) return;
-    await new Promise<void>((resolve) => void world.timers.after(loadPollMs, resolve));
+    await sleep(world, loadPollMs);
   }
 }
 

@@ -13,7 +13,7 @@
  * If a partition becomes ready while a request is waiting at the leader, the follower sends a second request
  * immediately, which makes the leader complete the first. At most two requests are in flight.
  */
-import { DeadlineQueue, unreachable, type Core, type Millis } from '@tidelog/core';
+import { backoffMs, DeadlineQueue, unreachable, type Core, type Millis } from '@tidelog/core';
 import { nextSessionEpoch } from '@tidelog/protocol';
 import type { ApplyResult, SessionResponse, FetchedData, FetcherEffect, FetcherInput } from './fetcher-events.ts';
 import { FollowedPartition, type FollowedReplica } from './followed-partition.ts';
@@ -326,7 +326,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
   }
 
   #backoffOf(failures: number): Millis {
-    return Math.min(this.#options.backoffMaxMs, firstBackoffMs * 2 ** Math.min(failures, 16));
+    return backoffMs(failures + 1, { baseMs: firstBackoffMs, maxMs: this.#options.backoffMaxMs });
   }
 }
 

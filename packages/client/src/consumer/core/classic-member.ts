@@ -9,7 +9,7 @@
  * An eager member revokes all partitions before it rejoins. A cooperative member reports its owned partitions, revokes
  * those that the leader moves, and rejoins so that others can get them (KIP-429). At most one request is in flight.
  */
-import type { Millis, Random } from '@tidelog/core';
+import type { Backoff, Millis, Random } from '@tidelog/core';
 import {
   ErrorCode,
   isRetriable,
@@ -20,7 +20,7 @@ import {
   type ResponseOf,
   type SyncGroup,
 } from '@tidelog/protocol';
-import { RetryBackoff, type Backoff } from '../../cluster/core/backoff.ts';
+import { RetryBackoff } from '../../cluster/core/backoff.ts';
 import { assignmentOf, emptyAssignment, pairsOf, sizeOf, without, type Assignment } from './assignment.ts';
 import type {
   Assignor,

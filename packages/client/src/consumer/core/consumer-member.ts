@@ -10,7 +10,7 @@
  * After a heartbeat gets no response, the member sends its full state, because the lost response may have contained a
  * new assignment.
  */
-import type { Millis, Random, Uuid } from '@tidelog/core';
+import type { Backoff, Millis, Random, Uuid } from '@tidelog/core';
 import {
   ErrorCode,
   isRetriable,
@@ -18,7 +18,7 @@ import {
   type RequestInputOf,
   type ResponseOf,
 } from '@tidelog/protocol';
-import { RetryBackoff, type Backoff } from '../../cluster/core/backoff.ts';
+import { RetryBackoff } from '../../cluster/core/backoff.ts';
 import { assignmentOf, emptyAssignment, pairsOf, sizeOf, without, type Assignment } from './assignment.ts';
 import { type MemberIdentity, type MembershipEffect, type MembershipInput } from './membership.ts';
 

@@ -1,5 +1,5 @@
-import type { Millis, Random } from '@tidelog/core';
-import { RetryBackoff, type Backoff } from '../../cluster/core/backoff.ts';
+import type { Backoff, Millis, Random } from '@tidelog/core';
+import { RetryBackoff } from '../../cluster/core/backoff.ts';
 
 /** A leader election usually takes tens of milliseconds, so the first refreshes follow each other closely. */
 const electionBackoff: Backoff = { baseMs: 10, maxMs: 100 };

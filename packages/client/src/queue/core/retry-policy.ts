@@ -1,6 +1,5 @@
 /** Decides what happens to a job whose handler has thrown. */
-import type { Millis, Random } from '@tidelog/core';
-import { backoffMs } from '../../cluster/core/backoff.ts';
+import { backoffMs, type Millis, type Random } from '@tidelog/core';
 import { isDelay, type Delay } from './due-time.ts';
 import { RetryLater, UnrecoverableError } from './job-errors.ts';
 import { errorText } from './error-text.ts';
@@ -33,7 +32,7 @@ export function planFailure(error: unknown, attempt: number, policy: RetryPolicy
   const { backoff } = policy;
   if (typeof backoff !== 'function') {
     const { baseMs = defaultBackoff.baseMs, maxMs = Math.max(baseMs, defaultBackoff.maxMs) } = backoff;
-    const jittered = backoffMs(attempt, { baseMs, maxMs }, () => random.next());
+    const jittered = backoffMs(attempt, { baseMs, maxMs }, random);
     return { kind: 'retry', delay: { delayMs: Math.min(maxMs, jittered) }, reason };
   }
   try {

@@ -8,9 +8,9 @@
  * The broker releases a member's records when its session ends. After any failure of a whole request, the member
  * therefore treats all its locks on that broker as lost and opens a new session.
  */
-import type { Millis, Random } from '@tidelog/core';
+import type { Backoff, Millis, Random } from '@tidelog/core';
 import { ErrorCode, type ResponseOf, type ShareAcknowledge, type ShareFetch } from '@tidelog/protocol';
-import { RetryBackoff, type Backoff } from '../../cluster/core/backoff.ts';
+import { RetryBackoff } from '../../cluster/core/backoff.ts';
 import { brokerError, KafkaError } from '../../kafka-error.ts';
 import type { Acknowledgements, AcknowledgeType } from './acknowledgements.ts';
 import { readAcquired } from './acquired-records.ts';
