@@ -4,7 +4,7 @@ export type { ClientIdentity } from './group/core/classic/classic-join.ts';
 export type { LeaveResponse } from './group/core/classic/classic-membership.ts';
 export { joinError, syncError, type JoinResponse, type SyncResponse } from './group/core/classic/classic-responses.ts';
 export type { DescribedConsumerGroup } from './group/core/consumer/consumer-groups.ts';
-export { heartbeatError, type ConsumerHeartbeatResponse } from './group/core/consumer/consumer-responses.ts';
+export { heartbeatError, type ConsumerHeartbeatResponse } from './group/core/modern/heartbeat-responses.ts';
 export { GroupCore } from './group/core/group-core.ts';
 export type { Group } from './group/core/group-host.ts';
 export type { CommitTopic, FetchGroup, FetchInput, GroupInput } from './group/core/group-inputs.ts';

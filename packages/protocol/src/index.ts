@@ -19,6 +19,7 @@ export {
   type ResponseOf,
 } from './schema/api.ts';
 export type { VersionRange } from './schema/plan.ts';
+export { embeddedAssignment, embeddedSubscription } from './consumer-protocol-codec.ts';
 export { nextSessionEpoch, SessionEpoch } from './session-epoch.ts';
 export * from './schema/field.ts';
 export { lazyList } from './schema/lazy-list.ts';

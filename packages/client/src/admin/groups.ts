@@ -1,8 +1,7 @@
 /** Lists, describes and deletes groups of the classic and the consumer (KIP-848) protocol. */
-import { Chunks } from '@tidelog/core';
 import {
   ConsumerGroupDescribe,
-  ConsumerProtocolAssignment,
+  embeddedAssignment,
   DeleteGroups,
   DescribeGroups,
   ErrorCode,
@@ -253,11 +252,6 @@ function fromClassicGroup(group: ClassicGroupDescription): ConsumerGroupDescript
  * treated as empty, so that one faulty client cannot make the whole describe operation fail.
  */
 function decodeAssignment(bytes: Buffer): PartitionsByTopic {
-  try {
-    const version = Math.min(bytes.readInt16BE(0), ConsumerProtocolAssignment.versions.max);
-    const { assignedPartitions } = ConsumerProtocolAssignment.decode(Chunks.of(bytes), version, 2);
-    return Object.fromEntries(assignedPartitions.map(({ topic, partitions }) => [topic, partitions]));
-  } catch {
-    return {};
-  }
+  const assigned = embeddedAssignment.decode(bytes)?.assignedPartitions ?? [];
+  return Object.fromEntries(assigned.map(({ topic, partitions }) => [topic, partitions]));
 }

@@ -8,7 +8,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import type { SharePartitionKey } from '../share/core/share-partition-key.ts';
 import type { ShareStateCall } from '../share/core/share-state-calls.ts';
 import type { ShareStateClient } from '../share/share-state-client.ts';
-import type { Assignment } from './core/consumer/assignment.ts';
+import type { Assignment } from './core/modern/assignment.ts';
 import type { ShareStateChange, StartOffsets } from './core/share/share-inputs.ts';
 import { rejectedPlan, type ShareStatePlan } from './core/share/share-state-changes.ts';
 import type { GroupCoordinator } from './group-coordinator.ts';

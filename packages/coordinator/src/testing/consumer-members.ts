@@ -1,6 +1,6 @@
 /** Simulates named KIP-848 consumers in tests. Each accepts its assignment and reports it in its next heartbeat. */
 import { ErrorCode } from '@tidelog/protocol';
-import type { ConsumerHeartbeatResponse } from '../group/core/consumer/consumer-responses.ts';
+import type { ConsumerHeartbeatResponse } from '../group/core/modern/heartbeat-responses.ts';
 import { codeOf, type TestRequest, type GroupHarness } from './group-harness.ts';
 
 export interface Subscription {

@@ -1,23 +1,11 @@
 /**
- * Encodes the subscriptions and assignments of the classic consumer protocol, which are opaque to the coordinator. Each
- * is an int16 version followed by the message. Other members may use older or newer versions.
+ * Converts a member's subscription and assignment to and from the embedded consumer protocol, including the user data of
+ * the sticky assignor.
  */
 import { Chunks } from '@tidelog/core';
-import {
-  array,
-  ConsumerProtocolAssignment,
-  ConsumerProtocolSubscription,
-  data,
-  ErrorCode,
-  int32,
-  ProtocolError,
-  string,
-} from '@tidelog/protocol';
+import { array, data, embeddedAssignment, embeddedSubscription, int32, ProtocolError, string } from '@tidelog/protocol';
 import type { MemberSubscription } from './assignors/assignor.ts';
 import { assignmentOf, emptyAssignment, type Assignment } from './assignment.ts';
-
-const version = 3;
-const versionBytes = 2;
 
 export type Subscription = Omit<MemberSubscription, 'memberId' | 'instanceId'>;
 /** The partitions that a member owned in a given generation. */
@@ -47,7 +35,7 @@ export function encodeSubscription(
     generationId,
     rackId,
   };
-  return versioned(ConsumerProtocolSubscription.encode(message, version));
+  return embeddedSubscription.encode(message);
 }
 
 function encodeUserData({ owned, generationId: generation }: OwnedPartitions): Buffer {
@@ -70,52 +58,23 @@ function decodeUserData(userData: Buffer | null): OwnedPartitions {
 
 /** Decodes a subscription. A malformed one counts as empty, so that one bad member cannot block the group. */
 export function decodeSubscription(bytes: Buffer, usesStickyUserData = false): Subscription {
-  for (const newest of [ConsumerProtocolSubscription.versions.max, 0]) {
-    try {
-      const message = ConsumerProtocolSubscription.decode(Chunks.of(bytes), versionOf(bytes, newest), versionBytes);
-      const { topics, userData, ownedPartitions, generationId, rackId } = message;
-      const share = usesStickyUserData ? decodeUserData(userData) : { owned: fromWire(ownedPartitions), generationId };
-      return { topics, rackId, ...share };
-    } catch (error) {
-      // Retry decoding as version 0, because kafkajs assigners put their own version number in front of a version 0
-      // message.
-      if (!(error instanceof ProtocolError)) throw error;
-    }
-  }
-  return { topics: [], rackId: null, ...noOwnedPartitions };
+  // Retry as version 0, because kafkajs assigners put their own version number in front of a version 0 message.
+  const message = embeddedSubscription.decode(bytes) ?? embeddedSubscription.decode(bytes, { newest: 0 });
+  if (message === undefined) return { topics: [], rackId: null, ...noOwnedPartitions };
+  const { topics, userData, ownedPartitions, generationId, rackId } = message;
+  const share = usesStickyUserData ? decodeUserData(userData) : { owned: fromWire(ownedPartitions), generationId };
+  return { topics, rackId, ...share };
 }
 
 export function encodeAssignment(assignment: Assignment): Buffer {
-  return versioned(
-    ConsumerProtocolAssignment.encode({ assignedPartitions: topicPartitionsOf(assignment), userData: null }, version),
-  );
+  return embeddedAssignment.encode({ assignedPartitions: topicPartitionsOf(assignment), userData: null });
 }
 
 /** Decodes an assignment. Empty bytes mean no partitions. Returns undefined if the bytes are malformed. */
 export function decodeAssignment(bytes: Buffer): Assignment | undefined {
   if (bytes.length === 0) return emptyAssignment;
-  try {
-    const known = versionOf(bytes, ConsumerProtocolAssignment.versions.max);
-    return fromWire(ConsumerProtocolAssignment.decode(Chunks.of(bytes), known, versionBytes).assignedPartitions);
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined;
-    throw error;
-  }
-}
-
-/** Returns the version to decode with, capped at `newest`. This is safe because new versions only append fields. */
-function versionOf(bytes: Buffer, newest: number): number {
-  if (bytes.length < versionBytes || bytes.readInt16BE(0) < 0) {
-    throw new ProtocolError(
-      ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
-      'consumer protocol message has no valid version prefix',
-    );
-  }
-  return Math.min(bytes.readInt16BE(0), newest);
-}
-
-function versioned(body: Chunks): Buffer {
-  return Buffer.concat([Buffer.from([0, version]), body.toBuffer()]);
+  const message = embeddedAssignment.decode(bytes);
+  return message && fromWire(message.assignedPartitions);
 }
 
 function topicPartitionsOf(assignment: Assignment): { topic: string; partitions: number[] }[] {

@@ -15,7 +15,9 @@ import type { GroupContext, OnDue } from './group-timers.ts';
 import type { OffsetStore } from './offsets/offset-store.ts';
 import type { ShareGroup } from './share/share-group.ts';
 
-export type Group = ClassicGroup | ConsumerGroup | ShareGroup;
+/** The types of groups that extend `ModernGroup`. */
+export type ModernGroups = ConsumerGroup | ShareGroup;
+export type Group = ClassicGroup | ModernGroups;
 
 /**
  * The names of all topics. A new object is created whenever any topic changes, so comparing references detects a
@@ -39,7 +41,7 @@ export interface TopicPatterns {
 
 export interface GroupHost {
   readonly settings: Settings;
-  readonly timingsOf: (group: ConsumerGroup | ShareGroup) => GroupTimings;
+  readonly timingsOf: (group: ModernGroups) => GroupTimings;
   readonly patterns: TopicPatterns;
   readonly timeline: Timeline;
   readonly timers: SoftDeadlines<OnDue>;

@@ -6,13 +6,13 @@
 import { noStateLimit, textBytes, type Millis, type StateLimit } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { joinError, syncError } from './classic/classic-responses.ts';
-import { joinEpoch } from './consumer/consumer-member.ts';
-import { heartbeatError } from './consumer/consumer-responses.ts';
 import type { Group } from './group-host.ts';
 import type { ConsumerHeartbeatRequest, GroupInput } from './group-inputs.ts';
 import type { GroupContext } from './group-timers.ts';
 import type { TypeOf } from './group-type.ts';
 import { allowanceBytes, memberBytes, type SizedMember } from './member-bytes.ts';
+import { heartbeatError } from './modern/heartbeat-responses.ts';
+import { joinEpoch } from './modern/modern-group.ts';
 import { commitFailure } from './offsets/offset-requests.ts';
 import type { ShareHeartbeatInput } from './share/share-inputs.ts';
 

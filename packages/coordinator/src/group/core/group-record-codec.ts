@@ -25,9 +25,9 @@ import {
 } from '@tidelog/protocol';
 import { decodeValue, keyOf, valueOf } from '../../runtime/core/record-format.ts';
 import type { EncodedRecord } from '../../runtime/core/shard-core.ts';
-import { assignmentOf, partitionsOf, type AssignedPartitions } from './consumer/assignment.ts';
 import type { MemberSubscription } from './consumer/consumer-member.ts';
 import type { CurrentAssignment, GroupRecord, OffsetRecord } from './group-records.ts';
+import { assignmentOf, partitionsOf, type AssignedPartitions } from './modern/assignment.ts';
 import { decodeShareRecord, encodeShareRecord } from './share/share-records.ts';
 
 export function encodeGroupRecord(record: GroupRecord): EncodedRecord {

@@ -4,8 +4,8 @@
  */
 import type { Uuid } from '@tidelog/core';
 import type { EncodeOf, GroupMetadataValue } from '@tidelog/protocol';
-import type { AssignedPartitions, Assignment } from './consumer/assignment.ts';
 import type { MemberSubscription } from './consumer/consumer-member.ts';
+import type { AssignedPartitions, Assignment } from './modern/assignment.ts';
 import type { ShareRecord } from './share/share-records.ts';
 
 export type ClassicGroupValue = EncodeOf<typeof GroupMetadataValue>;

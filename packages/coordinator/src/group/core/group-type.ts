@@ -7,11 +7,11 @@ import type { ErrorCode } from '@tidelog/protocol';
 import type { Requester } from '../../runtime/core/step-context.ts';
 import type { JoinInput } from './classic/classic-join.ts';
 import type { HeartbeatRequest, LeaveRequest, LeaveResponse, SyncRequest } from './classic/classic-membership.ts';
-import type { AssignedPartitions, Assignment } from './consumer/assignment.ts';
 import type { Group } from './group-host.ts';
 import type { CommitInput, FetchInput } from './group-inputs.ts';
 import type { CommittedOffset } from './group-records.ts';
 import type { GroupContext } from './group-timers.ts';
+import type { AssignedPartitions, Assignment } from './modern/assignment.ts';
 
 export interface GroupType<G extends Group = Group> {
   readonly classicApis: ClassicApis<G>;

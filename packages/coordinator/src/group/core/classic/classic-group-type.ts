@@ -1,6 +1,6 @@
 /** Classic groups as a `GroupType`. */
 import { textBytes } from '@tidelog/core';
-import { assignmentIn } from '../consumer/consumer-protocol-bytes.ts';
+import { assignmentIn } from '../consumer/embedded-protocol.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { GroupType } from '../group-type.ts';
 import { allowanceBytes, assignmentBytes, memberBytes, textsBytes } from '../member-bytes.ts';

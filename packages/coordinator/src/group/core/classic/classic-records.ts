@@ -1,6 +1,5 @@
 /** Builds the log record of a classic group (generation, members, assignments) and parses member subscriptions. */
-import { Chunks } from '@tidelog/core';
-import { ConsumerProtocolSubscription, ProtocolError } from '@tidelog/protocol';
+import { embeddedSubscription } from '@tidelog/protocol';
 import type { ClassicGroupValue, GroupRecord } from '../group-records.ts';
 import { emptyBytes, metadataOf, type ClassicGroup } from './classic-group.ts';
 
@@ -42,9 +41,10 @@ export function subscribedTopicsOf(group: ClassicGroup): ReadonlySet<string> | u
   const topics = new Set<string>();
   let names = 0;
   for (const member of group.members.values()) {
+    const metadata = metadataOf(member, group.protocolName);
     // Parse as version 0, which already includes the topics, because some clients declare version 1 but omit its
     // additional fields.
-    const subscription = readSubscription(metadataOf(member, group.protocolName), 0);
+    const subscription = embeddedSubscription.decode(metadata, { newest: 0, limits: embeddedLimits });
     if (subscription === undefined || (names += subscription.topics.length) > maxTopicNamesPerGroup) return undefined;
     for (const topic of subscription.topics) topics.add(topic);
   }
@@ -59,21 +59,3 @@ export const embeddedLimits = { maxElements: 30_000 };
 
 /** Limits the topic names of all members together wherever one step parses the subscriptions of a whole group. */
 export const maxTopicNamesPerGroup = 200_000;
-
-/**
- * Parses a ConsumerProtocolSubscription with its int16 version prefix. Versions above `newest` are parsed as `newest`.
- */
-export function readSubscription(
-  bytes: Buffer,
-  newest = ConsumerProtocolSubscription.versions.max,
-): ReturnType<(typeof ConsumerProtocolSubscription)['decode']> | undefined {
-  if (bytes.length < 2) return undefined;
-  const version = Math.min(bytes.readInt16BE(0), newest);
-  if (version < 0) return undefined;
-  try {
-    return ConsumerProtocolSubscription.decode(Chunks.of(bytes), version, 2, embeddedLimits);
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined;
-    throw error;
-  }
-}

@@ -1,6 +1,6 @@
 /** The input and the result of a server-side partition assignor (KIP-848). */
 import type { Uuid } from '@tidelog/core';
-import type { Assignment } from './assignment.ts';
+import type { Assignment } from '../modern/assignment.ts';
 
 export interface AssignorMember {
   readonly memberId: string;

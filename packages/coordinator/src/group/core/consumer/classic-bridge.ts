@@ -10,11 +10,12 @@ import type { HeartbeatRequest, LeaveRequest, LeaveResponse, SyncRequest } from 
 import { joinError, syncError } from '../classic/classic-responses.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { GroupContext } from '../group-timers.ts';
+import { MemberState } from '../modern/modern-group.ts';
 import type { ConsumerEpochs } from './consumer-epochs.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
-import { MemberState, newMember, type ConsumerMember } from './consumer-member.ts';
+import { newMember, type ConsumerMember } from './consumer-member.ts';
 import type { ConsumerMembers } from './consumer-members.ts';
-import { assignmentBytes, subscriptionIn, type EmbeddedSubscription } from './consumer-protocol-bytes.ts';
+import { assignmentBytes, subscriptionIn, type EmbeddedSubscription } from './embedded-protocol.ts';
 import type { Migration } from './migration.ts';
 
 const memberIdRequiredSince = 4;

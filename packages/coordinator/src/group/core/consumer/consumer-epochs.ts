@@ -3,22 +3,32 @@
  * change, computes the target assignment for that epoch, and reconciles members toward it. Every change is written as a
  * record.
  */
+import { assert } from '@tidelog/core';
 import type { GroupHost } from '../group-host.ts';
 import type { TopicFilter } from '../group-inputs.ts';
 import { enabledAssignors } from '../group-settings.ts';
 import type { GroupContext } from '../group-timers.ts';
-import { sameAssignment } from './assignment.ts';
+import { ModernEpochs } from '../modern/modern-epochs.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { sameSubscription, subscriptionOf, type ConsumerMember } from './consumer-member.ts';
 import { reconcile, type ReconcileInput } from './reconciliation.ts';
-import { assignorInput, hashOfTopics } from './subscribed-topics.ts';
+import { assignorInput } from './subscribed-topics.ts';
 import { assign } from './target-assignor.ts';
 
 export class ConsumerEpochs {
   readonly #host: GroupHost;
+  readonly #modern: ModernEpochs<ConsumerGroup>;
 
   constructor(host: GroupHost) {
     this.#host = host;
+    this.#modern = new ModernEpochs(host, {
+      assign: (group) => assign(this.assignorOf(group), assignorInput(group, host.image())),
+      epochRecord: (groupId, value) => ({ type: 'groupEpoch', groupId, value }),
+      targetEpochRecord: (groupId, value) => ({ type: 'targetEpoch', groupId, value }),
+      targetRecord: (groupId, memberId, value) => ({ type: 'targetMember', groupId, memberId, value }),
+      memberTombstones: (groupId, memberId) =>
+        (['current', 'targetMember', 'member'] as const).map((type) => ({ type, groupId, memberId, value: null })),
+    });
   }
 
   /**
@@ -93,30 +103,13 @@ export class ConsumerEpochs {
         else topicsChanged ||= changed;
       }
     }
-    const hash = hashOfTopics(this.#host.image(), group.subscribedTopics());
-    group.metadataIsStale &&= !isResolved;
-    if (!forceBump && !topicsChanged && hash === group.metadataHash) return;
-    const value = { epoch: group.groupEpoch + 1, metadataHash: hash };
-    this.#host.write({ type: 'groupEpoch', groupId: group.groupId, value }, ctx);
+    if (isResolved) group.markMetadataChecked();
+    this.#modern.advanceGroup(group, { force: forceBump || topicsChanged }, ctx);
   }
 
   /** Computes the target assignment for the group epoch, at most once per `group.consumer.assignment.interval.ms`. */
   advanceTarget(group: ConsumerGroup, ctx: GroupContext): void {
-    if (group.groupEpoch <= group.assignmentEpoch) return;
-    const { assignmentIntervalMs } = this.#host.timingsOf(group);
-    const age = ctx.wall - group.assignmentTimestamp;
-    if (group.targets.size > 0 && age >= 0 && age < assignmentIntervalMs) return;
-    const { groupId } = group;
-    const target = assign(this.assignorOf(group), assignorInput(group, this.#host.image()));
-    for (const [memberId, assignment] of target) {
-      const before = group.targets.get(memberId);
-      if (before !== undefined && sameAssignment(before, assignment)) continue;
-      this.#host.write({ type: 'targetMember', groupId, memberId, value: assignment }, ctx);
-    }
-    for (const memberId of Array.from(group.targets.keys())) {
-      if (!target.has(memberId)) this.#host.write({ type: 'targetMember', groupId, memberId, value: null }, ctx);
-    }
-    this.#host.write({ type: 'targetEpoch', groupId, value: { epoch: group.groupEpoch, timestamp: ctx.wall } }, ctx);
+    this.#modern.advanceTarget(group, { isUrgent: group.targets.size === 0 }, ctx);
   }
 
   /** Returns the assignor that most members request, or the first one in `group.consumer.assignors` if none does. */
@@ -151,7 +144,23 @@ export class ConsumerEpochs {
     if (after === member) return member;
     const { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation } = after;
     const value = { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation };
-    this.#host.write({ type: 'current', groupId: group.groupId, memberId, value }, ctx);
+    assertSoleOwner(group, after);
+    this.#modern.advanceMember(group, { type: 'current', groupId: group.groupId, memberId, value }, ctx);
     return group.members.get(memberId);
+  }
+
+  /** Deletes a member's records and releases its partitions, without bumping the group epoch. */
+  eraseMember(group: ConsumerGroup, memberId: string, ctx: GroupContext): void {
+    this.#modern.eraseMember(group, memberId, ctx);
+  }
+}
+
+/** Asserts that a member is not given a partition that another member has yet to release. */
+function assertSoleOwner(group: ConsumerGroup, { memberId, assigned }: ConsumerMember): void {
+  for (const [topicId, partitions] of assigned) {
+    for (const partition of partitions.keys()) {
+      const owner = group.ownerOf(topicId, partition) ?? memberId;
+      assert(owner === memberId, () => `members ${owner} and ${memberId} both own partition ${topicId}-${partition}`);
+    }
   }
 }

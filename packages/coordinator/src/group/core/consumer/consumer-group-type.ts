@@ -39,10 +39,10 @@ export function consumerGroupType(
       }),
     membersBytes,
     delete: (group, ctx) => groups.delete(group, ctx),
-    loaded: (group, ctx) => groups.armTimers(group, ctx),
+    loaded: (group, ctx) => groups.members.restoreTimers(group, ctx),
     reverted: (group, ctx) => groups.reverted(group, ctx),
     // The group rechecks its subscribed topics on its next heartbeat.
-    topicsChanged: (group) => void (group.metadataIsStale = true),
+    topicsChanged: (group) => group.markMetadataStale(),
   };
 }
 

@@ -1,9 +1,6 @@
 /**
- * The state of a consumer group (KIP-848), built from its log records. Three epochs advance in this order:
- *
- *    group epoch       the membership, a subscription or the topic metadata changed
- *    assignment epoch  the target assignment was computed for that group epoch
- *    member epoch      the member has revoked the partitions that are not in its target assignment
+ * The state of a consumer group (KIP-848), built from its log records. A member's epoch advances only after it has
+ * revoked the partitions that are not in its target assignment.
  *
  * Invariant: `owners` maps every partition that is assigned or pending revocation to its member, so a partition never
  * has two owners. All persistent fields change only by replaying records through the timeline.
@@ -13,16 +10,14 @@ import type { SoftTimer } from '../../../runtime/core/soft-deadlines.ts';
 import type { Timeline } from '../../../runtime/core/timeline.ts';
 import type { CurrentAssignment, ResolvedRegex } from '../group-records.ts';
 import type { OnDue } from '../group-timers.ts';
-import { noAssignment, type AssignedPartitions, type Assignment } from './assignment.ts';
-import { joinEpoch, MemberState, newMember, type ConsumerMember, type MemberSubscription } from './consumer-member.ts';
+import type { AssignedPartitions } from '../modern/assignment.ts';
+import { ModernGroup, joinEpoch, MemberState } from '../modern/modern-group.ts';
+import { newMember, type ConsumerMember, type MemberSubscription } from './consumer-member.ts';
 
 export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable';
 
-/**
- * A member's timers. They are not persisted, so they are restarted after the coordinator loads or rolls back its state.
- */
+/** A member's rebalance timers. They are restarted after the coordinator loads or rolls back its state. */
 export interface MemberTimers {
-  readonly session: SoftTimer<OnDue>;
   readonly rebalance: SoftTimer<OnDue>;
   /** The partitions that the member must revoke before the `rebalance` timer fires. */
   revoking: AssignedPartitions;
@@ -30,35 +25,18 @@ export interface MemberTimers {
   readonly rejoin: SoftTimer<OnDue>;
 }
 
-export class ConsumerGroup {
+export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   readonly kind = 'consumer';
-  readonly groupId: string;
-  /** As in Kafka, epoch 1 is the new group without members, so the first member gets epoch 2. */
-  groupEpoch = 1;
-  /** A hash of the subscribed topics' metadata, or 0 if it has not been computed. */
-  metadataHash = 0;
-  assignmentEpoch = 1;
-  /** The time at which the target assignment was computed, in milliseconds since the Unix epoch. */
-  assignmentTimestamp = 0;
-  readonly members = new Map<string, ConsumerMember>();
   /** Maps each `group.instance.id` to its current member ID. */
   readonly staticMembers = new Map<string, string>();
-  readonly targets = new Map<string, Assignment>();
   readonly regexes = new Map<string, ResolvedRegex>();
   readonly owners = new Map<Uuid, Map<number, string>>();
-  /** The timers of each member, by member ID. Not persisted. */
+  /** The rebalance timers of each member, by member ID. Not persisted. */
   readonly timers = new Map<string, MemberTimers>();
-  /** True if topic metadata may have changed since `metadataHash` was computed. Not persisted. */
-  metadataIsStale = true;
-  readonly #timeline: Timeline;
 
   constructor(groupId: string, timeline: Timeline) {
-    this.groupId = groupId;
-    this.#timeline = timeline;
-  }
-
-  get isEmpty(): boolean {
-    return this.members.size === 0;
+    // As in Kafka, epoch 1 is the new group without members, so the first member gets epoch 2.
+    super(groupId, timeline, 1);
   }
 
   get state(): ConsumerGroupState {
@@ -70,10 +48,6 @@ export class ConsumerGroup {
 
   isReconciled(member: ConsumerMember): boolean {
     return member.state === MemberState.STABLE && member.memberEpoch === this.assignmentEpoch;
-  }
-
-  targetOf(memberId: string): Assignment {
-    return this.targets.get(memberId) ?? noAssignment;
   }
 
   ownerOf(topicId: Uuid, partition: number): string | undefined {
@@ -88,46 +62,25 @@ export class ConsumerGroup {
     return topics;
   }
 
-  subscribedTopics(): ReadonlySet<string> {
-    const topics = new Set<string>();
-    for (const member of this.members.values()) for (const topic of this.topicsOf(member)) topics.add(topic);
-    return topics;
-  }
-
-  replayEpoch(epoch: number, metadataHash: number): void {
-    this.#timeline.assign(this, 'groupEpoch', epoch);
-    this.#timeline.assign(this, 'metadataHash', metadataHash);
-  }
-
-  replayTargetEpoch(epoch: number, timestamp: number): void {
-    this.#timeline.assign(this, 'assignmentEpoch', epoch);
-    this.#timeline.assign(this, 'assignmentTimestamp', timestamp);
-  }
-
   replayMember(memberId: string, subscription: MemberSubscription | null): void {
     const before = this.members.get(memberId);
     if (subscription === null) {
       if (before === undefined) return;
       this.#own(before, undefined);
-      this.#timeline.delete(this.members, memberId);
+      this.timeline.delete(this.members, memberId);
       const { instanceId } = before;
       if (instanceId !== null && this.staticMembers.get(instanceId) === memberId) {
-        this.#timeline.delete(this.staticMembers, instanceId);
+        this.timeline.delete(this.staticMembers, instanceId);
       }
       return;
     }
-    this.#timeline.set(this.members, memberId, { ...(before ?? newMember(memberId)), ...subscription });
+    this.timeline.set(this.members, memberId, { ...(before ?? newMember(memberId)), ...subscription });
     const { instanceId } = subscription;
     const formerly = before?.instanceId ?? null;
     if (formerly !== null && formerly !== instanceId && this.staticMembers.get(formerly) === memberId) {
-      this.#timeline.delete(this.staticMembers, formerly);
+      this.timeline.delete(this.staticMembers, formerly);
     }
-    if (instanceId !== null) this.#timeline.set(this.staticMembers, instanceId, memberId);
-  }
-
-  replayTarget(memberId: string, target: Assignment | null): void {
-    if (target === null) this.#timeline.delete(this.targets, memberId);
-    else this.#timeline.set(this.targets, memberId, target);
+    if (instanceId !== null) this.timeline.set(this.staticMembers, instanceId, memberId);
   }
 
   replayCurrent(memberId: string, current: CurrentAssignment | null): void {
@@ -137,12 +90,12 @@ export class ConsumerGroup {
     const after: ConsumerMember =
       current === null ? { ...newMember(memberId, member), memberEpoch: joinEpoch } : { ...member, ...current };
     this.#own(before, after);
-    this.#timeline.set(this.members, memberId, after);
+    this.timeline.set(this.members, memberId, after);
   }
 
   replayRegex(regex: string, resolved: ResolvedRegex | null): void {
-    if (resolved === null) this.#timeline.delete(this.regexes, regex);
-    else this.#timeline.set(this.regexes, regex, resolved);
+    if (resolved === null) this.timeline.delete(this.regexes, regex);
+    else this.timeline.set(this.regexes, regex, resolved);
   }
 
   #own(before: ConsumerMember | undefined, after: ConsumerMember | undefined): void {
@@ -159,8 +112,8 @@ export class ConsumerGroup {
   #claim(partitions: AssignedPartitions, memberId: string): void {
     for (const [topicId, topic] of partitions) {
       let owners = this.owners.get(topicId);
-      if (owners === undefined) this.#timeline.set(this.owners, topicId, (owners = new Map()));
-      for (const partition of topic.keys()) this.#timeline.set(owners, partition, memberId);
+      if (owners === undefined) this.timeline.set(this.owners, topicId, (owners = new Map()));
+      for (const partition of topic.keys()) this.timeline.set(owners, partition, memberId);
     }
   }
 
@@ -169,7 +122,7 @@ export class ConsumerGroup {
       const owners = this.owners.get(topicId);
       if (owners === undefined) continue;
       for (const partition of topic.keys()) {
-        if (owners.get(partition) === memberId) this.#timeline.delete(owners, partition);
+        if (owners.get(partition) === memberId) this.timeline.delete(owners, partition);
       }
     }
   }

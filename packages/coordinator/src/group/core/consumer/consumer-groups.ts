@@ -1,4 +1,5 @@
 /** Creates, replays, describes and deletes the consumer groups (KIP-848) of one `__consumer_offsets` partition. */
+import { assert } from '@tidelog/core';
 import { ErrorCode, type ConsumerGroupDescribe, type ResponseInputOf } from '@tidelog/protocol';
 import type { ClassicGroups } from '../classic/classic-groups.ts';
 import type { ClassicRebalance } from '../classic/classic-rebalance.ts';
@@ -7,15 +8,16 @@ import type { ConsumerHeartbeatInput } from '../group-inputs.ts';
 import type { GroupRecord } from '../group-records.ts';
 import type { GroupContext } from '../group-timers.ts';
 import { undescribedGroup } from '../group-views.ts';
+import { namedPartitionsOf } from '../modern/assignment.ts';
+import { heartbeatError } from '../modern/heartbeat-responses.ts';
+import { joinEpoch } from '../modern/modern-group.ts';
 import type { ShareRecord } from '../share/share-records.ts';
-import { namedPartitionsOf } from './assignment.ts';
 import { ClassicBridge } from './classic-bridge.ts';
 import { ConsumerEpochs } from './consumer-epochs.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import { ConsumerHeartbeat, isLeaving, requestRejection } from './consumer-heartbeat.ts';
-import { joinEpoch, type ConsumerMember } from './consumer-member.ts';
+import type { ConsumerMember } from './consumer-member.ts';
 import { ConsumerMembers } from './consumer-members.ts';
-import { heartbeatError } from './consumer-responses.ts';
 import { Migration } from './migration.ts';
 
 export type DescribedConsumerGroup = ResponseInputOf<typeof ConsumerGroupDescribe>['groups'][number];
@@ -80,7 +82,7 @@ export class ConsumerGroups {
       }
       const upgraded = this.#host.groups.get(groupId);
       if (upgraded?.kind === 'consumer') {
-        this.armTimers(upgraded, ctx);
+        this.members.restoreTimers(upgraded, ctx);
         return upgraded;
       }
     }
@@ -123,6 +125,7 @@ export class ConsumerGroups {
   /** Deletes an empty group by writing tombstones for all of its records. */
   delete(group: ConsumerGroup, ctx: GroupContext): void {
     const { groupId } = group;
+    assert(group.isEmpty, () => `cannot delete group ${groupId}, which has members`);
     for (const memberId of Array.from(group.targets.keys())) {
       this.#host.write({ type: 'targetMember', groupId, memberId, value: null }, ctx);
     }
@@ -134,27 +137,11 @@ export class ConsumerGroups {
   }
 
   /**
-   * Starts all members' timers after the coordinator loads or rolls back its state. Running session timers are not
-   * extended.
-   */
-  armTimers(group: ConsumerGroup, ctx: GroupContext): void {
-    for (const memberId of Array.from(group.timers.keys())) {
-      if (!group.members.has(memberId)) this.members.cancelTimers(group, memberId);
-    }
-    for (const member of group.members.values()) {
-      const session = group.timers.get(member.memberId)?.session;
-      const due = session?.due ?? Infinity;
-      this.members.armTimers(group, member, ctx);
-      if (session !== undefined && due < session.due) this.#host.timers.arm(session, due);
-    }
-  }
-
-  /**
    * Handles a rollback. Marks the metadata as stale, since a rolled-back record may have reflected a metadata change.
    */
   reverted(group: ConsumerGroup, ctx: GroupContext): void {
-    group.metadataIsStale = true;
-    this.armTimers(group, ctx);
+    group.markMetadataStale();
+    this.members.restoreTimers(group, ctx);
   }
 
   describe(groupId: string): DescribedConsumerGroup {

@@ -7,13 +7,14 @@ import type { GroupHost } from '../group-host.ts';
 import type { ConsumerHeartbeatInput, ConsumerHeartbeatRequest } from '../group-inputs.ts';
 import { enabledAssignors } from '../group-settings.ts';
 import type { GroupContext } from '../group-timers.ts';
+import { isSubset, sameAssignment } from '../modern/assignment.ts';
+import { heartbeatError, heartbeatResponse, leaveResponse } from '../modern/heartbeat-responses.ts';
+import { joinEpoch, leaveEpoch } from '../modern/modern-group.ts';
 import { fitsWire } from '../text-limit.ts';
-import { isSubset, sameAssignment } from './assignment.ts';
 import type { ConsumerEpochs } from './consumer-epochs.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
-import { joinEpoch, leaveEpoch, newMember, staticLeaveEpoch, type ConsumerMember } from './consumer-member.ts';
+import { newMember, staticLeaveEpoch, type ConsumerMember } from './consumer-member.ts';
 import type { ConsumerMembers } from './consumer-members.ts';
-import { heartbeatError, heartbeatResponse, leaveResponse } from './consumer-responses.ts';
 
 export interface Rejection {
   readonly error: ErrorCode;

@@ -1,5 +1,6 @@
 /** The immutable state of a consumer group member (KIP-848): its subscription and its current assignment. */
-import { nothingAssigned, type AssignedPartitions } from './assignment.ts';
+import { nothingAssigned, type AssignedPartitions } from '../modern/assignment.ts';
+import { joinEpoch, MemberState, sameNames, type ModernMember } from '../modern/modern-group.ts';
 
 /** The additional metadata of a consumer group member that uses the classic protocol. */
 export interface ClassicMemberMetadata {
@@ -21,18 +22,9 @@ export interface MemberSubscription {
   readonly classic: ClassicMemberMetadata | null;
 }
 
-/** A member's reconciliation state. The values match those in Kafka's log records. */
-export const MemberState = { STABLE: 0, UNREVOKED_PARTITIONS: 1, UNRELEASED_PARTITIONS: 2 } as const;
-export type MemberState = (typeof MemberState)[keyof typeof MemberState];
-
-export const joinEpoch = 0;
-export const leaveEpoch = -1;
 export const staticLeaveEpoch = -2;
 
-export interface ConsumerMember extends MemberSubscription {
-  readonly memberId: string;
-  readonly memberEpoch: number;
-  readonly previousMemberEpoch: number;
+export interface ConsumerMember extends MemberSubscription, ModernMember {
   readonly state: number;
   readonly assigned: AssignedPartitions;
   /** The partitions that the member must revoke before it can advance to the assignment epoch. */
@@ -77,10 +69,6 @@ export function subscriptionOf(member: ConsumerMember): MemberSubscription {
     serverAssignor,
     classic,
   };
-}
-
-export function sameNames(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((name, i) => name === b[i]);
 }
 
 export function sameSubscription(a: MemberSubscription, b: MemberSubscription): boolean {

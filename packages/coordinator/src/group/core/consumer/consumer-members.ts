@@ -1,14 +1,17 @@
 /** Removes consumer group members that leave, time out or are replaced by a static member, and manages their timers. */
 import type { GroupHost } from '../group-host.ts';
 import type { GroupContext } from '../group-timers.ts';
-import { nothingAssigned } from './assignment.ts';
+import { nothingAssigned } from '../modern/assignment.ts';
+import { MemberSessions } from '../modern/member-sessions.ts';
+import { MemberState } from '../modern/modern-group.ts';
 import type { ConsumerEpochs } from './consumer-epochs.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
-import { MemberState, newMember, subscriptionOf, type ConsumerMember } from './consumer-member.ts';
+import { newMember, subscriptionOf, type ConsumerMember } from './consumer-member.ts';
 
 export class ConsumerMembers {
   readonly #host: GroupHost;
   readonly #epochs: ConsumerEpochs;
+  readonly #sessions: MemberSessions<ConsumerGroup>;
   /** Called after a member is removed, so that the group can be downgraded to the classic protocol. */
   readonly #onRemoved: (group: ConsumerGroup, ctx: GroupContext) => void;
 
@@ -16,6 +19,10 @@ export class ConsumerMembers {
     this.#host = host;
     this.#epochs = epochs;
     this.#onRemoved = onRemoved;
+    this.#sessions = new MemberSessions(host, {
+      ownTimeoutOf: (group, memberId) => group.members.get(memberId)?.classic?.sessionTimeoutMs,
+      onExpired: (group, memberId, ctx) => this.remove(group, memberId, ctx),
+    });
   }
 
   /** Removes a member, releases its partitions and bumps the group epoch. May downgrade the group. */
@@ -53,21 +60,33 @@ export class ConsumerMembers {
     return group.members.get(memberId) ?? member;
   }
 
+  /** Extends a member's session, and starts or cancels its rebalance timeout. */
   armTimers(group: ConsumerGroup, member: ConsumerMember, ctx: GroupContext): void {
+    this.#sessions.renew(group, member.memberId, ctx);
+    this.#armRebalanceTimers(group, member, ctx);
+  }
+
+  /** Matches the timers to the members after a load, a rollback or an upgrade. Running sessions are not extended. */
+  restoreTimers(group: ConsumerGroup, ctx: GroupContext): void {
+    this.#sessions.restore(group, ctx);
+    for (const memberId of group.timers.keys()) {
+      if (!group.members.has(memberId)) this.#cancelRebalanceTimers(group, memberId);
+    }
+    for (const member of group.members.values()) this.#armRebalanceTimers(group, member, ctx);
+  }
+
+  #armRebalanceTimers(group: ConsumerGroup, member: ConsumerMember, ctx: GroupContext): void {
     const { timers } = this.#host;
     const { memberId } = member;
     let own = group.timers.get(memberId);
     if (own === undefined) {
       own = {
-        session: timers.timer((timerCtx: GroupContext) => this.#expire(group, memberId, timerCtx)),
         rebalance: timers.timer((timerCtx: GroupContext) => this.#onRebalanceTimeout(group, memberId, timerCtx)),
         revoking: nothingAssigned,
         rejoin: timers.timer((timerCtx: GroupContext) => this.#expire(group, memberId, timerCtx)),
       };
       group.timers.set(memberId, own);
     }
-    const sessionTimeoutMs = member.classic?.sessionTimeoutMs ?? this.#host.timingsOf(group).sessionTimeoutMs;
-    timers.arm(own.session, ctx.now + sessionTimeoutMs);
     if (member.classic === null) timers.cancel(own.rejoin);
     if (member.state !== MemberState.UNREVOKED_PARTITIONS) timers.cancel(own.rebalance);
     else if (own.rebalance.due === Infinity || own.revoking !== member.pendingRevocation) {
@@ -92,21 +111,18 @@ export class ConsumerMembers {
     if (own !== undefined) this.#host.timers.cancel(own.rejoin);
   }
 
-  cancelTimers(group: ConsumerGroup, memberId: string): void {
+  #cancelRebalanceTimers(group: ConsumerGroup, memberId: string): void {
     const own = group.timers.get(memberId);
     if (own === undefined) return;
-    this.#host.timers.cancel(own.session);
     this.#host.timers.cancel(own.rebalance);
     this.#host.timers.cancel(own.rejoin);
     group.timers.delete(memberId);
   }
 
   #erase(group: ConsumerGroup, memberId: string, ctx: GroupContext): void {
-    const { groupId } = group;
-    this.cancelTimers(group, memberId);
-    this.#host.write({ type: 'current', groupId, memberId, value: null }, ctx);
-    this.#host.write({ type: 'targetMember', groupId, memberId, value: null }, ctx);
-    this.#host.write({ type: 'member', groupId, memberId, value: null }, ctx);
+    this.#sessions.end(group, memberId);
+    this.#cancelRebalanceTimers(group, memberId);
+    this.#epochs.eraseMember(group, memberId, ctx);
   }
 
   #expire(group: ConsumerGroup, memberId: string, ctx: GroupContext): void {

@@ -9,18 +9,19 @@
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { ClassicGroup } from '../classic/classic-group.ts';
-import { maxTopicNamesPerGroup } from '../classic/classic-records.ts';
 import type { ClassicGroups } from '../classic/classic-groups.ts';
 import type { ClassicRebalance } from '../classic/classic-rebalance.ts';
+import { maxTopicNamesPerGroup } from '../classic/classic-records.ts';
 import { joinError, syncError } from '../classic/classic-responses.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { ClassicGroupValue } from '../group-records.ts';
 import type { GroupContext } from '../group-timers.ts';
-import type { Assignment } from './assignment.ts';
+import type { Assignment } from '../modern/assignment.ts';
+import { MemberState } from '../modern/modern-group.ts';
+import { hashOfTopics } from '../modern/topic-hash.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
-import { MemberState, type MemberSubscription } from './consumer-member.ts';
-import { assignmentBytes, assignmentIn, subscriptionIn } from './consumer-protocol-bytes.ts';
-import { hashOfTopics } from './subscribed-topics.ts';
+import type { MemberSubscription } from './consumer-member.ts';
+import { assignmentBytes, assignmentIn, subscriptionIn } from './embedded-protocol.ts';
 
 interface Upgraded {
   readonly memberId: string;

@@ -7,8 +7,15 @@
  *    STABLE ────────────────────────────────▶ UNREVOKED ───────────────────────────▶ STABLE or UNRELEASED
  *       └───── another member still owns a target partition ──▶ UNRELEASED ──released──▶ STABLE
  */
-import { owns, PartitionsBuilder, sameAssignment, type Assignment, type TopicPartitions } from './assignment.ts';
-import { MemberState, type ConsumerMember } from './consumer-member.ts';
+import {
+  owns,
+  PartitionsBuilder,
+  sameAssignment,
+  type Assignment,
+  type TopicPartitions,
+} from '../modern/assignment.ts';
+import { MemberState } from '../modern/modern-group.ts';
+import type { ConsumerMember } from './consumer-member.ts';
 
 export interface ReconcileInput {
   readonly member: ConsumerMember;

@@ -7,7 +7,7 @@ import {
 } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
 import { idOf } from '../../../testing/group-harness.ts';
-import { hashOfTopics } from './subscribed-topics.ts';
+import { hashOfTopics } from '../modern/topic-hash.ts';
 
 const names = new Set(['t']);
 

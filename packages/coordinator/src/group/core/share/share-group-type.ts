@@ -1,11 +1,11 @@
 /** Share groups (KIP-932) as a `GroupType`, with the handling of their own inputs. */
 import { ErrorCode } from '@tidelog/protocol';
 import { noClassicMembers } from '../classic/no-classic-members.ts';
-import { noAssignment } from '../consumer/assignment.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { GroupContext } from '../group-timers.ts';
 import type { GroupSummary, GroupType, MemberSummary, OffsetRules } from '../group-type.ts';
 import { assignedPartitionBytes, memberBytes } from '../member-bytes.ts';
+import { noAssignment } from '../modern/assignment.ts';
 import type { ShareGroup } from './share-group.ts';
 import { ShareGroups } from './share-groups.ts';
 import { ShareHeartbeat } from './share-heartbeat.ts';
@@ -80,18 +80,18 @@ export class ShareGroupType implements GroupType<ShareGroup> {
   }
 
   loaded(group: ShareGroup, ctx: GroupContext): void {
-    group.changedAt = ctx.now;
+    group.onChanged(ctx.now);
     this.#heartbeat.restoreSessions(group, ctx);
     this.#changes.dropDeletedTopics(group, ctx);
   }
 
   reverted(group: ShareGroup, ctx: GroupContext): void {
-    group.metadataIsStale = true;
+    group.markMetadataStale();
     this.#heartbeat.restoreSessions(group, ctx);
   }
 
   topicsChanged(group: ShareGroup, ctx: GroupContext): void {
-    group.metadataIsStale = true;
+    group.markMetadataStale();
     this.#changes.dropDeletedTopics(group, ctx);
   }
 }

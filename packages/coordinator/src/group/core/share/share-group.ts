@@ -5,21 +5,12 @@
  * All persistent fields change only by replaying records through the timeline.
  */
 import type { Millis, Uuid } from '@tidelog/core';
-import type { SoftTimer } from '../../../runtime/core/soft-deadlines.ts';
 import type { Timeline } from '../../../runtime/core/timeline.ts';
-import { assignmentOf, noAssignment, type Assignment } from '../consumer/assignment.ts';
-import type { OnDue } from '../group-timers.ts';
+import { assignmentOf, noAssignment, type Assignment } from '../modern/assignment.ts';
+import { ModernGroup, type ModernMember } from '../modern/modern-group.ts';
 import type { ShareRecord } from './share-records.ts';
 
-export interface ShareMember {
-  readonly memberId: string;
-  readonly rackId: string | null;
-  readonly clientId: string;
-  readonly clientHost: string;
-  /** Sorted and without duplicates. */
-  readonly subscribedTopicNames: readonly string[];
-  readonly memberEpoch: number;
-  readonly previousMemberEpoch: number;
+export interface ShareMember extends ModernMember {
   readonly assigned: Assignment;
 }
 
@@ -32,43 +23,56 @@ export interface StatePartitions {
   readonly deleting: ReadonlySet<Uuid>;
 }
 
+/** Whether all subscribed topics exist and are initialized. */
+type Readiness = 'ready' | 'missingTopics' | 'uninitialized';
+
+const verifyIntervalMs: Millis = 30_000;
 const noState: StatePartitions = { initializing: noAssignment, initialized: noAssignment, deleting: new Set() };
 const unassigned = { memberEpoch: 0, previousMemberEpoch: 0, assigned: noAssignment };
 const noStaticMembers: ReadonlyMap<string, string> = new Map();
 
-export class ShareGroup {
+export class ShareGroup extends ModernGroup<ShareMember> {
   readonly kind = 'share';
-  readonly groupId: string;
-  groupEpoch = 0;
-  /** A hash of the subscribed topics' metadata. */
-  metadataHash = 0;
-  assignmentEpoch = 0;
-  /** The time at which the target assignment was computed, in milliseconds since the Unix epoch. */
-  assignmentTimestamp = 0;
-  partitions = noState;
-  readonly members = new Map<string, ShareMember>();
   readonly staticMembers = noStaticMembers;
-  readonly targets = new Map<string, Assignment>();
-
-  // The remaining fields are not persisted.
-  readonly sessions = new Map<string, SoftTimer<OnDue>>();
-  /** True if `metadataHash` and `readiness` must be computed again. */
-  metadataIsStale = true;
-  /** Whether all subscribed topics exist and are initialized. */
-  readiness: 'ready' | 'missingTopics' | 'uninitialized' = 'ready';
-  /** The monotonic time at which this coordinator last bumped the group epoch. */
-  changedAt: Millis = -Infinity;
+  readonly #persisted = { partitions: noState };
+  #readiness: Readiness = 'ready';
+  #changedAt: Millis = -Infinity;
   /** The monotonic time from which a heartbeat triggers the next check for lost state. */
-  verifyAt: Millis = -Infinity;
-  readonly #timeline: Timeline;
+  #verifyAt: Millis = -Infinity;
 
   constructor(groupId: string, timeline: Timeline) {
-    this.groupId = groupId;
-    this.#timeline = timeline;
+    super(groupId, timeline, 0);
   }
 
-  get isEmpty(): boolean {
-    return this.members.size === 0;
+  get partitions(): StatePartitions {
+    return this.#persisted.partitions;
+  }
+
+  /** The result of the last check of the subscribed topics. */
+  get readiness(): Readiness {
+    return this.#readiness;
+  }
+
+  /** The monotonic time at which this coordinator loaded the group or last bumped its epoch. */
+  get changedAt(): Millis {
+    return this.#changedAt;
+  }
+
+  onChanged(now: Millis): void {
+    this.#changedAt = now;
+    this.markMetadataStale();
+  }
+
+  onTopicsChecked(readiness: Readiness): void {
+    this.#readiness = readiness;
+    this.markMetadataChecked();
+  }
+
+  /** Returns true, at most once per interval, if the caller must check that the share coordinators have the state. */
+  claimVerification(now: Millis): boolean {
+    if (now < this.#verifyAt) return false;
+    this.#verifyAt = now + verifyIntervalMs;
+    return true;
   }
 
   get state(): 'Empty' | 'Stable' {
@@ -81,27 +85,22 @@ export class ShareGroup {
     return new Set([...initializing.keys(), ...initialized.keys(), ...deleting]);
   }
 
-  subscribedTopics(): ReadonlySet<string> {
-    const topics = new Set<string>();
-    for (const member of this.members.values()) for (const topic of member.subscribedTopicNames) topics.add(topic);
-    return topics;
+  topicsOf(member: ShareMember): readonly string[] {
+    return member.subscribedTopicNames;
   }
 
   replay(record: ShareRecord): void {
-    const timeline = this.#timeline;
+    const { timeline } = this;
     switch (record.type) {
       case 'shareEpoch':
-        timeline.assign(this, 'groupEpoch', record.value?.epoch ?? 0);
-        return timeline.assign(this, 'metadataHash', record.value?.metadataHash ?? 0);
+        return this.replayEpoch(record.value?.epoch ?? 0, record.value?.metadataHash ?? 0);
       case 'shareTargetEpoch':
-        timeline.assign(this, 'assignmentEpoch', record.value?.assignmentEpoch ?? 0);
-        return timeline.assign(this, 'assignmentTimestamp', record.value?.assignmentTimestamp ?? 0);
+        return this.replayTargetEpoch(record.value?.assignmentEpoch ?? 0, record.value?.assignmentTimestamp ?? 0);
       case 'shareMember':
         if (record.value === null) return timeline.delete(this.members, record.memberId);
         return this.#updateMember(record.memberId, record.value);
       case 'shareTarget':
-        if (record.value === null) return timeline.delete(this.targets, record.memberId);
-        return timeline.set(this.targets, record.memberId, assignmentOf(record.value.topicPartitions));
+        return this.replayTarget(record.memberId, record.value && assignmentOf(record.value.topicPartitions));
       case 'shareCurrent': {
         const { memberId, value } = record;
         if (value === null) return this.members.has(memberId) ? this.#updateMember(memberId, unassigned) : undefined;
@@ -113,15 +112,15 @@ export class ShareGroup {
         });
       }
       case 'sharePartitions':
-        this.metadataIsStale = true;
-        return timeline.assign(this, 'partitions', statePartitionsOf(record.value));
+        this.markMetadataStale();
+        return timeline.assign(this.#persisted, 'partitions', statePartitionsOf(record.value));
     }
   }
 
   /** After compaction, a member's assignment can precede its metadata in the log. */
   #updateMember(memberId: string, fields: Partial<ShareMember>): void {
     const blank = { memberId, rackId: null, clientId: '', clientHost: '', subscribedTopicNames: [], ...unassigned };
-    this.#timeline.set(this.members, memberId, { ...(this.members.get(memberId) ?? blank), ...fields });
+    this.timeline.set(this.members, memberId, { ...(this.members.get(memberId) ?? blank), ...fields });
   }
 }
 

@@ -1,18 +1,20 @@
 /** Creates, replays, describes and deletes the share groups of one `__consumer_offsets` partition. */
-import { must } from '@tidelog/core';
+import { assert, must } from '@tidelog/core';
+import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode, type ResponseInputOf, type ShareGroupDescribe } from '@tidelog/protocol';
-import { namedPartitionsOf } from '../consumer/assignment.ts';
-import { hashOfTopics } from '../consumer/subscribed-topics.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { GroupContext } from '../group-timers.ts';
 import { undescribedGroup } from '../group-views.ts';
+import { namedPartitionsOf, noAssignment, partitionsOf } from '../modern/assignment.ts';
+import { ModernEpochs, type ModernProtocol } from '../modern/modern-epochs.ts';
 import { ShareGroup } from './share-group.ts';
 import type { ShareRecord } from './share-records.ts';
-import { simpleAssignorName } from './simple-assignor.ts';
+import { assignSimple, simpleAssignorName, type AssignableTopic } from './simple-assignor.ts';
 
 export type DescribedShareGroup = ResponseInputOf<typeof ShareGroupDescribe>['groups'][number];
 
 export class ShareGroups {
+  readonly epochs: ModernEpochs<ShareGroup>;
   readonly #host: GroupHost;
   /**
    * The highest epoch of a deleted group. New groups start above it, so that a leader cannot mistake the state of a
@@ -22,6 +24,7 @@ export class ShareGroups {
 
   constructor(host: GroupHost) {
     this.#host = host;
+    this.epochs = new ModernEpochs(host, shareProtocol(host));
   }
 
   get(groupId: string): ShareGroup | undefined {
@@ -56,17 +59,13 @@ export class ShareGroups {
   }
 
   bumpEpoch(group: ShareGroup, ctx: GroupContext): void {
-    const metadataHash = hashOfTopics(this.#host.image(), group.subscribedTopics());
-    this.#host.write(
-      { type: 'shareEpoch', groupId: group.groupId, value: { epoch: group.groupEpoch + 1, metadataHash } },
-      ctx,
-    );
-    group.changedAt = ctx.now;
-    group.metadataIsStale = true;
+    this.epochs.advanceGroup(group, { force: true }, ctx);
+    group.onChanged(ctx.now);
   }
 
   /** Deletes an empty group whose state has been deleted from the share coordinator. */
-  delete({ groupId }: ShareGroup, ctx: GroupContext): void {
+  delete({ groupId, isEmpty }: ShareGroup, ctx: GroupContext): void {
+    assert(isEmpty, () => `cannot delete group ${groupId}, which has members`);
     for (const type of ['sharePartitions', 'shareTargetEpoch', 'shareEpoch'] as const) {
       this.#host.write({ type, groupId, value: null }, ctx);
     }
@@ -97,4 +96,43 @@ export class ShareGroups {
     const { groups, offsets } = this.#host;
     return groups.has(groupId) || offsets.hasAny(groupId) || offsets.hasPending(groupId);
   }
+}
+
+function shareProtocol(host: GroupHost): ModernProtocol<ShareGroup> {
+  return {
+    assign: (group) => {
+      const targets = assignSimple(assignableTopics(group, host.image()), group.targets);
+      return new Map(Array.from(group.members.keys(), (memberId) => [memberId, targets.get(memberId) ?? noAssignment]));
+    },
+    epochRecord: (groupId, value) => ({ type: 'shareEpoch', groupId, value }),
+    targetEpochRecord: (groupId, { epoch, timestamp }) => {
+      return { type: 'shareTargetEpoch', groupId, value: { assignmentEpoch: epoch, assignmentTimestamp: timestamp } };
+    },
+    targetRecord: (groupId, memberId, target) => {
+      return { type: 'shareTarget', groupId, memberId, value: target && { topicPartitions: partitionsOf(target) } };
+    },
+    memberTombstones: (groupId, memberId) =>
+      (['shareCurrent', 'shareTarget', 'shareMember'] as const).map((type) => ({
+        type,
+        groupId,
+        memberId,
+        value: null,
+      })),
+  };
+}
+
+function assignableTopics(group: ShareGroup, image: MetadataImage): AssignableTopic[] {
+  const subscribers = new Map<string, string[]>();
+  for (const { memberId, subscribedTopicNames } of group.members.values()) {
+    for (const name of subscribedTopicNames) {
+      const members = subscribers.get(name) ?? [];
+      subscribers.set(name, members);
+      members.push(memberId);
+    }
+  }
+  return [...group.partitions.initialized].flatMap(([topicId, partitions]) => {
+    const topic = image.topics.getById(topicId);
+    const members = topic && subscribers.get(topic.name);
+    return members === undefined ? [] : [{ topicId, partitions, subscribers: members }];
+  });
 }

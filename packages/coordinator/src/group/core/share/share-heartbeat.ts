@@ -4,22 +4,21 @@
  */
 import { must, type Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
-import { noAssignment, partitionsOf, sameAssignment } from '../consumer/assignment.ts';
-import { joinEpoch, leaveEpoch, MemberState, sameNames } from '../consumer/consumer-member.ts';
+import type { GroupHost } from '../group-host.ts';
+import type { GroupContext } from '../group-timers.ts';
+import { partitionsOf, sameAssignment } from '../modern/assignment.ts';
 import {
   heartbeatError,
   heartbeatResponse,
   leaveResponse,
   type ConsumerHeartbeatResponse,
-} from '../consumer/consumer-responses.ts';
-import { hashOfTopics } from '../consumer/subscribed-topics.ts';
-import type { GroupHost } from '../group-host.ts';
-import type { GroupContext } from '../group-timers.ts';
+} from '../modern/heartbeat-responses.ts';
+import { MemberSessions } from '../modern/member-sessions.ts';
+import { joinEpoch, leaveEpoch, MemberState, sameNames } from '../modern/modern-group.ts';
 import { fitsWire } from '../text-limit.ts';
 import type { ShareGroup } from './share-group.ts';
 import type { ShareGroups } from './share-groups.ts';
 import type { ShareHeartbeatInput } from './share-inputs.ts';
-import { assignSimple, type AssignableTopic } from './simple-assignor.ts';
 
 export interface ShareHeartbeatResponse extends ConsumerHeartbeatResponse {
   /** True if the group subscribes to partitions that the caller must initialize. */
@@ -29,15 +28,18 @@ export interface ShareHeartbeatResponse extends ConsumerHeartbeatResponse {
 }
 
 const minHeartbeatIntervalMs: Millis = 20;
-const verifyIntervalMs: Millis = 30_000;
 
 export class ShareHeartbeat {
   readonly #host: GroupHost;
   readonly #groups: ShareGroups;
+  readonly #sessions: MemberSessions<ShareGroup>;
 
   constructor(host: GroupHost, groups: ShareGroups) {
     this.#host = host;
     this.#groups = groups;
+    this.#sessions = new MemberSessions(host, {
+      onExpired: (group, memberId, ctx) => this.#remove(group, memberId, ctx),
+    });
   }
 
   handle(input: ShareHeartbeatInput, ctx: GroupContext): void {
@@ -57,8 +59,7 @@ export class ShareHeartbeat {
 
   /** Starts the missing session timers after the coordinator loads or rolls back its state. */
   restoreSessions(group: ShareGroup, ctx: GroupContext): void {
-    for (const memberId of group.members.keys())
-      if (!group.sessions.has(memberId)) this.#armSession(group, memberId, ctx);
+    this.#sessions.restore(group, ctx);
   }
 
   #checkMember(
@@ -93,17 +94,17 @@ export class ShareHeartbeat {
     const before = must(group.members.get(memberId));
     // The assignment interval does not delay a member that has no work or has changed its subscription.
     const isUrgent = subscriptionChanged || before.assigned.size === 0;
-    if (group.groupEpoch > group.assignmentEpoch && (isUrgent || this.#mayAssign(group, ctx))) this.#assign(group, ctx);
+    this.#groups.epochs.advanceTarget(group, { isUrgent }, ctx);
     if (before.memberEpoch !== group.assignmentEpoch) {
       const value = {
         memberEpoch: group.assignmentEpoch,
         previousMemberEpoch: before.memberEpoch,
         state: MemberState.STABLE,
-        assignedPartitions: partitionsOf(group.targets.get(memberId) ?? noAssignment),
+        assignedPartitions: partitionsOf(group.targetOf(memberId)),
       };
-      this.#host.write({ type: 'shareCurrent', groupId, memberId, value }, ctx);
+      this.#groups.epochs.advanceMember(group, { type: 'shareCurrent', groupId, memberId, value }, ctx);
     }
-    this.#armSession(group, memberId, ctx);
+    this.#sessions.renew(group, memberId, ctx);
     const after = must(group.members.get(memberId));
     // A member with a stale epoch has missed a response, so resend its assignment.
     const includeAssignment =
@@ -111,8 +112,7 @@ export class ShareHeartbeat {
       memberEpoch !== before.memberEpoch ||
       !sameAssignment(before.assigned, after.assigned);
     const response = heartbeatResponse(after, { heartbeatIntervalMs: this.#intervalOf(group, ctx), includeAssignment });
-    const needsVerification = ctx.now >= group.verifyAt;
-    if (needsVerification) group.verifyAt = ctx.now + verifyIntervalMs;
+    const needsVerification = group.claimVerification(ctx.now);
     return { ...response, needsInitialization: group.readiness === 'uninitialized', needsVerification };
   }
 
@@ -139,54 +139,13 @@ export class ShareHeartbeat {
   }
 
   #checkTopics(group: ShareGroup, ctx: GroupContext): void {
-    const image = this.#host.image();
+    if (this.#groups.epochs.advanceGroup(group, { force: false }, ctx)) group.onChanged(ctx.now);
     const names = group.subscribedTopics();
-    if (hashOfTopics(image, names) !== group.metadataHash) this.#groups.bumpEpoch(group, ctx);
-    const topics = [...names].flatMap((name) => image.topics.get(name) ?? []);
+    const topics = [...names].flatMap((name) => this.#host.image().topics.get(name) ?? []);
     const { initialized } = group.partitions;
-    if (topics.some(({ id, partitions }) => partitions.size > (initialized.get(id)?.size ?? 0)))
-      group.readiness = 'uninitialized';
-    else group.readiness = topics.length < names.size ? 'missingTopics' : 'ready';
-    group.metadataIsStale = false;
-  }
-
-  #mayAssign(group: ShareGroup, ctx: GroupContext): boolean {
-    const age = ctx.wall - group.assignmentTimestamp;
-    return age < 0 || age >= this.#host.timingsOf(group).assignmentIntervalMs;
-  }
-
-  #assign(group: ShareGroup, ctx: GroupContext): void {
-    const { groupId, groupEpoch: assignmentEpoch } = group;
-    const targets = assignSimple(this.#assignableTopics(group), group.targets);
-    for (const memberId of group.members.keys()) {
-      const target = targets.get(memberId) ?? noAssignment;
-      const before = group.targets.get(memberId);
-      if (before !== undefined && sameAssignment(before, target)) continue;
-      this.#host.write(
-        { type: 'shareTarget', groupId, memberId, value: { topicPartitions: partitionsOf(target) } },
-        ctx,
-      );
-    }
-    this.#host.write(
-      { type: 'shareTargetEpoch', groupId, value: { assignmentEpoch, assignmentTimestamp: ctx.wall } },
-      ctx,
-    );
-  }
-
-  #assignableTopics(group: ShareGroup): AssignableTopic[] {
-    const subscribers = new Map<string, string[]>();
-    for (const { memberId, subscribedTopicNames } of group.members.values()) {
-      for (const name of subscribedTopicNames) {
-        const members = subscribers.get(name) ?? [];
-        subscribers.set(name, members);
-        members.push(memberId);
-      }
-    }
-    return [...group.partitions.initialized].flatMap(([topicId, partitions]) => {
-      const topic = this.#host.image().topics.getById(topicId);
-      const members = topic && subscribers.get(topic.name);
-      return members === undefined ? [] : [{ topicId, partitions, subscribers: members }];
-    });
+    if (topics.some(({ id, partitions }) => partitions.size > (initialized.get(id)?.size ?? 0))) {
+      group.onTopicsChecked('uninitialized');
+    } else group.onTopicsChecked(topics.length < names.size ? 'missingTopics' : 'ready');
   }
 
   /**
@@ -200,22 +159,9 @@ export class ShareHeartbeat {
     return Math.min(heartbeatIntervalMs, soon);
   }
 
-  #armSession(group: ShareGroup, memberId: string, ctx: GroupContext): void {
-    const { timers } = this.#host;
-    const session = group.sessions.get(memberId) ?? timers.timer((late) => this.#remove(group, memberId, late));
-    group.sessions.set(memberId, session);
-    timers.arm(session, ctx.now + this.#host.timingsOf(group).sessionTimeoutMs);
-  }
-
   #remove(group: ShareGroup, memberId: string, ctx: GroupContext): void {
-    const session = group.sessions.get(memberId);
-    if (session !== undefined) this.#host.timers.cancel(session);
-    group.sessions.delete(memberId);
-    // The member's session can outlive a rollback of its join.
-    if (!group.members.has(memberId)) return;
-    for (const type of ['shareCurrent', 'shareTarget', 'shareMember'] as const) {
-      this.#host.write({ type, groupId: group.groupId, memberId, value: null }, ctx);
-    }
+    this.#sessions.end(group, memberId);
+    this.#groups.epochs.eraseMember(group, memberId, ctx);
     this.#groups.bumpEpoch(group, ctx);
   }
 }

@@ -11,10 +11,10 @@
 import { unreachable, type Uuid } from '@tidelog/core';
 import type { TopicImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
-import { namedPartitionsOf, type Assignment } from '../consumer/assignment.ts';
 import type { GroupHost } from '../group-host.ts';
 import { groupBytes } from '../group-limits.ts';
 import type { GroupContext } from '../group-timers.ts';
+import { namedPartitionsOf, type Assignment } from '../modern/assignment.ts';
 import type { ShareGroup, StatePartitions } from './share-group.ts';
 import type { ShareGroups } from './share-groups.ts';
 import type { ShareStateChange, ShareStateProgress, StartOffsets } from './share-inputs.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Assignment } from '../consumer/assignment.ts';
+import type { Assignment } from '../modern/assignment.ts';
 import { assignSimple, type AssignableTopic } from './simple-assignor.ts';
 
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);

@@ -4,7 +4,7 @@
  * Subject to that, members keep their previous partitions.
  */
 import type { Uuid } from '@tidelog/core';
-import { noAssignment, type Assignment } from '../consumer/assignment.ts';
+import { noAssignment, type Assignment } from '../modern/assignment.ts';
 
 export const simpleAssignorName = 'simple';
 

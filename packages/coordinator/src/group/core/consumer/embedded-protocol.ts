@@ -1,20 +1,19 @@
 /**
- * Encodes and decodes the embedded consumer protocol: the subscription in a classic JoinGroup request and the
- * assignment in a SyncGroup response.
+ * Converts the embedded subscriptions and assignments of classic members, which name their topics, to and from the
+ * state of a consumer group, which uses topic IDs.
  */
 import type { MetadataImage } from '@tidelog/metadata';
-import { Chunks } from '@tidelog/core';
-import { ConsumerProtocolAssignment, ProtocolError } from '@tidelog/protocol';
-import { embeddedLimits, readSubscription } from '../classic/classic-records.ts';
+import { embeddedAssignment, embeddedSubscription } from '@tidelog/protocol';
 import type { ClassicProtocol } from '../classic/classic-group.ts';
-import { fitsWire } from '../text-limit.ts';
+import { embeddedLimits } from '../classic/classic-records.ts';
 import {
   assignmentOf,
   partitionsOf,
   type AssignedPartitions,
   type Assignment,
   type TopicPartitions,
-} from './assignment.ts';
+} from '../modern/assignment.ts';
+import { fitsWire } from '../text-limit.ts';
 
 export interface EmbeddedSubscription {
   readonly topics: readonly string[];
@@ -37,7 +36,9 @@ export function subscriptionIn(
   image: MetadataImage,
 ): EmbeddedSubscription | undefined {
   if (protocols.reduce((bytes, { metadata }) => bytes + metadata.length, 0) > maxMetadataBytes) return undefined;
-  const subscriptions = protocols.map(({ metadata }) => readSubscription(metadata));
+  const subscriptions = protocols.map(({ metadata }) =>
+    embeddedSubscription.decode(metadata, { limits: embeddedLimits }),
+  );
   const [first] = subscriptions;
   if (first === undefined || subscriptions.includes(undefined)) return undefined;
   if (![first.rackId, ...first.topics].every((text) => fitsWire(text))) return undefined;
@@ -54,13 +55,7 @@ export function assignmentBytes(assigned: AssignedPartitions, version: number, i
     const topic = image.topics.getById(topicId)?.name;
     return topic === undefined ? [] : [{ topic, partitions: [...partitions] }];
   });
-  const known = Math.max(0, Math.min(version, ConsumerProtocolAssignment.versions.max));
-  const prefix = Buffer.alloc(2);
-  prefix.writeInt16BE(known);
-  return Buffer.concat([
-    prefix,
-    ConsumerProtocolAssignment.encode({ assignedPartitions, userData: null }, known).toBuffer(),
-  ]);
+  return embeddedAssignment.encode({ assignedPartitions, userData: null }, version);
 }
 
 export interface EmbeddedAssignment {
@@ -72,20 +67,10 @@ export interface EmbeddedAssignment {
 /** Decodes a classic member's assignment, or returns undefined if it is malformed. Empty bytes mean no partitions. */
 export function assignmentIn(bytes: Buffer, image: MetadataImage): EmbeddedAssignment | undefined {
   if (bytes.length < 2) return { assignment: assignmentOf([]), hasUserData: false };
-  const version = Math.min(bytes.readInt16BE(0), ConsumerProtocolAssignment.versions.max);
-  if (version < 0) return undefined;
-  try {
-    const { assignedPartitions, userData } = ConsumerProtocolAssignment.decode(
-      Chunks.of(bytes),
-      version,
-      2,
-      embeddedLimits,
-    );
-    return { assignment: assignmentOf(withIds(assignedPartitions, image)), hasUserData: (userData?.length ?? 0) > 0 };
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined;
-    throw error;
-  }
+  const message = embeddedAssignment.decode(bytes, { limits: embeddedLimits });
+  if (message === undefined) return undefined;
+  const { assignedPartitions, userData } = message;
+  return { assignment: assignmentOf(withIds(assignedPartitions, image)), hasUserData: (userData?.length ?? 0) > 0 };
 }
 
 function withIds(
