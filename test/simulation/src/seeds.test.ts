@@ -1,21 +1,23 @@
-/** Runs fixed seeds. `npm run explore` runs random ones, and simulation.test.ts replays the regression seeds. */
+/** Runs fixed seeds. `npm run explore` runs random ones. */
 import { expect, test } from 'vitest';
-import { withAllFeatures, withoutExtendedFeatures } from './cluster/settings.ts';
+import { withAllFeatures, withoutOptionalFeatures } from './cluster/settings.ts';
 import { runSeed } from './run-seed.ts';
 
-test.each([1, 2, 3])('seed %i violates no invariant with all features', async (seed) => {
-  // Other test files cover these features. Enabling them here would change what the fixed seeds do.
-  const settings = {
-    ...withAllFeatures,
-    logDirMoves: false,
-    tiering: false,
-    shareGroups: false,
-  };
-  const { violation, state } = await runSeed({ seed, faultMs: 40_000, settings });
+test.each([1, 2])('seed %i violates no invariant with all features', async (seed) => {
+  const { violation, state } = await runSeed({ seed, faultMs: 40_000, settings: withAllFeatures });
   expect(violation, state).toBeUndefined();
 });
 
-test.each([3, 4, 6])('seed %i violates no invariant at full length without the extended features', async (seed) => {
-  const { violation, state } = await runSeed({ seed, settings: withoutExtendedFeatures });
+test('a seed with all features produces the same trace twice', async () => {
+  const options = { seed: 3, faultMs: 12_000, settings: withAllFeatures };
+  const first = await runSeed(options);
+  expect(first.violation, first.state).toBeUndefined();
+  expect(first.acknowledged).toBeGreaterThan(20);
+  expect((await runSeed(options)).traceHash).toBe(first.traceHash);
+});
+
+test.each([3, 4, 6])('replication violates no invariant in a run of full length (seed %i)', async (seed) => {
+  const settings = { ...withoutOptionalFeatures, connectionFaults: true, lossesByPartition: true };
+  const { violation, state } = await runSeed({ seed, settings });
   expect(violation, state).toBeUndefined();
 });

@@ -3,7 +3,7 @@
  * on purpose.
  */
 import { expect, test } from 'vitest';
-import { withoutExtendedFeatures, type QuorumKind } from './cluster/settings.ts';
+import { withoutOptionalFeatures, type QuorumKind } from './cluster/settings.ts';
 import { voterFaults } from './faults/voter-faults.ts';
 import { runSeed } from './run-seed.ts';
 
@@ -14,7 +14,7 @@ test.each(kinds)('a quorum (%s) violates no invariant while its voters change', 
     seed: 101,
     faultMs: 35_000,
     faults: voterFaults,
-    settings: { ...withoutExtendedFeatures, quorum, groups: [] },
+    settings: { ...withoutOptionalFeatures, quorum },
   };
   const first = await runSeed(options);
   expect(first.violation, first.state).toBeUndefined();

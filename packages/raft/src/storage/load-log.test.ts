@@ -41,6 +41,21 @@ test.each([
   expect(initial.epochs).toEqual([...new Set(epochs)].map((epoch) => ({ epoch, startOffset: epochs.indexOf(epoch) })));
 });
 
+test('a log start offset that a crash moved back to a deleted snapshot advances to the oldest snapshot', async () => {
+  const world = memoryWorld();
+  const store = await LogStore.open({ world, logger: silentLogger, logDirs, config: { logDefaults: config } });
+  const log = store.create({ topic, topicId: metadataTopicId, partition: 0, config });
+  for (const [offset, epoch] of [1, 1, 2, 2, 3].entries()) append(log, offset, epoch);
+  while (log.logEndOffset < 5) await new Promise((resolve) => setTimeout(resolve, 1));
+  log.updateHighWatermark(2);
+  log.incrementLogStartOffset(2, 'covered by a snapshot that no longer exists');
+  const snapshots = new SnapshotStore(world, '/a/__cluster_metadata-0');
+  const id = { offset: 4, epoch: 2 };
+  await snapshots.create({ id, lastContainedLogTimestamp: 0, kraftVersion: 0, voters: VoterSet.none, records: [] });
+  const { initial } = await loadLog({ log, snapshots, configuredVoters: VoterSet.none, committedOffset: 0 });
+  expect(initial).toMatchObject({ startOffset: 4, endOffset: 5, baseEpoch: 2, snapshots: [id] });
+});
+
 test('loading the log does not iterate over epochs that have no records', async () => {
   const world = memoryWorld();
   const store = await LogStore.open({ world, logger: silentLogger, logDirs, config: { logDefaults: config } });

@@ -15,8 +15,7 @@ npm run explore -- --minutes 120          set the duration
 npm run explore -- --only simulate,fuzz   select runners from: simulate, models, fuzz, chaos
 
 The runners alternate, and simulate gets half of the time. Each failure is printed with a replay command, and its full
-output is saved to a file. If a seed reveals a bug, add it to test/simulation/src/seeds.json or write a regression
-test.`;
+output is saved to a file. If a seed reveals a bug, write a unit test or a mutation for it.`;
 
 const flags = readFlags(help, {
   minutes: { type: 'string', default: '30' },

@@ -134,8 +134,17 @@ export function retentionOf(topic: string, { retentionBytes, machineFaults }: Cl
   return { bytes: topic === loadTopic ? retentionBytes : -1, ms: machineFaults ? 86_400_000 : -1 };
 }
 
-/** Settings that disable machine and file faults, operator actions, retention, expiry and the heavier workloads. */
-export const withoutExtendedFeatures = {
+/** Settings that disable every optional feature. A test of one feature or mutation enables only what it needs. */
+export const withoutOptionalFeatures = {
+  groups: [],
+  quorum: 'static',
+  dataVolumes: 1,
+  lossesByPartition: false,
+  connectionFaults: false,
+  racks: 0,
+  transactions: 'none',
+  epochOverflow: false,
+  replacesLost: false,
   machineFaults: false,
   operatorFaults: false,
   transactionMoves: false,
@@ -155,26 +164,12 @@ export const withoutExtendedFeatures = {
   shareGroups: false,
   retentionBytes: -1,
   ...defaultReplication,
-} as const;
-
-/**
- * Settings that disable every optional feature. Regression seeds and mutation tests use them as a baseline and enable
- * only the features that they need.
- */
-export const withoutOptionalFeatures = {
-  groups: [],
-  quorum: 'static',
-  dataVolumes: 1,
-  lossesByPartition: false,
-  connectionFaults: false,
-  racks: 0,
-  transactions: 'none',
-  epochOverflow: false,
-  replacesLost: false,
-  ...withoutExtendedFeatures,
 } satisfies Partial<ClusterSettings>;
 
-/** Settings that enable every optional feature that can be combined with the others, except for the bulk producer. */
+/**
+ * Settings that enable every optional workload and fault category. The seed still chooses the kind of quorum, whether
+ * the controllers are dedicated, and whether the other workloads compete with the bulk producer's 25 MB.
+ */
 export const withAllFeatures = {
   brokers: 4,
   groups: ['mixed'],
@@ -183,7 +178,6 @@ export const withAllFeatures = {
   connectionFaults: true,
   machineFaults: true,
   operatorFaults: true,
-  bulk: false,
   churn: true,
   retentionBytes: 50_000,
   racks: 2,

@@ -3,14 +3,18 @@
  * purpose.
  */
 import { expect, test } from 'vitest';
-import { withoutExtendedFeatures } from '../cluster/settings.ts';
+import { withoutOptionalFeatures } from '../cluster/settings.ts';
 import { runSeed } from '../run-seed.ts';
 import type { GroupKind } from './group-settings.ts';
 
 const kinds: readonly GroupKind[] = ['eager', 'cooperative', 'consumer', 'mixed'];
 
 test.each(kinds)('a consumer group (%s) violates no invariant under faults', async (kind) => {
-  const options = { seed: 5, faultMs: 15_000, settings: { ...withoutExtendedFeatures, groups: [kind] } };
+  const options = {
+    seed: 5,
+    faultMs: 15_000,
+    settings: { ...withoutOptionalFeatures, groups: [kind], connectionFaults: true },
+  };
   const first = await runSeed(options);
   expect(first.violation, first.state).toBeUndefined();
   // Check determinism only for the mixed group, which covers both protocols.

@@ -3,7 +3,7 @@
  * some on purpose.
  */
 import { expect, test } from 'vitest';
-import { withoutOptionalFeatures, withoutExtendedFeatures } from '../cluster/settings.ts';
+import { withoutOptionalFeatures } from '../cluster/settings.ts';
 import { transactionFaults } from '../faults/transaction-faults.ts';
 import { runSeed } from '../run-seed.ts';
 
@@ -14,7 +14,7 @@ test(
     const { violation, state } = await runSeed({
       seed: 3,
       faultMs: 10_000,
-      settings: { ...withoutExtendedFeatures, transactions: 'mixed', groups: [] },
+      settings: { ...withoutOptionalFeatures, transactions: 'mixed', connectionFaults: true },
     });
     expect(violation, state).toBeUndefined();
   },

@@ -61,3 +61,20 @@ test('a failed fetch session is recreated even if its last response arrives afte
   expect(step({ type: 'fetchCompleted', sequence: 3, response: gone }, 200)).toBe('awaitTurnEnd');
   expect(step({ type: 'turnEnded' }, 200)).toBe('fetch 0');
 });
+
+test('a follower fetches from a new leader only after its pending appends are synced', () => {
+  const core = new FetcherCore<FollowedReplica, FetchedData>({ backoffMaxMs: 1000, isThrottled: () => false });
+  // Offsets 5 to 7 are still on their way to a slow disk. A fetch offset of 8 would acknowledge them.
+  const offsets = { logStartOffset: 0, logEndOffset: 5, nextOffset: 8, ackableEndOffset: 5 };
+  const replica = { topicId: 't', partition: 0, leaderEpoch: 1, ...offsets };
+  const fetchOffsetsAfter = (input: FetcherInput<FollowedReplica, FetchedData>): number[] => {
+    const out: FetcherEffect<FollowedReplica, FetchedData>[] = [];
+    core.step(input, 0, out);
+    core.step({ type: 'turnEnded' }, 0, out);
+    const fetched = out.flatMap((effect) => (effect.type === 'fetch' ? effect.plan.partitions : []));
+    return fetched.map(({ sentOffset }) => sentOffset);
+  };
+  expect(fetchOffsetsAfter({ type: 'followed', replica })).toEqual([]);
+  Object.assign(replica, { logEndOffset: 8, ackableEndOffset: 8 });
+  expect(fetchOffsetsAfter({ type: 'replicated', replica, logEndOffset: 8 })).toEqual([8]);
+});
