@@ -1,15 +1,4 @@
-/**
- * The size limits and the allowed package dependencies. `ratchet.json` lists the existing exceptions to the size
- * limits; an exception may shrink but not grow.
- */
-
-export const budget = {
-  fileLines: 800,
-  functionLines: 70,
-  functionLinesP90: 40,
-  constructorDependencies: 6,
-  lineColumns: 120,
-} as const;
+/** The allowed dependencies between packages and between the folders of the `log` package. */
 
 /** The packages that each package may import. Test and benchmark packages may import anything. */
 export const mayImport: Readonly<Record<string, readonly string[] | 'anything'>> = {

@@ -22,7 +22,7 @@ type Reason = Error | string;
 
 /** The base class of kafkajs errors. A handler can throw one with `retriable: false` to skip retries. */
 export class KafkaJSError extends Error {
-  override name = 'KafkaJSError';
+  override readonly name: string = 'KafkaJSError';
   /** True if the operation may succeed when retried. */
   readonly retriable: boolean;
   /** Declared for compatibility with kafkajs and never set. */
@@ -38,7 +38,7 @@ export class KafkaJSError extends Error {
 
 /** An error that a retry cannot fix. For a broker error, `cause` is the {@link KafkaJSProtocolError}. */
 export class KafkaJSNonRetriableError extends KafkaJSError {
-  override name = 'KafkaJSNonRetriableError';
+  override readonly name: string = 'KafkaJSNonRetriableError';
 
   constructor(reason: Reason = '', { cause }: KafkaJSErrorMetadata = {}) {
     super(reason, { retriable: false, cause });
@@ -47,7 +47,7 @@ export class KafkaJSNonRetriableError extends KafkaJSError {
 
 /** An error code returned by a broker. */
 export class KafkaJSProtocolError extends KafkaJSError {
-  override name = 'KafkaJSProtocolError';
+  override readonly name: string = 'KafkaJSProtocolError';
   /** Kafka's numeric error code. */
   readonly code: number;
   /** The error's name as kafkajs spells it, such as `NOT_LEADER_FOR_PARTITION`. */
@@ -75,7 +75,7 @@ export interface ProtocolReason {
 
 /** A fetch offset was out of range. Never thrown here, because the consumer resets the offset itself. */
 export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
-  override name = 'KafkaJSOffsetOutOfRange';
+  override readonly name: string = 'KafkaJSOffsetOutOfRange';
   /** The affected topic. */
   readonly topic: string;
   /** The affected partition. */
@@ -98,7 +98,7 @@ export interface KafkaJSOffsetOutOfRangeMetadata {
 
 /** The coordinator required a member ID to join. Never thrown here, because the consumer rejoins itself. */
 export class KafkaJSMemberIdRequired extends KafkaJSProtocolError {
-  override name = 'KafkaJSMemberIdRequired';
+  override readonly name: string = 'KafkaJSMemberIdRequired';
   /** The member ID that the coordinator assigned. */
   readonly memberId: string;
 
@@ -110,7 +110,7 @@ export class KafkaJSMemberIdRequired extends KafkaJSProtocolError {
 
 /** The broker rejected the creation of one topic. */
 export class KafkaJSCreateTopicError extends KafkaJSProtocolError {
-  override name = 'KafkaJSCreateTopicError';
+  override readonly name: string = 'KafkaJSCreateTopicError';
   /** The affected topic. */
   readonly topic: string;
 
@@ -122,7 +122,7 @@ export class KafkaJSCreateTopicError extends KafkaJSProtocolError {
 
 /** The broker rejected the reassignment of one partition. */
 export class KafkaJSAlterPartitionReassignmentsError extends KafkaJSProtocolError {
-  override name = 'KafkaJSAlterPartitionReassignmentsError';
+  override readonly name: string = 'KafkaJSAlterPartitionReassignmentsError';
   /** The affected topic. */
   readonly topic?: string;
   /** The affected partition. */
@@ -148,7 +148,7 @@ export interface KafkaJSNumberOfRetriesExceededMetadata {
 
 /** A retriable failure persisted through all retries. `cause` is the last failure. */
 export class KafkaJSNumberOfRetriesExceeded extends KafkaJSNonRetriableError {
-  override name = 'KafkaJSNumberOfRetriesExceeded';
+  override readonly name: string = 'KafkaJSNumberOfRetriesExceeded';
   /** The stack trace of the last failure. */
   declare readonly stack: string;
   /**
@@ -177,7 +177,7 @@ export interface KafkaJSConnectionErrorMetadata {
 
 /** A connection to a broker could not be established or was lost. */
 export class KafkaJSConnectionError extends KafkaJSError {
-  override name = 'KafkaJSConnectionError';
+  override readonly name: string = 'KafkaJSConnectionError';
   /** The broker's address as `host:port`, if known. */
   readonly broker: string;
   /** The system error code, such as `ECONNREFUSED`. */
@@ -192,7 +192,7 @@ export class KafkaJSConnectionError extends KafkaJSError {
 
 /** The broker closed the connection. Never thrown here; see {@link KafkaJSConnectionError}. */
 export class KafkaJSConnectionClosedError extends KafkaJSConnectionError {
-  override name = 'KafkaJSConnectionClosedError';
+  override readonly name: string = 'KafkaJSConnectionClosedError';
   /** The broker's host. */
   readonly host: string;
   /** The broker's port. */
@@ -225,7 +225,7 @@ export interface KafkaJSRequestTimeoutErrorMetadata {
  * A request timed out. When this package throws it, only the message has details; the other fields are placeholders.
  */
 export class KafkaJSRequestTimeoutError extends KafkaJSError {
-  override name = 'KafkaJSRequestTimeoutError';
+  override readonly name: string = 'KafkaJSRequestTimeoutError';
   /** The broker's address as `host:port`, if known. */
   readonly broker: string;
   /** The request's correlation ID. */
@@ -249,7 +249,7 @@ export class KafkaJSRequestTimeoutError extends KafkaJSError {
 
 /** Cluster metadata was not loaded. Never thrown here. */
 export class KafkaJSMetadataNotLoaded extends KafkaJSError {
-  override name = 'KafkaJSMetadataNotLoaded';
+  override readonly name: string = 'KafkaJSMetadataNotLoaded';
 }
 
 /** Details for {@link KafkaJSTopicMetadataNotLoaded}. */
@@ -260,7 +260,7 @@ export interface KafkaJSTopicMetadataNotLoadedMetadata {
 
 /** A topic's metadata was not loaded. Never thrown here. */
 export class KafkaJSTopicMetadataNotLoaded extends KafkaJSMetadataNotLoaded {
-  override name = 'KafkaJSTopicMetadataNotLoaded';
+  override readonly name: string = 'KafkaJSTopicMetadataNotLoaded';
   /** The affected topic. */
   readonly topic: string;
 
@@ -280,7 +280,7 @@ export interface KafkaJSStaleTopicMetadataAssignmentMetadata {
 
 /** An assignment contained partitions that are missing from the metadata. Never thrown here. */
 export class KafkaJSStaleTopicMetadataAssignment extends KafkaJSError {
-  override name = 'KafkaJSStaleTopicMetadataAssignment';
+  override readonly name: string = 'KafkaJSStaleTopicMetadataAssignment';
   /** The affected topic. */
   readonly topic: string;
   /** The number of missing partitions. */
@@ -303,7 +303,7 @@ export interface KafkaJSServerDoesNotSupportApiKeyMetadata {
 
 /** The broker does not support an API. Never thrown here; look for the type `UNSUPPORTED_VERSION` instead. */
 export class KafkaJSServerDoesNotSupportApiKey extends KafkaJSNonRetriableError {
-  override name = 'KafkaJSServerDoesNotSupportApiKey';
+  override readonly name: string = 'KafkaJSServerDoesNotSupportApiKey';
   /** The key of the unsupported API. */
   readonly apiKey: number;
   /** The name of the unsupported API. */
@@ -328,7 +328,7 @@ export interface KafkaJSDeleteGroupsErrorGroups {
 
 /** `admin.deleteGroups()` failed for at least one group. */
 export class KafkaJSDeleteGroupsError extends KafkaJSError {
-  override name = 'KafkaJSDeleteGroupsError';
+  override readonly name: string = 'KafkaJSDeleteGroupsError';
   /** The groups that could not be deleted. */
   readonly groups: { groupId: string; errorCode?: number; error?: KafkaJSProtocolError }[];
 
@@ -358,7 +358,7 @@ export interface KafkaJSDeleteTopicRecordsErrorTopic {
 
 /** `admin.deleteTopicRecords()` failed for at least one partition. */
 export class KafkaJSDeleteTopicRecordsError extends KafkaJSError {
-  override name = 'KafkaJSDeleteTopicRecordsError';
+  override readonly name: string = 'KafkaJSDeleteTopicRecordsError';
   /** The partitions that failed. Always set; optional because kafkajs's types omit it. */
   readonly partitions?: KafkaJSDeleteTopicRecordsErrorPartition[];
 
@@ -370,7 +370,7 @@ export class KafkaJSDeleteTopicRecordsError extends KafkaJSError {
 
 /** Several items of an admin operation failed. */
 export class KafkaJSAggregateError extends Error {
-  override name = 'KafkaJSAggregateError';
+  override readonly name: string = 'KafkaJSAggregateError';
   /** The error of each failed item. */
   readonly errors: (Error | string)[];
 
@@ -382,47 +382,47 @@ export class KafkaJSAggregateError extends Error {
 
 /** SASL authentication failed, or the broker does not support the mechanism. */
 export class KafkaJSSASLAuthenticationError extends KafkaJSNonRetriableError {
-  override name = 'KafkaJSSASLAuthenticationError';
+  override readonly name: string = 'KafkaJSSASLAuthenticationError';
 }
 
 /** An unsupported feature was requested, such as an unknown compression type. */
 export class KafkaJSNotImplemented extends KafkaJSNonRetriableError {
-  override name = 'KafkaJSNotImplemented';
+  override readonly name: string = 'KafkaJSNotImplemented';
 }
 
 /** An operation timed out. */
 export class KafkaJSTimeout extends KafkaJSNonRetriableError {
-  override name = 'KafkaJSTimeout';
+  override readonly name: string = 'KafkaJSTimeout';
 }
 
 /** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSLockTimeout extends KafkaJSTimeout {
-  override name = 'KafkaJSLockTimeout';
+  override readonly name: string = 'KafkaJSLockTimeout';
 }
 
 /** A partition has no leader. `admin.deleteTopicRecords()` reports it as the error of that partition. */
 export class KafkaJSBrokerNotFound extends KafkaJSError {
-  override name = 'KafkaJSBrokerNotFound';
+  override readonly name: string = 'KafkaJSBrokerNotFound';
 }
 
 /** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSPartialMessageError extends KafkaJSNonRetriableError {
-  override name = 'KafkaJSPartialMessageError';
+  override readonly name: string = 'KafkaJSPartialMessageError';
 }
 
 /** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSGroupCoordinatorNotFound extends KafkaJSNonRetriableError {
-  override name = 'KafkaJSGroupCoordinatorNotFound';
+  override readonly name: string = 'KafkaJSGroupCoordinatorNotFound';
 }
 
 /** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSUnsupportedMagicByteInMessageSet extends KafkaJSNonRetriableError {
-  override name = 'KafkaJSUnsupportedMagicByteInMessageSet';
+  override readonly name: string = 'KafkaJSUnsupportedMagicByteInMessageSet';
 }
 
 /** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSInvariantViolation extends KafkaJSNonRetriableError {
-  override name = 'KafkaJSInvariantViolation';
+  override readonly name: string = 'KafkaJSInvariantViolation';
 }
 
 /** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
@@ -436,7 +436,7 @@ export class KafkaJSFetcherRebalanceError extends Error {}
 
 /** Never thrown by this package. Exported so that existing `instanceof` checks keep working. */
 export class KafkaJSNoBrokerAvailableError extends KafkaJSError {
-  override name = 'KafkaJSNoBrokerAvailableError';
+  override readonly name: string = 'KafkaJSNoBrokerAvailableError';
 
   constructor() {
     super('No broker is available');

@@ -53,8 +53,7 @@ export interface ConnectionShared {
 }
 
 export class InboundConnection implements CallOwner, PipelineOwner<Call>, PartialFrameHolder {
-  /** The client's identity. It is replaced after each successful SASL authentication. */
-  peer: Peer;
+  #peer: Peer;
   readonly authenticator: SaslServerAuthenticator | undefined;
   readonly shared: ConnectionShared;
   readonly acceptsFileRegions: boolean;
@@ -81,7 +80,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
 
   constructor(socket: Socket, peer: Peer, shared: ConnectionShared) {
     this.#socket = socket;
-    this.peer = peer;
+    this.#peer = peer;
     this.shared = shared;
     this.acceptsFileRegions = socket.acceptsFileRegions === true;
     const { limits, flushScheduler, deadlines, world, sasl, budgets } = shared;
@@ -111,7 +110,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
           budgets.unauthenticatedFrames.forget(this);
           this.#partialFrames = budgets.partialFrames;
           this.#frames.setLimits({ minBytes: requestMinBytes, maxBytes: limits.socketRequestMaxBytes });
-          this.peer = { ...peer, ...user };
+          this.#peer = { ...peer, ...user };
         },
         end: () => this.drain(),
         close: () => this.close(),
@@ -129,6 +128,11 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
         this.#becomeClosed();
       },
     });
+  }
+
+  /** The client's identity. It is replaced after each successful SASL authentication. */
+  get peer(): Peer {
+    return this.#peer;
   }
 
   /** True once the connection can no longer send responses. */
@@ -198,7 +202,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     if (this.closed) return;
     const { apiName, apiVersion, correlationId, clientId } = call;
     if (error instanceof RejectedRequestError) return this.#reject(error);
-    const fields = { ...this.peer, api: apiName, apiVersion, correlationId, clientId, err: error };
+    const fields = { ...this.#peer, api: apiName, apiVersion, correlationId, clientId, err: error };
     const level = stage === 'decode' ? 'warn' : 'error';
     this.shared.log.write(level, `call-${stage}`, fields, failures[stage]);
     this.close();
@@ -212,7 +216,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
         ? 'connection closed: the client sent a request too slowly'
         : `connection closed: incomplete requests exceed ${maxBytes} bytes in total, and this one is the oldest`;
     this.#warn(`partial-${reason}`, text, { bytes: this.#frames.partialBytes });
-    this.shared.metrics.expiredConnections.add(1, { listener: this.peer.listenerName });
+    this.shared.metrics.expiredConnections.add(1, { listener: this.#peer.listenerName });
     this.close();
   }
 
@@ -335,7 +339,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
       this.#idleCheck = deadlines.after(delayMs, () => this.#checkIdle());
       return;
     }
-    metrics.expiredConnections.add(1, { listener: this.peer.listenerName });
+    metrics.expiredConnections.add(1, { listener: this.#peer.listenerName });
     this.close();
   }
 
@@ -348,7 +352,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   }
 
   #warn(kind: string, text: string, fields: Readonly<Record<string, unknown>>): void {
-    this.shared.log.write('warn', kind, { ...this.peer, ...fields }, text);
+    this.shared.log.write('warn', kind, { ...this.#peer, ...fields }, text);
   }
 
   #becomeClosed(): void {
@@ -358,7 +362,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.authenticator?.onClosed();
     this.shared.deadlines.cancel(this.#idleCheck);
     this.#abandon();
-    runCallbacks(this.#disconnectCallbacks ?? [], this.peer, this.shared.log);
+    runCallbacks(this.#disconnectCallbacks ?? [], this.#peer, this.shared.log);
     this.shared.onClosed(this);
   }
 
@@ -371,7 +375,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#frames.clear();
     this.#outbox.discard();
     for (const call of this.#pipeline.clear()) {
-      runCallbacks(call.abandon(), this.peer, this.shared.log);
+      runCallbacks(call.abandon(), this.#peer, this.shared.log);
       requestBytes.release(call.frameBytes);
     }
   }

@@ -88,8 +88,8 @@ export class NetworkMetrics {
 /** The request metrics of one API. */
 export class ApiMeter {
   readonly labels: Labels;
-  requestBytes = 0;
-  responseBytes = 0;
+  #requestBytes = 0;
+  #responseBytes = 0;
   readonly #requests: number[] = [];
   readonly #total: Histogram;
   readonly #queue: Histogram;
@@ -108,6 +108,14 @@ export class ApiMeter {
     this.#throttle = time('throttle', 'Throttle time in ms of requests that exceeded a quota.');
   }
 
+  get requestBytes(): number {
+    return this.#requestBytes;
+  }
+
+  get responseBytes(): number {
+    return this.#responseBytes;
+  }
+
   record(call: {
     readonly version: number;
     readonly throttleMs: Millis;
@@ -121,8 +129,8 @@ export class ApiMeter {
     const { version, respondedAt } = call;
     while (this.#requests.length <= version) this.#requests.push(0);
     this.#requests[version]!++;
-    this.requestBytes += call.requestBytes;
-    this.responseBytes += call.responseBytes;
+    this.#requestBytes += call.requestBytes;
+    this.#responseBytes += call.responseBytes;
     this.#total.observe(respondedAt - call.receivedAt);
     this.#queue.observe(call.startedAt - call.receivedAt);
     this.#local.observe(call.returnedAt - call.startedAt);

@@ -1,4 +1,5 @@
 import { createNodeWorld, MemoryDisk, SeededRandom, silentLogger, type World } from '@tidelog/core';
+import { defaultLogConfig } from '@tidelog/log';
 import { Connection } from '@tidelog/net';
 import { freePorts } from '@tidelog/testing';
 import { expect, test } from 'vitest';
@@ -83,4 +84,12 @@ test('a controller listener enforces its listener-specific connection limit', as
   connection.close();
   await node.stop();
   expect(outcome).toBe('rejected');
+});
+
+test('a dedicated metadata.log.dir receives no partitions, even if it has the fewest logs', async () => {
+  const node = await start(world(), { 'metadata.log.dir': '/meta' });
+  const topic = { topic: 't', topicId: '4L6g3nShT-eMCtK--X86sw', config: defaultLogConfig };
+  const paths = [0, 1, 2].map((partition) => node.store.create({ ...topic, partition }).path);
+  await node.stop();
+  expect(paths).toEqual(['/data/t-0', '/data/t-1', '/data/t-2']);
 });

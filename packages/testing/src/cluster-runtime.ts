@@ -183,7 +183,7 @@ export class ClusterRuntime {
     for (const node of this.nodes) node.kill();
     this.interceptors.clear();
     this.activity.clear();
-    this.time.offsetMs = 0;
+    this.time.reset();
     await this.storage.clear();
   }
 

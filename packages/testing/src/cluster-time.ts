@@ -10,15 +10,27 @@ const defaultTimestampWindowMs = 120_000;
 
 export class ClusterTime implements Clock {
   readonly #real = new NodeClock();
+  #offsetMs: Millis = 0;
+
   /** How far the wall time is ahead of the real time. */
-  offsetMs: Millis = 0;
+  get offsetMs(): Millis {
+    return this.#offsetMs;
+  }
+
+  advance(byMs: Millis): void {
+    this.#offsetMs += byMs;
+  }
+
+  reset(): void {
+    this.#offsetMs = 0;
+  }
 
   monotonic(): Millis {
     return this.#real.monotonic();
   }
 
   wall(): Millis {
-    return this.#real.wall() + this.offsetMs;
+    return this.#real.wall() + this.#offsetMs;
   }
 
   /**
@@ -27,14 +39,14 @@ export class ClusterTime implements Clock {
    * moved, or a delayed record would be delivered early.
    */
   restamp({ topicData }: RequestOf<typeof Produce>, hasDueTimes: (topic: unknown) => boolean): void {
-    if (this.offsetMs === 0) return;
-    const windowMs = Math.min(defaultTimestampWindowMs, this.offsetMs / 2);
+    if (this.#offsetMs === 0) return;
+    const windowMs = Math.min(defaultTimestampWindowMs, this.#offsetMs / 2);
     for (const topic of topicData) {
       const limitMs = hasDueTimes(topic) ? Infinity : windowMs;
       const batches = topic.partitionData.flatMap(({ records }) => (records === null ? [] : [...batchesOf(records)]));
       for (const { header, bytes } of batches) {
         const isRealTime = Math.abs(header.maxTimestamp - this.#real.wall()) <= limitMs;
-        if (isRealTime && verifyCrc(bytes, 0, header)) shiftTimestamps(bytes, header, this.offsetMs);
+        if (isRealTime && verifyCrc(bytes, 0, header)) shiftTimestamps(bytes, header, this.#offsetMs);
       }
     }
   }

@@ -60,7 +60,7 @@ export function createTestClock(runtime: ClusterRuntime): TestClock {
 const skippedMs = new WeakMap<Broker, number>();
 
 async function advance(runtime: ClusterRuntime, byMs: number): Promise<void> {
-  runtime.time.offsetMs += byMs;
+  runtime.time.advance(byMs);
   for (const node of runtime.nodes) {
     node.confirmTime();
     const broker = node.running?.broker?.broker;

@@ -51,8 +51,7 @@ interface ResponseHandlers<Response> {
 }
 
 export class CoordinatorChannel {
-  /** When the coordinator last responded, or when the session started if it has not responded yet. */
-  lastResponseAt: Millis;
+  #lastResponseAt: Millis;
   readonly #host: SessionHost;
   #request = new AbortController();
   /**
@@ -63,7 +62,12 @@ export class CoordinatorChannel {
 
   constructor(host: SessionHost) {
     this.#host = host;
-    this.lastResponseAt = host.cluster.world.clock.monotonic();
+    this.#lastResponseAt = host.cluster.world.clock.monotonic();
+  }
+
+  /** When the coordinator last responded, or when the session started if it has not responded yet. */
+  get lastResponseAt(): Millis {
+    return this.#lastResponseAt;
   }
 
   send<A extends Api>(
@@ -75,7 +79,7 @@ export class CoordinatorChannel {
     const { signal } = this.#request;
     const options = { purpose, requestTimeoutMs: timeoutMs, signal };
     const onSuccess = (response: ResponseOf<A>): void => {
-      this.lastResponseAt = cluster.world.clock.monotonic();
+      this.#lastResponseAt = cluster.world.clock.monotonic();
       onResponse(response);
     };
     cluster.requestOnce(routeTo.groupCoordinator(groupId), api, request, options).then(onSuccess, (error: unknown) => {

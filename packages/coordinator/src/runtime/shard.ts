@@ -62,8 +62,7 @@ export class Shard<Input, Rec> {
   #state: 'loading' | 'active' | 'closed' = 'loading';
   #timer: Timer | undefined;
   #timerAt = Infinity;
-  /** True if the shard finished loading, even if it has been closed since. */
-  wasLoaded = false;
+  #wasLoaded = false;
 
   constructor(deps: ShardDeps<Input, Rec>) {
     const { world, deadlines, replica, leaderEpoch, core, timings } = deps;
@@ -82,6 +81,11 @@ export class Shard<Input, Rec> {
       onReverted: () => this.#run((ctx) => this.core.reverted(ctx)),
       onLost: (error) => this.#onLost(error),
     });
+  }
+
+  /** True if the shard finished loading, even if it has been closed since. */
+  get wasLoaded(): boolean {
+    return this.#wasLoaded;
   }
 
   /** The error for new requests: NONE if active, otherwise COORDINATOR_LOAD_IN_PROGRESS or NOT_COORDINATOR. */
@@ -103,7 +107,7 @@ export class Shard<Input, Rec> {
       const { records } = loaded;
       core.timeline.recording = true;
       this.#state = 'active';
-      this.wasLoaded = true;
+      this.#wasLoaded = true;
       this.#writer.awaitCommitted(loaded.end);
       this.#run((ctx) => core.loaded(ctx));
       const tookMs = Math.round(world.clock.monotonic() - start);

@@ -183,7 +183,10 @@ test('recovery truncates a torn write above the recovery point', async () => {
 test('truncating inside a replicated append leaves no gap in the tail cache', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  const sent = [batch(['a', 'b']), batch(['c'], { baseOffset: 2 }), batch(['d'], { baseOffset: 3 })];
+  // The gap would lie between this append, which the truncation does not touch, and the next one.
+  fixture.append(log, batch(['a', 'b']), { origin: 'replication' });
+  fixture.world.turn();
+  const sent = [batch(['c'], { baseOffset: 2 }), batch(['d'], { baseOffset: 3 })];
   fixture.append(log, Chunks.from(sent.flatMap((one) => [...one.pieces])), { origin: 'replication' });
   fixture.world.turn();
   await log.truncateTo(3);

@@ -51,8 +51,7 @@ const loggedNameMaxLength = 100;
 export class SaslServerAuthenticator implements PendingAuthentication {
   readonly #options: SaslServerAuthenticatorOptions;
   readonly #state: SaslSession;
-  /** True if the last SaslHandshake was v0, so tokens are exchanged without Kafka request headers. */
-  usesRawTokens = false;
+  #usesRawTokens = false;
   #exchange: ServerExchange | undefined;
 
   constructor(options: SaslServerAuthenticatorOptions) {
@@ -60,6 +59,11 @@ export class SaslServerAuthenticator implements PendingAuthentication {
     const { mechanisms, maxReauthMs } = options.sasl;
     this.#state = new SaslSession({ mechanisms: mechanisms.map(({ name }) => name), maxReauthMs });
     options.pendingAuthentications.add(this);
+  }
+
+  /** True if the last SaslHandshake was v0, so tokens are exchanged without Kafka request headers. */
+  get usesRawTokens(): boolean {
+    return this.#usesRawTokens;
   }
 
   get remoteAddress(): string {
@@ -75,7 +79,7 @@ export class SaslServerAuthenticator implements PendingAuthentication {
    * Returns the request frame to dispatch. Throws RejectedRequestError if the SASL state does not allow the request.
    */
   admit(frame: Chunks, now: Millis): Chunks {
-    const request = this.usesRawTokens && this.#exchange !== undefined ? toSaslRequest(frame) : frame;
+    const request = this.#usesRawTokens && this.#exchange !== undefined ? toSaslRequest(frame) : frame;
     const { maxReceiveBytes } = this.#options.sasl;
     if (frame.byteLength > maxReceiveBytes && request.contiguous(0, 2).readInt16BE(0) === SaslAuthenticate.key) {
       const detail = `SaslAuthenticate request of ${frame.byteLength} bytes exceeds ${maxReceiveBytes} bytes`;
@@ -106,7 +110,7 @@ export class SaslServerAuthenticator implements PendingAuthentication {
     const mechanisms = sasl.mechanisms.map((mechanism) => mechanism.name);
     if (errorCode === ErrorCode.NONE) {
       this.#exchange = sasl.mechanisms.find((mechanism) => mechanism.name === name)?.begin();
-      this.usesRawTokens = usesRawTokens;
+      this.#usesRawTokens = usesRawTokens;
     } else if (this.#state.hasFailed) {
       const isUnknown = errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM;
       const unsupported = `mechanism ${shown(name)} is not in sasl.enabled.mechanisms (${mechanisms.join(', ')})`;

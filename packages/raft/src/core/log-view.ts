@@ -34,34 +34,54 @@ export type FetchPosition =
   | { readonly kind: 'snapshot'; readonly id: OffsetAndEpoch };
 
 export class LogView {
-  startOffset: number;
+  #startOffset: number;
   endOffset: number;
   readableOffset: number;
   syncedOffset: number;
   /** The offset after the last committed record, or -1 until the leader reports it or a majority confirms it. */
   highWatermark = -1;
-  snapshots: OffsetAndEpoch[];
-  epochs: EpochCache;
-  voterSets: History<VoterSet>;
-  kraftVersions: History<number>;
+  #snapshots: OffsetAndEpoch[];
+  #epochs: EpochCache;
+  #voterSets: History<VoterSet>;
+  #kraftVersions: History<number>;
   readonly #committedAtStartup: number;
 
   constructor(initial: InitialLog) {
     this.#committedAtStartup = initial.committedOffset;
-    this.startOffset = initial.startOffset;
+    this.#startOffset = initial.startOffset;
     this.endOffset = initial.endOffset;
     this.readableOffset = initial.endOffset;
     this.syncedOffset = initial.endOffset;
-    this.snapshots = [...initial.snapshots];
-    this.epochs = new EpochCache(initial.baseEpoch, initial.epochs);
-    this.voterSets = historyOf(initial.voterSets, VoterSet.none);
-    this.kraftVersions = historyOf(initial.kraftVersions, 0);
+    this.#snapshots = [...initial.snapshots];
+    this.#epochs = new EpochCache(initial.baseEpoch, initial.epochs);
+    this.#voterSets = historyOf(initial.voterSets, VoterSet.none);
+    this.#kraftVersions = historyOf(initial.kraftVersions, 0);
     const snapshot = this.latestSnapshot;
     if (snapshot !== undefined && snapshot.offset > 0) this.highWatermark = snapshot.offset;
   }
 
+  get startOffset(): number {
+    return this.#startOffset;
+  }
+
+  get snapshots(): OffsetAndEpoch[] {
+    return this.#snapshots;
+  }
+
+  get epochs(): EpochCache {
+    return this.#epochs;
+  }
+
+  get voterSets(): History<VoterSet> {
+    return this.#voterSets;
+  }
+
+  get kraftVersions(): History<number> {
+    return this.#kraftVersions;
+  }
+
   get position(): { readonly highWatermark: number; readonly logStartOffset: number } {
-    return { highWatermark: this.highWatermark, logStartOffset: this.startOffset };
+    return { highWatermark: this.highWatermark, logStartOffset: this.#startOffset };
   }
 
   /** The offset after the last record known to be committed. Unlike the high watermark, it survives restarts. */
@@ -70,23 +90,23 @@ export class LogView {
   }
 
   get lastEpoch(): number {
-    return this.epochs.latest;
+    return this.#epochs.latest;
   }
 
   get voters(): VoterSet {
-    return this.voterSets.latest.value;
+    return this.#voterSets.latest.value;
   }
 
   get kraftVersion(): number {
-    return this.kraftVersions.latest.value;
+    return this.#kraftVersions.latest.value;
   }
 
   get latestSnapshot(): OffsetAndEpoch | undefined {
-    return this.snapshots.at(-1);
+    return this.#snapshots.at(-1);
   }
 
   hasSnapshot(id: OffsetAndEpoch): boolean {
-    return this.snapshots.some((other) => other.offset === id.offset && other.epoch === id.epoch);
+    return this.#snapshots.some((other) => other.offset === id.offset && other.epoch === id.epoch);
   }
 
   /** Returns true if a log that ends at `other` is at least as up-to-date as this log (Raft 5.4.1). */
@@ -100,12 +120,12 @@ export class LogView {
       batch.baseOffset === this.endOffset,
       () => `cannot append a batch at offset ${batch.baseOffset}: the log end offset is ${this.endOffset}`,
     );
-    this.epochs.append(batch.epoch, batch.baseOffset);
+    this.#epochs.append(batch.epoch, batch.baseOffset);
     this.endOffset = batch.lastOffset + 1;
     for (const control of batch.controls) {
-      if (control.kind === 'voters') this.voterSets.append({ offset: control.offset, value: control.voters });
+      if (control.kind === 'voters') this.#voterSets.append({ offset: control.offset, value: control.voters });
       if (control.kind === 'kraftVersion') {
-        this.kraftVersions.append({ offset: control.offset, value: control.version });
+        this.#kraftVersions.append({ offset: control.offset, value: control.version });
       }
     }
   }
@@ -116,46 +136,46 @@ export class LogView {
       () => `cannot truncate to offset ${endOffset}: the high watermark is ${this.highWatermark}`,
     );
     assert(
-      endOffset >= this.startOffset,
-      () => `cannot truncate to offset ${endOffset}: the log start offset is ${this.startOffset}`,
+      endOffset >= this.#startOffset,
+      () => `cannot truncate to offset ${endOffset}: the log start offset is ${this.#startOffset}`,
     );
     if (endOffset >= this.endOffset) return;
     this.endOffset = endOffset;
     this.readableOffset = Math.min(this.readableOffset, endOffset);
     this.syncedOffset = Math.min(this.syncedOffset, endOffset);
-    this.epochs.truncateFromEnd(endOffset);
-    this.voterSets.truncateFromEnd(endOffset);
-    this.kraftVersions.truncateFromEnd(endOffset);
+    this.#epochs.truncateFromEnd(endOffset);
+    this.#voterSets.truncateFromEnd(endOffset);
+    this.#kraftVersions.truncateFromEnd(endOffset);
   }
 
   /** Resets the view to an empty log that starts at the snapshot's end offset. */
   restartAt(id: OffsetAndEpoch, state: { readonly voters: VoterSet; readonly kraftVersion: number }): void {
-    this.startOffset = id.offset;
+    this.#startOffset = id.offset;
     this.endOffset = id.offset;
     this.readableOffset = id.offset;
     this.syncedOffset = id.offset;
     this.highWatermark = Math.max(this.highWatermark, id.offset);
-    this.epochs = new EpochCache(id.epoch);
-    this.snapshots = [id];
-    this.voterSets = new History({ offset: id.offset - 1, value: state.voters });
-    this.kraftVersions = new History({ offset: id.offset - 1, value: state.kraftVersion });
+    this.#epochs = new EpochCache(id.epoch);
+    this.#snapshots = [id];
+    this.#voterSets = new History({ offset: id.offset - 1, value: state.voters });
+    this.#kraftVersions = new History({ offset: id.offset - 1, value: state.kraftVersion });
   }
 
   /**
    * Advances the log start offset after retention. `startOffset` is the end offset of the oldest remaining snapshot.
    */
   cleanedTo(startOffset: number): void {
-    this.snapshots = this.snapshots.filter((id) => id.offset >= startOffset);
-    if (startOffset <= this.startOffset) return;
-    this.startOffset = startOffset;
-    this.epochs.truncateFromStart(startOffset);
-    this.voterSets.truncateFromStart(startOffset);
-    this.kraftVersions.truncateFromStart(startOffset);
+    this.#snapshots = this.#snapshots.filter((id) => id.offset >= startOffset);
+    if (startOffset <= this.#startOffset) return;
+    this.#startOffset = startOffset;
+    this.#epochs.truncateFromStart(startOffset);
+    this.#voterSets.truncateFromStart(startOffset);
+    this.#kraftVersions.truncateFromStart(startOffset);
   }
 
   addSnapshot(id: OffsetAndEpoch): void {
     if (this.hasSnapshot(id)) return;
-    this.snapshots = [...this.snapshots, id].sort((a, b) => a.offset - b.offset);
+    this.#snapshots = [...this.#snapshots, id].sort((a, b) => a.offset - b.offset);
   }
 
   /** Validates a fetch offset and epoch. The replica can either fetch records, or must truncate or fetch a snapshot. */
@@ -168,7 +188,7 @@ export class LogView {
   }
 
   endOffsetFor(epoch: number): OffsetAndEpoch {
-    return this.epochs.endOffsetFor(epoch, this.endOffset);
+    return this.#epochs.endOffsetFor(epoch, this.endOffset);
   }
 
   /** Returns the offset to truncate to for the leader's diverging epoch. Only records known to diverge are removed. */
@@ -181,9 +201,9 @@ export class LogView {
   #needsSnapshot(fetch: OffsetAndEpoch, snapshot: OffsetAndEpoch): boolean {
     // An empty replica fetches the snapshot even if the log still starts at 0, because it then has less to replay.
     if (fetch.offset === 0 && snapshot.offset > 0) return true;
-    if (this.startOffset === 0) return false;
-    if (fetch.offset < this.startOffset || fetch.epoch < this.epochs.baseEpoch) return true;
-    return fetch.offset === this.startOffset && fetch.epoch !== this.epochs.baseEpoch;
+    if (this.#startOffset === 0) return false;
+    if (fetch.offset < this.#startOffset || fetch.epoch < this.#epochs.baseEpoch) return true;
+    return fetch.offset === this.#startOffset && fetch.epoch !== this.#epochs.baseEpoch;
   }
 }
 

@@ -23,16 +23,24 @@ const windowMs: Millis = 60_000;
 export const quantiles = ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999'] as const;
 
 export class Distribution implements Histogram {
-  count = 0;
-  sum = 0;
+  #count = 0;
+  #sum = 0;
   #counts: Uint32Array | undefined;
   #newer: Uint32Array | undefined;
   #older: Uint32Array | undefined;
   #newerSince: Millis = -Infinity;
 
+  get count(): number {
+    return this.#count;
+  }
+
+  get sum(): number {
+    return this.#sum;
+  }
+
   observe(value: number): void {
-    this.count++;
-    this.sum += value;
+    this.#count++;
+    this.#sum += value;
     const bucket = value <= smallest ? 0 : Math.ceil(Math.log2(value / smallest) * bucketsPerOctave);
     const counts = (this.#counts ??= new Uint32Array(bucketCount));
     counts[Math.min(bucket, bucketCount - 1)]!++;
