@@ -69,6 +69,7 @@ export class ControllerState {
   /** Applies prepared records after they have been appended. `provenance` has the offset of the last one. */
   appended({ delta }: Prepared, provenance: MetadataProvenance): void {
     assert(delta.image === this.#image, 'the metadata image changed after the records were prepared');
+    assert(provenance.offset > (this.#uncommitted.at(-1)?.offset ?? -1), 'batches must be appended in offset order');
     this.#advance(delta, provenance);
     this.#uncommitted.push(this.#image);
   }

@@ -7,7 +7,7 @@
  *
  * The leader epoch is bumped when the leader changes or a replica is removed. Every record bumps the partition epoch.
  */
-import type { Uuid } from '@tidelog/core';
+import { assert, type Uuid } from '@tidelog/core';
 import { DirectoryId, LeaderRecoveryState, type PartitionChangeRecord, type PartitionImage } from '@tidelog/metadata';
 import { sameList, sameMembers, without } from './lists.ts';
 
@@ -85,6 +85,9 @@ export function planPartitionChange(options: PartitionChangeOptions): PartitionC
   // may lead again. Do not keep it if it has lost its disk. In that case, `target.lastKnownElr` lists the candidates
   // for an unclean election.
   if (next.isr.length === 0 && !options.elrEnabled && target.lastKnownElr === undefined) next.isr = partition.isr;
+  assert(next.leader === noLeader || next.isr.includes(next.leader), 'the leader must be in the ISR');
+  assert(!next.elr.some((id) => next.isr.includes(id)), 'the ISR and the ELR must not overlap');
+  assert(next.elr.length === 0 || !meetsMinIsr(next, options), 'the ELR must be empty while records can be committed');
   return recordOf(next, options);
 }
 

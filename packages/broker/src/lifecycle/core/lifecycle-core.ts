@@ -11,7 +11,7 @@
  * broker has applied its own registration or wants to shut down. A cold start therefore never waits for the interval.
  * At most one request is in flight. All times are monotonic.
  */
-import type { Core, Millis } from '@tidelog/core';
+import { assert, type Core, type Millis } from '@tidelog/core';
 
 export type LifecycleState = 'starting' | 'registering' | 'fenced' | 'running' | 'leaving' | 'stopped' | 'failed';
 
@@ -87,7 +87,7 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
   }
 
   step(input: LifecycleInput, now: Millis, out: LifecycleEffect[]): void {
-    if (this.#state === 'stopped' || this.#state === 'failed') return;
+    if (this.#hasEnded) return;
     this.#take(input, now, out);
     if (now >= this.#leaveUntil) this.#become('stopped', 'controlled shutdown timed out', out);
     else if (!this.#inFlight && now >= this.#nextSendAt) this.#send(out);
@@ -189,19 +189,26 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
     this.#nextSendAt = now;
   }
 
+  get #hasEnded(): boolean {
+    return this.#state === 'stopped' || this.#state === 'failed';
+  }
+
   #send(out: LifecycleEffect[]): void {
     this.#inFlight = true;
     this.#nextSendAt = Infinity;
     if (this.#state === 'registering') out.push({ kind: 'sendRegistration' });
     else {
+      assert(this.#state !== 'starting' && !this.#hasEnded, () => `cannot send a heartbeat while ${this.#state}`);
       const wantShutDown = this.#state === 'leaving';
       out.push({ kind: 'sendHeartbeat', wantShutDown, currentMetadataOffset: this.#metadataOffset });
     }
   }
 
   #become(state: LifecycleState, detail: string, out: LifecycleEffect[]): void {
+    assert(!this.#hasEnded, () => `a ${this.#state} broker cannot become ${state}`);
+    assert(state !== 'running' || this.#state === 'fenced', 'only a registered broker can be unfenced');
     this.#state = state;
-    if (state === 'stopped' || state === 'failed') {
+    if (this.#hasEnded) {
       this.#nextSendAt = Infinity;
       this.#leaveUntil = Infinity;
     }

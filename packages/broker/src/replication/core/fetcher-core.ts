@@ -13,7 +13,7 @@
  * If a partition becomes ready while a request is waiting at the leader, the follower sends a second request
  * immediately, which makes the leader complete the first. At most two requests are in flight.
  */
-import { backoffMs, DeadlineQueue, unreachable, type Core, type Millis } from '@tidelog/core';
+import { assert, backoffMs, DeadlineQueue, unreachable, type Core, type Millis } from '@tidelog/core';
 import { nextSessionEpoch } from '@tidelog/protocol';
 import type { ApplyResult, SessionResponse, FetchedData, FetcherEffect, FetcherInput } from './fetcher-events.ts';
 import { FollowedPartition, type FollowedReplica } from './followed-partition.ts';
@@ -203,6 +203,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     const mayWait = !isFull || this.#sessionRejected;
     const { sessionId, sessionEpoch } = { sessionId: this.#sessionId, sessionEpoch: this.#sessionEpoch };
     if (!isFull) this.#sessionEpoch = nextSessionEpoch(sessionEpoch);
+    assert(this.#inFlight < (isFull ? 1 : maxInFlight), 'the follower has too many Fetch requests in flight');
     this.#inFlight++;
     out.push({ type: 'fetch', plan: { sequence, sessionId, sessionEpoch, mayWait, partitions, forgotten } });
   }
@@ -242,6 +243,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
    * caller ignores the response. Even such a request may unblock the next one by completing.
    */
   #isCurrent(sequence: number, out: FetcherEffect<R, Data>[]): boolean {
+    assert(this.#inFlight > 0 && sequence <= this.#requests, 'a Fetch request completed that is not in flight');
     this.#inFlight--;
     if (sequence > this.#abandoned) return true;
     this.#awaitTurnEnd(out);

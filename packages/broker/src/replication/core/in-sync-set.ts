@@ -48,6 +48,7 @@ export class InSyncSet {
 
   /** Discards a proposal that definitely had no effect, and keeps the committed ISR. */
   revert(): void {
+    assert(this.#pending !== undefined, 'there is no pending AlterPartition proposal to discard');
     this.commit(this.#committed);
   }
 }

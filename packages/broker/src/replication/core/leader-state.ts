@@ -12,7 +12,7 @@
  * value. The controller then keeps the removed replica eligible for election. If the leader applied the smaller ISR
  * while still using the old minimum, it would acknowledge records that the eligible replica lacks.
  */
-import type { Millis } from '@tidelog/core';
+import { assert, type Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { FollowerProgress } from './follower-progress.ts';
 import { isCopyComplete } from './full-copy.ts';
@@ -71,6 +71,10 @@ export class LeaderState {
   constructor({ assignment, minInsyncReplicas, log }: Assigned, context: LeaderContext) {
     // A re-elected leader keeps its pending requests, because their records are still at the same offsets.
     const { previous } = context;
+    assert(
+      (previous?.leaderEpoch ?? -Infinity) < assignment.leaderEpoch,
+      'a leader epoch must have only one leader state',
+    );
     this.#writes = previous === undefined ? new ParkedAppends() : previous.#writes;
     this.#commits = previous === undefined ? new ParkedAppends() : previous.#commits;
     this.#deletes = previous === undefined ? [] : previous.#deletes;
@@ -96,6 +100,10 @@ export class LeaderState {
 
   /** Applies an ISR or replica change within the same leader epoch. A stale partition epoch is ignored. */
   reassign({ assignment, minInsyncReplicas }: Assigned, now: Millis, out: PartitionEffect[]): void {
+    assert(
+      assignment.leaderEpoch === this.leaderEpoch,
+      'follower progress must not carry over to another leader epoch',
+    );
     this.#minInsyncReplicas = minInsyncReplicas;
     if (assignment.partitionEpoch <= this.partitionEpoch) return this.#advance(now, out);
     this.partitionEpoch = assignment.partitionEpoch;
@@ -286,6 +294,11 @@ export class LeaderState {
 
   #propose(isr: readonly number[], out: PartitionEffect[]): void {
     const { localId, localEpoch } = this.#options;
+    for (const id of isr) {
+      if (this.inSync.committed.includes(id)) continue;
+      const hasCommitted = (this.followers.get(id)?.logEndOffset ?? -1) >= this.highWatermark;
+      assert(hasCommitted, () => `replica ${id} cannot join the ISR, because it lacks committed records`);
+    }
     const proposal: IsrProposal = {
       before: this.inSync.committed,
       isr: isr.map((brokerId) => ({

@@ -11,7 +11,7 @@
  * The leader epoch never decreases: an assignment with an older epoch is ignored. A demoted leader must fail all
  * pending requests with NOT_LEADER_OR_FOLLOWER before it emits any other effect.
  */
-import { unreachable, type Core, type Millis } from '@tidelog/core';
+import { assert, unreachable, type Core, type Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { LeaderState, type LeaderOptions } from './leader-state.ts';
 import type {
@@ -159,6 +159,7 @@ export class PartitionCore implements Core<PartitionInput, PartitionEffect> {
   }
 
   #becomeLeader(input: Assigned, now: Millis, out: PartitionEffect[]): void {
+    assert(!this.#failed, 'a replica whose log has failed must not lead');
     this.#role = 'leader';
     const { assignment } = input;
     const leader = new LeaderState(input, { options: this.#options, now, previous: this.#leader });

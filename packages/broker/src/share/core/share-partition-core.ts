@@ -11,7 +11,7 @@
  * An acquisition is never persisted, so a new leader delivers acquired records again.
  */
 import { DeliveryState, type StateBatch } from '@tidelog/coordinator';
-import type { Millis, Random } from '@tidelog/core';
+import { assert, type Millis, type Random } from '@tidelog/core';
 import { AcknowledgeType, type Acknowledgement } from './acknowledgements.ts';
 import { DeliveryPolicy, type SharePartitionConfig } from './delivery-policy.ts';
 import { LogScan, type LogBatch, type WaitingCapacity } from './log-scan.ts';
@@ -262,6 +262,7 @@ export class SharePartitionCore {
   }
 
   #lock(range: RecordRange, memberId: string, now: Now): RecordRange {
+    assert(lengthOf(range) <= this.freeLocks, 'an acquisition would exceed share.partition.max.record.locks');
     const deliveryCount = range.deliveryCount + 1;
     const deadline = this.lockDeadline(now);
     const locked = changed(range, { memberId, deliveryCount, deliverySize: lengthOf(range), deadline });

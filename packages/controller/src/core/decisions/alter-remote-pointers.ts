@@ -5,6 +5,7 @@
  * needs a stamp that is not older than the last change of the manifest. It then builds on the current manifest, and the
  * garbage collector can rely on an older object never becoming referenced.
  */
+import { assert } from '@tidelog/core';
 import {
   initialRemotePointer,
   isRemoteStorageEnabled,
@@ -37,6 +38,8 @@ export function decideAlterRemotePointers(
     const errorCode = checkLeader(context, request.brokerId, change) || checkManifest(context, current, change);
     if (errorCode === ErrorCode.NONE && (change.manifest !== '' || change.startOffset > current.startOffset)) {
       const pointer = movedRemotePointer(current, change, context.nextOffset + records.length);
+      assert(pointer.startOffset >= current.startOffset, 'the log start offset of a remote log must not decrease');
+      assert(pointer.endOffset >= current.endOffset, 'the remote end must not decrease');
       records.push({ type: 'remotePointer', topicId, partitionId, ...pointer });
     }
     return { errorCode };

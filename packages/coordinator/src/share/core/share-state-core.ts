@@ -2,7 +2,7 @@
  * The share coordinator's state machine for one partition of `__share_group_state` (KIP-932). It stores the delivery
  * state that partition leaders write, and fences leaders whose leader epoch or state epoch is stale.
  */
-import { unreachable, type Millis } from '@tidelog/core';
+import { assert, unreachable, type Millis } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/shard-core.ts';
@@ -191,7 +191,12 @@ export class ShareStateCore implements ShardCore<ShareStateInput, ShareStateReco
   }
 
   #write(record: ShareStateRecord, ctx: Context): void {
+    const name = coordinatorKeyOf(record.key);
+    const before = this.#states.get(name);
+    assert(before !== undefined || record.type === 'snapshot', 'an update needs an initialized share-partition');
     this.#replay(record);
+    const after = this.#states.get(name);
+    if (before !== undefined && after !== undefined) assertProgress(before, after);
     ctx.append(record);
   }
 
@@ -203,6 +208,17 @@ export class ShareStateCore implements ShardCore<ShareStateInput, ShareStateReco
     const state = this.#states.get(name);
     if (state !== undefined) this.timeline.set(this.#states, name, withUpdate(state, value));
   }
+}
+
+/** Checks that a write neither unfences a stale leader nor makes finished records available again. */
+function assertProgress(before: StoredState, after: StoredState): void {
+  const isReinitialized = after.snapshot.stateEpoch > before.snapshot.stateEpoch;
+  assert(after.snapshot.stateEpoch >= before.snapshot.stateEpoch, 'the state epoch must not decrease');
+  assert(after.leaderEpoch >= before.leaderEpoch, 'the leader epoch must not decrease');
+  assert(
+    isReinitialized || after.startOffset >= before.startOffset,
+    'only a new state epoch can lower the start offset',
+  );
 }
 
 function resultOf({ snapshot, leaderEpoch, startOffset }: StoredState): ShareStateResult {

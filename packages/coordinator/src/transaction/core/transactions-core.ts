@@ -7,7 +7,7 @@
  * mistaken for part of the next transaction.
  */
 import type { Settings } from '@tidelog/config';
-import type { Millis, StateLimit } from '@tidelog/core';
+import { assert, type Millis, type StateLimit } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { fitsWire } from '../../group/core/text-limit.ts';
 import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/shard-core.ts';
@@ -124,6 +124,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     const { transactionalId, ending } = token as { readonly transactionalId: string; readonly ending: Transaction };
     if (error !== ErrorCode.NONE || this.transactions.get(transactionalId) !== ending) return;
     const { partitions, status } = ending;
+    assert(isPrepared(ending), () => `cannot write the markers of a transaction in the state ${status}`);
     if (partitions.size === 0) return this.#complete(transactionalId, ending, ctx);
     if (this.#markersInFlight.has(ending)) return;
     this.#markersInFlight.add(ending);
@@ -359,6 +360,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     // Ignore the completion if the markers were requested by a previous coordinator or before the state was reloaded.
     // This state machine writes those markers again and waits for its own completion.
     if (this.transactions.get(transactionalId) !== ending) return;
+    assert(isPrepared(ending), () => `cannot complete a transaction in the state ${ending.status}`);
     const isRotated = ending.nextProducerId >= 0;
     const next: Transaction = {
       ...ending,
@@ -402,9 +404,21 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   }
 
   #write(transactionalId: string, value: Transaction, ctx: TransactionContext): void {
+    assertTransition(this.transactions.get(transactionalId), value);
     this.timeline.set(this.transactions, transactionalId, value);
     ctx.append({ transactionalId, value });
   }
+}
+
+/** Checks the rules that make a transaction atomic. They hold for any previous state, including one that was loaded. */
+function assertTransition(from: Transaction | undefined, to: Transaction): void {
+  const wasOpen = from?.status === 'Ongoing';
+  assert(from === undefined || !isPrepared(from), 'a prepared transaction must not change until it completes');
+  assert(wasOpen || to.status !== 'PrepareCommit', 'only an open transaction can commit');
+  if (!wasOpen) return;
+  assert(to.status === 'Ongoing' || isPrepared(to), () => `an open transaction cannot become ${to.status}`);
+  assert(to.producerId === from.producerId, 'the producer ID must not change during a transaction');
+  assert(to.partitions.size >= from.partitions.size, 'a transaction must not lose partitions before it completes');
 }
 
 const needsProducerId: ProducerResult = {

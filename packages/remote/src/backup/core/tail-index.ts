@@ -6,6 +6,7 @@
  * entries overlap, the later leader's entry is used. Records that earlier leaders wrote beyond the start of a later
  * leader's epoch are discarded.
  */
+import { assert } from '@tidelog/core';
 import type { MetadataImage, RemotePointer } from '@tidelog/metadata';
 import type { RemotePartition } from '../../format/keys.ts';
 import { compareStamps, type Stamp } from '../../format/stamp.ts';
@@ -106,6 +107,11 @@ export class TailIndex {
     // A tail is needed for its log start offset only if that offset is above the remote end. Otherwise the committed
     // log start offset is sufficient.
     if (start !== undefined && start.offset > pointer.endOffset) neededKeys.push(...start.keys);
+    const needed = new Set(neededKeys);
+    assert(
+      pieces.every(({ key }) => needed.has(key)),
+      'the garbage collector must keep each tail that a restore reads',
+    );
     return {
       pointer,
       startOffset,
@@ -187,6 +193,7 @@ function link(candidates: readonly TailPiece[], from: number): TailPiece[] {
     if (best === undefined) return pieces;
     const next = waiting.findLast((piece) => piece.from >= best.to || leaderOf(piece) > leaderOf(best));
     const to = Math.min(best.to, next?.from ?? Infinity);
+    assert(best.from <= at && at < to, 'each piece of a chain must contain its offsets and extend the chain');
     pieces.push({ ...best, from: at, to });
     at = to;
   }
