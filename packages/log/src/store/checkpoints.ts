@@ -6,7 +6,6 @@ import type { LogState } from '../partition/log-state.ts';
 import type { AgingClock } from '../shared/aging-clock.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import { CheckpointFiles, type DirectoryCheckpoints } from './checkpoint-files.ts';
-import { CoalescingRunner } from './coalescing-runner.ts';
 
 export interface CheckpointsOptions {
   readonly world: World;
@@ -109,5 +108,33 @@ export class Checkpoints {
 
   #onFailed({ path }: DirectoryHealth, error: unknown): void {
     this.#options.logger.error({ directory: path, error: String(error) }, 'failed to write the checkpoint files');
+  }
+}
+
+/** Runs an operation serially. Requests made during a run, or in the same tick, are coalesced into the next run. */
+class CoalescingRunner {
+  readonly #operation: () => Promise<void>;
+  #last: Promise<void> = Promise.resolve();
+  #next: Promise<void> | undefined;
+
+  constructor(operation: () => Promise<void>) {
+    this.#operation = operation;
+  }
+
+  /** Returns the result of a run that starts after this call. */
+  request(): Promise<void> {
+    if (this.#next !== undefined) return this.#next;
+    const run = this.#last.then(() => {
+      this.#next = undefined;
+      return this.#operation();
+    });
+    this.#next = run;
+    this.#last = run.catch(() => undefined);
+    return run;
+  }
+
+  /** Resolves when all requested runs have finished. */
+  idle(): Promise<void> {
+    return this.#last;
   }
 }

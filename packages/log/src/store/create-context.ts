@@ -1,4 +1,5 @@
 /** Creates the caches, budgets and limits that all logs of a store share. */
+import { monitoredLimit, noMetrics, type StateLimit } from '@tidelog/core';
 import { ReadAhead } from '../memory/read-ahead.ts';
 import { ReadBufferPool } from '../memory/read-buffer-pool.ts';
 import { TailCacheBudget } from '../memory/tail-cache.ts';
@@ -10,7 +11,6 @@ import { DeferredTaskQueue } from '../shared/deferred-task-queue.ts';
 import { IterationBudget } from '../shared/iteration-budget.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import { Semaphore } from '../shared/semaphore.ts';
-import { segmentLimitOf } from './segment-limit.ts';
 import { defaultMaxOpenFiles, type LogStoreOptions } from './store-options.ts';
 
 const mebibyte = 1024 * 1024;
@@ -62,4 +62,27 @@ export function createContext(
       pendingBytesTotalMax: config.pendingBytesTotalMax ?? scaled(512),
     },
   };
+}
+
+/** The limit on the segments of all logs, each of which takes about 2.5 KiB of heap. */
+function segmentLimitOf(
+  { world, logger, metrics = noMetrics, config }: LogStoreOptions,
+  logs: () => Iterable<{ readonly segmentCount: number }>,
+): StateLimit {
+  const measure = (): number => {
+    let count = 0;
+    for (const { segmentCount } of logs()) count += segmentCount;
+    return count;
+  };
+  return monitoredLimit(
+    { world, logger, metrics },
+    {
+      kind: 'log_segments',
+      unit: 'entries',
+      setting: 'max.log.segments',
+      action: 'postponed a segment roll',
+      max: config.maxSegments ?? Infinity,
+      measure,
+    },
+  );
 }

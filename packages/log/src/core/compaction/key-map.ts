@@ -5,6 +5,7 @@
  *
  *   slot   hash i32 x 4 | offset - baseOffset + 1, u32 (0: empty)       first probe: (hash[1] ^ hash[3]) / 2^32 * slots
  */
+import { RecordCursor, type BatchHeader } from '@tidelog/protocol';
 import { KeyHash } from './key-hash.ts';
 
 const wordsPerSlot = 5;
@@ -94,4 +95,33 @@ export class KeyMap {
 export interface KeyAt {
   readonly start: number;
   readonly end: number;
+}
+
+export type Collected = 'more' | 'done' | 'full';
+
+/** Adds the keys of one batch to the key map incrementally, so that a large batch does not block the event loop. */
+export class KeyCollector {
+  readonly #cursor: RecordCursor;
+  readonly #map: KeyMap;
+  readonly #from: number;
+
+  /** Records below `from` are already clean and are skipped. */
+  constructor(cursor: { payload: Buffer; header: BatchHeader }, { map, from }: { map: KeyMap; from: number }) {
+    this.#cursor = new RecordCursor(cursor.payload, cursor.header);
+    this.#map = map;
+    this.#from = from;
+  }
+
+  /** Processes up to `limit` records. Throws ProtocolError if the records are malformed. */
+  run(limit: number): Collected {
+    const cursor = this.#cursor;
+    const map = this.#map;
+    for (let left = limit; left > 0; left--) {
+      if (!cursor.next()) return 'done';
+      const { offset, keyAt, keyLength, bytes } = cursor;
+      if (keyLength < 0 || offset < this.#from) continue;
+      if (!map.put(bytes, { start: keyAt, end: keyAt + keyLength, offset })) return 'full';
+    }
+    return 'more';
+  }
 }
