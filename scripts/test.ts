@@ -54,7 +54,9 @@ function fromRoot(path: string): string {
 
 const [suite, ...args] = process.argv.slice(2);
 if (suite === 'test' && args.length === 0) {
-  finish(await runSteps([...conformanceSteps, ...checkSteps([]), { ...project('integration'), nice: 5 }]));
+  const results = await runSteps([...conformanceSteps, ...checkSteps([]), { ...project('integration'), nice: 5 }]);
+  console.log('\nNot part of this run: the long scenarios and the long mutations (npm run conformance -- --all).');
+  finish(results);
 } else if (suite === 'check' && args.map(fromRoot).every((path) => existsSync(path))) {
   finish(await runSteps(checkSteps(args.map(fromRoot))));
 } else if (suite === 'conformance' && args.length === 0) {

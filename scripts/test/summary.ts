@@ -48,6 +48,7 @@ export function formatSummary({ passed, failed, skipped }: Results): string[] {
     lines.push(`Skipped ${tests.length} ${tests.length === 1 ? 'test' : 'tests'}: ${reason}.`);
     lines.push(`  in ${[...files].sort().join(', ')}`);
   }
-  const counts = `${passed} passed, ${failed.length} failed${skipped.length === 0 ? '' : `, ${skipped.length} skipped`}`;
+  const skippedCount = skipped.length === 0 ? '' : `, ${skipped.length} skipped`;
+  const counts = `${passed} passed, ${failed.length} failed${skippedCount}`;
   return lines.length === 0 ? [counts] : [...lines, '', counts];
 }

@@ -1,22 +1,20 @@
 /**
  * Runs the same tests on kafkajs and on @tidelog/kafkajs: the producer with every codec, the admin client, and a group
- * consumer with byte-exact verification. With --all, it also kills the only broker. kafkajs has only gzip built in, so
- * Tidelog's other codecs are registered as plugins.
+ * consumer with byte-exact verification. kafkajs has only gzip built in, so Tidelog's other codecs are registered as
+ * plugins.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compress, decompress } from '@tidelog/protocol';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
-import { lineBatches, OrderedDigest } from './support/ordered-lines.ts';
+import { clientOf, consume, kafkajsPackages, produce } from './support/kafkajs-lines.ts';
 import { writeLines } from './support/records.ts';
 import { scaled } from './support/scale.ts';
-import { startCluster } from './support/start-cluster.ts';
 import { pollOptions } from './support/timeouts.ts';
-import * as ours from '@tidelog/kafkajs';
-import theirs, { type Admin, type CompressionTypes, type Kafka as KafkaClient, type Producer } from 'kafkajs';
+import theirs, { type Admin, type Kafka as KafkaClient } from 'kafkajs';
 
-const { CompressionCodecs, CompressionTypes: Compression, ConfigResourceTypes, logLevel } = theirs;
+const { CompressionCodecs, CompressionTypes: Compression, ConfigResourceTypes } = theirs;
 
 const perCodec = scaled(2000, 20_000);
 const outputMax = 64 * 1024 * 1024;
@@ -29,24 +27,14 @@ for (const [name, codec] of Object.entries(plugins)) {
   });
 }
 
-const packages: Readonly<Record<string, Pick<typeof theirs, 'Kafka'>>> = { kafkajs: theirs, adapter: ours };
-
-describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
-  const clientOf = (bootstrap: string): KafkaClient =>
-    new Kafka({
-      clientId: 'conformance',
-      brokers: bootstrap.split(','),
-      logLevel: logLevel.NOTHING,
-      // Retry for about a minute, which allows a broker to restart on a loaded machine.
-      retry: { retries: 60, initialRetryTime: 50, maxRetryTime: 1000 },
-    });
+describe.each(kafkajsPackages)('%s', (client, library) => {
   let kafka: KafkaClient;
   let directory: string;
   let admin: Admin;
 
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'tidelog-kafkajs-'));
-    kafka = clientOf(inject('bootstrap'));
+    kafka = clientOf(library, inject('bootstrap'));
     admin = kafka.admin();
     await admin.connect();
   });
@@ -59,53 +47,6 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
   const input = (name: string, lines: number): { path: string; digest: string } => {
     const path = join(directory, name);
     return { path, digest: writeLines(path, lines) };
-  };
-
-  const produce = async (
-    client: KafkaClient,
-    topic: string,
-    path: string,
-    compression: CompressionTypes,
-    options = {},
-  ): Promise<void> => {
-    const producer: Producer = client.producer({ ...options });
-    await producer.connect();
-    try {
-      for (const batch of lineBatches(path, 2000)) {
-        const messages = batch.map((value) => ({ value, partition: 0 }));
-        await producer.send({ topic, messages, compression, acks: -1 });
-      }
-    } finally {
-      await producer.disconnect();
-    }
-  };
-
-  const consume = async (client: KafkaClient, topic: string, groupId: string, wanted: number): Promise<string> => {
-    const consumer = client.consumer({ groupId, maxBytesPerPartition: 4 * 1024 * 1024 });
-    const digest = new OrderedDigest();
-    await consumer.connect();
-    await consumer.subscribe({ topic, fromBeginning: true });
-    await new Promise<void>((done, fail) => {
-      const eachBatch = ({
-        batch,
-      }: {
-        batch: { messages: { offset: string; value: Buffer | null }[] };
-      }): Promise<void> => {
-        try {
-          for (const { offset, value } of batch.messages) digest.add(Number(offset), value);
-        } catch (error) {
-          fail(error instanceof Error ? error : new Error(String(error)));
-        }
-        if (digest.count >= wanted) done();
-        return Promise.resolve();
-      };
-      // The consumer recovers by itself from a crash that has `restart` set.
-      consumer.on(consumer.events.CRASH, ({ payload }) => void (payload.restart || fail(payload.error)));
-      void consumer.run({ eachBatch }).catch(fail);
-    });
-    await consumer.disconnect();
-    expect(digest.count).toBe(wanted);
-    return digest.end();
   };
 
   test.each(['None', 'GZIP', 'Snappy', 'LZ4', 'ZSTD'] as const)(
@@ -165,48 +106,4 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
     await admin.deleteTopics({ topics: [topic] });
     await expect.poll(() => admin.listTopics(), pollOptions).not.toContain(topic);
   });
-
-  test.each(scaled([], [1_000_000]))('a group consumes %i records before and after a broker crash', async (count) => {
-    await using cluster = await startCluster({ brokers: 1 });
-    const alone = clientOf(cluster.bootstrap);
-    const topic = `${client}-million`;
-    const { path, digest } = input(topic, count);
-    await produce(alone, topic, path, Compression.None);
-    expect(await consume(alone, topic, 'before', count)).toBe(digest);
-    const node = cluster.node(1);
-    await node.signal('SIGKILL');
-    node.spawn();
-    await node.ready();
-    expect(await consume(alone, topic, 'after', count)).toBe(digest);
-  });
-
-  test.each(scaled([], [200_000]))(
-    'an idempotent producer writes %i records exactly once across a broker crash',
-    async (count) => {
-      await using cluster = await startCluster({ brokers: 1 });
-      const alone = clientOf(cluster.bootstrap);
-      const topic = `${client}-killed`;
-      const { path, digest } = input(topic, count);
-      const observer = alone.admin();
-      await observer.connect();
-      await observer.createTopics({ topics: [{ topic, numPartitions: 1 }] });
-      const options = { idempotent: true, maxInFlightRequests: 1 };
-      const producing = produce(alone, topic, path, Compression.None, options);
-      await waitForRecords(observer, topic, count / 10);
-      const node = cluster.node(1);
-      await node.signal('SIGKILL');
-      node.spawn();
-      await node.ready();
-      await producing;
-      await observer.disconnect();
-      expect(await consume(alone, topic, 'killed', count)).toBe(digest);
-    },
-  );
 });
-
-async function waitForRecords(admin: Admin, topic: string, records: number): Promise<void> {
-  for (;;) {
-    const [partition] = await admin.fetchTopicOffsets(topic);
-    if (Number(partition?.high ?? 0) > records) return;
-  }
-}
