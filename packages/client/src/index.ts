@@ -157,6 +157,7 @@ export {
   type ConfluentSerdes,
   type KafkajsRegistry,
 } from './serde/schema-registry.ts';
+export { InvalidRecordError } from './serde/invalid-record.ts';
 export type { StandardSchema } from './serde/standard-schema.ts';
 export { topic, type TopicSerdes, type TypedTopic } from './serde/topic.ts';
 export type { TopicPartition } from '@tidelog/core';

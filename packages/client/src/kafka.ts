@@ -259,8 +259,8 @@ export class Kafka implements AsyncDisposable {
   }
 
   /**
-   * Closes all consumers and queue workers, then flushes and closes all producers, then closes the connections. It waits
-   * for running handlers, so a handler or loop body must call {@link stop} instead.
+   * Closes all consumers and queue workers, then flushes and closes all producers, then closes the connections. It
+   * waits for running handlers, so a handler or loop body must call {@link stop} instead.
    *
    * @throws {KafkaError} After closing everything, if a record passed to `enqueue` was not delivered.
    */

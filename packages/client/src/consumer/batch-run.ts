@@ -12,8 +12,9 @@ import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { FailurePolicy, type Failure } from './failure-policy.ts';
 import { Interrupted, type HandlerCall } from './handler-calls.ts';
 import { messagesOf, ReceivedBatch, type MessageBatch } from './message-batch.ts';
-import { messageOf, type Message } from './message.ts';
+import type { Message } from './message.ts';
 import type { RecordLease, PartitionBuffer } from './partition-buffer.ts';
+import type { RecordDecoder } from './record-decoder.ts';
 import { commonRunOptionNames, RunLoop, type CommonRunOptions } from './run-loop.ts';
 
 /** Options for `Consumer.runBatches`. */
@@ -79,6 +80,7 @@ export class BatchRun {
   readonly #collector: BatchCollector;
   readonly #loop: RunLoop;
   readonly #failures: FailurePolicy;
+  readonly #decoder: RecordDecoder<RecordLease>;
   readonly #busy = new Set<PartitionBuffer>();
 
   constructor(cluster: Cluster, runtime: ConsumerRuntime, handler: BatchHandler<never>, options: BatchRunOptions) {
@@ -88,6 +90,7 @@ export class BatchRun {
     this.#collector = new BatchCollector(cluster.world, runtime, options);
     this.#loop = new RunLoop(cluster.logger, runtime, options);
     this.#failures = new FailurePolicy(cluster, runtime, options);
+    this.#decoder = runtime.createDecoder(() => this.#loop.mustEnd);
   }
 
   async run(): Promise<void> {
@@ -147,17 +150,12 @@ export class BatchRun {
   async #deserialize(lease: RecordLease): Promise<AnyMessage[]> {
     const { handlers, slice } = this.#runtime;
     const call = handlers.begin(lease);
-    const onInvalid = async (error: unknown, record: BatchRecord): Promise<AnyMessage | undefined> => {
-      let message: AnyMessage | undefined;
-      const failure = await this.#failures.retry(lease, error, async () => {
-        call.onProgress();
-        message = await messageOf(lease.source, record);
-      });
-      if (failure !== undefined) await this.#failures.recover(lease, record, failure);
+    const onInvalid = async (error: unknown, record: BatchRecord): Promise<void> => {
+      await this.#failures.recover(lease, record, { error, attempts: 1 });
       call.onProgress();
-      return message;
     };
-    return (await call.invoke(() => messagesOf(lease, slice, onInvalid), undefined)) as AnyMessage[];
+    const delivery = { lease, call, decoder: this.#decoder };
+    return (await call.invoke(() => messagesOf(delivery, slice, onInvalid), undefined)) as AnyMessage[];
   }
 
   /** Calls the handler. Returns false if it asked for its unprocessed messages to be redelivered. */

@@ -12,9 +12,10 @@ import { HandlerCalls } from './handler-calls.ts';
 import { healthOf, type ConsumerHealth } from './health.ts';
 import { sourceOf, type Message } from './message.ts';
 import { defaultRebalanceTimeoutMs, type ConsumerOptions, type TopicSelector } from './options.ts';
-import { PartitionBuffer } from './partition-buffer.ts';
+import { PartitionBuffer, type RecordLease } from './partition-buffer.ts';
 import { Positions } from './positions.ts';
 import { Rebalancer } from './rebalancer.ts';
+import { RecordDecoder } from './record-decoder.ts';
 import { Subscription } from './subscription.ts';
 import { TimeSlice } from './time-slice.ts';
 import { unassignedCheckMs, UnassignedWatch } from './unassigned-watch.ts';
@@ -48,6 +49,8 @@ export class ConsumerRuntime {
   readonly #committer: Committer | undefined;
   readonly #rebalancer: Rebalancer;
   #membership: GroupMembership | undefined;
+  /** The decoder of the current loop, stream or run. */
+  #decoder: RecordDecoder<RecordLease> | undefined;
   #unassigned: UnassignedWatch | undefined;
   #state: 'new' | 'running' | 'closing' | 'closed' = 'new';
   #failure: unknown;
@@ -145,7 +148,7 @@ export class ConsumerRuntime {
       group: id === undefined || lastResponseAt === undefined ? undefined : { id, lastResponseAt },
       searchingSince: this.#searchingSince,
       missing: named.filter((name) => !metadata.image.topics.has(name)),
-      overdue: this.handlers.problems,
+      overdue: [...this.handlers.problems, ...(this.#decoder?.problems ?? [])],
     });
   }
 
@@ -180,6 +183,15 @@ export class ConsumerRuntime {
     this.#state = 'running';
     this.#stopListening = this.#cluster.metadata.onUpdate(() => this.#refreshed());
     this.#begin().catch((error: unknown) => this.#fail(error));
+  }
+
+  /** Creates the decoder for a new loop, stream or run. `isStopped` returns true once that reader is ending. */
+  createDecoder(isStopped: () => boolean): RecordDecoder<RecordLease> {
+    this.#decoder = new RecordDecoder(this.#cluster, {
+      isWanted: (lease) => !lease.isStale && !this.isEnded && !isStopped(),
+      onRetry: (lease) => this.handlers.onProgress(lease),
+    });
+    return this.#decoder;
   }
 
   /** Replaces the subscription. Resolves once the metadata of the new topics is known. */

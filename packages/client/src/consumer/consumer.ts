@@ -13,8 +13,8 @@ import type { Assignment } from './core/assignment.ts';
 import { Interrupted } from './handler-calls.ts';
 import { HandlerRun, type MessageHandler, type RunOptions } from './handler-run.ts';
 import type { ConsumerHealth } from './health.ts';
-import { messagesOf, ReceivedBatch, reportTo, type MessageBatch } from './message-batch.ts';
-import { MessageLoop, type Delivery } from './message-loop.ts';
+import { messagesOf, ReceivedBatch, reportTo, type Delivery, type MessageBatch } from './message-batch.ts';
+import { MessageLoop } from './message-loop.ts';
 import { ConsumerStream, type MessageStream } from './message-stream.ts';
 import { sourceOf, type Message } from './message.ts';
 import {
@@ -95,7 +95,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * finished.
    *
    * @throws The handler's error once its retries are exhausted, unless `onFailed` or `deadLetter` is set.
-   * @throws {KafkaError} `INVALID_RECORD` if deserialization fails and no callback or dead-letter topic handles it;
+   * @throws {KafkaError} `INVALID_RECORD` if a record is invalid and no callback or dead-letter topic handles it;
    *   `INVALID_ARGUMENT` if the consumer is already being read; `CLOSED` if the client was closed before the first
    *   read; `UNKNOWN_TOPIC_OR_PARTITION` for a missing topic, unless a group member can wait for it; or an error that
    *   stops the consumer, such as `TOPIC_AUTHORIZATION_FAILED`, `GROUP_AUTHORIZATION_FAILED`, `FENCED_INSTANCE_ID` or
@@ -157,8 +157,15 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       options: { onInvalid },
     } = this.#runtime;
     checkOptions('batches', options, batchOptionNames);
-    for await (const { lease, call } of this.#read(options, 'processed')) {
-      const messages = (await messagesOf(lease, slice, reportTo(onInvalid, lease))) as M[];
+    for await (const delivery of this.#read(options, 'processed')) {
+      const { lease, call } = delivery;
+      let messages: M[];
+      try {
+        messages = (await messagesOf(delivery, slice, reportTo(onInvalid, lease))) as M[];
+      } catch (error) {
+        if (error instanceof Interrupted) continue;
+        throw error;
+      }
       if (lease.isStale) continue;
       if (messages.length > 0) yield new ReceivedBatch(call, lease, messages);
       lease.markProcessed();
@@ -202,13 +209,14 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     const { signal } = options;
     const collector = new BatchCollector(this.#cluster.world, this.#runtime, options);
     this.#take(commits);
+    const decoder = this.#runtime.createDecoder(() => signal?.aborted === true);
     const stop = (): void => buffers.filled.wake();
     signal?.addEventListener('abort', stop, { once: true });
     try {
       for (let lease = await this.#next(collector, signal); lease; lease = await this.#next(collector, signal)) {
         const call = handlers.begin(lease);
         try {
-          yield { lease, call };
+          yield { lease, call, decoder };
         } finally {
           call.end();
           lease.release();

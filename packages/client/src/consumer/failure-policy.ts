@@ -1,18 +1,19 @@
-/** Decides what happens after a handler or deserializer fails: retries, `onFailed` and the dead-letter topic. */
+/** Decides what happens after a handler fails or a record is invalid: retries, `onFailed` and the dead-letter topic. */
 import { backoffMs, sleep } from '@tidelog/core';
 import type { BatchRecord } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { DeadLetters, type FailedMessage } from './dead-letters.ts';
 import { Interrupted } from './handler-calls.ts';
-import { bytesOf, DeserializationError } from './message.ts';
+import { bytesOf } from './message.ts';
 import type { RecordLease } from './partition-buffer.ts';
+import { DeserializationError } from './record-decoder.ts';
 
 /** How `Consumer.run` and `Consumer.runBatches` handle failures. */
 export interface FailureOptions {
   /**
-   * How many times to retry after the handler or an asynchronous deserializer fails. The backoff grows from 100 ms to
-   * 10 s.
+   * How many times to retry after the handler fails. The backoff grows from 100 ms to 10 s. A temporary failure of a
+   * deserializer does not count: it is retried indefinitely.
    * @defaultValue 0
    */
   readonly retry?: number | undefined;
@@ -22,13 +23,13 @@ export interface FailureOptions {
    */
   readonly retryIf?: ((error: unknown) => boolean) | undefined;
   /**
-   * The dead-letter topic for messages that exhaust their retries or cannot be deserialized. The consumer writes the
+   * The dead-letter topic for messages that exhaust their retries or are invalid. The consumer writes the
    * original bytes with the headers `dead-letter-topic`, `-partition`, `-offset`, `-attempts` and `-error`. The message
    * then counts as processed.
    */
   readonly deadLetter?: string | undefined;
   /**
-   * Called for a message that exhausts its retries or cannot be deserialized, before it is written to `deadLetter`. If
+   * Called for a message that exhausts its retries or is invalid, before it is written to `deadLetter`. If
    * the callback succeeds, the message counts as processed. If neither option is set, the run rejects with the error
    * and the message stays unprocessed.
    */
@@ -73,8 +74,7 @@ export class FailurePolicy {
     let error = firstError;
     for (let attempts = 1; ; attempts++) {
       if (error instanceof Interrupted) throw error;
-      // A synchronous deserializer would fail again. An asynchronous one may depend on a service, such as a registry.
-      const isFinal = attempts > retry || (error instanceof DeserializationError && !error.isAsynchronous);
+      const isFinal = attempts > retry || DeserializationError.concerns(error, lease.source);
       if (isFinal || (retryIf !== undefined && !retryIf(error))) return { error, attempts };
       logger.warn({ partition: lease.buffer.name, offset: lease.from, err: error }, 'message handler failed; retrying');
       const waitMs = backoffMs(attempts, backoff, world.random);
@@ -92,7 +92,8 @@ export class FailurePolicy {
   /** Reports and dead-letters a record that failed permanently. Rejects with its error if nothing is configured. */
   async recover(lease: RecordLease, record: BatchRecord, { error, attempts }: Failure): Promise<void> {
     const { handlers, options } = this.#runtime;
-    const report = this.#options.onFailed ?? (error instanceof DeserializationError ? options.onInvalid : undefined);
+    const isInvalid = DeserializationError.concerns(error, lease.source);
+    const report = this.#options.onFailed ?? (isInvalid ? options.onInvalid : undefined);
     if (report === undefined && this.#deadLetters === undefined) throw error;
     const failed = Object.assign(bytesOf(lease.source, record), { attempts });
     if (report !== undefined) await handlers.begin(lease).invoke((message) => report(error, message), failed);

@@ -221,6 +221,11 @@ export class HandlerCalls {
     }
   }
 
+  /** Restarts the processing timeout of the calls that hold this work. */
+  onProgress(work: Work): void {
+    for (const call of this.#all) if (call.work === work) call.onProgress();
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();

@@ -2,7 +2,7 @@ import { createNodeWorld, type World } from '@tidelog/core';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { Kafka } from '../kafka.ts';
-import { json, string } from '../serde/serde.ts';
+import { json } from '../serde/serde.ts';
 import { topic } from '../serde/topic.ts';
 import type { Message } from './message.ts';
 
@@ -83,21 +83,9 @@ test('a seek discards queued messages and moves the committed offset back', asyn
   expect(await kafka.admin.committedOffsets('again')).toEqual({ orders: { 0: 2 } });
 });
 
-test('retries a message whose asynchronous deserializer fails', async () => {
-  await using cluster = await createCluster({ brokers: 1 });
-  await using kafka = new Kafka(cluster.bootstrap);
-  await kafka.producer().send('orders', { value: 'pizza' });
-  let lookups = 0;
-  const deserialize = async (bytes: Buffer | null): Promise<string> => {
-    await Promise.resolve();
-    if (lookups++ < 2) throw new Error('schema registry unavailable');
-    return String(bytes);
-  };
-  const orders = topic('orders', { value: { ...string, deserialize } });
-  const seen: string[] = [];
-  const consumer = kafka.consumer({ topics: [orders], stopAtEnd: true });
-  await consumer.run(({ value }) => void seen.push(value), { retry: 2 });
-  expect(seen).toEqual(['pizza']);
+test('run rejects an invalid concurrency', async () => {
+  await using kafka = new Kafka('localhost:1');
+  const consumer = kafka.consumer({ topics: ['orders'] });
   await expect(consumer.run(() => undefined, { concurrency: 0 })).rejects.toThrow('Invalid concurrency 0');
 });
 

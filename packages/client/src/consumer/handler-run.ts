@@ -6,8 +6,9 @@ import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { FailurePolicy } from './failure-policy.ts';
 import type { HandlerContext } from './handler-calls.ts';
 import { HeldRecords } from './held-records.ts';
-import { messageOf, type Message } from './message.ts';
+import type { Message } from './message.ts';
 import type { PartitionBuffer, RecordLease } from './partition-buffer.ts';
+import type { RecordDecoder } from './record-decoder.ts';
 import { commonRunOptionNames, RunLoop, type CommonRunOptions } from './run-loop.ts';
 
 /** Options for `Consumer.run`. */
@@ -41,6 +42,7 @@ export class HandlerRun {
   readonly #waiting: HeldRecords;
   readonly #loop: RunLoop;
   readonly #failures: FailurePolicy;
+  readonly #decoder: RecordDecoder<RecordLease>;
 
   constructor(cluster: Cluster, runtime: ConsumerRuntime, handler: MessageHandler<never>, options: RunOptions) {
     checkOptions<RunOptions>('run', options, { ...commonRunOptionNames, orderBy: true });
@@ -51,6 +53,7 @@ export class HandlerRun {
     this.#waiting = new HeldRecords(runtime.maxBufferedBytes);
     this.#loop = new RunLoop(cluster.logger, runtime, options);
     this.#failures = new FailurePolicy(cluster, runtime, options);
+    this.#decoder = runtime.createDecoder(() => this.#loop.mustEnd);
   }
 
   async run(): Promise<void> {
@@ -132,7 +135,7 @@ export class HandlerRun {
   }
 
   #attempt(lease: RecordLease): Promise<unknown> {
-    const message = messageOf(lease.source, lease.records[0]);
+    const message = this.#decoder.decode(lease.source, lease.records[0], lease);
     if (!(message instanceof Promise)) return this.#call(lease, message);
     const deserialized = this.#runtime.handlers.begin(lease).invoke(() => message, undefined);
     return deserialized.then((value) => this.#call(lease, value as AnyMessage));

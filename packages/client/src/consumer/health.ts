@@ -10,7 +10,8 @@ export interface ConsumerHealth {
   /** True if `problems` is empty. */
   readonly isHealthy: boolean;
   /**
-   * One message per problem: a fatal error, a stuck handler, a missing topic, or 10 seconds without a broker response.
+   * One message per problem: a fatal error, a stuck handler, a deserializer that fails or hangs, a missing topic, or 10
+   * seconds without a broker response.
    */
   readonly problems: readonly string[];
 }
@@ -25,7 +26,7 @@ export interface HealthInputs {
   readonly searchingSince: Millis | undefined;
   /** The subscribed topics that do not exist. */
   readonly missing: readonly string[];
-  /** One message for each handler that has exceeded `processingTimeoutMs`. */
+  /** One message for each handler that has exceeded `processingTimeoutMs`, and each stuck deserializer. */
   readonly overdue: readonly string[];
 }
 
@@ -33,7 +34,7 @@ export interface HealthInputs {
  * The consumer is unhealthy after this long without a broker response. Fetches normally return within 500 ms, and
  * heartbeats within seconds.
  */
-const unresponsiveAfterMs: Millis = 10_000;
+export const unresponsiveAfterMs: Millis = 10_000;
 const maxReportedHandlers = 10;
 
 export function healthOf(inputs: HealthInputs): ConsumerHealth {

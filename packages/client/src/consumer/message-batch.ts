@@ -1,8 +1,9 @@
 /** Deserializes fetched records into message batches. */
 import type { BatchRecord } from '@tidelog/protocol';
-import type { HandlerCall, HandlerContext } from './handler-calls.ts';
-import { bytesOf, messageOf, type InvalidMessageHandler, type Message } from './message.ts';
+import { Interrupted, type HandlerCall, type HandlerContext } from './handler-calls.ts';
+import { bytesOf, type InvalidMessageHandler, type Message } from './message.ts';
 import type { PartitionBuffer, RecordLease } from './partition-buffer.ts';
+import type { RecordDecoder } from './record-decoder.ts';
 import type { TimeSlice } from './time-slice.ts';
 
 /** Consecutive messages from one partition. Iterating over the batch yields its messages. */
@@ -22,21 +23,27 @@ type AnyMessage = Message<unknown, unknown>;
 /** Deserializing a record takes so little time that checking the time slice for each would be measurable. */
 const recordsPerCheck = 16;
 
-/** Handles a record that cannot be deserialized. Resolves with its message after all, or with undefined to skip it. */
-export type InvalidRecordHandler = (error: unknown, record: BatchRecord) => Promise<AnyMessage | undefined>;
+/** Records that a loop or run is processing, with the call that watches it and its decoder. */
+export interface Delivery {
+  readonly lease: RecordLease;
+  readonly call: HandlerCall;
+  readonly decoder: RecordDecoder<RecordLease>;
+}
+
+/** Handles an invalid record. If it resolves, the record is skipped. */
+export type InvalidRecordHandler = (error: unknown, record: BatchRecord) => Promise<void>;
 
 /** Passes invalid records to the consumer's `onInvalid` option. Without that option, rejects with INVALID_RECORD. */
 export function reportTo(onInvalid: InvalidMessageHandler | undefined, lease: RecordLease): InvalidRecordHandler {
   return async (error, record) => {
     if (onInvalid === undefined) throw error;
     await onInvalid(error, bytesOf(lease.source, record));
-    return undefined;
   };
 }
 
-/** Deserializes the records of a `RecordLease`. */
+/** Deserializes the records of a `RecordLease`. Rejects with `Interrupted` if they are no longer wanted. */
 export async function messagesOf(
-  lease: RecordLease,
+  { lease, decoder }: Delivery,
   slice: TimeSlice,
   onInvalid: InvalidRecordHandler,
 ): Promise<AnyMessage[]> {
@@ -45,12 +52,12 @@ export async function messagesOf(
   for (const record of lease.records) {
     if (++count % recordsPerCheck === 0 && slice.isOver) await slice.next();
     try {
-      const message = messageOf(lease.source, record);
+      const message = decoder.decode(lease.source, record, lease);
       messages.push(message instanceof Promise ? await message : message);
     } catch (error) {
-      const message = await onInvalid(error, record);
-      if (message === undefined) lease.skip(record.offset);
-      else messages.push(message);
+      if (error instanceof Interrupted) throw error;
+      await onInvalid(error, record);
+      lease.skip(record.offset);
     }
   }
   return messages;

@@ -4,18 +4,12 @@
  */
 import type { BatchRecord } from '@tidelog/protocol';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
-import type { HandlerCall } from './handler-calls.ts';
-import { reportTo } from './message-batch.ts';
-import { messageOf, type Message } from './message.ts';
+import { Interrupted } from './handler-calls.ts';
+import { reportTo, type Delivery } from './message-batch.ts';
+import type { Message } from './message.ts';
 import type { RecordLease } from './partition-buffer.ts';
 
 type Result<M> = IteratorResult<M, void>;
-
-/** Records that a loop is processing, and the call that watches that loop. */
-export interface Delivery {
-  readonly lease: RecordLease;
-  readonly call: HandlerCall;
-}
 
 export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIterator<M, void, undefined> {
   /**
@@ -73,8 +67,9 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
   }
 
   #deliver(delivery: Delivery, record: BatchRecord): Promise<Result<M>> {
+    const { lease, decoder } = delivery;
     try {
-      const message = messageOf(delivery.lease.source, record) as M | Promise<M>;
+      const message = decoder.decode(lease.source, record, lease) as M | Promise<M>;
       if (!(message instanceof Promise)) return Promise.resolve({ done: false, value: message });
       return message.then(
         (value) => ({ done: false, value }),
@@ -87,17 +82,18 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
 
   /** Reports an invalid record, then returns the next record that can be deserialized. */
   async #skipInvalid(delivery: Delivery, invalid: BatchRecord, cause: unknown): Promise<Result<M>> {
-    const { lease } = delivery;
+    const { lease, decoder } = delivery;
     const { slice } = this.#runtime;
     let [record, error] = [invalid, cause];
     for (;;) {
+      if (error instanceof Interrupted) return await this.#nextLease();
       await this.#report(lease, record, error);
       this.#finishCurrent(delivery);
       if (slice.isOver) await slice.next();
       const next = this.#following(lease);
       if (next === undefined) return await this.#nextLease();
       try {
-        return { done: false, value: (await messageOf(lease.source, next)) as M };
+        return { done: false, value: (await decoder.decode(lease.source, next, lease)) as M };
       } catch (failure) {
         [record, error] = [next, failure];
       }

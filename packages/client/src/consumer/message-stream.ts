@@ -1,11 +1,12 @@
 /** Implements `Consumer.stream`: a Readable whose messages count as processed only when they are acknowledged. */
 import { Readable } from 'node:stream';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
-import type { HandlerCall, Work } from './handler-calls.ts';
+import { Interrupted, type HandlerCall, type Work } from './handler-calls.ts';
 import { HeldRecords } from './held-records.ts';
 import { reportTo } from './message-batch.ts';
-import { messageOf, type Message } from './message.ts';
+import type { Message } from './message.ts';
 import type { PartitionBuffer, RecordLease } from './partition-buffer.ts';
+import type { RecordDecoder } from './record-decoder.ts';
 
 /** A message from `Consumer.stream`. */
 export type StreamMessage<M> = M & {
@@ -56,12 +57,14 @@ export class ConsumerStream extends Readable {
   readonly #onEnd: () => void;
   readonly #calls = new Map<HandlerCall, UnacknowledgedMessage>();
   readonly #held: HeldRecords;
+  readonly #decoder: RecordDecoder<RecordLease>;
 
   constructor(runtime: ConsumerRuntime, onEnd: () => void) {
     super({ objectMode: true, highWaterMark: 0 });
     this.#runtime = runtime;
     this.#onEnd = onEnd;
     this.#held = new HeldRecords(runtime.maxBufferedBytes);
+    this.#decoder = runtime.createDecoder(() => this.destroyed);
   }
 
   override _read(): void {
@@ -97,12 +100,17 @@ export class ConsumerStream extends Readable {
         await buffers.filled.wait();
         continue;
       }
-      const ack = this.#track(lease);
+      const work = this.#track(lease);
+      const ack = (): void => work.markMessages();
       let message: Message<unknown, unknown>;
       try {
-        const reading = messageOf(lease.source, lease.records[0]);
+        const reading = this.#decoder.decode(lease.source, lease.records[0], lease);
         message = reading instanceof Promise ? await reading : reading;
       } catch (error) {
+        if (error instanceof Interrupted) {
+          work.release();
+          continue;
+        }
         await reportTo(runtime.options.onInvalid, lease)(error, lease.records[0]);
         ack();
         continue;
@@ -111,8 +119,8 @@ export class ConsumerStream extends Readable {
     }
   }
 
-  /** Registers an unacknowledged message and returns the function that acknowledges it. */
-  #track(lease: RecordLease): () => void {
+  /** Registers an unacknowledged message. */
+  #track(lease: RecordLease): UnacknowledgedMessage {
     const work = new UnacknowledgedMessage(lease, () => {
       const wasFull = this.#held.isFull;
       call.end();
@@ -123,6 +131,6 @@ export class ConsumerStream extends Readable {
     const call = this.#runtime.handlers.begin(work);
     this.#calls.set(call, work);
     this.#held.add(lease);
-    return () => work.markMessages();
+    return work;
   }
 }

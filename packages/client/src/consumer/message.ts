@@ -1,7 +1,5 @@
 /** Deserializes fetched records into messages. */
-import { errorMessage } from '@tidelog/core';
 import type { BatchRecord } from '@tidelog/protocol';
-import { KafkaError } from '../kafka-error.ts';
 import { MessageHeaders, noHeaders } from '../message-headers.ts';
 import { sourcePartition } from '../producer/record.ts';
 import { textParserOf, type SerdeContext } from '../serde/serde.ts';
@@ -89,21 +87,7 @@ export function sourceOf(message: unknown): RecordSource | undefined {
   return ReceivedMessage.sourceOf(message);
 }
 
-/** The `INVALID_RECORD` error for a record that a serde has rejected. */
-export class DeserializationError extends KafkaError {
-  readonly isAsynchronous: boolean;
-
-  constructor(
-    record: string,
-    { cause, isAsynchronous }: { readonly cause: unknown; readonly isAsynchronous: boolean },
-  ) {
-    const why = errorMessage(cause);
-    super('INVALID_RECORD', `Cannot deserialize the record at ${record}: ${why}`, { cause });
-    this.isAsynchronous = isAsynchronous;
-  }
-}
-
-/** Handles a message that cannot be deserialized. The message has its original key and value bytes. */
+/** Handles an invalid message. The message has its original key and value bytes. */
 export type InvalidMessageHandler = (error: unknown, message: Message) => void | Promise<void>;
 
 /** Returns the record as a message without deserializing its key and value. */
@@ -112,25 +96,19 @@ export function bytesOf(source: RecordSource, record: BatchRecord): Message {
 }
 
 /**
- * Deserializes a record. Returns a promise only if a serde is asynchronous. Throws or rejects with INVALID_RECORD if a
- * serde fails.
+ * Deserializes a record. Returns a promise only if a serde is asynchronous. Readers use `RecordDecoder`, which tells
+ * invalid records from temporary failures.
  */
 export function messageOf(
   source: RecordSource,
   record: BatchRecord,
 ): Message<unknown, unknown> | Promise<Message<unknown, unknown>> {
-  try {
-    const key = keyOf(source, record);
-    const value = valueOf(source, record);
-    if (!(key instanceof Promise) && !(value instanceof Promise))
-      return new ReceivedMessage(source, record, key, value);
-    const reject = (cause: unknown): never => {
-      throw new DeserializationError(`offset ${record.offset} of ${source.name}`, { cause, isAsynchronous: true });
-    };
-    return Promise.all([key, value]).then((both) => new ReceivedMessage(source, record, ...both), reject);
-  } catch (cause) {
-    throw new DeserializationError(`offset ${record.offset} of ${source.name}`, { cause, isAsynchronous: false });
-  }
+  const key = keyOf(source, record);
+  // If the value's serde throws, nothing awaits the key.
+  if (key instanceof Promise) key.catch(() => undefined);
+  const value = valueOf(source, record);
+  if (!(key instanceof Promise) && !(value instanceof Promise)) return new ReceivedMessage(source, record, key, value);
+  return Promise.all([key, value]).then((both) => new ReceivedMessage(source, record, ...both));
 }
 
 function keyOf({ topic, keyContext, parseKey }: RecordSource, record: BatchRecord): unknown {

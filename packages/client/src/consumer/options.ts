@@ -137,8 +137,9 @@ export interface ConsumerOptions<Choice = TopicSelector> {
    */
   readonly maxBufferedBytes?: number | undefined;
   /**
-   * Called for a message that cannot be deserialized. If the callback succeeds, the message is skipped and counts as
-   * processed. Without it, the loop or run rejects with `INVALID_RECORD` and the message stays unprocessed.
+   * Called for a message whose bytes are invalid. If the callback succeeds, the message is skipped and counts as
+   * processed. Without it, the loop or run rejects with `INVALID_RECORD` and the message stays unprocessed. It is not
+   * called for a temporary failure of a deserializer, which is retried; see `Serde.deserialize`.
    */
   readonly onInvalid?: InvalidMessageHandler | undefined;
   /** Called and awaited before newly assigned partitions deliver messages. If it fails, the consumer stops. */

@@ -3,6 +3,7 @@ import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { string } from '../serde/serde.ts';
 import { topic } from '../serde/topic.ts';
+import { withoutZstd } from '../testing/without-zstd.ts';
 import { PartitionBuffer } from './partition-buffer.ts';
 
 test('the buffer detects a leader with an older epoch than its records, unless the topic ID changed', () => {
@@ -79,4 +80,21 @@ test('a recreated topic discards the position, epochs and offsets of the old top
     commits: { offset: -1 },
     fetch: { validatedEpoch: -1, endOffset: undefined, stopOffset: undefined },
   });
+});
+
+test('a failure to decompress a batch skips neither that batch nor the records before it', () => {
+  const buffer = new PartitionBuffer(topic('orders'), 0, 0);
+  buffer.seek(0);
+  const records = [{ key: null, value: Buffer.alloc(1000), timestamp: 1 }];
+  const batches = [buildBatch({ records }), buildBatch({ records, baseOffset: 1, codec: 'zstd' })];
+  buffer.accept(
+    { records: Chunks.of(Buffer.concat(batches)), abortedTransactions: null },
+    { isReadCommitted: false, fetchedBytes: 0, maxBufferedBytes: 1000 },
+  );
+  const take = (): number[] | undefined => buffer.take(10)?.records.map(({ offset }) => offset);
+  withoutZstd(() => {
+    expect(take()).toEqual([0]);
+    expect(take).toThrow('zstd');
+  });
+  expect(take()).toEqual([1]);
 });

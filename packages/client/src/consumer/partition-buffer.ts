@@ -283,7 +283,10 @@ export class PartitionBuffer {
     assertOrder(this.#progress, this.#position);
   }
 
-  /** Leases up to `maxRecords` buffered records to a handler. Returns undefined if there are none. */
+  /**
+   * Leases up to `maxRecords` buffered records to a handler. Returns undefined if there are none. Throws, without
+   * skipping it, if the next batch cannot be decompressed or parsed.
+   */
   take(maxRecords: number): RecordLease | undefined {
     const progress = this.#progress;
     if (progress === undefined) return undefined;
@@ -302,7 +305,7 @@ export class PartitionBuffer {
       before - this.#bufferedBytes < maxLeaseBytes &&
       decompressedBytes < maxDecompressedLeaseBytes
     ) {
-      const record = this.#next(progress.next);
+      const record = this.#nextIfDecodable(progress.next);
       if (record === undefined) break;
       records.push(record);
       decompressedBytes += heapBytesOf(record);
@@ -337,13 +340,28 @@ export class PartitionBuffer {
       const [batch] = this.#batches;
       if (batch === undefined) return undefined;
       if (batch.isVisible) {
-        const cursor = (this.#cursor ??= recordCursor(batch.bytes, batch.header));
-        while (cursor.next()) if (cursor.offset >= from) return new BatchRecord(cursor);
+        const cursor = this.#cursor ?? recordCursor(batch.bytes, batch.header);
+        // If the cursor throws, the next call must decode the batch again instead of continuing after the failure.
+        this.#cursor = undefined;
+        while (cursor.next()) {
+          if (cursor.offset < from) continue;
+          this.#cursor = cursor;
+          return new BatchRecord(cursor);
+        }
       }
-      this.#cursor = undefined;
       this.#readTo = batch.header.nextOffset;
       this.#batches.shift();
       this.#bufferedBytes -= batch.heldBytes;
+    }
+  }
+
+  /** Ends a lease before a batch that cannot be decoded. Throwing would lose the records that the lease has so far. */
+  #nextIfDecodable(from: number): BatchRecord | undefined {
+    try {
+      return this.#next(from);
+    } catch {
+      // The next `take` decodes the batch again and throws the error.
+      return undefined;
     }
   }
 

@@ -5,8 +5,7 @@ import type { Producer } from '../producer/producer.ts';
 import type { Transaction } from '../producer/transaction.ts';
 import { callHandler } from '../telemetry/tracing.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
-import { messagesOf, ReceivedBatch, reportTo, type MessageBatch } from './message-batch.ts';
-import type { Delivery } from './message-loop.ts';
+import { messagesOf, ReceivedBatch, reportTo, type Delivery, type MessageBatch } from './message-batch.ts';
 import type { Message } from './message.ts';
 
 /** Processes one batch inside a transaction. Produce the output with `transaction.send`. */
@@ -22,10 +21,11 @@ export interface Transform<M> {
 
 export async function transformBatch<M extends Message<unknown, unknown>>(
   { cluster, runtime, groupId, producer, handler }: Transform<M>,
-  { lease, call }: Delivery,
+  delivery: Delivery,
 ): Promise<void> {
+  const { lease, call } = delivery;
   const { buffer, end } = lease;
-  const messages = (await messagesOf(lease, runtime.slice, reportTo(runtime.options.onInvalid, lease))) as M[];
+  const messages = (await messagesOf(delivery, runtime.slice, reportTo(runtime.options.onInvalid, lease))) as M[];
   const batch = new ReceivedBatch(call, lease, messages);
   const { topic, partition } = batch;
   const { topicId } = buffer;

@@ -1,10 +1,14 @@
 /** Runs the jobs that a worker has acquired, and completes, retries or dead-letters each of them. */
 import { Deadlines } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
+import { Interrupted } from '../consumer/handler-calls.ts';
+import { recordSourceOf, type RecordSource } from '../consumer/message.ts';
+import { DeserializationError, RecordDecoder } from '../consumer/record-decoder.ts';
 import { hasCode, KafkaError } from '../kafka-error.ts';
 import type { MessageHeaders } from '../message-headers.ts';
 import { notify } from '../notify.ts';
-import type { Serde, SerdeContext } from '../serde/serde.ts';
+import type { Serde } from '../serde/serde.ts';
+import { topic as typedTopic } from '../serde/topic.ts';
 import type { AcquiredMessage } from '../share/share-message.ts';
 import { dueTimeOf } from './core/due-time.ts';
 import { UnrecoverableError } from './core/job-errors.ts';
@@ -22,6 +26,8 @@ export interface JobRunnerOptions<Value> extends Pick<WorkerOptions<Value>, 'tim
   readonly policy: RetryPolicy;
   readonly handler: JobHandler<Value>;
   readonly forwarder: JobForwarder;
+  /** Aborts when the worker starts closing. */
+  readonly stopping: AbortSignal;
   readonly onFailed: NonNullable<WorkerOptions<Value>['onFailed']>;
   readonly onError: (error: unknown) => void;
 }
@@ -46,24 +52,41 @@ class RunningJob<Value> implements Job<Value | undefined> {
 
 export class JobRunner<Value> {
   readonly #options: JobRunnerOptions<Value>;
-  readonly #context: SerdeContext;
+  readonly #sources = new Map<number, RecordSource>();
+  readonly #decoder: RecordDecoder<AcquiredMessage>;
   /** All timeouts share one timer. */
   readonly #timeouts: Deadlines;
 
   constructor(options: JobRunnerOptions<Value>) {
     this.#options = options;
-    this.#context = { topic: options.topics.jobs, part: 'value' };
+    this.#decoder = new RecordDecoder(options.cluster, { isWanted: (job) => job.isHeld && !options.stopping.aborted });
     this.#timeouts = new Deadlines(options.cluster.world, { keepTimerUntilClose: true });
   }
 
-  /** Acknowledges the message unless its lock is lost. Rethrows a job's failure afterward, for tracing. */
+  /**
+   * Describes the jobs whose deserializer is failing or does not finish. Each of them occupies a slot of the worker.
+   */
+  get problems(): string[] {
+    return this.#decoder.problems;
+  }
+
+  /**
+   * Acknowledges the message unless its lock is lost or the worker closes before the job starts. Rethrows a job's
+   * failure afterward, for tracing. An invalid job is dead at once. Waiting for a deserializer uses up no attempt and
+   * does not count toward `timeoutMs`.
+   */
   async run(message: AcquiredMessage): Promise<void> {
-    const { cluster, timeoutMs = Infinity, onCompleted } = this.#options;
+    const { cluster, timeoutMs = Infinity, handler, onCompleted } = this.#options;
     const job = new RunningJob<Value>(message);
+    const source = this.#sourceOf(message);
     try {
-      const result = this.#start(job, message);
+      const decoded = this.#decoder.decode(source, message.record, message);
+      job.value = (decoded instanceof Promise ? await decoded : decoded).value as Value;
+      const result = handler(job as Job<Value>);
       await (timeoutMs === Infinity ? result : this.#limit(result, timeoutMs, job, message));
-    } catch (error) {
+    } catch (failure) {
+      if (failure instanceof Interrupted) return;
+      const error = DeserializationError.concerns(failure, source) ? invalidJob(failure) : failure;
       if ((await this.#onFailure(error, job, message)) === 'postpone') return;
       throw error;
     }
@@ -78,23 +101,13 @@ export class JobRunner<Value> {
     this.#timeouts.close();
   }
 
-  /**
-   * Deserializes the job and calls the handler. If a synchronous deserializer throws, the job is dead, because a retry
-   * would fail again. An asynchronous deserializer may depend on a service, so its failure is retried.
-   */
-  #start(job: RunningJob<Value>, message: AcquiredMessage): unknown {
-    const { serde, handler } = this.#options;
-    let value: Value | Promise<Value>;
-    try {
-      value = serde.deserialize(message.value, this.#context);
-    } catch (cause) {
-      throw new UnrecoverableError(`Cannot deserialize the job: ${errorText(cause)}`, { cause });
+  #sourceOf({ topic, partition }: AcquiredMessage): RecordSource {
+    let source = this.#sources.get(partition);
+    if (source === undefined) {
+      source = recordSourceOf(typedTopic(topic, { value: this.#options.serde }), partition);
+      this.#sources.set(partition, source);
     }
-    const call = (decoded: Value): unknown => {
-      job.value = decoded;
-      return handler(job as Job<Value>);
-    };
-    return value instanceof Promise ? value.then(call) : call(value);
+    return source;
   }
 
   async #limit(result: unknown, timeoutMs: number, job: RunningJob<Value>, message: AcquiredMessage): Promise<void> {
@@ -145,4 +158,8 @@ export class JobRunner<Value> {
         : [attempt, message.headers.get(jobHeaders.error) ?? undefined];
     return { topic, timestamp, reason, headers: nextHeaders(message, next, reason) };
   }
+}
+
+function invalidJob({ cause }: DeserializationError): UnrecoverableError {
+  return new UnrecoverableError(`Cannot deserialize the job: ${errorText(cause)}`, { cause });
 }

@@ -5,6 +5,7 @@ import { hasCode } from '../kafka-error.ts';
 import { headerPairs, type MessageHeaders } from '../message-headers.ts';
 import { serialize, type PlainRecord } from '../producer/record.ts';
 import type { Transaction } from '../producer/transaction.ts';
+import { isInvalidRecord } from '../serde/invalid-record.ts';
 import { json } from '../serde/serde.ts';
 import { topic, type TypedTopic } from '../serde/topic.ts';
 import { countBacklog } from './backlog.ts';
@@ -43,7 +44,7 @@ export interface QueueCounts {
 export interface DeadJob<Value = unknown> {
   /** The job's ID. */
   readonly id: string;
-  /** The deserialized value, or undefined if it cannot be deserialized. */
+  /** The deserialized value, or undefined if its bytes are invalid. */
   readonly value: Value | undefined;
   /** The serialized value. */
   readonly bytes: Buffer | null;
@@ -198,6 +199,7 @@ export class Queue<Value = unknown> {
    * Iterates over the jobs that are dead when the loop starts, oldest first. Reading them does not change them.
    *
    * @throws {KafkaError} `TIMED_OUT`, `REQUEST_TIMED_OUT` or `TOPIC_AUTHORIZATION_FAILED`.
+   * @throws The error of a deserializer that has failed temporarily.
    * @example
    * ```ts
    * for await (const { id, error } of emails.dead()) console.log(id, error);
@@ -247,11 +249,15 @@ export class Queue<Value = unknown> {
   }
 
   async #tryDeserialize(bytes: Buffer | null): Promise<Value | undefined> {
+    let how: 'thrown' | 'rejected' = 'thrown';
     try {
-      return await this.#typed.value.deserialize(bytes, { topic: this.name, part: 'value' });
-    } catch {
-      // The job's `error` already reports why its value cannot be deserialized.
-      return undefined;
+      const value = this.#typed.value.deserialize(bytes, { topic: this.name, part: 'value' });
+      how = 'rejected';
+      return await value;
+    } catch (error) {
+      // The job's `error` already reports why its value is invalid.
+      if (isInvalidRecord(error, how)) return undefined;
+      throw error;
     }
   }
 }

@@ -93,7 +93,9 @@ export class Worker implements AsyncDisposable {
     this.#delayed = consumerOf(topics.delayed);
     const forwarder = new JobForwarder({ cluster, deadTopic: topics.dead, awaitWrite, onError: this.#onError });
     this.#forwarder = forwarder;
-    this.#runner = new JobRunner({ ...options, ...host, handler, forwarder, onFailed, onError: this.#onError });
+    const listeners = { onFailed, onError: this.#onError };
+    const stopping = this.#stopping.signal;
+    this.#runner = new JobRunner({ ...options, ...host, ...listeners, handler, forwarder, stopping });
     setMaxListeners(0, this.#stopping.signal);
     this.closed = this.#run(options.concurrency);
     this.closed.catch(() => undefined);
@@ -114,8 +116,8 @@ export class Worker implements AsyncDisposable {
   /** Reports problems that keep the worker from making progress, for use in a health check. Sends no request. */
   health(): ConsumerHealth {
     const reported = [this.#jobs, this.#delayed].flatMap((consumer) => consumer.health().problems);
-    const problems =
-      this.#problem === undefined ? [...new Set([...reported, ...this.#forwarder.problems()])] : [this.#problem];
+    reported.push(...this.#runner.problems, ...this.#forwarder.problems());
+    const problems = this.#problem === undefined ? [...new Set(reported)] : [this.#problem];
     return { isHealthy: problems.length === 0, problems };
   }
 
@@ -135,8 +137,8 @@ export class Worker implements AsyncDisposable {
   }
 
   /**
-   * Calls {@link stop} and resolves when the worker has closed. Do not await it in a handler: it waits for that handler,
-   * so it blocks for `graceMs`.
+   * Calls {@link stop} and resolves when the worker has closed. Do not await it in a handler: it waits for that
+   * handler, so it blocks for `graceMs`.
    *
    * @throws {KafkaError} `INVALID_ARGUMENT` if `graceMs` is negative or not a number.
    */

@@ -1,4 +1,5 @@
 /** Serializers and deserializers. The built-in ones are byte-compatible with their Java counterparts. */
+import { invalidRecord, InvalidRecordError } from './invalid-record.ts';
 import { isStandardSchema, validatorOf, type StandardSchema } from './standard-schema.ts';
 
 /** Tells a serde what it is processing, for example to derive a schema registry subject. */
@@ -13,7 +14,11 @@ export interface SerdeContext {
 export interface Serde<T> {
   /** Converts a value to bytes. Returning `null` produces a null key or a tombstone. */
   serialize(value: T, context: SerdeContext): Buffer | null | Promise<Buffer | null>;
-  /** Converts bytes to a value. Throws if the bytes are invalid, or are `null` and the serde does not allow that. */
+  /**
+   * Converts bytes to a value. To report invalid bytes, throw synchronously or reject with an `InvalidRecordError`. Any
+   * other rejection, and any error with `retriable: true`, is a temporary failure: the consumer retries the record
+   * indefinitely and never skips or dead-letters it.
+   */
   deserialize(bytes: Buffer | null, context: SerdeContext): T | Promise<T>;
 }
 
@@ -51,7 +56,11 @@ export const bytes: Serde<Buffer> = {
  * ```
  */
 export function json<T = unknown>(validator?: StandardSchema<T>): Serde<T>;
-/** Creates a serde for JSON that passes each parsed value through `validate`, both when producing and consuming. */
+/**
+ * Creates a serde for JSON that passes each parsed value through `validate`, both when producing and consuming. An
+ * asynchronous function must reject with `InvalidRecordError` for an invalid value, because other rejections are
+ * retried.
+ */
 export function json<T>(validate: (value: unknown) => T | Promise<T>): Serde<T>;
 export function json<T>(validator?: StandardSchema<T> | ((value: unknown) => T | Promise<T>)): Serde<T> {
   const format = (value: T): string => {
@@ -59,10 +68,10 @@ export function json<T>(validator?: StandardSchema<T> | ((value: unknown) => T |
     if (text === undefined) throw new TypeError(`Cannot serialize a value of type ${typeof value} as JSON`);
     return text;
   };
-  if (validator === undefined) return ofText(format, (text) => JSON.parse(text) as T);
+  if (validator === undefined) return ofText(format, (text) => parseJson(text) as T);
   // An ArkType schema is also a function, so check for a schema first.
   const validate = isStandardSchema(validator) ? validatorOf(validator) : validator;
-  const parse: TextParser<T> = (text) => validate(JSON.parse(text));
+  const parse: TextParser<T> = (text) => validate(parseJson(text));
   return {
     ...ofText(format, parse),
     serialize(value) {
@@ -112,6 +121,14 @@ export function textParserOf({ deserialize }: { readonly deserialize: object }):
   return textParsers.get(deserialize);
 }
 
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    throw invalidRecord(error);
+  }
+}
+
 function ofText<T>(format: (value: T) => string, parse: TextParser<T>): Serde<T> {
   const deserialize: Deserialize<T> = (bytes, context) => parse(present(bytes, context).toString('utf8'));
   textParsers.set(deserialize, parse);
@@ -128,7 +145,7 @@ function fixed<T>(size: number, write: (buffer: Buffer, value: T) => void, read:
     deserialize(bytes, context) {
       const buffer = present(bytes, context);
       if (buffer.length !== size)
-        throw new TypeError(`Invalid ${context.part} length: expected ${size} bytes, got ${buffer.length}`);
+        throw new InvalidRecordError(`Invalid ${context.part} length: expected ${size} bytes, got ${buffer.length}`);
       return read(buffer);
     },
   };
@@ -136,5 +153,5 @@ function fixed<T>(size: number, write: (buffer: Buffer, value: T) => void, read:
 
 export function present(bytes: Buffer | null, { part }: SerdeContext): Buffer {
   if (bytes !== null) return bytes;
-  throw new TypeError(`The record has no ${part}. To allow null, wrap the serde in nullable(...)`);
+  throw new InvalidRecordError(`The record has no ${part}. To allow null, wrap the serde in nullable(...)`);
 }

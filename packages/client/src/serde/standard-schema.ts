@@ -1,4 +1,5 @@
 /** Adapts validators that implement Standard Schema version 1 (https://standardschema.dev). */
+import { InvalidRecordError } from './invalid-record.ts';
 
 interface Issue {
   readonly message: string;
@@ -20,7 +21,7 @@ export function isStandardSchema<T>(value: StandardSchema<T> | object): value is
   return '~standard' in value;
 }
 
-/** Returns a function that returns the schema's output, or throws a TypeError whose `cause` is the list of issues. */
+/** Returns a function that returns the schema's output, or throws an InvalidRecordError with the issues as `cause`. */
 export function validatorOf<T>({ '~standard': standard }: StandardSchema<T>): (value: unknown) => T | Promise<T> {
   return (value) => {
     const result = standard.validate(value);
@@ -34,5 +35,5 @@ function outputOf<T>(result: Result<T>): T {
     const keys = Array.from(path, (step) => String(typeof step === 'object' ? step.key : step));
     return keys.length === 0 ? message : `${keys.join('.')}: ${message}`;
   });
-  throw new TypeError(`The value does not match the schema: ${texts.join('; ')}`, { cause: result.issues });
+  throw new InvalidRecordError(`The value does not match the schema: ${texts.join('; ')}`, { cause: result.issues });
 }

@@ -49,9 +49,10 @@ export interface ShareConsumerOptions<Choice = ShareTopic> {
   /** The consumer's rack (client.rack). */
   readonly rack?: string | undefined;
   /**
-   * Called for a message that cannot be deserialized, with its original bytes. If the callback succeeds without
-   * acknowledging the message, the consumer rejects it. Without the callback, the consumer releases the message and
-   * stops with `INVALID_RECORD`.
+   * Called for an invalid message, with its original bytes. If the callback succeeds without acknowledging the message,
+   * the consumer rejects it. Without the callback, the consumer releases the message and stops with `INVALID_RECORD`.
+   * After a temporary failure of a deserializer, the consumer instead keeps the lock and retries; see
+   * `Serde.deserialize`.
    */
   readonly onInvalid?: ((error: unknown, message: ShareMessage) => void | Promise<void>) | undefined;
   /** Called with newly assigned partitions. Other members may have the same partitions. */

@@ -4,8 +4,10 @@ import { checkInteger, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { awaitClosed } from '../consumer/close-warning.ts';
 import { emptyAssignment, type Assignment } from '../consumer/core/assignment.ts';
+import { Interrupted } from '../consumer/handler-calls.ts';
 import type { ConsumerHealth } from '../consumer/health.ts';
-import { bytesOf, messageOf, recordSourceOf, type Message, type RecordSource } from '../consumer/message.ts';
+import { bytesOf, recordSourceOf, type Message, type RecordSource } from '../consumer/message.ts';
+import { RecordDecoder } from '../consumer/record-decoder.ts';
 import { Subscription } from '../consumer/subscription.ts';
 import { TimeSlice } from '../consumer/time-slice.ts';
 import { Wakeup } from '../consumer/wakeup.ts';
@@ -48,6 +50,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   readonly #onClosed: () => void;
   readonly #subscription: Subscription;
   readonly #sources = new WeakMap<PartitionLocks, RecordSource>();
+  readonly #decoder: RecordDecoder<Delivery>;
   readonly #log: RateLimitedLog;
   readonly #slice: TimeSlice;
   /** Wakes the reader when records arrive, a handler finishes or the consumer closes. */
@@ -71,6 +74,10 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     this.#options = options;
     this.#onClosed = onClosed;
     this.#subscription = new Subscription(options.topics);
+    this.#decoder = new RecordDecoder(cluster, {
+      isWanted: ({ lock, channel }) => this.#closing === undefined && channel.holds(lock),
+      onRetry: (delivery) => this.#keepLocked(delivery),
+    });
     this.#log = new RateLimitedLog(cluster.world, cluster.logger);
     this.#slice = new TimeSlice(cluster.world);
   }
@@ -82,7 +89,8 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
    * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer is already being read, or an error that closes the
    *   consumer: `UNSUPPORTED_VERSION` if the cluster has no share groups, `GROUP_ID_NOT_FOUND` if the group is of
    *   another type, `GROUP_MAX_SIZE_REACHED`, `GROUP_AUTHORIZATION_FAILED`, `TOPIC_AUTHORIZATION_FAILED`, `CLOSED` if
-   *   the client was closed first, or `INVALID_RECORD` if deserialization fails and `onInvalid` is not set.
+   *   the client was closed first, `UNSUPPORTED_COMPRESSION_TYPE` if the runtime lacks a batch's codec, or
+   *   `INVALID_RECORD` if a record is invalid and `onInvalid` is not set.
    */
   async run(handler: (message: M) => unknown, options: ShareRunOptions = {}): Promise<void> {
     checkOptions('run', options, { concurrency: true });
@@ -135,7 +143,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
 
   /** Reports problems that keep the consumer from making progress, for use in a health check. Sends no request. */
   health(): ConsumerHealth {
-    return this.#member?.health(this.#failure?.error) ?? { isHealthy: true, problems: [] };
+    return this.#member?.health(this.#failure?.error, this.#decoder.problems) ?? { isHealthy: true, problems: [] };
   }
 
   /**
@@ -255,7 +263,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     if (this.#buffer.length > 0) this.#changed.wake();
   }
 
-  /** Deserializes a record. If the record is invalid, acknowledges it and resolves with undefined. */
+  /** Deserializes a record. Resolves with undefined if it is no longer wanted, or is invalid and acknowledged. */
   #decode(delivery: Delivery): M | Promise<M | undefined> {
     const { partition, record } = delivery.lock;
     let source = this.#sources.get(partition);
@@ -264,7 +272,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
       this.#sources.set(partition, source);
     }
     try {
-      const message = messageOf(source, record);
+      const message = this.#decoder.decode(source, record, delivery);
       if (!(message instanceof Promise)) return acquired(message, delivery) as M;
       const onInvalid = (error: unknown) => this.#onInvalid(error, delivery, source);
       return message.then((decoded) => acquired(decoded, delivery) as M, onInvalid);
@@ -274,6 +282,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   }
 
   async #onInvalid(error: unknown, delivery: Delivery, source: RecordSource): Promise<undefined> {
+    if (error instanceof Interrupted) return undefined;
     const { lock, channel } = delivery;
     const { onInvalid } = this.#options;
     try {
@@ -285,6 +294,17 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
       this.#fail(failure);
     }
     return undefined;
+  }
+
+  /**
+   * Renews the locks of a record whose deserializer is being retried and of the records that wait for it. The
+   * application cannot renew them yet, and each expiry would count toward the delivery limit.
+   */
+  #keepLocked(delivery: Delivery): void {
+    if (this.#options.autoRenew !== false) return;
+    for (const { lock, channel } of [delivery, ...this.#buffer]) {
+      if (channel.holds(lock)) void channel.acknowledge(lock, 'renew');
+    }
   }
 
   #acknowledgeImplicitly({ lock, channel }: Delivery, type: 'accept' | 'release'): void {

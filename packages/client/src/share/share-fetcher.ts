@@ -20,6 +20,8 @@ const permanentErrors: ReadonlySet<string> = new Set([
   'GROUP_AUTHORIZATION_FAILED',
   'SASL_AUTHENTICATION_FAILED',
   'INVALID_ARGUMENT',
+  // Fetching again would use up the deliveries of valid records that other members can read.
+  'UNSUPPORTED_COMPRESSION_TYPE',
 ]);
 
 export class ShareFetcher {

@@ -53,7 +53,7 @@ export class ShareMember {
     });
   }
 
-  health(failure: unknown): ConsumerHealth {
+  health(failure: unknown, overdue: readonly string[]): ConsumerHealth {
     const { cluster, groupId: id } = this.#options;
     const session = this.#session;
     return healthOf({
@@ -63,7 +63,7 @@ export class ShareMember {
       searchingSince: session === undefined ? this.#startedAt : undefined,
       missing: this.#missingTopics(),
       buffers: [],
-      overdue: [],
+      overdue,
     });
   }
 

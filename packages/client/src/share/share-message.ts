@@ -1,4 +1,5 @@
 /** A record that a share consumer has acquired. */
+import type { BatchRecord } from '@tidelog/protocol';
 import type { Message } from '../consumer/message.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { MessageHeaders } from '../message-headers.ts';
@@ -67,6 +68,10 @@ export class AcquiredMessage<Key = Buffer | null, Value = Buffer | null> impleme
   /** The signal is created on first use, because an AbortController costs more than delivering a message. */
   get signal(): AbortSignal {
     return this.#abortController().signal;
+  }
+
+  get record(): BatchRecord {
+    return this.#lock.record;
   }
 
   /** True until the message is acknowledged or its lock is lost. */

@@ -1,6 +1,15 @@
 /** Matches the record batches of a ShareFetch response with the offset ranges that the member has acquired. */
 import type { Chunks } from '@tidelog/core';
-import { batchesOf, BatchRecord, recordCursor, verifyCrc, type BatchSlice } from '@tidelog/protocol';
+import {
+  batchesOf,
+  BatchRecord,
+  compress,
+  decompress,
+  recordCursor,
+  verifyCrc,
+  type BatchSlice,
+  type Codec,
+} from '@tidelog/protocol';
 
 export interface AcquiredRange {
   readonly firstOffset: number;
@@ -14,6 +23,8 @@ export interface AcquiredRecords {
   readonly gaps: number[];
   /** The acquired offsets whose batch is corrupt or missing. Reporting them as gaps would discard their records. */
   readonly unreadable: number[];
+  /** The codec of an unreadable batch, if the fault lies with this runtime and not with the batch. */
+  missingCodec?: Codec | 'unknown';
 }
 
 /** Classifies every acquired offset. Other records in the batches belong to other members and are ignored. */
@@ -28,7 +39,10 @@ export function readAcquired(bytes: Chunks | null, ranges: readonly AcquiredRang
     for (let offset = firstOffset; offset <= lastOffset; offset++) {
       while ((batches[index]?.header.nextOffset ?? Infinity) <= offset) index++;
       const batch = batches[index];
-      if (decoded?.batch !== batch) decoded = batch && { batch, records: decode(batch, offset, end) };
+      if (decoded?.batch !== batch) {
+        decoded = batch && { batch, records: decode(batch, offset, end) };
+        if (batch && !decoded?.records && !isAvailable(batch.header.codec)) acquired.missingCodec = batch.header.codec;
+      }
       const record = decoded?.records?.get(offset);
       if (record !== undefined) acquired.records.push({ record, deliveryCount });
       else (decoded?.records === undefined ? acquired.unreadable : acquired.gaps).push(offset);
@@ -51,5 +65,16 @@ function decode({ header, bytes }: BatchSlice, start: number, end: number): Map<
   } catch {
     // The caller reports the offsets as unreadable, whether decompression or record parsing failed.
     return undefined;
+  }
+}
+
+/** Tests the codec on known data, because its error does not show whether the input or the runtime is at fault. */
+function isAvailable(codec: Codec | 'unknown'): boolean {
+  if (codec === 'unknown') return false;
+  const sample = Buffer.from('sample');
+  try {
+    return decompress(codec, compress(codec, sample), sample.length).equals(sample);
+  } catch {
+    return false;
   }
 }

@@ -2,6 +2,7 @@ import { Chunks, must, SeededRandom, type Uuid } from '@tidelog/core';
 import { buildBatch, buildEndTxnMarker, ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { defaultBackoff } from '../../cluster/core/backoff.ts';
+import { withoutZstd } from '../../testing/without-zstd.ts';
 import { planFetches } from './fetch-quotas.ts';
 import type { RecordLock } from './partition-locks.ts';
 import { ShareSession, type SessionEffect, type ShareRequest, type ShareResponse } from './share-session.ts';
@@ -154,4 +155,11 @@ test('leaders with a backlog divide the free capacity, and idle leaders wait for
   ]);
   expect(planFetches(100, [idle])).toEqual([{ maxRecords: 100, mayWait: true }]);
   expect(planFetches(0, [busy, idle])).toEqual([undefined, undefined]);
+});
+
+test('a batch whose codec the runtime lacks is not reported as corrupt', () => {
+  const scenario = new Scenario();
+  const batch = buildBatch({ codec: 'zstd', records: [{ key: null, value: Buffer.alloc(1000), timestamp: 0 }] });
+  withoutZstd(() => scenario.acquire([batch], 0, 0));
+  expect(scenario.out.at(-1)).toMatchObject({ kind: 'report', error: { code: 'UNSUPPORTED_COMPRESSION_TYPE' } });
 });

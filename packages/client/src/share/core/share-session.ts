@@ -224,8 +224,12 @@ export class ShareSession {
       partition.onAcquired(acquired, times, out);
       this.#hasBacklog ||= acquired.records.length + acquired.gaps.length > 0;
       if (acquired.unreadable.length === 0) return true;
-      const text = `The record batch at offset ${acquired.unreadable[0]} of ${partition.name} is corrupt`;
-      error = new KafkaError('CORRUPT_MESSAGE', `${text}, so its records were released`);
+      const { unreadable, missingCodec } = acquired;
+      const batch = `The record batch at offset ${unreadable[0]} of ${partition.name}`;
+      error =
+        missingCodec === undefined
+          ? new KafkaError('CORRUPT_MESSAGE', `${batch} is corrupt, so its records were released`)
+          : new KafkaError('UNSUPPORTED_COMPRESSION_TYPE', `${batch} needs an unavailable codec: ${missingCodec}`);
     } else if (leadershipErrors.has(error.code)) partition.abandon(error, out);
     out.push({ kind: 'report', error });
     return false;
