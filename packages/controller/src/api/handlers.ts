@@ -1,32 +1,86 @@
 /** Returns the handlers of the controller listener, except those for the Raft APIs and Envelope. */
-import { bind, type BoundHandler } from '@tidelog/net';
+import { bind, handler, type BoundHandler, type RequestContext, type VersionRange } from '@tidelog/net';
+import {
+  AllocateProducerIds,
+  AlterClientQuotas,
+  AlterPartition,
+  AlterPartitionReassignments,
+  AlterRemotePointers,
+  AlterUserScramCredentials,
+  AssignReplicasToDirs,
+  ElectLeaders,
+  ListPartitionReassignments,
+  UnregisterBroker,
+  UnregisterController,
+  type Api,
+  type ErrorCode,
+  type RequestOf,
+  type ResponseInputOf,
+} from '@tidelog/protocol';
+import type { Operation } from '@tidelog/security';
+import type { Decision, DecisionContext } from '../core/decision.ts';
+import { decideAllocateProducerIds } from '../core/decisions/allocate-producer-ids.ts';
+import { decideAlterClientQuotas } from '../core/decisions/alter-client-quotas.ts';
+import { decideAlterPartitionReassignments } from '../core/decisions/alter-partition-reassignments.ts';
+import { decideAlterPartition } from '../core/decisions/alter-partition.ts';
+import { decideAlterRemotePointers } from '../core/decisions/alter-remote-pointers.ts';
+import { decideAlterUserScramCredentials } from '../core/decisions/alter-user-scram-credentials.ts';
+import { decideAssignReplicasToDirs } from '../core/decisions/assign-replicas-to-dirs.ts';
+import { decideElectLeaders } from '../core/decisions/elect-leaders.ts';
+import { decideListPartitionReassignments } from '../core/decisions/list-partition-reassignments.ts';
+import { decideUnregisterBroker } from '../core/decisions/unregister-broker.ts';
+import { decideUnregisterController } from '../core/decisions/unregister-controller.ts';
 import { createAcls, deleteAcls, describeAcls } from './acls.ts';
-import { allocateProducerIds } from './allocate-producer-ids.ts';
-import { alterClientQuotas } from './alter-client-quotas.ts';
-import { alterConfigs } from './alter-configs.ts';
-import { alterPartitionReassignments } from './alter-partition-reassignments.ts';
-import { alterPartition } from './alter-partition.ts';
-import { alterRemotePointers } from './alter-remote-pointers.ts';
-import { alterUserScramCredentials } from './alter-user-scram-credentials.ts';
-import { assignReplicasToDirs } from './assign-replicas-to-dirs.ts';
-import { brokerHeartbeat } from './broker-heartbeat.ts';
-import { brokerRegistration } from './broker-registration.ts';
-import type { ControllerDeps } from './controller-deps.ts';
-import { controllerRegistration } from './controller-registration.ts';
-import { createPartitions } from './create-partitions.ts';
-import { createTopics } from './create-topics.ts';
+import { alterConfigs, incrementalAlterConfigs } from './configs.ts';
+import { pipelined, writeFor, type ControllerDeps, type Reject } from './controller-deps.ts';
 import { createDelegationToken, expireDelegationToken, renewDelegationToken } from './delegation-tokens.ts';
-import { deleteTopics } from './delete-topics.ts';
 import { describeCluster } from './describe-cluster.ts';
-import { electLeaders } from './elect-leaders.ts';
-import { incrementalAlterConfigs } from './incremental-alter-configs.ts';
-import { listPartitionReassignments } from './list-partition-reassignments.ts';
-import { unregisterBroker } from './unregister-broker.ts';
-import { unregisterController } from './unregister-controller.ts';
+import { brokerHeartbeat, brokerRegistration, controllerRegistration } from './registrations.ts';
+import { createPartitions, createTopics, deleteTopics } from './topics.ts';
 import { updateFeatures } from './update-features.ts';
 
 export function controllerHandlers(deps: ControllerDeps): readonly BoundHandler[] {
+  /** Serves an API that runs one decision and requires `operation` on the cluster. */
+  function write<A extends Api>(
+    api: A,
+    versions: VersionRange,
+    operation: Operation,
+    decide: (state: DecisionContext, request: RequestOf<A>) => Decision<ResponseInputOf<A>>,
+    reject: Reject<ResponseInputOf<A>>,
+  ): BoundHandler {
+    const handle = (request: RequestOf<A>, context: RequestContext) =>
+      writeFor({ deps, context, operation }, (state) => decide(state, request), reject);
+    return { api, versions, ...pipelined, handle };
+  }
+
   return [
+    write(AlterPartition, [2, 3], 'CLUSTER_ACTION', decideAlterPartition, errorWith({ topics: [] })),
+    write(AlterRemotePointers, [0, 0], 'CLUSTER_ACTION', decideAlterRemotePointers, errorWith({ partitions: [] })),
+    write(AssignReplicasToDirs, [0, 0], 'CLUSTER_ACTION', decideAssignReplicasToDirs, errorWith({ directories: [] })),
+    write(
+      AllocateProducerIds,
+      [0, 0],
+      'CLUSTER_ACTION',
+      decideAllocateProducerIds,
+      errorWith({ producerIdStart: -1, producerIdLen: 0 }),
+    ),
+    write(ElectLeaders, [0, 2], 'ALTER', decideElectLeaders, errorWith({ replicaElectionResults: [] })),
+    write(
+      AlterPartitionReassignments,
+      [0, 1],
+      'ALTER',
+      decideAlterPartitionReassignments,
+      errorWith({ allowReplicationFactorChange: true, responses: [] }),
+    ),
+    write(ListPartitionReassignments, [0, 0], 'DESCRIBE', decideListPartitionReassignments, errorWith({ topics: [] })),
+    write(UnregisterBroker, [0, 0], 'ALTER', decideUnregisterBroker, errorWith({})),
+    write(
+      UnregisterController,
+      [0, 0],
+      'ALTER',
+      (state, request) => decideUnregisterController(state, { ...request, activeId: deps.nodeId }),
+      errorWith({}),
+    ),
     bind(createTopics, deps),
     bind(deleteTopics, deps),
     bind(createPartitions, deps),
@@ -34,17 +88,8 @@ export function controllerHandlers(deps: ControllerDeps): readonly BoundHandler[
     bind(alterConfigs, deps),
     bind(brokerRegistration, deps),
     bind(brokerHeartbeat, deps),
-    bind(unregisterBroker, deps),
-    bind(alterPartition, deps),
-    bind(alterPartitionReassignments, deps),
-    bind(listPartitionReassignments, deps),
-    bind(alterRemotePointers, deps),
-    bind(electLeaders, deps),
-    bind(allocateProducerIds, deps),
     bind(updateFeatures, deps),
-    bind(assignReplicasToDirs, deps),
     bind(controllerRegistration, deps),
-    bind(unregisterController, deps),
     bind(describeCluster, deps),
     bind(alterClientQuotas, deps),
     bind(alterUserScramCredentials, deps),
@@ -56,3 +101,39 @@ export function controllerHandlers(deps: ControllerDeps): readonly BoundHandler[
     bind(expireDelegationToken, deps),
   ];
 }
+
+/** Builds the error response of an API with a top-level error code. `fields` are its other required fields. */
+function errorWith<Fields>(fields: Fields): Reject<Fields & { errorCode: ErrorCode; errorMessage: string }> {
+  return (errorCode, errorMessage) => ({ ...fields, errorCode, errorMessage });
+}
+
+/** Handles AlterClientQuotas v0-1. */
+const alterClientQuotas = handler(
+  AlterClientQuotas,
+  [0, 1],
+  (deps: ControllerDeps, request, context) =>
+    writeFor(
+      { deps, context, operation: 'ALTER_CONFIGS', count: request.entries.length },
+      (state) => decideAlterClientQuotas(state, request),
+      (errorCode, errorMessage) => ({
+        entries: request.entries.map(({ entity }) => ({ errorCode, errorMessage, entity })),
+      }),
+    ),
+  pipelined,
+);
+
+/** Handles AlterUserScramCredentials v0, which requires ALTER on the cluster. */
+const alterUserScramCredentials = handler(
+  AlterUserScramCredentials,
+  [0, 0],
+  (deps: ControllerDeps, request, context) =>
+    writeFor(
+      { deps, context, operation: 'ALTER', count: request.deletions.length + request.upsertions.length },
+      (state) => decideAlterUserScramCredentials(state, request),
+      (errorCode, errorMessage) => {
+        const users = new Set([...request.deletions, ...request.upsertions].map(({ name }) => name));
+        return { results: Array.from(users, (user) => ({ user, errorCode, errorMessage })) };
+      },
+    ),
+  pipelined,
+);

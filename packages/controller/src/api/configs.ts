@@ -1,12 +1,43 @@
-/** Authorizes config changes. Topics and groups need ALTER_CONFIGS on the resource, all others on the cluster. */
+/** Handles the requests that change configs. Each resource is authorized separately. */
 import { ConfigResourceType } from '@tidelog/config';
-import type { RequestContext } from '@tidelog/net';
-import { ErrorCode } from '@tidelog/protocol';
+import { handler, type RequestContext } from '@tidelog/net';
+import { AlterConfigs, ErrorCode, IncrementalAlterConfigs } from '@tidelog/protocol';
 import { clusterResource, type Resource } from '@tidelog/security';
 import type { ConfigResource } from '../core/config-changes.ts';
 import type { Decision, DecisionContext } from '../core/decision.ts';
-import { rejectedResources, type AlterConfigsResponse } from '../core/decisions/alter-configs.ts';
-import type { ControllerDeps } from './controller-deps.ts';
+import {
+  decideAlterConfigs,
+  decideIncrementalAlterConfigs,
+  rejectedResources,
+  type AlterConfigsResponse,
+} from '../core/decisions/alter-configs.ts';
+import { pipelined, writeEach, type ControllerDeps } from './controller-deps.ts';
+
+/** Handles IncrementalAlterConfigs v0-1. */
+export const incrementalAlterConfigs = handler(
+  IncrementalAlterConfigs,
+  [0, 1],
+  (deps: ControllerDeps, request, context) =>
+    writeEach(
+      { deps, count: request.resources.length },
+      alterAllowed({ deps, context, request }, decideIncrementalAlterConfigs),
+      (errorCode, errorMessage) => rejectedResources(request.resources, { errorCode, errorMessage }),
+    ),
+  pipelined,
+);
+
+/** Handles AlterConfigs v0-2, the legacy API that replaces all configs of a resource. */
+export const alterConfigs = handler(
+  AlterConfigs,
+  [0, 2],
+  (deps: ControllerDeps, request, context) =>
+    writeEach(
+      { deps, count: request.resources.length },
+      alterAllowed({ deps, context, request }, decideAlterConfigs),
+      (errorCode, errorMessage) => rejectedResources(request.resources, { errorCode, errorMessage }),
+    ),
+  pipelined,
+);
 
 interface AlterRequest<R> {
   readonly resources: R[];
@@ -15,8 +46,9 @@ interface AlterRequest<R> {
 
 /**
  * Applies `decide` to the resources that the client may alter, and adds an authorization error for each of the others.
+ * Topics and groups need ALTER_CONFIGS on the resource, all others on the cluster.
  */
-export function alterAllowed<R extends ConfigResource>(
+function alterAllowed<R extends ConfigResource>(
   { deps, context, request }: { deps: ControllerDeps; context: RequestContext; request: AlterRequest<R> },
   decide: (state: DecisionContext, request: AlterRequest<R>) => Decision<AlterConfigsResponse>,
 ): (state: DecisionContext) => Decision<AlterConfigsResponse> {
