@@ -1,6 +1,6 @@
 import { crc32c as native } from '@node-rs/crc32';
 import { expect, test } from 'vitest';
-import { crc32cByTables } from './crc32c-tables.ts';
+import { crc32cByTables } from './crc32c.ts';
 import { SeededRandom } from './random.ts';
 
 test('the table-based CRC-32C matches the native one for any length and seed', () => {

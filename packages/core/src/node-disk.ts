@@ -6,10 +6,10 @@
  * when made directly and about fifty through the thread pool. Callers switch to the asynchronous calls if they find
  * that the disk is slow.
  */
+import type * as Ffi from 'node:ffi';
 import * as fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { isSupportedPlatform } from './node-ffi.ts';
-import { nodeCachedRead } from './node-cached-read.ts';
+import { isSupportedPlatform, optionalSystemCalls } from './node-ffi.ts';
 import { nodeSendfile } from './node-sendfile.ts';
 import {
   DiskError,
@@ -332,4 +332,28 @@ function diskError(path: string, error: unknown): DiskError {
     raw === 'EROFS' || raw === 'EPERM' ? 'EACCES' : raw === 'ENFILE' ? 'EMFILE' : raw === 'EDQUOT' ? 'ENOSPC' : raw;
   const code = typeof named === 'string' && knownCodes.has(named) ? (named as DiskErrorCode) : 'OTHER';
   return new DiskError(code, path, error);
+}
+
+/** Fills `into` from the page cache. Returns false if any byte is not cached, or if the call fails. */
+type CachedRead = (file: number, position: number, into: Buffer) => boolean;
+
+const signatures = { preadv2: { arguments: ['i32', 'pointer', 'i32', 'i64', 'i32'], return: 'i64' } } as const;
+const rwfNowait = 8;
+
+/**
+ * Returns a function that reads with preadv2(2) and RWF_NOWAIT, which fails instead of waiting for the disk. Returns
+ * undefined if the system call is unavailable.
+ */
+const nodeCachedRead: () => CachedRead | undefined = optionalSystemCalls(bind);
+
+function bind({ dlopen, getRawPointer }: typeof Ffi): CachedRead {
+  const { preadv2 } = dlopen(null, signatures).functions;
+  // A `struct iovec`: the address and the length of the destination.
+  const iovec = new BigUint64Array(new ArrayBuffer(16));
+  return (file, position, into) => {
+    const length = BigInt(into.length);
+    iovec[0] = getRawPointer(into);
+    iovec[1] = length;
+    return preadv2(file, getRawPointer(iovec), 1, BigInt(position), rwfNowait) === length;
+  };
 }

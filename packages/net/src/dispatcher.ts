@@ -6,14 +6,21 @@
  * error response. A dispatcher holds no per-connection state, so listeners can share one.
  */
 import { assert, RateLimitedLog, type Chunks, type Logger, type Metrics, type Millis, type World } from '@tidelog/core';
-import { ApiVersions, ProtocolError, RequestHeader, type Api } from '@tidelog/protocol';
+import {
+  ApiVersions,
+  ErrorCode,
+  ProtocolError,
+  RequestHeader,
+  SaslAuthenticate,
+  SaslHandshake,
+  type Api,
+} from '@tidelog/protocol';
 import { unsupportedApiVersions, withApiVersions, type AdvertisedFeatures, type NodeIdentity } from './api-versions.ts';
 import { Call, type ApiRoute, type CallHeader, type CallOwner } from './call.ts';
-import type { BoundHandler, VersionRange } from './handler.ts';
+import { bind, handler, type BoundHandler, type VersionRange } from './handler.ts';
 import { defaultMaxRequestElements, LargeRequests } from './large-requests.ts';
 import { NetworkMetrics } from './network-metrics.ts';
 import { RejectedRequestError } from './rejected-request-error.ts';
-import { saslHandlers } from './sasl/handlers.ts';
 import { TimeSlicer } from './time-slicer.ts';
 
 /** Size limit for ApiVersions requests. It is small because unauthenticated clients can send them. */
@@ -137,3 +144,22 @@ function checkRange({ api, versions: [min, max] }: BoundHandler): void {
   const within = min <= max && min >= api.versions.min && max <= api.versions.max;
   assert(within, () => `${api.name} has versions ${api.versions.min} to ${api.versions.max}, not ${min} to ${max}`);
 }
+
+const saslDisabled = 'SASL is not enabled on this listener: set security.protocol to PLAINTEXT or SSL';
+
+const saslHandshake = handler(SaslHandshake, [0, 1], (_: undefined, { mechanism }, { authenticator, apiVersion }) => {
+  return (
+    authenticator?.handshake(mechanism, apiVersion === 0) ?? { errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] }
+  );
+});
+
+const saslAuthenticate = handler(SaslAuthenticate, [0, 2], (_: undefined, { authBytes }, { authenticator }) => {
+  if (authenticator !== undefined) return authenticator.authenticate(authBytes);
+  return { errorCode: ErrorCode.ILLEGAL_SASL_STATE, errorMessage: saslDisabled, authBytes: Buffer.alloc(0) };
+});
+
+/**
+ * Handles SaslHandshake v0-1 and SaslAuthenticate v0-2 on every listener (KIP-43, KIP-152). After a v0 handshake, the
+ * client sends raw SASL tokens instead of SaslAuthenticate requests.
+ */
+const saslHandlers: readonly BoundHandler[] = [bind(saslHandshake, undefined), bind(saslAuthenticate, undefined)];

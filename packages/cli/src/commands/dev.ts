@@ -12,14 +12,14 @@ import { layoutOf, type Layout } from '../dev/core/layout.ts';
 import type { PortPlan } from '../dev/core/port-plan.ts';
 import {
   brokerDirectory,
-  findCluster,
   createDirectories,
+  findCluster,
   maxBrokers,
   type FoundCluster,
 } from '../dev/data-directory.ts';
 import { findPorts, skippedPortMessages } from '../dev/port-probe.ts';
-import { stopOnSignals } from '../dev/stop-signals.ts';
 import { collect } from '../support/common-options.ts';
+import { stopsOnHangup } from '../support/hangup.ts';
 import { invocation } from '../support/invocation.ts';
 import { holderText, portHolder } from '../support/port-holder.ts';
 import { StatusLine } from '../support/status-line.ts';
@@ -162,4 +162,32 @@ function numberUpTo(highest: number): (text: string) => number {
     if (Number.isInteger(value) && value >= 1 && value <= highest) return value;
     throw new InvalidArgumentError(`Expected an integer from 1 to ${highest}.`);
   };
+}
+
+/** npm forwards the Ctrl-C that the terminal has already delivered, so signals within this time count as one. */
+const duplicateSignalMs = 500;
+/** If the shutdown takes longer than this, a status line is shown. */
+const statusDelayMs = 1500;
+
+/**
+ * Shuts all brokers down gracefully on Ctrl-C, SIGTERM or when the terminal closes. A second signal kills them. Returns
+ * a function that reports whether the shutdown has begun.
+ */
+function stopOnSignals(brokers: readonly BrokerProcess[], status: StatusLine): () => boolean {
+  let stoppedAt: number | undefined;
+  const stop = (): void => {
+    const now = performance.now();
+    if (stoppedAt !== undefined && now - stoppedAt < duplicateSignalMs) return;
+    for (const broker of brokers) broker.stop({ now: stoppedAt !== undefined });
+    if (stoppedAt === undefined) {
+      status.clear();
+      setTimeout(() => status.show('Shutting down. Press Ctrl-C again to force it.'), statusDelayMs).unref();
+    }
+    stoppedAt ??= now;
+  };
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, stop);
+  process.on('SIGHUP', stopsOnHangup() ? stop : () => undefined);
+  // Ignore write errors. Writes fail once the terminal is closed, and that must not interrupt the shutdown.
+  for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+  return () => stoppedAt !== undefined;
 }

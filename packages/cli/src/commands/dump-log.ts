@@ -21,7 +21,6 @@ import { ProtocolError } from '@tidelog/protocol';
 import type { Command } from 'commander';
 import { wholeNumber } from '../support/common-options.ts';
 import { LineOutput } from '../support/line-output.ts';
-import { Progress } from '../support/progress.ts';
 import { batchLine, recordLine, recordValue, type Decoder } from '../support/record-text.ts';
 
 interface Flags {
@@ -254,4 +253,35 @@ function filesOf(disk: Disk, paths: readonly string[]): string[] {
       );
     return names.toSorted().map((name) => `${path}/${name}`);
   });
+}
+
+const minBytes = 32 * 1024 * 1024;
+const redrawMs = 100;
+const width = 30;
+
+/** A progress bar on standard error. It is shown only on a terminal and only for large inputs. */
+class Progress {
+  readonly #title: string;
+  readonly #total: number;
+  readonly #shown: boolean;
+  #drawnAt = 0;
+
+  constructor(title: string, total: number) {
+    this.#title = title;
+    this.#total = total;
+    this.#shown = process.stderr.isTTY && total >= minBytes;
+  }
+
+  at(done: number): void {
+    const now = performance.now();
+    if (!this.#shown || now - this.#drawnAt < redrawMs) return;
+    this.#drawnAt = now;
+    const part = Math.min(1, done / this.#total);
+    const bar = '#'.repeat(Math.round(part * width)).padEnd(width, '.');
+    process.stderr.write(`\r${this.#title} [${bar}] ${Math.floor(part * 100)} %`);
+  }
+
+  end(): void {
+    if (this.#shown && this.#drawnAt > 0) process.stderr.write('\r\x1b[K');
+  }
 }

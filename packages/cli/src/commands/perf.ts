@@ -1,12 +1,12 @@
 /** `tidelog perf`: measures producer and consumer throughput and end-to-end latency, like Kafka's performance tools. */
 import { readFileSync } from 'node:fs';
-import type { Kafka } from '@tidelog/client';
+import type { Kafka, ProducerOptions } from '@tidelog/client';
 import { Option, type Command } from 'commander';
-import type { Summary } from '../perf/core/tally.ts';
+import { latencySummaryLines } from '../perf/core/kafka-lines.ts';
+import { Tally, type Summary } from '../perf/core/tally.ts';
 import { measureConsuming } from '../perf/measure-consuming.ts';
-import { measureLatency } from '../perf/measure-latency.ts';
 import { measureProducing } from '../perf/measure-producing.ts';
-import { producerOptionsOf } from '../perf/producer-properties.ts';
+import { ProgressLine } from '../perf/progress-line.ts';
 import {
   collect,
   keyValues,
@@ -17,6 +17,7 @@ import {
   type CommonFlags,
 } from '../support/common-options.ts';
 import { printJson } from '../support/output.ts';
+import { StatusLine } from '../support/status-line.ts';
 
 interface PerfFlags extends CommonFlags {
   readonly topic?: string;
@@ -175,4 +176,80 @@ function valuesOf({ payloadFile, recordSize }: ProduceFlags): (index: number) =>
     letters[i] = 65 + (state % 26);
   }
   return (index) => letters.subarray(index % 4096, (index % 4096) + size);
+}
+
+interface LatencyOptions {
+  readonly topic: string;
+  readonly records: number;
+  readonly recordBytes: number;
+  readonly acks: 'all' | 1;
+  readonly isQuiet: boolean;
+}
+
+/** The number of initial records that are not measured, because they include connection setup and leader discovery. */
+const warmUp = 20;
+
+/** Measures end-to-end latency from producer to consumer. Records are sent one at a time to avoid queuing delay. */
+async function measureLatency(kafka: Kafka, options: LatencyOptions): Promise<Summary> {
+  const { topic, records, recordBytes, acks, isQuiet } = options;
+  const producer = kafka.producer({ acks });
+  // Identifies this run's records, so that records from other producers are skipped.
+  const run = `${process.pid}-${Date.now()}`;
+  await using consumer = kafka.consumer({ topics: [topic], from: new Date() });
+  const arriving = consumer[Symbol.asyncIterator]();
+  // End the iteration before closing the consumer. Otherwise `close` would wait for the current message to be
+  // processed.
+  await using _ = { [Symbol.asyncDispose]: async () => void (await arriving.return?.()) };
+  const status = new StatusLine();
+  const progress = new ProgressLine(status, records);
+  const total = new Tally(performance.now());
+  for (let sent = -warmUp; sent < records; sent++) {
+    const value = Buffer.from(`${run}:${sent}`.padEnd(recordBytes, '.'));
+    const sentAt = performance.now();
+    await producer.send(topic, { value });
+    for (;;) {
+      const { value: message, done } = await arriving.next();
+      if (done === true) throw new Error(`the consumer closed before receiving record ${sent}`);
+      if (message.value?.equals(value) === true) break;
+    }
+    if (sent < 0) continue;
+    total.add(value.length, performance.now() - sentAt);
+    if (!isQuiet) progress.at(total, true);
+  }
+  const summary = total.summary(performance.now());
+  status.clear();
+  if (!isQuiet) for (const line of latencySummaryLines(total)) console.log(line);
+  return summary;
+}
+
+type Reader = (value: string) => Partial<ProducerOptions>;
+
+const readers: Readonly<Record<string, Reader>> = {
+  acks: (value) => ({ acks: value === 'all' || value === '-1' ? 'all' : value === '0' ? 0 : 1 }),
+  'batch.size': (value) => ({ batchBytes: Number(value) }),
+  'buffer.memory': (value) => ({ maxBufferedBytes: Number(value) }),
+  'compression.type': (value) => ({ compression: value as ProducerOptions['compression'] }),
+  'delivery.timeout.ms': (value) => ({ deliveryTimeoutMs: Number(value) }),
+  'enable.idempotence': (value) => ({ idempotent: value === 'true' }),
+  'linger.ms': (value) => ({ lingerMs: Number(value) }),
+  'max.in.flight.requests.per.connection': (value) => ({ maxInFlight: Number(value) }),
+  'max.request.size': (value) => ({ maxRequestBytes: Number(value) }),
+};
+
+/**
+ * Converts Kafka producer properties (`--producer-props acks=all linger.ms=5`) to options of Tidelog's client. Throws
+ * for an unsupported property, because ignoring it would make the measurement misleading.
+ */
+function producerOptionsOf(pairs: readonly { readonly name: string; readonly value: string }[]): ProducerOptions {
+  const options: ProducerOptions = {};
+  for (const { name, value } of pairs) {
+    const reader = readers[name];
+    if (reader === undefined) {
+      throw new Error(
+        `unsupported property ${name} in --producer-props. Supported: ${Object.keys(readers).join(', ')}`,
+      );
+    }
+    Object.assign(options, reader(value));
+  }
+  return options;
 }

@@ -1,7 +1,8 @@
 /** `tidelog server`: runs one node in the foreground until it receives SIGTERM or SIGINT. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, openSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { totalmem } from 'node:os';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { collectProperties, memoryLimitKey, SettingsError } from '@tidelog/config';
@@ -9,12 +10,10 @@ import { createNodeWorld } from '@tidelog/core';
 import { createLogger, logLevelOf, MetricsRegistry, nodeIdOf, TidelogNode, type ServerLogger } from '@tidelog/server';
 import type { Command } from 'commander';
 import { saveCodeCache, saveCodeCacheGradually } from '../loader/script-loader.ts';
-import { optimizeSooner } from '../support/compilation.ts';
 import { collectLessOften, receivedBuffersCollector } from '../support/garbage-collection.ts';
 import { stopsOnHangup } from '../support/hangup.ts';
-import { memoryLimit } from '../support/memory-limit.ts';
-import { openFileLimit } from '../support/open-file-limit.ts';
 import { holderText, portHolder } from '../support/port-holder.ts';
+import { setV8Flag } from '../support/v8-flags.ts';
 
 interface ServerFlags {
   readonly override: string[];
@@ -169,4 +168,33 @@ function explainError(error: unknown): Error {
   if (code !== 'EADDRINUSE' || port === undefined) return error;
   const text = `port ${port} is in use by ${holderText(portHolder(port))}: stop that process or change "listeners"`;
   return new Error(text, { cause: error });
+}
+
+/**
+ * Makes V8 optimize a function after a tenth of the default number of calls. This is for a dedicated server process,
+ * and is not applied to a node embedded in another program.
+ *
+ * Request handling is spread across hundreds of small functions, so with the default, warm-up takes minutes and starts
+ * again when leadership moves. With replication factor 3, this setting costs about 7% more CPU time for the first 150
+ * MB produced and saves 10 to 15% on the next gigabyte.
+ */
+function optimizeSooner(): void {
+  setV8Flag('--invocation-count-for-turbofan=300');
+}
+
+/** Returns the memory that the process may use, in bytes: the limit of its container (cgroup), or the machine's. */
+function memoryLimit(): number {
+  return Math.min(process.constrainedMemory() || Infinity, totalmem());
+}
+
+const limitsFile = '/proc/self/limits';
+
+/**
+ * Returns the soft limit on open file descriptors (`ulimit -n`), for which Node.js has no inexpensive API. Returns
+ * undefined if there is none or the operating system is not Linux.
+ */
+function openFileLimit(): number | undefined {
+  if (!existsSync(limitsFile)) return undefined;
+  const soft = /^Max open files\s+(\d+)/m.exec(readFileSync(limitsFile, 'utf8'))?.[1];
+  return soft === undefined ? undefined : Number(soft);
 }

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { targetOf } from './reset-offsets.ts';
-import { durationMs, timeMs } from './reset-times.ts';
+import { durationMs, targetOf, timeMs } from './reset-offsets.ts';
 import { topicSpec } from './topic-specs.ts';
 
 test('targetOf requires exactly one reset option', () => {

@@ -7,10 +7,9 @@ import { KafkaError, partitionName, settle, type Kafka } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
 import { commitOffsetReset, planOffsetReset, type GroupKind, type ResetTarget } from '@tidelog/operations';
 import type { OffsetChange } from '@tidelog/operations/views';
+import { parseDate } from '../support/dates.ts';
 import { printFailures, printJson, printTable } from '../support/output.ts';
 import type { GroupFlags, SelectedGroups } from './group-options.ts';
-import { csvLine, parseOffsetsCsv } from './offsets-csv.ts';
-import { durationMs, timeMs } from './reset-times.ts';
 import { partitionsOf } from './topic-specs.ts';
 
 export interface ResetFlags extends GroupFlags {
@@ -143,4 +142,64 @@ function print(rows: readonly ResetRow[], flags: ResetFlags): void {
     ...(flags.execute === true ? [{ title: 'RESULT', value: ({ error }: ResetRow) => error ?? 'done' }] : []),
   ]);
   if (flags.execute !== true) console.log('\nDry run: no offsets were changed. Add --execute to commit them.');
+}
+
+interface CsvOffset extends TopicPartition {
+  /** Undefined if the line does not name a group. */
+  readonly group: string | undefined;
+  readonly offset: number;
+}
+
+/**
+ * The CSV format of `reset-offsets --export` and `--from-file`. As in kafka-consumer-groups, a line is
+ * `topic,partition,offset` for a single group, and `group,topic,partition,offset` for several groups.
+ */
+function csvLine({ group, topic, partition, offset }: CsvOffset): string {
+  const line = `${topic},${partition},${offset}`;
+  if (group === undefined) return line;
+  return `${/[",]/.test(group) ? `"${group.replaceAll('"', '""')}"` : group},${line}`;
+}
+
+const linePattern = /^(?:(?:"((?:[^"]|"")*)"|([^",]+)),)?("?)([\w.-]+)\3,(\d+),(\d+)$/;
+
+/** Parses the content of a file. `path` is used in error messages. */
+function parseOffsetsCsv(text: string, path: string): CsvOffset[] {
+  return text.split('\n').flatMap((untrimmed, index) => {
+    const line = untrimmed.trim();
+    if (line === '') return [];
+    const match = linePattern.exec(line);
+    if (match === null) {
+      throw new Error(`${path}:${index + 1}: invalid line "${line}": expected [group,]topic,partition,offset`);
+    }
+    const [, quoted, plain, , topic = '', partition, offset] = match;
+    return [
+      { group: quoted?.replaceAll('""', '"') ?? plain, topic, partition: Number(partition), offset: Number(offset) },
+    ];
+  });
+}
+
+const time = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(:\d{2}(\.\d{1,3})?)?(Z|[+-]\d{2}:?\d{2})?$/;
+const duration = /^(-)?P(?:(\d+)D)?(?:T(?=\d)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/;
+
+/**
+ * Parses a timestamp in a format that `kafka-consumer-groups` accepts, and returns milliseconds since the epoch. As in
+ * Kafka, a time without a zone is in UTC.
+ */
+export function timeMs(text: string): number {
+  const match = time.exec(text);
+  const zone = match?.[3];
+  const parsed = match === null ? NaN : parseDate(zone === undefined ? `${text}Z` : text);
+  if (Number.isNaN(parsed))
+    throw new Error(`invalid --to-datetime "${text}": expected a valid time such as 2026-11-29T12:00:00.000`);
+  return parsed;
+}
+
+export function durationMs(text: string): number {
+  const match = duration.exec(text);
+  if (match === null || text === 'P' || text === '-P') {
+    throw new Error(`invalid --by-duration "${text}": expected an ISO 8601 duration such as PT2H30M or P1D`);
+  }
+  const [, sign, ...parts] = match;
+  const [days = 0, hours = 0, minutes = 0, seconds = 0] = parts.map((part) => Number(part ?? 0));
+  return Math.abs((((days * 24 + hours) * 60 + minutes) * 60 + seconds) * 1000) * (sign === undefined ? 1 : -1);
 }

@@ -1,11 +1,21 @@
 /** Admin API routes for consumer groups and share groups, and their offsets. */
-import { KafkaError } from '@tidelog/client';
-import { readGroup, readGroups } from '@tidelog/operations';
+import { KafkaError, type Kafka } from '@tidelog/client';
+import {
+  commitOffsetReset,
+  fetchTopic,
+  groupRequests,
+  partitionsOfTopic,
+  planOffsetReset,
+  readGroup,
+  readGroupKind,
+  readGroups,
+  type ResetTarget,
+} from '@tidelog/operations';
 import { GroupHistory, GroupSummary, GroupView, OffsetChange, OffsetReset } from '@tidelog/operations/views';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
-import { resetOffsets } from './reset-offsets.ts';
 import { describe, emptyResponse, type AdminContext } from './route.ts';
+import type { Viewer } from './viewer.ts';
 
 interface OfGroup {
   Params: { group: string };
@@ -78,4 +88,37 @@ async function rejectNull({ body }: FastifyRequest): Promise<void> {
   const [name] = Object.entries(body ?? {}).find(([, value]) => value === null) ?? [];
   if (name !== undefined)
     throw new KafkaError('INVALID_REQUEST', `"${name}" must not be null: set a value or omit the field`);
+}
+
+/** Serves offset reset requests: validates them, checks the viewer's permissions, and plans or commits the reset. */
+export async function resetOffsets(
+  { admin, cluster }: Kafka,
+  { groupId, reset }: { readonly groupId: string; readonly reset: OffsetReset },
+  viewer: Viewer,
+): Promise<OffsetChange[]> {
+  const target = targetOf(reset);
+  const kind = await readGroupKind(admin, groupId);
+  const names =
+    reset.topics ??
+    Object.keys((await groupRequests[kind].listOffsets(admin, [groupId]))[groupId] ?? {}).filter((name) =>
+      viewer.canDescribe('TOPIC', name),
+    );
+  const denied = names.find((name) => !viewer.may('READ', { type: 'TOPIC', name }));
+  if (denied !== undefined) {
+    throw new KafkaError('TOPIC_AUTHORIZATION_FAILED', `Resetting offsets requires READ permission on topic ${denied}`);
+  }
+  const topics = await Promise.all([...new Set(names)].map((name) => fetchTopic(cluster, name)));
+  const partitions = topics.flatMap(partitionsOfTopic);
+  const plan = (await planOffsetReset(admin, { kind, groupIds: [groupId], target, partitions })).get(groupId) ?? [];
+  if (!reset.dryRun) await commitOffsetReset(admin, { kind, groupId }, plan);
+  return plan;
+}
+
+function targetOf(reset: OffsetReset): ResetTarget {
+  const { to: kind } = reset;
+  if (kind === 'earliest' || kind === 'latest') return { kind };
+  const value = reset[kind];
+  if (value === undefined) throw new KafkaError('INVALID_REQUEST', `"to": "${kind}" requires a number in "${kind}"`);
+  if (kind === 'offset') return { kind, offset: value };
+  return kind === 'shift' ? { kind, by: value } : { kind, timestamp: value };
 }

@@ -18,7 +18,6 @@ import type { Problem } from '../api/problem.ts';
 import type { LiveQuery, RecordView } from '../api/records.ts';
 import type { RecordDecoder } from '../decoders/record-decoder.ts';
 import { RecordSelector, slicesOf } from '../records/record-selector.ts';
-import { decodePositions, encodePositions } from './core/positions.ts';
 import { followRecords } from './follow-records.ts';
 import { sendProblem } from './problems.ts';
 
@@ -157,4 +156,24 @@ function eventText(kind: 'start' | 'message' | 'skipped' | 'problem', data: unkn
   // `message` is the default event type, so it needs no `event` line.
   const name = kind === 'message' ? '' : `event: ${kind}\n`;
   return `${name}${id === undefined ? '' : `id: ${id}\n`}data: ${JSON.stringify(data)}\n\n`;
+}
+
+/**
+ * The maximum length of an event ID. The client sends the ID back in the Last-Event-ID header, whose size is limited.
+ */
+const maxLength = 4000;
+
+/**
+ * Encodes the next offset of each partition as the ID of a server-sent event, for example `0:12,1:7`. Returns undefined
+ * if the topic has too many partitions for the ID to fit.
+ */
+export function encodePositions(positions: ReadonlyMap<number, number>): string | undefined {
+  const text = Array.from(positions, ([partition, offset]) => `${partition}:${offset}`).join(',');
+  return text.length > maxLength ? undefined : text;
+}
+
+/** Parses an event ID, ignoring malformed entries. */
+export function decodePositions(text: string): Map<number, number> {
+  const found = text.matchAll(/(?<=^|,)(\d{1,10}):(\d{1,15})(?=,|$)/g);
+  return new Map(Array.from(found, ([, partition, offset]) => [Number(partition), Number(offset)]));
 }

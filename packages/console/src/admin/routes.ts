@@ -1,5 +1,5 @@
 /** Registers all routes under `/api`, and the hook that authorizes each request. */
-import { KafkaError, type Kafka } from '@tidelog/client';
+import { KafkaError, type Admin, type Kafka, type QuorumMember as Member } from '@tidelog/client';
 import { Drains, readDirectories } from '@tidelog/operations';
 import {
   ClusterView,
@@ -11,23 +11,23 @@ import {
   QuorumView,
   TrafficView,
   type NewTopic,
+  type QuorumMember,
 } from '@tidelog/operations/views';
+import { parseRejectedVotes } from '@tidelog/raft';
 import type { Authorizer } from '@tidelog/security';
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
-import { EventQuery, EventPage } from '../api/events.ts';
+import { EventPage, EventQuery, type ClusterEvent } from '../api/events.ts';
 import type { SchemaRegistryOptions } from '../decoders/schema-registry.ts';
 import type { EventHistory } from '../events/event-history.ts';
 import { SearchLimiter } from '../records/search-limiter.ts';
 import { visibleFindings } from './cluster-health.ts';
 import { readCluster } from './cluster-view.ts';
 import { readConfigs } from './configs.ts';
-import { readEvents } from './events.ts';
 import { GroupEvents } from './group-events.ts';
 import { addGroupRoutes } from './group-routes.ts';
 import { sendProblem } from './problems.ts';
 import { addQueueRoutes } from './queue-routes.ts';
-import { readQuorum } from './quorum.ts';
 import { addReassignmentRoutes } from './reassignment-routes.ts';
 import { addRecordRoutes } from './record-routes.ts';
 import { describe, type AdminContext } from './route.ts';
@@ -185,4 +185,47 @@ function addBrokerConfigRoutes(app: FastifyInstance, { kafka: { admin } }: Admin
 function brokerId(text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
   throw new KafkaError('INVALID_REQUEST', `Invalid broker ID "${text}": expected a number`);
+}
+
+interface Timeline {
+  readonly history: EventHistory;
+  readonly groupEvents: GroupEvents;
+}
+
+/** Merges metadata events and group events into one timeline, restricted to what the viewer is authorized to see. */
+function readEvents({ history, groupEvents }: Timeline, query: EventQuery, viewer: Viewer): EventPage {
+  const { from = 0, to = Infinity, kind, text = '', limit } = query;
+  const wanted = text.toLowerCase();
+  const matches = (event: ClusterEvent): boolean => {
+    if (event.time < from || event.time > to || (kind !== undefined && event.kind !== kind)) return false;
+    const words = `${event.title} ${event.reason ?? ''} ${event.details.join(' ')}`;
+    return words.toLowerCase().includes(wanted);
+  };
+  // Remove what the viewer may not see before applying the text search. Otherwise the viewer could discover hidden text
+  // by searching for it one letter at a time.
+  const shown = [...history.events, ...groupEvents.read()].flatMap((event) => viewer.redact(event) ?? []);
+  const found = shown.filter(matches).toSorted((a, b) => b.time - a.time);
+  return { events: found.slice(0, limit), more: Math.max(0, found.length - limit), since: history.since };
+}
+
+/** Builds the view of the metadata quorum: its leader and the replication lag of each member. */
+async function readQuorum(admin: Admin): Promise<QuorumView> {
+  const { leaderId, leaderEpoch, highWatermark, voters, observers, diagnostics } = await admin.describeMetadataQuorum();
+  const end = voters.find(({ nodeId }) => nodeId === leaderId)?.logEndOffset ?? highWatermark;
+  const viewOf = (member: Member, role: QuorumMember['role']): QuorumMember => ({
+    nodeId: member.nodeId,
+    role: member.nodeId === leaderId ? 'leader' : role,
+    endOffset: member.logEndOffset,
+    lag: member.logEndOffset < 0 ? undefined : Math.max(0, end - member.logEndOffset),
+    lastFetch: member.lastFetchAt?.getTime(),
+    lastCaughtUp: member.lastCaughtUpAt?.getTime(),
+  });
+  const members = [...voters.map((one) => viewOf(one, 'voter')), ...observers.map((one) => viewOf(one, 'observer'))];
+  return {
+    leaderId,
+    epoch: leaderEpoch,
+    highWatermark,
+    members: members.toSorted((a, b) => a.nodeId - b.nodeId),
+    rejectedVotes: parseRejectedVotes(diagnostics ?? null).toSorted((a, b) => b.time - a.time),
+  };
 }

@@ -1,12 +1,12 @@
 import { describeGroups, type GroupDescription } from '../admin/groups.ts';
 import { partitionIn } from '../check.ts';
 import { ClientHandle } from '../client-handle.ts';
-import { KafkaJSNonRetriableError } from '../errors.ts';
+import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import { Events, type Listen } from '../events.ts';
 import { loadTopics } from '../load-topics.ts';
 import type { Logger } from '../logger.ts';
 import { networkListener } from '../network-events.ts';
-import type { ClientSettings, RetryOptions } from '../settings.ts';
+import { retryOf, type ClientSettings, type RetryOptions } from '../settings.ts';
 import { setTimeout, type Timer } from '../timers.ts';
 import { toWrappedError, withKafkaJSErrors } from '../translate-error.ts';
 import type { ConsumerConfig, ConsumerRunConfig } from './consumer-config.ts';
@@ -15,7 +15,6 @@ import { GroupRun } from './group-run.ts';
 import { GroupWatcher } from './group-watcher.ts';
 import { checkOffset, type TopicPartitionOffset, type TopicPartitionOffsetAndMetadata } from './offsets.ts';
 import { checkPauses, PausedPartitions, type PauseOf, type TopicPartitions } from './paused-partitions.ts';
-import { restartDelayMs, shouldRestart } from './restart.ts';
 import { Subscriptions, type ConsumerSubscribeTopic, type ConsumerSubscribeTopics } from './subscriptions.ts';
 
 /**
@@ -272,4 +271,26 @@ export class GroupConsumer implements Consumer {
     if (this.#run !== undefined) return this.#run;
     throw new KafkaJSNonRetriableError('The consumer is not running: call run() first');
   }
+}
+
+/** Returns true if a crashed consumer restarts: the error is retriable and `restartOnFailure` does not object. */
+async function shouldRestart(error: Error, retry: RetryOptions, logger: Logger): Promise<boolean> {
+  if (!isRestartable(error)) return false;
+  try {
+    return (await retry.restartOnFailure?.(error)) ?? true;
+  } catch (thrown) {
+    logger.error('restartOnFailure threw an error; restarting the consumer', { error: String(thrown) });
+    return true;
+  }
+}
+
+function restartDelayMs(error: Error, retry: RetryOptions): number {
+  return (error as Partial<KafkaJSNumberOfRetriesExceeded>).retryTime || retryOf(retry).initialRetryTime;
+}
+
+function isRestartable(error: Error): boolean {
+  if (error instanceof KafkaJSNumberOfRetriesExceeded) return true;
+  let first: Error = error;
+  while (first.cause instanceof Error) first = first.cause;
+  return (first as { readonly retriable?: boolean }).retriable === true;
 }

@@ -2,6 +2,7 @@
  * The changes between two metadata images. The caller replays records into the delta and then calls `apply` to build
  * the next image, in time proportional to the changes. Publishers read `changes` to find out what changed.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { ConfigResourceType, type ConfigTexts } from '@tidelog/config';
 import type { Uuid } from '@tidelog/core';
 import { ClusterImage, type BrokerImage, type ControllerImage } from '../image/cluster-image.ts';
@@ -17,7 +18,6 @@ import {
 } from '../image/security-images.ts';
 import type { AnyMetadataRecord, ClientQuotaRecord, ConfigRecord } from '../metadata-record.ts';
 import { brokerInEpoch, brokerOf, changedBroker, controllerOf } from './cluster-replay.ts';
-import { MapDelta } from './map-delta.ts';
 import { withoutExtras } from './record-values.ts';
 import { ReplayError } from './replay-error.ts';
 import { TopicsDelta } from './topics-delta.ts';
@@ -236,4 +236,51 @@ function topicResource(name: string): string {
 /** Returns the existing image if its map is unchanged, or a new image for the new map. */
 function replaced<I, M>(image: I, before: M, after: M, make: new (map: M) => I): I {
   return after === before ? image : new make(after);
+}
+
+/**
+ * Pending changes to an immutable map. A later change to a key replaces an earlier one. When a snapshot is replayed,
+ * the base map is used only to compute the difference, and keys that the snapshot does not contain are deleted.
+ */
+class MapDelta<K, V> {
+  readonly #base: ReadonlyMap<K, V>;
+  readonly #isSnapshot: boolean;
+  readonly #changes = new Map<K, V | undefined>();
+
+  constructor(base: ReadonlyMap<K, V>, options: { readonly isSnapshot: boolean }) {
+    this.#base = base;
+    this.#isSnapshot = options.isSnapshot;
+  }
+
+  /** The changed keys with their new values. The value of a deleted key is undefined. */
+  get changes(): ReadonlyMap<K, V | undefined> {
+    return this.#changes;
+  }
+
+  /** Returns the value with the pending changes applied. */
+  get(key: K): V | undefined {
+    if (this.#isSnapshot || this.#changes.has(key)) return this.#changes.get(key);
+    return this.#base.get(key);
+  }
+
+  set(key: K, value: V): void {
+    this.#changes.set(key, value);
+  }
+
+  delete(key: K): void {
+    if (this.#base.has(key)) this.#changes.set(key, undefined);
+    else this.#changes.delete(key);
+  }
+
+  /** Deletes the keys that the snapshot did not contain, and drops changes that equal the base value. */
+  finishSnapshot(): void {
+    for (const [key, before] of this.#base) {
+      if (!this.#changes.has(key)) this.#changes.set(key, undefined);
+      else if (isDeepStrictEqual(this.#changes.get(key), before)) this.#changes.delete(key);
+    }
+  }
+
+  applyTo<M extends { with(changes: Iterable<readonly [K, V | undefined]>): M }>(map: M): M {
+    return this.#changes.size === 0 ? map : map.with(this.#changes);
+  }
 }

@@ -4,10 +4,9 @@
  * a cluster connect to each other before any metadata exists.
  */
 import { ConfigError } from '@tidelog/config';
-import type { Logger, World } from '@tidelog/core';
+import { PerClientLog, type Logger, type World } from '@tidelog/core';
 import type { AclImage, MetadataDelta, MetadataImage, MetadataPublisher } from '@tidelog/metadata';
-import { AclOperationCode, AclPatternType, AclPermissionType, aclCodeName } from '@tidelog/protocol';
-import { AuditLog } from './audit-log.ts';
+import { aclCodeName, AclOperationCode, AclPatternType, AclPermissionType } from '@tidelog/protocol';
 import type { AuthorizationContext, Authorizer, Operation, Purpose, Resource, ResourceType } from './authorizer.ts';
 import { AclRules } from './core/acl-rules.ts';
 import { canonicalHost } from './core/hosts.ts';
@@ -100,4 +99,48 @@ export function superUsersOf(text: string): string[] {
     'super.users',
     `super.users: invalid principal "${wrong}": expected <type>:<name>, for example User:${wrong}`,
   );
+}
+
+interface AuditEvent {
+  readonly principal: string;
+  readonly host: string;
+  readonly listener: string;
+  readonly operation: string;
+  /** The resource type and name, for example `TOPIC:orders`. */
+  readonly resource: string;
+  readonly isAllowed: boolean;
+  /** The ACL or setting that determined the result. */
+  readonly rule: string;
+}
+
+/**
+ * The authorizer's audit log. Denied operations are logged at info level and allowed ones at debug level.
+ *
+ * Output is rate limited for each principal and address, so one client cannot keep another's denials out of the log.
+ */
+class AuditLog {
+  readonly #logger: Logger;
+  readonly #log: PerClientLog;
+
+  constructor(world: Pick<World, 'clock'>, logger: Logger) {
+    this.#logger = logger;
+    this.#log = new PerClientLog(world, logger);
+  }
+
+  /** True if allowed operations are logged too, which requires the debug level. */
+  get logsAllowed(): boolean {
+    return this.#logger.level === 'debug';
+  }
+
+  write(event: AuditEvent): void {
+    const { principal, host, operation, resource, isAllowed } = event;
+    this.#log.write({
+      level: isAllowed ? 'debug' : 'info',
+      // Rate-limit allowed operations separately, so that at the debug level they cannot push denials out of the log.
+      client: `${principal} ${host}${isAllowed ? ' (allowed)' : ''}`,
+      key: `${operation} ${resource}`,
+      fields: { ...event },
+      message: isAllowed ? 'access allowed' : 'access denied',
+    });
+  }
 }

@@ -1,15 +1,13 @@
 /** The layout around every view: navigation, search, theme switch and keyboard shortcuts. */
-import { LogOut, Search } from 'lucide-preact';
+import { LogOut, Moon, Search, Sun } from 'lucide-preact';
 import type { ComponentChildren, JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
+import { Modal } from '../components/modal.tsx';
 import { signOut } from '../data/session.ts';
 import { WithFindings } from '../health/findings.tsx';
-import { linkTo, type Route } from './route.ts';
+import { goTo, linkTo, type Route } from './route.ts';
 import { SearchDialog } from './search-dialog.tsx';
 import { partsOf, sections } from './sections.ts';
-import { ShortcutsDialog } from './shortcuts-dialog.tsx';
-import { ThemeButton } from './theme-button.tsx';
-import { useKeys } from './use-keys.ts';
 
 interface FrameProps {
   readonly route: Route;
@@ -78,4 +76,99 @@ function Waves(): JSX.Element {
       <path d="M4 9q6-6 12 0t12 0M4 18q6-6 12 0t12 0M4 27q6-6 12 0t12 0" />
     </svg>
   );
+}
+
+const keys: readonly (readonly [string, string])[] = [
+  ['/', 'Search'],
+  ...sections.map(({ key, title }) => [`g ${key}`, `Go to ${title.toLowerCase()}`] as const),
+  ['\u2191 \u2193', 'Select the previous or next record'],
+  ['Enter', 'Expand or collapse a record'],
+  ['?', 'Show keyboard shortcuts'],
+];
+
+function ShortcutsDialog({ isOpen, onClose }: { isOpen: boolean; onClose: () => void }): JSX.Element {
+  return (
+    <Modal title="Keyboard shortcuts" isOpen={isOpen} onClose={onClose}>
+      <dl class="keys">
+        {keys.map(([key, action]) => (
+          <div key={key}>
+            <dt>
+              {key.split(' ').map((one) => (
+                <kbd key={one}>{one}</kbd>
+              ))}
+            </dt>
+            <dd>{action}</dd>
+          </div>
+        ))}
+      </dl>
+    </Modal>
+  );
+}
+
+const themeKey = 'tidelog-theme';
+const system = matchMedia('(prefers-color-scheme: dark)');
+
+/**
+ * Switches between the light and dark theme. If the new theme matches the operating system's, the stored preference is
+ * removed, so that the page follows the system again.
+ */
+function ThemeButton(): JSX.Element {
+  const [chosen, setChosen] = useState(localStorage.getItem(themeKey));
+  const [isSystemDark, setSystemDark] = useState(system.matches);
+  useEffect(() => {
+    const onChange = (): void => setSystemDark(system.matches);
+    system.addEventListener('change', onChange);
+    return () => system.removeEventListener('change', onChange);
+  }, []);
+  useEffect(() => {
+    document.documentElement.style.colorScheme = chosen ?? '';
+  }, [chosen]);
+  const usual = isSystemDark ? 'dark' : 'light';
+  const other = (chosen ?? usual) === 'dark' ? 'light' : 'dark';
+  const change = (): void => {
+    if (other === usual) localStorage.removeItem(themeKey);
+    else localStorage.setItem(themeKey, other);
+    setChosen(other === usual ? null : other);
+  };
+  return (
+    <button
+      type="button"
+      class="icon"
+      onClick={change}
+      aria-label={`Switch to ${other} theme`}
+      title={`Switch to ${other} theme`}
+    >
+      {other === 'light' ? <Sun size={16} /> : <Moon size={16} />}
+    </button>
+  );
+}
+
+interface KeyActions {
+  readonly search: () => void;
+  readonly help: () => void;
+}
+
+/** How long the user has to press the second key of a navigation shortcut that starts with `g`. */
+const chordTimeoutMs = 1500;
+
+/** Global keyboard shortcuts. Except for Ctrl+K, they are disabled while a form field has the focus. */
+function useKeys({ search, help }: KeyActions): void {
+  useEffect(() => {
+    let goUntil = 0;
+    const onKey = (event: KeyboardEvent): void => {
+      const isTyping = event.target instanceof HTMLElement && event.target.matches('input, textarea, select');
+      const isCommandKey = (event.ctrlKey || event.metaKey) && event.key === 'k';
+      if (!isCommandKey && (isTyping || event.ctrlKey || event.metaKey || event.altKey)) return;
+      const isGoing = event.timeStamp < goUntil;
+      goUntil = event.key === 'g' && !isGoing ? event.timeStamp + chordTimeoutMs : 0;
+      const section = isGoing ? sections.find(({ key }) => key === event.key) : undefined;
+      if (section !== undefined) goTo(partsOf(section.path));
+      else if (event.key === '/' || isCommandKey) search();
+      else if (event.key === '?') help();
+      else return;
+      event.preventDefault();
+    };
+    window.addEventListener('keydown', onKey);
+    return () => window.removeEventListener('keydown', onKey);
+  }, []);
 }

@@ -1,7 +1,9 @@
 /** Shows the equivalent `tidelog` command for a view or action. Clicking it copies the command. */
+import type { ClusterView } from '@tidelog/operations/views';
 import { Check, Copy } from 'lucide-preact';
 import type { JSX } from 'preact';
-import { useBootstrapOption } from '../data/use-bootstrap.ts';
+import { addressText } from '../../core/format.ts';
+import { useResource } from '../data/use-resource.ts';
 import { useCopy } from './use-copy.ts';
 
 /** `pipe` follows the command's options, as in ` | grep x`. */
@@ -17,4 +19,15 @@ export function Command({ text: command, pipe = '' }: { text: string; pipe?: str
       </span>
     </button>
   );
+}
+
+/** The CLI's default bootstrap server. */
+const defaultBootstrap = 'localhost:9092';
+
+/** Returns the `--bootstrap-server` option for this cluster, or an empty string if the CLI's default works. */
+function useBootstrapOption(): string {
+  const { data } = useResource<ClusterView>('/cluster', { everyMs: false });
+  const first = data?.brokers.find(({ state }) => state === 'up');
+  const bootstrap = first === undefined ? defaultBootstrap : addressText(first);
+  return bootstrap === defaultBootstrap ? '' : ` --bootstrap-server ${bootstrap}`;
 }

@@ -1,20 +1,21 @@
 /** The overview page: a one-sentence health summary, followed by brokers, throughput, events and consumer lag. */
-import type { ClusterView, GroupSummary, PartitionList, TrafficView } from '@tidelog/operations/views';
+import type { BrokerView, ClusterView, GroupSummary, PartitionList, TrafficView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import type { EventPage } from '../../api/events.ts';
-import { bytesText, countOf, countText, rateText } from '../../core/format.ts';
+import { addressText, bytesText, countOf, countText, rateText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { RemoteStorageCard } from '../brokers/remote-storage.tsx';
 import { Command } from '../components/command.tsx';
+import { DiskBar } from '../components/disk-bar.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { State } from '../components/state.tsx';
 import { TimeChart } from '../components/time-chart.tsx';
 import { useResource } from '../data/use-resource.ts';
 import { EventList } from '../events/event-list.tsx';
 import { LagText } from '../groups/lag-text.tsx';
+import { BrokerState } from '../health/broker-state.tsx';
 import { Findings } from '../health/findings.tsx';
-import { BrokerCard } from './broker-card.tsx';
-import { isIncomplete, staleVerdict, verdictOn } from './verdict.ts';
+import { isIncomplete, rolesText, staleVerdict, verdictOn } from './verdict.ts';
 
 export function Overview(): JSX.Element {
   const cluster = useResource<ClusterView>('/cluster', { everyMs: 3000 });
@@ -154,5 +155,44 @@ function SlowestGroups({ isPartial }: { isPartial: boolean }): JSX.Element | nul
         </tbody>
       </table>
     </div>
+  );
+}
+
+interface BrokerCardProps {
+  readonly broker: BrokerView;
+  readonly isController: boolean;
+  readonly isStale: boolean;
+}
+
+function BrokerCard({ broker, isController, isStale }: BrokerCardProps): JSX.Element {
+  const { nodeId, rack, isDrained, leaders, replicas, bytes, disk } = broker;
+  return (
+    <article class="card">
+      <h2>
+        <a href={linkTo(['brokers', String(nodeId)])}>Broker {nodeId}</a>
+        <BrokerState broker={broker} isStale={isStale} />
+      </h2>
+      <p class="mono quiet">
+        {addressText(broker)}
+        {rack === null ? '' : `, ${rack}`}
+      </p>
+      <dl>
+        <dt>Leader of</dt>
+        <dd>{leaders === undefined ? 'unknown' : `${countText(leaders)} of ${countText(replicas)} partitions`}</dd>
+        <dt>Role</dt>
+        <dd>{rolesText(broker, isController)}</dd>
+        <dt>Log size</dt>
+        <dd>{bytes === undefined ? 'unknown' : bytesText(bytes)}</dd>
+        {isDrained && (
+          <>
+            <dt>Drain</dt>
+            <dd>
+              <a href={linkTo(['brokers'])}>{replicas === 0 ? 'complete' : 'in progress'}</a>
+            </dd>
+          </>
+        )}
+      </dl>
+      {disk !== undefined && <DiskBar {...disk} />}
+    </article>
   );
 }

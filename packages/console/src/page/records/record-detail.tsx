@@ -1,18 +1,17 @@
 /** Shows a record's key, value and headers, with the actions that copy, download and resend it. */
-import { Download } from 'lucide-preact';
+import { Check, Copy, Download } from 'lucide-preact';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Payload, RecordPart, RecordView } from '../../api/records.ts';
 import { bytesText } from '../../core/format.ts';
-import { jsonTree } from '../../core/json-tree.ts';
+import { jsonTree, type JsonTree } from '../../core/json-tree.ts';
 import { bestForm, hexText, isTruncated, lineOf, textOf, type Form } from '../../core/payload-text.ts';
 import { recordLine } from '../../core/record-export.ts';
-import { CopyButton } from '../components/copy-button.tsx';
 import { ProblemNote } from '../components/problem-note.tsx';
+import { useCopy } from '../components/use-copy.ts';
 import { pathOf, request } from '../data/api-client.ts';
 import { saveFile } from '../data/save-file.ts';
 import { useAction } from '../data/use-action.ts';
-import { JsonView } from './json-view.tsx';
 import { linkToRecord, ResendRecord } from './resend-record.tsx';
 
 /** A JSON payload below this size is initially fully expanded. */
@@ -107,5 +106,64 @@ function Part({ of, payload }: { of: RecordPart; payload: Payload }): JSX.Elemen
         </p>
       )}
     </section>
+  );
+}
+
+/** A button that copies the result of `text`, and confirms it briefly. */
+function CopyButton({ label, text }: { label: string; text: () => string }): JSX.Element {
+  const { isCopied, copy } = useCopy();
+  return (
+    <button type="button" class="small" onClick={() => copy(text())}>
+      {isCopied ? <Check size={12} /> : <Copy size={12} />}
+      {label}
+      <span class="unseen" aria-live="polite">
+        {isCopied && 'copied'}
+      </span>
+    </button>
+  );
+}
+
+/** Limits the rendered entries, so that a huge array cannot freeze the page. */
+const shownEntries = 200;
+
+interface JsonViewProps {
+  readonly tree: JsonTree;
+  readonly name?: string;
+  /** The number of levels that are initially expanded. */
+  readonly openLevels: number;
+}
+
+function JsonView({ tree, name, openLevels }: JsonViewProps): JSX.Element {
+  const label = name !== undefined && <span class="quiet">{name}: </span>;
+  if (tree.kind === 'text' || tree.kind === 'other') {
+    return (
+      <div class="leaf">
+        {label}
+        <span class={`json-${tree.kind}`}>{tree.kind === 'text' ? JSON.stringify(tree.text) : tree.text}</span>
+      </div>
+    );
+  }
+  const { kind, entries } = tree;
+  if (entries.length === 0) {
+    return (
+      <div class="leaf">
+        {label}
+        {kind === 'list' ? '[]' : '{}'}
+      </div>
+    );
+  }
+  return (
+    <details open={openLevels > 0}>
+      <summary>
+        {label}
+        <span class="quiet">{kind === 'list' ? `[${entries.length}]` : `{${entries.length}}`}</span>
+      </summary>
+      {entries.slice(0, shownEntries).map(([key, value]) => (
+        <JsonView key={key} tree={value} name={key} openLevels={openLevels - 1} />
+      ))}
+      {entries.length > shownEntries && (
+        <p class="quiet">and {entries.length - shownEntries} more: switch to the text view</p>
+      )}
+    </details>
   );
 }

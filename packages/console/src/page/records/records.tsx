@@ -6,18 +6,16 @@ import { useState } from 'preact/hooks';
 import type { RecordPage, RecordView } from '../../api/records.ts';
 import { countOf } from '../../core/format.ts';
 import { recordLine } from '../../core/record-export.ts';
-import { replaceQuery, type Route } from '../app/route.ts';
+import { goTo, replaceQuery, type Route } from '../app/route.ts';
 import { Command } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Skeleton } from '../components/loaded.tsx';
 import { ProblemNote } from '../components/problem-note.tsx';
+import { State } from '../components/state.tsx';
 import { pathOf } from '../data/api-client.ts';
 import { saveFile } from '../data/save-file.ts';
-import { useLiveRecords } from '../data/use-live-records.ts';
+import { useLiveRecords, type Live } from '../data/use-live-records.ts';
 import { useRecordSearch } from '../data/use-record-search.ts';
-import { FilterHelp } from './filter-help.tsx';
-import { LiveState } from './live-state.tsx';
-import { Pager } from './pager.tsx';
 import {
   commandOf,
   filterOf,
@@ -120,4 +118,72 @@ function NoRecords({ topic, choice, page }: { topic: string; choice: RecordFilte
   if (partition !== '') return <Empty title="This partition has no records." />;
   const title = 'No records yet. Produce one with the button above, with any Kafka client, or with this command:';
   return <Empty title={title} command={`produce ${topic} "hello, world"`} />;
+}
+
+const examples = [
+  'value.customer.id = 42',
+  'value.total >= 100 and value.status != "on hold"',
+  'value.items[*].name contains pizza',
+  'header.source = web or header.source missing',
+];
+
+/** Explains a syntax error in a filter with examples. It appears while the user types, so it is not an alert. */
+function FilterHelp({ error }: { error: string }): JSX.Element {
+  return (
+    <div class="note" role="status">
+      <p>{error}. Examples:</p>
+      {examples.map((example) => (
+        <code key={example} class="quiet">
+          {example}
+        </code>
+      ))}
+    </div>
+  );
+}
+
+/** Shows the connection state of the live view. */
+function LiveState({ live: { state, skipped, problem } }: { live: Live }): JSX.Element {
+  if (state === 'rejected' && problem !== undefined) return <ProblemNote problem={problem} />;
+  return (
+    <p class="before" role="status">
+      {state === 'opening' && <State tone="quiet">Connecting to the live stream</State>}
+      {state === 'interrupted' && <State tone="warn">Interrupted. {problem?.detail} Reconnecting automatically.</State>}
+      {state === 'following' && <State tone="good">Live: new records appear automatically.</State>}
+      {skipped > 0 && (
+        <span class="quiet"> {countOf(skipped, 'record')} skipped because the topic is too busy to display.</span>
+      )}
+    </p>
+  );
+}
+
+/** The cursor of the previous page, for each page that this tab has reached with the Next button. */
+const previousCursors = new Map<string, string>();
+
+/** The buttons that move between pages of records. The URL holds the cursor, so each page has its own link. */
+function Pager({ route, next }: { route: Route; next: string | undefined }): JSX.Element | null {
+  const current = route.query.get('cursor') ?? '';
+  if (current === '' && next === undefined) return null;
+  const previous = previousCursors.get(current);
+  const open = (cursor: string): void => {
+    goTo(route.parts, { ...Object.fromEntries(route.query), cursor });
+    window.scrollTo(0, 0);
+  };
+  const openNext = (): void => {
+    if (next === undefined) return;
+    previousCursors.set(next, current);
+    open(next);
+  };
+  return (
+    <nav class="fields" aria-label="Pages">
+      <button type="button" disabled={current === ''} onClick={() => open('')}>
+        First
+      </button>
+      <button type="button" disabled={previous === undefined} onClick={() => open(previous ?? '')}>
+        Previous
+      </button>
+      <button type="button" disabled={next === undefined} onClick={openNext}>
+        Next
+      </button>
+    </nav>
+  );
 }

@@ -9,7 +9,6 @@ import { memo } from 'preact/compat';
 import { useRef } from 'preact/hooks';
 import { bytesText, countText, durationText, rateText } from '../../core/format.ts';
 import { linkTo, replaceQuery, type Route } from '../app/route.ts';
-import { SparkLine } from '../components/spark-line.tsx';
 import { useIsOutdated } from '../health/use-findings.ts';
 import { TopicState } from './topic-state.tsx';
 
@@ -106,4 +105,22 @@ function TopicLag({ lagMs }: Pick<TopicRow, 'lagMs'>): JSX.Element {
   if (lagMs === undefined) return <span class="quiet">no groups</span>;
   if (lagMs === Infinity) return <span class="quiet">unknown</span>;
   return <>{lagMs === 0 ? 'no lag' : durationText(lagMs)}</>;
+}
+
+const width = 72;
+const height = 16;
+
+/** A small inline chart of recent values. */
+function SparkLine({ values }: { values: readonly number[] }): JSX.Element | null {
+  const most = Math.max(...values);
+  if (values.length < 2 || most === 0) return null;
+  const step = width / (values.length - 1);
+  const points = values.map(
+    (value, at) => `${(at * step).toFixed(1)},${(height - 1 - (value / most) * (height - 2)).toFixed(1)}`,
+  );
+  return (
+    <svg class="spark" width={width} height={height} aria-hidden="true">
+      <polyline points={points.join(' ')} />
+    </svg>
+  );
 }

@@ -1,19 +1,20 @@
 /** The page of one topic, with tabs for its records, partitions, consumer groups and configuration. */
-import type { ConfigView, TopicView } from '@tidelog/operations/views';
+import type { ConfigView, GroupSummary, TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { bytesText, countOf } from '../../core/format.ts';
 import { settingText } from '../../core/setting-text.ts';
 import { goTo, linkTo, type Route } from '../app/route.ts';
 import { ConfirmByName } from '../components/confirm-by-name.tsx';
+import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { SettingsTable } from '../components/settings-table.tsx';
 import { Tabs } from '../components/tabs.tsx';
 import { fetchJson, pathOf } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
 import { useResource } from '../data/use-resource.ts';
+import { GroupTable } from '../groups/group-table.tsx';
 import { Records } from '../records/records.tsx';
 import { Partitions } from './partitions.tsx';
-import { TopicGroups } from './topic-groups.tsx';
 import { TopicState } from './topic-state.tsx';
 
 const tabs = { records: 'Records', partitions: 'Partitions', groups: 'Groups', settings: 'Configuration' } as const;
@@ -93,5 +94,23 @@ function Settings({ topic: { name, topicId, isInternal } }: { topic: TopicView }
         )}
       </section>
     </>
+  );
+}
+
+/** The consumer groups tab of a topic. */
+function TopicGroups({ topic }: { topic: string }): JSX.Element {
+  const groups = useResource<GroupSummary[]>('/groups');
+  return (
+    <Loaded resource={groups}>
+      {(all) => {
+        const readers = all.flatMap((group) => {
+          const of = group.topics.find(({ name }) => name === topic);
+          return of === undefined ? [] : [{ ...group, lag: of.lag, lagMs: of.lagMs }];
+        });
+        if (readers.length > 0) return <GroupTable groups={readers} title="Group" />;
+        const title = 'No consumer groups for this topic yet. A group appears when it commits an offset, for example:';
+        return <Empty title={title} command={`consume ${topic} --group first`} />;
+      }}
+    </Loaded>
   );
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { decodePositions, encodePositions } from './positions.ts';
+import { decodePositions, encodePositions } from './live-records.ts';
 
 test('stream positions survive encoding as an event ID, and malformed entries are ignored', () => {
   const positions = new Map([

@@ -3,7 +3,7 @@ import { allowAll } from '@tidelog/security';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { corruptFirstSegment } from '../testing/corruption.ts';
-import { resetOffsets } from './reset-offsets.ts';
+import { resetOffsets } from './group-routes.ts';
 import { Viewer } from './viewer.ts';
 
 test('a reset to a time gives the end offset if no record is that recent, and fails if the lookup fails', async () => {
