@@ -229,6 +229,21 @@ test('retention deletes nothing until the topic config is known', async () => {
   expect(fixture.store.get('t', 0)?.logStartOffset).toBe(1);
 });
 
+test('no producer expires until the topic config is known', async () => {
+  const fixture = await LogFixture.open();
+  fixture.put(fixture.log(), ['a'], { ...idempotent, baseSequence: 0 });
+  await fixture.world.run(fixture.store.close({ brokerEpoch: 7 }));
+  await fixture.openStore();
+  const [log] = fixture.store.logs();
+  const producersLeft = (): number | undefined => {
+    for (let check = 0; check < 2; check++) log?.expireProducers(Infinity);
+    return log?.producerCount;
+  };
+  expect(producersLeft()).toBe(1);
+  log?.reconfigure(fixture.config);
+  expect(producersLeft()).toBe(0);
+});
+
 test('a retry of a failed batch is not treated as a duplicate after a later batch was stored', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();

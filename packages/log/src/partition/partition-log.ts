@@ -360,8 +360,12 @@ export class PartitionLog {
     return evicted;
   }
 
-  /** Removes producers that have been idle for producer.id.expiration.ms. */
+  /**
+   * Removes producers that have been idle for producer.id.expiration.ms. It removes none until the topic's config has
+   * been set, because the metadata that the broker is waiting for may also raise that setting.
+   */
   expireProducers(wallNow: number, jumps?: ClockJumps): void {
+    if (!this.#state.isConfigured) return;
     this.#state.producers.expire(wallNow, this.#state.context.producerRules.producerIdExpirationMs, jumps);
   }
 
