@@ -54,7 +54,8 @@ async function generateTraffic(): Promise<void> {
 }
 
 async function read(group: string): Promise<void> {
-  for await (const _ of kafka.consumer({ group, topics: ['orders'], stopAtEnd: true }));
+  await using consumer = kafka.consumer({ group, topics: ['orders'], stopAtEnd: true });
+  for await (const _ of consumer);
 }
 
 beforeAll(async () => {

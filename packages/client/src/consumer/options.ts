@@ -51,7 +51,8 @@ export interface ConsumerOptions<Choice = TopicSelector> {
   readonly partitions?: readonly number[] | Readonly<Record<string, readonly number[]>> | undefined;
   /**
    * Stops once every partition is processed up to the end offset that it had when the consumer started on it. A
-   * member without partitions stops once its group has committed those offsets.
+   * member without partitions stops once its group has committed those offsets. The consumer stays in its group,
+   * and keeps its partitions, until it is closed.
    * @defaultValue false
    */
   readonly stopAtEnd?: boolean | undefined;
