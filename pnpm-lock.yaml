@@ -658,6 +658,9 @@ importers:
       '@aws-sdk/client-s3':
         specifier: 3.1194.0
         version: 3.1194.0
+      '@tidelog/config':
+        specifier: workspace:*
+        version: link:../config
       '@tidelog/core':
         specifier: workspace:*
         version: link:../core

@@ -25,7 +25,7 @@ export function securityProtocolsOf(
 ): SecurityProtocols {
   const key = 'listener.security.protocol.map';
   const map = new Map<string, SecurityProtocol>();
-  for (const entry of splitList(reader.string(key))) {
+  for (const entry of splitList(reader.get(key))) {
     const [name = '', text = ''] = entry.split(':');
     const protocol = protocols.find((protocol) => protocol === text.toUpperCase());
     if (protocol === undefined) {

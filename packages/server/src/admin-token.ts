@@ -11,11 +11,11 @@ const fileKey = 'admin.token.file';
  * generates a token, stores it and logs a sign-in link. Throws a SettingsError if the file is unusable.
  */
 export function loadAdminToken({ disk, random }: World, logger: Logger, config: NodeConfig): string | undefined {
-  const { reader, adminListener } = config;
+  const { settings, adminListener } = config;
   if (adminListener === undefined || !config.isBroker) return undefined;
-  const configured = reader.optionalString('admin.token');
-  const path = reader.optionalString(fileKey);
-  if (configured !== undefined || path === undefined) return configured;
+  const configured = settings.current['admin.token'];
+  const path = settings.current[fileKey];
+  if (configured !== null || path === null) return configured ?? undefined;
   const invalid = (why: string): Error => new SettingsError([new ConfigError(fileKey, `${fileKey}: ${why}`)]);
   try {
     if (disk.stat(path) !== undefined) {

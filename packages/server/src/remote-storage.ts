@@ -11,12 +11,12 @@ import { StorageError } from './storage.ts';
  */
 export async function openConfiguredBucket(
   { world, logger }: { readonly world: World; readonly logger: Logger },
-  { reader }: NodeConfig,
+  { settings }: NodeConfig,
 ): Promise<DeadlineBucket | undefined> {
-  const url = reader.optionalString('remote.storage.url');
-  if (url === undefined) return undefined;
-  const endpoint = reader.optionalString('remote.storage.endpoint');
-  const region = reader.optionalString('remote.storage.region');
+  const url = settings.current['remote.storage.url'];
+  if (url === null) return undefined;
+  const endpoint = settings.current['remote.storage.endpoint'] ?? undefined;
+  const region = settings.current['remote.storage.region'] ?? undefined;
   let bucket: DeadlineBucket | undefined;
   try {
     bucket = await openBucket(world, { url, endpoint, region });

@@ -88,14 +88,14 @@ export class TidelogNode {
       let notReady = (): string | undefined => 'the node is loading its logs';
       const listener = config.httpListener && { ...security.http(config.httpListener, 'http'), killSignal };
       let findings = (): readonly Finding[] => [];
-      const maxBytes = config.reader.number('http.max.unread.response.bytes');
+      const maxBytes = config.settings.current['http.max.unread.response.bytes'];
       const unreadResponses = new UnreadResponses({ ...options, maxBytes });
       const http = createDeferredHttp({
         ...options,
         unreadResponses,
-        maxScrapeBytes: config.reader.number('prometheus.max.scrape.bytes'),
-        metricsToken: config.reader.optionalString('http.metrics.token'),
-        failedDelayMs: config.reader.number('connection.failed.authentication.delay.ms'),
+        maxScrapeBytes: config.settings.current['prometheus.max.scrape.bytes'],
+        metricsToken: config.settings.current['http.metrics.token'] ?? undefined,
+        failedDelayMs: config.settings.current['connection.failed.authentication.delay.ms'],
         listener,
         notReady: () => notReady(),
         findings: () => findings(),
@@ -143,15 +143,15 @@ export class TidelogNode {
 
 function exposeCluster(parts: NodeParts, running: RunningBroker | undefined): void {
   const { world, metrics, config, loader, raft, realClusterId: clusterId } = parts;
-  const { nodeId, reader, interBrokerListenerName: listenerName } = config;
+  const { nodeId, settings, interBrokerListenerName: listenerName } = config;
   const cluster = new ClusterMetrics(metrics, {
     world,
     nodeId,
     listenerName,
-    tables: new TableCollector({ clusterId, nodeId }, reader.list('prometheus.names')),
+    tables: new TableCollector({ clusterId, nodeId }, settings.current['prometheus.names']),
     image: () => loader.image,
     isActiveController: () => raft.state().leaderId === nodeId,
-    cleanupPolicy: reader.list('log.cleanup.policy').join(','),
+    cleanupPolicy: settings.current['log.cleanup.policy'].join(','),
   });
   if (running !== undefined) cluster.addBroker(metrics, running.broker);
   exposeMetadata(metrics, loader);
@@ -278,13 +278,13 @@ function shouldBootstrapCluster(options: NodeOptions, config: NodeConfig): boole
   );
 }
 
-function mayFormat(options: NodeOptions, { reader }: NodeConfig): boolean {
-  return options.format && reader.boolean('storage.format.on.start');
+function mayFormat(options: NodeOptions, { settings }: NodeConfig): boolean {
+  return options.format && settings.current['storage.format.on.start'];
 }
 
-function configuredClusterId({ clusterId }: NodeOptions, { reader }: NodeConfig): string | undefined {
+function configuredClusterId({ clusterId }: NodeOptions, { settings }: NodeConfig): string | undefined {
   // Treat an empty value as unset: Compose passes an undefined variable as an empty string.
-  return clusterId?.trim() || reader.optionalString('storage.cluster.id');
+  return clusterId?.trim() || (settings.current['storage.cluster.id'] ?? undefined);
 }
 
 /** Opens the log directories. A failed directory takes its partitions offline, but not the node (KIP-112). */

@@ -1,6 +1,9 @@
 /** Drives a SharePartitionCore synchronously, with a log in memory and the coordinator's rules for merging state. */
+import { shareGroupConfigOf } from '@tidelog/config';
+import { testSettings } from '@tidelog/config/testing';
 import { mergeStateBatches } from '@tidelog/coordinator';
 import { SeededRandom } from '@tidelog/core';
+import { emptyMetadataImage } from '@tidelog/metadata';
 import { parseAcknowledgements, type AcknowledgementBatch } from '../share/core/acknowledgements.ts';
 import type { SharePartitionConfig } from '../share/core/delivery-policy.ts';
 import type { LogBatch } from '../share/core/log-scan.ts';
@@ -10,18 +13,9 @@ import type { StateUpdate } from '../share/core/state-changes.ts';
 import { WaitingLimit } from '../share/core/waiting-limit.ts';
 
 const defaults: SharePartitionConfig = {
-  sessionTimeoutMs: 45_000,
-  heartbeatIntervalMs: 5000,
-  assignmentIntervalMs: 1000,
+  ...shareGroupConfigOf(testSettings(), emptyMetadataImage.configs, ''),
   autoOffsetReset: { kind: 'earliest' },
   readCommitted: true,
-  recordLockDurationMs: 30_000,
-  deliveryCountLimit: 5,
-  maxRecordLocks: 2000,
-  renewEnabled: true,
-  retryBackoffMs: 0,
-  retryBackoffMaxMs: 3_600_000,
-  deadLetters: undefined,
   deliverAtTimestamp: false,
 };
 

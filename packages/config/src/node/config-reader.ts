@@ -1,18 +1,23 @@
 /**
- * Typed access to a node's static settings. Reading an invalid value throws.
+ * Reads a node's static settings one key at a time, for the validation at startup and for the keys that a listener can
+ * override. Reading an invalid value throws. Everything else reads `Settings`, which requires all values to be valid.
  *
  * An unknown key is not an error, because other Kafka distributions and Kubernetes set variables of their own. It
  * causes a warning that suggests the closest known key.
  */
 import type { ConfigValue } from '../config-definition.ts';
-import { brokerDefinition, configDefinitions } from '../config-tables.ts';
-import { ConfigError, defaultValue, parseConfigValue } from '../config-value.ts';
+import { brokerDefinition, configDefinitions, type BrokerKey, type BrokerSettings } from '../config-tables.ts';
+import { ConfigError } from '../config-value.ts';
 import { nearestKey } from '../nearest-key.ts';
+import { settingOf } from '../settings.ts';
 import { budgetKeyError } from '../state-limits.ts';
 import type { Checks } from './checks.ts';
 import { authorizerKeys } from './extra-keys.ts';
 import { imageSecretKeys } from './image-secrets.ts';
 import type { Properties } from './properties.ts';
+
+/** A key with or without a listener prefix. The unprefixed key determines the type of the value. */
+type ListenerKey<Key extends BrokerKey> = string & { readonly unprefixed: Key };
 
 export class ConfigReader {
   readonly texts: Properties;
@@ -32,45 +37,27 @@ export class ConfigReader {
   }
 
   /** Returns `listener.name.<listener>.<key>` if that is set, and `key` otherwise. */
-  keyFor(listener: string, key: string): string {
+  keyFor<Key extends BrokerKey>(listener: string, key: Key): ListenerKey<Key> {
     const own = `listener.name.${listener.toLowerCase()}.${key}`;
-    return this.isSet(own) ? own : key;
+    return (this.texts.has(own) ? own : key) as ListenerKey<Key>;
   }
 
   /** Like `keyFor`, but `listener.name.<listener>.<mechanism>.<key>` takes precedence. */
-  saslKeyFor({ listener, mechanism }: { readonly listener: string; readonly mechanism: string }, key: string): string {
+  saslKeyFor<Key extends BrokerKey>(
+    { listener, mechanism }: { readonly listener: string; readonly mechanism: string },
+    key: Key,
+  ): ListenerKey<Key> {
     const own = `listener.name.${listener.toLowerCase()}.${mechanism.toLowerCase()}.${key}`;
-    return this.isSet(own) ? own : this.keyFor(listener, key);
+    return this.texts.has(own) ? (own as ListenerKey<Key>) : this.keyFor(listener, key);
   }
 
-  isSet(key: string): boolean {
+  isSet(key: BrokerKey | `listener.name.${string}`): boolean {
     return this.texts.has(key);
   }
 
-  number(key: string): number {
-    const value = this.#value(key);
-    if (typeof value !== 'number') throw new ConfigError(key, `${key} must be set to a number`);
-    return value;
-  }
-
-  boolean(key: string): boolean {
-    return this.#value(key) === true;
-  }
-
-  string(key: string): string {
-    const value = this.#value(key);
-    if (typeof value !== 'string') throw new ConfigError(key, `${key} must be set`);
-    return value;
-  }
-
-  optionalString(key: string): string | undefined {
-    const value = this.#value(key);
-    return typeof value === 'string' && value !== '' ? value : undefined;
-  }
-
-  list(key: string): readonly string[] {
-    const value = this.#value(key);
-    return Array.isArray(value) ? (value as readonly string[]) : [];
+  /** @throws {ConfigError} if the value is invalid, or if the key is required and not set. */
+  get<Key extends BrokerKey>(key: Key | ListenerKey<Key>): BrokerSettings[Key] {
+    return this.#value(key) as BrokerSettings[Key];
   }
 
   #value(key: string): ConfigValue {
@@ -88,7 +75,7 @@ function parsed(key: string, text: string | undefined): ConfigValue | ConfigErro
     return new ConfigError(key, `${key} must be set: ${definition.documentation}`);
   }
   try {
-    return text === undefined ? defaultValue(definition) : parseConfigValue(definition, text);
+    return settingOf(definition, text);
   } catch (error) {
     if (error instanceof ConfigError) return error;
     throw error;

@@ -1,15 +1,7 @@
 /** The dependencies that the background tasks of the backup share on one node. */
-import type { Bucket, BucketError, Logger, Metrics, Millis, World } from '@tidelog/core';
+import type { Settings } from '@tidelog/config';
+import type { Bucket, BucketError, Logger, Metrics, World } from '@tidelog/core';
 import type { MetadataImage, MetadataRecord } from '@tidelog/metadata';
-
-export interface BackupConfig {
-  /** remote.tail.interval.ms */
-  readonly intervalMs: Millis;
-  /** remote.gc.delay.ms */
-  readonly collectionDelayMs: Millis;
-  /** remote.storage.claim.generation */
-  readonly claimGeneration: number;
-}
 
 export type BackupOperation = 'ownership' | 'tail' | 'metadata' | 'collect';
 
@@ -18,7 +10,7 @@ export interface BackupContext {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly bucket: Bucket;
-  readonly config: BackupConfig;
+  readonly settings: Settings;
   readonly onBucketError: (operation: BackupOperation, error: BucketError) => void;
   readonly onFatal: (error: Error) => void;
 }

@@ -45,7 +45,7 @@ export class GarbageCollector {
   #referencedCounts = new Map<string, number>();
 
   constructor(options: GarbageCollectorOptions) {
-    const { metrics, config } = options;
+    const { metrics, settings } = options;
     this.#options = options;
     this.#deleted = metrics.counter({
       name: 'tidelog_remote_deleted_objects_total',
@@ -54,7 +54,7 @@ export class GarbageCollector {
     this.#task = new BackgroundTask({
       ...options,
       step: () => this.#step(),
-      retryMs: Math.min(config.collectionDelayMs, 60_000),
+      retryMs: Math.min(settings.current['remote.gc.delay.ms'], 60_000),
       onBucketError: (error) => options.onBucketError('collect', error),
     });
     this.#task.wake();
@@ -65,10 +65,11 @@ export class GarbageCollector {
   }
 
   async #step(): Promise<Millis> {
-    const { config, controller, uploaded } = this.#options;
+    const { settings, controller, uploaded } = this.#options;
     if (this.#next !== undefined && controller.isActive) await this.#collect(this.#next);
     this.#next = controller.isActive ? uploaded() : undefined;
-    return this.#next === undefined ? Math.min(config.intervalMs, config.collectionDelayMs) : config.collectionDelayMs;
+    const delayMs = settings.current['remote.gc.delay.ms'];
+    return this.#next === undefined ? Math.min(settings.current['remote.tail.interval.ms'], delayMs) : delayMs;
   }
 
   async #collect(stored: StoredImage): Promise<void> {

@@ -37,14 +37,14 @@ export class ImageUploader {
   #coveredAt: Millis;
 
   constructor(options: ImageUploaderOptions) {
-    const { world, config, ownership } = options;
+    const { world, settings, ownership } = options;
     this.#options = options;
     this.#stamps = new Stamps(world.random);
     this.#coveredAt = ownership.blockedSince ?? world.clock.monotonic();
     this.#task = new BackgroundTask({
       ...options,
       step: () => this.#step(),
-      retryMs: config.intervalMs,
+      retryMs: settings.current['remote.tail.interval.ms'],
       onBucketError: (error) => options.onBucketError('metadata', error),
     });
     ownership.onChange(() => this.#task.wake());
@@ -67,20 +67,21 @@ export class ImageUploader {
   }
 
   async #step(): Promise<Millis> {
-    const { world, config, controller, ownership } = this.#options;
+    const { world, settings, controller, ownership } = this.#options;
+    const intervalMs = settings.current['remote.tail.interval.ms'];
     const now = world.clock.monotonic();
     if (!controller.isActive) {
       this.#coveredAt = ownership.blockedSince ?? now;
-      return config.intervalMs;
+      return intervalMs;
     }
     const change = this.#change();
     if (change !== 'content') this.#coveredAt = now;
     const waitedMs = now - (this.#uploaded?.at ?? now);
-    if (change === 'content' || (change === 'pointers' && waitedMs >= intervalsPerPointerUpload * config.intervalMs)) {
+    if (change === 'content' || (change === 'pointers' && waitedMs >= intervalsPerPointerUpload * intervalMs)) {
       await this.#upload(now);
     }
     if (isRestoreFinished(controller.image)) await controller.commit(() => [restoreFinishedRecord]);
-    return now + config.intervalMs - world.clock.monotonic();
+    return now + intervalMs - world.clock.monotonic();
   }
 
   async #upload(now: Millis): Promise<void> {

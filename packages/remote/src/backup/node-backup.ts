@@ -112,9 +112,9 @@ export class NodeBackup {
   }
 
   #recordStall(): void {
-    const { world, config } = this.#options;
+    const { world, settings } = this.#options;
     const ageMs = this.recoveryPointAgeMs() ?? 0;
-    if (ageMs > 2 * config.intervalMs) this.#stallFile.write(world.clock.monotonic() - ageMs);
+    if (ageMs > 2 * settings.current['remote.tail.interval.ms']) this.#stallFile.write(world.clock.monotonic() - ageMs);
     else if (this.ownership.blockedSince === undefined) this.#stallFile.remove();
   }
 

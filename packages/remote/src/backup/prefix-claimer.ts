@@ -30,7 +30,7 @@ export class PrefixClaimer {
     this.#task = new BackgroundTask({
       ...options,
       step: () => this.#step(),
-      retryMs: options.config.intervalMs,
+      retryMs: options.settings.current['remote.tail.interval.ms'],
       onBucketError: (error) => options.onBucketError('ownership', error),
     });
     options.ownership.onCheck(() => this.#task.wake());
@@ -41,7 +41,7 @@ export class PrefixClaimer {
   }
 
   async #step(): Promise<Millis> {
-    const { controller, ownership, config } = this.#options;
+    const { controller, ownership, settings } = this.#options;
     const { listing } = ownership;
     const { image } = controller;
     if (
@@ -57,11 +57,11 @@ export class PrefixClaimer {
         );
       }
     }
-    return config.intervalMs;
+    return settings.current['remote.tail.interval.ms'];
   }
 
   async #nextClaim(image: MetadataImage, listing: PrefixListing): Promise<RemoteOwnerImage | undefined> {
-    const { world, bucket, config } = this.#options;
+    const { world, bucket, settings } = this.#options;
     const { owner, claims, aheadOffset } = listing;
     const { state } = ownershipOf(image, listing);
     const begin = (generation: number): RemoteOwnerImage => {
@@ -70,8 +70,8 @@ export class PrefixClaimer {
     if (owner === undefined) return state === 'checking' ? begin(1) : undefined;
     if (state === 'outdated' || state === 'missing' || state === 'superseded') {
       // Only the exact value counts, so that a setting that was left behind cannot undo a later restore.
-      const isRequested = config.claimGeneration === nextGeneration(owner.generation, claims);
-      return isRequested ? begin(config.claimGeneration) : undefined;
+      const requested = settings.current['remote.storage.claim.generation'];
+      return requested === nextGeneration(owner.generation, claims) ? begin(requested) : undefined;
     }
     if (state !== 'checking') return undefined;
     if (owner.state === RemoteOwnerState.OWNER) {
@@ -79,7 +79,9 @@ export class PrefixClaimer {
     }
     if (await tryClaim(bucket, owner, world.random)) return { ...owner, state: RemoteOwnerState.OWNER };
     // Both competing clusters may have withdrawn their claims. A random delay keeps them from colliding again.
-    await new Promise<void>((resolve) => world.timers.after(world.random.below(config.intervalMs), resolve));
+    await new Promise<void>((resolve) =>
+      world.timers.after(world.random.below(settings.current['remote.tail.interval.ms']), resolve),
+    );
     await this.#options.ownership.check();
     return undefined;
   }

@@ -36,7 +36,7 @@ export class PrefixOwnership {
 
   constructor(context: BackupContext & { readonly blockedSince: Millis }) {
     this.#context = context;
-    const { intervalMs } = context.config;
+    const intervalMs = context.settings.current['remote.tail.interval.ms'];
     this.#confirmedAt = context.blockedSince;
     this.#task = new BackgroundTask({
       ...context,

@@ -62,7 +62,7 @@ export class TailUploader {
   #hasFailed = false;
 
   constructor(options: TailUploaderOptions) {
-    const { world, metrics, config, ownership } = options;
+    const { world, metrics, settings, ownership } = options;
     this.#options = options;
     this.#stamps = new Stamps(world.random);
     this.#observedAt = world.clock.monotonic();
@@ -73,7 +73,7 @@ export class TailUploader {
     this.#task = new BackgroundTask({
       ...options,
       step: () => this.#step(),
-      retryMs: Math.min(config.intervalMs, 1000),
+      retryMs: Math.min(settings.current['remote.tail.interval.ms'], 1000),
       onBucketError: (error) => {
         this.#hasFailed = true;
         options.onBucketError('tail', error);
@@ -103,27 +103,28 @@ export class TailUploader {
   }
 
   async #step(): Promise<Millis> {
-    const { world, bucket, config, ownership, source } = this.#options;
+    const { world, bucket, settings, ownership, source } = this.#options;
+    const intervalMs = settings.current['remote.tail.interval.ms'];
     const { image, views, isWholeCluster } = this.#capture();
     const [now, capturedAt] = [world.clock.monotonic(), world.clock.wall()];
     this.#progress.observe(views, now, this.#unknownAt());
     this.#observedAt = now;
     const { generation } = ownership;
-    if (generation === undefined) return config.intervalMs;
+    if (generation === undefined) return intervalMs;
     if (generation !== this.#generation) this.#progress.reset();
     this.#generation = generation;
     const serving = views.filter(({ isSuspended }) => !isSuspended);
     await this.#resume(serving, generation);
     const pending = this.#progress.pending(serving);
     const { parts, isFull } = await this.#readAll(pending);
-    if (parts.size === 0) return config.intervalMs;
+    if (parts.size === 0) return intervalMs;
     const isComplete = pending.every(({ view }) => (parts.get(view)?.range.nextOffset ?? -1) >= view.highWatermark);
     const body = encodeTail({ capturedAt, isConsistent: isWholeCluster && isComplete }, [...parts.values()]);
     await bucket.put(tailKey(source.brokerId, this.#stamps.next({ generation, offset: image.offset })), body);
     this.#hasFailed = false;
     this.#uploadedBytes.add(body.byteLength);
     for (const [view, { range }] of parts) this.#progress.onWritten(view, range.nextOffset, now);
-    return isFull ? 0 : now + config.intervalMs - world.clock.monotonic();
+    return isFull ? 0 : now + intervalMs - world.clock.monotonic();
   }
 
   /** Reads the state of all leaders at one instant. */

@@ -6,8 +6,8 @@
  * as an HMAC secret.
  */
 import { fileURLToPath } from 'node:url';
-import { ConfigError, type ConfigReader } from '@tidelog/config';
-import { errorMessage, type Disk, type World } from '@tidelog/core';
+import { ConfigError, type BrokerKey, type ConfigReader } from '@tidelog/config';
+import { errorMessage, must, type Disk, type World } from '@tidelog/core';
 import type { JSONWebKeySet, JWTVerifyGetKey, JWTVerifyOptions } from 'jose';
 import type { CheckToken } from '../sasl/server-mechanisms.ts';
 
@@ -40,10 +40,10 @@ const keys = {
 
 /** Throws a ConfigError if the listener lacks a setting that it needs to validate OAUTHBEARER tokens. */
 export function checkTokenSettings(reader: ConfigReader, listener: string): void {
-  const of = (key: string): string => reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key);
+  const of = <Key extends BrokerKey>(key: Key) => reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key);
   const jwks = of(keys.jwks);
-  const url = reader.optionalString(jwks);
-  if (url === undefined) {
+  const url = reader.get(jwks);
+  if (url === null) {
     throw new ConfigError(
       jwks,
       `${jwks} must be set: listener ${listener} uses OAUTHBEARER and cannot verify token signatures without it`,
@@ -52,31 +52,38 @@ export function checkTokenSettings(reader: ConfigReader, listener: string): void
   if (!URL.canParse(url) || !/^(https?|file):$/.test(new URL(url).protocol)) {
     throw new ConfigError(jwks, `${jwks} must be an http://, https:// or file:/// URL`);
   }
-  const requireSetting = (key: string, isSet: boolean, optOutKey: string): void => {
-    if (isSet || reader.boolean(of(optOutKey))) return;
+  const requireSetting = (
+    key: BrokerKey,
+    isSet: boolean,
+    optOutKey: typeof keys.anyAudience | typeof keys.anyIssuer,
+  ): void => {
+    if (isSet || reader.get(of(optOutKey))) return;
     throw new ConfigError(
       of(key),
       `${of(key)} must be set so that tokens meant for other services are rejected. To skip this check, set ` +
         `${optOutKey}=true`,
     );
   };
-  requireSetting(keys.audience, reader.list(of(keys.audience)).length > 0, keys.anyAudience);
-  requireSetting(keys.issuer, reader.optionalString(of(keys.issuer)) !== undefined, keys.anyIssuer);
+  requireSetting(keys.audience, reader.get(of(keys.audience)).length > 0, keys.anyAudience);
+  requireSetting(keys.issuer, reader.get(of(keys.issuer)) !== null, keys.anyIssuer);
 }
 
 export function createTokenValidator(reader: ConfigReader, listener: string, world: World): CheckToken {
-  const of = (key: string): string => reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key);
-  const audience = reader.list(of(keys.audience));
-  const issuer = reader.optionalString(of(keys.issuer));
-  const userClaim = reader.string(of(keys.user));
+  const of = <Key extends BrokerKey>(key: Key) => reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key);
+  const audience = reader.get(of(keys.audience));
+  const issuer = reader.get(of(keys.issuer));
+  const userClaim = reader.get(of(keys.user));
   const options: JWTVerifyOptions = {
     algorithms,
-    clockTolerance: reader.number(of(keys.skew)),
+    clockTolerance: reader.get(of(keys.skew)),
     requiredClaims: ['exp', userClaim],
     ...(audience.length > 0 && { audience: [...audience] }),
-    ...(issuer !== undefined && { issuer }),
+    ...(issuer !== null && { issuer }),
   };
-  const jwksOptions = { url: new URL(reader.string(of(keys.jwks))), refreshMs: reader.number(of(keys.refreshMs)) };
+  const jwksOptions = {
+    url: new URL(must(reader.get(of(keys.jwks)), keys.jwks)),
+    refreshMs: reader.get(of(keys.refreshMs)),
+  };
   let getKey: Promise<JWTVerifyGetKey> | undefined;
   return async (token) => {
     const { jwtVerify } = await import('jose');

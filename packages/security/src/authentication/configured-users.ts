@@ -5,7 +5,7 @@
  * They come from JAAS settings per listener and mechanism, as in Kafka, or from `sasl.users.file`. That file has one
  * `name=password` entry per line and serves both PLAIN and SCRAM. `sasl.users` holds such entries inline.
  */
-import { ConfigError, hasPlaceholder, type ConfigReader } from '@tidelog/config';
+import { ConfigError, hasPlaceholder, type BrokerKey, type ConfigReader } from '@tidelog/config';
 import { errorMessage, type Disk } from '@tidelog/core';
 import { parse } from 'dot-properties';
 import type { ClientCredentials } from '../sasl/client-credentials.ts';
@@ -35,9 +35,9 @@ export class ConfiguredUsers {
   /** Throws a ConfigError if `sasl.users.file` or `sasl.jaas.file` cannot be read or parsed. */
   constructor(reader: ConfigReader, disk: Pick<Disk, 'readFile'>) {
     this.#reader = reader;
-    const read = <T>(key: string, parseText: (text: string) => T): T | undefined => {
-      const path = reader.optionalString(key);
-      if (path === undefined) return undefined;
+    const read = <T>(key: 'sasl.users.file' | 'sasl.jaas.file', parseText: (text: string) => T): T | undefined => {
+      const path = reader.get(key);
+      if (path === null) return undefined;
       return withConfigError(key, `cannot read ${path}`, () => parseText(disk.readFile(path).toString()));
     };
     this.#users = new Map(Object.entries(read('sasl.users.file', parse) ?? {}) as [string, string][]);
@@ -82,8 +82,8 @@ export class ConfiguredUsers {
   nodeOAuthCredentials(listener: string): ClientCredentials {
     const reader = this.#reader;
     const options = this.jaasOf(listener, 'OAUTHBEARER')?.options;
-    const of = (key: string): string | undefined =>
-      reader.optionalString(reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key));
+    const of = <Key extends BrokerKey>(key: Key) =>
+      reader.get(reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key)) ?? undefined;
     const url = of('sasl.oauthbearer.token.endpoint.url');
     const clientId = of('sasl.oauthbearer.client.credentials.client.id') ?? options?.get('clientId');
     const clientSecret = of('sasl.oauthbearer.client.credentials.client.secret') ?? options?.get('clientSecret');
@@ -107,7 +107,7 @@ export class ConfiguredUsers {
   nodeCredentials(listener: string, mechanism: SaslMechanism): Credentials {
     const options = this.jaasOf(listener, mechanism)?.options;
     const username =
-      options?.get('username') ?? this.#reader.optionalString(this.#reader.keyFor(listener, 'sasl.node.user'));
+      options?.get('username') ?? this.#reader.get(this.#reader.keyFor(listener, 'sasl.node.user')) ?? undefined;
     const password = options?.get('password') ?? this.#usersOf(listener).get(username ?? '');
     if (username !== undefined && password !== undefined) return { username, password };
     const key = jaasKey(listener, mechanism);
@@ -120,14 +120,14 @@ export class ConfiguredUsers {
 
   #usersOf(listener: string): Map<string, string> {
     const key = this.#reader.keyFor(listener, 'sasl.users');
-    const inline = Object.entries(parse(this.#reader.optionalString(key) ?? '')) as [string, string][];
+    const inline = Object.entries(parse(this.#reader.get(key) ?? '')) as [string, string][];
     // The message does not name the user, because a malformed line may be a password.
     for (const [, password] of inline) checkPassword(key, 'a password', password);
     return new Map([...this.#users, ...inline]);
   }
 }
 
-export function jaasKey(listener: string, mechanism: SaslMechanism): string {
+export function jaasKey(listener: string, mechanism: SaslMechanism): `listener.name.${string}` {
   return `listener.name.${listener.toLowerCase()}.${mechanism.toLowerCase()}.${jaasConfig}`;
 }
 

@@ -71,10 +71,9 @@ export class NodeSasl {
     if (offered === undefined) return undefined;
     return {
       mechanisms: offered.map((mechanism) => this.#mechanism(listener, mechanism, firstImage)),
-      maxReauthMs: (mechanism) =>
-        reader.number(reader.saslKeyFor({ listener, mechanism }, 'connections.max.reauth.ms')),
-      maxReceiveBytes: reader.number(reader.keyFor(listener, 'sasl.server.max.receive.size')),
-      failedDelayMs: reader.number('connection.failed.authentication.delay.ms'),
+      maxReauthMs: (mechanism) => reader.get(reader.saslKeyFor({ listener, mechanism }, 'connections.max.reauth.ms')),
+      maxReceiveBytes: reader.get(reader.keyFor(listener, 'sasl.server.max.receive.size')),
+      failedDelayMs: reader.get('connection.failed.authentication.delay.ms'),
     };
   }
 
@@ -126,7 +125,7 @@ export class NodeSasl {
   /** Returns the delegation token lookup for SCRAM, or undefined if delegation tokens are disabled. */
   #tokens(mechanism: ScramMechanism): ScramTokens | undefined {
     const { reader, world } = this.#options;
-    const secret = tokenSecretOf(reader.optionalString('delegation.token.secret.key') ?? null);
+    const secret = tokenSecretOf(reader.get('delegation.token.secret.key'));
     if (secret === undefined) return undefined;
     return async (tokenId) => {
       const token = this.#image.delegationTokens.get(tokenId);

@@ -2,7 +2,7 @@
  * Parses and validates the SASL settings: the mechanisms enabled on each listener, and the mechanism that this node
  * uses to authenticate to other nodes. Credentials and files are loaded later, in node-sasl.ts.
  */
-import { ConfigError, type ConfigReader } from '@tidelog/config';
+import { ConfigError, type BrokerKey, type ConfigReader } from '@tidelog/config';
 import { TokenSecret } from '../sasl/delegation-tokens.ts';
 import type { SecurityProtocols } from '../security-protocols.ts';
 import { checkTokenSettings } from './bearer-tokens.ts';
@@ -31,15 +31,15 @@ export function saslSettingsOf(reader: ConfigReader, listeners: NodeListeners): 
   const usesSasl = (name: string | undefined): name is string =>
     name !== undefined && protocols.get(name)?.startsWith('SASL_') === true;
   const outbound = new Map<string, SaslMechanism>();
-  const uses = (name: string | undefined, key: string): void => {
-    if (usesSasl(name)) outbound.set(name, mechanismOf(reader.string(key), key));
+  const uses = (name: string | undefined, key: `sasl.mechanism.${'inter.broker' | 'controller'}.protocol`): void => {
+    if (usesSasl(name)) outbound.set(name, mechanismOf(reader.get(key), key));
   };
   uses(interBroker, 'sasl.mechanism.inter.broker.protocol');
   uses(controller, 'sasl.mechanism.controller.protocol');
   const inbound = new Map<string, readonly SaslMechanism[]>();
   for (const name of own.filter(usesSasl)) {
     const key = reader.keyFor(name, 'sasl.enabled.mechanisms');
-    const all = reader.list(key).map((mechanism) => mechanismOf(mechanism, key));
+    const all = reader.get(key).map((mechanism) => mechanismOf(mechanism, key));
     for (const mechanism of all) {
       for (const plugIn of plugInsOf(mechanism)) {
         rejectCustomClass(reader, reader.saslKeyFor({ listener: name, mechanism }, plugIn));
@@ -74,8 +74,8 @@ function mechanismOf(text: string, key: string): SaslMechanism {
 }
 
 /** Returns the configuration keys that name Java plug-in classes involved in authentication with this mechanism. */
-function plugInsOf(mechanism: SaslMechanism): readonly string[] {
-  const common = ['sasl.server.callback.handler.class', 'principal.builder.class'];
+function plugInsOf(mechanism: SaslMechanism): readonly BrokerKey[] {
+  const common = ['sasl.server.callback.handler.class', 'principal.builder.class'] as const;
   return mechanism === 'OAUTHBEARER' ? [...common, 'sasl.oauthbearer.jwt.validator.class'] : common;
 }
 

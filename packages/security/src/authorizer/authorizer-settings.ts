@@ -12,8 +12,8 @@ export interface AuthorizerSettings {
 /** Returns the authorizer settings, or undefined if `authorizer.class.name` is not set and all access is allowed. */
 export function authorizerSettingsOf(reader: ConfigReader): AuthorizerSettings | undefined {
   const key = 'authorizer.class.name';
-  const name = reader.optionalString(key);
-  if (name === undefined) return undefined;
+  const name = reader.get(key);
+  if (name === '') return undefined;
   if (name !== standardAuthorizer) {
     const why = 'Java plug-ins cannot be loaded, and ignoring the setting would disable authorization';
     throw new ConfigError(key, `${key}: ${name} is not supported (${why}). Use ${standardAuthorizer}`);

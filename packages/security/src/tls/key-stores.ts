@@ -3,7 +3,7 @@
  * inline) and PKCS#12 are supported. A JKS file is rejected with the command that converts it.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { ConfigError } from '@tidelog/config';
+import { ConfigError, type BrokerKey } from '@tidelog/config';
 import { errorMessage } from '@tidelog/core';
 import { pemBlocks } from './pem.ts';
 import { readPkcs12, type KeyStoreContent } from './pkcs12.ts';
@@ -124,7 +124,7 @@ function contentOfPem(text: string): KeyStoreContent {
   return { key, certificates: blocks.filter(({ label }) => label === 'CERTIFICATE').map(({ text }) => text) };
 }
 
-function rejected(ssl: SslSettings, key: string, why: string): never {
+function rejected(ssl: SslSettings, key: BrokerKey, why: string): never {
   const name = ssl.nameOf(key);
   throw new ConfigError(name, `${name}: ${why}`);
 }

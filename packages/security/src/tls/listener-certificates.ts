@@ -4,7 +4,7 @@
  */
 import { createHash, X509Certificate } from 'node:crypto';
 import type { ConnectionOptions, TlsOptions } from 'node:tls';
-import { configDefinitions, ConfigError, type Properties } from '@tidelog/config';
+import { configDefinitions, ConfigError, type BrokerKey, type Properties } from '@tidelog/config';
 import { nodeTls, type Disk } from '@tidelog/core';
 import type { ListenerTls } from '@tidelog/net';
 import { subjectName } from './core/distinguished-name.ts';
@@ -25,7 +25,7 @@ export interface CertificatesOptions {
 /** The `ssl.*` settings that can be updated dynamically for a listener. */
 const changeable = [...configDefinitions.broker.values()]
   .filter(({ name, update }) => name.startsWith('ssl.') && update === 'per-broker')
-  .map(({ name }) => name);
+  .map(({ name }) => name as BrokerKey);
 
 /** Limits the size of a key store or trust store, because a dynamic setting can name any file on the broker. */
 const maxStoreBytes = 2 * 1024 * 1024;
@@ -139,10 +139,10 @@ async function readCurrent({ isListening, disk }: CertificatesOptions, ssl: SslS
  * wrong certificate would lock out every peer that verifies those names.
  */
 function checkSameName(ssl: SslSettings, before: X509Certificate, after: X509Certificate): void {
-  const reject = (key: string, what: string): never => {
+  const reject = (key: BrokerKey, what: string): never => {
     throw new ConfigError(key, `the new certificate ${what} of the current one. If this is intended, set ${key}=true`);
   };
-  const isAllowed = (key: string): boolean => ssl.of(key).toLowerCase() === 'true';
+  const isAllowed = (key: BrokerKey): boolean => ssl.of(key).toLowerCase() === 'true';
   if (before.subject !== after.subject && !isAllowed('ssl.allow.dn.changes')) {
     reject('ssl.allow.dn.changes', 'does not have the distinguished name');
   }

@@ -1,6 +1,6 @@
 /** Converts the `ssl.*` settings to Node's TLS options for servers and clients. */
 import type { ConnectionOptions, SecureVersion, TlsOptions } from 'node:tls';
-import { ConfigError } from '@tidelog/config';
+import { ConfigError, type BrokerKey } from '@tidelog/config';
 import { nodeTls } from '@tidelog/core';
 import type { Stores } from './key-stores.ts';
 import type { SslSettings } from './ssl-settings.ts';
@@ -68,7 +68,7 @@ function algorithms(ssl: SslSettings): Pick<TlsOptions, 'minVersion' | 'maxVersi
 
 const isOf = (version: SecureVersion) => (cipher: string) => cipher.startsWith('TLS_') === (version === 'TLSv1.3');
 
-function listOf(ssl: SslSettings, key: string): string[] {
+function listOf(ssl: SslSettings, key: BrokerKey): string[] {
   return ssl
     .of(key)
     .split(',')
@@ -76,7 +76,7 @@ function listOf(ssl: SslSettings, key: string): string[] {
     .filter((item) => item !== '');
 }
 
-function reject(ssl: SslSettings, key: string, why: string): never {
+function reject(ssl: SslSettings, key: BrokerKey, why: string): never {
   const name = ssl.nameOf(key);
   throw new ConfigError(name, `${name} ${why}`);
 }

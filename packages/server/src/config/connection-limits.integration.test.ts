@@ -23,16 +23,19 @@ const settings = {
 
 test('a listener can have its own connection limits in addition to the broker-wide limits', () => {
   const config = nodeConfigOf(new Map(Object.entries(settings)));
-  expect(connectionLimits(config)).toMatchObject({ maxConnections: 100, maxConnectionCreationRate: 2 ** 31 - 1 });
-  expect([...connectionLimits(config).maxConnectionsPerIpOverrides]).toEqual([
+  expect(connectionLimits(config.settings.current)).toMatchObject({
+    maxConnections: 100,
+    maxConnectionCreationRate: 2 ** 31 - 1,
+  });
+  expect([...connectionLimits(config.settings.current).maxConnectionsPerIpOverrides]).toEqual([
     ['10.0.0.7', 50],
     ['::1', 5],
   ]);
-  expect(listenerConnectionLimits(config, 'CLIENTS')).toMatchObject({
+  expect(listenerConnectionLimits(config.settings, 'CLIENTS')).toMatchObject({
     maxConnections: 80,
     maxConnectionsPerIp: Infinity,
   });
-  expect(listenerConnectionLimits(config, 'BROKERS')).toMatchObject({
+  expect(listenerConnectionLimits(config.settings, 'BROKERS')).toMatchObject({
     maxConnections: Infinity,
     maxConnectionCreationRate: 5,
   });
@@ -73,6 +76,6 @@ test('connection limits can be changed dynamically', async () => {
 test('IPv6 addresses in per-IP overrides are normalized', () => {
   const overrides = '0:0:0:0:0:0:0:1:5,2001:DB8::0A:6,::ffff:10.0.0.7:7,FE80:0::1%eth0:8';
   const config = nodeConfigOf(new Map(Object.entries({ ...settings, 'max.connections.per.ip.overrides': overrides })));
-  const addresses = [...connectionLimits(config).maxConnectionsPerIpOverrides.keys()];
+  const addresses = [...connectionLimits(config.settings.current).maxConnectionsPerIpOverrides.keys()];
   expect(addresses).toEqual(['::1', '2001:db8::a', '10.0.0.7', 'fe80::1%eth0']);
 });

@@ -69,7 +69,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
   const roles = checks.run(() => rolesOf(reader));
   const nodeId = checks.run(() => nodeIdOf(reader));
   const controllerListenerNames = checks.run(() => controllerListenerNamesOf(reader));
-  const all = checks.run(() => parseEndpoints(reader.list('listeners').join(','), 'listeners'));
+  const all = checks.run(() => parseEndpoints(reader.get('listeners').join(','), 'listeners'));
   const listeners = checks.run(() => splitListeners(all(), roles(), controllerListenerNames()));
   const securityProtocols = checks.run(() => securityProtocolsOf(reader, all(), controllerListenerNames()));
   const advertised = checks.run(() => advertisedOf(reader, all(), controllerListenerNames()));
@@ -89,8 +89,8 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
   const adminListener = checks.run(() => httpListenerOf(reader, 'admin.listeners'));
   const schemaRegistry = checks.run(() => schemaRegistryOf(reader));
   const authorizer = checks.run(() => authorizerSettingsOf(reader));
-  checks.run(() => limitsByAddress(reader.optionalString('max.connections.per.ip.overrides') ?? ''));
-  checks.run(() => parseTopicConfigRules(reader.list(allowedConfigsKey)));
+  checks.run(() => limitsByAddress(reader.get('max.connections.per.ip.overrides')));
+  checks.run(() => parseTopicConfigRules(reader.get(allowedConfigsKey)));
   checks.run(() => checkGroupSettings(reader));
   for (const key of reader.texts.keys()) checks.run(() => rejectUnenforcedSetting(reader, key));
   reader.checkAll(checks);
@@ -107,7 +107,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
     layout,
     nodeId: nodeId(),
     ...roles(),
-    rack: reader.optionalString('broker.rack'),
+    rack: reader.get('broker.rack') ?? undefined,
     brokerListeners: listeners().broker,
     controllerListeners: listeners().controller,
     advertised: advertised(),
@@ -116,7 +116,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
     securityProtocols: securityProtocols(),
     sasl: sasl(),
     logDirs: logDirs(),
-    metadataLogDir: reader.optionalString('metadata.log.dir') ?? logDirs()[0] ?? '',
+    metadataLogDir: reader.get('metadata.log.dir') ?? logDirs()[0] ?? '',
     quorum: quorum(),
     httpListener: httpListener(),
     adminListener: adminListener(),
@@ -145,11 +145,11 @@ function protocolsInUse(
 
 function checkGroupSettings(reader: ConfigReader): void {
   const protocols = 'group.coordinator.rebalance.protocols';
-  if (!reader.list(protocols).includes('classic')) {
+  if (!reader.get(protocols).includes('classic')) {
     throw new ConfigError(protocols, `${protocols} must include classic: that protocol cannot be disabled`);
   }
   const assignors = 'group.consumer.assignors';
-  if (reader.list(assignors).length === 0) {
+  if (reader.get(assignors).length === 0) {
     throw new ConfigError(assignors, `${assignors} is empty: set it to uniform, range or both`);
   }
 }
@@ -157,7 +157,7 @@ function checkGroupSettings(reader: ConfigReader): void {
 type Roles = Pick<NodeConfig, 'isBroker' | 'isController'>;
 
 function rolesOf(reader: ConfigReader): Roles {
-  const roles = reader.list('process.roles');
+  const roles = reader.get('process.roles');
   if (roles.length === 0) {
     throw new ConfigError('process.roles', 'process.roles is empty: set it to broker, controller or broker,controller');
   }
@@ -165,8 +165,8 @@ function rolesOf(reader: ConfigReader): Roles {
 }
 
 function nodeIdOf(reader: ConfigReader): number {
-  const nodeId = reader.number('node.id');
-  const older = reader.number('broker.id');
+  const nodeId = reader.get('node.id');
+  const older = reader.get('broker.id');
   if (older >= 0 && older !== nodeId) {
     throw new ConfigError(
       'broker.id',
@@ -177,7 +177,7 @@ function nodeIdOf(reader: ConfigReader): number {
 }
 
 function controllerListenerNamesOf(reader: ConfigReader): readonly string[] {
-  const names = reader.list('controller.listener.names').map((name) => name.toUpperCase());
+  const names = reader.get('controller.listener.names').map((name) => name.toUpperCase());
   if (names.length > 0) return names;
   throw new ConfigError(
     'controller.listener.names',
@@ -218,7 +218,7 @@ function advertisedOf(
   controllerNames: readonly string[],
 ): readonly Endpoint[] {
   const key = 'advertised.listeners';
-  const advertised = parseEndpoints(reader.list(key).join(','), key);
+  const advertised = parseEndpoints(reader.get(key)?.join(',') ?? '', key);
   for (const { listenerName, host } of advertised) {
     if (!listeners.some((listener) => listener.listenerName === listenerName)) {
       throw new ConfigError(key, `${key} contains the listener ${listenerName}, which is not defined in listeners`);
@@ -251,10 +251,10 @@ function interBrokerListener(
 ): string {
   const has = (name: string): boolean => brokerListeners.some(({ listenerName }) => listenerName === name);
   const key = 'inter.broker.listener.name';
-  const named = reader.optionalString(key)?.toUpperCase();
+  const named = reader.get(key)?.toUpperCase();
   if (named === undefined) {
     const protocolKey = 'security.inter.broker.protocol';
-    const protocol = reader.string(protocolKey).toUpperCase();
+    const protocol = reader.get(protocolKey).toUpperCase();
     if (has(protocol)) return protocol;
     if (protocol === 'PLAINTEXT' || brokerListeners.length === 0) return brokerListeners[0]?.listenerName ?? '';
     const matching = brokerListeners.find(({ listenerName }) => protocols().get(listenerName) === protocol);
@@ -267,7 +267,7 @@ function interBrokerListener(
 }
 
 function quorumOf(reader: ConfigReader): NodeConfig['quorum'] {
-  const voters = parseVoters(reader.list('controller.quorum.voters').join(','), 'controller.quorum.voters');
+  const voters = parseVoters(reader.get('controller.quorum.voters').join(','), 'controller.quorum.voters');
   const twice = voters.find(({ nodeId }, i) => voters.findIndex((voter) => voter.nodeId === nodeId) !== i);
   if (twice !== undefined) {
     throw new ConfigError(
@@ -277,7 +277,7 @@ function quorumOf(reader: ConfigReader): NodeConfig['quorum'] {
   }
   if (voters.length > 0) return { kind: 'static', voters };
   const key = 'controller.quorum.bootstrap.servers';
-  const servers = parseHostPorts(reader.list(key).join(','), key);
+  const servers = parseHostPorts(reader.get(key).join(','), key);
   if (servers.length > 0) return { kind: 'bootstrap', servers };
   throw new ConfigError(
     'controller.quorum.voters',
@@ -296,9 +296,9 @@ function rejectVotingBroker(nodeId: number, { isController }: Roles, quorum: Nod
 
 function logDirsOf(reader: ConfigReader): readonly string[] {
   const key = reader.isSet('log.dirs') ? 'log.dirs' : 'log.dir';
-  const logDirs = reader.list(key);
+  const logDirs = reader.get(key) ?? [];
   if (logDirs.length === 0) throw new ConfigError(key, `${key} must contain at least one directory`);
-  const cordoned = reader.list('cordoned.log.dirs');
+  const cordoned = reader.get('cordoned.log.dirs');
   const unknown =
     cordoned.join() === '*' ? undefined : cordoned.find((path) => !logDirs.some((one) => isSamePath(one, path)));
   if (unknown !== undefined) {
@@ -308,8 +308,8 @@ function logDirsOf(reader: ConfigReader): readonly string[] {
   return logDirs;
 }
 
-function httpListenerOf(reader: ConfigReader, key: string): HttpEndpoint | undefined {
-  const [first, second] = reader.list(key);
+function httpListenerOf(reader: ConfigReader, key: 'http.listeners' | 'admin.listeners'): HttpEndpoint | undefined {
+  const [first, second] = reader.get(key);
   if (first === undefined) return undefined;
   if (second !== undefined) throw new ConfigError(key, `${key} supports only one address: remove ${second}`);
   const match = /^http(s?):\/\/(\[[^\]]*\]|[^:]*):(\d+)$/.exec(first.trim());

@@ -8,15 +8,14 @@ import type { ClientQuotasOptions } from '@tidelog/security';
 import { connectionLimits } from './connection-limits.ts';
 import type { NodeConfig } from './node-config.ts';
 
-export function networkLimits(config: NodeConfig): NetworkLimits {
-  const { settings } = config;
+export function networkLimits({ settings }: NodeConfig): NetworkLimits {
   const queued = settings.current['queued.max.request.bytes'];
   const requestMaxBytes = settings.current['socket.request.max.bytes'];
   const idleMs = settings.current['connections.max.idle.ms'];
   const scaled = (bytes: number): number => Math.floor(bytes * memoryScale(settings.staticConfig));
   return {
     ...defaultNetworkLimits,
-    ...connectionLimits(config),
+    ...connectionLimits(settings.current),
     socketRequestMaxBytes: requestMaxBytes,
     // Leave space for the largest allowed request in addition to other clients' partial requests.
     partialFramesMaxBytes: Math.max(

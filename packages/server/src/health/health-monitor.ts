@@ -48,7 +48,7 @@ export class HealthMonitor {
     const { world, config, security, metrics } = parts;
     this.#parts = parts;
     this.#log = log;
-    this.#stallMs = config.reader.number('health.stall.ms');
+    this.#stallMs = config.settings.current['health.stall.ms'];
     const toControllers = security.outbound(config.controllerListenerNames[0] ?? '');
     this.#voterProbes = new PeerProbes({ world, nodeId: config.nodeId, security: toControllers });
     const help = 'Number of findings of the health model that this node currently has, by cause.';
@@ -182,7 +182,7 @@ export class HealthMonitor {
     });
     probes?.retain(brokers.map(({ address }) => address));
     this.#failing.nextRound();
-    const sessionMs = config.reader.number('broker.session.timeout.ms');
+    const sessionMs = config.settings.current['broker.session.timeout.ms'];
     return Promise.all(
       brokers.map(async (one) => {
         if (probes === undefined || one.id === config.nodeId) return one;
@@ -203,8 +203,8 @@ export class HealthMonitor {
     if (known !== undefined && topics === image.topics && configs === image.configs && cluster === image.cluster) {
       return known;
     }
-    const { nodeId: brokerId, interBrokerListenerName } = config;
-    const options = { brokerId, interBrokerListenerName, staticConfig: config.settings.staticConfig };
+    const { settings, interBrokerListenerName } = config;
+    const options = { settings: settings.current, interBrokerListenerName };
     this.#summarized = { ...summarizeMetadata(image, options), image };
     return this.#summarized;
   }

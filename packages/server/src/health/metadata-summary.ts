@@ -1,12 +1,11 @@
 /** Derives the parts of a health report that come from the cluster metadata. */
-import { effectiveBrokerConfig } from '@tidelog/config';
+import type { BrokerSettings } from '@tidelog/config';
 import { offsetsTopic, shareStateTopic, transactionTopic } from '@tidelog/coordinator';
 import { addressFindings, type AdvertisedAddress, type ClusterImage, type MetadataImage } from '@tidelog/metadata';
 import { checkedSettings, summarizePartitions, type MetadataSummary } from '@tidelog/operations';
 
 export interface SummaryOptions {
-  readonly brokerId: number;
-  readonly staticConfig: ReadonlyMap<string, string>;
+  readonly settings: BrokerSettings;
   readonly interBrokerListenerName: string;
 }
 
@@ -24,10 +23,9 @@ export interface Summarized {
 }
 
 export function summarizeMetadata({ topics, configs, cluster }: MetadataImage, options: SummaryOptions): Summarized {
-  const effective = effectiveBrokerConfig({ configs, ...options });
-  const numberOf = (key: string): number => Number(effective.get(key)?.value);
+  const { settings } = options;
   const minIsrOf = (topic: string): number =>
-    Number(configs.topic(topic).get('min.insync.replicas') ?? numberOf('min.insync.replicas'));
+    Number(configs.topic(topic).get('min.insync.replicas') ?? settings['min.insync.replicas']);
   const internalTopics: Record<string, number> = {};
   const reassignments: Reassignment[] = [];
   for (const { name: topic, partitions } of topics) {
@@ -44,12 +42,15 @@ export function summarizeMetadata({ topics, configs, cluster }: MetadataImage, o
     }
     if ([offsetsTopic, transactionTopic, shareStateTopic].includes(topic)) internalTopics[topic] = offline;
   }
-  const throttle = Math.min(...['leader', 'follower'].map((side) => numberOf(`${side}.replication.throttled.rate`)));
+  const throttle = Math.min(
+    settings['leader.replication.throttled.rate'],
+    settings['follower.replication.throttled.rate'],
+  );
   return {
     metadata: {
       internalTopics,
       partitions: summarizePartitions(topics, minIsrOf),
-      settings: Object.fromEntries(checkedSettings.map((key) => [key, numberOf(key)])),
+      settings: Object.fromEntries(checkedSettings.map((key) => [key, settings[key]])),
       addressProblems: addressProblems(cluster, options.interBrokerListenerName),
     },
     reassignments,

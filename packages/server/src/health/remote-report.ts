@@ -32,13 +32,13 @@ export function* observeRemoteStorage(parts: NodeParts, broker: Broker | undefin
   }
   const { state, message } = backup.ownership.status;
   const ownership = bucketStates[state];
-  const common = { ...sizes, tailIntervalMs: config.reader.number('remote.tail.interval.ms') };
+  const common = { ...sizes, tailIntervalMs: config.settings.current['remote.tail.interval.ms'] };
   if (ownership === 'not-owned') return { ...common, bucket: ownership, error: message };
   const ageMs = backup.recoveryPointAgeMs();
   const report = { ...common, recoveryPointAgeMs: ageMs && Math.round(ageMs) };
   const { failure } = bucket;
   // Object stores fail single requests routinely.
-  if (failure === undefined || world.clock.wall() - failure.since < config.reader.number('health.stall.ms') / 3) {
+  if (failure === undefined || world.clock.wall() - failure.since < config.settings.current['health.stall.ms'] / 3) {
     return { ...report, bucket: ownership };
   }
   const isDenied = failure.kind === 'denied' || failure.kind === 'noBucket';

@@ -111,8 +111,7 @@ async function restoreFrom(
   const brokers = brokersOf(options);
   const latest = latestGeneration(await listClaims(bucket));
   const backup = await readBackup(bucket, (done, total) => onProgress?.({ phase: 'headers', done, total }));
-  if (backup === undefined)
-    throw new StorageError(`${config.reader.optionalString('remote.storage.url')} has no backup`);
+  if (backup === undefined) throw new StorageError(`${config.settings.current['remote.storage.url']} has no backup`);
   const found = backup.imageStamp.generation;
   if (found > (fromGeneration ?? found)) return { kind: 'alreadyRestored', generation: found };
   if (found < (fromGeneration ?? found))
@@ -120,14 +119,14 @@ async function restoreFrom(
   checkUnused(options, { isResumed });
   const damage = [...backup.damage];
   const reader = new BackupReader(bucket, (error) => damage.push(damageOf(error)));
-  const transactions = await restoredTransactions(reader, backup, config.reader.number('remote.tail.interval.ms'));
+  const transactions = await restoredTransactions(reader, backup, config.settings.current['remote.tail.interval.ms']);
   if (damage.length > 0 && !skipsCorrupt) throw corruptBackup(damage);
   const owner = await claim(bucket, backup, { ...options, generation: Math.max(latest, found) + 1 });
   const { generation } = owner;
   const { random } = world;
   const features = featuresOf(config);
   const plan = restoredMetadata({ backup, transactions, owner, brokers, features, skipsCorrupt, random });
-  const clusterId = options.clusterId?.trim() || config.reader.optionalString('storage.cluster.id') || backup.clusterId;
+  const clusterId = options.clusterId?.trim() || config.settings.current['storage.cluster.id'] || backup.clusterId;
   writeRestoreMarker(world.disk, config, { step: 'preparing', generation, isReadOnly });
   await formatForRestore(options, clusterId);
   await withOfflineLogs(options, directoriesOf(config), async (store) => {
@@ -165,7 +164,7 @@ async function claim(
   if (isReadOnly === true)
     return { generation: backup.imageStamp.generation, ownerId, state: RemoteOwnerState.READ_ONLY };
   if (isForced !== true) {
-    const quietMs = 2 * config.reader.number('remote.tail.interval.ms');
+    const quietMs = 2 * config.settings.current['remote.tail.interval.ms'];
     const waitMs = Math.min(quietMs, backup.lastWrittenAt + quietMs - world.clock.wall());
     if (waitMs > 0) await sleep(world, waitMs);
     if (await hasGrown(bucket, backup)) {

@@ -9,17 +9,8 @@ type BackupParts = NodeOptions & Pick<NodeParts, 'bucket' | 'config' | 'loader' 
 export function startBackup(parts: BackupParts): Pick<NodeParts, 'backup' | 'ownership'> {
   const { bucket, config, loader, onStop } = parts;
   if (bucket === undefined) return { backup: undefined, ownership: undefined };
-  const { reader, metadataLogDir: directory } = config;
-  const backup = new NodeBackup({
-    ...parts,
-    bucket,
-    directory,
-    config: {
-      intervalMs: reader.number('remote.tail.interval.ms'),
-      collectionDelayMs: reader.number('remote.gc.delay.ms'),
-      claimGeneration: reader.number('remote.storage.claim.generation'),
-    },
-  });
+  const { settings, metadataLogDir: directory } = config;
+  const backup = new NodeBackup({ ...parts, bucket, directory, settings });
   const { ownership } = backup;
   loader.addPublisher(ownership);
   onStop(() => ownership.stop());

@@ -33,7 +33,7 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
       world,
       raft,
       connections: parts.connectionsFor(purpose, onLost === undefined ? {} : { onLost }),
-      timeoutMs: config.reader.number('controller.socket.timeout.ms'),
+      timeoutMs: config.settings.current['controller.socket.timeout.ms'],
     });
     parts.onControllerChange(() => link.controllerChanged());
     return link;
@@ -110,12 +110,12 @@ async function startListeners(
     metrics,
     handlers: parts.wrapHandler === undefined ? handlers : handlers.map(parts.wrapHandler),
     listenerKind: 'broker',
-    maxRequestElements: config.reader.number('socket.request.max.elements'),
+    maxRequestElements: config.settings.current['socket.request.max.elements'],
     identity: { clusterId: parts.realClusterId, nodeId: config.nodeId },
     features: () => advertisedFeatures(config, loader.image, parts.raft.kraftVersion),
   });
   // The broker-wide limiter, shared by all client listeners.
-  const clients = createConnectionLimiter(parts, (image) => connectionLimits(config, image));
+  const clients = createConnectionLimiter(parts, () => connectionLimits(config.settings.current));
   const bound = new Map<string, { host: string; port: number }>();
   for (const { listenerName, host, port } of config.brokerListeners) {
     const isPrivileged = listenerName === config.interBrokerListenerName;
@@ -132,7 +132,7 @@ async function startListeners(
       limits: networkLimits(config),
       connectionLimiter: createConnectionLimiter(
         parts,
-        (image) => listenerConnectionLimits(config, listenerName, image),
+        () => listenerConnectionLimits(config.settings, listenerName),
         isForClients ? clients : undefined,
       ),
       ...(isForClients && { clientThrottle: parts.quotas }),

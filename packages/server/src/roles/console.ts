@@ -18,7 +18,7 @@ export function startConsole(
   { adminToken, unreadResponses }: ConsoleOptions,
 ): void {
   const { world, logger, config, authorizer, history, killSignal } = parts;
-  const { reader, interBrokerListenerName: name } = config;
+  const { settings, interBrokerListenerName: name } = config;
   const security = parts.security.outbound(name);
   const { host: bound = '', port } = listeners.get(name) ?? {};
   // With TLS, use the advertised host, because it must match the certificate.
@@ -26,14 +26,14 @@ export function startConsole(
   const host = named ?? bound;
   const isWildcard = ['', '0.0.0.0', '::'].includes(host);
   const authentication = {
-    token: adminToken === undefined ? undefined : { value: adminToken, principal: reader.string('admin.principal') },
+    token: adminToken === undefined ? undefined : { value: adminToken, principal: settings.current['admin.principal'] },
     // The console requires authentication if any broker listener does, because the unauthenticated listeners may be
     // reachable only from a trusted network.
     users: parts.security.usersOf(config.brokerListeners.map(({ listenerName }) => listenerName)),
-    failedDelayMs: reader.number('connection.failed.authentication.delay.ms'),
+    failedDelayMs: settings.current['connection.failed.authentication.delay.ms'],
   };
   const allowedHosts = [
-    ...reader.list('admin.allowed.hosts'),
+    ...settings.current['admin.allowed.hosts'],
     ...config.advertised.map((endpoint) => endpoint.host || localHostName()),
     config.adminListener?.host ?? '',
   ];
@@ -57,7 +57,7 @@ export function startConsole(
     remoteLogOf,
     security,
     schemaRegistry: config.schemaRegistry,
-    idleIntervalMs: reader.number('admin.chart.idle.interval.ms'),
+    idleIntervalMs: settings.current['admin.chart.idle.interval.ms'],
   };
   const address = isWildcard ? '127.0.0.1' : host.includes(':') ? `[${host}]` : host;
   const opened = openAdmin(options, `${address}:${port}`);

@@ -16,7 +16,7 @@ export function keepControllerRegistered(parts: NodeParts): void {
   const { world, config, loader, raft, incarnationId } = parts;
   const { nodeId: controllerId } = config;
   const log = new RateLimitedLog(world, parts.logger);
-  const timeoutMs = config.reader.number('controller.socket.timeout.ms');
+  const timeoutMs = config.settings.current['controller.socket.timeout.ms'];
   const active = new ActiveController({ world, raft, connections: parts.connectionsFor('registration'), timeoutMs });
   const listeners = controllerEndpoints(config).map((endpoint) => {
     return { ...endpoint, securityProtocol: parts.security.protocolNumber(endpoint.name) };

@@ -37,7 +37,7 @@ export async function startController(parts: NodeParts): Promise<RunningControll
     bootstrapRecords,
   });
   const quorum = quorumHandlers(raft, authorizer);
-  const maxRequestElements = config.reader.number('socket.request.max.elements');
+  const maxRequestElements = config.settings.current['socket.request.max.elements'];
   const dispatcher = new Dispatcher({
     world,
     logger,
@@ -59,8 +59,8 @@ export async function startController(parts: NodeParts): Promise<RunningControll
       limits: networkLimits(config),
       connectionLimiter: createConnectionLimiter(
         parts,
-        (image) => listenerConnectionLimits(config, listenerName, image),
-        createConnectionLimiter(parts, (image) => controllerConnectionLimits(config, image)),
+        () => listenerConnectionLimits(config.settings, listenerName),
+        createConnectionLimiter(parts, () => controllerConnectionLimits(config, loader.image)),
       ),
       budgets: parts.budgets,
       isPrivileged: true,
@@ -81,7 +81,7 @@ function withOwnConfig(parts: NodeParts, handlers: readonly BoundHandler[]): Bou
   const { logger, authorizer, loader, config, security } = parts;
   const { nodeId } = config;
   const image = (): MetadataImage => loader.image;
-  const deps = { nodeId, logger, authorizer, image, staticConfig: config.reader.texts };
+  const deps = { nodeId, logger, authorizer, image, staticConfig: config.settings.staticConfig };
   const served = handlers.map((one) => (one.api.key === IncrementalAlterConfigs.key ? withLoggers(deps, one) : one));
   return withCertificateChecks([...served, bind(describeConfigs, deps)], {
     nodeId,
