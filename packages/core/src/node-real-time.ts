@@ -34,13 +34,15 @@ const settled = Promise.resolve();
 const { setTimeout, clearTimeout, setImmediate, clearImmediate } = timers;
 const noop = (): void => undefined;
 
-/** Returns true if `start` registers a resource with the event loop, which a fake timer does not. */
+/**
+ * Returns true if `start` creates a handle of the runtime. Those of Node.js, Bun and Deno have a `_destroyed` property,
+ * which fake timers do not imitate. `process.getActiveResourcesInfo()` would be a public test, but it is incomplete on
+ * Bun and Deno.
+ */
 function isReal<Handle>(start: () => Handle, clear: (handle: Handle) => void): boolean {
-  const before = process.getActiveResourcesInfo().length;
   const handle = start();
-  const isRegistered = process.getActiveResourcesInfo().length > before;
   clear(handle);
-  return isRegistered;
+  return '_destroyed' in Object(handle);
 }
 
 const nodeTimer: StartTimer = (delayMs, callback) => {
@@ -80,13 +82,26 @@ function realNextTick(): Defer {
   return (current as { readonly clock?: { readonly _nextTick?: Defer } }).clock?.['_nextTick'] ?? (current as Defer);
 }
 
+const wall = runInNewContext('Date.now') as () => Millis;
+
+/** Fake timers shadow `now` on the instance and leave the prototype alone. */
+function realMonotonic(): () => Millis {
+  const prototype = Object.getPrototypeOf(performance) as typeof performance;
+  if (Reflect.has(prototype, 'now')) return prototype.now.bind(performance);
+  // Bun defines `now` on the instance. Its built-in fake timers stop every monotonic clock and replace `timeOrigin`, so
+  // the wall clock stands in while they are installed.
+  const now = performance.now.bind(performance);
+  const { timeOrigin } = performance;
+  return () => (performance.timeOrigin === timeOrigin ? now() : wall() - timeOrigin);
+}
+
 const hasRealTimers = isReal(() => setTimeout(noop), clearTimeout) && isReal(() => setImmediate(noop), clearImmediate);
 const after = hasRealTimers ? nodeTimer : atomicsTimers();
 
 /** Clocks and timers that fake timers do not affect. */
 export const realTime: RealTime = {
-  wall: runInNewContext('Date.now') as () => Millis,
-  monotonic: (Object.getPrototypeOf(performance) as typeof performance).now.bind(performance),
+  wall,
+  monotonic: realMonotonic(),
   after,
   setImmediate: hasRealTimers ? (callback) => void setImmediate(callback) : (callback) => void after(0, callback),
   nextTick: realNextTick(),
