@@ -1,7 +1,7 @@
 /** The client for Tidelog and Apache Kafka. Only the exports of this file are public API. */
 export { Kafka, type KafkaOptions } from './kafka.ts';
 export type { CustomSaslMechanism, SaslPasswordOptions, SaslOptions, OAuthToken, SaslOAuthOptions } from './sasl.ts';
-export { Chunks, realTime } from '@tidelog/core';
+export { brandErrorClasses, Chunks, realTime } from '@tidelog/core';
 /** Request types for `cluster.request`, error codes, and compression helpers. */
 export {
   AlterConfigs,

@@ -1,4 +1,5 @@
 /** The client's error type, and conversions from broker error codes and network errors. */
+import { brandErrorClasses } from '@tidelog/core';
 import { EncodeError, errorName, isRetriable, ProtocolError, ErrorCode, type ErrorName } from '@tidelog/protocol';
 import { NetworkError } from '@tidelog/net';
 
@@ -72,6 +73,8 @@ export class KafkaError extends Error {
     return abortable.has(this.code);
   }
 }
+
+brandErrorClasses({ KafkaError });
 
 /**
  * Creates a {@link KafkaError} from a broker's error code, which must not be `NONE`. The message has the form

@@ -18,6 +18,7 @@ export { crc32c, crc32cOf } from './crc32c.ts';
 export { DeadlineQueue, type DeadlineEntry } from './deadline-queue.ts';
 export { Deadlines, type Deadline } from './deadlines.ts';
 export { Driver, type DriverOptions } from './driver.ts';
+export { brandErrorClasses } from './error-brands.ts';
 export { chunksOfRegion, isInMemory, minFileRegionBytes, type FileRegion, type SocketPiece } from './file-region.ts';
 export { silentLogger, type LogFields, type Logger, type LogLevel } from './logger.ts';
 export { isLoopback } from './loopback.ts';

@@ -1,4 +1,9 @@
 /** The kafkajs API, implemented on `@tidelog/client`. The exported names follow kafkajs. */
+import { brandErrorClasses } from '@tidelog/client';
+import * as errorClasses from './errors.ts';
+
+brandErrorClasses(errorClasses);
+
 export { Kafka } from './kafka.ts';
 export { CompressionCodecs } from './compression.ts';
 export * from './errors.ts';

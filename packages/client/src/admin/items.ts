@@ -2,6 +2,7 @@
  * Runs an admin operation on many items (topics, partitions, groups, brokers). It sends one request per broker, retries
  * only the items that failed with a transient error, and keeps a result or an error for every item.
  */
+import { brandErrorClasses } from '@tidelog/core';
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { isTransient } from '../cluster/core/error-codes.ts';
@@ -56,6 +57,8 @@ export class ItemsFailedError extends KafkaError {
     this.results = results;
   }
 }
+
+brandErrorClasses({ ItemsFailedError });
 
 /** The outcome of an admin operation in which individual items may have failed. */
 export interface Settled<T> {

@@ -1,4 +1,5 @@
 /** The errors with which a job handler overrides the queue's retry policy. */
+import { brandErrorClasses } from '@tidelog/core';
 import { checkOptions } from '../../check-options.ts';
 import { checkDelay, type Delay } from './due-time.ts';
 
@@ -37,3 +38,5 @@ export class UnrecoverableError extends Error {
   /** Always `'UnrecoverableError'`. */
   override readonly name: string = 'UnrecoverableError';
 }
+
+brandErrorClasses({ RetryLater, UnrecoverableError });
