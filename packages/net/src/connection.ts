@@ -23,7 +23,7 @@ import { Vote, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/p
 import type { ConnectionSecurity } from './connection-security.ts';
 import { FlushScheduler } from './flush-scheduler.ts';
 import { NetworkError } from './network-error.ts';
-import { PeerLink, type ExpectedPeers, type SupportedVersions, type Waiter } from './peer-link.ts';
+import { PeerLink, type ExpectedPeers, type PeerVersions, type SupportedVersions, type Waiter } from './peer-link.ts';
 
 export interface ConnectionOptions {
   readonly world: World;
@@ -51,6 +51,8 @@ export interface ConnectionOptions {
   readonly expected?: ExpectedPeers | undefined;
   /** connections.max.idle.ms; default 9 minutes. */
   readonly maxIdleMs?: Millis;
+  /** Called with the peer's address and API versions whenever the connection becomes ready. */
+  readonly onVersions?: (address: string, versions: PeerVersions) => void;
   /** Called when an established connection ends, except through `close`. In-flight requests are rejected first. */
   readonly onLost?: () => void;
 }
@@ -230,6 +232,7 @@ export class Connection {
   #onReady(): void {
     const link = this.#link;
     if (link === undefined) return;
+    this.#options.onVersions?.(this.#peerName, link.versions);
     this.#failures = 0;
     this.#deadlines.cancel(this.#setup);
     this.#deadlines.cancel(this.#idleCheck);

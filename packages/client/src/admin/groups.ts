@@ -143,8 +143,10 @@ export async function describeConsumerGroups(
       if (error instanceof KafkaError && error.code === 'UNSUPPORTED_VERSION') return { groups: [] };
       throw error;
     });
-    // ConsumerGroupDescribe reports a classic group as not found.
-    const found = groups.filter(({ errorCode }) => errorCode !== ErrorCode.GROUP_ID_NOT_FOUND);
+    // ConsumerGroupDescribe reports a classic group as not found. Kafka 3.9 advertises the API even if KIP-848 is
+    // disabled, and then reports every group as unsupported.
+    const classicCodes: readonly number[] = [ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.UNSUPPORTED_VERSION];
+    const found = groups.filter(({ errorCode }) => !classicCodes.includes(errorCode));
     const foundIds = new Set(found.map(({ groupId }) => groupId));
     const others = ids.filter((id) => !foundIds.has(id));
     const classic = others.length === 0 ? [] : await requestClassicGroups(cluster, coordinator, others, attempt);

@@ -7,6 +7,7 @@
  */
 import type { Logger, Millis, World } from '@tidelog/core';
 import { Connections, type Connection, type ConnectionSecurity, type Endpoint, type ExpectedPeers } from '@tidelog/net';
+import { oldBrokerWarning } from './core/oldest-broker.ts';
 
 export interface ConnectionPoolOptions {
   readonly world: World;
@@ -29,6 +30,7 @@ export class ConnectionPool {
   readonly #options: ConnectionPoolOptions;
   readonly #byPurpose = new Map<ConnectionPurpose, Connections>();
   #closed = false;
+  #hasWarnedOfOldBroker = false;
 
   constructor(options: ConnectionPoolOptions) {
     this.#options = options;
@@ -41,7 +43,11 @@ export class ConnectionPool {
   to(endpoint: Endpoint, purpose: ConnectionPurpose): Connection {
     let connections = this.#byPurpose.get(purpose);
     if (connections === undefined) {
-      connections = new Connections({ ...this.#options, contiguousResponses: true });
+      connections = new Connections({
+        ...this.#options,
+        contiguousResponses: true,
+        onVersions: (address, versions) => this.#warnOnce(oldBrokerWarning(address, versions)),
+      });
       if (this.#closed) connections.close();
       this.#byPurpose.set(purpose, connections);
     }
@@ -62,5 +68,11 @@ export class ConnectionPool {
   close(): void {
     this.#closed = true;
     for (const connections of this.#byPurpose.values()) connections.close();
+  }
+
+  #warnOnce(warning: string | undefined): void {
+    if (warning === undefined || this.#hasWarnedOfOldBroker) return;
+    this.#hasWarnedOfOldBroker = true;
+    this.#options.logger.warn({}, warning);
   }
 }
