@@ -2,8 +2,9 @@
 // Runs the bundled CLI. If there is no bundle, as in a fresh checkout, it runs the TypeScript sources instead, like
 // `npm run tidelog`.
 import { existsSync } from 'node:fs';
-import process, { env, version } from 'node:process';
+import process, { env, version, versions } from 'node:process';
 
+rejectOtherRuntimes();
 const bundle = new URL('../dist/bundle/main.js', import.meta.url);
 if (existsSync(bundle)) {
   rejectOldNode();
@@ -18,6 +19,16 @@ if (existsSync(bundle)) {
 } else {
   process.argv.splice(2, 0, 'tidelog');
   await import(new URL('../../../scripts/run.mjs', import.meta.url).href);
+}
+
+/** Bun and Deno report a Node.js version too, but the broker's durability has been tested only on Node.js. */
+function rejectOtherRuntimes() {
+  const runtime = ['Bun', 'Deno'].find((name) => name.toLowerCase() in versions);
+  if (runtime === undefined) return;
+  console.error(
+    `tidelog requires Node.js 22.15 or later, but it was started with ${runtime}. Run "npx tidelog" instead`,
+  );
+  process.exit(1);
 }
 
 function rejectOldNode() {

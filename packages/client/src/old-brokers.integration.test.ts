@@ -6,7 +6,7 @@ import { createCluster } from '@tidelog/testing';
 import { expect, onTestFinished, test } from 'vitest';
 import { Kafka, routeTo } from './index.ts';
 
-/** Opens two connections to a listener that serves OffsetFetch up to this version, and returns the client's warnings. */
+/** Connects twice to a listener that serves OffsetFetch up to this version, and returns the client's warnings. */
 async function warningsFor(maxVersion: number): Promise<string[]> {
   const handlers = [
     bind(
@@ -15,7 +15,7 @@ async function warningsFor(maxVersion: number): Promise<string[]> {
     ),
   ];
   const { listener } = await startListener({ handlers });
-  onTestFinished(() => listener.close());
+  onTestFinished(() => listener.stop());
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (_: object, message: string) => void warnings.push(message) };
   await using kafka = new Kafka({ brokers: `127.0.0.1:${listener.port}`, logger });

@@ -1,59 +1,47 @@
 /** Installs the packages built by `npm run release` into an empty project and uses them as their READMEs describe. */
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { build } from 'esbuild';
-import { checkManifest } from '../../../scripts/release/check-manifest.ts';
 import { packAll } from '../../../scripts/release/pack.ts';
 import { must } from '@tidelog/core';
 import { ProcessCluster } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
+import { runClientFeatures } from './support/client-features.ts';
+import { install, installWithTestTools, kafkajs, root, runIn } from './support/installed-packages.ts';
 import { sameTypesProgram } from './support/kafkajs-types-program.ts';
+import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
-import { isAll } from './support/scale.ts';
+import { runFile, runTestFile } from './support/runtimes.ts';
 import { passedTestsIn, recipeCount, writeRecipes } from './support/test-kit-recipes.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'tidelog-packages-'));
 const project = join(directory, 'project');
 /** A project that installs @tidelog/kafkajs under the name kafkajs. */
 const migratedProject = join(directory, 'changed-over');
-const kafkajs = resolve(import.meta.dirname, '../node_modules/kafkajs');
-const root = resolve(import.meta.dirname, '../../..');
-
-let files: ReadonlyMap<string, string>;
 
 beforeAll(async () => {
-  files = await packAll(join(directory, 'release'));
-  install(project, [...files.values()]);
+  const files = await packAll(join(directory, 'release'));
+  installWithTestTools(project, [...files.values()]);
   install(migratedProject, [must(files.get('@tidelog/testing')), `kafkajs@file:${files.get('@tidelog/kafkajs')}`]);
-  symlinkSync(kafkajs, join(project, 'node_modules/kafkajs'));
   symlinkSync(kafkajs, join(migratedProject, 'node_modules/kafkajs-original'));
-  symlinkSync(join(root, 'node_modules/vitest'), join(project, 'node_modules/vitest'));
 });
 
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-function install(into: string, packages: readonly string[]): void {
-  mkdirSync(into);
-  writeFileSync(join(into, 'package.json'), '{"private":true}');
-  // Omit optional dependencies, because they would be downloaded from the registry and the packages must work without
-  // them.
-  const flags = ['--offline', '--omit=optional', '--no-audit', '--no-fund', '--no-package-lock'];
-  runIn(into, 'npm', 'install', ...flags, ...packages);
-  symlinkSync(join(root, 'node_modules/@types'), join(into, 'node_modules/@types'));
-}
-
-function runIn(cwd: string, program: string, ...args: readonly string[]): string {
-  return execFileSync(program, args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
-}
-
 function run(program: string, ...args: readonly string[]): string {
   return runIn(project, program, ...args);
+}
+
+/** Writes a file into the project, and returns its path. */
+function write(name: string, contents: string): string {
+  writeFileSync(join(project, name), contents);
+  return join(project, name);
 }
 
 const command = (name: string): string => join(project, 'node_modules/.bin', name);
@@ -75,24 +63,20 @@ const body = `
     await consumer.disconnect();
     assert.equal(value, 'one');
   });`;
+const moduleImports = `
+  import assert from 'node:assert';
+  import { test } from 'node:test';
+  import { createCluster } from '@tidelog/testing';
+  import { Kafka } from 'kafkajs';`;
+const commonJsImports = `
+  const assert = require('node:assert');
+  const { test } = require('node:test');
+  const { createCluster } = require('@tidelog/testing');
+  const { Kafka } = require('kafkajs');`;
 
 test.each([
-  [
-    'an ES module',
-    'orders.test.mjs',
-    `import assert from 'node:assert';
-     import { test } from 'node:test';
-     import { createCluster } from '@tidelog/testing';
-     import { Kafka } from 'kafkajs';`,
-  ],
-  [
-    'CommonJS',
-    'orders.test.cjs',
-    `const assert = require('node:assert');
-     const { test } = require('node:test');
-     const { createCluster } = require('@tidelog/testing');
-     const { Kafka } = require('kafkajs');`,
-  ],
+  ['an ES module', 'orders.test.mjs', moduleImports],
+  ['CommonJS', 'orders.test.cjs', commonJsImports],
 ])('a test written as %s can use a cluster with kafkajs or @tidelog/kafkajs', (_, file, imports) => {
   for (const where of [project, migratedProject]) {
     writeFileSync(join(where, file), imports + body);
@@ -100,16 +84,11 @@ test.each([
   }
 });
 
-const recipeRuns = [
+// packages.long.ts has the other combinations.
+test.each([
   ['vitest', '@tidelog/client'],
   ['jest', 'kafkajs'],
-  ['node:test', '@tidelog/client'],
-  ['vitest', 'kafkajs'],
-  ['jest', '@tidelog/client'],
-  ['node:test', 'kafkajs'],
-] as const;
-
-test.each(recipeRuns.slice(0, isAll ? Infinity : 2))("the test kit's recipes pass in %s with %s", (runner, client) => {
+] as const)("the test kit's recipes pass in %s with %s", (runner, client) => {
   const where = join(project, `recipes-${runner}-${client}`.replaceAll(/\W/g, '-'));
   const { args, tests } = writeRecipes(where, runner, client);
   expect(recipeCount).toBe(10);
@@ -198,37 +177,53 @@ const roundTrip = `
     await kafka.close();
   })();`;
 const imported = `import { json, Kafka, string, topic } from '@tidelog/client';${roundTrip}`;
+const required = `const { json, Kafka, string, topic } = require('@tidelog/client');${roundTrip}`;
 
-describe('the published client produces and consumes', () => {
-  const expectRoundTrip = (program: string, file: string): void => {
-    expect(run(program, file, inject('bootstrap'), `trip-${randomUUID()}`)).toBe('o-1 pizza\n');
-  };
+describe.for(['node', 'bun', 'deno'] as const)('on %s', (runtime) => {
+  const options = runtime === 'node' ? {} : requireTools(runtime);
 
-  test('from an ES module and from CommonJS', () => {
-    writeFileSync(join(project, 'trip.mjs'), imported);
-    writeFileSync(
-      join(project, 'trip.cjs'),
-      `const { json, Kafka, string, topic } = require('@tidelog/client');${roundTrip}`,
-    );
-    for (const file of ['trip.mjs', 'trip.cjs']) expectRoundTrip(process.execPath, file);
-  });
-
-  test('bundled into one ES module', async () => {
+  test('the client works from an ES module, from CommonJS and from a bundle', options, async () => {
     const stdin = { contents: imported, resolveDir: project };
     const outfile = join(project, 'bundled.mjs');
     await build({ stdin, outfile, bundle: true, platform: 'node', format: 'esm', logLevel: 'error' });
-    expectRoundTrip(process.execPath, outfile);
+    for (const file of [write('trip.mjs', imported), write('trip.cjs', required), outfile]) {
+      const args = [inject('bootstrap'), `trip-${randomUUID()}`];
+      expect(await runFile(runtime, file, { args, permissions: ['net'] })).toBe('o-1 pizza\n');
+    }
   });
 
-  // Installing Bun takes a minute, so this test runs only with --all.
-  const testOfAll = isAll ? test : () => undefined;
-  testOfAll('under Bun', () => {
-    const bun = join(directory, 'bun');
-    mkdirSync(bun);
-    writeFileSync(join(bun, 'package.json'), '{"private":true}');
-    runIn(bun, 'npm', 'install', '--no-audit', '--no-fund', 'bun@1.5.0');
-    writeFileSync(join(project, 'trip.ts'), imported);
-    expectRoundTrip(join(bun, 'node_modules/.bin/bun'), 'trip.ts');
+  test('every exported error class recognizes the errors of another copy of its package', options, async () => {
+    const program = `
+      for (const name of ['client', 'kafkajs']) {
+        const [one, other] = [require('@tidelog/' + name), require('./copies/' + name + '/index.js')];
+        const classes = Object.keys(one).filter((key) => one[key]?.prototype instanceof Error);
+        const matches = (copy, a, b) => Object.create(one[a].prototype) instanceof copy[b];
+        const wrong = classes.filter((a) => classes.some((b) => matches(one, a, b) !== matches(other, a, b)));
+        console.log(name, String(one[classes[0]] !== other[classes[0]]), JSON.stringify(wrong));
+      }`;
+    cpSync(join(project, 'node_modules/@tidelog'), join(project, 'copies'), { recursive: true });
+    expect(await runFile(runtime, write('copies.cjs', program), { permissions: ['env', 'read'] })).toBe(
+      'client true []\nkafkajs true []\n',
+    );
+  });
+});
+
+describe.for(['bun', 'deno'] as const)('on %s', (runtime) => {
+  const options = requireTools(runtime);
+
+  test('the features of both clients work', options, async () => {
+    expect(await runClientFeatures(runtime, project)).toBe('passed\n');
+  });
+
+  test("a test in the runtime's own test runner can use a cluster with @tidelog/kafkajs", options, async () => {
+    const file = join(migratedProject, `${runtime}.test.mjs`);
+    writeFileSync(file, moduleImports + body);
+    expect(await runTestFile(runtime, file)).toBe(1);
+  });
+
+  test('the tidelog command reports that it requires Node.js', options, async () => {
+    const started = runFile(runtime, join(project, 'node_modules/tidelog/bin/tidelog.mjs'), { args: ['--version'] });
+    await expect(started).rejects.toThrow(/tidelog requires Node.js 22.15 or later, but it was started with/);
   });
 });
 
@@ -236,20 +231,6 @@ test('the smoke test that CI runs on other operating systems passes', () => {
   cpSync(join(root, 'scripts/release/smoke-test.mjs'), join(project, 'smoke-test.mjs'));
   expect(run(process.execPath, '--test', '--test-reporter=tap', 'smoke-test.mjs')).toContain('# pass 2');
 });
-
-// These tests run only with --all, because they take a minute.
-if (isAll) {
-  test('publint and arethetypeswrong accept every package', () => {
-    expect([...files.values()].flatMap(checkManifest)).toEqual([]);
-  });
-
-  test('one command installs the packages into an empty directory', () => {
-    const empty = mkdtempSync(join(directory, 'empty-'));
-    runIn(empty, 'npm', '--prefix', root, 'run', 'install-packages', '--', 'client', 'kafkajs');
-    const program = `console.log(typeof require('@tidelog/client').Kafka, typeof require('kafkajs').Kafka)`;
-    expect(runIn(empty, process.execPath, '-e', program)).toBe('function function\n');
-  });
-}
 
 test("the tutorial's tests pass with its service", () => {
   const tutorial = readFileSync(join(root, 'docs/tutorial.md'), 'utf8');

@@ -43,6 +43,10 @@ const java: SystemProgram = { probe: ['java', '-version'], debian: 'default-jre-
 const javac: SystemProgram = { probe: ['javac', '-version'], debian: 'default-jdk-headless', homebrew: 'openjdk' };
 const python: SystemProgram = { probe: ['python3', '--version'], debian: 'python3', homebrew: 'python' };
 
+// The `bun` and `deno` packages need an install script to select one of these, which contain the executables.
+const bunPackage = `@oven/bun-${process.platform}-${process.arch === 'arm64' ? 'aarch64' : process.arch}`;
+const denoPackage = `@deno/${process.platform}-${process.arch}${process.platform === 'linux' ? '-glibc' : ''}`;
+
 const tools = {
   chromium: { programs: [{ probe: ['chromium', '--version'], debian: 'chromium', homebrew: 'chromium' }] },
   kcat: { programs: [{ probe: ['kcat', '-V'], debian: 'kcat', homebrew: 'kcat' }] },
@@ -61,6 +65,8 @@ const tools = {
   'kubernetes-schemas': { programs: [python], download: fromPypi('kubernetes-validate', '1.37.0') },
   /** A directory in which the Prometheus Operator's models resolve. */
   'monitoring-schemas': { download: fromNpm('@kubernetes-models/prometheus-operator', '6.0.0') },
+  bun: { download: { ...fromNpm(bunPackage, '1.5.0'), path: join('node_modules', bunPackage, 'bin/bun') } },
+  deno: { download: { ...fromNpm(denoPackage, '2.9.6'), path: join('node_modules', denoPackage, 'deno') } },
   helm: { download: fromCondaForge('helm', 'kubernetes-helm', '4.2.0') },
   rclone: { download: fromCondaForge('rclone', 'rclone', '1.73.3') },
   seaweedfs: { download: fromCondaForge('weed', 'seaweedfs', '4.18') },
@@ -134,7 +140,7 @@ function fromCondaForge(program: string, name: string, version: string): Downloa
 
 function fromNpm(name: string, version: string): Download {
   return {
-    directory: `${name.replace(/^@.*\//, '')}-${version}`,
+    directory: `${name.replace('@', '').replace('/', '-')}-${version}`,
     installer: { probe: ['npm', '--version'] },
     args: (target) => ['install', '--silent', '--ignore-scripts', '--prefix', target, `${name}@${version}`],
   };

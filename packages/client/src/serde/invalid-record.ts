@@ -2,7 +2,7 @@
  * The one rule that decides whether a failure to deserialize is the record's fault. Only then may the client skip,
  * reject or dead-letter the record. Every other failure is temporary, and the record is retried.
  */
-import { errorMessage } from '@tidelog/core';
+import { brandErrorClasses, errorMessage } from '@tidelog/core';
 
 /**
  * Thrown by a deserializer to state that the bytes are invalid, so that no retry can succeed. An asynchronous
@@ -24,6 +24,8 @@ export class InvalidRecordError extends TypeError {
   /** Always `'InvalidRecordError'`. */
   override readonly name: string = 'InvalidRecordError';
 }
+
+brandErrorClasses({ InvalidRecordError });
 
 /**
  * Returns true if the error of a deserializer proves that the record is invalid.

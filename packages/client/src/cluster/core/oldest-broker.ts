@@ -1,4 +1,4 @@
-/** Detects a broker that is older than the client supports. Brokers report their API versions, but not their release. */
+/** Detects a broker that is older than the client supports. Brokers report API versions, but not their release. */
 import { Fetch, InitProducerId, Metadata, OffsetFetch, Produce, TxnOffsetCommit, type Api } from '@tidelog/protocol';
 
 /** The first Apache Kafka release that has all the versions below. The READMEs of the clients state it. */
@@ -28,7 +28,8 @@ export function oldBrokerWarning(
   });
   if (outdated.length === 0) return undefined;
   return (
-    `The broker at ${address} is older than Apache Kafka ${oldestKafka}, the oldest release that this client supports: ` +
-    `it has ${outdated.join(', ')}. Requests may fail, and exactly-once processing is not guaranteed. Upgrade the broker`
+    `The broker at ${address} is older than Apache Kafka ${oldestKafka}, the oldest release that this client ` +
+    `supports: it has ${outdated.join(', ')}. Requests may fail, and exactly-once processing is not guaranteed. ` +
+    'Upgrade the broker'
   );
 }
