@@ -38,3 +38,10 @@ test('burst credit and throttle time are both capped', () => {
   expect(bucket.throttleMs(29_000)).toBe(1000);
   expect(bucket.take(1, perSecond, 30_000)).toBe(1);
 });
+
+test('reset cancels the throttle time and restores the initial credit', () => {
+  const bucket = new TokenBucket({ burstMs: 500, initialCreditMs: 100 }, 0);
+  expect(bucket.take(5000, perSecond, 0)).toBe(4900);
+  bucket.reset(10);
+  expect(bucket.take(150, perSecond, 10)).toBe(50);
+});

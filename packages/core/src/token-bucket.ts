@@ -37,6 +37,11 @@ export class TokenBucket {
     return this.throttleMs(now);
   }
 
+  /** Restores the initial credit. Call it when the rate changes, if the old rate's throttle time must not apply. */
+  reset(now: Millis): void {
+    this.#paidUntil = now - this.#options.initialCreditMs;
+  }
+
   /** Returns the remaining throttle time, or 0 if the client is within its quota. */
   throttleMs(now: Millis): Millis {
     return Math.max(0, this.#paidUntil - now);

@@ -5,7 +5,7 @@
  *    waiting ─start─▶ running ─respond─▶ done
  *                        └──────throw───▶ failed (the connection closes)
  */
-import { Chunks, type Clock, type Millis } from '@tidelog/core';
+import { Chunks, type Clock, type Millis, type Scheduler, type StepsTo } from '@tidelog/core';
 import { ErrorCode, ProtocolError, type Decoded } from '@tidelog/protocol';
 import type { ByteBudget } from './byte-budget.ts';
 import { RequestCost, type ClientThrottle } from './client-throttle.ts';
@@ -17,7 +17,7 @@ import type { PipelinedCall } from './pipeline.ts';
 import { RejectedRequestError } from './rejected-request-error.ts';
 import type { RequestContext } from './request-context.ts';
 import type { SaslServerAuthenticator } from './sasl/server-authenticator.ts';
-import type { StepsTo, TimeSlicer } from './time-slicer.ts';
+import type { SlowHandlerLimiter } from './slow-handler-limiter.ts';
 
 export type CallStage = 'decode' | 'handle' | 'encode';
 
@@ -57,8 +57,8 @@ export interface CallOwner {
 export interface ApiRoute {
   readonly handler: BoundHandler;
   readonly meter: ApiMeter;
-  /** Spreads long work over several event loop iterations. */
-  readonly slices: TimeSlicer;
+  readonly scheduler: Scheduler;
+  readonly slowHandlers: SlowHandlerLimiter;
   readonly largeRequests: LargeRequests;
   readonly clock: Clock;
 }
@@ -193,7 +193,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
 
   inSteps<Result>(steps: StepsTo<Result>): Result | Promise<Result> {
     const timed = this.#cost?.timeSteps(steps) ?? steps;
-    const result = this.#route.slices.run(this.#isLarge ? markingBusy(this, timed) : timed);
+    const result = this.#route.scheduler.run(this.#isLarge ? markingBusy(this, timed) : timed);
     if (!(result instanceof Promise)) return result;
     this.isInOrderedWork = true;
     return result.finally(() => {
@@ -268,7 +268,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     }
     this.#cost?.end();
     this.#returnedAt = this.#route.clock.monotonic();
-    if (this.#route.slices.mustYield(this.#startedAt, this.#returnedAt)) this.#owner.mute?.(1);
+    if (this.#route.slowHandlers.onHandled(this.#startedAt, this.#returnedAt)) this.#owner.mute?.(1);
     if (!(reply instanceof Promise)) {
       this.#respond(reply, this.#returnedAt);
       return;
@@ -303,7 +303,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
       // case it consists mostly of records, which encoding does not copy.
       const isLarge = large || (this.#isLarge && this.#reservedBytes === 0);
       body = isLarge
-        ? this.#route.slices.run(markingBusy(this, this.#encodeInSteps(response)))
+        ? this.#route.scheduler.run(markingBusy(this, this.#encodeInSteps(response)))
         : api.response.encode(response, this.#header.apiVersion);
     } catch (error) {
       this.#owner.onCallFailed(this, 'encode', error);

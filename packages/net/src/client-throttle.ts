@@ -3,8 +3,7 @@
  * connection, receives a throttle time, and mutes the connection for that long. Request time is measured only while a
  * request quota is configured.
  */
-import type { Clock, Millis } from '@tidelog/core';
-import type { StepsTo } from './time-slicer.ts';
+import type { Clock, Millis, StepsTo } from '@tidelog/core';
 
 /** Identifies the client that a quota applies to. RequestContext satisfies this interface. */
 export interface ThrottledClient {

@@ -5,7 +5,16 @@
  * As in Kafka, an unsupported API or version closes the connection. The only exception is ApiVersions, which gets an
  * error response. A dispatcher holds no per-connection state, so listeners can share one.
  */
-import { assert, RateLimitedLog, type Chunks, type Logger, type Metrics, type Millis, type World } from '@tidelog/core';
+import {
+  assert,
+  RateLimitedLog,
+  Scheduler,
+  type Chunks,
+  type Logger,
+  type Metrics,
+  type Millis,
+  type World,
+} from '@tidelog/core';
 import {
   ApiVersions,
   ErrorCode,
@@ -21,7 +30,7 @@ import { bind, handler, type BoundHandler, type VersionRange } from './handler.t
 import { defaultMaxRequestElements, LargeRequests } from './large-requests.ts';
 import { NetworkMetrics } from './network-metrics.ts';
 import { RejectedRequestError } from './rejected-request-error.ts';
-import { TimeSlicer } from './time-slicer.ts';
+import { SlowHandlerLimiter } from './slow-handler-limiter.ts';
 
 /** Size limit for ApiVersions requests. It is small because unauthenticated clients can send them. */
 const apiVersionsMaxBytes = 65_536;
@@ -66,11 +75,12 @@ export class Dispatcher {
       log: new RateLimitedLog(world, logger),
     });
     const networkMetrics = NetworkMetrics.of(metrics);
-    const slices = new TimeSlicer(world);
+    const slowHandlers = new SlowHandlerLimiter(world);
     const largeRequests = new LargeRequests(world, options.maxRequestElements ?? defaultMaxRequestElements);
     const serve = (handler: BoundHandler): ApiRoute => ({
       handler,
-      slices,
+      scheduler: Scheduler.of(world),
+      slowHandlers,
       largeRequests,
       meter: networkMetrics.meterOf(handler.api.name),
       clock: world.clock,

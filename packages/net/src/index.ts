@@ -15,7 +15,6 @@ export { Dispatcher, type DispatcherOptions } from './dispatcher.ts';
 export type { ClientThrottle, ThrottledClient } from './client-throttle.ts';
 export { ConnectionLimiter, type ConnectionLimits } from './connection-limiter.ts';
 export { RejectedRequestError } from './rejected-request-error.ts';
-export { TimeSlicer, type StepsTo } from './time-slicer.ts';
 export type { AdvertisedFeatures, FeatureRange } from './api-versions.ts';
 export { KafkaListener, type KafkaListenerOptions } from './kafka-listener.ts';
 export type { ListenerTls } from './tls/transport-handshake.ts';

@@ -2,9 +2,8 @@
  * A handler's view of its request and connection. The socket is deliberately not exposed: a handler responds by
  * returning a value, delays the next request with `throttle`, and detects a disconnect with `onClose`.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis, StepsTo } from '@tidelog/core';
 import type { SaslServerAuthenticator } from './sasl/server-authenticator.ts';
-import type { StepsTo } from './time-slicer.ts';
 
 export interface RequestContext {
   readonly apiVersion: number;

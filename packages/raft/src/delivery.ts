@@ -3,14 +3,14 @@
  * A listener that is new or behind the log start offset first receives the latest snapshot. Batches that this node
  * appended as the leader are delivered from memory.
  *
- * Delivery yields to the event loop every few milliseconds, because delivering 10,000 records to two listeners takes
- * about 100 ms. If a listener returns a `Steps` iterator for a batch, the batch counts as delivered only when that
- * iterator is done.
+ * Delivery is a high priority task of the `Scheduler`, because delivering 10,000 records to two listeners takes about
+ * 100 ms. If a listener returns a `Steps` iterator for a batch, the batch counts as delivered only when that iterator
+ * is done.
  *
  * A listener learns that this node is the leader only after it has received all records up to that epoch's LeaderChange
  * record. Any other leader change is reported immediately.
  */
-import type { Millis, Steps, Timer, World } from '@tidelog/core';
+import { Scheduler, type Steps, type World } from '@tidelog/core';
 import { batchesOf } from '@tidelog/protocol';
 import type { ReadOutcome } from '@tidelog/log';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
@@ -20,7 +20,6 @@ import type { MetadataLog } from './storage/metadata-log.ts';
 import type { SnapshotStore } from './storage/snapshot-store.ts';
 
 const readBytes = 1 << 20;
-const sliceMs: Millis = 5;
 
 export interface DeliveryOptions {
   readonly world: Pick<World, 'clock' | 'timers'>;
@@ -53,15 +52,17 @@ interface ReadBatches {
 
 export class Delivery {
   readonly #options: DeliveryOptions;
+  readonly #scheduler: Scheduler;
   readonly #subscriptions = new Set<Subscription>();
   /** Batches that this node appended and that some listener has not yet received, by base offset. */
   readonly #recent = new Map<number, CommittedBatch>();
   #leader: (LeaderChange & { readonly epochStartOffset: number }) | undefined;
-  /** The timer that resumes delivery after yielding to the event loop. No batches are delivered while it is set. */
-  #later: Timer | undefined;
+  /** True while delivery has yielded to the event loop. No batches are delivered until it resumes. */
+  #hasYielded = false;
 
   constructor(options: DeliveryOptions) {
     this.#options = options;
+    this.#scheduler = Scheduler.of(options.world);
   }
 
   subscribe(listener: RaftListener): () => void {
@@ -103,34 +104,28 @@ export class Delivery {
 
   /** Delivers committed batches to all listeners until they have caught up or it is time to yield to the event loop. */
   pump(): void {
-    const until = this.#sliceEnd();
-    for (const subscription of this.#subscriptions) this.#pump(subscription, until);
+    for (const subscription of this.#subscriptions) this.#pump(subscription);
     this.#forgetDelivered();
   }
 
   /** Stops delivery and removes all listeners. */
   stop(): void {
-    this.#later?.cancel();
     for (const subscription of this.#subscriptions) subscription.isEnded = true;
     this.#subscriptions.clear();
     this.#recent.clear();
   }
 
-  #sliceEnd(): Millis {
-    return this.#options.world.clock.monotonic() + sliceMs;
-  }
-
-  #pump(subscription: Subscription, until: Millis): void {
+  #pump(subscription: Subscription): void {
     if (subscription.isReading) return;
     try {
       for (;;) {
         if (subscription.isEnded) return;
         this.#announce(subscription);
-        if (this.#later !== undefined) return;
+        if (this.#hasYielded) return;
         const outcome = this.#advance(subscription);
         if (outcome === 'done') return;
         if (outcome === 'again') {
-          if (this.#options.world.clock.monotonic() >= until) this.#scheduleNextSlice();
+          if (this.#scheduler.mustYield) void this.#yield();
           continue;
         }
         subscription.isReading = true;
@@ -145,11 +140,11 @@ export class Delivery {
     }
   }
 
-  #scheduleNextSlice(): void {
-    this.#later = this.#options.world.timers.after(0, () => {
-      this.#later = undefined;
-      this.pump();
-    });
+  async #yield(): Promise<void> {
+    this.#hasYielded = true;
+    await this.#scheduler.yield('high');
+    this.#hasYielded = false;
+    this.pump();
   }
 
   #onRead(subscription: Subscription, outcome: ReadOutcome): void {
@@ -161,7 +156,7 @@ export class Delivery {
       this.#options.onError(error);
       return;
     }
-    this.#pump(subscription, this.#sliceEnd());
+    this.#pump(subscription);
     this.#forgetDelivered();
   }
 

@@ -1,5 +1,5 @@
-import { createNodeWorld, silentLogger } from '@tidelog/core';
-import { bind, TimeSlicer, type BoundHandler } from '@tidelog/net';
+import { createNodeWorld, Scheduler, silentLogger } from '@tidelog/core';
+import { bind, type BoundHandler } from '@tidelog/net';
 import {
   DescribeCluster,
   DescribeTopicPartitions,
@@ -50,8 +50,8 @@ function brokerWith(authorizer: Authorizer, autoCreated: MetadataDeps['autoCreat
   ): Promise<ResponseOf<A>> => {
     const served = handlers.find((one) => one.api === api);
     const decoded = api.request.decode(api.request.encode(request, version), version);
-    const slices = new TimeSlicer(createNodeWorld());
-    const context = { apiVersion: version, listenerName: 'PLAINTEXT', inSteps: slices.run.bind(slices) };
+    const scheduler = Scheduler.of(createNodeWorld());
+    const context = { apiVersion: version, listenerName: 'PLAINTEXT', inSteps: scheduler.run.bind(scheduler) };
     const result = await served?.handle(decoded as never, context as never);
     return api.response.decode(api.response.encode(result, version), version) as ResponseOf<A>;
   };

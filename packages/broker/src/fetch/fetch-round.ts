@@ -3,7 +3,7 @@
  * as the data is in memory. If a partition needs a disk read, the remaining partitions are read after it completes.
  * A round with very many partitions also yields to the event loop between slices.
  */
-import type { World } from '@tidelog/core';
+import { Scheduler, type World } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { FetchPartition } from './fetch-partition.ts';
 import type { PartitionReader, PartitionResult } from './partition-reader.ts';
@@ -18,11 +18,11 @@ export interface RoundResult {
   readonly isUrgent: boolean;
 }
 
-/** The number of partitions that a round reads in one event loop iteration. */
+/** A round yields after this many partitions. It counts them, so that an ordinary fetch never reads the clock. */
 export const partitionsPerSlice = 10_000;
 
 export interface RoundOptions {
-  readonly world: Pick<World, 'timers'>;
+  readonly world: Pick<World, 'clock' | 'timers'>;
   readonly reader: PartitionReader;
 }
 
@@ -49,7 +49,9 @@ export class FetchRound {
   #from(start: number): RoundResult | Promise<RoundResult> {
     for (let i = start; i < this.#partitions.length; i++) {
       if (i - start === partitionsPerSlice) {
-        return new Promise<void>((resolve) => void this.#world.timers.after(0, resolve)).then(() => this.#from(i));
+        return Scheduler.of(this.#world)
+          .yield()
+          .then(() => this.#from(i));
       }
       const partition = this.#partitions[i] as FetchPartition;
       partition.dirty = false;

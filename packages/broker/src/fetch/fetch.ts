@@ -4,7 +4,7 @@
  * wait. The handler then completes the waiting request before the new one changes the session.
  */
 import type { Settings } from '@tidelog/config';
-import { must, type Millis, type World } from '@tidelog/core';
+import { must, Scheduler, type Millis, type World } from '@tidelog/core';
 import { SegmentRegion } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, Fetch, SessionEpoch, type RequestOf } from '@tidelog/protocol';
@@ -102,7 +102,10 @@ function serve(
       response = finish(deps, opened, result, context);
       // Building and encoding a very large response are both slow, so do them in separate event loop iterations.
       if (result.results.length <= partitionsPerSlice) resolve?.(response);
-      else deps.world.timers.after(0, () => resolve?.(must(response)));
+      else
+        void Scheduler.of(deps.world)
+          .yield()
+          .then(() => resolve?.(must(response)));
     },
     onFailed: (cause) => {
       release(opened);

@@ -4,7 +4,7 @@
  * each replica decides on its own, and the log contents do not change.
  */
 import type { Settings } from '@tidelog/config';
-import { monitoredLimit, type Counter, type Logger, type Metrics, type World } from '@tidelog/core';
+import { monitoredLimit, Scheduler, type Counter, type Logger, type Metrics, type World } from '@tidelog/core';
 import { ProducerLimit, type LogStore, type PartitionLog } from '@tidelog/log';
 
 export interface ProducerEvictionDeps {
@@ -15,9 +15,6 @@ export interface ProducerEvictionDeps {
   readonly store: Pick<LogStore, 'producerRules'>;
   readonly replicas: { all(): Iterable<{ readonly log: PartitionLog | undefined }> };
 }
-
-/** The number of producers to check before yielding to the event loop. */
-const producersPerSlice = 20_000;
 
 export class ProducerEviction {
   readonly #deps: ProducerEvictionDeps;
@@ -41,14 +38,11 @@ export class ProducerEviction {
     const { max } = settings.stateLimit('producer_ids');
     const idleMs = settings.current['producer.id.eviction.idle.ms'];
     const shouldEvict = this.#count() > max / 2;
+    const scheduler = Scheduler.of(world);
     let evicted = 0;
-    let checked = 0;
     for (const replica of Array.from(replicas.all())) {
-      if (shouldEvict) checked += replica.log?.producerCount ?? 0;
       evicted += replica.log?.evictIdleProducers({ shouldEvict, idleSince: world.clock.wall() - idleMs }) ?? 0;
-      if (checked < producersPerSlice) continue;
-      checked = 0;
-      await new Promise<void>((resolve) => void world.timers.after(0, resolve));
+      if (scheduler.mustYield) await scheduler.yield();
     }
     if (evicted === 0) return;
     this.#evicted.add(evicted);

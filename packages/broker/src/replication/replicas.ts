@@ -17,6 +17,7 @@ import { DegradedReplicas } from './degraded-replicas.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
 import { IsrSender } from './isr-sender.ts';
 import { LogScrub } from './log-scrub.ts';
+import { MetadataTaskQueue } from './metadata-task-queue.ts';
 import { ReplicaFetchers } from './replica-fetchers.ts';
 import { ReplicaLogs, type AssignedPartition } from './replica-logs.ts';
 import { exposeReplicas } from './replica-metrics.ts';
@@ -24,7 +25,6 @@ import { ReplicaTable } from './replica-table.ts';
 import { Replica, type ReplicaHost } from './replica.ts';
 import type { ReplicasDeps, TopicSettings } from './replication-deps.ts';
 import { ReplicationQuotas } from './replication-quotas.ts';
-import { SlicedWork } from './sliced-work.ts';
 
 /** The delay before retrying to create a log after running out of disk space or file descriptors. */
 const openRetryMs: Millis = 1000;
@@ -41,7 +41,7 @@ export class Replicas {
   readonly tiering: RemoteLogManager | undefined;
   readonly #deps: ReplicasDeps;
   readonly #table = new ReplicaTable();
-  readonly #work: SlicedWork;
+  readonly #work: MetadataTaskQueue;
   readonly #fetchers: ReplicaFetchers;
   readonly #isrSender: IsrSender;
   readonly #directories: DirectoryAssignments;
@@ -66,7 +66,7 @@ export class Replicas {
     const { remoteStorage: storage } = deps;
     this.deadlines = new Deadlines(world, { keepTimerUntilClose: true });
     this.#rateLimitedLog = new RateLimitedLog(world, logger);
-    this.#work = new SlicedWork(world);
+    this.#work = new MetadataTaskQueue(world);
     const { nodeId } = settings;
     this.quotas = new ReplicationQuotas({ clock: world.clock, settings });
     this.topicMetrics = new TopicMetrics(metrics, () => this.#image);

@@ -4,10 +4,10 @@
  */
 import { tmpdir } from 'node:os';
 import { testSettings, type TestSettings } from '@tidelog/config/testing';
-import { Chunks, createNodeWorld, noMetrics, randomUuid, silentLogger, type World } from '@tidelog/core';
+import { Chunks, createNodeWorld, noMetrics, randomUuid, Scheduler, silentLogger, type World } from '@tidelog/core';
 import { defaultLogConfig, LogStore } from '@tidelog/log';
 import { encodeRecord, MetadataLoader, type AnyMetadataRecord } from '@tidelog/metadata';
-import { TimeSlicer, type BoundHandler, type PeerConnection, type RequestContext } from '@tidelog/net';
+import type { BoundHandler, PeerConnection, RequestContext } from '@tidelog/net';
 import {
   AllocateProducerIds,
   BrokerHeartbeat,
@@ -53,13 +53,13 @@ export class StandaloneBroker {
   onHeartbeat: (request: HeartbeatRequest) => HeartbeatResponse = () => ({ isCaughtUp: true, isFenced: false });
   readonly #loader = new MetadataLoader({ logger: silentLogger });
   readonly #remove: () => void;
-  readonly #slices: TimeSlicer;
+  readonly #scheduler: Scheduler;
   readonly #handlers: ReadonlyMap<number, BoundHandler>;
   #nextOffset = 0;
 
   private constructor(world: World, store: LogStore, { authorizer, remove }: StandaloneBrokerParts) {
     this.store = store;
-    this.#slices = new TimeSlicer(world);
+    this.#scheduler = Scheduler.of(world);
     this.#remove = remove;
     const settings = testSettings(standaloneSettings);
     this.#loader.addPublisher({ name: 'settings', onMetadata: ({ configs }) => settings.update(configs) });
@@ -174,7 +174,7 @@ export class StandaloneBroker {
       onSent: () => undefined,
       onDisconnect: () => undefined,
       reserveResponse: (bytes) => bytes,
-      inSteps: (steps) => this.#slices.run(steps),
+      inSteps: (steps) => this.#scheduler.run(steps),
       throttle: () => undefined,
       exemptFromQuotas: () => undefined,
       ...context,

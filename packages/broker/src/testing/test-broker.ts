@@ -11,6 +11,7 @@ import {
   noMetrics,
   randomUuid,
   RateLimitedLog,
+  Scheduler,
   silentLogger,
   sleep,
   type Bucket,
@@ -20,13 +21,12 @@ import {
 } from '@tidelog/core';
 import { defaultLogConfig, LogStore, type LogConfig } from '@tidelog/log';
 import type { MetadataPublisher } from '@tidelog/metadata';
-import {
-  TimeSlicer,
-  type BoundHandler,
-  type ChannelSendOptions,
-  type ControllerChannel,
-  type PeerConnections,
-  type RequestContext,
+import type {
+  BoundHandler,
+  ChannelSendOptions,
+  ControllerChannel,
+  PeerConnections,
+  RequestContext,
 } from '@tidelog/net';
 import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
 import { Manifests } from '@tidelog/remote';
@@ -75,14 +75,14 @@ export class TestBroker {
   readonly metrics = readableMetrics();
   brokerEpoch: number;
   readonly #handlers: ReadonlyMap<number, BoundHandler>;
-  readonly #slices: TimeSlicer;
+  readonly #scheduler: Scheduler;
   #correlationId = 0;
 
   private constructor(options: TestBrokerOptions, world: FaultyWorld, directory: string, store: LogStore) {
     const { nodeId, controller, peers, logger = silentLogger } = options;
     [this.nodeId, this.brokerEpoch] = [nodeId, nodeId * 100];
     this.world = world;
-    this.#slices = new TimeSlicer(world);
+    this.#scheduler = Scheduler.of(world);
     this.directory = directory;
     this.store = store;
     const settings = testSettings({
@@ -188,7 +188,7 @@ export class TestBroker {
       onSent: () => undefined,
       onDisconnect: (callback) => onAbort(closed, callback),
       reserveResponse: (bytes) => bytes,
-      inSteps: (steps) => this.#slices.run(steps),
+      inSteps: (steps) => this.#scheduler.run(steps),
       throttle: () => undefined,
       exemptFromQuotas: () => undefined,
     };

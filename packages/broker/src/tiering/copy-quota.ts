@@ -1,5 +1,5 @@
 /** Enforces remote.log.manager.copy.max.bytes.per.second across the concurrent uploads of a broker. */
-import { Chunks, type Bucket, type Millis, type ObjectBody, type World } from '@tidelog/core';
+import { Chunks, sleep, TokenBucket, type Bucket, type Millis, type ObjectBody, type World } from '@tidelog/core';
 
 /** Uploads may get this far ahead of the rate, so that a generous quota needs no timers. */
 const burstMs: Millis = 50;
@@ -7,11 +7,11 @@ const burstMs: Millis = 50;
 export class CopyQuota {
   readonly #bytesPerSecond: () => number;
   readonly #world: Pick<World, 'clock' | 'timers'>;
-  /** The time at which the bytes sent so far no longer exceed the quota. */
-  #busyUntil: Millis = 0;
+  readonly #tokens: TokenBucket;
 
   constructor(world: Pick<World, 'clock' | 'timers'>, bytesPerSecond: () => number) {
     this.#world = world;
+    this.#tokens = new TokenBucket({ burstMs, initialCreditMs: burstMs }, world.clock.monotonic());
     this.#bytesPerSecond = bytesPerSecond;
   }
 
@@ -39,15 +39,12 @@ export class CopyQuota {
    * for too long.
    */
   async *#paced(parts: AsyncIterable<Chunks>): AsyncGenerator<Chunks> {
-    const { clock, timers } = this.#world;
     for await (const part of parts) {
       for (let from = 0; from < part.byteLength;) {
         const rate = this.#bytesPerSecond();
         const to = Math.min(part.byteLength, from + Math.ceil((rate * burstMs) / 1000));
-        const now = clock.monotonic();
-        this.#busyUntil = Math.max(this.#busyUntil, now) + ((to - from) * 1000) / rate;
-        const delayMs = this.#busyUntil - now - burstMs;
-        if (delayMs > 0) await new Promise<void>((resolve) => void timers.after(delayMs, resolve));
+        const delayMs = this.#tokens.take(to - from, rate, this.#world.clock.monotonic());
+        if (delayMs > 0) await sleep(this.#world, delayMs);
         yield part.slice(from, to);
         from = to;
       }

@@ -6,11 +6,13 @@
 import type { Settings } from '@tidelog/config';
 import {
   BucketError,
+  PeriodicTask,
   RateLimitedLog,
+  Scheduler,
   type Deadlines,
   type Logger,
   type Metrics,
-  type Timer,
+  type Millis,
   type World,
 } from '@tidelog/core';
 import type { LogStore, PartitionLog, RetentionHold } from '@tidelog/log';
@@ -18,7 +20,6 @@ import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
 import type { ControllerChannel } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
-import { SlicedWork } from '../replication/sliced-work.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
 import { LeaderRestarts } from './leader-restarts.ts';
 import { PointerSender } from './pointer-sender.ts';
@@ -57,14 +58,12 @@ export class RemoteLogManager {
   readonly #sender: PointerSender;
   readonly #uploader: Uploader;
   readonly #restarts: LeaderRestarts;
-  readonly #work: SlicedWork;
+  readonly #checks: PeriodicTask;
   readonly #log: RateLimitedLog;
   /** The logs whose remote pointer has changed. They may have uploaded segments to delete from disk. */
   readonly #moved = new WeakSet<PartitionLog>();
   /** For each log, the key of the last manifest that was requested to restore its leader epochs. */
   readonly #epochSources = new WeakMap<PartitionLog, string>();
-  #timer: Timer | undefined;
-  #isClosed = false;
 
   constructor(deps: RemoteLogManagerDeps) {
     const { replicas } = deps;
@@ -77,14 +76,14 @@ export class RemoteLogManager {
       image: () => replicas.image,
     });
     this.#restarts = new LeaderRestarts(deps);
-    this.#work = new SlicedWork(deps.world);
+    this.#checks = new PeriodicTask(deps.world, { intervalMs: this.#checkIntervalMs, run: () => this.#checkAll() });
     this.#log = new RateLimitedLog(deps.world, deps.logger);
     exposeTiering(deps.metrics, () => replicas.all());
   }
 
   /** Starts the periodic checks. */
   start(): void {
-    this.#scheduleCheck();
+    this.#checks.start(this.#checkIntervalMs);
   }
 
   /**
@@ -146,9 +145,11 @@ export class RemoteLogManager {
 
   /** Stops the checks. Uploads in flight end when their replicas are closed. */
   close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
-    this.#work.close();
+    this.#checks.stop();
+  }
+
+  get #checkIntervalMs(): Millis {
+    return this.#deps.settings.current['remote.upload.check.interval.ms'];
   }
 
   #onMoved(replica: Replica, log: PartitionLog): void {
@@ -157,14 +158,13 @@ export class RemoteLogManager {
     this.#deps.world.timers.endOfTurn(() => this.#check(replica));
   }
 
-  #scheduleCheck(): void {
-    this.#timer?.cancel();
-    if (this.#isClosed) return;
-    this.#timer = this.#deps.world.timers.after(this.#deps.settings.current['remote.upload.check.interval.ms'], () => {
-      this.#work.addEach([...this.#deps.replicas.all()], (replica) => this.#check(replica));
-      this.#work.add(() => this.#scheduleCheck());
-      this.#work.run();
-    });
+  async #checkAll(): Promise<void> {
+    const scheduler = Scheduler.of(this.#deps.world);
+    for (const replica of Array.from(this.#deps.replicas.all())) {
+      if (this.#checks.isStopped) return;
+      this.#check(replica);
+      if (scheduler.mustYield) await scheduler.yield();
+    }
   }
 
   #check(replica: Replica): void {

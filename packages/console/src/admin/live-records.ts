@@ -11,6 +11,7 @@
  */
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Scheduler } from '@tidelog/core';
 import { KafkaError, partitionName, type Consumer, type Kafka } from '@tidelog/client';
 import { fetchTopic, readOffsets } from '@tidelog/operations';
 import type { FastifyReply } from 'fastify';
@@ -59,7 +60,7 @@ export class LiveRecords {
   }
 
   async send(request: LiveRequest, reply: FastifyReply): Promise<FastifyReply> {
-    const selector = new RecordSelector(this.#decoder, request);
+    const selector = new RecordSelector(Scheduler.of(this.#kafka.cluster.world), this.#decoder, request);
     const own = [...this.#streams].filter(({ principal }) => principal === request.principal);
     if (this.#streams.size >= maxStreams || own.length >= maxStreamsPerPrincipal) {
       const detail =

@@ -1,4 +1,5 @@
 /** Admin API routes that read, stream, download, produce and resend records. */
+import { Scheduler } from '@tidelog/core';
 import { fetchTopic } from '@tidelog/operations';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { Type } from 'typebox';
@@ -34,7 +35,7 @@ const expired = { title: 'AUTHENTICATION_FAILED', status: 401, detail: 'The cred
 const maxResentHeaders = 1000;
 
 export function addRecordRoutes(app: FastifyInstance, context: AdminContext, registry?: SchemaRegistryOptions): void {
-  const decoder = new RecordDecoder(registry);
+  const decoder = new RecordDecoder(Scheduler.of(context.kafka.cluster.world), registry);
   app.addHook('onClose', () => decoder.close());
   addReadRoutes(app, { ...context, decoder });
   addLiveRoute(app, { ...context, decoder });

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
+import { createNodeWorld, Scheduler } from '@tidelog/core';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { DecoderThread } from './decoder-thread.ts';
 import { RecordDecoder } from './record-decoder.ts';
@@ -33,7 +34,7 @@ afterAll(() => registry.close().closeAllConnections());
 
 function open(authorization = 'Bearer secret'): RecordDecoder {
   const url = `http://127.0.0.1:${(registry.address() as AddressInfo).port}/base/`;
-  const decoder = new RecordDecoder({ url, authorization });
+  const decoder = new RecordDecoder(Scheduler.of(createNodeWorld()), { url, authorization });
   onTestFinished(() => decoder.close());
   return decoder;
 }

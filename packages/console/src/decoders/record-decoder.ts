@@ -2,8 +2,8 @@
  * Decodes the records of the internal topics, and keys and values in Confluent's wire format: a zero byte, a 4-byte
  * schema ID and the payload.
  */
+import type { Scheduler } from '@tidelog/core';
 import type { Record as LogRecord } from '@tidelog/protocol';
-import { TimeSlice } from '../records/time-slice.ts';
 import { maxDecodedBytes, type DecodedRecord, type Decoding } from './core/decoding.ts';
 import { decodeInternal, isDecodedInternally } from './core/internal-topics.ts';
 import { DecoderThread } from './decoder-thread.ts';
@@ -15,10 +15,12 @@ const prefixBytes = 5;
 const parts = ['key', 'value'] as const;
 
 export class RecordDecoder {
+  readonly #scheduler: Scheduler;
   readonly #registry: SchemaRegistry | undefined;
   readonly #thread = new DecoderThread();
 
-  constructor(registry?: SchemaRegistryOptions) {
+  constructor(scheduler: Scheduler, registry?: SchemaRegistryOptions) {
+    this.#scheduler = scheduler;
     this.#registry = registry && new SchemaRegistry(registry);
   }
 
@@ -26,9 +28,8 @@ export class RecordDecoder {
   async decode(topic: string, records: readonly KeyAndValue[]): Promise<readonly (DecodedRecord | undefined)[]> {
     const results: DecodedRecord[] = [];
     if (isDecodedInternally(topic)) {
-      const slice = new TimeSlice();
       for (const record of records) {
-        if (slice.isOver) await slice.yield();
+        if (this.#scheduler.mustYield) await this.#scheduler.yield();
         results.push(decodeInternal(topic, record));
       }
     } else if (this.#registry !== undefined) {

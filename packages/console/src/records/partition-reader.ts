@@ -3,7 +3,7 @@
  * backward read fetches a window that ends at the end of the range, and adapts the window to the size of the records.
  */
 import { KafkaError, routeTo, throwIfError, type Cluster } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
+import { Scheduler, type TopicPartition } from '@tidelog/core';
 import {
   batchesOf,
   batchHeaderLength,
@@ -18,7 +18,6 @@ import {
 } from '@tidelog/protocol';
 import type { OffsetRange } from './core/cursor.ts';
 import type { Direction } from './core/page-builder.ts';
-import { TimeSlice } from './time-slice.ts';
 
 export interface ReadOptions extends TopicPartition {
   readonly direction: Direction;
@@ -53,11 +52,12 @@ const groupBytes = 1024 * 1024;
 export class PartitionReader {
   readonly #cluster: Cluster;
   readonly #options: ReadOptions;
-  readonly #slice = new TimeSlice();
+  readonly #scheduler: Scheduler;
   #window: number;
 
   constructor(cluster: Cluster, options: ReadOptions) {
     this.#cluster = cluster;
+    this.#scheduler = Scheduler.of(cluster.world);
     this.#options = options;
     this.#window = options.firstWindow;
   }
@@ -115,7 +115,7 @@ export class PartitionReader {
       }
       const isVisible = visible.has(header, bytes);
       if (header.nextOffset > fetchOffset) batches.push({ ...batch, isVisible });
-      if (this.#slice.isOver) await this.#slice.yield();
+      if (this.#scheduler.mustYield) await this.#scheduler.yield();
     }
     if (batches.length > 0) return batches;
     throw new KafkaError('OFFSET_NOT_AVAILABLE', `${action}: the leader returned no records`, { retriable: true });
@@ -152,7 +152,7 @@ export class PartitionReader {
     const records: BatchRecord[] = [];
     for (let count = 0; cursor.next() && cursor.offset < to; count++) {
       if (cursor.offset >= from) records.push(new BatchRecord(cursor));
-      if (count % 1024 === 0 && this.#slice.isOver) await this.#slice.yield();
+      if (count % 1024 === 0 && this.#scheduler.mustYield) await this.#scheduler.yield();
     }
     return records;
   }

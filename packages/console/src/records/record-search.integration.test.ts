@@ -1,5 +1,5 @@
 import { Kafka } from '@tidelog/client';
-import { SeededRandom } from '@tidelog/core';
+import { createNodeWorld, Scheduler, SeededRandom } from '@tidelog/core';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RecordPage, RecordView } from '../api/records.ts';
@@ -10,7 +10,7 @@ import type { RecordsRequest } from './search-ranges.ts';
 
 type Query = Omit<RecordsRequest, 'limit'> & { readonly limit?: number };
 
-const decoder = new RecordDecoder();
+const decoder = new RecordDecoder(Scheduler.of(createNodeWorld()));
 let servers: TestCluster;
 let kafka: Kafka;
 

@@ -3,7 +3,7 @@
  * The caller continues a long search with further requests, and cancels it by sending no more.
  */
 import { KafkaError, murmur2, type Kafka } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
+import { Scheduler, type TopicPartition } from '@tidelog/core';
 import { ProtocolError, type BatchRecord } from '@tidelog/protocol';
 import type { RecordPage } from '../api/records.ts';
 import { RequestError } from '../api/request-error.ts';
@@ -28,7 +28,7 @@ const pageCharacters = 2 * 1024 * 1024;
 const unfilteredFactor = 5;
 
 export async function readRecords(context: SearchContext, request: RecordsRequest): Promise<RecordPage> {
-  const selector = new RecordSelector(context.decoder, request);
+  const selector = new RecordSelector(Scheduler.of(context.kafka.cluster.world), context.decoder, request);
   const selected = await searchRanges(context.kafka, request);
   const search = new RecordSearch(context, request, selector, selected);
   await search.run();

@@ -1,4 +1,5 @@
 /** Decodes records, applies the filters of a query to them, and converts the matches for display. */
+import type { Scheduler } from '@tidelog/core';
 import type { Record as LogRecord } from '@tidelog/protocol';
 import type { LiveQuery, RecordView } from '../api/records.ts';
 import { maxDecodedBytes, type DecodedRecord } from '../decoders/core/decoding.ts';
@@ -6,7 +7,6 @@ import type { RecordDecoder } from '../decoders/record-decoder.ts';
 import { evaluate, parseFilter, type Filter, type RecordText } from './core/filter-expression.ts';
 import { contentOf } from './core/json-path.ts';
 import { maxShownHeaders, recordView } from './record-view.ts';
-import { TimeSlice } from './time-slice.ts';
 
 export interface Selection {
   readonly matches: readonly RecordView[];
@@ -42,10 +42,15 @@ export class RecordSelector {
   readonly #key: string | undefined;
   readonly #text: string;
   readonly #filter: Filter | undefined;
-  readonly #slice = new TimeSlice();
+  readonly #scheduler: Scheduler;
 
   /** @throws {RequestError} `INVALID_FILTER` if `where` has a syntax error. */
-  constructor(decoder: RecordDecoder, { topic, key, text = '', where = '' }: LiveQuery & { readonly topic: string }) {
+  constructor(
+    scheduler: Scheduler,
+    decoder: RecordDecoder,
+    { topic, key, text = '', where = '' }: LiveQuery & { readonly topic: string },
+  ) {
+    this.#scheduler = scheduler;
     this.#decoder = decoder;
     this.#topic = topic;
     this.#key = key;
@@ -65,7 +70,7 @@ export class RecordSelector {
     let [checked, unreadable] = [0, 0];
     for (const record of wanted) {
       if (matches.length === limit) break;
-      if (this.#slice.isOver) await this.#slice.yield();
+      if (this.#scheduler.mustYield) await this.#scheduler.yield();
       const decoded = decodings[checked++] ?? {};
       const text = new SearchableRecord(record, decoded);
       const isMatch =
@@ -95,7 +100,7 @@ export class RecordSelector {
     for (const conditions of filter) {
       let isMet = true;
       for (const condition of conditions) {
-        if (this.#slice.isOver) await this.#slice.yield();
+        if (this.#scheduler.mustYield) await this.#scheduler.yield();
         const result = evaluate(condition, record);
         if (result === undefined) record.markPartial();
         isMet = result === true;

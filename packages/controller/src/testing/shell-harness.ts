@@ -1,7 +1,7 @@
 /** Runs a `Controller` on a `MemoryQuorum` and a `ManualWorld`, and calls its request handlers directly. */
 import { testSettings, type TestSettings } from '@tidelog/config/testing';
-import { noMetrics, randomUuid, SeededRandom, silentLogger, type Uuid } from '@tidelog/core';
-import { TimeSlicer, type BoundHandler, type RequestContext } from '@tidelog/net';
+import { noMetrics, randomUuid, Scheduler, SeededRandom, silentLogger, type Uuid } from '@tidelog/core';
+import type { BoundHandler, RequestContext } from '@tidelog/net';
 import {
   BrokerHeartbeat,
   BrokerRegistration,
@@ -74,7 +74,7 @@ export class ShellHarness {
       onSent: () => undefined,
       onDisconnect: (callback) => void this.#disconnect.set(connectionId, callback),
       reserveResponse: (bytes) => bytes,
-      inSteps: (steps) => new TimeSlicer(this.world).run(steps),
+      inSteps: (steps) => Scheduler.of(this.world).run(steps),
       throttle: () => undefined,
       exemptFromQuotas: () => undefined,
       ...context,

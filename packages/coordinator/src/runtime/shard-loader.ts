@@ -4,7 +4,7 @@
  * The last loaded records can be above the high watermark, so `ShardWriter` delays responses until those records are
  * committed.
  */
-import { sleep, type World } from '@tidelog/core';
+import { Scheduler, sleep, type World } from '@tidelog/core';
 import type { ReadOutcome } from '@tidelog/log';
 import { batchesOf, readControlRecord, recordCursor, recordsOf, type BatchSlice } from '@tidelog/protocol';
 import type { LocalReplica } from './local-replicas.ts';
@@ -25,8 +25,6 @@ export interface LoadOptions {
   readonly isCancelled: () => boolean;
 }
 
-const sliceMs = 4;
-
 export interface Loaded {
   readonly records: number;
   /** The offset after the last loaded record. */
@@ -39,7 +37,7 @@ export async function loadShard(options: LoadOptions): Promise<Loaded | undefine
   if (isCancelled()) return undefined;
   let offset = replica.logStartOffset;
   let records = 0;
-  let sliceEnd = world.clock.monotonic() + sliceMs;
+  const scheduler = Scheduler.of(world);
   while (offset < (replica.log?.nextOffset ?? replica.logEndOffset)) {
     const written = replica.logEndOffset;
     if (offset >= written) {
@@ -55,10 +53,9 @@ export async function loadShard(options: LoadOptions): Promise<Loaded | undefine
       if (batch.header.lastOffset < offset) continue;
       records += loadBatch(options.core, batch);
       next = batch.header.lastOffset + 1;
-      if (world.clock.monotonic() < sliceEnd) continue;
-      await new Promise<void>((resolve) => void world.timers.after(0, resolve));
+      if (!scheduler.mustYield) continue;
+      await scheduler.yield();
       if (isCancelled()) return undefined;
-      sliceEnd = world.clock.monotonic() + sliceMs;
     }
     // If compaction has removed all remaining batches, skip to the log end offset.
     offset = next === offset ? written : next;

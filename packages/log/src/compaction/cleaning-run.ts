@@ -3,6 +3,7 @@
  * and the abort conditions. Aborting is always safe, because segments that were already replaced stay valid and the
  * next cleaning resumes from the cleaner checkpoint.
  */
+import { Scheduler } from '@tidelog/core';
 import type { LogView } from '../partition/log-checkpoint.ts';
 import type { LogState } from '../partition/log-state.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -17,6 +18,7 @@ export class CleaningInterrupted extends Error {
 export class CleaningRun {
   readonly state: LogState;
   readonly throttler: Throttler;
+  readonly scheduler: Scheduler;
   readonly config: CleanerConfig;
   /** This cleaning removes expired tombstones and transaction markers only below this offset. */
   readonly expiryEndOffset: number;
@@ -31,6 +33,7 @@ export class CleaningRun {
   ) {
     this.state = state;
     this.throttler = throttler;
+    this.scheduler = Scheduler.of(state.context.world);
     this.config = config;
     this.expiryEndOffset = Math.min(state.maintenance.retainTombstonesFrom, state.segments.active.baseOffset);
     this.#view = state.view();
@@ -62,7 +65,7 @@ export class CleaningRun {
         await this.throttler.onBytes(bytes);
         this.check(segments);
       },
-      afterBatch: () => (this.throttler.shouldYield ? this.pause(segments) : undefined),
+      afterBatch: () => (this.scheduler.mustYield ? this.pause(segments) : undefined),
     };
   }
 
@@ -73,7 +76,7 @@ export class CleaningRun {
   }
 
   async pause(segments: readonly Segment[]): Promise<void> {
-    await this.throttler.pause();
+    await this.scheduler.yield();
     this.check(segments);
   }
 

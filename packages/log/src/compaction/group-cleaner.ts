@@ -148,8 +148,7 @@ export class GroupCleaner {
 
   async #filterSlowly(batch: SourceBatch, retention: BatchRetention, payload: Buffer | Promise<Buffer>): Promise<void> {
     const filter = this.#filterOf(batch.header, await payload);
-    while (!filter.run(recordsPerStep))
-      if (this.#run.throttler.shouldYield) await this.#run.pause(this.#source.segments);
+    while (!filter.run(recordsPerStep)) if (this.#run.scheduler.mustYield) await this.#run.pause(this.#source.segments);
     await this.#finish(batch, retention, filter);
   }
 

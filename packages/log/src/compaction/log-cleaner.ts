@@ -5,7 +5,7 @@
  *
  *   check all logs ─ one is due ─▶ clean it ─▶ check again        none is due ─▶ sleep for log.cleaner.backoff.ms
  */
-import { DiskError, noMetrics, type Logger, type Metrics, type World } from '@tidelog/core';
+import { DiskError, noMetrics, PeriodicTask, Scheduler, type Logger, type Metrics, type World } from '@tidelog/core';
 import { ProtocolError } from '@tidelog/protocol';
 import { agingTimestamp } from '../core/clock-jumps.ts';
 import { isDue, isFilthier, planCleaning, type CleaningPlan } from '../core/compaction/candidates.ts';
@@ -42,7 +42,7 @@ export class LogCleaner {
   /** The logs whose cleaning has failed since the last backoff. */
   #failed = new Set<LogState>();
   #lastRun: number;
-  #running: Promise<void> | undefined;
+  #task: PeriodicTask | undefined;
   #lastPass: Promise<void> = Promise.resolve();
 
   /** Only LogStore calls this constructor. */
@@ -65,15 +65,22 @@ export class LogCleaner {
     this.#throttler.setRate(this.#config.ioMaxBytesPerSecond);
   }
 
-  /** Starts the cleaner loop. Does nothing if it is already running or log.cleaner.enable is false. */
+  /** Starts the cleaner, which first waits for one backoff. Does nothing if it is running or disabled. */
   start(): void {
-    if (this.#config.enabled) this.#running ??= this.#loop();
+    const { enabled, backoffMs } = this.#config;
+    if (!enabled || this.#task !== undefined || this.#throttler.stopped) return;
+    this.#task = new PeriodicTask(this.#options.world, {
+      intervalMs: backoffMs,
+      // `reconfigure` can change the backoff.
+      run: () => this.cleanAll().then(() => ({ delayMs: this.#config.backoffMs })),
+    });
+    this.#task.start(backoffMs);
   }
 
   /** Aborts any cleaning in progress and resolves when the cleaner has stopped. */
   async stop(): Promise<void> {
     this.#throttler.stop();
-    await this.#running;
+    this.#task?.stop();
     await this.#lastPass;
   }
 
@@ -85,15 +92,8 @@ export class LogCleaner {
 
   /** Cleans every log that is due, without waiting for the backoff. Does nothing unless the cleaner has started. */
   cleanAll(): Promise<void> {
-    if (this.#running !== undefined) this.#lastPass = this.#lastPass.then(() => this.#pass());
+    if (this.#task !== undefined) this.#lastPass = this.#lastPass.then(() => this.#pass());
     return this.#lastPass;
-  }
-
-  async #loop(): Promise<void> {
-    while (!this.#throttler.stopped) {
-      await this.#throttler.sleep(this.#config.backoffMs);
-      await this.cleanAll();
-    }
   }
 
   async #pass(): Promise<void> {
@@ -115,7 +115,7 @@ export class LogCleaner {
 
   async #choose(): Promise<Candidate | undefined> {
     const { world } = this.#options;
-    this.#throttler.startSlice();
+    const scheduler = Scheduler.of(world);
     let best: Candidate | undefined;
     let maxDirtyRatio = 0;
     let maxOverdueMs = 0;
@@ -126,7 +126,7 @@ export class LogCleaner {
       if (plan.cleanableBytes > 0 && plan.dirtyRatio > maxDirtyRatio) maxDirtyRatio = plan.dirtyRatio;
       if (plan.overdueMs > maxOverdueMs) maxOverdueMs = plan.overdueMs;
       if (isDue(plan, state.config) && (best === undefined || isFilthier(plan, best.plan))) best = { state, plan };
-      if (this.#throttler.shouldYield) await this.#throttler.pause();
+      if (scheduler.mustYield) await scheduler.yield();
     }
     this.#metrics.maxDirtyRatio = maxDirtyRatio;
     this.#metrics.maxOverdueMs = maxOverdueMs;

@@ -42,7 +42,6 @@ export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<Cl
   const { state, config } = run;
   const all = state.segments.all.filter(({ baseOffset }) => baseOffset < plan.firstUncleanableOffset);
   const aborted = state.abortedIn({ from: 0, to: plan.firstUncleanableOffset });
-  run.throttler.startSlice();
   const map = await new MapBuilder(run, { plan, segments: all, aborted }).build();
   // Write the checkpoints before removing any data. After a crash, recovery from older checkpoints could need data that
   // this cleaning removes:

@@ -86,7 +86,7 @@ export class MapBuilder {
       const collected = collector.run(recordsPerStep);
       if (collected === 'full') return false;
       if (collected === 'done') return this.#onSeen(header.lastOffset);
-      if (this.#run.throttler.shouldYield) await this.#run.pause(this.#segments);
+      if (this.#run.scheduler.mustYield) await this.#run.pause(this.#segments);
     }
   }
 

@@ -1,87 +1,48 @@
-/**
- * Limits the cleaner's CPU and disk usage. The cleaner yields to the event loop every few milliseconds, and sleeps when
- * it exceeds the I/O rate limit. `stop` ends any sleep.
- */
-import type { Timer, World } from '@tidelog/core';
+/** Limits the disk I/O of the log cleaner or of a log move, like Kafka's Throttler. */
+import { sleep, TokenBucket, type Millis, type World } from '@tidelog/core';
 
-/** How long the cleaner may run before it yields to the event loop. */
-const sliceMs = 2;
-/** The cleaner may get this far ahead of its I/O rate before it sleeps. */
-const aheadMsMax = 20;
+/** A shorter delay is carried over to the next call, so that a generous limit needs few timers. */
+const minSleepMs: Millis = 20;
 
 export class Throttler {
   readonly #world: World;
+  readonly #tokens: TokenBucket;
   /** The I/O rate limit, or Infinity for no limit. */
   #bytesPerSecond: number;
-  #sliceEnd = 0;
-  /** The time at which the rate limit will have caught up with the bytes processed so far. */
-  #throttledUntil = 0;
-  #currentSleep: { readonly timer: Timer; readonly resolve: () => void } | undefined;
-  /** True while sleeping because of the rate limit. */
-  #isThrottled = false;
+  /** Ends the current sleep. */
+  #sleeping: AbortController | undefined;
   #stopped = false;
 
   constructor(world: World, bytesPerSecond: number) {
     this.#world = world;
+    this.#tokens = new TokenBucket({ burstMs: 0, initialCreditMs: 0 }, world.clock.monotonic());
     this.#bytesPerSecond = bytesPerSecond;
-  }
-
-  /** Changes the rate limit and cancels the accumulated delay, which can be days under a very low limit. */
-  setRate(bytesPerSecond: number): void {
-    if (bytesPerSecond === this.#bytesPerSecond) return;
-    this.#bytesPerSecond = bytesPerSecond;
-    this.#throttledUntil = 0;
-    if (this.#isThrottled) this.#wakeUp();
   }
 
   get stopped(): boolean {
     return this.#stopped;
   }
 
-  /** Resets the time that the cleaner may run before yielding. Call it after the event loop has run. */
-  startSlice(): void {
-    this.#sliceEnd = this.#world.clock.monotonic() + sliceMs;
+  /** Changes the rate limit and cancels the accumulated delay, which can be days under a very low limit. */
+  setRate(bytesPerSecond: number): void {
+    if (bytesPerSecond === this.#bytesPerSecond) return;
+    this.#bytesPerSecond = bytesPerSecond;
+    this.#tokens.reset(this.#world.clock.monotonic());
+    this.#sleeping?.abort();
   }
 
-  /** True if the cleaner has run for `sliceMs` without yielding, so the caller should call `pause`. */
-  get shouldYield(): boolean {
-    return this.#world.clock.monotonic() >= this.#sliceEnd;
-  }
-
-  /** Yields to the event loop, after which the cleaner may run for another `sliceMs`. */
-  async pause(): Promise<void> {
-    await this.sleep(0);
-    this.startSlice();
-  }
-
-  /** Records bytes that were read or written, and sleeps if they exceed the rate limit. */
+  /** Records bytes that were read or written, and sleeps if they exceed the rate limit. Calls must not overlap. */
   async onBytes(bytes: number): Promise<void> {
-    this.startSlice();
-    if (this.#bytesPerSecond === Infinity || this.#stopped) return;
-    const now = this.#world.clock.monotonic();
-    this.#throttledUntil = Math.max(this.#throttledUntil, now) + (bytes * 1000) / this.#bytesPerSecond;
-    if (this.#throttledUntil - now <= aheadMsMax) return;
-    this.#isThrottled = true;
-    await this.sleep(this.#throttledUntil - now);
-    this.#isThrottled = false;
-    this.startSlice();
+    if (this.#stopped) return;
+    const delayMs = this.#tokens.take(bytes, this.#bytesPerSecond, this.#world.clock.monotonic());
+    if (delayMs <= minSleepMs) return;
+    this.#sleeping = new AbortController();
+    await sleep(this.#world, delayMs, this.#sleeping.signal).catch(() => undefined);
   }
 
-  /** Sleeps until the time elapses or `stop` is called. Calls must not overlap. */
-  sleep(ms: number): Promise<void> {
-    if (this.#stopped) return Promise.resolve();
-    return new Promise((resolve) => {
-      this.#currentSleep = { timer: this.#world.timers.after(ms, resolve), resolve };
-    });
-  }
-
+  /** Ends the current sleep and prevents further ones. */
   stop(): void {
     this.#stopped = true;
-    this.#wakeUp();
-  }
-
-  #wakeUp(): void {
-    this.#currentSleep?.timer.cancel();
-    this.#currentSleep?.resolve();
+    this.#sleeping?.abort();
   }
 }

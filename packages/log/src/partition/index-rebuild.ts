@@ -2,7 +2,7 @@
  * Rebuilds a segment's offset index and time index from its batches. If an index turns out to be corrupt while the log
  * is open, the rebuild runs in the background, and lookups scan the segment until it finishes.
  */
-import { DiskError } from '@tidelog/core';
+import { DiskError, sleep } from '@tidelog/core';
 import type { BatchHeader } from '@tidelog/protocol';
 import type { LogConfig } from '../core/log-config.ts';
 import type { LogSegments } from '../core/log-segments.ts';
@@ -10,7 +10,6 @@ import type { WrittenBatch } from '../segment/segment-indexes.ts';
 import { scanSegment } from '../segment/segment-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { LogContext } from '../shared/log-context.ts';
-import { yieldToEventLoop } from '../shared/yield-to-event-loop.ts';
 import type { LogView } from './log-checkpoint.ts';
 import type { LogStatus } from './log-status.ts';
 
@@ -43,7 +42,7 @@ async function rebuildOrReport(log: IndexOwner, segment: Segment): Promise<void>
   let problem: string | undefined;
   try {
     // The operation that found the corruption may still be changing the segment.
-    await yieldToEventLoop(log.context.world);
+    await sleep(log.context.world, 0);
     problem = await rebuild(log, segment);
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;

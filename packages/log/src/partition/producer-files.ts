@@ -1,5 +1,5 @@
 /** Saves producer state snapshots, and rebuilds the state from the latest valid snapshot and the batches after it. */
-import type { Chunks } from '@tidelog/core';
+import { Scheduler, type Chunks } from '@tidelog/core';
 import type { BatchHeader } from '@tidelog/protocol';
 import { readMarker } from '../core/admission.ts';
 import type { ProducerEntry } from '../core/producer-entry.ts';
@@ -9,7 +9,6 @@ import { offsetName, suffixes } from '../core/segment-names.ts';
 import { scanSegment } from '../segment/segment-scan.ts';
 import { verifiedPositionBefore } from '../segment/verified-position.ts';
 import { corruptLogError } from '../shared/log-offline-error.ts';
-import { yieldToEventLoop } from '../shared/yield-to-event-loop.ts';
 import type { LogState } from './log-state.ts';
 import { removeIfExists, snapshotOffsets } from './segment-files.ts';
 
@@ -23,7 +22,7 @@ const producersPerSlice = 4000;
 /** Encodes a snapshot without blocking the event loop. */
 export async function encodeSnapshot(state: LogState, producers: Iterable<ProducerEntry>): Promise<Buffer> {
   const encoder = new SnapshotEncoder([...producers]);
-  while (!encoder.advance(producersPerSlice)) await yieldToEventLoop(state.context.world);
+  while (!encoder.advance(producersPerSlice)) await Scheduler.of(state.context.world).yield();
   return encoder.bytes;
 }
 

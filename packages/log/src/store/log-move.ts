@@ -10,7 +10,7 @@
  * Each rename is durable before the next step, and writes resume only after the last one. There are thus never two
  * directories with the log's name, and the one that a restart chooses has every record that was written.
  */
-import { DiskError } from '@tidelog/core';
+import { DiskError, sleep } from '@tidelog/core';
 import { Throttler } from '../compaction/throttler.ts';
 import { moveDirectoryName, type MoveDirectory } from '../core/segment-names.ts';
 import type { LogState } from '../partition/log-state.ts';
@@ -131,8 +131,13 @@ export class LogMove {
     while (state.offsets.recoveryPoint < target && (await Promise.race([flushed, this.#wait()])) !== true);
   }
 
+  /** Sleeps before a retry. `stop` ends the sleep early. */
+  #backOff(): Promise<void> {
+    return sleep(this.open.state.context.world, retryMs, this.#stopping.signal).catch(() => undefined);
+  }
+
   async #wait(): Promise<void> {
-    await this.throttler.sleep(retryMs);
+    await this.#backOff();
     this.#check();
   }
 
@@ -180,7 +185,7 @@ export class LogMove {
         // A failed sync must not be repeated, unless the directory could not even be opened.
         const isSync = error.path === directory.path;
         const isRetriable = isSync ? error.code === 'EMFILE' : error.isResourceExhausted;
-        if (isRetriable && !this.throttler.stopped) await this.throttler.sleep(retryMs);
+        if (isRetriable && !this.throttler.stopped) await this.#backOff();
         else this.#fail(directory, toOfflineError(error, 'moving a log at'), { isRetriable });
       }
     }

@@ -2,7 +2,7 @@
  * Manages all logs of a process across its log directories (`log.dirs`), like Kafka's LogManager. It loads, creates and
  * deletes logs, writes the checkpoints and reports failed directories.
  */
-import { isLegalTopicName, randomUuid, zeroUuid, type Logger, type Uuid, type World } from '@tidelog/core';
+import { isLegalTopicName, randomUuid, Scheduler, zeroUuid, type Logger, type Uuid, type World } from '@tidelog/core';
 import { LogCleaner } from '../compaction/log-cleaner.ts';
 import type { RetentionHold } from '../core/retention.ts';
 import { deletedDirectoryName, partitionDirectoryName, strayDirectoryName } from '../core/segment-names.ts';
@@ -12,7 +12,6 @@ import { AgingClock } from '../shared/aging-clock.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext, LogStoreStats, ProducerRules } from '../shared/log-context.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
-import { yieldToEventLoop } from '../shared/yield-to-event-loop.ts';
 import { Checkpoints } from './checkpoints.ts';
 import { createContext } from './create-context.ts';
 import {
@@ -37,8 +36,6 @@ interface DetachedLog {
   /** Resolves when the rename is durable. Rejects with LogOfflineError. */
   readonly durable: Promise<void>;
 }
-/** How long retention may run before it yields to the event loop. */
-const sliceMs = 5;
 
 export class LogStore {
   readonly stats: LogStoreStats;
@@ -339,14 +336,11 @@ export class LogStore {
   }
 
   async #forEachLog(operation: (open: OpenLog) => unknown): Promise<void> {
-    const { clock } = this.#world;
-    let since = clock.monotonic();
+    const scheduler = Scheduler.of(this.#world);
     for (const open of this.#logs.values()) {
       if (this.#closed) return;
       await operation(open);
-      if (clock.monotonic() - since < sliceMs) continue;
-      await yieldToEventLoop(this.#world);
-      since = clock.monotonic();
+      if (scheduler.mustYield) await scheduler.yield();
     }
   }
 

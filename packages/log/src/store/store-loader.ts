@@ -2,7 +2,7 @@
  * Finds and opens the logs in a directory, yielding to the event loop regularly. After a clean shutdown each log is
  * cheap to open, so they are opened sequentially. Logs that need recovery are opened concurrently.
  */
-import { zeroUuid, type TopicPartition } from '@tidelog/core';
+import { Scheduler, zeroUuid, type TopicPartition } from '@tidelog/core';
 import { decodePartitionMetadata } from '../core/checkpoint-text.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import {
@@ -18,11 +18,7 @@ import { LogState } from '../partition/log-state.ts';
 import { PartitionLog } from '../partition/partition-log.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext } from '../shared/log-context.ts';
-import { yieldToEventLoop } from '../shared/yield-to-event-loop.ts';
 import { namesIn, readIfExists, type DirectoryState } from './directory-files.ts';
-
-/** How long loading may run before it yields to the event loop. */
-const sliceMs = 10;
 
 export interface LoadDirectory {
   readonly context: LogContext;
@@ -64,13 +60,11 @@ export async function loadLogs(load: LoadDirectory): Promise<LoadedDirectory> {
   for (const name of missing) noteLoss(load, name);
   const loaded: OpenLog[] = [];
   const next = found.values();
+  const scheduler = Scheduler.of(context.world);
   const worker = async (): Promise<void> => {
-    let since = context.world.clock.monotonic();
     for (const log of next) {
       loaded.push(await loadOne(load, log));
-      if (context.world.clock.monotonic() - since < sliceMs) continue;
-      await yieldToEventLoop(context.world);
-      since = context.world.clock.monotonic();
+      if (scheduler.mustYield) await scheduler.yield();
     }
   };
   const workers = clean ? 1 : Math.max(1, load.concurrency);

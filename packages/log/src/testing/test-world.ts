@@ -2,7 +2,15 @@
  * A deterministic World for log tests. The disk is in memory, and the test controls the clock and the end of each event
  * loop iteration. All randomness comes from the seed.
  */
-import { DeadlineQueue, MemoryDisk, SeededRandom, type Network, type Timer, type World } from '@tidelog/core';
+import {
+  DeadlineQueue,
+  MemoryDisk,
+  SeededRandom,
+  type Network,
+  type Timer,
+  type Timers,
+  type World,
+} from '@tidelog/core';
 
 const noNetwork: Network = {
   listen: () => {
@@ -18,15 +26,7 @@ export class TestWorld implements World {
   readonly random: SeededRandom;
   readonly network: Network = noNetwork;
   readonly clock = { monotonic: (): number => this.now, wall: (): number => this.wallStart + this.now };
-  readonly timers = {
-    endOfTurn: (callback: () => void): void => {
-      this.#turn.push(callback);
-    },
-    after: (delayMs: number, callback: () => void): Timer => {
-      const entry = this.#due.add(callback, this.now + delayMs);
-      return { cancel: () => void this.#due.remove(entry) };
-    },
-  };
+  timers = this.#createTimers();
   now = 0;
   wallStart = 1_700_000_000_000;
   #turn: (() => void)[] = [];
@@ -94,5 +94,19 @@ export class TestWorld implements World {
   forgetSchedule(): void {
     this.#turn = [];
     while (this.#due.popDue(Infinity) !== undefined);
+    // The next process needs its own `Scheduler`, because the previous one may be waiting for a discarded timer.
+    this.timers = this.#createTimers();
+  }
+
+  #createTimers(): Timers {
+    return {
+      endOfTurn: (callback: () => void): void => {
+        this.#turn.push(callback);
+      },
+      after: (delayMs: number, callback: () => void): Timer => {
+        const entry = this.#due.add(callback, this.now + delayMs);
+        return { cancel: () => void this.#due.remove(entry) };
+      },
+    };
   }
 }

@@ -1,5 +1,5 @@
 /** A metadata object holds a committed metadata image, as the records of a snapshot. It includes SCRAM credentials. */
-import { BucketError, type Bucket, type Chunks, type World } from '@tidelog/core';
+import { BucketError, Scheduler, type Bucket, type Chunks, type World } from '@tidelog/core';
 import {
   decodeRecord,
   MetadataDelta,
@@ -26,16 +26,15 @@ const format = new ObjectFormat(
   }),
 );
 
-/** The number of records to encode before yielding to the event loop. */
-const recordsPerStep = 1000;
-
 export async function encodeMetadataObject(
-  { timers }: Pick<World, 'timers'>,
+  world: Pick<World, 'clock' | 'timers'>,
   { clusterId, capturedAt, image }: MetadataObject,
 ): Promise<Chunks> {
+  const scheduler = Scheduler.of(world);
   const records: Buffer[] = [];
   for (const value of snapshotValues(image)) {
-    if (records.push(value) % recordsPerStep === 0) await new Promise<void>((resolve) => timers.after(0, resolve));
+    records.push(value);
+    if (scheduler.mustYield) await scheduler.yield();
   }
   return format.encode({ clusterId, capturedAt, offset: image.offset, epoch: image.epoch, records });
 }

@@ -1,5 +1,5 @@
 /** Delays downloads to keep them within remote.log.manager.fetch.max.bytes.per.second. */
-import type { Clock, Deadlines, Millis } from '@tidelog/core';
+import { TokenBucket, type Clock, type Deadlines, type Millis } from '@tidelog/core';
 import { Semaphore } from '@tidelog/log';
 
 /** A waiting download checks this often whether the quota has been changed. */
@@ -10,29 +10,32 @@ export class FetchQuota {
   readonly #deadlines: Deadlines;
   readonly #bytesPerSecond: () => number;
   readonly #order = new Semaphore(1);
-  /**
-   * The size and start time of the previous download. The next download starts when enough time has passed for that
-   * size at the configured rate.
-   */
-  #previous = { bytes: 0, at: 0 };
+  readonly #tokens: TokenBucket;
+  /** The quota at which `#tokens` was charged. */
+  #rate = Infinity;
 
   constructor(clock: Clock, deadlines: Deadlines, bytesPerSecond: () => number) {
     this.#clock = clock;
+    this.#tokens = new TokenBucket({ burstMs: 0, initialCreditMs: 0 }, clock.monotonic());
     this.#deadlines = deadlines;
     this.#bytesPerSecond = bytesPerSecond;
   }
 
+  /** Resolves when the earlier downloads are within the quota, and charges this one. */
   take(bytes: number): Promise<void> {
     return this.#order.run(async () => {
       for (let delayMs = this.#delayMs(); delayMs >= 1; delayMs = this.#delayMs()) {
-        await new Promise<void>((resolve) => this.#deadlines.after(Math.min(delayMs, recheckMs), resolve));
+        await this.#deadlines.wait(Math.min(delayMs, recheckMs));
       }
-      this.#previous = { bytes, at: this.#clock.monotonic() };
+      this.#tokens.take(bytes, this.#rate, this.#clock.monotonic());
     });
   }
 
   #delayMs(): Millis {
-    const { bytes, at } = this.#previous;
-    return at + (bytes * 1000) / this.#bytesPerSecond() - this.#clock.monotonic();
+    const now = this.#clock.monotonic();
+    const rate = this.#bytesPerSecond();
+    if (rate > this.#rate) this.#tokens.reset(now);
+    this.#rate = rate;
+    return this.#tokens.throttleMs(now);
   }
 }

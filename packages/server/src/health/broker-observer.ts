@@ -3,7 +3,7 @@
  * report for how long something has not made progress.
  */
 import { waitingOffsetOf, type Broker, type GroupLag } from '@tidelog/broker';
-import type { Clock, Millis, TopicPartition } from '@tidelog/core';
+import type { Clock, Millis, StepsTo, TopicPartition } from '@tidelog/core';
 import { maxReportedItems, rebalanceWindowMs, totalLag, type GroupReport, type NodeReport } from '@tidelog/operations';
 import { UnchangedSince } from './core/unchanged-since.ts';
 import type { Reassignment } from './metadata-summary.ts';
@@ -24,9 +24,6 @@ export const noBrokerObservation: BrokerObservation = {
   groups: [],
   pendingWrites: new Map(),
 };
-
-/** A generator that yields a promise to await, or undefined to let the caller return to the event loop. */
-export type Steps<T> = Generator<unknown, T, undefined>;
 
 interface RebalanceHistory {
   readonly epoch: number;
@@ -58,7 +55,7 @@ export class BrokerObserver {
     this.#stallMs = stallMs;
   }
 
-  *observeGroups(): Steps<readonly GroupReport[]> {
+  *observeGroups(): StepsTo<readonly GroupReport[]> {
     this.#unchanged.nextRound();
     const rebalances = new Map<string, RebalanceHistory>();
     const reports: GroupReport[] = [];
@@ -78,7 +75,7 @@ export class BrokerObserver {
   }
 
   /** Call it once after each `observeGroups`. */
-  *observePartitions(moving: readonly Reassignment[]): Steps<Omit<BrokerObservation, 'groups'>> {
+  *observePartitions(moving: readonly Reassignment[]): StepsTo<Omit<BrokerObservation, 'groups'>> {
     const { replicas } = this.#broker;
     const pendingWrites = new Map<string, Millis>();
     const corrupt: string[] = [];

@@ -3,11 +3,11 @@
  * periodically after `start`, because detecting a stall takes at least two observations.
  */
 import type { Broker } from '@tidelog/broker';
-import type { Millis, Timer } from '@tidelog/core';
+import { Scheduler, type Millis, type Timer } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { causes, diagnoseNode, type BrokerPeer, type Finding, type NodeReport, type Peer } from '@tidelog/operations';
 import type { NodeParts } from '../node-parts.ts';
-import { BrokerObserver, noBrokerObservation, type Steps } from './broker-observer.ts';
+import { BrokerObserver, noBrokerObservation } from './broker-observer.ts';
 import { UnchangedSince } from './core/unchanged-since.ts';
 import { summarizeMetadata, type Summarized } from './metadata-summary.ts';
 import { PeerProbes } from './peer-probes.ts';
@@ -18,7 +18,6 @@ import { ShareObserver } from './share-observer.ts';
 
 /** The time for which a report is reused, which limits the work that requests can cause. */
 const reuseMs: Millis = 200;
-const sliceMs: Millis = 2;
 /** A disk with less free space is full even if `log.min.free.space` is 0. */
 const minUsableBytes = 2 ** 20;
 const maxThrottledClients = 20;
@@ -121,18 +120,19 @@ export class HealthMonitor {
   }
 
   async #build(): Promise<NodeReport> {
-    const { config, raft, loader, store } = this.#parts;
+    const { world, config, raft, loader, store } = this.#parts;
+    const scheduler = Scheduler.of(world);
     const role = this.#role;
     // These steps can wait for other nodes. The local state is read afterward, so that it is as recent as possible.
     const [voters, brokers, groups] = await Promise.all([
       this.#probeVoters(),
       this.#probeBrokers(),
-      role === undefined ? [] : this.#run(role.observer.observeGroups()),
+      role === undefined ? [] : scheduler.run(role.observer.observeGroups()),
     ]);
     const { metadata, reassignments, replicationThrottle } = this.#summarize(loader.image);
     const { pendingWrites, ...observed } =
-      role === undefined ? noBrokerObservation : await this.#run(role.observer.observePartitions(reassignments));
-    const remote = await this.#run(observeRemoteStorage(this.#parts, role?.broker));
+      role === undefined ? noBrokerObservation : await scheduler.run(role.observer.observePartitions(reassignments));
+    const remote = await scheduler.run(observeRemoteStorage(this.#parts, role?.broker));
     const { isLeaderConfirmed, leaderId } = raft.state();
     return {
       ...observed,
@@ -222,18 +222,5 @@ export class HealthMonitor {
         return { resource, user, clientId: clientId.slice(0, 100), throttleMs };
       });
     return { certificates, throttledClients };
-  }
-
-  /** Runs the steps, and yields to the event loop every few milliseconds. */
-  async #run<T>(steps: Steps<T>): Promise<T> {
-    const { clock, timers } = this.#parts.world;
-    let sliceStart = clock.monotonic();
-    for (let step = steps.next(); ; step = steps.next()) {
-      if (step.done === true) return step.value;
-      if (step.value instanceof Promise) await step.value;
-      else if (clock.monotonic() - sliceStart < sliceMs) continue;
-      else await new Promise<void>((resume) => void timers.after(0, resume));
-      sliceStart = clock.monotonic();
-    }
   }
 }

@@ -1,9 +1,9 @@
 /** Observes the bucket, the backup and the tiered partitions that a broker leads, for the health report. */
+import type { StepsTo } from '@tidelog/core';
 import type { Broker } from '@tidelog/broker';
 import type { RemoteReport } from '@tidelog/operations';
 import type { OwnershipState } from '@tidelog/remote';
 import type { NodeParts } from '../node-parts.ts';
-import type { Steps } from './broker-observer.ts';
 
 const replicasPerStep = 500;
 
@@ -18,7 +18,7 @@ const bucketStates: Readonly<Record<OwnershipState, RemoteReport['bucket']>> = {
 };
 
 /** Returns undefined if the node has no bucket. */
-export function* observeRemoteStorage(parts: NodeParts, broker: Broker | undefined): Steps<RemoteReport | undefined> {
+export function* observeRemoteStorage(parts: NodeParts, broker: Broker | undefined): StepsTo<RemoteReport | undefined> {
   const { bucket, backup, config, world } = parts;
   if (bucket === undefined || backup === undefined) return undefined;
   const sizes = { localBytes: 0, remoteBytes: 0, lagBytes: 0 };

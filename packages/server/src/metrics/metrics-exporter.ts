@@ -4,13 +4,11 @@
  * `Registry.metrics()` renders everything in one event loop iteration, which would stall a broker with thousands of
  * partitions. The exporter therefore renders one family at a time and yields to the event loop in between.
  */
-import { RateLimitedLog, silentLogger, type Counter, type Logger, type Millis, type World } from '@tidelog/core';
+import { RateLimitedLog, Scheduler, silentLogger, type Counter, type Logger, type World } from '@tidelog/core';
 import type { Metric, Registry } from 'prom-client';
 import { LabelShortener } from './label-shortener.ts';
 import type { MetricFamily, MetricsRegistry, Sample } from './metrics-registry.ts';
 
-/** The exporter yields to the event loop after it has run for this long. */
-const timeSliceMs: Millis = 4;
 /** A family with more samples is rendered in several batches, so that the exporter can also yield within it. */
 const samplesPerBatch = 500;
 /** Without a constant `sharedLabels` object, prom-client adds a WeakMap entry per sample, doubling the CPU time. */
@@ -35,7 +33,6 @@ export class MetricsExporter {
   /** Holds prom-client's default Node.js process metrics, and each of our families while it is being rendered. */
   readonly #registry: Registry;
   #inFlight: Promise<readonly Buffer[]> | undefined;
-  #sliceStart: Millis = 0;
 
   private constructor(metrics: MetricsRegistry, world: Time, registry: Registry, { maxBytes, logger }: ScrapeLimit) {
     this.#maxBytes = maxBytes;
@@ -67,14 +64,15 @@ export class MetricsExporter {
   }
 
   async #renderAll(): Promise<Buffer[]> {
-    this.#sliceStart = this.#world.clock.monotonic();
+    const scheduler = Scheduler.of(this.#world);
     const chunks = [Buffer.from(await this.#registry.metrics())];
+    if (scheduler.mustYield) await scheduler.yield();
     const labels = new LabelShortener();
     let bytes = 0;
     for (const step of this.#metrics.collect(this.#world.clock.monotonic())) {
       if (step === undefined || step instanceof Promise) {
         await step;
-        await this.#yieldIfDue();
+        if (scheduler.mustYield) await scheduler.yield();
         continue;
       }
       let isFirst = true;
@@ -91,7 +89,7 @@ export class MetricsExporter {
         }
         chunks.push(chunk);
         isFirst = false;
-        await this.#yieldIfDue();
+        if (scheduler.mustYield) await scheduler.yield();
       }
     }
     return chunks;
@@ -115,13 +113,6 @@ export class MetricsExporter {
     } finally {
       this.#registry.removeSingleMetric(name);
     }
-  }
-
-  async #yieldIfDue(): Promise<void> {
-    const { clock, timers } = this.#world;
-    if (clock.monotonic() - this.#sliceStart < timeSliceMs) return;
-    await new Promise<void>((resolve) => void timers.after(0, resolve));
-    this.#sliceStart = clock.monotonic();
   }
 }
 

@@ -4,69 +4,15 @@ import { bind, handler, type BoundHandler } from './handler.ts';
 import type { KafkaListener } from './kafka-listener.ts';
 import { NetworkBudgets } from './network-budgets.ts';
 import { requestFrame, startListener, until, world } from './testing/wire.ts';
-import { TimeSlicer } from './time-slicer.ts';
 
 const running: KafkaListener[] = [];
 afterEach(async () => {
   for (const listener of running.splice(0)) await listener.stop({ graceMs: 0 });
 });
 
-/**
- * A manual clock. Each step of work advances it by 2 ms, which is half of the time allowed per event loop iteration.
- */
-let now = 0;
-const manual = { ...world, clock: { monotonic: () => now, wall: () => now } };
-
-function* steps(name: string, count: number, log: string[]): Generator<void, string> {
-  for (let i = 1; i <= count; i++) {
-    log.push(`${name}${i}`);
-    now += 2;
-    yield;
-  }
-  return name;
-}
-
-test('short work completes synchronously, and long work is interleaved with other long work', async () => {
-  const slices = new TimeSlicer(manual);
-  const log: string[] = [];
-  expect(slices.run(steps('s', 1, log))).toBe('s');
-  const a = slices.run(steps('a', 5, log));
-  const b = slices.run(steps('b', 4, log));
-  expect(log).toEqual(['s1', 'a1', 'a2', 'b1', 'b2']);
-  expect([await a, await b]).toEqual(['a', 'b']);
-  expect(log).toEqual(['s1', 'a1', 'a2', 'b1', 'b2', 'a3', 'a4', 'b3', 'b4', 'a5']);
-});
-
-test('an error in any time slice rejects only the work that threw it', async () => {
-  const slices = new TimeSlicer(manual);
-  function* failing(after: number): Generator<void, void> {
-    yield* steps('x', after, []);
-    throw new Error(`after ${after}`);
-  }
-  expect(() => slices.run(failing(0))).toThrow('after 0');
-  const late = slices.run(failing(5));
-  const other = slices.run(steps('other', 5, []));
-  await expect(late).rejects.toThrow('after 5');
-  expect(await other).toBe('other');
-});
-
-test('work resumes as soon as its promise resolves, without waiting for a timer', async () => {
-  const after = (): never => {
-    throw new Error('unexpected timer: it would add a millisecond of latency');
-  };
-  const slices = new TimeSlicer({ ...manual, timers: { ...world.timers, after } });
-  function* waiting(): Generator<Promise<void> | undefined, string> {
-    yield Promise.resolve();
-    yield undefined;
-    yield Promise.resolve();
-    return 'done';
-  }
-  expect(await slices.run(waiting())).toBe('done');
-});
-
 /** Busy-waits for longer than the time allowed per event loop iteration. */
 function takeTime(): void {
-  const end = world.clock.monotonic() + 5;
+  const end = world.clock.monotonic() + 6;
   while (world.clock.monotonic() < end);
 }
 
