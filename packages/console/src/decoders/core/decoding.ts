@@ -1,5 +1,4 @@
-/** The types and limits that all record decoders share. */
-import { errorMessage } from '@tidelog/core';
+/** The types and limits that all record decoders share. The decoder thread loads it, so it must not import `core`. */
 import type { Decoded } from '../../api/records.ts';
 
 /** The maximum size of a key or value that is decoded. Filters read at most this many bytes of a larger one. */
@@ -26,5 +25,5 @@ export type PayloadDecoder = (bytes: Buffer) => string;
 
 /** Returns an error's message, shortened because it can quote an untrusted schema. */
 export function messageOf(error: unknown): string {
-  return errorMessage(error).slice(0, 300);
+  return (error instanceof Error ? error.message : String(error)).slice(0, 300);
 }
