@@ -17,7 +17,7 @@ import {
   TransactionCoordinator,
   TransactionVerifier,
 } from '@tidelog/coordinator';
-import { zeroUuid, type Logger, type Metrics, type Timer, type Uuid, type World } from '@tidelog/core';
+import { PeriodicTask, zeroUuid, type Logger, type Metrics, type Uuid, type World } from '@tidelog/core';
 import type { DirectoryStatus, LogStore } from '@tidelog/log';
 import { DirectoryId, type MetadataDelta, type MetadataImage, type MetadataLoader } from '@tidelog/metadata';
 import type { BoundHandler, ControllerChannel, PeerConnections } from '@tidelog/net';
@@ -87,7 +87,7 @@ export class Broker {
   readonly #options: BrokerOptions;
   readonly #topicCreation: TopicCreation;
   readonly #settle: { resolve: () => void; reject: (error: Error) => void };
-  readonly #timers: Timer[] = [];
+  readonly #tasks: PeriodicTask[] = [];
   #lifecycle: BrokerLifecycle | undefined;
   #onStopped: (() => void) | undefined;
   readonly #readiness = new RestartReadiness();
@@ -215,10 +215,12 @@ export class Broker {
       current['log.flush.offset.checkpoint.interval.ms'],
       current['replica.high.watermark.checkpoint.interval.ms'],
     );
-    this.#every('check retention', current['log.retention.check.interval.ms'], () => this.#checkRetention());
-    this.#every('write checkpoints', checkpointIntervalMs, () => store.checkpoint());
-    this.#every('evict producers', current['producer.id.eviction.idle.ms'], () => this.#eviction.run());
-    this.#every('expire producers', current['producer.id.expiration.check.interval.ms'], () => store.expireProducers());
+    this.#startTask('check retention', current['log.retention.check.interval.ms'], () => this.#checkRetention());
+    this.#startTask('write checkpoints', checkpointIntervalMs, () => store.checkpoint());
+    this.#startTask('evict producers', current['producer.id.eviction.idle.ms'], () => this.#eviction.run());
+    this.#startTask('expire producers', current['producer.id.expiration.check.interval.ms'], () =>
+      store.expireProducers(),
+    );
   }
 
   /**
@@ -235,7 +237,7 @@ export class Broker {
     }
     lifecycle?.stop();
     this.#closed = true;
-    for (const timer of this.#timers) timer.cancel();
+    for (const task of this.#tasks) task.stop();
     this.groups.close();
     this.shares.close();
     this.shareState.close();
@@ -360,22 +362,13 @@ export class Broker {
     return { groups: values['retention.waits.for.groups'], maxBytes: values['retention.waits.max.bytes'] };
   }
 
-  /** Runs a task periodically, with `intervalMs` between the end of one run and the start of the next. */
-  #every(what: string, intervalMs: number, run: () => Promise<void>): void {
+  /** Starts a periodic task. Its first run waits for a whole interval, so that a restart deletes nothing early. */
+  #startTask(what: string, intervalMs: number, run: () => Promise<void>): void {
     const { world, logger } = this.#options;
-    const index = this.#timers.length;
-    const arm = (): void => {
-      this.#timers[index] = world.timers.after(intervalMs, () => void runOnce());
-    };
-    const runOnce = async (): Promise<void> => {
-      try {
-        await run();
-      } catch (error) {
-        logger.error({ err: error }, `failed to ${what}`);
-      }
-      if (!this.#closed) arm();
-    };
-    arm();
+    const onError = (error: unknown): void => logger.error({ err: error }, `failed to ${what}`);
+    const task = new PeriodicTask(world, { intervalMs, run, onError });
+    this.#tasks.push(task);
+    task.start(intervalMs);
   }
 }
 

@@ -94,3 +94,12 @@ test('finish stops a task that is still busy at the timeout', async () => {
   expect(task.isStopped).toBe(true);
   expect(time.pendingTimers).toBe(0);
 });
+
+test('startIfIdle restarts an idle task, and does not affect a run that is scheduled or in progress', async () => {
+  const { time, starts, task } = recorded((world) => sleep(world, 10).then(() => ({ delayMs: Infinity })));
+  for (const stepMs of [30, 25, 145, 100]) {
+    task.startIfIdle(50);
+    await time.advance(stepMs);
+  }
+  expect(starts).toEqual([50, 250]);
+});

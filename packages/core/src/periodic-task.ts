@@ -1,6 +1,6 @@
 import type { Millis, Timer, World } from './world.ts';
 
-/** The result of a run that chooses the delay before the next run. `Infinity` waits for `wake()`. */
+/** The result of a run that chooses the delay before the next run. `Infinity` makes the task idle. */
 export interface NextRun {
   readonly delayMs: Millis;
 }
@@ -45,6 +45,11 @@ export class PeriodicTask {
     else this.#schedule(firstDelayMs);
   }
 
+  /** Like `start()`, but does nothing if a run is scheduled or in progress. */
+  startIfIdle(firstDelayMs: Millis): void {
+    if (this.#timer === undefined && !this.#isRunning) this.#schedule(firstDelayMs);
+  }
+
   /** Starts the next run without its delay. If a run is in progress, another one follows it. */
   wake(): void {
     this.start(0);
@@ -71,6 +76,7 @@ export class PeriodicTask {
 
   #schedule(delayMs: Millis): void {
     this.#timer?.cancel();
+    this.#timer = undefined;
     if (this.#isStopped || delayMs === Infinity) return;
     this.#timer = this.#timers.after(Math.max(0, delayMs), () => this.#run());
   }

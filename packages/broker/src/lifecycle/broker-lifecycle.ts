@@ -4,7 +4,7 @@
  * changes to the broker. The broker fails if its registration is rejected with a non-retriable error, such as a wrong
  * cluster ID.
  */
-import { Driver, RateLimitedLog, type Logger, type Millis, type Timer, type Uuid, type World } from '@tidelog/core';
+import { Driver, PeriodicTask, RateLimitedLog, type Logger, type Millis, type Uuid, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { ControllerChannel } from '@tidelog/net';
 import { BrokerHeartbeat, BrokerRegistration, ErrorCode, errorName, isRetriable } from '@tidelog/protocol';
@@ -50,13 +50,17 @@ export class BrokerLifecycle {
   readonly #driver: Driver<LifecycleInput, LifecycleEffect>;
   readonly #stallDetector: StallDetector;
   readonly #rateLimitedLog: RateLimitedLog;
-  #stallCheckTimer: Timer | undefined;
+  readonly #stallChecks: PeriodicTask;
 
   constructor(deps: LifecycleDeps) {
     this.#deps = deps;
     this.#core = new LifecycleCore(deps.timings);
     this.#rateLimitedLog = new RateLimitedLog(deps.world, deps.logger);
     this.#stallDetector = new StallDetector(deps.timings.sessionTimeoutMs, deps.world.clock.monotonic());
+    this.#stallChecks = new PeriodicTask(deps.world, {
+      intervalMs: this.#stallDetector.intervalMs,
+      run: () => this.#checkForStall(),
+    });
     this.#driver = new Driver({
       world: deps.world,
       core: this.#core,
@@ -82,7 +86,7 @@ export class BrokerLifecycle {
   }
 
   start(): void {
-    this.#scheduleStallCheck();
+    this.#stallChecks.start(this.#stallDetector.intervalMs);
     this.#driver.submit({ kind: 'started' });
   }
 
@@ -109,7 +113,7 @@ export class BrokerLifecycle {
   }
 
   stop(): void {
-    this.#stallCheckTimer?.cancel();
+    this.#stallChecks.stop();
     this.#driver.stop();
   }
 
@@ -117,17 +121,12 @@ export class BrokerLifecycle {
     return this.#deps.world.clock.monotonic();
   }
 
-  #scheduleStallCheck(): void {
-    const { world, logger } = this.#deps;
-    this.#stallCheckTimer = world.timers.after(this.#stallDetector.intervalMs, () => {
-      if (!this.mayLead)
-        logger.warn(
-          {},
-          'broker stalled for longer than broker.session.timeout.ms; suspending leadership until the controller ' +
-            'responds',
-        );
-      this.#scheduleStallCheck();
-    });
+  #checkForStall(): void {
+    if (this.mayLead) return;
+    this.#deps.logger.warn(
+      {},
+      'broker stalled for longer than broker.session.timeout.ms; suspending leadership until the controller responds',
+    );
   }
 
   #perform(effect: LifecycleEffect): void {

@@ -4,7 +4,7 @@
  * new topic ID and shares no state with its predecessor. All per-partition decisions are made by PartitionCore.
  */
 import type { CommittedAppend, LeadershipListener } from '@tidelog/coordinator';
-import { Deadlines, RateLimitedLog, type Millis, type Timer } from '@tidelog/core';
+import { Deadlines, PeriodicTask, RateLimitedLog, type Millis, type Timer } from '@tidelog/core';
 import type { AppendOutcome } from '@tidelog/log';
 import { emptyMetadataImage, type MetadataDelta, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
@@ -16,7 +16,7 @@ import type { BrokerView, PartitionInput } from './core/partition-events.ts';
 import { DegradedReplicas } from './degraded-replicas.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
 import { IsrSender } from './isr-sender.ts';
-import { LogScrub } from './log-scrub.ts';
+import { startLogScrub } from './log-scrub.ts';
 import { MetadataTaskQueue } from './metadata-task-queue.ts';
 import { ReplicaFetchers } from './replica-fetchers.ts';
 import { ReplicaLogs, type AssignedPartition } from './replica-logs.ts';
@@ -53,11 +53,11 @@ export class Replicas {
   readonly #rateLimitedLog: RateLimitedLog;
   #image: MetadataImage = emptyMetadataImage;
   #joined = false;
-  #isrCheckTimer: Timer | undefined;
+  readonly #isrChecks: PeriodicTask;
   /** Replicas whose log could not be created for lack of disk space or file descriptors. */
   #awaitingLog = new Set<Replica>();
   #openRetryTimer: Timer | undefined;
-  #scrub: LogScrub | undefined;
+  #scrub: PeriodicTask | undefined;
   #closed = false;
 
   constructor(deps: ReplicasDeps) {
@@ -109,7 +109,9 @@ export class Replicas {
     };
     this.tiering = storage && new RemoteLogManager({ ...deps, storage, nodeId, replicas: this, reassign });
     exposeReplicas(deps.metrics, this.#table, world.timers);
-    this.#scheduleIsrCheck();
+    const intervalMs = settings.current['replica.lag.time.max.ms'] / 2;
+    this.#isrChecks = new PeriodicTask(world, { intervalMs, run: () => this.#checkIsr() });
+    this.#isrChecks.start(intervalMs);
   }
 
   /** The latest metadata image. It may still be in the process of being applied (see `isSettled`). */
@@ -215,7 +217,7 @@ export class Replicas {
     this.#joined = true;
     this.#logs.findLostLogs(this.#image);
     this.#logs.setStraysAside(this.#image);
-    this.#scrub = new LogScrub(this.#deps.world.timers, this.#deps.store.logs());
+    this.#scrub = startLogScrub(this.#deps.world, this.#deps.store.logs());
     for (const topic of this.#image.topics) this.#applyPartitions(topic, topic.partitions);
     this.#work.add(() => this.#deps.store.moves.start());
     this.#work.run();
@@ -241,9 +243,9 @@ export class Replicas {
   /** Fails all pending requests and stops fetching. The LogStore is responsible for closing the logs. */
   close(): Promise<void> {
     this.#closed = true;
-    this.#isrCheckTimer?.cancel();
+    this.#isrChecks.stop();
     this.#openRetryTimer?.cancel();
-    this.#scrub?.close();
+    this.#scrub?.stop();
     this.#work.close();
     this.tiering?.close();
     this.#fetchers.close();
@@ -377,22 +379,14 @@ export class Replicas {
     }
   }
 
-  /**
-   * Schedules the periodic ISR check. One timer covers all leader replicas and fires twice per replica.lag.time.max.ms.
-   */
-  #scheduleIsrCheck(): void {
-    this.#isrCheckTimer = this.#deps.world.timers.after(
-      this.#deps.settings.current['replica.lag.time.max.ms'] / 2,
-      () => {
-        for (const { topic, partition } of this.degraded.checkDisks(this.#table, this.#deps.world.clock.monotonic())) {
-          const message = 'the disk is not completing writes; another in-sync replica takes over if there is one';
-          this.#rateLimitedLog.write('error', 'diskHung', { topic, partition }, message);
-        }
-        this.#submitToLeaders({ type: 'tick' });
-        this.#work.run();
-        this.#scheduleIsrCheck();
-      },
-    );
+  /** One check covers all leader replicas. */
+  #checkIsr(): void {
+    for (const { topic, partition } of this.degraded.checkDisks(this.#table, this.#deps.world.clock.monotonic())) {
+      const message = 'the disk is not completing writes; another in-sync replica takes over if there is one';
+      this.#rateLimitedLog.write('error', 'diskHung', { topic, partition }, message);
+    }
+    this.#submitToLeaders({ type: 'tick' });
+    this.#work.run();
   }
 
   #createHost(): ReplicaHost {

@@ -4,7 +4,7 @@
  */
 import { shareGroupConfigOf, shareTopicConfigOf, type Settings, type ShareGroupConfig } from '@tidelog/config';
 import { shareVersionOf } from '@tidelog/coordinator';
-import { RateLimitedLog, type Logger, type Metrics, type Millis } from '@tidelog/core';
+import { PeriodicTask, RateLimitedLog, type Logger, type Metrics, type Millis, type NextRun } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
@@ -34,10 +34,11 @@ export class SharePartitionManager {
   readonly #groups = new Map<string, Map<Replica, SharePartition>>();
   readonly #groupConfigs = new Map<string, ShareGroupConfig>();
   #configuredImage: MetadataImage;
-  #isEvictionScheduled = false;
+  readonly #eviction: PeriodicTask;
 
   constructor(options: SharePartitionManagerOptions) {
     this.#options = options;
+    this.#eviction = new PeriodicTask(options.world, { intervalMs: evictionIntervalMs, run: () => this.#evictIdle() });
     const { world, logger, metrics, replicas, remoteReads, persister } = options;
     const log = new RateLimitedLog(world, logger);
     const waitingLimit = new WaitingLimit(options.settings.stateLimit('share_waiting_records').max);
@@ -71,7 +72,7 @@ export class SharePartitionManager {
       },
     });
     this.#groups.set(groupId, group.set(replica, partition));
-    this.#scheduleEviction();
+    this.#eviction.startIfIdle(evictionIntervalMs);
     return partition;
   }
 
@@ -118,6 +119,7 @@ export class SharePartitionManager {
   }
 
   close(): void {
+    this.#eviction.stop();
     for (const partition of this.#all()) partition.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 
@@ -130,14 +132,9 @@ export class SharePartitionManager {
     for (const group of this.#groups.values()) yield* group.values();
   }
 
-  #scheduleEviction(): void {
-    if (this.#isEvictionScheduled || this.#groups.size === 0) return;
-    this.#isEvictionScheduled = true;
-    const { world, replicas } = this.#options;
-    replicas.deadlines.after(evictionIntervalMs, () => {
-      this.#isEvictionScheduled = false;
-      for (const partition of this.#all()) partition.evictIfIdle(world.clock.monotonic() - idleMs);
-      this.#scheduleEviction();
-    });
+  #evictIdle(): NextRun {
+    const idleSince = this.#options.world.clock.monotonic() - idleMs;
+    for (const partition of this.#all()) partition.evictIfIdle(idleSince);
+    return { delayMs: this.#groups.size === 0 ? Infinity : evictionIntervalMs };
   }
 }

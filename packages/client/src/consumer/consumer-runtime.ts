@@ -1,5 +1,5 @@
 /** The consumer's internals. Coordinates partition assignment, initial positions, fetching and offset commits. */
-import { randomUuid, sleep, type Millis, type Timer, type Uuid } from '@tidelog/core';
+import { PeriodicTask, randomUuid, sleep, type Millis, type Timer, type Uuid } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
 import { isRetriableError, KafkaError } from '../kafka-error.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';
@@ -61,7 +61,8 @@ export class ConsumerRuntime {
   readonly #ended = Promise.withResolvers<void>();
   readonly #closeTimedOut = Promise.withResolvers<void>();
   #hasCloseTimedOut = false;
-  #timers: Timer[] = [];
+  readonly #timers: Timer[] = [];
+  readonly #tasks: PeriodicTask[] = [];
   #stopListening: () => void = () => undefined;
 
   constructor(cluster: Cluster, options: ConsumerOptions) {
@@ -312,9 +313,9 @@ export class ConsumerRuntime {
       const unassigned = new UnassignedWatch({ ...common, buffers, membership });
       this.#membership = membership;
       this.#unassigned = unassigned;
-      this.#every(unassignedCheckMs, () => unassigned.check());
+      this.#startTask(unassignedCheckMs, () => unassigned.check());
     }
-    if (groupId !== undefined) this.#every(commitIntervalMs, () => this.#commitQuietly(buffers.all));
+    if (groupId !== undefined) this.#startTask(commitIntervalMs, () => this.#commitQuietly(buffers.all));
   }
 
   /**
@@ -340,7 +341,9 @@ export class ConsumerRuntime {
     this.#searchingSince = undefined;
     if (hasPatterns && !this.#isMatchingPatterns) {
       this.#isMatchingPatterns = true;
-      this.#every(patternMs, async () => (this.#subscription.hasPatterns ? await metadata.refreshAll() : undefined));
+      this.#startTask(patternMs, async () =>
+        this.#subscription.hasPatterns ? await metadata.refreshAll() : undefined,
+      );
     }
     const missing = named.filter((name) => metadata.topic(name) === undefined);
     // With `stopAtEnd`, a missing topic is an error: the consumer would wait for it forever.
@@ -388,15 +391,18 @@ export class ConsumerRuntime {
     if (rejection !== undefined) this.#cluster.logger.warn({ err: rejection }, 'offset auto-commit failed');
   }
 
-  #every(intervalMs: Millis, act: () => Promise<unknown>): void {
+  /** Starts a periodic task that ends when the consumer stops running. A failed run is retried after the interval. */
+  #startTask(intervalMs: Millis, act: () => Promise<unknown>): void {
     if (this.#state !== 'running') return;
-    const timer = this.#cluster.world.timers.after(intervalMs, () => {
-      this.#timers = this.#timers.filter((one) => one !== timer);
-      if (this.#state !== 'running') return;
-      const again = (): void => this.#every(intervalMs, act);
-      act().then(again, again);
+    const task = new PeriodicTask(this.#cluster.world, {
+      intervalMs,
+      run: async () => {
+        if (this.#state === 'running') await act();
+      },
+      onError: (error) => this.#cluster.logger.debug({ err: error }, 'a periodic task of the consumer failed'),
     });
-    this.#timers.push(timer);
+    this.#tasks.push(task);
+    task.start(intervalMs);
   }
 
   #fail(error: unknown): void {
@@ -414,6 +420,7 @@ export class ConsumerRuntime {
     this.#state = 'closed';
     this.#stopListening();
     for (const timer of this.#timers) timer.cancel();
+    for (const task of this.#tasks) task.stop();
     this.#membership?.stop();
     this.positions.close();
     this.handlers.stop();

@@ -3,7 +3,7 @@
  * While the console is not in use, samples are taken less often, so that the charts have a history when it is opened.
  */
 import { partitionName, type Cluster, type Kafka } from '@tidelog/client';
-import type { Timer, TopicPartition } from '@tidelog/core';
+import { PeriodicTask, type NextRun, type TopicPartition } from '@tidelog/core';
 import {
   allVisible,
   partitionsOfTopic,
@@ -77,22 +77,21 @@ export class Traffic {
   #idleIntervalMs = 0;
   #sampleCount = 0;
   #sampledAt = -Infinity;
-  /** True if the timer waits for the idle interval. */
+  /** True if the next sample waits for the idle interval. */
   #isIdle = false;
-  #isSampling = false;
-  #isClosed = false;
-  #timer: Timer | undefined;
+  readonly #task: PeriodicTask;
 
   constructor(kafka: Kafka, intervalMs = defaultIntervalMs) {
     this.#kafka = kafka;
     this.#cluster = kafka.cluster;
     this.#intervalMs = intervalMs;
+    this.#task = new PeriodicTask(kafka.cluster.world, { intervalMs, run: () => this.#sampleAndPlanNext() });
   }
 
   /** Starts sampling at this interval whenever the console is not in use. An interval of 0 has no effect. */
   sampleWhileIdle(intervalMs: number): void {
     this.#idleIntervalMs = intervalMs;
-    if (intervalMs > 0) this.#start();
+    if (intervalMs > 0) this.#task.startIfIdle(0);
   }
 
   groupHistory(groupId: string, viewer: Visibility): GroupHistory {
@@ -137,50 +136,37 @@ export class Traffic {
   }
 
   close(): void {
-    this.#timer?.cancel();
-    this.#isClosed = true;
+    this.#task.stop();
   }
 
   /** Switches to the short interval, and starts sampling if necessary. */
   #keepSampling(): void {
     this.#lastRequestAt = Date.now();
-    if (this.#isIdle) this.#schedule(Math.max(0, this.#sampledAt + this.#intervalMs - performance.now()));
-    this.#start();
+    if (this.#isIdle) this.#task.start(this.#sampledAt + this.#intervalMs - performance.now());
+    this.#isIdle = false;
+    this.#task.startIfIdle(0);
   }
 
-  #start(): void {
-    if (this.#isSampling || this.#isClosed) return;
-    this.#isSampling = true;
-    void this.#sampleAndReschedule();
-  }
-
-  #schedule(pauseMs: number, { isIdle = false } = {}): void {
-    this.#timer?.cancel();
-    this.#isIdle = isIdle;
-    if (!this.#isClosed)
-      this.#timer = this.#cluster.world.timers.after(pauseMs, () => void this.#sampleAndReschedule());
-  }
-
-  /** Takes a sample and schedules the next one. A failed sample leaves a gap in the history. */
-  async #sampleAndReschedule(): Promise<void> {
+  /** Takes a sample and returns the delay before the next one. A failed sample leaves a gap in the history. */
+  async #sampleAndPlanNext(): Promise<NextRun> {
     this.#isIdle = false;
     const startedAt = performance.now();
     await this.#sample().catch(() => undefined);
     this.#sampledAt = performance.now();
     const tookMs = this.#sampledAt - startedAt;
     const isInUse = Date.now() - this.#lastRequestAt < maxSamples * this.#intervalMs;
-    if (++this.#sampleCount < firstSamples) return this.#schedule(this.#intervalMs);
+    if (++this.#sampleCount < firstSamples) return { delayMs: this.#intervalMs };
     if (isInUse) {
-      return this.#schedule(Math.max(this.#intervalMs, Math.min(maxPauseMs, pauseFactor * tookMs)));
+      return { delayMs: Math.max(this.#intervalMs, Math.min(maxPauseMs, pauseFactor * tookMs)) };
     }
     if (this.#idleIntervalMs > 0) {
-      const pauseMs = Math.max(this.#idleIntervalMs, Math.min(maxIdlePauseMs, idlePauseFactor * tookMs));
-      return this.#schedule(pauseMs, { isIdle: true });
+      this.#isIdle = true;
+      return { delayMs: Math.max(this.#idleIntervalMs, Math.min(maxIdlePauseMs, idlePauseFactor * tookMs)) };
     }
-    this.#isSampling = false;
     this.#before = undefined;
     this.#rates = [];
     this.#groups.clear();
+    return { delayMs: Infinity };
   }
 
   async #sample(): Promise<void> {

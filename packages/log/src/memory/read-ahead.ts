@@ -8,7 +8,7 @@
  * A consumer with several fetches in flight requests the next chunk before the previous one is sent. That chunk is then
  * not prefetched.
  */
-import type { Millis, Timer, World } from '@tidelog/core';
+import { PeriodicTask, type Millis, type NextRun, type World } from '@tidelog/core';
 import type { Segment } from '../segment/segment.ts';
 
 /** How long an unclaimed chunk is kept. */
@@ -53,10 +53,11 @@ export class ReadAhead {
   #bytes = 0;
   /** The most recent reads that found no prefetched chunk, oldest first. */
   readonly #early: AheadOf[] = [];
-  #timer: Timer | undefined;
+  readonly #expiry: PeriodicTask;
 
   constructor(world: Pick<World, 'clock' | 'timers'>, maxBytes: number) {
     this.#world = world;
+    this.#expiry = new PeriodicTask(world, { intervalMs: expiryMs, run: () => this.#dropStale() });
     this.#maxBytes = maxBytes;
   }
 
@@ -84,11 +85,11 @@ export class ReadAhead {
     this.#waiting.push({ ...of, position, length, view, bytes, since: this.#world.clock.monotonic() });
     this.#bytes += length;
     while (this.#bytes > this.#maxBytes) this.#dropOldest();
-    this.#timer ??= this.#world.timers.after(expiryMs, () => this.#dropStale());
+    this.#expiry.startIfIdle(expiryMs);
   }
 
   close(): void {
-    this.#timer?.cancel();
+    this.#expiry.stop();
     this.#waiting = [];
     this.#early.length = 0;
     this.#bytes = 0;
@@ -104,10 +105,9 @@ export class ReadAhead {
     this.#bytes -= this.#waiting.shift()?.length ?? 0;
   }
 
-  #dropStale(): void {
+  #dropStale(): NextRun {
     const staleBefore = this.#world.clock.monotonic() - expiryMs;
     while ((this.#waiting[0]?.since ?? Infinity) <= staleBefore) this.#dropOldest();
-    const isIdle = this.#waiting.length === 0;
-    this.#timer = isIdle ? undefined : this.#world.timers.after(expiryMs, () => this.#dropStale());
+    return { delayMs: this.#waiting.length === 0 ? Infinity : expiryMs };
   }
 }

@@ -2,20 +2,19 @@
  * The buffers for file reads. Allocating one for every read would cause page faults and garbage collections. Releasing
  * a buffer is optional: the garbage collector frees any buffer that is not released.
  */
-import type { Millis, Timer, World } from '@tidelog/core';
+import { PeriodicTask, type Millis, type NextRun, type World } from '@tidelog/core';
 import { BufferPool } from './buffer-pool.ts';
 
 /** The pool is emptied after it has been unused for this long. */
 const idleTimeoutMs: Millis = 5000;
 
 export class ReadBufferPool {
-  readonly #timers: World['timers'];
   readonly #pool: BufferPool;
-  #timer: Timer | undefined;
+  readonly #idleCheck: PeriodicTask;
   #isUsed = false;
 
-  constructor({ timers }: Pick<World, 'timers'>, maxBytes: number) {
-    this.#timers = timers;
+  constructor(world: Pick<World, 'timers'>, maxBytes: number) {
+    this.#idleCheck = new PeriodicTask(world, { intervalMs: idleTimeoutMs, run: () => this.#clearIfUnused() });
     this.#pool = new BufferPool(maxBytes);
   }
 
@@ -28,18 +27,18 @@ export class ReadBufferPool {
   /** Returns a buffer to the pool. The caller must not access it afterward. */
   release(buffer: Buffer): void {
     this.#pool.release(buffer);
-    this.#timer ??= this.#timers.after(idleTimeoutMs, () => this.#review());
+    this.#idleCheck.startIfIdle(idleTimeoutMs);
   }
 
   close(): void {
-    this.#timer?.cancel();
+    this.#idleCheck.stop();
     this.#pool.clear();
   }
 
-  #review(): void {
-    this.#timer = undefined;
-    if (!this.#isUsed) return this.close();
+  #clearIfUnused(): NextRun {
+    const wasUsed = this.#isUsed;
     this.#isUsed = false;
-    this.#timer = this.#timers.after(idleTimeoutMs, () => this.#review());
+    if (!wasUsed) this.#pool.clear();
+    return { delayMs: wasUsed ? idleTimeoutMs : Infinity };
   }
 }

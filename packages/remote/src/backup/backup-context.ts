@@ -1,6 +1,15 @@
 /** The dependencies that the background tasks of the backup share on one node. */
 import type { Settings } from '@tidelog/config';
-import type { Bucket, BucketError, Logger, Metrics, World } from '@tidelog/core';
+import {
+  BucketError,
+  PeriodicTask,
+  toError,
+  type Bucket,
+  type Logger,
+  type Metrics,
+  type Millis,
+  type World,
+} from '@tidelog/core';
 import type { MetadataImage, MetadataRecord } from '@tidelog/metadata';
 
 export type BackupOperation = 'ownership' | 'tail' | 'metadata' | 'collect';
@@ -22,4 +31,30 @@ export interface BackupController {
   readonly image: MetadataImage;
   /** Commits the records that `decide` returns for the latest metadata. Does nothing on a standby. */
   commit(decide: (image: MetadataImage) => readonly MetadataRecord[]): Promise<void>;
+}
+
+export interface BackupTaskOptions {
+  /** Returns the delay before the next step. */
+  readonly step: () => Promise<Millis>;
+  /** The delay after a step that failed with a BucketError. */
+  readonly retryMs: Millis;
+  readonly onBucketError: (error: BucketError) => void;
+}
+
+/** Creates a task that retries after a BucketError. Any other error is fatal. */
+export function createBackupTask(
+  { world, onFatal }: BackupContext,
+  { step, retryMs, onBucketError }: BackupTaskOptions,
+): PeriodicTask {
+  const task = new PeriodicTask(world, {
+    intervalMs: retryMs,
+    run: async () => ({ delayMs: await step() }),
+    onError: (error) => {
+      if (!(error instanceof BucketError)) {
+        task.stop();
+        onFatal(toError(error));
+      } else if (!task.isStopped) onBucketError(error);
+    },
+  });
+  return task;
 }

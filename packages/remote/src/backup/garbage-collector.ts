@@ -6,14 +6,13 @@
  * A pass lists the whole prefix, so it also finds objects that no manifest lists: those of deleted topics, of stale
  * leaders and of requests that arrived after their timeout.
  */
-import { BucketError, type Counter, type Millis } from '@tidelog/core';
+import { BucketError, type Counter, type Millis, type PeriodicTask } from '@tidelog/core';
 import { listAll } from '../bucket/list-all.ts';
 import { loadAhead } from '../bucket/load-ahead.ts';
 import { metadataKey, metadataPrefix, parseKey, topicsPrefix } from '../format/keys.ts';
 import { compareStamps } from '../format/stamp.ts';
 import { Manifests } from '../manifests.ts';
-import { BackgroundTask } from './background-task.ts';
-import type { BackupContext, BackupController } from './backup-context.ts';
+import { createBackupTask, type BackupContext, type BackupController } from './backup-context.ts';
 import { isUncommittable, type StoredImage } from './core/garbage.ts';
 import { partitionId, pointerOf } from './core/partitions.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
@@ -37,7 +36,7 @@ const concurrentDeletes = 8;
 
 export class GarbageCollector {
   readonly #options: GarbageCollectorOptions;
-  readonly #task: BackgroundTask;
+  readonly #task: PeriodicTask;
   readonly #deleted: Counter;
   /** The image for the next pass. */
   #next: StoredImage | undefined;
@@ -51,13 +50,13 @@ export class GarbageCollector {
       name: 'tidelog_remote_deleted_objects_total',
       help: 'Unreferenced objects that this controller has deleted from the bucket.',
     });
-    this.#task = new BackgroundTask({
-      ...options,
+    this.#task = createBackupTask(options, {
       step: () => this.#step(),
       retryMs: Math.min(settings.current['remote.gc.delay.ms'], 60_000),
       onBucketError: (error) => options.onBucketError('collect', error),
     });
-    this.#task.wake();
+    // The first step deletes nothing. It only selects the image for the pass that follows after remote.gc.delay.ms.
+    this.#task.start(0);
   }
 
   stop(): void {

@@ -1,11 +1,10 @@
 /** Uploads the committed metadata from the active controller, within one remote.tail.interval.ms of a change. */
-import type { Millis } from '@tidelog/core';
+import type { Millis, PeriodicTask } from '@tidelog/core';
 import { emptyMetadataImage } from '@tidelog/metadata';
 import { metadataKey } from '../format/keys.ts';
 import { encodeMetadataObject } from '../format/metadata-object.ts';
 import { Stamps } from '../format/stamp.ts';
-import { BackgroundTask } from './background-task.ts';
-import type { BackupContext, BackupController } from './backup-context.ts';
+import { createBackupTask, type BackupContext, type BackupController } from './backup-context.ts';
 import type { StoredImage } from './core/garbage.ts';
 import { metadataChangeOf, type MetadataChangeKind } from './core/metadata-change.ts';
 import { isRestoreFinished, restoreFinishedRecord } from './core/pending-restore.ts';
@@ -28,7 +27,7 @@ const intervalsPerPointerUpload = 12;
 export class ImageUploader {
   readonly #options: ImageUploaderOptions;
   readonly #stamps: Stamps;
-  readonly #task: BackgroundTask;
+  readonly #task: PeriodicTask;
   #uploaded: UploadedImage | undefined;
   /**
    * All metadata that was committed at this monotonic time is in the bucket. A standby controller assumes that the
@@ -41,14 +40,13 @@ export class ImageUploader {
     this.#options = options;
     this.#stamps = new Stamps(world.random);
     this.#coveredAt = ownership.blockedSince ?? world.clock.monotonic();
-    this.#task = new BackgroundTask({
-      ...options,
+    this.#task = createBackupTask(options, {
       step: () => this.#step(),
       retryMs: settings.current['remote.tail.interval.ms'],
       onBucketError: (error) => options.onBucketError('metadata', error),
     });
     ownership.onChange(() => this.#task.wake());
-    this.#task.wake();
+    this.#task.start(0);
   }
 
   /** The latest image that this controller has uploaded. */

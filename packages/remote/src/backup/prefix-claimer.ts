@@ -8,10 +8,9 @@
  * The setting also starts a new claim if the prefix has lost the cluster's claim, or a restore has superseded it.
  * The owner ID is committed before the claim is written, so that the next controller recognizes the claim.
  */
-import { randomUuid, type Millis } from '@tidelog/core';
+import { randomUuid, sleep, type Millis, type PeriodicTask } from '@tidelog/core';
 import { isRemoteStorageEnabled, RemoteOwnerState, type MetadataImage, type RemoteOwnerImage } from '@tidelog/metadata';
-import { BackgroundTask } from './background-task.ts';
-import type { BackupContext, BackupController } from './backup-context.ts';
+import { createBackupTask, type BackupContext, type BackupController } from './backup-context.ts';
 import { tryClaim } from './claims.ts';
 import { isSameOwner, nextGeneration, ownershipOf, type PrefixListing } from './core/ownership.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
@@ -23,12 +22,11 @@ export interface PrefixClaimerOptions extends BackupContext {
 
 export class PrefixClaimer {
   readonly #options: PrefixClaimerOptions;
-  readonly #task: BackgroundTask;
+  readonly #task: PeriodicTask;
 
   constructor(options: PrefixClaimerOptions) {
     this.#options = options;
-    this.#task = new BackgroundTask({
-      ...options,
+    this.#task = createBackupTask(options, {
       step: () => this.#step(),
       retryMs: options.settings.current['remote.tail.interval.ms'],
       onBucketError: (error) => options.onBucketError('ownership', error),
@@ -79,9 +77,7 @@ export class PrefixClaimer {
     }
     if (await tryClaim(bucket, owner, world.random)) return { ...owner, state: RemoteOwnerState.OWNER };
     // Both competing clusters may have withdrawn their claims. A random delay keeps them from colliding again.
-    await new Promise<void>((resolve) =>
-      world.timers.after(world.random.below(settings.current['remote.tail.interval.ms']), resolve),
-    );
+    await sleep(world, world.random.below(settings.current['remote.tail.interval.ms']));
     await this.#options.ownership.check();
     return undefined;
   }

@@ -2,11 +2,10 @@
  * Tracks whether this node may write to the prefix. Every node lists the claims itself, so that a single node with a
  * wrong URL cannot damage another cluster's prefix either.
  */
-import type { LogLevel, Millis } from '@tidelog/core';
+import type { LogLevel, Millis, PeriodicTask } from '@tidelog/core';
 import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
 import { metadataKey, metadataPrefix, parseKey } from '../format/keys.ts';
-import { BackgroundTask } from './background-task.ts';
-import type { BackupContext } from './backup-context.ts';
+import { createBackupTask, type BackupContext } from './backup-context.ts';
 import { listClaims } from './claims.ts';
 import {
   isSameOwner,
@@ -23,7 +22,7 @@ const logLevels: Partial<Record<OwnershipState, LogLevel>> = { checking: 'debug'
 export class PrefixOwnership {
   readonly name = 'prefix-ownership';
   readonly #context: BackupContext;
-  readonly #task: BackgroundTask;
+  readonly #task: PeriodicTask;
   readonly #listeners: (() => void)[] = [];
   readonly #checkListeners: (() => void)[] = [];
   #image = emptyMetadataImage;
@@ -38,8 +37,7 @@ export class PrefixOwnership {
     this.#context = context;
     const intervalMs = context.settings.current['remote.tail.interval.ms'];
     this.#confirmedAt = context.blockedSince;
-    this.#task = new BackgroundTask({
-      ...context,
+    this.#task = createBackupTask(context, {
       step: () => this.check().then(() => intervalsPerCheck * intervalMs),
       retryMs: intervalMs,
       onBucketError: (error) => {

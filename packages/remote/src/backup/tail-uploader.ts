@@ -2,15 +2,14 @@
  * Uploads the committed records of the partitions that a broker leads, once per remote.tail.interval.ms. The records
  * are read from the logs for each attempt, so an outage of any length holds at most one object in memory.
  */
-import { Chunks, type Counter, type Millis } from '@tidelog/core';
+import { Chunks, type Counter, type Millis, type PeriodicTask } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 import { initialRemotePointer, type MetadataImage } from '@tidelog/metadata';
 import { batchesOf } from '@tidelog/protocol';
 import { tailKey, type RemotePartition } from '../format/keys.ts';
 import { Stamps } from '../format/stamp.ts';
 import { encodeTail, tailPartOf, type TailPart } from '../format/tail.ts';
-import { BackgroundTask } from './background-task.ts';
-import type { BackupContext } from './backup-context.ts';
+import { createBackupTask, type BackupContext } from './backup-context.ts';
 import { isBackedUp } from './core/partitions.ts';
 import { TailProgress, type LeaderView, type PendingRange } from './core/tail-progress.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
@@ -53,7 +52,7 @@ export class TailUploader {
   readonly #options: TailUploaderOptions;
   readonly #progress = new TailProgress();
   readonly #stamps: Stamps;
-  readonly #task: BackgroundTask;
+  readonly #task: PeriodicTask;
   readonly #uploadedBytes: Counter;
   #observedAt: Millis;
   /** The generation in which `#progress` was made. */
@@ -70,8 +69,7 @@ export class TailUploader {
       name: 'tidelog_remote_tail_bytes_total',
       help: 'Bytes of log tails that this broker has uploaded.',
     });
-    this.#task = new BackgroundTask({
-      ...options,
+    this.#task = createBackupTask(options, {
       step: () => this.#step(),
       retryMs: Math.min(settings.current['remote.tail.interval.ms'], 1000),
       onBucketError: (error) => {
@@ -80,7 +78,7 @@ export class TailUploader {
       },
     });
     ownership.onChange(() => this.#task.wake());
-    this.#task.wake();
+    this.#task.start(0);
   }
 
   /** The monotonic time before which all committed records are in the bucket, or undefined if it has all of them. */

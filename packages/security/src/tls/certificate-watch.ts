@@ -1,5 +1,5 @@
 /** Periodically reloads changed certificates and warns about certificates that are about to expire. */
-import type { Logger, Metrics, Millis, Timer, World } from '@tidelog/core';
+import { PeriodicTask, type Logger, type Metrics, type Millis, type World } from '@tidelog/core';
 import type { ListenerCertificates } from './listener-certificates.ts';
 
 const checkIntervalMs: Millis = 10_000;
@@ -58,19 +58,10 @@ export function watchCertificates(
     }
     check(listener, certificates);
   };
-  let timer: Timer | undefined;
-  let isStopped = false;
   const refresh = async (): Promise<void> => {
     for (const [listener, certificates] of all) await reload(listener, certificates);
   };
-  const poll = async (): Promise<void> => {
-    await refresh();
-    if (!isStopped) timer = world.timers.after(checkIntervalMs, () => void poll());
-  };
-  void poll();
-  const stop = (): void => {
-    isStopped = true;
-    timer?.cancel();
-  };
-  return { refresh: () => void refresh(), stop };
+  const task = new PeriodicTask(world, { intervalMs: checkIntervalMs, run: refresh });
+  task.start(0);
+  return { refresh: () => void refresh(), stop: () => task.stop() };
 }

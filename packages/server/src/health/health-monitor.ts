@@ -3,7 +3,7 @@
  * periodically after `start`, because detecting a stall takes at least two observations.
  */
 import type { Broker } from '@tidelog/broker';
-import { Scheduler, type Millis, type Timer } from '@tidelog/core';
+import { PeriodicTask, Scheduler, type Millis } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { causes, diagnoseNode, type BrokerPeer, type Finding, type NodeReport, type Peer } from '@tidelog/operations';
 import type { NodeParts } from '../node-parts.ts';
@@ -40,14 +40,20 @@ export class HealthMonitor {
   #summarized: (Summarized & { readonly image: MetadataImage }) | undefined;
   #inFlight: Promise<NodeReport> | undefined;
   #latest: { readonly report: NodeReport; readonly findings: readonly Finding[]; readonly at: Millis } | undefined;
-  #timer: Timer | undefined;
-  #isClosed = false;
+  readonly #intervalMs: Millis;
+  readonly #task: PeriodicTask;
 
   constructor(parts: NodeParts, log: RecentLog) {
     const { world, config, security, metrics } = parts;
     this.#parts = parts;
     this.#log = log;
     this.#stallMs = config.settings.current['health.stall.ms'];
+    this.#intervalMs = Math.min(5000, Math.max(reuseMs, this.#stallMs / 6));
+    this.#task = new PeriodicTask(world, {
+      intervalMs: this.#intervalMs,
+      run: () => this.#observe(),
+      onError: (error) => parts.logger.error({ err: error }, 'failed to build the health report'),
+    });
     const toControllers = security.outbound(config.controllerListenerNames[0] ?? '');
     this.#voterProbes = new PeerProbes({ world, nodeId: config.nodeId, security: toControllers });
     const help = 'Number of findings of the health model that this node currently has, by cause.';
@@ -82,16 +88,7 @@ export class HealthMonitor {
 
   /** Starts the periodic reports. The Raft node must be running. */
   start(): void {
-    const { world, logger } = this.#parts;
-    if (this.#isClosed) return;
-    this.#timer = world.timers.after(Math.min(5000, Math.max(reuseMs, this.#stallMs / 6)), () => {
-      this.#role?.shareLags
-        .sample()
-        .catch((error: unknown) => logger.error({ err: error }, 'failed to sample the lag of share groups'));
-      void this.report()
-        .catch((error: unknown) => logger.error({ err: error }, 'failed to build the health report'))
-        .then(() => this.start());
-    });
+    this.#task.start(this.#intervalMs);
   }
 
   /** Forgets the conditions of the startup, such as waiting for the quorum. */
@@ -113,10 +110,16 @@ export class HealthMonitor {
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#task.stop();
     this.#voterProbes.close();
     this.#role?.probes.close();
+  }
+
+  async #observe(): Promise<void> {
+    this.#role?.shareLags
+      .sample()
+      .catch((error: unknown) => this.#parts.logger.error({ err: error }, 'failed to sample the lag of share groups'));
+    await this.report();
   }
 
   async #build(): Promise<NodeReport> {

@@ -2,7 +2,7 @@
  * Registers this controller with the active controller (KIP-919). The registration lets operators configure the node,
  * and lets the active controller check its supported features before an upgrade.
  */
-import { RateLimitedLog, type Timer } from '@tidelog/core';
+import { PeriodicTask, RateLimitedLog } from '@tidelog/core';
 import { ControllerRegistration, ErrorCode } from '@tidelog/protocol';
 import { controllerEndpoints } from '../controller-endpoints.ts';
 import { featuresOf } from '../features.ts';
@@ -28,9 +28,8 @@ export function keepControllerRegistered(parts: NodeParts): void {
     listeners,
     features: [...featuresOf(config)],
   };
-  let state: 'idle' | 'busy' | 'stopped' = 'idle';
   let hasRegistered = false;
-  let backoff: Timer | undefined;
+  const isRegistered = (): boolean => hasRegistered && loader.image.cluster.controllers.has(controllerId);
 
   const register = async (): Promise<void> => {
     try {
@@ -42,22 +41,18 @@ export function keepControllerRegistered(parts: NodeParts): void {
     } catch (error) {
       parts.logger.debug({ reason: String(error) }, 'failed to register this controller; retrying');
     }
-    if (state === 'stopped') return;
-    backoff = world.timers.after(retryBackoffMs, () => {
-      state = 'idle';
-      check();
-    });
   };
+  const task = new PeriodicTask(world, {
+    intervalMs: retryBackoffMs,
+    run: () => (isRegistered() ? { delayMs: Infinity } : register()),
+  });
   const check = (): void => {
-    if (state !== 'idle' || (hasRegistered && loader.image.cluster.controllers.has(controllerId))) return;
-    state = 'busy';
-    void register();
+    if (!isRegistered()) task.startIfIdle(0);
   };
   loader.addPublisher({ name: 'controller registration', onMetadata: check });
   parts.onControllerChange(() => active.controllerChanged());
   parts.onStop(() => {
-    state = 'stopped';
-    backoff?.cancel();
+    task.stop();
     active.close();
   });
 }
