@@ -1,4 +1,4 @@
-import { effectiveTopicConfig, logConfigOf, type Settings } from '@tidelog/config';
+import { effectiveTopicConfig, logConfigOf, topicConfigValues, type Settings } from '@tidelog/config';
 import type { MetadataImage } from '@tidelog/metadata';
 import { isInternalTopic } from './internal-topics.ts';
 import type { TopicSettings } from './replication/replication-deps.ts';
@@ -7,5 +7,5 @@ import type { TopicSettings } from './replication/replication-deps.ts';
 export function topicSettingsOf(settings: Settings, { configs }: MetadataImage, topic: string): TopicSettings {
   const effective = effectiveTopicConfig(settings.contextOf(configs), topic);
   const log = { ...logConfigOf(effective), ...(isInternalTopic(topic) && { keepsWholeLog: true }) };
-  return { log, minInsyncReplicas: Number(effective.get('min.insync.replicas')?.value ?? 1) };
+  return { log, minInsyncReplicas: topicConfigValues(effective)['min.insync.replicas'] };
 }

@@ -98,7 +98,7 @@ export function isListenerKey(name: string): boolean {
   return listenerPrefix.test(name);
 }
 
-interface ValuesByTable {
+export interface ValuesByTable {
   readonly topic: TopicConfigValues;
   readonly broker: BrokerSettings;
   readonly group: GroupConfigValues;

@@ -5,6 +5,7 @@ import {
   validateGroupConfig,
   validateTopicConfig,
 } from './config-validation.ts';
+import { testSettings } from './testing/index.ts';
 
 function texts(object: Record<string, string>): ReadonlyMap<string, string> {
   return new Map(Object.entries(object));
@@ -56,9 +57,7 @@ test('principal.builder.class cannot be changed dynamically', () => {
 });
 
 test("group settings must be within the broker's minimum and maximum", () => {
-  const none = (): ReadonlyMap<string, string> => texts({});
-  const configs = { topic: none, broker: none, clusterDefault: none, group: none, clientMetrics: none };
-  const bounds = { configs, brokerId: -1, staticConfig: texts({}) };
+  const bounds = testSettings().current;
   expect(validateGroupConfig(texts({ 'consumer.session.timeout.ms': '50000' }), bounds).size).toBe(1);
   expect(() => validateGroupConfig(texts({ 'consumer.session.timeout.ms': '70000' }), bounds)).toThrow(
     'consumer.session.timeout.ms must be less than or equal to group.consumer.max.session.timeout.ms (60000)',

@@ -5,9 +5,14 @@
 import { must } from '@tidelog/core';
 import type { ConfigDefinition, ConfigValue } from './config-definition.ts';
 import type { ConfigTexts } from './config-resource.ts';
-import { brokerDefinition, configDefinitions, isListenerKey, type ConfigTable } from './config-tables.ts';
+import {
+  brokerDefinition,
+  configDefinitions,
+  isListenerKey,
+  type BrokerSettings,
+  type ConfigTable,
+} from './config-tables.ts';
 import { ConfigError, defaultValue, parseConfigValue } from './config-value.ts';
-import { effectiveBrokerValue, type ConfigContext } from './effective-config.ts';
 import { ignoredKey } from './ignored-keys.ts';
 import { limitsByAddress, overridesKey } from './limits-by-address.ts';
 import { hintFor } from './nearest-key.ts';
@@ -75,8 +80,8 @@ function rejectLockOut(texts: ReadonlyMap<string, string>): void {
   throw new ConfigError(perAddressKey, `${perAddressKey} can be 0 only if ${overridesKey} is set`);
 }
 
-/** Validates the configuration of a group. If `context` is given, also checks the broker's min and max limits. */
-export function validateGroupConfig(texts: ReadonlyMap<string, string>, context?: ConfigContext): ConfigValues {
+/** Validates the configuration of a group. If `broker` is given, also checks its min and max limits. */
+export function validateGroupConfig(texts: ReadonlyMap<string, string>, broker?: BrokerSettings): ConfigValues {
   const values = parseAll(configDefinitions.group, texts, 'group');
   for (const kind of ['consumer', 'share', 'streams']) {
     const session = numberOr(configDefinitions.group, values, `${kind}.session.timeout.ms`);
@@ -90,7 +95,7 @@ export function validateGroupConfig(texts: ReadonlyMap<string, string>, context?
   if (texts.get(deadLetterKey)?.trim().startsWith('__') === true) {
     throw new ConfigError(deadLetterKey, `${deadLetterKey} must not start with __, which marks internal topics`);
   }
-  if (context !== undefined) for (const [name, value] of values) withinBounds(context, name, value);
+  if (broker !== undefined) for (const [name, value] of values) withinBounds(broker, name, value);
   return values;
 }
 
@@ -136,17 +141,17 @@ function numberOr(table: ConfigTable, values: ConfigValues, name: string): numbe
 }
 
 /** Checks that a group key such as `consumer.x` is between `group.consumer.min.x` and `group.consumer.max.x`. */
-function withinBounds(context: ConfigContext, name: string, value: ConfigValue): void {
+function withinBounds(broker: Readonly<Record<string, ConfigValue>>, name: string, value: ConfigValue): void {
   const [kind = '', ...rest] = name.split('.');
   for (const side of ['min', 'max'] as const) {
     const key = `group.${kind}.${side}.${rest.join('.')}`;
-    const text = configDefinitions.broker.has(key) ? effectiveBrokerValue(context, key) : null;
-    if (text === null || typeof value !== 'number') continue;
-    if (side === 'min' && value < Number(text)) {
-      throw new ConfigError(name, `${name} must be greater than or equal to ${key} (${text})`);
+    const bound = broker[key];
+    if (typeof bound !== 'number' || typeof value !== 'number') continue;
+    if (side === 'min' && value < bound) {
+      throw new ConfigError(name, `${name} must be greater than or equal to ${key} (${bound})`);
     }
-    if (side === 'max' && value > Number(text)) {
-      throw new ConfigError(name, `${name} must be less than or equal to ${key} (${text})`);
+    if (side === 'max' && value > bound) {
+      throw new ConfigError(name, `${name} must be less than or equal to ${key} (${bound})`);
     }
   }
 }

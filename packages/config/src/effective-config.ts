@@ -5,6 +5,7 @@
  * the per-broker dynamic configuration, the cluster-wide dynamic configuration and server.properties. Defaults come
  * last.
  */
+import { must } from '@tidelog/core';
 import type { ConfigDefinition, ConfigSynonym } from './config-definition.ts';
 import type { ConfigTexts, DynamicConfigs } from './config-resource.ts';
 import {
@@ -14,6 +15,8 @@ import {
   valuesOf,
   type ConfigTable,
   type GroupConfigValues,
+  type TopicConfigValues,
+  type ValuesByTable,
 } from './config-tables.ts';
 import { ConfigError, formatConfigValue, parseConfigValue, parsedOrDefault } from './config-value.ts';
 
@@ -66,12 +69,37 @@ export function topicConfigOf(context: ConfigContext, texts: ConfigTexts): Effec
   return effectiveOf(configDefinitions.topic, { texts, source: ConfigSource.DYNAMIC_TOPIC_CONFIG }, context);
 }
 
+/**
+ * Parses the result of `effectiveTopicConfig`. An invalid value, which a controller of a different version may have
+ * accepted, is replaced by the default.
+ */
+export function topicConfigValues(effective: EffectiveConfigs): TopicConfigValues {
+  return valuesOf('topic', (definition) => parsedOrDefault(definition, effective.get(definition.name)?.value));
+}
+
+/**
+ * Parses one key of a resource's own dynamic configuration, or returns undefined if the resource does not set it. An
+ * invalid value is replaced by the default. Unlike resolving all keys, this is cheap enough to do for each partition.
+ */
+export function overrideOf<Table extends keyof ValuesByTable, Key extends keyof ValuesByTable[Table] & string>(
+  table: Table,
+  texts: ConfigTexts | undefined,
+  key: Key,
+): ValuesByTable[Table][Key] | undefined {
+  const text = texts?.get(key);
+  if (text === undefined) return undefined;
+  return parsedOrDefault(must(configDefinitions[table].get(key), key), text) as ValuesByTable[Table][Key];
+}
+
 export function effectiveGroupConfig(context: ConfigContext, groupId: string): EffectiveConfigs {
   const texts = context.configs.group(groupId);
   return effectiveOf(configDefinitions.group, { texts, source: ConfigSource.DYNAMIC_GROUP_CONFIG }, context);
 }
 
-/** Returns the parsed configuration of a group. An invalid value is replaced by the default. */
+/**
+ * Returns the parsed configuration of a group. An invalid value is replaced by the default. This takes tens of
+ * microseconds, so keep the result until the dynamic configuration changes.
+ */
 export function groupConfigValues(context: ConfigContext, groupId: string): GroupConfigValues {
   const effective = effectiveGroupConfig(context, groupId);
   return valuesOf('group', (definition) => parsedOrDefault(definition, effective.get(definition.name)?.value));
@@ -115,12 +143,6 @@ function resolveBrokerConfig(layers: readonly Layer[]): EffectiveConfigs {
     }
   }
   return out;
-}
-
-/** Returns the effective value of one broker key as text, or null if it has none. */
-export function effectiveBrokerValue(context: ConfigContext, name: string): string | null {
-  for (const { value } of valuesIn(brokerLayers(context), name)) return value;
-  return brokerDefinition(name)?.default ?? null;
 }
 
 interface Layer {

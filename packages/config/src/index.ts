@@ -8,6 +8,8 @@ export {
   type BrokerKey,
   type BrokerSettings,
   type ConfigTable,
+  type GroupConfigValues,
+  type TopicConfigValues,
 } from './config-tables.ts';
 export {
   validateClientMetricsConfig,
@@ -20,11 +22,12 @@ export {
   ConfigSource,
   topicConfigOf,
   effectiveBrokerConfig,
-  effectiveBrokerValue,
   effectiveClientMetricsConfig,
   effectiveGroupConfig,
   effectiveTopicConfig,
   groupConfigValues,
+  overrideOf,
+  topicConfigValues,
   type ConfigContext,
   type EffectiveConfig,
   type EffectiveConfigs,
@@ -32,7 +35,7 @@ export {
 export { ignoredKey } from './ignored-keys.ts';
 export { staticWarnings, whyIneffective, type NodeLayout } from './ineffective-settings.ts';
 export { limitsByAddress } from './limits-by-address.ts';
-export { logConfigOf, topicConfigValues } from './log-config.ts';
+export { logConfigOf } from './log-config.ts';
 export { cleanerConfigOf, producerRulesOf } from './log-store-config.ts';
 export { Checks, SettingsError } from './node/checks.ts';
 export { withImpliedSettings } from './node/implied-settings.ts';
@@ -63,12 +66,5 @@ export { rejectUnenforcedSetting } from './node/unenforced-settings.ts';
 export { isSecretKey } from './secret-keys.ts';
 export { Settings } from './settings.ts';
 export type { StateKind, StateLimitSetting } from './state-limits.ts';
-export type { OffsetReset } from './offset-reset.ts';
-export {
-  shareGroupConfigOf,
-  shareTopicConfigOf,
-  type DeadLetterConfig,
-  type ShareGroupConfig,
-  type ShareTopicConfig,
-} from './share-config.ts';
+export { parseOffsetReset } from './offset-reset.ts';
 export { allowedConfigsKey, parseTopicConfigRules, type TopicConfigRule } from './topic-config-rules.ts';

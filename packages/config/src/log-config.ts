@@ -4,17 +4,8 @@
  * caller.
  */
 import { arrayMax, longMax } from './config-spec.ts';
-import { valuesOf, type TopicConfigValues } from './config-tables.ts';
-import { parsedOrDefault } from './config-value.ts';
-import { ConfigSource, type EffectiveConfigs } from './effective-config.ts';
-
-/**
- * Parses the result of `effectiveTopicConfig`. An invalid value, which a controller of a different version may have
- * accepted, is replaced by the default.
- */
-export function topicConfigValues(effective: EffectiveConfigs): TopicConfigValues {
-  return valuesOf('topic', (definition) => parsedOrDefault(definition, effective.get(definition.name)?.value));
-}
+import type { TopicConfigValues } from './config-tables.ts';
+import { ConfigSource, topicConfigValues, type EffectiveConfigs } from './effective-config.ts';
 
 /**
  * Builds a log configuration from the result of `effectiveTopicConfig`. This takes tens of microseconds, so topics

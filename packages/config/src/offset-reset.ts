@@ -1,6 +1,6 @@
 /** Parses `share.auto.offset.reset`. */
 
-export type OffsetReset =
+type OffsetReset =
   | { readonly kind: 'earliest' | 'latest' }
   /** Starts at the first record that is at most `durationMs` old. */
   | { readonly kind: 'byDuration'; readonly durationMs: number };

@@ -1,6 +1,8 @@
 import { expect, expectTypeOf, test } from 'vitest';
 import type { DynamicConfigs } from './config-resource.ts';
 import { validateDynamicBrokerConfig } from './config-validation.ts';
+import { overrideOf } from './effective-config.ts';
+import { ConfigReader } from './node/config-reader.ts';
 import { Settings } from './settings.ts';
 import { testSettings } from './testing/index.ts';
 
@@ -30,6 +32,19 @@ test('the type of each setting comes from its table entry', () => {
   expect(isEnabled).toBe(57_671_680);
   // @ts-expect-error The value must be a number.
   expect(() => testSettings({ 'fetch.max.bytes': true })).toThrow('Not a number');
+});
+
+test('the startup validation and the overrides of a resource have the same types', () => {
+  const texts = new Map(Object.entries({ 'min.insync.replicas': ' 2 ', 'remote.storage.enable': 'TRUE' }));
+  const reader = new ConfigReader(texts);
+  expectTypeOf(reader.get(reader.keyFor('A', 'max.connections'))).toEqualTypeOf<number>();
+  expectTypeOf(overrideOf('topic', texts, 'min.insync.replicas')).toEqualTypeOf<number | undefined>();
+  const keys = ['min.insync.replicas', 'remote.storage.enable', 'retention.ms'] as const;
+  expect(keys.map((key) => overrideOf('topic', texts, key))).toEqual([2, true, undefined]);
+  // @ts-expect-error The key is misspelled.
+  expect(() => reader.get('fetch.max.byte')).toThrow('is not a configuration key');
+  // @ts-expect-error The key is a broker setting.
+  expect(overrideOf('topic', texts, 'log.retention.ms')).toBeUndefined();
 });
 
 test('a choice that ignores case has the spelling of its type, and an empty optional string is unset', () => {

@@ -12,6 +12,8 @@ import { stateLimitOf, type StateKind, type StateLimitSetting } from './state-li
 export class Settings {
   /** The unparsed settings from server.properties, the environment and the command line. */
   readonly staticConfig: ConfigTexts;
+  /** The values that apply without any dynamic configuration. */
+  readonly staticValues: BrokerSettings;
   readonly nodeId: number;
   readonly #heapLimitBytes: number;
   readonly #listeners: (() => void)[] = [];
@@ -26,7 +28,8 @@ export class Settings {
   constructor(staticConfig: ConfigTexts, heapLimitBytes: number) {
     this.staticConfig = staticConfig;
     this.#heapLimitBytes = heapLimitBytes;
-    this.#current = this.overriddenBy([]);
+    this.staticValues = this.overriddenBy([]);
+    this.#current = this.staticValues;
     this.nodeId = this.#current['node.id'];
   }
 

@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest';
 import { validateGroupConfig } from './config-validation.ts';
-import type { ConfigContext } from './effective-config.ts';
+import { groupConfigValues, type ConfigContext } from './effective-config.ts';
 import { withImpliedSettings } from './node/implied-settings.ts';
-import { Settings } from './settings.ts';
-import { shareGroupConfigOf, type ShareGroupConfig } from './share-config.ts';
-import { testSettings } from './testing/index.ts';
+import { parseOffsetReset } from './offset-reset.ts';
 
 const texts = (entries: Record<string, string> = {}): Map<string, string> => new Map(Object.entries(entries));
 
@@ -14,31 +12,18 @@ function contextOf(group: Record<string, string>, broker: Record<string, string>
   return { configs, brokerId: 1, staticConfig: texts(broker) };
 }
 
-function configOf({ configs, staticConfig }: ConfigContext): ShareGroupConfig {
-  const settings = new Settings(new Map([...testSettings().staticConfig, ...staticConfig]), Infinity);
-  return shareGroupConfigOf(settings, configs, 'g');
-}
-
 test("a share group's settings override the broker's", () => {
-  const group = {
-    'share.delivery.count.limit': '3',
-    'share.auto.offset.reset': 'by_duration:P1DT2H0.5S',
-    'share.retry.backoff.ms': '5000',
-    'share.retry.backoff.max.ms': '1000',
-    'errors.deadletterqueue.topic.name': 'dlq.jobs',
-  };
+  const group = { 'share.delivery.count.limit': '3' };
   const broker = { 'group.share.delivery.count.limit': '7', 'group.share.record.lock.duration.ms': '20000' };
-  expect(configOf(contextOf(group, broker))).toMatchObject({
-    deliveryCountLimit: 3,
-    recordLockDurationMs: 20_000,
-    autoOffsetReset: { kind: 'byDuration', durationMs: 26 * 3_600_000 + 500 },
-    retryBackoffMaxMs: 5000,
-    deadLetters: { topic: 'dlq.jobs', copyRecord: false, requiredPrefix: 'dlq.', autoCreate: false },
+  expect(groupConfigValues(contextOf(group, broker), 'g')).toMatchObject({
+    'share.delivery.count.limit': 3,
+    'share.record.lock.duration.ms': 20_000,
   });
-  expect(configOf(contextOf({}, broker))).toMatchObject({
-    deliveryCountLimit: 7,
-    deadLetters: undefined,
-  });
+  expect(groupConfigValues(contextOf({}, broker), 'g')['share.delivery.count.limit']).toBe(7);
+});
+
+test('an offset reset by duration accepts days, hours and fractions of a second', () => {
+  expect(parseOffsetReset('by_duration:P1DT2H0.5S')).toEqual({ kind: 'byDuration', durationMs: 26 * 3_600_000 + 500 });
 });
 
 test('an internal topic is rejected as a dead-letter topic', () => {

@@ -151,7 +151,7 @@ function exposeCluster(parts: NodeParts, running: RunningBroker | undefined): vo
     tables: new TableCollector({ clusterId, nodeId }, settings.current['prometheus.names']),
     image: () => loader.image,
     isActiveController: () => raft.state().leaderId === nodeId,
-    cleanupPolicy: settings.current['log.cleanup.policy'].join(','),
+    settings,
   });
   if (running !== undefined) cluster.addBroker(metrics, running.broker);
   exposeMetadata(metrics, loader);

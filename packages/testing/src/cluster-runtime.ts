@@ -4,8 +4,8 @@ import type { Broker } from '@tidelog/broker';
 import { Kafka, type Producer } from '@tidelog/client';
 import {
   combinedNodeSettings,
+  overrideOf,
   replicationSettings,
-  shareTopicConfigOf,
   toProperties,
   type NodeSettings,
 } from '@tidelog/config';
@@ -211,7 +211,8 @@ export class ClusterRuntime {
   #onProduce(request: RequestOf<typeof Produce>): void {
     const { image } = this;
     this.time.restamp(request, (topic) => {
-      return image !== undefined && shareTopicConfigOf(image, topicOf(topic, image) ?? '').deliverAtTimestamp;
+      const overrides = image?.configs.topic(topicOf(topic, image) ?? '');
+      return overrideOf('topic', overrides, 'share.deliver.at.timestamp') === true;
     });
     const { transactionalId } = request;
     if (!transactionalId || image?.topics.get('__transaction_state') !== undefined) return;

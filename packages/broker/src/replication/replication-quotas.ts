@@ -3,7 +3,7 @@
  * throttled replicas. Topic configs select the throttled replicas and broker configs set the rates; both are dynamic.
  * Callers apply the throttle only to lagging replicas.
  */
-import { ConfigResourceType, type Settings } from '@tidelog/config';
+import { ConfigResourceType, overrideOf, type Settings } from '@tidelog/config';
 import { WindowedRate, type Clock } from '@tidelog/core';
 import { resourceOfKey, type MetadataDelta, type MetadataImage } from '@tidelog/metadata';
 
@@ -62,19 +62,19 @@ export class ReplicationQuotas {
 
   #onTopicConfigs(image: MetadataImage, topic: string): void {
     for (const side of sides) {
-      const text = image.configs.topic(topic).get(`${side}.replication.throttled.replicas`) ?? '';
-      const throttled = parseThrottledReplicas(text, this.#options.settings.nodeId);
+      const entries = overrideOf('topic', image.configs.topic(topic), `${side}.replication.throttled.replicas`) ?? [];
+      const throttled = parseThrottledReplicas(entries, this.#options.settings.nodeId);
       if (throttled === undefined) this.#throttled[side].delete(topic);
       else this.#throttled[side].set(topic, throttled);
     }
   }
 }
 
-/** Parses `partition:broker,...` or `*`, and returns this broker's throttled partitions, or undefined if none. */
-function parseThrottledReplicas(text: string, nodeId: number): Throttled | undefined {
-  if (text.trim() === '*') return 'all';
+/** Parses `partition:broker` entries or `*`, and returns this broker's throttled partitions, or undefined if none. */
+function parseThrottledReplicas(entries: readonly string[], nodeId: number): Throttled | undefined {
+  if (entries.includes('*')) return 'all';
   const partitions = new Set<number>();
-  for (const entry of text.split(',')) {
+  for (const entry of entries) {
     const [partition, broker] = entry.split(':');
     if (broker !== undefined && Number(broker) === nodeId) partitions.add(Number(partition));
   }

@@ -3,7 +3,7 @@
  * in the Archiving state until its dead letter is committed, however long that takes. A dead letter can be written
  * twice, for example after a leader change.
  */
-import { shareTopicConfigOf, type DeadLetterConfig } from '@tidelog/config';
+import { overrideOf, type Settings } from '@tidelog/config';
 import type { SharePartitionKey } from '@tidelog/coordinator';
 import { backoffMs, Chunks, type Backoff, type Millis } from '@tidelog/core';
 import type { LogConfig } from '@tidelog/log';
@@ -20,6 +20,7 @@ import { fieldsOf, type ShareDeps } from './share-deps.ts';
 import { ShareLog } from './share-log.ts';
 
 export interface DeadLetterServices {
+  readonly settings: Settings;
   readonly peers: PeerConnections;
   readonly topicCreation: TopicCreation;
   readonly logConfigOf: (topic: string) => LogConfig;
@@ -37,7 +38,8 @@ interface Attempt {
   readonly source: ArchivingPartition;
   readonly core: SharePartitionCore;
   readonly log: ShareLog;
-  readonly config: DeadLetterConfig;
+  /** The name of the dead-letter topic. */
+  readonly name: string;
   /** True after the topic's leader has rejected a timestamp, because the two brokers' clocks disagree. */
   readonly omitsTimestamp: boolean;
 }
@@ -71,13 +73,13 @@ export class DeadLetterWriter {
     let failures = 0;
     let omitsTimestamp = false;
     for (let { core } = source; core !== undefined && core.ranges.archiving.count > 0; { core } = source) {
-      const config = source.config.deadLetters;
-      if (config === undefined) {
+      const name = source.config['errors.deadletterqueue.topic.name'];
+      if (name === '') {
         // The operator has removed the group's dead-letter topic.
         core.onDeadLettered(0, Infinity);
         break;
       }
-      const failure = await this.#write({ source, core, log, config, omitsTimestamp });
+      const failure = await this.#write({ source, core, log, name, omitsTimestamp });
       const problem = failure?.detail;
       omitsTimestamp ||= failure?.error === ErrorCode.INVALID_TIMESTAMP;
       onAttempt(problem);
@@ -85,7 +87,7 @@ export class DeadLetterWriter {
       if (problem !== undefined && source.core !== undefined) {
         this.#deps.metrics.deadLetterFailures.add();
         // The first attempts also fail for harmless reasons, such as a leader change or a download from remote storage.
-        if (failures >= firstLoggedFailure) this.#report(source, config, problem);
+        if (failures >= firstLoggedFailure) this.#report(source, name, problem);
         await this.#deps.replicas.deadlines.wait(backoffMs(failures, backoff));
       }
     }
@@ -94,16 +96,16 @@ export class DeadLetterWriter {
 
   /** Writes one batch. */
   async #write(attempt: Attempt): Promise<Failure | undefined> {
-    const { source, core, config } = attempt;
+    const { source, core, name } = attempt;
     const { world, metrics, logConfigOf } = this.#deps;
-    const topic = await this.#findTopic(config);
+    const topic = await this.#findTopic(name);
     if (typeof topic === 'string') return { detail: topic };
     const { maxMessageBytes, maxDecompressedMessageBytes, compressionType } = logConfigOf(topic.name);
     const letters = new DeadLetterBatch({
       groupId: source.key.groupId,
       topic: source.replica.topic,
       partition: source.key.partition,
-      deliveryCountLimit: source.config.deliveryCountLimit,
+      deliveryCountLimit: source.config['share.delivery.count.limit'],
       maxBytes: maxMessageBytes,
       maxDecompressedBytes: compressionType === 'producer' ? maxDecompressedMessageBytes : 0,
       timestamp: attempt.omitsTimestamp ? -1 : world.clock.wall(),
@@ -116,27 +118,29 @@ export class DeadLetterWriter {
     for (const offset of letters.offsets) core.onDeadLettered(offset, offset);
     source.onStateChanged();
     metrics.deadLetters.add(letters.offsets.length);
-    if (letters.omitted > 0) this.#reportOmitted(source, config, letters.omitted);
+    if (letters.omitted > 0) this.#reportOmitted(source, name, letters.omitted);
     return undefined;
   }
 
-  async #findTopic({ topic: name, requiredPrefix, autoCreate }: DeadLetterConfig): Promise<TopicImage | string> {
-    const { replicas, topicCreation } = this.#deps;
+  async #findTopic(name: string): Promise<TopicImage | string> {
+    const { replicas, settings, topicCreation } = this.#deps;
+    const requiredPrefix = settings.current['errors.deadletterqueue.topic.name.prefix'];
     if (!name.startsWith(requiredPrefix)) {
       return `its name must start with "${requiredPrefix}" (errors.deadletterqueue.topic.name.prefix)`;
     }
-    if (autoCreate) {
+    if (settings.current['errors.deadletterqueue.auto.create.topics.enable']) {
       const configs = [{ name: enableKey, value: 'true' }];
       await topicCreation.ensure({ name, numPartitions: -1, replicationFactor: -1, configs });
     }
     const topic = replicas.image.topics.get(name);
     if (topic === undefined) return `the topic does not exist. Create it with ${enableKey}=true`;
-    return shareTopicConfigOf(replicas.image, name).acceptsDeadLetters ? topic : `the topic needs ${enableKey}=true`;
+    const isEnabled = overrideOf('topic', replicas.image.configs.topic(name), enableKey) === true;
+    return isEnabled ? topic : `the topic needs ${enableKey}=true`;
   }
 
-  #fill(letters: DeadLetterBatch, { source, core, log, config }: Attempt): Buffer | Promise<Buffer | string> {
+  #fill(letters: DeadLetterBatch, { source, core, log }: Attempt): Buffer | Promise<Buffer | string> {
     const { archiving } = core.ranges;
-    if (!config.copyRecord) {
+    if (!source.config['errors.deadletterqueue.copy.record.enable']) {
       addReferences(letters, archiving, {});
       return letters.build();
     }
@@ -167,13 +171,13 @@ export class DeadLetterWriter {
     }
   }
 
-  #report(source: ArchivingPartition, { topic }: DeadLetterConfig, problem: string): void {
+  #report(source: ArchivingPartition, topic: string, problem: string): void {
     const fields = { ...fieldsOf(source), deadLetterTopic: topic };
     const message = `failed to write to the dead-letter topic; the records are kept and retried: ${problem}`;
     this.#deps.log.write('warn', 'dead-letter-failure', fields, message);
   }
 
-  #reportOmitted(source: ArchivingPartition, { topic }: DeadLetterConfig, count: number): void {
+  #reportOmitted(source: ArchivingPartition, topic: string, count: number): void {
     this.#deps.metrics.deadLettersWithoutRecord.add(count);
     const fields = {
       ...fieldsOf(source),

@@ -42,6 +42,6 @@ async function handleShareAcknowledge(
     errorMessage: result.detail ?? null,
     currentLeader: currentLeaderOf(deps, result, { errors: [result.error], hints }),
   }));
-  const acquisitionLockTimeoutMs = shares.groupConfigOf(member.groupId).recordLockDurationMs;
+  const acquisitionLockTimeoutMs = shares.groupConfigOf(member.groupId)['share.record.lock.duration.ms'];
   return { errorCode: ErrorCode.NONE, acquisitionLockTimeoutMs, responses, nodeEndpoints: hints.nodes };
 }

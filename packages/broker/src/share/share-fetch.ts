@@ -219,7 +219,7 @@ function respond(deps: ShareRequestDeps, { request, context, session, results }:
       acquiredRecords: fetched?.acquired ?? [],
     };
   });
-  const acquisitionLockTimeoutMs = shares.groupConfigOf(session.groupId).recordLockDurationMs;
+  const acquisitionLockTimeoutMs = shares.groupConfigOf(session.groupId)['share.record.lock.duration.ms'];
   return { errorCode: ErrorCode.NONE, acquisitionLockTimeoutMs, responses, nodeEndpoints: hints.nodes };
 }
 

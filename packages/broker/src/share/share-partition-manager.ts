@@ -2,7 +2,7 @@
  * The share-partitions that are loaded on this broker, like Kafka's SharePartitionManager. A share-partition is loaded
  * by its first ShareFetch and dropped when the leader epoch ends or no member has used it for five minutes.
  */
-import { shareGroupConfigOf, shareTopicConfigOf, type Settings, type ShareGroupConfig } from '@tidelog/config';
+import { groupConfigValues, overrideOf, type GroupConfigValues } from '@tidelog/config';
 import { shareVersionOf } from '@tidelog/coordinator';
 import { PeriodicTask, RateLimitedLog, type Logger, type Metrics, type Millis, type NextRun } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -19,7 +19,6 @@ export interface SharePartitionManagerOptions
   extends DeadLetterServices, Pick<ShareDeps, 'world' | 'replicas' | 'remoteReads' | 'persister'> {
   readonly logger: Logger;
   readonly metrics: Metrics;
-  readonly settings: Settings;
 }
 
 const idleMs: Millis = 300_000;
@@ -32,7 +31,7 @@ export class SharePartitionManager {
   readonly #deps: ShareDeps;
   readonly #deadLetters: DeadLetterWriter;
   readonly #groups = new Map<string, Map<Replica, SharePartition>>();
-  readonly #groupConfigs = new Map<string, ShareGroupConfig>();
+  readonly #groupConfigs = new Map<string, GroupConfigValues>();
   #configuredImage: MetadataImage;
   readonly #eviction: PeriodicTask;
 
@@ -76,12 +75,14 @@ export class SharePartitionManager {
     return partition;
   }
 
-  groupConfigOf(groupId: string): ShareGroupConfig {
+  groupConfigOf(groupId: string): GroupConfigValues {
     const cached = this.#groupConfigs.get(groupId);
     if (cached !== undefined) return cached;
     const { replicas, settings } = this.#options;
-    const config = shareGroupConfigOf(settings, replicas.image.configs, groupId);
-    const effective = shareVersionOf(replicas.image) >= 2 ? config : { ...config, deadLetters: undefined };
+    const config = groupConfigValues(settings.contextOf(replicas.image.configs), groupId);
+    // Dead-letter topics require share.version 2.
+    const effective =
+      shareVersionOf(replicas.image) >= 2 ? config : { ...config, 'errors.deadletterqueue.topic.name': '' };
     if (this.#groupConfigs.size >= maxCachedConfigs) this.#groupConfigs.clear();
     this.#groupConfigs.set(groupId, effective);
     return effective;
@@ -124,8 +125,9 @@ export class SharePartitionManager {
   }
 
   #configOf(groupId: string, topic: string): SharePartitionConfig {
-    const { deliverAtTimestamp } = shareTopicConfigOf(this.#options.replicas.image, topic);
-    return { ...this.groupConfigOf(groupId), deliverAtTimestamp };
+    const key = 'share.deliver.at.timestamp';
+    const overrides = this.#options.replicas.image.configs.topic(topic);
+    return { ...this.groupConfigOf(groupId), [key]: overrideOf('topic', overrides, key) === true };
   }
 
   *#all(): Generator<SharePartition> {

@@ -1,7 +1,7 @@
 /** Reads the log at the offsets that a share-partition can deliver next, and acquires records from the result. */
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
-import type { SharePartitionConfig } from './core/delivery-policy.ts';
+import { isReadCommitted, type SharePartitionConfig } from './core/delivery-policy.ts';
 import { ceilingIndex } from './core/range-list.ts';
 import type { AcquiredRecords, AcquireRequest, SharePartitionCore } from './core/share-partition-core.ts';
 import { nowOf, type ShareDeps } from './share-deps.ts';
@@ -103,7 +103,8 @@ export class SharePartitionReader {
     const wanted = Math.min(step.maxRecords, verifiedCore?.freeLocks ?? 1) * step.growth;
     const length = verifiedCore?.scan.readLength(step.offset, Math.min(wanted, maxReadOffsets)) ?? 1;
     const maxBytes = Math.min(step.preferredBytes, maxReadBytes, length * this.#estimateBytesPerOffset() * readMargin);
-    const read = this.#log.read(step.offset, Math.max(1, Math.ceil(maxBytes)), config);
+    const readCommitted = isReadCommitted(config);
+    const read = this.#log.read(step.offset, Math.max(1, Math.ceil(maxBytes)), { readCommitted });
     if (!(read instanceof Promise)) return this.#finish(step, read);
     this.#isReading = true;
     return read.finally(() => (this.#isReading = false)).then((late) => this.#finish(step, late));
@@ -115,7 +116,7 @@ export class SharePartitionReader {
 
   get #endOffset(): number {
     const { replica, config } = this.#partition;
-    return config.readCommitted ? replica.lastStableOffset : replica.highWatermark;
+    return isReadCommitted(config) ? replica.lastStableOffset : replica.highWatermark;
   }
 
   #estimateBytesPerOffset(): number {

@@ -2,11 +2,12 @@
  * Loads the state of a share-partition from the share coordinator and writes its changes back. One request is in flight
  * at a time, so all changes that happen during a write are combined into the next one.
  */
+import { parseOffsetReset } from '@tidelog/config';
 import type { SharePartitionKey, ShareState } from '@tidelog/coordinator';
-import { DiskError, type Millis } from '@tidelog/core';
+import { DiskError, must, type Millis } from '@tidelog/core';
 import { ErrorCode, errorName, ProtocolError } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
-import type { SharePartitionConfig } from './core/delivery-policy.ts';
+import { isReadCommitted, type SharePartitionConfig } from './core/delivery-policy.ts';
 import { SharePartitionCore } from './core/share-partition-core.ts';
 import { endOffsetOf } from './core/state-changes.ts';
 import { fieldsOf, nowOf, type ShareDeps } from './share-deps.ts';
@@ -150,8 +151,8 @@ export class ShareStateSync {
   /** Applies share.auto.offset.reset. Returns undefined if the log cannot be read. */
   async #resetOffset(): Promise<number | undefined> {
     const { replica, config } = this.#partition;
-    const reset = config.autoOffsetReset;
-    const end = config.readCommitted ? replica.lastStableOffset : replica.highWatermark;
+    const reset = must(parseOffsetReset(config['share.auto.offset.reset']), 'a validated offset reset');
+    const end = isReadCommitted(config) ? replica.lastStableOffset : replica.highWatermark;
     if (reset.kind !== 'byDuration') return reset.kind === 'earliest' ? replica.logStartOffset : end;
     try {
       const { world, remoteReads } = this.#deps;

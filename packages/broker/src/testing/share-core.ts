@@ -1,5 +1,5 @@
 /** Drives a SharePartitionCore synchronously, with a log in memory and the coordinator's rules for merging state. */
-import { shareGroupConfigOf } from '@tidelog/config';
+import { groupConfigValues } from '@tidelog/config';
 import { testSettings } from '@tidelog/config/testing';
 import { mergeStateBatches } from '@tidelog/coordinator';
 import { SeededRandom } from '@tidelog/core';
@@ -13,15 +13,11 @@ import type { StateUpdate } from '../share/core/state-changes.ts';
 import { WaitingLimit } from '../share/core/waiting-limit.ts';
 
 const defaults: SharePartitionConfig = {
-  ...shareGroupConfigOf(testSettings(), emptyMetadataImage.configs, ''),
-  autoOffsetReset: { kind: 'earliest' },
-  readCommitted: true,
-  deliverAtTimestamp: false,
+  ...groupConfigValues(testSettings().contextOf(emptyMetadataImage.configs), ''),
+  'share.deliver.at.timestamp': false,
 };
 
-export const withDeadLetters = {
-  deadLetters: { topic: 'dlq.jobs', copyRecord: true, requiredPrefix: '', autoCreate: false },
-} as const;
+export const withDeadLetters = { 'errors.deadletterqueue.topic.name': 'dlq.jobs' };
 
 export interface CoreFetch extends Partial<Omit<AcquireRequest, 'offset' | 'batches'>> {
   /** The number of batches that the read returns. */

@@ -228,7 +228,7 @@ function validate(
       return;
     }
     case ConfigResourceType.GROUP:
-      validateGroupConfig(texts, { configs: image.configs, brokerId: -1, staticConfig: settings.staticConfig });
+      validateGroupConfig(texts, settings.staticValues);
       return;
     default:
       validateClientMetricsConfig(texts);

@@ -4,6 +4,7 @@
  * so that internal topics can be created. A replica in a cordoned directory is elected leader only if no ISR member in
  * an uncordoned directory is available.
  */
+import { overrideOf } from '@tidelog/config';
 import { DirectoryId, type BrokerImage, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 
 type Directories = Pick<BrokerImage, 'logDirs' | 'cordonedLogDirs'>;
@@ -13,7 +14,7 @@ type Directories = Pick<BrokerImage, 'logDirs' | 'cordonedLogDirs'>;
  * that `*` takes effect immediately, even for a broker that is down.
  */
 export function isBrokerCordoned({ cluster, configs }: MetadataImage, brokerId: number): boolean {
-  if (configs.broker(brokerId).get('cordoned.log.dirs')?.trim() === '*') return true;
+  if (overrideOf('broker', configs.broker(brokerId), 'cordoned.log.dirs')?.join() === '*') return true;
   return cluster.broker(brokerId)?.cordonedLogDirs.includes(DirectoryId.ALL_CORDONED) === true;
 }
 

@@ -6,7 +6,7 @@
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from './decision.ts';
 import { planChange, topicsOf } from './partition-changes.ts';
-import { minInSyncReplicas, minInSyncReplicasKey, staticMinInSyncReplicas } from './topic-settings.ts';
+import { minInSyncReplicas, minInSyncReplicasKey } from './topic-settings.ts';
 
 export interface MinInSyncReplicasChange {
   /** The new topic-level values by topic name. Null means that the override is deleted. */
@@ -35,5 +35,5 @@ function valueAfter({ image, settings }: DecisionContext, change: MinInSyncRepli
   const own = topics.has(topic) ? topics.get(topic) : configs.topic(topic).get(minInSyncReplicasKey);
   const cluster =
     clusterDefault === undefined ? configs.clusterDefault().get(minInSyncReplicasKey) : clusterDefault.value;
-  return Number(own ?? cluster ?? staticMinInSyncReplicas(settings));
+  return Number(own ?? cluster ?? settings.staticValues[minInSyncReplicasKey]);
 }

@@ -2,7 +2,13 @@
  * Applies the rules for the topic configs of tiered storage (KIP-405, KIP-950). Unlike Kafka, Tidelog tiers new topics
  * by default and also tiers compacted topics.
  */
-import { topicConfigOf, topicConfigValues, type ConfigTexts } from '@tidelog/config';
+import {
+  overrideOf,
+  topicConfigOf,
+  topicConfigValues,
+  type ConfigTexts,
+  type TopicConfigValues,
+} from '@tidelog/config';
 import { hasRemoteData, isRemoteStorageEnabled, type MetadataImage, type MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
@@ -78,7 +84,7 @@ export function planTieringDisabled(context: DecisionContext, change: TopicConfi
 
 /** Checks only the topic's own local retention. A broker default that exceeds the total retention is capped. */
 function checkLocalRetention(context: DecisionContext, texts: ConfigTexts, unit: 'ms' | 'bytes'): MaybeRejection {
-  const local = Number(texts.get(`local.retention.${unit}`) ?? -2);
+  const local = overrideOf('topic', texts, `local.retention.${unit}`) ?? -2;
   if (local === -2) return undefined;
   const total = valuesOf(context, texts)[`retention.${unit}`];
   const values = `local.retention.${unit} is ${local} and retention.${unit} is ${total}`;
@@ -106,13 +112,16 @@ function checkCompaction(context: DecisionContext, { topic, current, next }: Top
   );
 }
 
-function valuesOf({ image, settings }: DecisionContext, texts: ConfigTexts): ReturnType<typeof topicConfigValues> {
+function valuesOf({ image, settings }: DecisionContext, texts: ConfigTexts): TopicConfigValues {
   const configContext = { configs: image.configs, brokerId: -1, staticConfig: settings.staticConfig };
   return topicConfigValues(topicConfigOf(configContext, texts));
 }
 
-function isTrue(texts: ConfigTexts | undefined, key: string): boolean {
-  return texts?.get(key)?.trim().toLowerCase() === 'true';
+function isTrue(
+  texts: ConfigTexts | undefined,
+  key: typeof tieringKey | typeof deleteOnDisableKey | typeof copyDisableKey,
+): boolean {
+  return overrideOf('topic', texts, key) === true;
 }
 
 function invalid(detail: string): Rejection {

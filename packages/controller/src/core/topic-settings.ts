@@ -2,8 +2,8 @@
  * Resolves the few topic configs that the controller itself uses. The precedence is the topic override, the dynamic
  * cluster default, server.properties, then Kafka's default. Per-broker configs do not apply.
  */
-import type { Settings } from '@tidelog/config';
-import { type MetadataImage } from '@tidelog/metadata';
+import { overrideOf, type BrokerSettings, type TopicConfigValues } from '@tidelog/config';
+import type { MetadataImage } from '@tidelog/metadata';
 import type { DecisionContext } from './decision.ts';
 
 type SettingsContext = Pick<DecisionContext, 'image' | 'settings'>;
@@ -18,21 +18,22 @@ export function isElrEnabled(image: MetadataImage): boolean {
 }
 
 export function minInSyncReplicas(context: SettingsContext, topic: string): number {
-  const value = Number(settingOf(context, topic, minInSyncReplicasKey) ?? 1);
-  return Number.isInteger(value) && value > 0 ? value : 1;
-}
-
-/** Returns the value that applies if neither the topic nor the cluster sets one. */
-export function staticMinInSyncReplicas(settings: Settings): number {
-  return Number(settings.staticConfig.get(minInSyncReplicasKey) ?? 1);
+  return settingOf(context, topic, minInSyncReplicasKey);
 }
 
 export function uncleanElectionEnabled(context: SettingsContext, topic: string): boolean {
-  return settingOf(context, topic, uncleanElectionKey)?.trim().toLowerCase() === 'true';
+  return settingOf(context, topic, uncleanElectionKey);
 }
 
-function settingOf({ image, settings }: SettingsContext, topic: string, key: string): string | undefined {
+/** Reads the controller's own image, which includes uncommitted changes that `settings.current` does not have yet. */
+function settingOf<Key extends typeof minInSyncReplicasKey | typeof uncleanElectionKey>(
+  { image: { configs }, settings }: SettingsContext,
+  topic: string,
+  key: Key,
+): TopicConfigValues[Key] | BrokerSettings[Key] {
   return (
-    image.configs.topic(topic).get(key) ?? image.configs.clusterDefault().get(key) ?? settings.staticConfig.get(key)
+    overrideOf('topic', configs.topic(topic), key) ??
+    overrideOf('broker', configs.clusterDefault(), key) ??
+    settings.staticValues[key]
   );
 }

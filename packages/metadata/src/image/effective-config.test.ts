@@ -3,11 +3,9 @@ import {
   ConfigResourceType,
   ConfigSource,
   effectiveBrokerConfig,
-  effectiveBrokerValue,
   effectiveGroupConfig,
   effectiveTopicConfig,
   logConfigOf,
-  Settings,
   type ConfigContext,
 } from '@tidelog/config';
 import { testSettings } from '@tidelog/config/testing';
@@ -85,8 +83,8 @@ test('the effective broker config includes broker keys and explicitly set listen
 
 test('a controller ignores per-broker configs', () => {
   const image = configs([BROKER, '1', 'min.insync.replicas', '2']);
-  expect(effectiveBrokerValue(context(image), 'min.insync.replicas')).toBe('2');
-  expect(effectiveBrokerValue({ ...context(image), brokerId: -1 }, 'min.insync.replicas')).toBe('1');
+  expect(effectiveBrokerConfig(context(image)).get('min.insync.replicas')?.value).toBe('2');
+  expect(effectiveBrokerConfig({ ...context(image), brokerId: -1 }).get('min.insync.replicas')?.value).toBe('1');
 });
 
 test('group configs default to the broker configs', () => {
@@ -121,9 +119,11 @@ test('an invalid stored value falls back to the default', () => {
 });
 
 test('dynamic cleaner configs override static ones, and invalid values fall back to the default', () => {
-  const image = configs([BROKER, '', 'log.cleaner.io.max.bytes.per.second', '1000.5']);
-  const file = { 'log.cleaner.io.max.bytes.per.second': '5', 'log.cleaner.backoff.ms': 'soon' };
-  const settings = new Settings(new Map([...testSettings().staticConfig, ...Object.entries(file)]), Infinity);
+  const image = configs(
+    [BROKER, '', 'log.cleaner.io.max.bytes.per.second', '1000.5'],
+    [BROKER, '', 'log.cleaner.backoff.ms', 'soon'],
+  );
+  const settings = testSettings({ 'log.cleaner.io.max.bytes.per.second': 5 });
   settings.update(image);
   expect(cleanerConfigOf(settings.current)).toEqual({
     backoffMs: 15_000,

@@ -11,7 +11,7 @@ import { DrainProgress, stallThresholdMs, type DrainStatus } from './core/drain-
 
 /** Returns the brokers whose log directories are all cordoned, which is the first step of a drain. */
 export function drainedBrokers({ cluster, configs }: MetadataImage): ReadonlySet<number> {
-  const isDrained = (id: number): boolean => configs.broker(id).get('cordoned.log.dirs') === '*';
+  const isDrained = (id: number): boolean => configs.broker(id).get('cordoned.log.dirs')?.trim() === '*';
   return new Set([...cluster.brokers.keys()].filter(isDrained));
 }
 

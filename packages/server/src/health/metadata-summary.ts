@@ -1,5 +1,5 @@
 /** Derives the parts of a health report that come from the cluster metadata. */
-import type { BrokerSettings } from '@tidelog/config';
+import { overrideOf, type BrokerSettings } from '@tidelog/config';
 import { offsetsTopic, shareStateTopic, transactionTopic } from '@tidelog/coordinator';
 import { addressFindings, type AdvertisedAddress, type ClusterImage, type MetadataImage } from '@tidelog/metadata';
 import { checkedSettings, summarizePartitions, type MetadataSummary } from '@tidelog/operations';
@@ -25,7 +25,7 @@ export interface Summarized {
 export function summarizeMetadata({ topics, configs, cluster }: MetadataImage, options: SummaryOptions): Summarized {
   const { settings } = options;
   const minIsrOf = (topic: string): number =>
-    Number(configs.topic(topic).get('min.insync.replicas') ?? settings['min.insync.replicas']);
+    overrideOf('topic', configs.topic(topic), 'min.insync.replicas') ?? settings['min.insync.replicas'];
   const internalTopics: Record<string, number> = {};
   const reassignments: Reassignment[] = [];
   for (const { name: topic, partitions } of topics) {

@@ -3,6 +3,7 @@
  * that the exporter can return to the event loop.
  */
 import type { Broker, GroupLag, PartitionLag, Replica } from '@tidelog/broker';
+import { overrideOf, type BrokerSettings, type Settings } from '@tidelog/config';
 import type { World } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 import type { BrokerImage, MetadataImage } from '@tidelog/metadata';
@@ -41,8 +42,7 @@ export interface ClusterMetricsOptions {
   readonly isActiveController: () => boolean;
   /** The listener whose addresses appear in the broker labels. */
   readonly listenerName: string;
-  /** log.cleanup.policy */
-  readonly cleanupPolicy: string;
+  readonly settings: Settings;
 }
 
 export class ClusterMetrics {
@@ -62,13 +62,13 @@ export class ClusterMetrics {
   }
 
   *#collectCluster(): Collection {
-    const { tables, image, isActiveController, cleanupPolicy } = this.#options;
+    const { tables, image, isActiveController, settings } = this.#options;
     if (!isActiveController()) return;
     const now = image();
     const brokers = Array.from(now.cluster.aliveBrokers(), (broker) => this.#inCluster(broker));
     yield* tables.collect(clusterTables, [{ brokerCount: brokers.length, version }]);
     yield* tables.collect(brokerTables, brokers);
-    if (this.#listing?.image !== now) this.#listing = yield* listTopics(now, cleanupPolicy);
+    if (this.#listing?.image !== now) this.#listing = yield* listTopics(now, settings.current);
     yield* tables.collect(topicTables, this.#listing.topics);
     yield* tables.collect(metadataPartitionTables, this.#listing.partitions);
   }
@@ -137,12 +137,12 @@ interface TopicListing {
   readonly partitions: readonly PartitionInCluster[];
 }
 
-function* listTopics(image: MetadataImage, defaultPolicy: string): Collection<TopicListing> {
+function* listTopics(image: MetadataImage, settings: BrokerSettings): Collection<TopicListing> {
   const topics: TopicInCluster[] = [];
   const partitions: PartitionInCluster[] = [];
   for (const { name, partitions: topicPartitions } of image.topics) {
-    const cleanupPolicy = image.configs.topic(name).get('cleanup.policy') ?? defaultPolicy;
-    topics.push({ name, partitions: topicPartitions, cleanupPolicy });
+    const policy = overrideOf('topic', image.configs.topic(name), 'cleanup.policy') ?? settings['log.cleanup.policy'];
+    topics.push({ name, partitions: topicPartitions, cleanupPolicy: policy.join(',') });
     for (const [partition, one] of topicPartitions) partitions.push({ topic: name, partition, image: one });
     yield;
   }

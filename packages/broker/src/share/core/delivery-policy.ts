@@ -1,14 +1,15 @@
 /** The rules that decide when, how often and with which other records a record is delivered to a share group. */
-import type { ShareGroupConfig } from '@tidelog/config';
+import type { GroupConfigValues, TopicConfigValues } from '@tidelog/config';
 import { DeliveryState } from '@tidelog/coordinator';
 import type { Millis, Random } from '@tidelog/core';
 import { AcknowledgeType } from './acknowledgements.ts';
 import type { RecordRange } from './record-ranges.ts';
 
 /** The settings of the group and the topic that apply to a share-partition. */
-export interface SharePartitionConfig extends ShareGroupConfig {
-  /** The topic's share.deliver.at.timestamp. */
-  readonly deliverAtTimestamp: boolean;
+export type SharePartitionConfig = GroupConfigValues & Pick<TopicConfigValues, 'share.deliver.at.timestamp'>;
+
+export function isReadCommitted(config: SharePartitionConfig): boolean {
+  return config['share.isolation.level'] === 'read_committed';
 }
 
 /** The maximum jitter that is added to a backoff, as a fraction of the backoff. */
@@ -25,11 +26,11 @@ export class DeliveryPolicy {
 
   /** Returns true if a record with this timestamp must not be delivered yet. */
   isEarly(timestamp: Millis, wallNow: Millis): boolean {
-    return this.config.deliverAtTimestamp && timestamp > wallNow;
+    return this.config['share.deliver.at.timestamp'] && timestamp > wallNow;
   }
 
   isExhausted(deliveryCount: number): boolean {
-    return deliveryCount >= this.config.deliveryCountLimit;
+    return deliveryCount >= this.config['share.delivery.count.limit'];
   }
 
   /** Returns the `DeliveryState` to which an acknowledgement leads. An expired lock counts as a release. */
@@ -37,12 +38,13 @@ export class DeliveryPolicy {
     if (acknowledgeType === AcknowledgeType.ACCEPT) return DeliveryState.ACKNOWLEDGED;
     if (acknowledgeType === AcknowledgeType.GAP) return DeliveryState.ARCHIVED;
     if (acknowledgeType === AcknowledgeType.RELEASE && !this.isExhausted(deliveryCount)) return DeliveryState.AVAILABLE;
-    return this.config.deadLetters === undefined ? DeliveryState.ARCHIVED : DeliveryState.ARCHIVING;
+    return this.config['errors.deadletterqueue.topic.name'] === '' ? DeliveryState.ARCHIVED : DeliveryState.ARCHIVING;
   }
 
   /** Returns how long a record waits after its delivery failed. */
   backoffMs(deliveryCount: number): Millis {
-    const { retryBackoffMs, retryBackoffMaxMs } = this.config;
+    const retryBackoffMs = this.config['share.retry.backoff.ms'];
+    const retryBackoffMaxMs = Math.max(retryBackoffMs, this.config['share.retry.backoff.max.ms']);
     if (retryBackoffMs === 0 || deliveryCount === 0) return 0;
     const backoffMs = retryBackoffMs * 2 ** (deliveryCount - 1) * (1 + jitter * this.#random.next());
     return Math.min(retryBackoffMaxMs, Math.round(backoffMs));
@@ -55,7 +57,7 @@ export class DeliveryPolicy {
    * not push its neighbors to the delivery limit.
    */
   isolationLimit({ deliveryCount, deliverySize }: RecordRange): number {
-    const { deliveryCountLimit } = this.config;
+    const deliveryCountLimit = this.config['share.delivery.count.limit'];
     if (deliveryCount < Math.max(2, Math.ceil(deliveryCountLimit / 2))) return Infinity;
     return this.isExhausted(deliveryCount + 1) ? 1 : Math.max(1, Math.floor(deliverySize / 2));
   }

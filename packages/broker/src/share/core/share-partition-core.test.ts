@@ -16,7 +16,7 @@ function partitionWith(batches: readonly number[], config: Partial<SharePartitio
 
 describe('the lock limit', () => {
   test('counts only locked records, so one unfinished record does not stop the partition', () => {
-    const { harness, fetch } = partitionWith([1], { maxRecordLocks: 100 });
+    const { harness, fetch } = partitionWith([1], { 'share.partition.max.record.locks': 100 });
     fetch({ memberId: 'slow' });
     for (let first = 1; first < 5000; first += 99) {
       harness.append(99);
@@ -27,14 +27,14 @@ describe('the lock limit', () => {
   });
 
   test('KAFKA-19808: at the limit, only offsets that were read are acquired', () => {
-    const { harness, fetch } = partitionWith([50, 50, 50], { maxRecordLocks: 100 });
+    const { harness, fetch } = partitionWith([50, 50, 50], { 'share.partition.max.record.locks': 100 });
     expect(fetch()).toBe('0-99#1');
     harness.acknowledge(acknowledgement('RELEASE', 40, 99));
     expect(fetch({ maxBatches: 1, isRecordLimit: false })).toBe('40-49#2');
   });
 
   test('KAFKA-19555: neither releases nor rollbacks lift a partition over its limit', () => {
-    const { harness, fetch } = partitionWith([300], { maxRecordLocks: 100 });
+    const { harness, fetch } = partitionWith([300], { 'share.partition.max.record.locks': 100 });
     expect(fetch({ isRecordLimit: false })).toBe('0-99#1');
     harness.submit('a', acknowledgement('RELEASE', 0, 9));
     expect(fetch()).toBe('');
@@ -74,7 +74,7 @@ describe('acknowledgements', () => {
   });
 
   test('a renewal is rejected if the group disables it', () => {
-    const { harness, fetch } = partitionWith([1], { renewEnabled: false });
+    const { harness, fetch } = partitionWith([1], { 'share.renew.acknowledge.enable': false });
     fetch();
     expect(harness.submit('a', acknowledgement('RENEW', 0))).toBe('rejected');
   });
@@ -104,7 +104,7 @@ describe('failing records', () => {
   });
 
   test('a record on its last delivery does not join a response that has other records', () => {
-    const { harness, fetch } = partitionWith([1], { deliveryCountLimit: 3 });
+    const { harness, fetch } = partitionWith([1], { 'share.delivery.count.limit': 3 });
     for (let delivery = 0; delivery < 2; delivery++) {
       fetch();
       harness.advance(30_000);
@@ -119,12 +119,16 @@ describe('failing records', () => {
       fetch();
       harness.advance(30_000);
     }
-    harness.configure({ deliveryCountLimit: 2 });
+    harness.configure({ 'share.delivery.count.limit': 2 });
     expect([fetch(), harness.core.ranges.nextOffset()]).toEqual(['', 1]);
   });
 
   test('the backoff doubles up to its maximum, with up to 20% jitter', () => {
-    const config = { retryBackoffMs: 1000, retryBackoffMaxMs: 3000, deliveryCountLimit: 10 };
+    const config = {
+      'share.retry.backoff.ms': 1000,
+      'share.retry.backoff.max.ms': 3000,
+      'share.delivery.count.limit': 10,
+    };
     const { harness, fetch } = partitionWith([1], config);
     for (const [min, max] of [
       [1000, 1200],
@@ -140,8 +144,21 @@ describe('failing records', () => {
     }
   });
 
+  test('a maximum backoff below the initial backoff does not shorten it', () => {
+    const { harness, fetch } = partitionWith([1], {
+      'share.retry.backoff.ms': 5000,
+      'share.retry.backoff.max.ms': 1000,
+    });
+    fetch();
+    harness.acknowledge(acknowledgement('RELEASE', 0));
+    harness.advance(4999);
+    expect(harness.core.ranges.waitingCount).toBe(1);
+    harness.advance(1);
+    expect(harness.core.ranges.waitingCount).toBe(0);
+  });
+
   test('a closed session causes no backoff, and a wall clock that steps back does not prolong one', () => {
-    const { harness, fetch } = partitionWith([1], { retryBackoffMs: 1000 });
+    const { harness, fetch } = partitionWith([1], { 'share.retry.backoff.ms': 1000 });
     fetch();
     harness.core.releaseMember('a');
     expect(fetch()).toBe('0-0#2');
@@ -190,7 +207,7 @@ test('offsets that compaction has removed are archived, so that the start offset
 
 describe('delayed records', () => {
   test('reading ahead stops at the limit of waiting records, and resumes when some are due', () => {
-    const { harness, fetch } = partitionWith([], { deliverAtTimestamp: true });
+    const { harness, fetch } = partitionWith([], { 'share.deliver.at.timestamp': true });
     for (let first = 0; first < maxWaitingRecords + 3000; first += 3000) {
       harness.append(Array.from({ length: 3000 }, (_, index) => dayMs + first + index));
     }
@@ -205,10 +222,10 @@ describe('delayed records', () => {
   });
 
   test('turning off share.deliver.at.timestamp makes them available', () => {
-    const { harness, fetch } = partitionWith([], { deliverAtTimestamp: true });
+    const { harness, fetch } = partitionWith([], { 'share.deliver.at.timestamp': true });
     harness.append([dayMs, 0]);
     expect(fetch()).toBe('1-1#1');
-    harness.configure({ deliverAtTimestamp: false });
+    harness.configure({ 'share.deliver.at.timestamp': false });
     harness.advance(0);
     expect(fetch()).toBe('0-0#1');
   });

@@ -117,7 +117,9 @@ export class SharePartitionCore {
    * use up their deliveries without any chance of being acknowledged.
    */
   get freeLocks(): number {
-    return this.changes.isPersisting ? Math.max(0, this.#policy.config.maxRecordLocks - this.lockedCount) : 0;
+    return this.changes.isPersisting
+      ? Math.max(0, this.#policy.config['share.partition.max.record.locks'] - this.lockedCount)
+      : 0;
   }
 
   configure(config: SharePartitionConfig): void {
@@ -189,7 +191,7 @@ export class SharePartitionCore {
 
   /** Returns the monotonic time at which a lock expires if it is taken or renewed now. */
   lockDeadline(now: Now): Millis {
-    return now.monotonic + this.#policy.config.recordLockDurationMs;
+    return now.monotonic + this.#policy.config['share.record.lock.duration.ms'];
   }
 
   /** Ends the write that `changes.beginWrite` returned. If it failed, its acknowledgements are rolled back. */
@@ -272,7 +274,7 @@ export class SharePartitionCore {
 
   #problemOf(memberId: string, { firstOffset, lastOffset, type }: Acknowledgement): string | undefined {
     const isRenewal = type === AcknowledgeType.RENEW;
-    if (isRenewal && !this.#policy.config.renewEnabled) {
+    if (isRenewal && !this.#policy.config['share.renew.acknowledge.enable']) {
       return 'the group does not allow lock renewal (share.renew.acknowledge.enable)';
     }
     // As in Kafka, acknowledging a record below the start offset succeeds. Renewing its lock must fail, so that the
@@ -309,7 +311,7 @@ export class SharePartitionCore {
 
   /** All delayed records are due once share.deliver.at.timestamp has been turned off. */
   #delayTime({ wall }: Now): Millis {
-    return this.#policy.config.deliverAtTimestamp ? wall : Number.MAX_VALUE;
+    return this.#policy.config['share.deliver.at.timestamp'] ? wall : Number.MAX_VALUE;
   }
 }
 

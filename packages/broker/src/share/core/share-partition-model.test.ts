@@ -37,8 +37,12 @@ class Model {
 
   constructor(seed: number) {
     this.#random = new SeededRandom(seed);
-    const limits = { recordLockDurationMs: lockMs, maxRecordLocks: maxLocks, deliveryCountLimit: deliveryLimit };
-    const delays = { deliverAtTimestamp: true, retryBackoffMs: (seed % 2) * 100 };
+    const limits = {
+      'share.record.lock.duration.ms': lockMs,
+      'share.partition.max.record.locks': maxLocks,
+      'share.delivery.count.limit': deliveryLimit,
+    };
+    const delays = { 'share.deliver.at.timestamp': true, 'share.retry.backoff.ms': (seed % 2) * 100 };
     this.#harness = new ShareCoreHarness({ ...withDeadLetters, ...limits, ...delays });
   }
 

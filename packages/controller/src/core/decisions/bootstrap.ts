@@ -3,7 +3,7 @@ import { ConfigResourceType } from '@tidelog/config';
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from '../decision.ts';
 import { managedFeatures } from '../supported-features.ts';
-import { elrFeature, minInSyncReplicasKey, staticMinInSyncReplicas } from '../topic-settings.ts';
+import { elrFeature, minInSyncReplicasKey } from '../topic-settings.ts';
 
 /** The Raft layer stores this feature's level in its own control records. */
 const quorumFeature = 'kraft.version';
@@ -37,7 +37,7 @@ export function planElrSafety({ image, settings }: Pick<DecisionContext, 'image'
   const resource = { type: 'config', resourceType: ConfigResourceType.BROKER, name: minInSyncReplicasKey } as const;
   const records: MetadataRecord[] = [];
   if (!configs.clusterDefault().has(minInSyncReplicasKey)) {
-    const value = String(staticMinInSyncReplicas(settings));
+    const value = String(settings.staticValues[minInSyncReplicasKey]);
     records.push({ ...resource, resourceName: '', value });
   }
   for (const resourceName of configs.resourcesOf(ConfigResourceType.BROKER)) {

@@ -1,4 +1,5 @@
 /** What the backup reads from the metadata about a partition. */
+import { overrideOf } from '@tidelog/config';
 import { initialRemotePointer, type MetadataImage, type RemotePointer, type TopicImage } from '@tidelog/metadata';
 import type { RemotePartition } from '../../format/keys.ts';
 
@@ -13,11 +14,11 @@ export function pointerOf(image: MetadataImage, { topicId, partition }: RemotePa
 }
 
 export function isTiered({ configs }: MetadataImage, topic: Pick<TopicImage, 'name'>): boolean {
-  return configs.topic(topic.name).get('remote.storage.enable')?.trim().toLowerCase() === 'true';
+  return overrideOf('topic', configs.topic(topic.name), 'remote.storage.enable') === true;
 }
 
 /** Returns true if the topic is tiered and its uploads are not disabled. */
 export function isBackedUp(image: MetadataImage, topic: Pick<TopicImage, 'name'>): boolean {
-  const copyDisable = image.configs.topic(topic.name).get('remote.log.copy.disable');
-  return isTiered(image, topic) && copyDisable?.trim().toLowerCase() !== 'true';
+  const copyDisable = overrideOf('topic', image.configs.topic(topic.name), 'remote.log.copy.disable');
+  return isTiered(image, topic) && copyDisable !== true;
 }
