@@ -85,15 +85,15 @@ librdkafka clients, but accepts only version 3 and later.`;
 
 const privateApis = `## Private APIs
 
-Tidelog also advertises three APIs that Kafka does not have. Kafka clients ignore them. They are not a stable interface for
-applications.
+Tidelog also advertises three APIs that Kafka does not have. Kafka clients ignore them. They are not a stable interface
+for applications.
 
 | Key | API | Listener | Purpose | Permission (on the cluster, unless stated) |
 |--:|---|---|---|---|
 | 1000 | AlterRemotePointers | Controllers | Commits uploads to tiered storage. | \`ClusterAction\` |
 | 1001 | DescribeNode | Brokers | Returns the broker's wall clock. | \`ClusterAction\` |
 | | | | Returns the broker's [health report](monitoring.md#health-model) too. | \`Describe\` and \`DescribeConfigs\` |
-| 1002 | DescribeRecordAges | Brokers | Returns the age of records, for [consumer lag](monitoring.md#consumer-lag) in seconds. | \`Describe\` on the topic |`;
+| 1002 | DescribeRecordAges | Brokers | Returns record ages for the lag in seconds. | \`Describe\` on the topic |`;
 
 const differences = `## Deliberate differences
 

@@ -7,7 +7,7 @@ import { AlterRemotePointers } from './alter-remote-pointers.ts';
 import { DescribeNode } from './describe-node.ts';
 import { DescribeRecordAges } from './describe-record-ages.ts';
 
-/** All APIs of Kafka 4.4, sorted by API key. Keys 4 to 7 were used by the ZooKeeper controller and have been removed. */
+/** All APIs of Kafka 4.4, sorted by API key. Keys 4 to 7 belonged to the ZooKeeper controller and were removed. */
 export const apis: readonly Api[] = Object.values<Api | Message>(messages)
   .filter((message) => 'key' in message)
   .sort((one, other) => one.key - other.key);

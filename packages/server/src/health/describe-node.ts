@@ -15,7 +15,7 @@ export interface DescribeNodeDeps {
   readonly report: () => Promise<NodeReport>;
 }
 
-/** The report names topics, groups, principals and settings. As in Kafka, these operations on the cluster reveal them. */
+/** The report names topics, groups, principals and settings. As in Kafka, these cluster operations reveal them. */
 const reportOperations = ['DESCRIBE', 'DESCRIBE_CONFIGS'] as const;
 /** Only brokers read the clock alone, so it requires the same permission as other requests between brokers. */
 const clockOperations = ['CLUSTER_ACTION'] as const;
