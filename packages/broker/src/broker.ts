@@ -18,7 +18,7 @@ import {
   TransactionVerifier,
 } from '@tidelog/coordinator';
 import { PeriodicTask, zeroUuid, type Logger, type Metrics, type Uuid, type World } from '@tidelog/core';
-import type { DirectoryStatus, LogStore } from '@tidelog/log';
+import type { DirectoryStatus, ExpiryClock, LogStore } from '@tidelog/log';
 import { DirectoryId, type MetadataDelta, type MetadataImage, type MetadataLoader } from '@tidelog/metadata';
 import type { BoundHandler, ControllerChannel, PeerConnections } from '@tidelog/net';
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
@@ -31,7 +31,6 @@ import type { LifecycleState, LifecycleTimings } from './lifecycle/core/lifecycl
 import { laggingReplicas, RestartReadiness, type LaggingReplica } from './lifecycle/core/restart-readiness.ts';
 import { ProducerEviction } from './produce/producer-eviction.ts';
 import { Replicas } from './replication/replicas.ts';
-import { checkClockSkew, type ControllerTime } from './retention/clock-skew.ts';
 import { GroupRetention, type WaitSettings } from './retention/group-retention.ts';
 import { SharePartitionManager } from './share/share-partition-manager.ts';
 import { ShareStateService } from './share-state-service.ts';
@@ -58,8 +57,8 @@ export interface BrokerOptions {
   readonly peers: PeerConnections;
   /** Undefined unless remote.storage.url is set. */
   readonly remote?: RemoteStorage | undefined;
-  /** Returns the controller's wall clock, or undefined if it is not known yet. If absent, clocks are not compared. */
-  readonly controllerTime?: () => ControllerTime | undefined;
+  /** Called before each periodic retention run. Resolves with false if the wall clock cannot be trusted yet. */
+  readonly checkClock?: () => Promise<boolean>;
 }
 
 /** The part of the broker's identity that is known only after its listeners are bound. */
@@ -115,8 +114,8 @@ export class Broker {
     });
     const { replicas } = this;
     const { nodeId } = settings;
-    const clockLeadMs = (since: number): number => store.aging.leadSince(since);
-    this.groups = new GroupCoordinator({ ...options, replicas, clockLeadMs });
+    const expiryClock = (): ExpiryClock => store.aging.read();
+    this.groups = new GroupCoordinator({ ...options, replicas, expiryClock });
     this.remoteReads = new RemoteReads({ ...options, replicas });
     this.#topicCreation = new TopicCreation({
       world,
@@ -150,7 +149,7 @@ export class Broker {
       producerIds,
       settings,
       here: { nodeId, markers: this.#markers },
-      clockLeadMs,
+      expiryClock,
     });
     const here = { nodeId, coordinator: this.transactions };
     const image = (): MetadataImage => replicas.image;
@@ -338,13 +337,8 @@ export class Broker {
   }
 
   async #checkRetention(): Promise<void> {
-    const { store, controllerTime, settings, peers } = this.#options;
-    if (controllerTime !== undefined) {
-      // Pass no metadata image until the broker is running, because the image may not list all other brokers yet.
-      const image = this.state === 'running' ? this.replicas.image : undefined;
-      const others = { nodeId: settings.nodeId, image, peers, controller: controllerTime() };
-      if (!(await checkClockSkew(store.aging, others)) || this.#closed) return;
-    }
+    const { checkClock } = this.#options;
+    if (checkClock !== undefined && (!(await checkClock()) || this.#closed)) return;
     await this.#retention.run();
   }
 

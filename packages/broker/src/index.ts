@@ -21,7 +21,6 @@ export type {
 export type { ReplicasDeps, TopicSettings } from './replication/replication-deps.ts';
 export { Replicas } from './replication/replicas.ts';
 export { Peers } from './peers.ts';
-export type { ControllerTime } from './retention/clock-skew.ts';
 export type { TieredOutcome } from './fetch/remote-reads.ts';
 export { restartAtRemoteEnd, type RemoteRestart } from './tiering/remote-restart.ts';
 export type { RemoteStorage } from './tiering/tiering-deps.ts';

@@ -3,6 +3,7 @@ export type { LogCleaner } from './compaction/log-cleaner.ts';
 export { isLargeBatch, validateLargeBatch } from './core/admission.ts';
 export { AgingTime } from './core/aging-time.ts';
 export { CheckedBytes } from './core/checked-bytes.ts';
+export { expiryClockAt, type ExpiryClock } from './core/expiry-clock.ts';
 export type { EpochStart } from './core/leader-epochs.ts';
 export {
   defaultLogConfig,
@@ -68,7 +69,6 @@ export type { CreateLog, LogStoreConfig, LogStoreOptions } from './store/store-o
 export { ProducerLimit } from './core/producer-limit.ts';
 export { defaultMaxOpenFiles } from './store/store-options.ts';
 export { decodeSnapshot as decodeProducerSnapshot } from './core/producer-snapshot.ts';
-export type { RetentionRun } from './partition/log-retention.ts';
 export type { RemoteLog, RemoteObject } from './core/remote-log.ts';
 export { SegmentChangedError, type SealedSegment } from './partition/sealed-segment.ts';
 export { SegmentRegion } from './partition/segment-region.ts';

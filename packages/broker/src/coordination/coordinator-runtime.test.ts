@@ -17,6 +17,7 @@ import {
   type TransactionMarker,
 } from '@tidelog/coordinator';
 import { must, noMetrics, silentLogger } from '@tidelog/core';
+import { expiryClockAt } from '@tidelog/log';
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import type { TestBroker } from '../testing/test-broker.ts';
@@ -37,7 +38,7 @@ function coordinatorOn(cluster: TestCluster, broker: TestBroker, commitTimeoutMs
     replicas,
     logger: silentLogger,
     metrics: noMetrics,
-    clockLeadMs: () => 0,
+    expiryClock: () => expiryClockAt(world.clock.wall()),
     settings: testSettings({
       'node.id': nodeId,
       'group.initial.rebalance.delay.ms': 0,
@@ -512,7 +513,11 @@ test('a coordinator partition that is closed while it is loading stays closed', 
     deadlines: replicas.deadlines,
     replica: must(replicas.get('t', 0)),
     leaderEpoch: 0,
-    core: new TransactionsCore({ settings, writeMarkers: () => undefined, clockLeadMs: () => 0 }),
+    core: new TransactionsCore({
+      settings,
+      writeMarkers: () => undefined,
+      expiryClock: () => expiryClockAt(world.clock.wall()),
+    }),
     timings: { commitTimeoutMs: 1000, loadBufferBytes: 1000, codec: 'none' },
     onLost: () => undefined,
   });

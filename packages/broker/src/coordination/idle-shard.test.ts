@@ -2,6 +2,7 @@
 import { testSettings } from '@tidelog/config/testing';
 import { GroupCore, groupTimingsOf, Re2TopicPatterns, Shard } from '@tidelog/coordinator';
 import { Deadlines, must, silentLogger } from '@tidelog/core';
+import { expiryClockAt } from '@tidelog/log';
 import { expect, onTestFinished, test } from 'vitest';
 import { TestCluster } from '../testing/test-cluster.ts';
 
@@ -17,6 +18,7 @@ test('the undo log does not retain groups that were created and removed without 
     timingsOf: (group) => groupTimingsOf(settings, replicas.image, group),
     patterns: new Re2TopicPatterns({ monotonic: () => 0 }),
     image: () => replicas.image,
+    expiryClock: () => expiryClockAt(world.clock.wall()),
   });
   const shard = new Shard({
     world,

@@ -146,7 +146,7 @@ test('a returning replica learns of a removed marker even if its transaction has
     await endTransaction({ committed: false });
     // Expire the producer, because the cleaner keeps a producer's last marker until the producer expires. Expiry takes
     // two checks.
-    for (let check = 0; check < 2; check++) replicaOn(1).log?.expireProducers(Infinity);
+    for (let check = 0; check < 2; check++) replicaOn(1).log?.expireProducers({ ageOf: () => Infinity });
     await compact(1);
     expect(await contentOf(1)).toEqual([]);
   });

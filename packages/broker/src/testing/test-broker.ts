@@ -109,7 +109,7 @@ export class TestBroker {
       producerIds,
       settings,
       here: { nodeId, markers },
-      clockLeadMs: () => 0,
+      expiryClock: () => store.aging.read(),
     });
     const here = { nodeId, coordinator: transactions };
     const handlers = dataPathHandlers({

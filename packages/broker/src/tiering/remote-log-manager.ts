@@ -15,7 +15,7 @@ import {
   type Millis,
   type World,
 } from '@tidelog/core';
-import type { LogStore, PartitionLog, RetentionHold } from '@tidelog/log';
+import type { PartitionLog, RetentionHold } from '@tidelog/log';
 import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
 import type { ControllerChannel } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
@@ -40,7 +40,6 @@ export interface RemoteLogManagerDeps {
   readonly world: World;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  readonly store: LogStore;
   readonly storage: RemoteStorage;
   readonly controller: ControllerChannel;
   readonly nodeId: number;
@@ -108,7 +107,7 @@ export class RemoteLogManager {
 
   /** Applies the total retention to the tiered partitions that this broker leads. */
   async runRetention(holdOf: (log: PartitionLog) => RetentionHold | undefined): Promise<void> {
-    const { world, logger, store, storage, replicas } = this.#deps;
+    const { world, logger, storage, replicas } = this.#deps;
     const leaders = [...replicas.all()].values();
     // These flags keep a run from waiting for a timeout once per partition while the bucket or the controller is down.
     let isBucketDown = false;
@@ -121,7 +120,7 @@ export class RemoteLogManager {
       try {
         const logStartOffset = await applyTotalRetention(log, {
           manifests: storage.manifests,
-          readRun: () => ({ ...store.aging.read(), hold: holdOf(log) }),
+          readHold: () => holdOf(log),
           commit: async (startOffset) => {
             const error = await this.commitLogStart(replica, startOffset);
             isControllerDown ||= error === ErrorCode.NETWORK_EXCEPTION;
@@ -174,7 +173,7 @@ export class RemoteLogManager {
     if (!log.config.remoteLogCopyDisable) log.tier.rollIfOld(maxAgeMs);
     // Run local retention now, because the periodic check is too infrequent for a busy partition or a nearly full disk.
     const hasMoved = canDeleteUploaded(log) && this.#moved.delete(log);
-    if (hasMoved || log.tier.needsSpace) void log.runRetention(this.#deps.store.aging.read());
+    if (hasMoved || log.tier.needsSpace) void log.runRetention();
     if (log.tier.needsRemoteEpochs) void this.#restoreEpochs(log);
     this.#uploader.check(replica);
   }

@@ -3,14 +3,14 @@
  * first, and the replicas delete records when they receive it. A later leader therefore never reports a log start
  * offset that points to deleted records.
  */
-import type { PartitionLog, RemoteObject, RetentionRun } from '@tidelog/log';
+import type { PartitionLog, RemoteObject, RetentionHold } from '@tidelog/log';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Manifests } from '@tidelog/remote';
 
 export interface RemoteRetentionDeps {
   readonly manifests: Manifests;
-  /** Returns the current time and the hold of `retention.waits.for.groups`. */
-  readonly readRun: () => RetentionRun;
+  /** Returns the current hold of `retention.waits.for.groups`. */
+  readonly readHold: () => RetentionHold | undefined;
   readonly commit: (startOffset: number) => Promise<number>;
 }
 
@@ -34,11 +34,11 @@ export async function applyTotalRetention(log: PartitionLog, deps: RemoteRetenti
     key = neededManifest(log);
     objects = key === undefined ? [] : await objectsOf(deps.manifests, key);
   }
-  const run = deps.readRun();
-  const plan = log.tier.planTotalRetention(objects, run);
+  const hold = deps.readHold();
+  const plan = log.tier.planTotalRetention(objects, hold);
   const hasMoved = plan.startOffset > log.logStartOffset;
   if (hasMoved && (await deps.commit(plan.startOffset)) !== ErrorCode.NONE) return undefined;
-  run.hold?.onStats?.(plan);
+  hold?.onStats?.(plan);
   return hasMoved ? plan.startOffset : undefined;
 }
 

@@ -6,6 +6,7 @@
  */
 import type { Settings } from '@tidelog/config';
 import type { Logger, Metrics, World } from '@tidelog/core';
+import type { ExpiryClock } from '@tidelog/log';
 import type { MetadataDelta, MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { offsetsTopic } from '../coordinator-topics.ts';
@@ -30,11 +31,8 @@ export interface GroupCoordinatorDeps {
   readonly metrics: Metrics;
   readonly replicas: LocalReplicas;
   readonly settings: Settings;
-  /**
-   * Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Offset expiration
-   * subtracts this from the current time, so that a clock jump does not make older state expire early.
-   */
-  readonly clockLeadMs: (since: number) => number;
+  /** Reads the clock by which committed offsets expire. */
+  readonly expiryClock: () => ExpiryClock;
 }
 
 export class GroupCoordinator {
@@ -66,7 +64,7 @@ export class GroupCoordinator {
           patterns,
           limits,
           image: () => this.#image,
-          clockLeadMs: deps.clockLeadMs,
+          expiryClock: deps.expiryClock,
         }),
     });
     exposeGroups(deps.metrics, () => this.cores());

@@ -5,6 +5,7 @@
 import type { Settings } from '@tidelog/config';
 import { testSettings, type TestSettings } from '@tidelog/config/testing';
 import { noMetrics, silentLogger } from '@tidelog/core';
+import { expiryClockAt } from '@tidelog/log';
 import {
   emptyMetadataImage,
   MetadataDelta,
@@ -44,10 +45,8 @@ export class TestRequest<Response = never> implements Requester {
 
 export class GroupHarness {
   core: GroupCore;
-  /** The simulated forward jump of the wall clock, in milliseconds. */
-  clockLeadMs = 0;
-  /** The time of that jump. It does not apply to later timestamps. */
-  clockJumpAt = Infinity;
+  /** The unconfirmed jumps of the wall clock. */
+  clockJumps: { readonly at: number; readonly leadMs: number }[] = [];
   /** The time that matching one topic name against a regex takes. */
   matchCostMs = 0;
   #matchClockMs = 0;
@@ -64,6 +63,10 @@ export class GroupHarness {
     this.#settings = testSettings(options.settings);
     this.core = this.#newCore();
     this.#run((ctx) => this.core.loaded(ctx));
+  }
+
+  get wall(): number {
+    return 1_000_000 + this.now;
   }
 
   /** Submits a request and returns its handle, which has no response yet if the request is pending. */
@@ -167,12 +170,12 @@ export class GroupHarness {
       timingsOf: ({ kind }) => timings[kind],
       patterns: new Re2TopicPatterns({ monotonic: () => (this.#matchClockMs += this.matchCostMs) }),
       image: () => this.image,
-      clockLeadMs: (since) => (since < this.clockJumpAt ? this.clockLeadMs : 0),
+      expiryClock: () => expiryClockAt(this.wall, this.clockJumps),
     });
   }
 
   #run(step: (ctx: StepContext<GroupRecord>) => void): void {
-    const ctx = new StepContext<GroupRecord>(this.now, 1_000_000 + this.now);
+    const ctx = new StepContext<GroupRecord>(this.now, this.wall);
     const from = this.core.timeline.position;
     step(ctx);
     const { effects } = ctx;

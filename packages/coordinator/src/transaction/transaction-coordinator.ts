@@ -5,6 +5,7 @@
  */
 import type { Settings } from '@tidelog/config';
 import { monitoredLimit, type Logger, type Metrics, type Millis, type StateLimit, type World } from '@tidelog/core';
+import type { ExpiryClock } from '@tidelog/log';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import { transactionTopic } from '../coordinator-topics.ts';
@@ -35,11 +36,8 @@ export interface TransactionCoordinatorDeps extends Pick<MarkerWriterDeps, 'here
   readonly peers: PeerConnections;
   readonly producerIds: ProducerIds;
   readonly settings: Settings;
-  /**
-   * Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Transactional ID expiration
-   * subtracts this from the current time, so that a clock jump does not make older state expire early.
-   */
-  readonly clockLeadMs: (since: Millis) => Millis;
+  /** Reads the clock by which transactional IDs expire. */
+  readonly expiryClock: () => ExpiryClock;
 }
 
 type RequestFields<Input> = Omit<Input, 'type' | 'to' | 'freshProducerId'>;
@@ -181,7 +179,7 @@ export class TransactionCoordinator {
   #makeCore(partition: number, coordinatorEpoch: number): TransactionsCore {
     const core: TransactionsCore = new TransactionsCore({
       settings: this.#deps.settings,
-      clockLeadMs: this.#deps.clockLeadMs,
+      expiryClock: this.#deps.expiryClock,
       limit: this.#limit,
       partitionsLimit: this.#partitionsLimit,
       writeMarkers: (ending) => {

@@ -6,7 +6,6 @@
 import { Chunks } from '@tidelog/core';
 import type { BatchHeader } from '@tidelog/protocol';
 import { readMarker } from '../core/admission.ts';
-import { leadSince, type ClockJumps } from '../core/clock-jumps.ts';
 import {
   decideBatchRetention,
   hasPassedHorizon,
@@ -17,6 +16,7 @@ import type { CleanedTransactions } from '../core/compaction/cleaned-transaction
 import type { KeyMap } from '../core/compaction/key-map.ts';
 import { keptPayload, rebuildBatch } from '../core/compaction/rebuild-batch.ts';
 import { RecordFilter } from '../core/compaction/record-filter.ts';
+import type { ExpiryClock } from '../core/expiry-clock.ts';
 import type { Segment } from '../segment/segment.ts';
 import { compressPayload, payloadOf } from './batch-payload.ts';
 import type { CleanedSegment } from './cleaned-segment.ts';
@@ -32,8 +32,7 @@ export interface GroupSource {
   readonly transactions: CleanedTransactions;
   readonly lastRecords: ReadonlyMap<number, LastRecord>;
   /** The time that delete horizons are compared with. It is fixed for the whole cleaning. */
-  readonly wallNow: number;
-  readonly jumps: ClockJumps;
+  readonly clock: ExpiryClock;
   /** The delete horizon for tombstones that are cleaned for the first time. */
   readonly deleteHorizon: number;
 }
@@ -163,10 +162,10 @@ export class GroupCleaner {
    */
   #expiryTimeOf(header: BatchHeader): number {
     if (header.lastOffset >= this.#run.expiryEndOffset) return -Infinity;
-    const { wallNow, jumps } = this.#source;
     // The batch's base timestamp is its delete horizon. Subtracting delete.retention.ms gives the time at which the
-    // horizon was set, and clock jumps since then do not count.
-    return wallNow - leadSince(jumps, header.baseTimestamp - this.#run.state.config.deleteRetentionMs);
+    // horizon was set, and the batch ages from then on.
+    const setAt = Math.max(0, header.baseTimestamp - this.#run.state.config.deleteRetentionMs);
+    return setAt + this.#source.clock.ageOf(setAt);
   }
 
   #finish(batch: SourceBatch, { keepEmpty }: BatchRetention, filter: RecordFilter): Done {

@@ -7,7 +7,6 @@
  */
 import { DiskError, noMetrics, PeriodicTask, Scheduler, type Logger, type Metrics, type World } from '@tidelog/core';
 import { ProtocolError } from '@tidelog/protocol';
-import { agingTimestamp } from '../core/clock-jumps.ts';
 import { isDue, isFilthier, planCleaning, type CleaningPlan } from '../core/compaction/candidates.ts';
 import { cleaningBound } from '../core/remote-log.ts';
 import type { LogState } from '../partition/log-state.ts';
@@ -190,19 +189,16 @@ function planOf(state: LogState): CleaningPlan | undefined {
   const { offsets, config } = state;
   const { cleanPoint } = state.maintenance;
   const lastStableOffset = Math.min(state.lastStableOffset, cleaningBound(state));
-  const { wallNow, jumps } = state.context.aging.read();
+  const clock = state.context.aging.read();
   const segments = state.segments.all.map((segment) => ({
     baseOffset: segment.baseOffset,
     sizeInBytes: segment.writtenBytes,
-    largestTimestamp: () =>
-      agingTimestamp(jumps, segment.maxTimestamp < 0 ? segment.modifiedAt : segment.maxTimestamp, segment.modifiedAt),
-    firstTimestamp: () => agingTimestamp(jumps, segment.firstTimestamp, segment.modifiedAt),
+    minAgeMs: () =>
+      clock.ageOf(segment.maxTimestamp < 0 ? segment.modifiedAt : segment.maxTimestamp, segment.modifiedAt),
+    firstBatchAgeMs: () => (segment.firstTimestamp < 0 ? 0 : clock.ageOf(segment.firstTimestamp, segment.modifiedAt)),
   }));
   try {
-    return planCleaning(
-      { segments, logStartOffset: offsets.localStart, lastStableOffset, cleanPoint, config },
-      wallNow,
-    );
+    return planCleaning({ segments, logStartOffset: offsets.localStart, lastStableOffset, cleanPoint, config });
   } catch (error) {
     if (error instanceof DiskError) return undefined;
     throw error;

@@ -54,7 +54,7 @@ export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<Cl
   const parts = partsOf(state, segments, all[segments.length]?.baseOffset ?? plan.firstUncleanableOffset);
   const shared = {
     map,
-    ...state.context.aging.read(),
+    clock: state.context.aging.read(),
     transactions: new CleanedTransactions(aborted),
     lastRecords: lastRecordsOfProducers(state.producers.entries()),
     deleteHorizon: Math.min(state.context.world.clock.wall() + state.config.deleteRetentionMs, horizonMax),

@@ -28,22 +28,6 @@ export function leadSince(jumps: ClockJumps, timestamp: Millis): Millis {
   return total;
 }
 
-/**
- * Returns `timestamp` adjusted for clock jumps, so that retention can compare it with the wall clock. `writtenAt` is
- * the time of the segment's last write. -1 (no timestamp) is returned unchanged.
- *
- * If the wall clock is wrong, producers with a correct clock keep sending timestamps from before the jump. Those
- * timestamps are adjusted too, but never beyond `writtenAt`. Likewise, a segment written before a jump never appears
- * newer than that jump. Without these caps, the segment would delay the deletion of newer segments, because retention
- * deletes in order.
- */
-export function agingTimestamp(jumps: ClockJumps, timestamp: Millis, writtenAt: Millis): Millis {
-  if (timestamp < 0) return timestamp;
-  const written = Math.max(timestamp, writtenAt);
-  const latest = jumps.find((jump) => isBefore(written, jump))?.at ?? written;
-  return Math.min(timestamp + leadSince(jumps, timestamp), latest + leadSince(jumps, latest));
-}
-
-function isBefore(timestamp: Millis, { at }: ClockJump): boolean {
+export function isBefore(timestamp: Millis, { at }: ClockJump): boolean {
   return timestamp < at - detectionDelayMs;
 }

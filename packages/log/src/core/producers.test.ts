@@ -1,6 +1,7 @@
 import { Chunks, must } from '@tidelog/core';
 import { buildBatch, buildEndTxnMarker, ErrorCode, readBatchHeader, type BatchHeader } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
+import { expiryClockAt } from './expiry-clock.ts';
 import type { VerificationGuard } from './outcomes.ts';
 import { Producers } from './producers.ts';
 
@@ -126,10 +127,10 @@ test('a producer expires when it is idle, not when its record timestamps are old
   const dayMs = 86_400_000;
   const sent = data(0, 0, false);
   producers.onBatch(sent, 0);
-  producers.expire(100 * dayMs, dayMs);
+  producers.expire(expiryClockAt(100 * dayMs), dayMs);
   // The response was lost, so the producer retries.
   expect(producers.duplicateOf(sent)?.lastOffset).toBe(0);
-  producers.expire(100 * dayMs, dayMs);
+  producers.expire(expiryClockAt(100 * dayMs), dayMs);
   expect(producers.size).toBe(0);
 });
 
@@ -137,9 +138,9 @@ test('a verification in flight outlasts a short producer.id.expiration.ms', () =
   const producers = new Producers();
   const batch = { producerId, producerEpoch: 0, baseSequence: 0, supportsEpochBump: true, wallNow: 0 };
   const guard = producers.startVerification(batch);
-  producers.expire(30_000, 3000);
+  producers.expire(expiryClockAt(30_000), 3000);
   expect(errorOf(producers, data(0), guard)).toBe(ErrorCode.NONE);
-  producers.expire(86_400_000, 3000);
+  producers.expire(expiryClockAt(86_400_000), 3000);
   expect(errorOf(producers, data(0), guard)).toBe(ErrorCode.INVALID_TXN_STATE);
 });
 

@@ -10,7 +10,7 @@
  */
 import { must } from '@tidelog/core';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
-import { leadSince, type ClockJumps } from './clock-jumps.ts';
+import type { ExpiryClock } from './expiry-clock.ts';
 import type { AppendOrigin, ProducerState, VerificationGuard } from './outcomes.ts';
 import { checkDataBatch, checkEpoch, checkMarker, type Rejection, type Verification } from './producer-checks.ts';
 import { ProducerHistory } from './producer-history.ts';
@@ -220,17 +220,16 @@ export class Producers {
    * Removes producers that have been idle for `expirationMs` and have no open transaction. A producer that has written
    * since the previous call is kept, even if its record timestamps are older than that.
    */
-  expire(wallNow: number, expirationMs: number, jumps: ClockJumps = []): void {
-    const ageOf = (timestamp: number): number => wallNow - timestamp - leadSince(jumps, timestamp);
+  expire(clock: ExpiryClock, expirationMs: number): void {
     const before = this.#expiryCandidates;
     this.#expiryCandidates = new Set();
     for (const entry of this.#entries.values()) {
-      if (entry.currentTxnFirstOffset >= 0 || ageOf(entry.lastTimestamp) < expirationMs) continue;
+      if (entry.currentTxnFirstOffset >= 0 || clock.ageOf(entry.lastTimestamp) < expirationMs) continue;
       if (before.has(entry)) this.#entries.delete(entry.producerId);
       else this.#expiryCandidates.add(entry);
     }
     for (const [producerId, verification] of this.#verifications) {
-      const hasExpired = ageOf(verification.startedAt) >= Math.max(expirationMs, verificationMinAgeMs);
+      const hasExpired = clock.ageOf(verification.startedAt) >= Math.max(expirationMs, verificationMinAgeMs);
       if (hasExpired) this.#verifications.delete(producerId);
     }
   }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { expiryClockAt } from './expiry-clock.ts';
 import { defaultLogConfig } from './log-config.ts';
 import { cleaningBound, planLocalRetention, planTotalRetention, tombstoneBound } from './remote-log.ts';
 
@@ -14,7 +15,12 @@ const offsets = { logStartOffset: 0, logEndOffset: 35, highWatermark: 35 };
 
 test('a future timestamp does not keep an uploaded segment on disk', () => {
   const segments = [segmentAt(0, 1e15), segmentAt(10), segmentAt(20), segmentAt(30)];
-  const rules = { config: { ...config, localRetentionMs: 5 }, wallNow: 10, uploadedUpTo: 25, needsSpace: false };
+  const rules = {
+    config: { ...config, localRetentionMs: 5 },
+    clock: expiryClockAt(10),
+    uploadedUpTo: 25,
+    needsSpace: false,
+  };
   expect(planLocalRetention({ ...offsets, segments }, rules).count).toBe(2);
 });
 
@@ -22,15 +28,16 @@ test('records that are in both tiers count once for retention.bytes', () => {
   const objects = [0, 10, 20].map((base) => ({ ...segmentAt(base), nextOffset: base + 10 }));
   const state = { ...offsets, objects, segments: [segmentAt(15), segmentAt(25)] };
   const startWith = (retentionBytes: number): number =>
-    planTotalRetention(state, { config: { ...config, retentionBytes }, wallNow: 0 }).startOffset;
+    planTotalRetention(state, { config: { ...config, retentionBytes }, clock: expiryClockAt(0) }).startOffset;
   expect([201, 200, 100].map(startWith)).toEqual([0, 15, 25]);
 });
 
 test('total retention does not count a jump of the wall clock toward the age of an object', () => {
   const wallNow = 10 * config.retentionMs;
   const state = { ...offsets, objects: [{ ...segmentAt(0), nextOffset: 10 }], segments: [segmentAt(10, wallNow)] };
-  expect(planTotalRetention(state, { config, wallNow }).startOffset).toBe(10);
-  expect(planTotalRetention(state, { config, wallNow, jumps: [{ at: wallNow, leadMs: wallNow }] }).startOffset).toBe(0);
+  expect(planTotalRetention(state, { config, clock: expiryClockAt(wallNow) }).startOffset).toBe(10);
+  const clock = expiryClockAt(wallNow, [{ at: wallNow, leadMs: wallNow }]);
+  expect(planTotalRetention(state, { config, clock }).startOffset).toBe(0);
 });
 
 test('after a long outage the cleaner passes the remote end, but keeps the tombstones above it', () => {

@@ -1,5 +1,5 @@
 /** The part of a log that is in remote storage (KIP-405), and the decisions that a replica derives from it. */
-import { agingTimestamp, type ClockJumps } from './clock-jumps.ts';
+import type { ExpiryClock } from './expiry-clock.ts';
 import type { LogConfig } from './log-config.ts';
 import {
   planRetention,
@@ -26,7 +26,7 @@ export interface RemoteLog {
 
 export interface LocalRetentionRules {
   readonly config: LogConfig;
-  readonly wallNow: number;
+  readonly clock: ExpiryClock;
   /** The records below this offset are in remote storage. */
   readonly uploadedUpTo: number;
   /** True if the disk or max.log.segments is about to fill up. */
@@ -39,20 +39,17 @@ export interface LocalRetentionRules {
  * regardless of the local retention.
  */
 export function planLocalRetention(state: RetentionState, rules: LocalRetentionRules): RetentionPlan {
-  const { config, wallNow, uploadedUpTo, needsSpace } = rules;
+  const { config, uploadedUpTo, needsSpace } = rules;
   const bound = config.keepsWholeLog ? state.logStartOffset : Math.max(state.logStartOffset, uploadedUpTo);
-  const deletable = {
-    ...state,
-    highWatermark: Math.min(state.highWatermark, bound),
-    // A record with a future timestamp must not keep uploaded segments on disk.
-    segments: state.segments.map((one) => ({
-      ...one,
-      largestTimestamp: Math.min(one.largestTimestamp, one.modifiedAt),
-    })),
+  const deletable = { ...state, highWatermark: Math.min(state.highWatermark, bound) };
+  // A record with a future timestamp must not keep uploaded segments on disk.
+  const clock: ExpiryClock = {
+    ageOf: (timestamp, writtenAt = timestamp) =>
+      Math.max(rules.clock.ageOf(timestamp, writtenAt), rules.clock.ageOf(writtenAt, writtenAt)),
   };
   const plan = (retentionMs: number, retentionBytes: number): RetentionPlan =>
     planRetention(deletable, {
-      wallNow,
+      clock,
       config: { ...config, cleanupPolicy: ['delete'], retentionMs, retentionBytes },
     });
   const expired = config.remoteLogCopyDisable
@@ -79,18 +76,13 @@ export interface TotalRetentionPlan extends RetentionPlan {
  */
 export function planTotalRetention(
   state: RetentionState & { readonly objects: readonly RemoteObject[] },
-  rules: RetentionRules & { readonly jumps?: ClockJumps },
+  rules: RetentionRules,
 ): TotalRetentionPlan {
-  const { jumps = [] } = rules;
   const localStart = state.segments[0]?.baseOffset ?? state.logEndOffset;
   const remoteOnly = state.objects
     .filter(({ baseOffset }) => baseOffset < localStart)
     .map((object) => (object.nextOffset > localStart ? { ...object, sizeInBytes: 0 } : object));
-  const segments = [...remoteOnly, ...state.segments].map((one) => ({
-    ...one,
-    largestTimestamp: agingTimestamp(jumps, one.largestTimestamp, one.modifiedAt),
-    modifiedAt: agingTimestamp(jumps, one.modifiedAt, one.modifiedAt),
-  }));
+  const segments = [...remoteOnly, ...state.segments];
   const plan = planRetention({ ...state, segments }, rules);
   const firstKept = plan.count === 0 ? 0 : (segments[plan.count]?.baseOffset ?? state.logEndOffset);
   return { ...plan, startOffset: Math.max(state.logStartOffset, firstKept) };

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { expiryClockAt } from './expiry-clock.ts';
 import { defaultLogConfig } from './log-config.ts';
 import { planRetention, type RetentionHold } from './retention.ts';
 
@@ -10,7 +11,7 @@ function plan(hold?: RetentionHold, logStartOffset = 0): object {
   const state = { segments, logStartOffset, logEndOffset: 50, highWatermark: 50 };
   const { count, waitingBytes, unreadBytes } = planRetention(state, {
     config: { ...defaultLogConfig, retentionMs: 1000 },
-    wallNow: 5000,
+    clock: expiryClockAt(5000),
     hold,
   });
   return { count, waitingBytes, unreadBytes };
@@ -39,7 +40,7 @@ test('retention reports the deletion reason of the last segment that it deleted'
   const state = { segments, logStartOffset: 10, logEndOffset: 30, highWatermark: 30 };
   const reasonFor = (retentionBytes: number): unknown => {
     const config = { ...defaultLogConfig, retentionMs: -1, retentionBytes };
-    return planRetention(state, { config, wallNow: 0 }).reason;
+    return planRetention(state, { config, clock: expiryClockAt(0) }).reason;
   };
   expect(reasonFor(100)).toBe('retention.bytes');
   expect(reasonFor(200)).toBe('log start');

@@ -4,6 +4,7 @@
  * includes delete. If the active segment is to be deleted, the caller must roll a new segment first. A `RetentionHold`
  * keeps the segments that consumers have not read yet, up to a size limit.
  */
+import type { ExpiryClock } from './expiry-clock.ts';
 import type { LogConfig } from './log-config.ts';
 
 export interface RetainedSegment {
@@ -53,12 +54,12 @@ export interface RetentionPlan extends RetentionHoldStats {
 
 export interface RetentionRules {
   readonly config: LogConfig;
-  readonly wallNow: number;
+  readonly clock: ExpiryClock;
   readonly hold?: RetentionHold | undefined;
 }
 
-export function planRetention(state: RetentionState, { config, wallNow, hold }: RetentionRules): RetentionPlan {
-  const reasons = reasonsOf(state, config, wallNow);
+export function planRetention(state: RetentionState, { config, clock, hold }: RetentionRules): RetentionPlan {
+  const reasons = reasonsOf(state, config, clock);
   const { segments, logEndOffset } = state;
   const bytesOf = (from: number, to: number): number =>
     segments.slice(from, to).reduce((sum, segment) => sum + segment.sizeInBytes, 0);
@@ -79,7 +80,7 @@ export function planRetention(state: RetentionState, { config, wallNow, hold }: 
 }
 
 /** Returns the deletion reason for each deletable segment, oldest first. */
-function reasonsOf(state: RetentionState, config: LogConfig, wallNow: number): RetentionReason[] {
+function reasonsOf(state: RetentionState, config: LogConfig, clock: ExpiryClock): RetentionReason[] {
   const { segments, logStartOffset, logEndOffset, highWatermark } = state;
   const byPolicy = config.cleanupPolicy.includes('delete');
   const reasons: RetentionReason[] = [];
@@ -92,7 +93,7 @@ function reasonsOf(state: RetentionState, config: LogConfig, wallNow: number): R
       next !== undefined && next.baseOffset <= logStartOffset
         ? 'log start'
         : byPolicy
-          ? reasonByPolicy(segment, total, config, wallNow)
+          ? reasonByPolicy(segment, total, config, clock)
           : undefined;
     if (reason === undefined) break;
     reasons.push(reason);
@@ -105,10 +106,10 @@ function reasonByPolicy(
   segment: RetainedSegment,
   total: number,
   config: LogConfig,
-  wallNow: number,
+  clock: ExpiryClock,
 ): RetentionReason | undefined {
   const time = segment.largestTimestamp >= 0 ? segment.largestTimestamp : segment.modifiedAt;
-  if (config.retentionMs >= 0 && wallNow - time > config.retentionMs) return 'retention.ms';
+  if (config.retentionMs >= 0 && clock.ageOf(time, segment.modifiedAt) > config.retentionMs) return 'retention.ms';
   if (config.retentionBytes >= 0 && total - segment.sizeInBytes >= config.retentionBytes) return 'retention.bytes';
   return undefined;
 }

@@ -236,7 +236,7 @@ test('no producer expires until the topic config is known', async () => {
   await fixture.openStore();
   const [log] = fixture.store.logs();
   const producersLeft = (): number | undefined => {
-    for (let check = 0; check < 2; check++) log?.expireProducers(Infinity);
+    for (let check = 0; check < 2; check++) log?.expireProducers({ ageOf: () => Infinity });
     return log?.producerCount;
   };
   expect(producersLeft()).toBe(1);

@@ -14,10 +14,10 @@ test('the next retention run deletes a segment whose rename failed, leaving no g
   await world.run(log.flush());
   log.incrementLogStartOffset(1, 'DeleteRecords');
   world.disk.fault = (operation) => (operation === 'name' ? 'ENOSPC' : undefined);
-  await world.run(log.runRetention({ wallNow: 0 }));
+  await world.run(log.runRetention());
   world.disk.fault = undefined;
   log.incrementLogStartOffset(2, 'DeleteRecords');
-  await world.run(log.runRetention({ wallNow: 0 }));
+  await world.run(log.runRetention());
   expect((await fixture.restart()).logStartOffset).toBe(2);
 });
 
@@ -31,7 +31,7 @@ test('a producer snapshot that failed on a full disk is saved once space is avai
   await world.settle();
   log.updateHighWatermark(2);
   log.incrementLogStartOffset(1, 'DeleteRecords');
-  expect(await world.run(log.runRetention({ wallNow: 0 }))).toBe(1);
+  expect(await world.run(log.runRetention())).toBe(1);
   world.disk.fault = undefined;
   await world.advance(1000);
   expect(fixture.put(await fixture.kill(), ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
@@ -53,7 +53,7 @@ test.each([
   await world.settle();
   log.updateHighWatermark(2);
   log.incrementLogStartOffset(1, 'DeleteRecords');
-  expect(await world.run(log.runRetention({ wallNow: 0 }))).toBe(1);
+  expect(await world.run(log.runRetention())).toBe(1);
   for (let ms = 0; ms < expected.killedAfterMs; ms += 1000) await world.advance(1000);
   world.disk.capacityBytes = Infinity;
   expect(fixture.put(await fixture.kill(), ['once'], producer).kind).toBe(expected.repetition);
@@ -68,8 +68,9 @@ async function tooOld(values: readonly string[], lastBy?: typeof producer) {
   log.updateHighWatermark(values.length);
   await world.run(log.flush());
   await world.settle();
+  await world.advance(2000);
   world.disk.capacityBytes = world.disk.usedBytes();
-  const retain = (): Promise<number> => world.run(log.runRetention({ wallNow: world.clock.wall() + 1_000_000 }));
+  const retain = (): Promise<number> => world.run(log.runRetention());
   return { fixture, world, retain };
 }
 
@@ -97,7 +98,7 @@ test('a full truncation during retention of all segments leaves an active segmen
   const { fixture, world, retain } = await tooOld(['a', 'b', 'c']);
   world.disk.capacityBytes = Infinity;
   const log = fixture.log();
-  const deleted = log.runRetention({ wallNow: world.clock.wall() + 1_000_000 });
+  const deleted = log.runRetention();
   await world.run(Promise.all([deleted, log.truncateFullyAndStartAt(50)]));
   expect(await retain()).toBe(0);
   expect(fixture.put(log, ['d'])).toMatchObject({ kind: 'accepted', firstOffset: 50 });

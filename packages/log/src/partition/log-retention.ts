@@ -3,7 +3,6 @@
  * advances only the local log start offset, because the leader applies the total retention through the controller.
  */
 import { DiskError } from '@tidelog/core';
-import { agingTimestamp, type ClockJumps } from '../core/clock-jumps.ts';
 import { planLocalRetention } from '../core/remote-log.ts';
 import { planRetention, type RetentionHold } from '../core/retention.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -12,29 +11,25 @@ import type { LogSyncer } from './log-syncer.ts';
 import { saveSnapshot } from './producer-files.ts';
 import { removeSegments, removeSnapshots } from './segment-files.ts';
 
-export interface RetentionRun {
-  readonly wallNow: number;
-  /** The clock jumps that do not count toward the age of older segments. */
-  readonly jumps?: ClockJumps;
-  readonly hold?: RetentionHold | undefined;
-}
-
 /** Returns the number of deleted segments. The log must have no pending writes. Throws DiskError. */
-export async function applyRetention(state: LogState, syncer: LogSyncer, run: RetentionRun): Promise<number> {
-  const { wallNow, jumps = [] } = run;
+export async function applyRetention(
+  state: LogState,
+  syncer: LogSyncer,
+  requestedHold?: RetentionHold,
+): Promise<number> {
   const { config, context, tier } = state;
   const { remote, uploadedUpTo } = tier;
   const isTiered = config.remoteStorageEnable || tier.marker !== undefined;
-  const hold = isTiered ? undefined : run.hold;
+  const hold = isTiered ? undefined : requestedHold;
   const segments = state.segments.all.map((segment) => ({
     baseOffset: segment.baseOffset,
     sizeInBytes: segment.writtenBytes,
-    largestTimestamp: needsTime(state) ? agingTimestamp(jumps, segment.maxTimestamp, segment.modifiedAt) : -1,
-    modifiedAt: agingTimestamp(jumps, segment.modifiedAt, segment.modifiedAt),
+    largestTimestamp: needsTime(state) ? segment.maxTimestamp : -1,
+    modifiedAt: segment.modifiedAt,
   }));
   const { start: logStartOffset, end: logEndOffset, highWatermark } = state.offsets;
   const facts = { logStartOffset, logEndOffset, highWatermark, segments };
-  const rules = { config, wallNow, hold, uploadedUpTo, needsSpace: isTiered && state.needsSpace };
+  const rules = { config, clock: context.aging.read(), hold, uploadedUpTo, needsSpace: isTiered && state.needsSpace };
   const planOf = isTiered ? planLocalRetention : planRetention;
   let plan = planOf(facts, rules);
   if (plan.count === segments.length) {

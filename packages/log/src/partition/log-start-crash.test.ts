@@ -56,7 +56,7 @@ test('a segment that survives an interrupted deletion keeps its transaction inde
     await makeDurable(fixture, log);
     log.reconfigure({ ...fixture.config, retentionBytes: 1 });
     const end = dieAfter(fixture, n);
-    await fixture.world.run(log.runRetention({ wallNow: 0 }));
+    await fixture.world.run(log.runRetention());
     died = end();
     const again = await fixture.kill();
     if (again.logStartOffset === 2) continue;
@@ -118,7 +118,7 @@ test.each([1, 2])('producer state survives truncation and retention (high waterm
   fixture.put(log, ['other']);
   await makeDurable(fixture, log);
   log.incrementLogStartOffset(1, 'DeleteRecords');
-  expect(await fixture.world.run(log.runRetention({ wallNow: 0 }))).toBe(1);
+  expect(await fixture.world.run(log.runRetention())).toBe(1);
   expect(fixture.put(await fixture.kill(), ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
 });
 

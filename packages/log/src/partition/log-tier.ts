@@ -4,7 +4,8 @@
  */
 import type { EpochStart } from '../core/leader-epochs.ts';
 import { planTotalRetention, type RemoteLog, type RemoteObject, type TotalRetentionPlan } from '../core/remote-log.ts';
-import { advanceStart, rollAtEnd, type RetentionRun } from './log-retention.ts';
+import type { RetentionHold } from '../core/retention.ts';
+import { advanceStart, rollAtEnd } from './log-retention.ts';
 import type { LogState, UploadLag } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import type { LogTruncation, RemoteEnd, TruncateOptions } from './log-truncation.ts';
@@ -179,15 +180,15 @@ export class LogTier {
   }
 
   /** Plans the total retention. Only the remote objects before the local records count. */
-  planTotalRetention(objects: readonly RemoteObject[], run: RetentionRun): TotalRetentionPlan {
-    const { config, offsets, segments } = this.#state;
+  planTotalRetention(objects: readonly RemoteObject[], hold?: RetentionHold): TotalRetentionPlan {
+    const { config, context, offsets, segments } = this.#state;
     const local = segments.all.map(({ baseOffset, writtenBytes, maxTimestamp, modifiedAt }) => {
       return { baseOffset, sizeInBytes: writtenBytes, largestTimestamp: maxTimestamp, modifiedAt };
     });
     const { start: logStartOffset, end: logEndOffset, highWatermark } = offsets;
     return planTotalRetention(
       { objects, segments: local, logStartOffset, logEndOffset, highWatermark },
-      { ...run, config },
+      { config, clock: context.aging.read(), hold },
     );
   }
 

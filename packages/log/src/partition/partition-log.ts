@@ -8,7 +8,7 @@
  */
 import { DiskError, type Chunks, type Uuid } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
-import type { ClockJumps } from '../core/clock-jumps.ts';
+import type { ExpiryClock } from '../core/expiry-clock.ts';
 import type { FreeSpaceLevel } from '../core/free-space.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import type {
@@ -26,6 +26,7 @@ import type {
 } from '../core/outcomes.ts';
 import type { EvictionPass, VerificationStart } from '../core/producers.ts';
 import { tombstoneBound } from '../core/remote-log.ts';
+import type { RetentionHold } from '../core/retention.ts';
 import type { OffsetRange } from '../core/transaction-index.ts';
 import type { Segment } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
@@ -33,7 +34,7 @@ import type { LogOfflineError } from '../shared/log-offline-error.ts';
 import { LogAppender } from './log-appender.ts';
 import { findByTimestamp, findMaxTimestamp, lookUp } from './log-lookup.ts';
 import { readFromFiles, readFromMemory, readFromPageCache, scrubNext } from './log-reader.ts';
-import { advanceStart, applyRetention, type RetentionRun } from './log-retention.ts';
+import { advanceStart, applyRetention } from './log-retention.ts';
 import type { LogState } from './log-state.ts';
 import { LogSyncer, type UnsavedFiles } from './log-syncer.ts';
 import { LogTier } from './log-tier.ts';
@@ -364,18 +365,18 @@ export class PartitionLog {
    * Removes producers that have been idle for producer.id.expiration.ms. It removes none until the topic's config has
    * been set, because the metadata that the broker is waiting for may also raise that setting.
    */
-  expireProducers(wallNow: number, jumps?: ClockJumps): void {
+  expireProducers(clock: ExpiryClock): void {
     if (!this.#state.isConfigured) return;
-    this.#state.producers.expire(wallNow, this.#state.context.producerRules.producerIdExpirationMs, jumps);
+    this.#state.producers.expire(clock, this.#state.context.producerRules.producerIdExpirationMs);
   }
 
   /** Deletes expired segments and returns their number. It deletes nothing until the topic's config has been set. */
-  async runRetention(run: RetentionRun): Promise<number> {
+  async runRetention(hold?: RetentionHold): Promise<number> {
     const { isConfigured, status, producers } = this.#state;
     if (!isConfigured || !status.isOnline || producers.isLost || !this.#writer.isIdle) return 0;
     if (this.#state.checkpoint.pendingTruncation !== undefined) return 0;
     try {
-      return await applyRetention(this.#state, this.#syncer, run);
+      return await applyRetention(this.#state, this.#syncer, hold);
     } catch (error) {
       this.#takeOffline(error, 'deleting segments of');
       return 0;

@@ -1,22 +1,17 @@
 /**
- * The clock that retention and producer expiration use; see core/aging-time.ts. It persists its time in the
+ * Tracks the jumps of the wall clock (see core/aging-time.ts) and provides the `ExpiryClock`. It saves its time in the
  * `aging-time-checkpoint` file of each log directory, and logs a warning for the operator when it detects a clock jump.
  */
 import type { Logger, Millis, World } from '@tidelog/core';
 import { AgingTime, remainingMs, type AgingCheckpoint, type Clocks } from '../core/aging-time.ts';
 import { leadSince, type ClockJumps } from '../core/clock-jumps.ts';
+import { expiryClockAt, type ExpiryClock } from '../core/expiry-clock.ts';
 import { directoryFiles } from '../core/segment-names.ts';
 
 /** The granularity of the checkpointed time. An idle broker rewrites the file at most this often. */
 const checkpointStepMs = 600_000;
 const minuteMs = 60_000;
 const hourMs = 3_600_000;
-
-export interface AgingReading {
-  readonly wallNow: Millis;
-  /** The jumps that do not count toward the age of older data. */
-  readonly jumps: ClockJumps;
-}
 
 export class AgingClock {
   readonly #world: World;
@@ -37,25 +32,20 @@ export class AgingClock {
     this.#directories = directories;
   }
 
-  read(): AgingReading {
-    const clocks = this.#clocks();
-    return { wallNow: clocks.wall, jumps: this.#jumpsAt(clocks) };
+  read(): ExpiryClock {
+    const { wallNow, jumps } = this.#read();
+    return expiryClockAt(wallNow, jumps);
   }
 
   /** The total size of the pending jumps, or 0 if there is none. */
   get leadMs(): Millis {
-    return this.leadSince(-Infinity);
+    return leadSince(this.#read().jumps, -Infinity);
   }
 
   /** How much longer the process must run until all pending jumps are accepted without a confirmation. */
   get remainingMs(): Millis {
-    const { wallNow, jumps } = this.read();
+    const { wallNow, jumps } = this.#read();
     return Math.max(0, ...jumps.map((jump) => remainingMs(jump, jumps, wallNow)));
-  }
-
-  /** Returns the total size of the pending jumps after the timestamp. */
-  leadSince(timestamp: Millis): Millis {
-    return leadSince(this.read().jumps, timestamp);
   }
 
   /** False while this machine's wall clock is the only source of the time. */
@@ -68,7 +58,7 @@ export class AgingClock {
    * a clock jump the time is always checkpointed, because otherwise the next process could not detect the jump.
    */
   get checkpoint(): AgingCheckpoint | undefined {
-    const { wallNow, jumps } = this.read();
+    const { wallNow, jumps } = this.#read();
     if (!this.#time.isTrusted && jumps.length === 0) return undefined;
     return {
       time: Math.floor((wallNow - leadSince(jumps, -Infinity)) / checkpointStepMs) * checkpointStepMs,
@@ -139,6 +129,11 @@ export class AgingClock {
     this.#pendingJumps = 0;
     this.#seen.clear();
     this.#logger.info({ reason }, 'the wall clock was confirmed; time-based retention follows it again');
+  }
+
+  #read(): { readonly wallNow: Millis; readonly jumps: ClockJumps } {
+    const clocks = this.#clocks();
+    return { wallNow: clocks.wall, jumps: this.#jumpsAt(clocks) };
   }
 
   #clocks(): Clocks {

@@ -204,15 +204,12 @@ export class LogStore {
     this.aging.trust();
     if (!this.#isAgingTimeSaved) await this.#checkpoints.write();
     this.#isAgingTimeSaved = true;
-    await this.#forEachLog(({ log }) => log.runRetention({ ...this.aging.read(), hold: holdOf(log) }));
+    await this.#forEachLog(({ log }) => log.runRetention(holdOf(log)));
   }
 
   /** Expires idle producers in all logs. Call it every producer.id.expiration.check.interval.ms. */
   async expireProducers(): Promise<void> {
-    await this.#forEachLog(({ log }) => {
-      const { wallNow, jumps } = this.aging.read();
-      log.expireProducers(wallNow, jumps);
-    });
+    await this.#forEachLog(({ log }) => log.expireProducers(this.aging.read()));
   }
 
   /** Writes the checkpoint files of all directories. Call it every log.flush.offset.checkpoint.interval.ms. */

@@ -13,7 +13,7 @@ import { localHostName } from '../local-host-name.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { restoreBroker } from '../restore/broker-restore.ts';
 import { backUpBroker } from './backup.ts';
-import { controllerTime } from './controller-time.ts';
+import { checkClock } from './clock-check.ts';
 import { createConnectionLimiter } from './dynamic-limits.ts';
 import { afterFirstImage, firstImageOf } from './first-image.ts';
 
@@ -38,6 +38,8 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
     parts.onControllerChange(() => link.controllerChanged());
     return link;
   };
+  const { nodeId } = config;
+  const peers = startPeers(parts);
   const broker: Broker = new Broker({
     world,
     logger,
@@ -49,13 +51,12 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
     clusterId: parts.realClusterId,
     settings: config.settings,
     remote: bucket && manifests && ownership && { bucket, manifests, ownership, backup },
-    controllerTime: () => controllerTime({ nodeId: config.nodeId, raft, loader }),
+    checkClock: () => checkClock({ nodeId, raft, loader, peers, store, broker }),
     controller: controllerLink('controller', () => broker.controllerLost()),
     // Forwarded requests wait for commits, so they use a separate connection that cannot block heartbeats.
     forwardingController: controllerLink('forwarding'),
-    peers: startPeers(parts),
+    peers,
   });
-  const { nodeId } = config;
   const firstImage = firstImageOf({ loader, nodeId, incarnationId: parts.incarnationId });
   health.addBroker(broker);
   const described = { nodeId, clock: world.clock, authorizer: parts.authorizer, report: () => health.report() };

@@ -7,6 +7,7 @@ import { routeTo } from '@tidelog/client';
 import { testSettings } from '@tidelog/config/testing';
 import { TransactionsCore } from '@tidelog/coordinator';
 import { coordinatorPartition, type SeededRandom } from '@tidelog/core';
+import { expiryClockAt } from '@tidelog/log';
 import { InitProducerId } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { inSyncEverywhere } from '../faults/loss-budget.ts';
@@ -45,7 +46,7 @@ async function writeStates({ kafka, random }: Application, ids: readonly string[
   const core = new TransactionsCore({
     settings: testSettings(),
     writeMarkers: () => undefined,
-    clockLeadMs: () => 0,
+    expiryClock: () => expiryClockAt(wall),
   });
   const wall = kafka.cluster.world.clock.wall();
   for (const transactionalId of ids) {

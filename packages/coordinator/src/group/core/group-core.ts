@@ -50,8 +50,7 @@ export interface GroupCoreOptions {
    * log.
    */
   readonly image: () => MetadataImage;
-  /** Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Defaults to 0. */
-  readonly clockLeadMs?: GroupHost['clockLeadMs'];
+  readonly expiryClock: GroupHost['expiryClock'];
   /** The memory limits that this shard shares with the broker's other shards. Defaults to no limits. */
   readonly limits?: GroupLimits;
 }
@@ -78,14 +77,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   readonly #newestImage: () => MetadataImage;
   #image: MetadataImage;
 
-  constructor({
-    settings,
-    timingsOf,
-    patterns,
-    image,
-    clockLeadMs = () => 0,
-    limits = noGroupLimits,
-  }: GroupCoreOptions) {
+  constructor({ settings, timingsOf, patterns, image, expiryClock, limits = noGroupLimits }: GroupCoreOptions) {
     this.limits = limits;
     this.#settings = settings;
     this.#newestImage = image;
@@ -101,7 +93,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
       offsetLimit: limits.offsets,
       groupLimit: limits.groups,
       image: () => this.#image,
-      clockLeadMs,
+      expiryClock,
       write: (record, ctx) => this.#write(record, ctx),
     };
     const rebalance = new ClassicRebalance(host);

@@ -4,6 +4,7 @@
  */
 import type { Settings } from '@tidelog/config';
 import type { StateLimit } from '@tidelog/core';
+import type { ExpiryClock } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { SoftDeadlines } from '../../runtime/core/soft-deadlines.ts';
 import type { Timeline } from '../../runtime/core/timeline.ts';
@@ -52,11 +53,8 @@ export interface GroupHost {
   /** The broker's limit on the memory of groups, in bytes. */
   readonly groupLimit: StateLimit;
   image(): MetadataImage;
-  /**
-   * Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Offset expiration
-   * subtracts this from the current time, so that a clock jump does not make older state expire early.
-   */
-  clockLeadMs(since: number): number;
+  /** Reads the clock by which committed offsets expire. */
+  expiryClock(): ExpiryClock;
   /** Applies a record to the in-memory state and appends it to the log. */
   write(record: GroupRecord, ctx: GroupContext): void;
 }

@@ -1,5 +1,6 @@
 import { testSettings } from '@tidelog/config/testing';
 import { StateLimit } from '@tidelog/core';
+import { expiryClockAt } from '@tidelog/log';
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { StepContext } from '../../runtime/core/step-context.ts';
@@ -26,8 +27,8 @@ class TransactionHarness {
   now = 0;
   /** The simulated forward jump of the wall clock, in milliseconds. */
   wallOffset = 0;
-  /** The part of the simulated clock jump that transactional ID expiration ignores. */
-  clockLeadMs = 0;
+  /** The unconfirmed jumps of the wall clock. */
+  clockJumps: { readonly at: number; readonly leadMs: number }[] = [];
   /** If true, another broker has become the coordinator without this one knowing, so all appends fail. */
   isReplaced = false;
   readonly log: TransactionRecord[] = [];
@@ -124,7 +125,7 @@ class TransactionHarness {
   #make(): TransactionsCore {
     return new TransactionsCore({
       settings,
-      clockLeadMs: () => this.clockLeadMs,
+      expiryClock: () => expiryClockAt(this.now + this.wallOffset, this.clockJumps),
       partitionsLimit: new StateLimit({
         max: 1000,
         measure: () => partitionsBytes(this.#core.transactions.get(transactionalId)?.partitions ?? new Map()),
@@ -394,7 +395,7 @@ test('transactional IDs do not expire when the wall clock jumps forward by days'
   const harness = begun();
   harness.failOver();
   harness.wallOffset = 8 * 86_400_000;
-  harness.clockLeadMs = harness.wallOffset;
+  harness.clockJumps = [{ at: harness.wallOffset, leadMs: harness.wallOffset }];
   harness.now = expiryIntervalMs;
   harness.tick();
   expect(harness.add(0)).toBe('NONE | Ongoing 7@0');

@@ -8,6 +8,7 @@
  */
 import type { Settings } from '@tidelog/config';
 import { assert, type Millis, type StateLimit } from '@tidelog/core';
+import type { ExpiryClock } from '@tidelog/log';
 import { ErrorCode } from '@tidelog/protocol';
 import { fitsWire } from '../../group/core/text-limit.ts';
 import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/shard-core.ts';
@@ -44,11 +45,8 @@ export interface TransactionsCoreOptions {
   readonly settings: Settings;
   /** Writes the markers of a transaction whose prepare record is committed. Must submit `markersWritten` when done. */
   readonly writeMarkers: (ending: PreparedTransaction) => void;
-  /**
-   * Returns how far the wall clock has jumped forward since a timestamp, in milliseconds. Transactional ID expiration
-   * subtracts this from the current time, so that a clock jump does not make older state expire early.
-   */
-  readonly clockLeadMs: (since: Millis) => Millis;
+  /** Reads the clock by which transactional IDs expire. */
+  readonly expiryClock: () => ExpiryClock;
   /** The broker's limit on the memory of transactional IDs, in bytes. Defaults to no limit. */
   readonly limit?: StateLimit;
   /** The broker's limit on the memory of the partitions of open transactions, in bytes. Defaults to no limit. */
@@ -389,11 +387,11 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   }
 
   #expireIdleIds(ctx: TransactionContext): void {
-    const { settings, clockLeadMs } = this.#options;
-    const before = ctx.wall - settings.current['transactional.id.expiration.ms'];
+    const { settings, expiryClock } = this.#options;
+    const expirationMs = settings.current['transactional.id.expiration.ms'];
+    const clock = expiryClock();
     for (const [transactionalId, known] of this.transactions) {
-      if (!isIdle(known) || known.updatedAt >= before) continue;
-      if (known.updatedAt + clockLeadMs(known.updatedAt) >= before) continue;
+      if (!isIdle(known) || clock.ageOf(known.updatedAt) <= expirationMs) continue;
       this.timeline.delete(this.transactions, transactionalId);
       ctx.append({ transactionalId, value: null });
     }

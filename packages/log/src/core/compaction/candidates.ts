@@ -10,10 +10,10 @@ import type { LogConfig } from '../log-config.ts';
 export interface CleanableSegment {
   readonly baseOffset: number;
   readonly sizeInBytes: number;
-  /** Returns the largest record timestamp. Called only if min.compaction.lag.ms is set. */
-  largestTimestamp(): number;
-  /** Returns the first batch's timestamp, or -1 if there is none. Called only if max.compaction.lag.ms is set. */
-  firstTimestamp(): number;
+  /** Returns the age of the newest record. Called only if min.compaction.lag.ms is set. */
+  minAgeMs(): number;
+  /** Returns the first batch's age, or 0 if it has no timestamp. Called only if max.compaction.lag.ms is set. */
+  firstBatchAgeMs(): number;
 }
 
 export interface CleanableLog {
@@ -39,14 +39,13 @@ export interface CleaningPlan {
   readonly overdueMs: number;
 }
 
-export function planCleaning(log: CleanableLog, wallNow: number): CleaningPlan {
+export function planCleaning(log: CleanableLog): CleaningPlan {
   const { segments, logStartOffset, lastStableOffset, config } = log;
   const firstDirtyOffset = Math.max(log.cleanPoint ?? 0, logStartOffset);
-  const youngAfter = config.minCompactionLagMs > 0 ? wallNow - config.minCompactionLagMs : Infinity;
   let end = 0;
   let cleanBytes = 0;
   let cleanableBytes = 0;
-  let oldest = Infinity;
+  let maxAgeMs = 0;
   for (; end < segments.length - 1; end++) {
     const segment = segments[end] as CleanableSegment;
     const nextOffset = (segments[end + 1] as CleanableSegment).baseOffset;
@@ -55,11 +54,9 @@ export function planCleaning(log: CleanableLog, wallNow: number): CleaningPlan {
       cleanBytes += segment.sizeInBytes;
       continue;
     }
-    if (youngAfter !== Infinity && segment.largestTimestamp() > youngAfter) break;
+    if (config.minCompactionLagMs > 0 && segment.minAgeMs() < config.minCompactionLagMs) break;
     cleanableBytes += segment.sizeInBytes;
-    if (config.maxCompactionLagMs === Infinity) continue;
-    const first = segment.firstTimestamp();
-    if (first >= 0 && first < oldest) oldest = first;
+    if (config.maxCompactionLagMs !== Infinity) maxAgeMs = Math.max(maxAgeMs, segment.firstBatchAgeMs());
   }
   const total = cleanBytes + cleanableBytes;
   return {
@@ -68,7 +65,7 @@ export function planCleaning(log: CleanableLog, wallNow: number): CleaningPlan {
     cleanBytes,
     cleanableBytes,
     dirtyRatio: total === 0 ? 0 : cleanableBytes / total,
-    overdueMs: oldest === Infinity ? 0 : Math.max(0, wallNow - config.maxCompactionLagMs - oldest),
+    overdueMs: Math.max(0, maxAgeMs - config.maxCompactionLagMs),
   };
 }
 

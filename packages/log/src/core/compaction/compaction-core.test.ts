@@ -31,13 +31,13 @@ describe('the cleanable range', () => {
   const segment = (baseOffset: number, time: number): CleanableLog['segments'][number] => ({
     baseOffset,
     sizeInBytes: 100,
-    largestTimestamp: () => time,
-    firstTimestamp: () => time,
+    minAgeMs: () => 5000 - time,
+    firstBatchAgeMs: () => 5000 - time,
   });
   const segments = [segment(0, 1000), segment(10, 2000), segment(20, 3000), segment(30, 4000)];
   const facts = { segments, logStartOffset: 0, lastStableOffset: 40, cleanPoint: undefined };
   const plan = (log: Partial<CleanableLog>, config = {}): CleaningPlan =>
-    planCleaning({ ...facts, ...log, config: { ...defaultLogConfig, ...config } }, 5000);
+    planCleaning({ ...facts, ...log, config: { ...defaultLogConfig, ...config } });
 
   test('ends at the active segment', () => {
     expect(plan({})).toMatchObject({ firstDirtyOffset: 0, firstUncleanableOffset: 30, dirtyRatio: 1 });

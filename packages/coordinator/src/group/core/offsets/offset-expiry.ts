@@ -14,6 +14,7 @@
 import { zeroUuid, type Millis } from '@tidelog/core';
 import type { SoftTimer } from '../../../runtime/core/soft-deadlines.ts';
 import type { GroupHost } from '../group-host.ts';
+import type { CommittedOffset } from '../group-records.ts';
 import type { GroupContext, OnDue } from '../group-timers.ts';
 import type { ExpiresFrom, TypeOf } from '../group-type.ts';
 
@@ -110,18 +111,19 @@ export class OffsetExpiry {
     const { offsets, settings } = this.#host;
     const current = this.#host.image().topics.get(topic);
     const partitions = Array.from(offsets.ofGroup(groupId)?.get(topic) ?? []);
+    const clock = this.#host.expiryClock();
+    const retentionMs = settings.current['offsets.retention.minutes'] * 60_000;
+    const hasExpired = (offset: CommittedOffset): boolean => {
+      const start = from(topic, offset);
+      if (start === undefined || !this.#appliesRetention) return false;
+      const { commitTimestamp, expireTimestamp } = offset;
+      if (expireTimestamp >= 0) return clock.ageOf(commitTimestamp) >= expireTimestamp - commitTimestamp;
+      return clock.ageOf(start) >= retentionMs;
+    };
     for (const [partition, offset] of partitions) {
       const isGone = current === undefined || (offset.topicId !== zeroUuid && offset.topicId !== current.id);
-      const start = from(topic, offset);
-      if (!isGone && (start === undefined || !this.#appliesRetention)) continue;
-      const due =
-        offset.expireTimestamp >= 0
-          ? offset.expireTimestamp
-          : (start ?? ctx.wall) + settings.current['offsets.retention.minutes'] * 60_000;
-      const since = offset.expireTimestamp >= 0 ? offset.commitTimestamp : (start ?? ctx.wall);
-      if (isGone || (ctx.wall >= due && ctx.wall - this.#host.clockLeadMs(since) >= due)) {
+      if (isGone || hasExpired(offset))
         this.#host.write({ type: 'offset', groupId, topic, partition, value: null }, ctx);
-      }
     }
     return partitions.length;
   }

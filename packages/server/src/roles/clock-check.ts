@@ -2,11 +2,13 @@
  * Checks this broker's wall clock against other nodes before time-based retention runs. The active controller publishes
  * its time in the metadata log. Other brokers are queried only after a clock jump, or if no earlier reading is stored.
  */
+import type { Broker } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
-import type { MetadataImage } from '@tidelog/metadata';
+import type { MetadataLoader } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
 import { DescribeNode, ErrorCode } from '@tidelog/protocol';
+import type { RaftNode } from '@tidelog/raft';
 
 const timeoutMs: Millis = 2000;
 
@@ -15,27 +17,34 @@ const timeoutMs: Millis = 2000;
  * is the active controller and `time` comes from the controller before it. If there was no previous controller, `time`
  * is 0 or less.
  */
-export type ControllerTime =
+type ControllerTime =
   | { readonly source: 'otherNode'; readonly nodeId: number; readonly time: Millis }
   | { readonly source: 'previousController'; readonly time: Millis };
 
-export interface OtherNodes {
+export interface ControllerTimeDeps {
   readonly nodeId: number;
-  /** Undefined while the image may not list all brokers yet. */
-  readonly image: MetadataImage | undefined;
+  readonly raft: Pick<RaftNode, 'state'>;
+  readonly loader: Pick<MetadataLoader, 'lastLoadedEpoch' | 'lastLoadedTimestamp' | 'earlierTimestamp'>;
+}
+
+interface ClockCheckDeps extends ControllerTimeDeps {
+  readonly store: LogStore;
+  readonly broker: Broker;
   readonly peers: PeerConnections;
-  /** Undefined while there is no controller or its time has not been read yet. */
-  readonly controller: ControllerTime | undefined;
 }
 
 /** Compares the clocks and resolves with true if time-based retention may run now. Never rejects. */
-export async function checkClockSkew(aging: LogStore['aging'], others: OtherNodes): Promise<boolean> {
-  const { nodeId, image, peers, controller } = others;
+export async function checkClock(deps: ClockCheckDeps): Promise<boolean> {
+  const { nodeId, store, broker, peers } = deps;
+  const { aging } = store;
+  const controller = controllerTime(deps);
   if (controller === undefined) return aging.isTrusted;
   if (controller.source === 'otherNode' && aging.isTrusted) aging.compare(controller.time);
   else if (controller.time > 0) aging.startFrom(controller.time);
   const isInDoubt = !aging.isTrusted || aging.leadMs > 0;
-  if (!isInDoubt || image === undefined) return aging.isTrusted;
+  // Until the broker is running, its metadata may not list all other brokers.
+  if (!isInDoubt || broker.state !== 'running') return aging.isTrusted;
+  const { image } = broker.replicas;
   const brokers = Array.from(image.cluster.brokers.values(), ({ id }) => id).filter((id) => id !== nodeId);
   const clocks = new Map(await Promise.all(brokers.map(async (id) => [id, await clockOf(peers, id)] as const)));
   if (controller.source === 'otherNode')
@@ -44,6 +53,24 @@ export async function checkClockSkew(aging: LogStore['aging'], others: OtherNode
   // Proceed even if no broker reported its time. The brokers may be unreachable or deny the request, and blocking
   // retention for that reason would fill the disk.
   return true;
+}
+
+/**
+ * Derives a reference time from the metadata log.
+ *
+ * If another node is the active controller, its latest record carries an independent clock reading. If this node is the
+ * active controller, its new records carry its own clock, so only records from before its election are used. Those are
+ * weaker evidence, because they give only a lower bound on the current time and this node may have written them too.
+ */
+export function controllerTime({ nodeId, raft, loader }: ControllerTimeDeps): ControllerTime | undefined {
+  // Raft has no state until it has been started, and it delivers no record before then.
+  if (loader.lastLoadedEpoch < 0) return undefined;
+  const { leaderId, leaderEpoch } = raft.state();
+  // Return no time if there is no leader, as after this node resigns, or if no record of the current epoch has been
+  // loaded yet.
+  if (leaderId < 0 || leaderEpoch !== loader.lastLoadedEpoch) return undefined;
+  if (leaderId === nodeId) return { source: 'previousController', time: loader.earlierTimestamp };
+  return { source: 'otherNode', nodeId: leaderId, time: loader.lastLoadedTimestamp };
 }
 
 async function clockOf(peers: PeerConnections, brokerId: number): Promise<Millis | undefined> {

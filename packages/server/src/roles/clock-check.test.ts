@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { controllerTime, type ControllerTimeDeps } from './controller-time.ts';
+import { controllerTime, type ControllerTimeDeps } from './clock-check.ts';
 
 const loader = { lastLoadedEpoch: 4, lastLoadedTimestamp: 1_700_000_000_000, earlierTimestamp: 1_600_000_000_000 };
 
