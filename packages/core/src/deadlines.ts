@@ -37,7 +37,7 @@ export class Deadlines {
     return entry;
   }
 
-  /** Resolves after the delay, or never if `close()` comes first, so that the caller does not continue after a close. */
+  /** Resolves after the delay, or never if `close()` comes first, so that the caller stops there. */
   wait(delayMs: Millis): Promise<void> {
     return new Promise((resolve) => void this.after(delayMs, resolve));
   }

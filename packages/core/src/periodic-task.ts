@@ -92,7 +92,7 @@ export class PeriodicTask {
     }
     if (!(result instanceof Promise)) return this.#onEnded(result);
     void result.then(
-      (next) => this.#onEnded(next),
+      (nextRun) => this.#onEnded(nextRun),
       (error: unknown) => this.#onFailed(error),
     );
   }

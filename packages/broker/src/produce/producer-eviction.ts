@@ -32,7 +32,7 @@ export class ProducerEviction {
     });
   }
 
-  /** Evicts the producers that have not written since the previous call. Call it every `producer.id.eviction.idle.ms`. */
+  /** Evicts the producers that have not written since the previous run. Runs every `producer.id.eviction.idle.ms`. */
   async run(): Promise<void> {
     const { world, logger, settings, replicas } = this.#deps;
     const { max } = settings.stateLimit('producer_ids');
