@@ -1,10 +1,23 @@
 import { Kafka } from '@tidelog/client';
+import { defaultCleanerConfig, defaultLogConfig } from '@tidelog/log';
+import { defaultNetworkLimits } from '@tidelog/net';
+import { defaultRaftConfig } from '@tidelog/raft';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { nodeConfigOf } from './node-config.ts';
-import { logStoreConfig, networkLimits } from './settings.ts';
+import { logStoreConfig, networkLimits, raftConfig } from './settings.ts';
 
 const limitsBy = (key: string, value: number) => networkLimits(nodeConfigOf(new Map([[key, String(value)]])));
+
+test('the defaults of the packages that cannot import the key tables match those tables', () => {
+  const config = nodeConfigOf(new Map());
+  const { logDefaults, cleaner } = logStoreConfig(config);
+  expect(networkLimits(config)).toEqual(defaultNetworkLimits);
+  expect(raftConfig(config)).toEqual(defaultRaftConfig);
+  expect(logDefaults).toEqual(defaultLogConfig);
+  // Kafka writes an unlimited rate as Double.MAX_VALUE.
+  expect(cleaner).toEqual({ ...defaultCleanerConfig, ioMaxBytesPerSecond: Number.MAX_VALUE });
+});
 
 test('connections.max.idle.ms=-1 and queued.max.request.bytes=0 disable their limits', async () => {
   expect(limitsBy('connections.max.idle.ms', -1).connectionsMaxIdleMs).toBe(Infinity);
