@@ -248,8 +248,8 @@ async function openLogStore(
 }
 
 /**
- * Creates the authorizer and adds it as a metadata publisher before the broker. That way, if an ACL is created before a topic,
- * the ACL is in effect by the time the topic becomes visible.
+ * Creates the authorizer and adds it as a metadata publisher before the broker. That way, if an ACL is created before a
+ * topic, the ACL is in effect by the time the topic becomes visible.
  */
 function authorizerOf({ world, logger }: NodeOptions, { authorizer }: NodeConfig, loader: MetadataLoader): Authorizer {
   if (authorizer === undefined) return allowAll;

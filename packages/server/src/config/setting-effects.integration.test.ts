@@ -61,7 +61,7 @@ function dynamicallyRead(): (name: string) => boolean {
   // These files declare, validate or describe keys, or read only the static configuration.
   const excluded = /\.test\.ts$|\/testing\/|-configs\.ts$|config-validation|ineffective|config\/settings\.ts$/;
   const readsDynamic =
-    /effective\w+Config\(|EffectiveConfigs|\.current\b|BrokerSettings|ConfigValues\(|configs\.(topic|broker|clusterDefault)\(|SslSettings/;
+    /\.current\b|BrokerSettings|SslSettings|EffectiveConfigs|ConfigValues\b|SharePartitionConfig|overrideOf\(/;
   const source = globSync('{config,broker,controller,coordinator,security,server}/src/**/*.ts', { cwd: root })
     .filter((file) => !excluded.test(file))
     .map((file) => readFileSync(join(root, file), 'utf8'))

@@ -21,8 +21,8 @@ export interface GroupType<G extends Group = Group> {
   /** Estimates the memory of the group's members, for `group_members` in `max.state.bytes`. */
   membersBytes(group: G): number;
   /**
-   * Estimates the memory of the state that other coordinators keep for the group, for `groups` in `max.state.bytes`. A group with
-   * such state does not expire, and the state must be deleted before the group.
+   * Estimates the memory of the state that other coordinators keep for the group, for `groups` in `max.state.bytes`.
+   * A group with such state does not expire, and the state must be deleted before the group.
    */
   externalStateBytes?(group: G): number;
   /** Deletes an empty group, and writes its tombstones. */
