@@ -38,7 +38,7 @@ beforeAll(() => {
   const topicId = must(harness.state.image.topics.get('t')).id;
   const record = { type: 'partition', topicId, eligibleLeaderReplicas: elr, ...partition } as const;
   const records = Array.from({ length: count }, (_, partitionId) => ({ ...record, partitionId }));
-  harness.state.appended(harness.state.prepare(records), { offset: harness.nextOffset - 1, epoch: 1 });
+  harness.state.appended(harness.state.prepare(records), { offset: harness.nextOffset + count - 1, epoch: 1 });
 });
 
 test('registering after a crash with 20,000 ELR entries does not overflow the stack', () => {
