@@ -14,11 +14,10 @@ import { RateLimitedLog, type Logger, type Metrics, type World } from '@tidelog/
 import type { LogStore } from '@tidelog/log';
 import { bind, type BoundHandler, type ControllerChannel } from '@tidelog/net';
 import { tokenSecretOf, type Authorizer, type ClientQuotas } from '@tidelog/security';
-import { describeAcls } from './api/admin/describe-acls.ts';
 import { describeClientQuotas } from './api/admin/describe-client-quotas.ts';
 import { describeConfigs } from './api/admin/describe-configs.ts';
 import { describeDelegationToken } from './api/admin/describe-delegation-token.ts';
-import { describeUserScramCredentials } from './api/admin/describe-user-scram-credentials.ts';
+import { describeAcls, describeUserScramCredentials } from './api/admin/describe-security.ts';
 import { forwardedHandlers } from './api/admin/forwarded.ts';
 import { listConfigResources } from './api/admin/list-config-resources.ts';
 import { dataPathHandlers } from './api/data-path-handlers.ts';
@@ -32,9 +31,9 @@ import { transactionHandlers } from './api/transactions/transaction-handlers.ts'
 import type { RemoteReads } from './fetch/remote-reads.ts';
 import type { ControllerForwarding } from './forwarding/controller-forwarding.ts';
 import type { Replicas } from './replication/replicas.ts';
+import type { ShareStateService } from './share-state-service.ts';
 import { shareHandlers } from './share/share-handlers.ts';
 import type { SharePartitionManager } from './share/share-partition-manager.ts';
-import type { ShareStateService } from './share-state-service.ts';
 import { offsetsTopicSpec, shareStateTopicSpec, transactionTopicSpec } from './topics/coordinator-topics.ts';
 import type { TopicCreation, TopicSpec } from './topics/topic-creation.ts';
 

@@ -17,11 +17,9 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
 import { brokerError, isRetriableError, KafkaError, throwIfError } from '../kafka-error.ts';
 import type { Accumulator, PlannedRequest, Sendable } from './core/accumulator.ts';
-import type { Batch, AppendInfo, ProducerIdAndEpoch } from './core/batch.ts';
+import type { AppendInfo, Batch, ProducerIdAndEpoch } from './core/batch.ts';
 import type { PartitionQueue } from './core/partition-queue.ts';
-import { produceOutcome } from './core/produce-outcome.ts';
-import { RefreshBackoff } from './core/refresh-backoff.ts';
-import { splitBatch } from './core/split-batch.ts';
+import { produceOutcome, RefreshBackoff, splitBatch } from './core/produce-retries.ts';
 import type { TransactionManager } from './transaction-manager.ts';
 
 export interface ProduceSenderOptions {

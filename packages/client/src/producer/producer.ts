@@ -6,7 +6,7 @@ import { KafkaError } from '../kafka-error.ts';
 import { headerPairs, type HeadersInput } from '../message-headers.ts';
 import { produceChannel, traceProduce } from '../telemetry/tracing.ts';
 import { Accumulator } from './core/accumulator.ts';
-import { DeliveryReceipt } from './delivery-receipt.ts';
+import type { AppendInfo } from './core/batch.ts';
 import type { ProducerOptions } from './options.ts';
 import { ProduceSender } from './produce-sender.ts';
 import {
@@ -415,4 +415,33 @@ export class Producer implements AsyncDisposable {
 
 function nameOf(topic: AnyTopic): string {
   return typeof topic === 'string' ? topic : topic.name;
+}
+
+/** Settles the promise that `send` returned for one record. */
+class DeliveryReceipt implements RecordReceipt {
+  readonly #topic: string;
+  readonly #resolve: (delivery: RecordMetadata) => void;
+  readonly #reject: (error: Error) => void;
+  #partition = -1;
+  #timestamp = -1;
+
+  constructor(topic: string, resolve: (delivery: RecordMetadata) => void, reject: (error: Error) => void) {
+    this.#topic = topic;
+    this.#resolve = resolve;
+    this.#reject = reject;
+  }
+
+  onPartitioned(partition: number, timestamp: number): void {
+    this.#partition = partition;
+    this.#timestamp = timestamp;
+  }
+
+  onDelivered(offset: number, { logAppendTimeMs, logStartOffset }: AppendInfo): void {
+    const timestamp = logAppendTimeMs < 0 ? this.#timestamp : logAppendTimeMs;
+    this.#resolve({ topic: this.#topic, partition: this.#partition, offset, timestamp, logStartOffset });
+  }
+
+  onFailed(error: Error): void {
+    this.#reject(error);
+  }
 }

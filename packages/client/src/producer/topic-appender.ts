@@ -10,9 +10,8 @@ import { within } from '../cluster/retry-deadline.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { Accumulator } from './core/accumulator.ts';
 import type { Bytes, Receipt, RecordParts } from './core/batch.ts';
-import { choosePartition } from './core/choose-partition.ts';
 import { PartitionQueue } from './core/partition-queue.ts';
-import { StickyPartition } from './core/sticky-partition.ts';
+import { choosePartition, StickyPartition } from './core/partitioning.ts';
 import type { Partitioner } from './options.ts';
 
 type Later = Promise<Bytes>;

@@ -1,14 +1,13 @@
 /** The public job queue API. */
 import type { AdminOptions } from '../admin/items.ts';
 import { checkInteger, checkOptions } from '../check-options.ts';
-import { hasCode } from '../kafka-error.ts';
+import { hasCode, KafkaError } from '../kafka-error.ts';
 import { headerPairs, type MessageHeaders } from '../message-headers.ts';
 import { serialize, type PlainRecord } from '../producer/record.ts';
 import type { Transaction } from '../producer/transaction.ts';
 import { isInvalidRecord } from '../serde/invalid-record.ts';
 import { json } from '../serde/serde.ts';
 import { topic, type TypedTopic } from '../serde/topic.ts';
-import { countBacklog } from './backlog.ts';
 import { dueTimeOf } from './core/due-time.ts';
 import { deadReasonOf, jobHeaders, jobStateOf, type HeaderPairs } from './core/job-headers.ts';
 import { checkQueueName, queueTopics, type QueueTopics } from './core/names.ts';
@@ -25,6 +24,7 @@ import {
 } from './options.ts';
 import type { QueueClient } from './queue-client.ts';
 import { setUpQueue, type QueueSpec } from './queue-setup.ts';
+import { extentOf, readRanges } from './topic-ranges.ts';
 import { Worker } from './worker.ts';
 
 /** The result of `Queue.counts`. */
@@ -260,4 +260,29 @@ export class Queue<Value = unknown> {
       throw error;
     }
   }
+}
+
+/** The longest backlog that is read to exclude transaction markers and uncommitted records from the count. */
+const maxReadOffsets = 1000;
+
+/**
+ * Counts the unfinished jobs of a topic from the lag of the share group with the topic's name. A missing topic has
+ * none.
+ */
+async function countBacklog({ cluster, admin }: QueueSpec, topic: string, options: AdminOptions): Promise<number> {
+  const offsets = (await admin.listShareGroupOffsets([topic], options))[topic]?.[topic] ?? {};
+  const extent = await extentOf(admin, topic, options);
+  const counts = (extent?.partitions ?? []).map(async ([logStart, end], partition) => {
+    const { startOffset = logStart, lag = end - startOffset, error } = offsets[partition] ?? {};
+    if (error !== undefined)
+      throw new KafkaError(error, `Cannot read the lag of partition ${topic}-${partition}: ${error}`);
+    const start = Math.max(startOffset, logStart);
+    // Reading the records shows which offsets hold jobs, but not which jobs are finished. It therefore gives an exact
+    // count only if no offset in the range is finished.
+    if (lag < end - start || end - start > maxReadOffsets) return Math.min(lag, end - start);
+    let count = 0;
+    for await (const _ of readRanges(cluster, { topic, partition }, [[start, end]], options)) count++;
+    return count;
+  });
+  return (await Promise.all(counts)).reduce((sum, count) => sum + count, 0);
 }

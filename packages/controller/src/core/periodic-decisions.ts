@@ -4,10 +4,10 @@
  */
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from './decision.ts';
-import { decideBalancePreferredLeaders } from './decisions/balance-preferred-leaders.ts';
 import { decideRemoveExpiredTokens } from './decisions/delegation-tokens.ts';
 import { decideReplaceLostReplicas } from './decisions/replace-lost-replicas.ts';
-import { decideMissingLeaders } from './decisions/missing-leaders.ts';
+import { noLeader } from './partition-change.ts';
+import { planChange, topicsOf } from './partition-changes.ts';
 import type { PeriodicWork } from './periodic-work.ts';
 
 export interface PeriodicDecision {
@@ -30,4 +30,46 @@ const decisions: Readonly<Record<PeriodicTask, (context: DecisionContext) => Per
 
 export function decidePeriodic(work: PeriodicTask, context: DecisionContext): PeriodicDecision {
   return decisions[work](context);
+}
+
+const maxElections = 1000;
+
+interface Balance {
+  readonly records: readonly MetadataRecord[];
+  /** True if the round stopped at its limit and more partitions may need an election. */
+  readonly unfinished: boolean;
+}
+
+/**
+ * Moves leadership back to preferred leaders that are active and in the ISR (auto.leader.rebalance.enable). The number
+ * of elections per round is limited, because each one briefly interrupts the partition's clients.
+ */
+export function decideBalancePreferredLeaders(context: DecisionContext): Balance {
+  const records: MetadataRecord[] = [];
+  for (const topic of topicsOf(context, context.index.imbalanced.topics())) {
+    for (const [partitionId, partition] of topic.partitions) {
+      if (partition.leader === partition.replicas[0]) continue;
+      if (records.length >= maxElections) return { records, unfinished: true };
+      const change = planChange(context, { topic, partitionId, partition, election: 'preferred' });
+      if (change?.leader !== undefined) records.push(change);
+    }
+  }
+  return { records, unfinished: false };
+}
+
+/**
+ * Retries elections for partitions without a leader. A retry can succeed in two cases: unclean election was enabled
+ * after the leader was lost, or a previous controller unfenced a broker and failed before writing all the resulting
+ * elections.
+ */
+export function decideMissingLeaders(context: DecisionContext): readonly MetadataRecord[] {
+  const records: MetadataRecord[] = [];
+  for (const topic of topicsOf(context, context.index.leaderless.topics())) {
+    for (const [partitionId, partition] of topic.partitions) {
+      if (partition.leader !== noLeader) continue;
+      const change = planChange(context, { topic, partitionId, partition });
+      if (change !== undefined) records.push(change);
+    }
+  }
+  return records;
 }

@@ -12,14 +12,13 @@ import { decideAlterConfigs } from './decisions/alter-configs.ts';
 import { decideAlterPartitionReassignments } from './decisions/alter-partition-reassignments.ts';
 import { decideAlterPartition } from './decisions/alter-partition.ts';
 import { decideAssignReplicasToDirs } from './decisions/assign-replicas-to-dirs.ts';
-import { decideBalancePreferredLeaders } from './decisions/balance-preferred-leaders.ts';
 import { decideCreatePartitions } from './decisions/create-partitions.ts';
 import { decideDeleteTopics } from './decisions/delete-topics.ts';
 import { decideElectLeaders } from './decisions/elect-leaders.ts';
 import { decideReplaceLostReplicas } from './decisions/replace-lost-replicas.ts';
-import { decideMissingLeaders } from './decisions/missing-leaders.ts';
 import { decideUnregisterBroker } from './decisions/unregister-broker.ts';
 import { PartitionIndex } from './partition-index.ts';
+import { decideBalancePreferredLeaders, decideMissingLeaders } from './periodic-decisions.ts';
 
 const brokerIds = [1, 2, 3, 4, 5];
 const topicNames = ['a', 'b', 'c', 'd', 'e', 'f'];

@@ -10,7 +10,6 @@
  */
 import type { Deadlines, Logger, Timer, World } from '@tidelog/core';
 import { codecOf, ErrorCode, errorName, type Codec } from '@tidelog/protocol';
-import { clientError } from './coordinator-errors.ts';
 import type { EncodedRecord, ShardCore } from './core/shard-core.ts';
 import { StepContext, type Requester, type TransactionalProducer } from './core/step-context.ts';
 import type { LocalReplica } from './local-replicas.ts';
@@ -260,4 +259,33 @@ class Reply implements DecisionWaiter {
     if (error === ErrorCode.NONE) this.#to.respond(this.#response);
     else this.#to.fail(clientError(error));
   }
+}
+
+const notAvailable: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.NOT_ENOUGH_REPLICAS,
+  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+  ErrorCode.REQUEST_TIMED_OUT,
+]);
+
+const notCoordinator: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.KAFKA_STORAGE_ERROR,
+  ErrorCode.FENCED_LEADER_EPOCH,
+]);
+
+const tooLarge: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
+  ErrorCode.MESSAGE_TOO_LARGE,
+  ErrorCode.RECORD_LIST_TOO_LARGE,
+  ErrorCode.INVALID_FETCH_SIZE,
+]);
+
+/**
+ * Maps the error from a coordinator's log append to the error for the client. The resulting error makes the client
+ * retry, find the new coordinator, or fail.
+ */
+function clientError(error: ErrorCode): ErrorCode {
+  if (notAvailable.has(error)) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
+  if (notCoordinator.has(error)) return ErrorCode.NOT_COORDINATOR;
+  return tooLarge.has(error) ? ErrorCode.UNKNOWN_SERVER_ERROR : error;
 }

@@ -1,11 +1,12 @@
 /** Creates this node's Raft replica of the metadata log, with its storage and network transport. */
 import { DiskError, metadataTopicId } from '@tidelog/core';
 import { defaultLogConfig, type LogStore } from '@tidelog/log';
-import { createRaftNode, type RaftNode } from '@tidelog/raft';
+import type { Connections } from '@tidelog/net';
+import { Fetch, type Api, type ResponseOf } from '@tidelog/protocol';
+import { createRaftNode, type RaftNode, type Transport, type TransportCall } from '@tidelog/raft';
 import { raftConfig } from '../config/settings.ts';
 import { controllerEndpoints } from '../controller-endpoints.ts';
-import { raftTraffic } from '../links/counted-network.ts';
-import { RaftTransport } from '../links/raft-transport.ts';
+import { raftTraffic, type Traffic } from '../links/counted-network.ts';
 import type { NodeOptions, NodeParts } from '../node-parts.ts';
 
 const metadataTopic = '__cluster_metadata';
@@ -66,4 +67,31 @@ function metadataLog(store: LogStore, directory: string): ReturnType<LogStore['c
   }
   existing.reconfigure(config);
   return existing;
+}
+
+interface RaftTransportOptions {
+  readonly longPolls: Connections;
+  readonly others: Connections;
+  readonly traffic: Traffic;
+}
+
+/**
+ * The network transport between quorum members. Fetch long polls use separate connections, because responses arrive in
+ * request order and a Vote request must not be blocked by a pending Fetch.
+ */
+class RaftTransport implements Transport {
+  readonly #options: RaftTransportOptions;
+
+  constructor(options: RaftTransportOptions) {
+    this.#options = options;
+  }
+
+  async send<A extends Api>(call: TransportCall<A>): Promise<ResponseOf<A>> {
+    const { to, api, request, timeoutMs } = call;
+    const { longPolls, others, traffic } = this.#options;
+    traffic.requests++;
+    const response = await (api.key === Fetch.key ? longPolls : others).send(to, api, request, { timeoutMs });
+    traffic.responses++;
+    return response;
+  }
 }

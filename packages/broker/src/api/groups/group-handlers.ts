@@ -1,23 +1,17 @@
 /** Returns the handlers of the group and offset APIs, bound to the group coordinator. */
 import { bind, type BoundHandler } from '@tidelog/net';
-import { alterShareGroupOffsets } from '../share-groups/alter-share-group-offsets.ts';
-import { deleteShareGroupOffsets } from '../share-groups/delete-share-group-offsets.ts';
-import { describeShareGroupOffsets } from '../share-groups/describe-share-group-offsets.ts';
-import { shareGroupDescribe } from '../share-groups/share-group-describe.ts';
-import { shareGroupHeartbeat } from '../share-groups/share-group-heartbeat.ts';
-import { consumerGroupDescribe } from './consumer-group-describe.ts';
-import { consumerGroupHeartbeat } from './consumer-group-heartbeat.ts';
-import { deleteGroups } from './delete-groups.ts';
-import { describeGroups } from './describe-groups.ts';
+import {
+  alterShareGroupOffsets,
+  deleteShareGroupOffsets,
+  describeShareGroupOffsets,
+} from '../share-groups/share-group-offsets.ts';
+import { shareGroupDescribe, shareGroupHeartbeat } from '../share-groups/share-groups.ts';
+import { heartbeat, joinGroup, leaveGroup, syncGroup } from './classic-groups.ts';
+import { consumerGroupDescribe, consumerGroupHeartbeat } from './consumer-groups.ts';
+import { deleteGroups, describeGroups, listGroups, offsetDelete } from './group-admin.ts';
 import type { GroupDeps } from './group-deps.ts';
-import { heartbeat } from './heartbeat.ts';
-import { joinGroup } from './join-group.ts';
-import { leaveGroup } from './leave-group.ts';
-import { listGroups } from './list-groups.ts';
 import { offsetCommit } from './offset-commit.ts';
-import { offsetDelete } from './offset-delete.ts';
 import { offsetFetch } from './offset-fetch.ts';
-import { syncGroup } from './sync-group.ts';
 
 export function groupHandlers(deps: GroupDeps): BoundHandler[] {
   return [

@@ -2,9 +2,8 @@
 import { bind, type BoundHandler } from '@tidelog/net';
 import { addOffsetsToTxn } from './add-offsets-to-txn.ts';
 import { addPartitionsToTxn } from './add-partitions-to-txn.ts';
-import { describeTransactions } from './describe-transactions.ts';
 import { endTxn } from './end-txn.ts';
-import { listTransactions } from './list-transactions.ts';
+import { describeTransactions, listTransactions } from './transaction-admin.ts';
 import type { TransactionDeps } from './transaction-deps.ts';
 import { txnOffsetCommit } from './txn-offset-commit.ts';
 import { writeTxnMarkers } from './write-txn-markers.ts';

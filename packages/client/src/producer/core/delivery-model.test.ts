@@ -8,8 +8,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { Accumulator, type PlannedRequest, type Sendable } from './accumulator.ts';
 import { PartitionQueue } from './partition-queue.ts';
-import { produceOutcome } from './produce-outcome.ts';
-import { splitBatch } from './split-batch.ts';
+import { produceOutcome, splitBatch } from './produce-retries.ts';
 
 interface Taken {
   readonly epoch: number;

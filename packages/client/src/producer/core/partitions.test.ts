@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { choosePartition } from './choose-partition.ts';
 import { murmur2 } from './murmur2.ts';
-import { StickyPartition } from './sticky-partition.ts';
+import { choosePartition, StickyPartition } from './partitioning.ts';
 
 test.each([
   ['21', -973932308],

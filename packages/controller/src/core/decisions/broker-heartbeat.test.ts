@@ -3,7 +3,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
 import { brokerReconnectGraceMs } from '../broker-sessions.ts';
-import { planDirectoriesOffline } from '../offline-directories.ts';
+import { planDirectoriesOffline } from './broker-heartbeat.ts';
 
 describe('BrokerHeartbeat', () => {
   it('unfences a broker once it has replayed its own registration record', () => {

@@ -16,13 +16,19 @@
  *
  * Rejects an unregistered broker and a stale broker epoch.
  */
+import type { Uuid } from '@tidelog/core';
 import { DirectoryId, type BrokerImage, type MetadataRecord } from '@tidelog/metadata';
-import { type BrokerHeartbeat, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import type { Decision, DecisionContext } from '../decision.ts';
-import { sameMembers } from '../lists.ts';
-import { planBrokerJoining, planBrokerLeaving, planUncordonedLeaders } from '../partition-changes.ts';
+import { ErrorCode, type BrokerHeartbeat, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { checkBrokerEpoch } from '../broker-epoch.ts';
-import { planDirectoriesOffline } from '../offline-directories.ts';
+import type { Decision, DecisionContext } from '../decision.ts';
+import { sameMembers, without } from '../lists.ts';
+import {
+  planBrokerJoining,
+  planBrokerLeaving,
+  planChange,
+  planUncordonedLeaders,
+  topicsOf,
+} from '../partition-changes.ts';
 import { fenceBroker } from './fence-stale-brokers.ts';
 
 export type BrokerHeartbeatRequest = RequestOf<typeof BrokerHeartbeat>;
@@ -164,4 +170,36 @@ function cordon(broker: BrokerImage, request: BrokerHeartbeatRequest): MetadataR
   );
   if (cordonedLogDirs === undefined || sameMembers(cordonedLogDirs, broker.cordonedLogDirs)) return [];
   return [{ type: 'brokerRegistrationChange', brokerId: broker.id, brokerEpoch: broker.epoch, cordonedLogDirs }];
+}
+
+/**
+ * Returns the records for failed log directories (KIP-858). The directories are removed from the broker's registration,
+ * and their replicas leave the ISR and lose leadership. The broker keeps serving from its other directories.
+ */
+export function planDirectoriesOffline(
+  context: DecisionContext,
+  broker: BrokerImage,
+  reported: readonly Uuid[],
+): MetadataRecord[] {
+  const offline = new Set(reported.filter((id) => broker.logDirs.includes(id)));
+  if (offline.size === 0) return [];
+  const { id: brokerId, epoch: brokerEpoch } = broker;
+  const logDirs = broker.logDirs.filter((id) => !offline.has(id));
+  const records: MetadataRecord[] = [];
+  for (const topic of topicsOf(context, context.index.topicsOn(brokerId))) {
+    for (const [partitionId, partition] of topic.partitions) {
+      const directory = partition.directories[partition.replicas.indexOf(brokerId)];
+      // Remove a replica that is marked as FULL from the ELR. The mark hides its real directory, so it may have been in
+      // the failed directory and could be recreated empty.
+      const unclean = directory === DirectoryId.FULL && partition.elr.includes(brokerId);
+      const isCounted = partition.isr.includes(brokerId) || partition.leader === brokerId;
+      if (!unclean && !(isCounted && directory !== undefined && offline.has(directory))) continue;
+      const target = { isr: without(partition.isr, [brokerId]) };
+      const change = planChange(context, { topic, partitionId, partition, target, leaving: brokerId, unclean });
+      if (change !== undefined) records.push(change);
+    }
+  }
+  // Remove the directory from the registration last. If only some records commit, the next controller still sees the
+  // directory and handles its remaining replicas.
+  return [...records, { type: 'brokerRegistrationChange', brokerId, brokerEpoch, logDirs }];
 }

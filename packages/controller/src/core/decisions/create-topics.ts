@@ -5,12 +5,11 @@
  * The checks run in Kafka's order: the per-request partition limit, duplicates, names, existing topics, configs, counts
  * and assignments, placement, the topic policy, and the metadata limits.
  */
-import { ConfigResourceType } from '@tidelog/config';
+import { ConfigResourceType, ConfigSource, type EffectiveConfigs } from '@tidelog/config';
 import { randomUuid, zeroUuid, type Uuid } from '@tidelog/core';
 import type { MetadataRecord, PartitionRecord } from '@tidelog/metadata';
 import { ErrorCode, type CreateTopics, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { checkTopicConfigs } from '../config-changes.ts';
-import { createdTopicConfigs } from '../created-topic-configs.ts';
+import { checkTopicConfigs, type TopicConfigs } from '../config-changes.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
 import { checkAssignment } from '../manual-assignment.ts';
@@ -19,6 +18,7 @@ import { newPartitionRecord, placementOf } from '../new-partition.ts';
 import { PlacementError } from '../placement.ts';
 import { rejection, type MaybeRejection, type Rejection } from '../rejection.ts';
 import { checkTiering, isTieredByDefault, tieringKey } from '../tiering-rules.ts';
+import { topicDefaults, type DefaultsContext } from '../topic-defaults.ts';
 import { checkTopicName, TopicCollisions } from '../topic-names.ts';
 import { checkConfigPolicy, checkPartitionPolicy, checkReplicationPolicy, coordinatorTopics } from '../topic-policy.ts';
 
@@ -215,4 +215,39 @@ export function noneActive(partitionId: number): string {
     `All brokers specified in the manual partition assignment for partition ${partitionId} are fenced or in ` +
     'controlled shutdown.'
   );
+}
+
+interface CreatedTopicConfig {
+  readonly name: string;
+  readonly value: string | null;
+  readonly readOnly: boolean;
+  readonly configSource: number;
+  readonly isSensitive: boolean;
+}
+
+/** The entries for the keys that a topic does not override, which all topics in a response share. */
+const sharedEntries = new WeakMap<EffectiveConfigs, readonly CreatedTopicConfig[]>();
+
+/** Computes the effective configs of a new topic, with the source of each value, for the CreateTopics response. */
+function createdTopicConfigs(context: DefaultsContext, configs: TopicConfigs): readonly CreatedTopicConfig[] {
+  const defaults = topicDefaults(context);
+  const shared = sharedEntries.get(defaults) ?? entriesOf(defaults);
+  sharedEntries.set(defaults, shared);
+  if (configs.length === 0) return shared;
+  const own = new Map(configs.map(({ name, value }) => [name, value]));
+  return shared.map((entry) => {
+    const value = own.get(entry.name) ?? null;
+    if (value === null) return entry;
+    return { ...entry, value: entry.isSensitive ? null : value, configSource: ConfigSource.DYNAMIC_TOPIC_CONFIG };
+  });
+}
+
+function entriesOf(effective: EffectiveConfigs): CreatedTopicConfig[] {
+  return Array.from(effective.values(), ({ definition, value, source }) => ({
+    name: definition.name,
+    value: definition.sensitive ? null : value,
+    readOnly: false,
+    configSource: source,
+    isSensitive: definition.sensitive,
+  }));
 }

@@ -1,8 +1,8 @@
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
+import { decideBalancePreferredLeaders } from '../periodic-decisions.ts';
 import { decideAlterPartition } from './alter-partition.ts';
-import { decideBalancePreferredLeaders } from './balance-preferred-leaders.ts';
 import { decideElectLeaders, type ElectLeadersResponse } from './elect-leaders.ts';
 
 /** Creates t-0, led by broker 2 although its preferred leader 1 is in the ISR, and t-1, led by its preferred leader. */

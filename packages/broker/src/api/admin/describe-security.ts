@@ -1,11 +1,27 @@
-/** Handles DescribeUserScramCredentials v0 (KIP-554). It returns mechanisms and iterations, never salts or keys. */
+/** Handles the requests that read ACLs and SCRAM credentials. */
 import type { MetadataImage } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';
-import { DescribeUserScramCredentials, ErrorCode } from '@tidelog/protocol';
-import { clusterResource, type Authorizer } from '@tidelog/security';
+import { DescribeAcls, DescribeUserScramCredentials, ErrorCode } from '@tidelog/protocol';
+import { clusterResource, describeAclsResponse, type Authorizer } from '@tidelog/security';
 import { firstOfEach } from '../duplicate-items.ts';
 
-export interface DescribeScramDeps {
+interface DescribeAclsDeps {
+  readonly image: () => MetadataImage;
+  readonly authorizer: Authorizer;
+}
+
+/**
+ * Handles DescribeAcls v1-3 from the local metadata image. Requests that change ACLs are forwarded to the controller.
+ */
+export const describeAcls = handler(
+  DescribeAcls,
+  [1, 3],
+  ({ image, authorizer }: DescribeAclsDeps, request, context) =>
+    describeAclsResponse({ authorizer, acls: () => image().acls.values() }, request, context),
+  { large: true },
+);
+
+interface DescribeScramDeps {
   readonly image: () => MetadataImage;
   readonly authorizer: Authorizer;
 }
@@ -20,6 +36,7 @@ const rejected = {
   unknown: { errorCode: ErrorCode.RESOURCE_NOT_FOUND, errorMessage: 'The user has no SCRAM credentials.' },
 } as const;
 
+/** Handles DescribeUserScramCredentials v0 (KIP-554). It returns mechanisms and iterations, never salts or keys. */
 export const describeUserScramCredentials = handler(
   DescribeUserScramCredentials,
   [0, 0],

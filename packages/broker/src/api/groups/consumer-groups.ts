@@ -1,17 +1,20 @@
-/**
- * Handles ConsumerGroupHeartbeat v0-1 (KIP-848), with which a member joins, subscribes, gets assignments and leaves.
- */
+/** Handles the requests of the consumer group protocol (KIP-848). */
 import { heartbeatError, type ConsumerHeartbeatResponse } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
-import { ConsumerGroupHeartbeat, ErrorCode, type RequestOf } from '@tidelog/protocol';
+import { ConsumerGroupDescribe, ConsumerGroupHeartbeat, ErrorCode, type RequestOf } from '@tidelog/protocol';
+import { mapInSteps } from '../map-in-steps.ts';
 import { logRejectedPattern } from '../rejected-pattern.ts';
+import { clientOf } from './classic-groups.ts';
+import { describeModernGroup } from './describe-modern-group.ts';
 import { authorizeTopic } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 import { checkHeartbeat } from './heartbeat-check.ts';
-import { clientOf } from './join-group.ts';
 
-export const groupVersionFeature = 'group.version';
+const groupVersionFeature = 'group.version';
 
+/**
+ * Handles ConsumerGroupHeartbeat v0-1 (KIP-848), with which a member joins, subscribes, gets assignments and leaves.
+ */
 export const consumerGroupHeartbeat = handler(
   ConsumerGroupHeartbeat,
   [0, 1],
@@ -45,4 +48,16 @@ export const consumerGroupHeartbeat = handler(
       return result;
     });
   },
+);
+
+/** Handles ConsumerGroupDescribe v0-1 (KIP-848): a group's epochs, members, and current and target assignments. */
+export const consumerGroupDescribe = handler(
+  ConsumerGroupDescribe,
+  [0, 1],
+  async (deps: GroupDeps, { groupIds, includeAuthorizedOperations }, context) => ({
+    groups: await mapInSteps(context, [...new Set(groupIds)], (groupId) =>
+      describeModernGroup(deps, { type: 'describeConsumer', groupId, includeAuthorizedOperations }, context),
+    ),
+  }),
+  { large: true },
 );

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { CoreHarness } from '../../testing/core-harness.ts';
-import { decideBrokerHeartbeat } from './broker-heartbeat.ts';
-import { decideMissingLeaders } from './missing-leaders.ts';
+import { CoreHarness } from '../testing/core-harness.ts';
+import { decideBrokerHeartbeat } from './decisions/broker-heartbeat.ts';
+import { decideMissingLeaders } from './periodic-decisions.ts';
 
 test('the periodic check elects the remaining leaders if unfencing was only partly committed', () => {
   const harness = new CoreHarness();

@@ -1,0 +1,93 @@
+/** Decides whether, when and in what form a failed batch is sent again. */
+import { Chunks, type Backoff, type Millis, type Random } from '@tidelog/core';
+import { ErrorCode, isRetriable, recordsOf } from '@tidelog/protocol';
+import { RetryBackoff } from '../../cluster/core/backoff.ts';
+import { Batch } from './batch.ts';
+
+type ProduceOutcome =
+  | 'delivered'
+  /** A retriable error: resend the same batch. */
+  | 'retry'
+  /**
+   * The broker no longer has the producer's preceding sequence numbers, so resend the batch under a new epoch. See
+   * `PartitionQueue`.
+   */
+  | 'newEpoch'
+  /** The broker may accept parts of the batch, so split it. */
+  | 'split'
+  | 'rejected';
+
+/**
+ * Classifies the error code that a Produce response returns for a batch.
+ *
+ * `groupCount` is the number of atomic groups in the batch, if it has any.
+ */
+export function produceOutcome(errorCode: number, recordCount: number, groupCount?: number): ProduceOutcome {
+  switch (errorCode) {
+    case ErrorCode.NONE:
+    // An earlier attempt already wrote the batch.
+    case ErrorCode.DUPLICATE_SEQUENCE_NUMBER:
+      return 'delivered';
+    case ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER:
+    case ErrorCode.UNKNOWN_PRODUCER_ID:
+    case ErrorCode.INVALID_PRODUCER_EPOCH:
+      return 'newEpoch';
+    case ErrorCode.MESSAGE_TOO_LARGE:
+    case ErrorCode.RECORD_LIST_TOO_LARGE:
+      return (groupCount ?? recordCount) > 1 ? 'split' : 'rejected';
+    // An invalid record must fail only its own atomic group.
+    case ErrorCode.INVALID_RECORD:
+    case ErrorCode.INVALID_TIMESTAMP:
+      return (groupCount ?? 0) > 1 ? 'split' : 'rejected';
+    default:
+      return isRetriable(errorCode) ? 'retry' : 'rejected';
+  }
+}
+
+/** A leader election usually takes tens of milliseconds, so the first refreshes follow each other closely. */
+const electionBackoff: Backoff = { baseMs: 10, maxMs: 100 };
+/** The backoff starts over when the producer has not needed a refresh for this long. */
+const resetAfterMs: Millis = 1000;
+
+/** The delay between the metadata refreshes of a producer that is waiting for a partition leader. */
+export class RefreshBackoff {
+  readonly #backoff: RetryBackoff;
+  #resetsAt: Millis = -Infinity;
+
+  /** If the application has set `retryBackoffMs` (retry.backoff.ms), every delay has that length, before jitter. */
+  constructor(random: Random, retryBackoffMs: Millis | undefined) {
+    const backoff = retryBackoffMs === undefined ? electionBackoff : { baseMs: retryBackoffMs, maxMs: retryBackoffMs };
+    this.#backoff = new RetryBackoff(random, backoff);
+  }
+
+  /** Counts a refresh that completed at `now` and returns the delay before the next one. */
+  next(now: Millis): Millis {
+    if (now >= this.#resetsAt) this.#backoff.reset();
+    const delayMs = this.#backoff.next();
+    this.#resetsAt = now + delayMs + resetAfterMs;
+    return delayMs;
+  }
+}
+
+/**
+ * Splits a batch that the broker rejected as too large. The client does not know the topic's max.message.bytes, so it
+ * simply splits the batch in half. A batch of atomic groups is split only between two groups.
+ */
+export function splitBatch(batch: Batch): Batch[] {
+  const { groupStarts } = batch;
+  const half = groupStarts?.[groupStarts.length >> 1] ?? Math.ceil(batch.count / 2);
+  const starts = new Set(groupStarts);
+  const parts = [new Batch(batch.createdAt, batch.codec), new Batch(batch.createdAt, batch.codec)] as const;
+  const receipts = new Map(batch.receipts.map(({ index, receipt }) => [index, receipt]));
+  let index = 0;
+  for (const { key, value, headers, timestamp } of recordsOf(Chunks.of(batch.toBytes(false)))) {
+    const part = parts[index < half ? 0 : 1];
+    const pairs = headers.map((header) => [header.key, header.value] as const);
+    const atomic = starts.has(index) ? 'first' : undefined;
+    part.append({ key, value, headers: pairs, timestamp, atomic }, Infinity, receipts.get(index));
+    index++;
+  }
+  batch.delegateTo(parts);
+  for (const part of parts) part.close();
+  return [...parts];
+}
