@@ -4,15 +4,19 @@
  * new topic ID and shares no state with its predecessor. All per-partition decisions are made by PartitionCore.
  */
 import type { CommittedAppend, LeadershipListener } from '@tidelog/coordinator';
-import { Deadlines, PeriodicTask, RateLimitedLog, type Millis, type Timer } from '@tidelog/core';
+import { Deadlines, PeriodicTask, RateLimitedLog, type Deadline, type Millis, type Timer } from '@tidelog/core';
 import type { AppendOutcome } from '@tidelog/log';
-import { emptyMetadataImage, type MetadataDelta, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
+import {
+  emptyMetadataImage,
+  hasDirectory,
+  type MetadataDelta,
+  type MetadataImage,
+  type PartitionImage,
+} from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { RemoteLogManager } from '../tiering/remote-log-manager.ts';
 import { TopicMetrics } from '../topic-metrics.ts';
-import { brokersOfPartition, brokerViewOf } from './broker-view.ts';
-import { CommitWaiter } from './commit-waiter.ts';
-import type { BrokerView, PartitionInput } from './core/partition-events.ts';
+import type { AppendWaiter, BrokerView, PartitionInput } from './core/partition-events.ts';
 import { DegradedReplicas } from './degraded-replicas.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
 import { IsrSender } from './isr-sender.ts';
@@ -21,7 +25,6 @@ import { MetadataTaskQueue } from './metadata-task-queue.ts';
 import { ReplicaFetchers } from './replica-fetchers.ts';
 import { ReplicaLogs, type AssignedPartition } from './replica-logs.ts';
 import { exposeReplicas } from './replica-metrics.ts';
-import { ReplicaTable } from './replica-table.ts';
 import { Replica, type ReplicaHost } from './replica.ts';
 import type { ReplicasDeps, TopicSettings } from './replication-deps.ts';
 import { ReplicationQuotas } from './replication-quotas.ts';
@@ -422,4 +425,97 @@ export class Replicas {
 function ledBy(replica: Replica, leaderEpoch: number): Parameters<LeadershipListener['onElected']>[0] {
   const { topic, topicId, partition } = replica;
   return { topic, topicId, partition, leaderEpoch };
+}
+
+/** Exposes the outcome of one acks=all append as a promise, which resolves with REQUEST_TIMED_OUT at the deadline. */
+class CommitWaiter implements AppendWaiter {
+  readonly promise: Promise<ErrorCode>;
+  settled = false;
+  readonly #deadlines: Deadlines;
+  readonly #deadline: Deadline;
+  #resolve: (error: ErrorCode) => void = () => undefined;
+
+  constructor(deadlines: Deadlines, timeoutMs: Millis) {
+    this.promise = new Promise((resolve) => (this.#resolve = resolve));
+    this.#deadlines = deadlines;
+    this.#deadline = deadlines.after(timeoutMs, () => this.#settle(ErrorCode.REQUEST_TIMED_OUT));
+  }
+
+  onAcknowledged(error: ErrorCode): void {
+    if (this.settled) return;
+    this.#deadlines.cancel(this.#deadline);
+    this.#settle(error);
+  }
+
+  #settle(error: ErrorCode): void {
+    this.settled = true;
+    this.#resolve(error);
+  }
+}
+
+/** Indexes replicas by topic ID and partition. Names are not used as keys, because a topic can be recreated. */
+class ReplicaTable {
+  readonly #byId = new Map<string, Map<number, Replica>>();
+  #size = 0;
+
+  get size(): number {
+    return this.#size;
+  }
+
+  get(topicId: string, partition: number): Replica | undefined {
+    return this.#byId.get(topicId)?.get(partition);
+  }
+
+  ofTopic(topicId: string): Iterable<Replica> {
+    return this.#byId.get(topicId)?.values() ?? [];
+  }
+
+  add(replica: Replica): void {
+    let partitions = this.#byId.get(replica.topicId);
+    if (partitions === undefined) this.#byId.set(replica.topicId, (partitions = new Map()));
+    partitions.set(replica.partition, replica);
+    this.#size++;
+  }
+
+  delete(replica: Replica): void {
+    const partitions = this.#byId.get(replica.topicId);
+    if (partitions?.get(replica.partition) !== replica) return;
+    partitions.delete(replica.partition);
+    if (partitions.size === 0) this.#byId.delete(replica.topicId);
+    this.#size--;
+  }
+
+  *[Symbol.iterator](): Generator<Replica> {
+    for (const partitions of this.#byId.values()) yield* partitions.values();
+  }
+}
+
+/** Returns a BrokerView that always reads the latest metadata image. */
+export function brokerViewOf(image: () => MetadataImage): BrokerView {
+  return {
+    isEligible: (id) => image().cluster.isActive(id),
+    isAlive: (id) => image().cluster.broker(id)?.fenced === false,
+    epochOf: (id) => image().cluster.brokerEpoch(id),
+    rackOf: (id) => image().cluster.broker(id)?.rack ?? undefined,
+  };
+}
+
+/**
+ * Narrows a BrokerView to one partition. A follower whose log directory has failed (KIP-858) is not eligible for the
+ * ISR: it no longer fetches, even though it may still appear to be caught up.
+ */
+export function brokersOfPartition(
+  brokers: BrokerView,
+  { image, topicId, partition }: { image: () => MetadataImage; topicId: string; partition: number },
+): BrokerView {
+  const isEligible = (id: number): boolean => {
+    const { cluster, topics } = image();
+    const broker = cluster.broker(id);
+    const assignedPartition = topics.partition(topicId, partition);
+    return (
+      brokers.isEligible(id) &&
+      (broker === undefined || assignedPartition === undefined || hasDirectory(assignedPartition, broker))
+    );
+  };
+  return { ...brokers, isEligible };
 }

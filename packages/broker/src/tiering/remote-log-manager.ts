@@ -10,6 +10,7 @@ import {
   RateLimitedLog,
   Scheduler,
   type Deadlines,
+  type Labels,
   type Logger,
   type Metrics,
   type Millis,
@@ -20,12 +21,11 @@ import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
 import type { ControllerChannel } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
-import type { TopicMetrics } from '../topic-metrics.ts';
+import { maxTopicSeries, type TopicMetrics } from '../topic-metrics.ts';
 import { LeaderRestarts } from './leader-restarts.ts';
 import { PointerSender } from './pointer-sender.ts';
 import { applyTotalRetention, hasRetentionLimit, neededManifest } from './remote-retention.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
-import { exposeTiering } from './tiering-metrics.ts';
 import { Uploader } from './uploader.ts';
 
 /** The replicas of the broker. */
@@ -202,4 +202,35 @@ export class RemoteLogManager {
  */
 function canDeleteUploaded({ nextOffset, logEndOffset, highWatermark, tier }: PartitionLog): boolean {
   return nextOffset === logEndOffset && highWatermark >= (tier.remote?.endOffset ?? 0);
+}
+
+const gauges: readonly (readonly [name: string, help: string, read: (log: PartitionLog) => number])[] = [
+  ['remotecopylagbytes', 'Bytes in sealed segments that are not uploaded yet.', (log) => lagOf(log).bytes],
+  ['remotecopylagsegments', 'Sealed segments that are not uploaded yet.', (log) => lagOf(log).segments],
+  ['remotelogsizebytes', 'Bytes of record batches in remote storage.', (log) => log.tier.remote?.sizeInBytes ?? 0],
+];
+
+/**
+ * Kafka's gauges for tiered storage. They come from the local logs and the metadata, so they work during an outage.
+ *
+ * Each gauge covers the tiered partitions that this broker leads, by topic and as an unlabeled total.
+ */
+function exposeTiering(metrics: Metrics, replicas: () => Iterable<Replica>): void {
+  for (const [name, help, read] of gauges) {
+    metrics.gaugeOf({ name: `kafka_server_brokertopicmetrics_${name}`, help, labels: ['topic'] }, () => {
+      const byTopic = new Map<string, number>();
+      let total = 0;
+      for (const { role, log, topic } of replicas()) {
+        if (role !== 'leader' || log?.config.remoteStorageEnable !== true) continue;
+        const value = read(log);
+        total += value;
+        if (byTopic.has(topic) || byTopic.size < maxTopicSeries) byTopic.set(topic, (byTopic.get(topic) ?? 0) + value);
+      }
+      return [[{}, total], ...Array.from(byTopic, ([topic, value]): [Labels, number] => [{ topic }, value])];
+    });
+  }
+}
+
+function lagOf(log: PartitionLog): { readonly segments: number; readonly bytes: number } {
+  return log.config.remoteLogCopyDisable ? { segments: 0, bytes: 0 } : log.tier.lag();
 }

@@ -5,7 +5,7 @@
  * COORDINATOR_LOAD_IN_PROGRESS.
  */
 import type { Settings } from '@tidelog/config';
-import type { Logger, Metrics, World } from '@tidelog/core';
+import type { Labels, Logger, Metrics, World } from '@tidelog/core';
 import type { ExpiryClock } from '@tidelog/log';
 import type { MetadataDelta, MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
@@ -21,7 +21,6 @@ import type { GroupRecord } from './core/group-records.ts';
 import { groupTimingsOf, type GroupTimings } from './core/group-settings.ts';
 import type { ListedGroup } from './core/group-views.ts';
 import { fitsWire } from './core/text-limit.ts';
-import { exposeGroups } from './group-metrics.ts';
 import { monitoredGroupLimits } from './monitored-group-limits.ts';
 import { Re2TopicPatterns } from './topic-patterns.ts';
 
@@ -173,4 +172,41 @@ export class GroupCoordinator {
     }
     return timings;
   }
+}
+
+/** Registers Kafka's GroupMetadataManager and group-coordinator metrics, which are computed at scrape time. */
+function exposeGroups(metrics: Metrics, cores: () => Iterable<GroupCore>): void {
+  metrics.gaugeOf(
+    { name: 'kafka_coordinator_group_groupmetadatamanager_numoffsets', help: 'Number of committed offsets stored.' },
+    () => Array.from(cores()).reduce((sum, core) => sum + core.offsets.size, 0),
+  );
+  metrics.gaugeOf(
+    {
+      name: 'kafka_coordinator_group_groupmetadatamanager_numgroups',
+      help: 'Number of groups coordinated by this broker.',
+    },
+    () => Array.from(cores()).reduce((sum, core) => sum + core.groups.size, 0),
+  );
+  metrics.gaugeOf(
+    {
+      name: 'kafka_server_group_coordinator_metrics_group_count',
+      help: 'Number of groups by protocol and state.',
+      labels: ['protocol', 'state'],
+    },
+    () => countByState(cores()),
+  );
+}
+
+function countByState(cores: Iterable<GroupCore>): Iterable<readonly [Labels, number]> {
+  const counts = new Map<string, number>();
+  for (const core of cores) {
+    for (const { kind, state } of core.groups.values()) {
+      const key = `${kind}/${state}`;
+      counts.set(key, (counts.get(key) ?? 0) + 1);
+    }
+  }
+  return Array.from(counts, ([key, count]) => {
+    const [protocol = '', state = ''] = key.split('/');
+    return [{ protocol, state }, count] as const;
+  });
 }

@@ -1,5 +1,5 @@
 /** The backup tasks of one node, and their metrics. See docs/design/tiered-storage.md. */
-import { RateLimitedLog, type Millis, type World } from '@tidelog/core';
+import { DiskError, RateLimitedLog, type Logger, type Millis, type World } from '@tidelog/core';
 import type { DeadlineBucket } from '../bucket/deadline-bucket.ts';
 import type { RemotePartition } from '../format/keys.ts';
 import type { BackupContext, BackupController, BackupOperation } from './backup-context.ts';
@@ -7,7 +7,6 @@ import { GarbageCollector } from './garbage-collector.ts';
 import { ImageUploader } from './image-uploader.ts';
 import { PrefixClaimer } from './prefix-claimer.ts';
 import { PrefixOwnership } from './prefix-ownership.ts';
-import { StallFile } from './stall-file.ts';
 import { TailUploader, type TailSource } from './tail-uploader.ts';
 
 export interface NodeBackupOptions extends Omit<BackupContext, 'onBucketError'> {
@@ -138,5 +137,55 @@ export class NodeBackup {
       { name: 'tidelog_remote_generation', help: "The cluster's generation in the bucket. Each restore raises it." },
       () => this.ownership.status.generation ?? 0,
     );
+  }
+}
+
+interface StallFileOptions {
+  readonly world: Pick<World, 'clock' | 'disk'>;
+  readonly logger: Logger;
+  readonly directory: string;
+}
+
+/**
+ * Persists the time at which uploads stalled, so that a restart during an outage does not reset the recovery point.
+ *
+ * The methods take and return monotonic times. The file holds a wall-clock time.
+ */
+class StallFile {
+  readonly #options: StallFileOptions;
+  readonly #path: string;
+
+  constructor(options: StallFileOptions) {
+    this.#options = options;
+    this.#path = `${options.directory}/backup-stalled-since`;
+  }
+
+  read(): Millis | undefined {
+    const { clock, disk } = this.#options.world;
+    const wall = Number(this.#attempt(() => disk.stat(this.#path) && disk.readFile(this.#path).toString()));
+    return Number.isNaN(wall) ? undefined : clock.monotonic() - Math.max(0, clock.wall() - wall);
+  }
+
+  /** Creates the file. An existing file is not rewritten, because the write blocks the event loop. */
+  write(since: Millis): void {
+    const { clock, disk } = this.#options.world;
+    const wall = Math.round(clock.wall() - (clock.monotonic() - since));
+    this.#attempt(() => disk.stat(this.#path) ?? disk.replaceFile(this.#path, Buffer.from(`${wall}\n`)));
+  }
+
+  remove(): void {
+    const { disk } = this.#options.world;
+    this.#attempt(() => disk.stat(this.#path) && disk.remove(this.#path));
+  }
+
+  /** The file only improves a metric, so a full or failing disk is not an error here. */
+  #attempt<T>(operation: () => T): T | undefined {
+    try {
+      return operation();
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.#options.logger.debug({ err: error }, `cannot access ${this.#path}`);
+      return undefined;
+    }
   }
 }

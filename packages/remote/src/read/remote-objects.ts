@@ -2,7 +2,16 @@
  * Synchronous access to the manifests, footers and chunks in a bucket. A method returns the value if it is in memory.
  * Otherwise it starts the download and returns a Miss.
  */
-import { BucketError, must, type Bucket, type Deadlines, type World } from '@tidelog/core';
+import {
+  BucketError,
+  must,
+  TokenBucket,
+  type Bucket,
+  type Clock,
+  type Deadlines,
+  type Millis,
+  type World,
+} from '@tidelog/core';
 import { Semaphore } from '@tidelog/log';
 import { LRUCache } from 'lru-cache';
 import type { Manifest, ManifestPage } from '../format/manifest.ts';
@@ -10,7 +19,6 @@ import type { RemoteSegment, SegmentChunk, SegmentFooter } from '../format/segme
 import { countFitting, downloadChunks, maxDownloadBytes, readFooter } from '../format/segment-reader.ts';
 import type { Manifests } from '../manifests.ts';
 import { ChunkCache, type CachedChunk, type Download } from './chunk-cache.ts';
-import { FetchQuota } from './fetch-quota.ts';
 import { Miss, PendingLoads, type ReadContext } from './pending-loads.ts';
 
 export interface RemoteObjectsOptions {
@@ -191,4 +199,43 @@ export class RemoteObjects {
 
 function idOf(segment: RemoteSegment, chunk: SegmentChunk): string {
   return `${segment.key}@${chunk.position}`;
+}
+
+/** A waiting download checks this often whether the quota has been changed. */
+const recheckMs: Millis = 1000;
+
+/** Delays downloads to keep them within remote.log.manager.fetch.max.bytes.per.second. */
+class FetchQuota {
+  readonly #clock: Clock;
+  readonly #deadlines: Deadlines;
+  readonly #bytesPerSecond: () => number;
+  readonly #order = new Semaphore(1);
+  readonly #tokens: TokenBucket;
+  /** The quota at which `#tokens` was charged. */
+  #rate = Infinity;
+
+  constructor(clock: Clock, deadlines: Deadlines, bytesPerSecond: () => number) {
+    this.#clock = clock;
+    this.#tokens = new TokenBucket({ burstMs: 0, initialCreditMs: 0 }, clock.monotonic());
+    this.#deadlines = deadlines;
+    this.#bytesPerSecond = bytesPerSecond;
+  }
+
+  /** Resolves when the earlier downloads are within the quota, and charges this one. */
+  take(bytes: number): Promise<void> {
+    return this.#order.run(async () => {
+      for (let delayMs = this.#delayMs(); delayMs >= 1; delayMs = this.#delayMs()) {
+        await this.#deadlines.wait(Math.min(delayMs, recheckMs));
+      }
+      this.#tokens.take(bytes, this.#rate, this.#clock.monotonic());
+    });
+  }
+
+  #delayMs(): Millis {
+    const now = this.#clock.monotonic();
+    const rate = this.#bytesPerSecond();
+    if (rate > this.#rate) this.#tokens.reset(now);
+    this.#rate = rate;
+    return this.#tokens.throttleMs(now);
+  }
 }

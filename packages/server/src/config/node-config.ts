@@ -35,7 +35,6 @@ import {
   type SecurityConfig,
   type SecurityProtocols,
 } from '@tidelog/security';
-import { schemaRegistryOf } from './schema-registry-settings.ts';
 
 export interface NodeConfig extends SecurityConfig {
   readonly settings: Settings;
@@ -317,4 +316,27 @@ function httpListenerOf(reader: ConfigReader, key: 'http.listeners' | 'admin.lis
     throw new ConfigError(key, `${key}: invalid address "${first}": expected http://host:port or https://host:port`);
   const [, secure, host = '', port = ''] = match;
   return { host: host.replace(/^\[|\]$/g, ''), port: parsePort(port, key), isSecure: secure === 's' };
+}
+
+const urlKey = 'admin.schema.registry.url';
+const userKey = 'admin.schema.registry.basic.auth.user.info';
+const tokenKey = 'admin.schema.registry.bearer.auth.token';
+
+/**
+ * Returns the settings of the console's schema registry, or undefined if none is configured.
+ * @throws {ConfigError} if a setting is invalid. The message omits the value, which may contain a password.
+ */
+function schemaRegistryOf(reader: ConfigReader): SchemaRegistryOptions | undefined {
+  const url = reader.get(urlKey);
+  if (url === null) return undefined;
+  if (!/^https?:\/\/[^\s,@?#]+$/.test(url) || !URL.canParse(url)) {
+    const expected = 'one http:// or https:// URL without credentials, such as http://registry:8081';
+    throw new ConfigError(urlKey, `invalid ${urlKey}: expected ${expected}. Put credentials in ${userKey}`);
+  }
+  const [user, token] = [reader.get(userKey), reader.get(tokenKey)];
+  if (user) return { url, authorization: `Basic ${Buffer.from(user).toString('base64')}` };
+  if (token && !/^[!-~]+$/.test(token)) {
+    throw new ConfigError(tokenKey, `invalid ${tokenKey}: expected printable ASCII characters without spaces`);
+  }
+  return { url, authorization: token ? `Bearer ${token}` : undefined };
 }

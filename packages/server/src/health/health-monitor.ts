@@ -3,16 +3,24 @@
  * periodically after `start`, because detecting a stall takes at least two observations.
  */
 import type { Broker } from '@tidelog/broker';
-import { PeriodicTask, Scheduler, type Millis } from '@tidelog/core';
+import { PeriodicTask, Scheduler, type Millis, type StepsTo } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
-import { causes, diagnoseNode, type BrokerPeer, type Finding, type NodeReport, type Peer } from '@tidelog/operations';
+import {
+  causes,
+  diagnoseNode,
+  type BrokerPeer,
+  type Finding,
+  type NodeReport,
+  type Peer,
+  type RemoteReport,
+} from '@tidelog/operations';
+import type { OwnershipState } from '@tidelog/remote';
 import type { NodeParts } from '../node-parts.ts';
 import { BrokerObserver, noBrokerObservation } from './broker-observer.ts';
 import { UnchangedSince } from './core/unchanged-since.ts';
 import { summarizeMetadata, type Summarized } from './metadata-summary.ts';
 import { PeerProbes } from './peer-probes.ts';
 import type { RecentLog } from './recent-log.ts';
-import { observeRemoteStorage } from './remote-report.ts';
 import { ShareGroupLags } from './share-group-lags.ts';
 import { ShareObserver } from './share-observer.ts';
 
@@ -226,4 +234,45 @@ export class HealthMonitor {
       });
     return { certificates, throttledClients };
   }
+}
+
+/** Observes the bucket, the backup and the tiered partitions that a broker leads, for the health report. */
+const replicasPerStep = 500;
+
+const bucketStates: Readonly<Record<OwnershipState, RemoteReport['bucket']>> = {
+  checking: 'unknown',
+  owner: 'ok',
+  readOnly: 'read-only',
+  foreign: 'not-owned',
+  superseded: 'not-owned',
+  outdated: 'not-owned',
+  missing: 'not-owned',
+};
+
+/** Returns undefined if the node has no bucket. */
+function* observeRemoteStorage(parts: NodeParts, broker: Broker | undefined): StepsTo<RemoteReport | undefined> {
+  const { bucket, backup, config, world } = parts;
+  if (bucket === undefined || backup === undefined) return undefined;
+  const sizes = { localBytes: 0, remoteBytes: 0, lagBytes: 0 };
+  let seen = 0;
+  for (const { role, log, topicId, partition } of broker?.replicas.all() ?? []) {
+    if (++seen % replicasPerStep === 0) yield;
+    if (role !== 'leader' || log?.config.remoteStorageEnable !== true) continue;
+    sizes.localBytes += log.sizeInBytes;
+    sizes.remoteBytes += parts.loader.image.topics.partition(topicId, partition)?.remote?.sizeInBytes ?? 0;
+    if (!log.config.remoteLogCopyDisable) sizes.lagBytes += log.tier.lag().bytes;
+  }
+  const { state, message } = backup.ownership.status;
+  const ownership = bucketStates[state];
+  const common = { ...sizes, tailIntervalMs: config.settings.current['remote.tail.interval.ms'] };
+  if (ownership === 'not-owned') return { ...common, bucket: ownership, error: message };
+  const ageMs = backup.recoveryPointAgeMs();
+  const report = { ...common, recoveryPointAgeMs: ageMs && Math.round(ageMs) };
+  const { failure } = bucket;
+  // Object stores fail single requests routinely.
+  if (failure === undefined || world.clock.wall() - failure.since < config.settings.current['health.stall.ms'] / 3) {
+    return { ...report, bucket: ownership };
+  }
+  const isDenied = failure.kind === 'denied' || failure.kind === 'noBucket';
+  return { ...report, bucket: isDenied ? 'denied' : 'unavailable', error: failure.message };
 }

@@ -4,9 +4,9 @@
  * `Registry.metrics()` renders everything in one event loop iteration, which would stall a broker with thousands of
  * partitions. The exporter therefore renders one family at a time and yields to the event loop in between.
  */
+import { hash } from 'node:crypto';
 import { RateLimitedLog, Scheduler, silentLogger, type Counter, type Logger, type World } from '@tidelog/core';
 import type { Metric, Registry } from 'prom-client';
-import { LabelShortener } from './label-shortener.ts';
 import type { MetricFamily, MetricsRegistry, Sample } from './metrics-registry.ts';
 
 /** A family with more samples is rendered in several batches, so that the exporter can also yield within it. */
@@ -132,4 +132,34 @@ function* batchesOf(samples: Iterable<Sample>): Generator<Sample[]> {
 /** Removes the HELP and TYPE lines, which may appear only once per family. */
 function withoutHeader(text: string): string {
   return text.slice(text.indexOf('\n', text.indexOf('\n') + 1) + 1);
+}
+
+/** Longer than any topic name. */
+const maxLength = 255;
+const hashLength = 16;
+
+/**
+ * Shortens long label values for one scrape. Clients choose group IDs, client IDs and transactional IDs of up to
+ * 32 KiB, and each is repeated in many series. A hash of the full value keeps the series distinct.
+ */
+class LabelShortener {
+  readonly #shortened = new Map<string, string>();
+
+  shorten(sample: Sample): Sample {
+    let { labels } = sample;
+    for (const name in labels) {
+      const value = labels[name] ?? '';
+      if (value.length > maxLength) labels = { ...labels, [name]: this.#shortValue(value) };
+    }
+    return labels === sample.labels ? sample : { ...sample, labels };
+  }
+
+  #shortValue(value: string): string {
+    let short = this.#shortened.get(value);
+    if (short === undefined) {
+      short = `${value.slice(0, maxLength - hashLength - 1)}~${hash('sha256', value).slice(0, hashLength)}`;
+      this.#shortened.set(value, short);
+    }
+    return short;
+  }
 }

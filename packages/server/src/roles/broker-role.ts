@@ -1,5 +1,7 @@
 /** Starts the broker role: replicas, coordinators, request handlers, and the client and inter-broker listeners. */
 import { Broker } from '@tidelog/broker';
+import type { Uuid } from '@tidelog/core';
+import type { MetadataLoader } from '@tidelog/metadata';
 import { bind, Dispatcher, KafkaListener, type BoundHandler } from '@tidelog/net';
 import { withCertificateChecks, type FirstImage } from '@tidelog/security';
 import { connectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
@@ -15,7 +17,6 @@ import { restoreBroker } from '../restore/broker-restore.ts';
 import { backUpBroker } from './backup.ts';
 import { checkClock } from './clock-check.ts';
 import { createConnectionLimiter } from './dynamic-limits.ts';
-import { afterFirstImage, firstImageOf } from './first-image.ts';
 
 export interface RunningBroker {
   readonly broker: Broker;
@@ -146,4 +147,40 @@ async function startListeners(
     bound.set(listenerName, { host, port: listener.port });
   }
   return bound;
+}
+
+interface FirstImageOptions {
+  readonly loader: MetadataLoader;
+  readonly nodeId: number;
+  readonly incarnationId: Uuid;
+}
+
+/**
+ * Delays requests until the broker's metadata image contains its own registration, and therefore everything committed
+ * before it. Otherwise the broker would report existing topics as unknown, and clients would conclude that they do not
+ * exist. Kafka also serves requests only after it has caught up with the metadata log.
+ */
+function firstImageOf({ loader, nodeId, incarnationId }: FirstImageOptions): FirstImage {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const first = { isLoaded: false, promise };
+  loader.addPublisher({
+    name: 'first-image',
+    onMetadata: (image) => {
+      if (first.isLoaded || image.cluster.broker(nodeId)?.incarnationId !== incarnationId) return;
+      first.isLoaded = true;
+      resolve();
+    },
+  });
+  return first;
+}
+
+/** Wraps the handlers so that they delay requests until the first image has been loaded. */
+function afterFirstImage(handlers: readonly BoundHandler[], first: FirstImage): BoundHandler[] {
+  return handlers.map((bound) => ({
+    ...bound,
+    handle: (request, context) => {
+      if (first.isLoaded) return bound.handle(request, context);
+      return first.promise.then(() => bound.handle(request, context));
+    },
+  }));
 }

@@ -15,9 +15,9 @@ import { ConfigOperation, planConfigChanges, type ConfigChange, type ConfigResou
 import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
 import { checkListElements } from '../metadata-limits.ts';
-import { planMinInSyncReplicas } from '../min-in-sync-change.ts';
+import { planChange, topicsOf } from '../partition-changes.ts';
 import { rejection, type Rejection } from '../rejection.ts';
-import { minInSyncReplicasKey } from '../topic-settings.ts';
+import { minInSyncReplicas, minInSyncReplicasKey } from '../topic-settings.ts';
 
 export type AlterConfigsResponse = ResponseInputOf<typeof AlterConfigs>;
 
@@ -92,4 +92,39 @@ function consequences(context: DecisionContext, changes: readonly MetadataRecord
   }
   if (topics.size === 0 && clusterDefault === undefined) return [];
   return planMinInSyncReplicas(context, { topics, ...(clusterDefault === undefined ? {} : { clusterDefault }) });
+}
+
+interface MinInSyncReplicasChange {
+  /** The new topic-level values by topic name. Null means that the override is deleted. */
+  readonly topics: ReadonlyMap<string, string | null>;
+  readonly clusterDefault?: { readonly value: string | null };
+}
+
+/**
+ * Updates partitions after min.insync.replicas changes. If an ISR now meets the minimum, the leader can commit records
+ * that the eligible leader replicas lack, so the ELR is cleared (KIP-966). A reassignment that was waiting for a larger
+ * ISR may also complete.
+ */
+function planMinInSyncReplicas(context: DecisionContext, change: MinInSyncReplicasChange): MetadataRecord[] {
+  const records: MetadataRecord[] = [];
+  const { eligible, reassigning } = context.index;
+  for (const topic of topicsOf(context, new Set([...eligible.topics(), ...reassigning.topics()]))) {
+    const value = valueAfter(context, change, topic.name);
+    if (value === minInSyncReplicas(context, topic.name)) continue;
+    for (const [partitionId, partition] of topic.partitions) {
+      if (partition.elr.length === 0 && partition.removingReplicas.length === 0) continue;
+      const record = planChange(context, { topic, partitionId, partition, minInSyncReplicas: value });
+      if (record !== undefined) records.push(record);
+    }
+  }
+  return records;
+}
+
+function valueAfter({ image, settings }: DecisionContext, change: MinInSyncReplicasChange, topic: string): number {
+  const { topics, clusterDefault } = change;
+  const { configs } = image;
+  const own = topics.has(topic) ? topics.get(topic) : configs.topic(topic).get(minInSyncReplicasKey);
+  const cluster =
+    clusterDefault === undefined ? configs.clusterDefault().get(minInSyncReplicasKey) : clusterDefault.value;
+  return Number(own ?? cluster ?? settings.staticValues[minInSyncReplicasKey]);
 }

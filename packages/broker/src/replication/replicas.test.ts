@@ -1,6 +1,6 @@
 import { emptyMetadataImage, MetadataDelta, newPartition, type MetadataImage } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
-import { brokersOfPartition, brokerViewOf } from './broker-view.ts';
+import { brokersOfPartition, brokerViewOf } from './replicas.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const [good, failed] = ['GGGGGGGGGGGGGGGGGGGGGA', 'FFFFFFFFFFFFFFFFFFFFFA'];
