@@ -55,3 +55,16 @@ test('a manifest under the wrong key is corrupt, and the failure is not cached',
   bucket.objects.set(manifest.key, original);
   expect(await reader.load(manifest.key)).toEqual(manifest);
 });
+
+test('a slow download is cached even if other objects have filled the cache in the meantime', async () => {
+  const { bucket, writer, manifest } = await writeHistory();
+  const others = [await writer.write(common), await writer.write(common)];
+  const reader = new Manifests(bucket, { maxCachedEntries: 4 });
+  const slow = Promise.withResolvers<void>();
+  bucket.intercept = ({ key }) => (key === manifest.key ? slow.promise : undefined);
+  const loading = reader.load(manifest.key);
+  for (const { key } of others) await reader.load(key);
+  slow.resolve();
+  expect(await loading).toEqual(manifest);
+  expect(reader.peek(manifest.key)).toEqual(manifest);
+});

@@ -26,21 +26,27 @@ export interface ManifestChange {
   nextStamp(): Stamp;
 }
 
-/** The number of entries in each cache. An entry takes about 300 bytes. */
-const maxCachedEntries = 64 * 1024;
+interface ManifestsOptions {
+  readonly pageEntries?: number;
+  /** The number of entries in each cache. An entry takes about 300 bytes. */
+  readonly maxCachedEntries?: number;
+}
 
 export class Manifests {
   readonly #bucket: Bucket;
   readonly #pageEntries: number;
-  readonly #manifests = this.#cacheOf<Manifest>(
-    manifestFormat,
-    ({ pages, segments, epochs }) => pages.length + segments.length + Math.ceil(epochs.length / 8),
-  );
-  readonly #pages = this.#cacheOf<PageContent>(pageFormat, ({ segments }) => segments.length);
+  readonly #manifests: LRUCache<string, Manifest>;
+  readonly #pages: LRUCache<string, PageContent>;
 
-  constructor(bucket: Bucket, { pageEntries = 1024 }: { readonly pageEntries?: number } = {}) {
+  constructor(bucket: Bucket, { pageEntries = 1024, maxCachedEntries = 64 * 1024 }: ManifestsOptions = {}) {
     this.#bucket = bucket;
     this.#pageEntries = pageEntries;
+    this.#manifests = this.#cacheOf<Manifest>(
+      manifestFormat,
+      maxCachedEntries,
+      ({ pages, segments, epochs }) => pages.length + segments.length + Math.ceil(epochs.length / 8),
+    );
+    this.#pages = this.#cacheOf<PageContent>(pageFormat, maxCachedEntries, ({ segments }) => segments.length);
   }
 
   /** Returns the manifest if it is cached. */
@@ -108,16 +114,23 @@ export class Manifests {
   /** Objects are immutable, so an entry is never stale. Callers share a download, and a failure is not cached. */
   #cacheOf<T extends { readonly key: string }>(
     format: ObjectFormat<T, T>,
+    maxCachedEntries: number,
     countEntries: (value: T) => number,
   ): LRUCache<string, T> {
-    return new LRUCache<string, T>({
+    const cache: LRUCache<string, T> = new LRUCache<string, T>({
       maxSize: maxCachedEntries,
       // The cache would drop a larger object, and its reader would download it again and again.
       sizeCalculation: (value) => Math.min(1 + countEntries(value), maxCachedEntries),
-      fetchMethod: (key) => this.#download(format, key),
-      // The eviction of a download in flight must not fail its callers.
+      // The cache can evict a download in flight. That must not fail its callers or discard its result, because a
+      // reader needs the object in the cache and would otherwise repeat a slow download indefinitely.
       ignoreFetchAbort: true,
+      fetchMethod: async (key, _stale, { signal }) => {
+        const value = await this.#download(format, key);
+        if (signal.aborted) cache.set(key, value);
+        return value;
+      },
     });
+    return cache;
   }
 
   /**
