@@ -1,6 +1,6 @@
 /**
- * Handles DescribeRecordAges v0, and thereby defines consumer lag in time: the leader's wall clock minus the timestamp of
- * the first batch that a group has not consumed. The metrics, the health report, the console and the CLI all get the
+ * Handles DescribeRecordAges v0, and thereby defines consumer lag in time: the leader's wall clock minus the timestamp
+ * of the first batch that a group has not consumed. The metrics, the health report, the console and the CLI all get the
  * value from here.
  */
 import { DiskError, type Millis, type World } from '@tidelog/core';

@@ -62,7 +62,7 @@ test('the coordinator reads the high watermarks of remote partitions with one re
   expect(queried).toEqual([2]);
 });
 
-test('the lag in time is the age of the first unread record, even for a coordinator that has just started', async () => {
+test('the lag in time is the age of the first unread record, even right after a start', async () => {
   const { commit, hours } = await start();
   await expect.poll(hours).toEqual([3, 2, 1]);
   commit(0, 3);
@@ -99,7 +99,7 @@ test('a group that had no lag has an unknown lag while the leader is unreachable
   expect((await hours()).slice(1)).toEqual([undefined, undefined]);
 });
 
-test('the leader reports the age of its first record for an earlier offset, and none at the high watermark', async () => {
+test('the leader reports the age of its first record for an earlier offset, and none at the end', async () => {
   await start();
   const records = [-5, 3].map((offset) => ({ topic: 't', partition: 0, offset }));
   const [first, atEnd] = (await cluster.broker(1).request(DescribeRecordAges, { records })).results;

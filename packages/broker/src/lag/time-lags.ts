@@ -1,7 +1,8 @@
 /**
  * Remembers the lag in time of each committed offset, so that a reader never waits for a disk or the bucket. Each round
- * of reads starts a background refresh, which requests the age of the first unread records from their leaders. Until the
- * next response, a lag grows with the clock. It can thus be too high for one round after the group has made progress.
+ * of reads starts a background refresh, which requests the age of the first unread records from their leaders. Until
+ * the next response, a lag grows with the clock. It can thus be too high for one round after the group has made
+ * progress.
  */
 import type { GroupOffsets } from '@tidelog/coordinator';
 import type { Clock, Millis, TopicPartition } from '@tidelog/core';

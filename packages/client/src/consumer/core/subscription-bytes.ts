@@ -1,6 +1,6 @@
 /**
- * Converts a member's subscription and assignment to and from the embedded consumer protocol, including the user data of
- * the sticky assignor.
+ * Converts a member's subscription and assignment to and from the embedded consumer protocol, including the user data
+ * of the sticky assignor.
  */
 import { Chunks } from '@tidelog/core';
 import { array, data, embeddedAssignment, embeddedSubscription, int32, ProtocolError, string } from '@tidelog/protocol';

@@ -5,8 +5,8 @@
  *    classic/   the classic protocol             offsets/   committed offsets, expiry
  *    consumer/  the consumer protocol (KIP-848)  share/     share groups (KIP-932)
  *
- * modern/ has the epochs and sessions that consumer groups and share groups have in common. Whatever depends on the type
- * of a group goes through `GroupType`.
+ * modern/ has the epochs and sessions that consumer groups and share groups have in common. Whatever depends on the
+ * type of a group goes through `GroupType`.
  */
 import type { Settings } from '@tidelog/config';
 import type { Millis } from '@tidelog/core';

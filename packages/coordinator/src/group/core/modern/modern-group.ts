@@ -7,8 +7,8 @@
  *    member epoch      the member has moved to its target assignment
  *
  * Invariant: member epoch ≤ assignment epoch ≤ group epoch. `ModernEpochs` asserts it when it writes records. Replay
- * does not, because a compacted log satisfies it only at its end. All persistent fields change only by replaying records
- * through the timeline.
+ * does not, because a compacted log satisfies it only at its end. All persistent fields change only by replaying
+ * records through the timeline.
  */
 import type { SoftTimer } from '../../../runtime/core/soft-deadlines.ts';
 import type { Timeline } from '../../../runtime/core/timeline.ts';
