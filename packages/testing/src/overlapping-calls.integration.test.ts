@@ -62,6 +62,20 @@ test('a broker that was down during an advance applies retention when it restart
   expect(await cluster.records('t')).toEqual([]);
 });
 
+test('committed offsets survive a restart after a long outage, and expire in the next advance', async () => {
+  await using cluster = await createCluster({ topics });
+  await using kafka = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger });
+  const committed = async (): Promise<number | undefined> =>
+    (await kafka.admin.listConsumerGroupOffsets(['g']))['g']?.['t']?.[0]?.offset;
+  await kafka.admin.alterConsumerGroupOffsets('g', { t: { 0: 1 } });
+  await cluster.stop(1);
+  await cluster.clock.advance({ days: 8 });
+  await cluster.restart(1);
+  expect(await committed()).toBe(1);
+  await cluster.clock.advance({ milliseconds: 0 });
+  expect(await committed()).toBeUndefined();
+});
+
 test('a broker that was paused during an advance aborts timed-out transactions in the next one', async () => {
   await using cluster = await createCluster({ topics });
   await using kafka = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger, retryBackoffMs: 1 });

@@ -30,8 +30,9 @@ export interface TestClock {
    * broker or group member is evicted, and no running job is interrupted.
    * Records that are produced afterward with the default timestamp get the cluster's time.
    *
-   * A broker that is down does the work when it is restarted. A paused or isolated broker does it in the first advance
-   * after it is back, which may be `{ milliseconds: 0 }`.
+   * A broker that is down, paused or isolated does the work in the first advance after it is back, which may be
+   * `{ milliseconds: 0 }`. A restart by itself applies retention and compaction. As in a real cluster, it expires no
+   * offsets, groups or transactional IDs, so that their clients can return.
    *
    * @throws {Error} If the duration is negative or has an unknown field.
    * @example
@@ -70,18 +71,26 @@ async function advance(runtime: ClusterRuntime, byMs: number): Promise<void> {
 }
 
 /**
- * Makes the responsive brokers do the work that is due at the cluster's time.
+ * Makes the responsive brokers apply retention and compaction at the cluster's time.
  *
  * @internal
  */
-export async function runDueWork(runtime: ClusterRuntime): Promise<void> {
+export async function cleanLogs(runtime: ClusterRuntime): Promise<void> {
+  await waitUntil(runtime, {
+    what: 'the brokers to apply retention and compaction',
+    check: async () => await Promise.all(runtime.responsiveBrokers().map((broker) => broker.cleanLogs())),
+  });
+}
+
+/** Makes the responsive brokers do the work that is due at the cluster's time. */
+async function runDueWork(runtime: ClusterRuntime): Promise<void> {
   const expireTransactions = (broker: Broker): Promise<void> => {
     const byMs = skippedMs.get(broker) ?? 0;
     skippedMs.delete(broker);
     return broker.transactions.expire(byMs);
   };
   await waitUntil(runtime, {
-    what: 'the brokers to abort timed-out transactions and delete expired data',
+    what: 'the brokers to abort timed-out transactions and expire offsets',
     check: async () => {
       const brokers = runtime.responsiveBrokers();
       for (const broker of brokers) broker.shares.onClockChanged();
@@ -91,10 +100,10 @@ export async function runDueWork(runtime: ClusterRuntime): Promise<void> {
       const states = lists.flatMap(({ transactions }) => transactions.map(({ transaction }) => transaction.status));
       if (states.some((state) => state.startsWith('Prepare'))) return undefined;
       await Promise.all(brokers.map((broker) => broker.groups.expire()));
-      await Promise.all(brokers.map((broker) => broker.cleanLogs()));
       return true;
     },
   });
+  await cleanLogs(runtime);
 }
 
 function millisecondsOf(duration: Duration): number {

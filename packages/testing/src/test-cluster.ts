@@ -17,7 +17,7 @@ import type {
   WaitForGroupOptions,
   WaitForRecordsOptions,
 } from './records.ts';
-import { createTestClock, runDueWork, type TestClock } from './test-clock.ts';
+import { cleanLogs, createTestClock, type TestClock } from './test-clock.ts';
 import type { TestNode } from './test-node.ts';
 import { waitForRequest, waitUntil } from './wait.ts';
 
@@ -280,7 +280,7 @@ export class TestCluster implements AsyncDisposable {
     if (this.#runtime.isClosed) throw new Error(`cannot restart node ${id}: the cluster is closed`);
     if (this.#runtime.generation !== generation) throw new Error(`cannot restart node ${id}: the cluster was reset`);
     await node.start();
-    if (this.#runtime.time.offsetMs > 0) await runDueWork(this.#runtime);
+    if (this.#runtime.time.offsetMs > 0) await cleanLogs(this.#runtime);
   }
 
   /**
