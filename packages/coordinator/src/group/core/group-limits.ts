@@ -12,7 +12,7 @@ import type { GroupContext } from './group-timers.ts';
 import type { TypeOf } from './group-type.ts';
 import { allowanceBytes, memberBytes, type SizedMember } from './member-bytes.ts';
 import { heartbeatError } from './modern/heartbeat-responses.ts';
-import { joinEpoch } from './modern/modern-group.ts';
+import { joinEpoch } from './modern/modern-member.ts';
 import { commitFailure } from './offsets/offset-requests.ts';
 import type { ShareHeartbeatInput } from './share/share-inputs.ts';
 

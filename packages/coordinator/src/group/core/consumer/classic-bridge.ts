@@ -10,7 +10,7 @@ import type { HeartbeatRequest, LeaveRequest, LeaveResponse, SyncRequest } from 
 import { joinError, syncError } from '../classic/classic-responses.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { GroupContext } from '../group-timers.ts';
-import { MemberState } from '../modern/modern-group.ts';
+import { MemberState } from '../modern/modern-member.ts';
 import type { ConsumerEpochs } from './consumer-epochs.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { newMember, type ConsumerMember } from './consumer-member.ts';

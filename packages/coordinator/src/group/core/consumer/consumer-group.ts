@@ -11,7 +11,8 @@ import type { Timeline } from '../../../runtime/core/timeline.ts';
 import type { CurrentAssignment, ResolvedRegex } from '../group-records.ts';
 import type { OnDue } from '../group-timers.ts';
 import type { AssignedPartitions } from '../modern/assignment.ts';
-import { ModernGroup, joinEpoch, MemberState } from '../modern/modern-group.ts';
+import { ModernGroup } from '../modern/modern-group.ts';
+import { joinEpoch, MemberState } from '../modern/modern-member.ts';
 import { newMember, type ConsumerMember, type MemberSubscription } from './consumer-member.ts';
 
 export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable';

@@ -10,7 +10,7 @@ import type { GroupContext } from '../group-timers.ts';
 import { undescribedGroup } from '../group-views.ts';
 import { namedPartitionsOf } from '../modern/assignment.ts';
 import { heartbeatError } from '../modern/heartbeat-responses.ts';
-import { joinEpoch } from '../modern/modern-group.ts';
+import { joinEpoch } from '../modern/modern-member.ts';
 import type { ShareRecord } from '../share/share-records.ts';
 import { ClassicBridge } from './classic-bridge.ts';
 import { ConsumerEpochs } from './consumer-epochs.ts';

@@ -9,7 +9,7 @@ import { enabledAssignors } from '../group-settings.ts';
 import type { GroupContext } from '../group-timers.ts';
 import { isSubset, sameAssignment } from '../modern/assignment.ts';
 import { heartbeatError, heartbeatResponse, leaveResponse } from '../modern/heartbeat-responses.ts';
-import { joinEpoch, leaveEpoch } from '../modern/modern-group.ts';
+import { joinEpoch, leaveEpoch } from '../modern/modern-member.ts';
 import { fitsWire } from '../text-limit.ts';
 import type { ConsumerEpochs } from './consumer-epochs.ts';
 import type { ConsumerGroup } from './consumer-group.ts';

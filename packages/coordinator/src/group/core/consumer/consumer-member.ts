@@ -1,6 +1,6 @@
 /** The immutable state of a consumer group member (KIP-848): its subscription and its current assignment. */
 import { nothingAssigned, type AssignedPartitions } from '../modern/assignment.ts';
-import { joinEpoch, MemberState, sameNames, type ModernMember } from '../modern/modern-group.ts';
+import { joinEpoch, MemberState, sameNames, type ModernMember } from '../modern/modern-member.ts';
 
 /** The additional metadata of a consumer group member that uses the classic protocol. */
 export interface ClassicMemberMetadata {

@@ -3,7 +3,7 @@ import type { GroupHost } from '../group-host.ts';
 import type { GroupContext } from '../group-timers.ts';
 import { nothingAssigned } from '../modern/assignment.ts';
 import { MemberSessions } from '../modern/member-sessions.ts';
-import { MemberState } from '../modern/modern-group.ts';
+import { MemberState } from '../modern/modern-member.ts';
 import type { ConsumerEpochs } from './consumer-epochs.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { newMember, subscriptionOf, type ConsumerMember } from './consumer-member.ts';

@@ -17,7 +17,7 @@ import type { GroupHost } from '../group-host.ts';
 import type { ClassicGroupValue } from '../group-records.ts';
 import type { GroupContext } from '../group-timers.ts';
 import type { Assignment } from '../modern/assignment.ts';
-import { MemberState } from '../modern/modern-group.ts';
+import { MemberState } from '../modern/modern-member.ts';
 import { hashOfTopics } from '../modern/topic-hash.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import type { MemberSubscription } from './consumer-member.ts';

@@ -14,7 +14,7 @@ import {
   type Assignment,
   type TopicPartitions,
 } from '../modern/assignment.ts';
-import { MemberState } from '../modern/modern-group.ts';
+import { MemberState } from '../modern/modern-member.ts';
 import type { ConsumerMember } from './consumer-member.ts';
 
 export interface ReconcileInput {

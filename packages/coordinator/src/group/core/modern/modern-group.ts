@@ -14,27 +14,7 @@ import type { SoftTimer } from '../../../runtime/core/soft-deadlines.ts';
 import type { Timeline } from '../../../runtime/core/timeline.ts';
 import type { OnDue } from '../group-timers.ts';
 import { noAssignment, type Assignment } from './assignment.ts';
-
-export const joinEpoch = 0;
-export const leaveEpoch = -1;
-
-/** A member's reconciliation state. The values match those in Kafka's log records. */
-export const MemberState = { STABLE: 0, UNREVOKED_PARTITIONS: 1, UNRELEASED_PARTITIONS: 2 } as const;
-
-export interface ModernMember {
-  readonly memberId: string;
-  readonly rackId: string | null;
-  readonly clientId: string;
-  readonly clientHost: string;
-  /** Sorted and without duplicates. */
-  readonly subscribedTopicNames: readonly string[];
-  readonly memberEpoch: number;
-  readonly previousMemberEpoch: number;
-}
-
-export function sameNames(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((name, i) => name === b[i]);
-}
+import type { ModernMember } from './modern-member.ts';
 
 export abstract class ModernGroup<Member extends ModernMember = ModernMember> {
   readonly groupId: string;

@@ -7,7 +7,8 @@
 import type { Millis, Uuid } from '@tidelog/core';
 import type { Timeline } from '../../../runtime/core/timeline.ts';
 import { assignmentOf, noAssignment, type Assignment } from '../modern/assignment.ts';
-import { ModernGroup, type ModernMember } from '../modern/modern-group.ts';
+import { ModernGroup } from '../modern/modern-group.ts';
+import type { ModernMember } from '../modern/modern-member.ts';
 import type { ShareRecord } from './share-records.ts';
 
 export interface ShareMember extends ModernMember {

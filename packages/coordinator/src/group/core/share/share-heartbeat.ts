@@ -14,7 +14,7 @@ import {
   type ConsumerHeartbeatResponse,
 } from '../modern/heartbeat-responses.ts';
 import { MemberSessions } from '../modern/member-sessions.ts';
-import { joinEpoch, leaveEpoch, MemberState, sameNames } from '../modern/modern-group.ts';
+import { joinEpoch, leaveEpoch, MemberState, sameNames } from '../modern/modern-member.ts';
 import { fitsWire } from '../text-limit.ts';
 import type { ShareGroup } from './share-group.ts';
 import type { ShareGroups } from './share-groups.ts';
