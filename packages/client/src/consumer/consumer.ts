@@ -284,7 +284,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * - With a list, commits exactly those offsets.
    *
    * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer has no group, an offset is invalid, a partition is not
-   *   assigned, or the message is a copy or comes from another consumer or an earlier assignment;
+   *   assigned, or the message or batch is a copy or comes from another consumer or an earlier assignment;
    *   `UNKNOWN_MEMBER_ID`, `ILLEGAL_GENERATION`, `STALE_MEMBER_EPOCH` or `REBALANCE_IN_PROGRESS` after a rebalance;
    *   `GROUP_AUTHORIZATION_FAILED`; or `TIMED_OUT`.
    * @example
@@ -306,7 +306,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     }
     if (this.#runtime.commitSource === 'transaction' && this.#isRead)
       throw new KafkaError('INVALID_ARGUMENT', 'Cannot commit a message during transform(): its transaction does that');
-    this.#runtime.markProcessed('messages' in target ? target.messages : [target]);
+    // A copy of a batch could leave out messages, or mix those of several partitions.
+    this.#runtime.markProcessed(target instanceof ReceivedBatch ? target.messages : [target as M]);
     await this.#runtime.commit();
   }
 

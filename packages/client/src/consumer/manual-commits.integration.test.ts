@@ -72,6 +72,17 @@ test('commit(batch) covers skipped records, also after the loop was left', async
   expect(await committed('skipped')).toBe(4);
 });
 
+test('commit rejects a copy of a batch, which could leave out an unprocessed message', async () => {
+  await using consumer = await open('filtered', 3);
+  const batches = consumer.batches();
+  const batch = must((await batches.next()).value ?? undefined);
+  await batches.return();
+  const copy = { ...batch, messages: batch.messages.filter(({ offset }) => offset !== 1) };
+  await expect(consumer.commit(copy)).rejects.toMatchObject(invalidArgument);
+  await consumer.commit();
+  expect(await committed('filtered')).toBe(0);
+});
+
 test('commit(message) ignores a message that was delivered before a seek', async () => {
   await using consumer = await open('sought', 1);
   let before: Message | undefined;
