@@ -22,7 +22,7 @@ const schema = JSON.stringify({ type: 'record', name: 'Order', namespace: 'shop'
 
 /** Starts a fake schema registry that has one schema, with ID 7, for the subject `orders-value`. */
 async function listeningRegistry(
-  outageStatus?: number,
+  outage?: number | 'reset',
 ): Promise<AsyncDisposable & { readonly host: string; readonly requested: string[] }> {
   const responses: Record<string, unknown> = {
     '/subjects/orders-value/versions/latest': { subject: 'orders-value', version: 1, id: 7, schema },
@@ -31,7 +31,8 @@ async function listeningRegistry(
   const requested: string[] = [];
   const server = createServer(({ url = '' }, response) => {
     requested.push(url);
-    if (outageStatus !== undefined) return void response.writeHead(outageStatus).end('<h1>Not Found</h1>');
+    if (outage === 'reset') return void response.destroy();
+    if (outage !== undefined) return void response.writeHead(outage).end('<h1>Not Found</h1>');
     const missing = url.startsWith('/schemas/') ? [40403, 'Schema 8 not found'] : [40401, 'Subject not found.'];
     response.writeHead(url in responses ? 200 : 404, { 'content-type': 'application/json' });
     response.end(JSON.stringify(responses[url] ?? { error_code: missing[0], message: missing[1] }));
@@ -99,7 +100,9 @@ test.each([
   expect(await failureOf(server.host, hex)).toBeInstanceOf(InvalidRecordError);
 });
 
-test.each([200, 401, 404, 429, 503, 'refused'] as const)('the registry outage %s is temporary', async (outage) => {
+const outages = [200, 401, 403, 404, 429, 500, 503, 'reset', 'refused'] as const;
+
+test.each(outages)('the registry outage %s is temporary', async (outage) => {
   await using server = await listeningRegistry(outage === 'refused' ? undefined : outage);
   const failure = await failureOf(outage === 'refused' ? 'http://127.0.0.1:1' : server.host, validHex);
   expect(failure).toBeInstanceOf(Error);
@@ -110,6 +113,7 @@ test.each([200, 401, 404, 429, 503, 'refused'] as const)('the registry outage %s
 test.each([
   [true, new Error('truncated buffer')],
   [true, new Error('premature EOF')],
+  [true, new TypeError('The encoded data was not valid for encoding utf-8')],
   [true, Object.assign(new Error('Schema 7 not found; Error code: 40403'), { status: 404 })],
   [false, Object.assign(new Error('Unauthorized; Error code: 401'), { status: 401 })],
   [false, new Error('rule encrypt failed: connect ETIMEDOUT')],

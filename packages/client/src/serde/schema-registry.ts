@@ -35,6 +35,7 @@ const confluentPayloadErrors = [
   /^(truncated buffer|trailing data|potential precision loss|invalid (union|\S+ enum) index)/,
   /^Invalid message(:|$)/,
   /^(premature EOF|illegal tag|cant skip wire type|invalid varint|invalid end group tag|message index)/,
+  /^The encoded data was not valid for encoding utf-8/,
 ];
 
 /**
