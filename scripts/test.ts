@@ -9,7 +9,7 @@ import { finish, project, runStep, type Step } from './test/steps.ts';
 import { combine, type Results } from './test/summary.ts';
 
 const help = `npm test                       the whole suite, as CI runs it
-npm run check                  types, lint, format, terminology and the unit tests
+npm run check                  types, lint, format, unused exports, terminology and the unit tests
 npm run check -- packages/log  the same, with only the lint, format and unit tests of one folder or file
 npm run conformance            fixed simulator seeds, and short scenarios with third-party clients
 npm run conformance -- --all   the same at full size, and then the long scenarios
@@ -26,6 +26,7 @@ function checkSteps(paths: readonly string[]): Step[] {
     { name: 'console types', command: ['tsc', '-p', 'packages/console'] },
     { name: 'lint', command: ['oxlint', '--quiet', ...paths] },
     { name: 'format', command: ['oxfmt', '--check', ...formatted] },
+    { name: 'unused exports', command: ['knip', '--no-progress', '--no-config-hints'] },
     { name: 'terminology', command: ['node', 'scripts/terminology/main.ts'] },
     { ...project('unit', ...paths, ...(paths.length > 0 ? ['--passWithNoTests'] : [])), nice: 5 },
   ];

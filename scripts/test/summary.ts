@@ -8,7 +8,7 @@ export interface Results {
   readonly skipped: readonly SkippedTest[];
 }
 
-export interface SkippedTest {
+interface SkippedTest {
   readonly file: string;
   /** Why the test was skipped, and how to enable it. */
   readonly reason: string;

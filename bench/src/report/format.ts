@@ -2,7 +2,7 @@
 import { summarize, type Measurement } from '../support/measurement.ts';
 
 /** Formats a number with three significant digits and thousands separators. */
-export function formatNumber(value: number): string {
+function formatNumber(value: number): string {
   return value.toLocaleString('en-US', { maximumSignificantDigits: 3 });
 }
 

@@ -30,7 +30,7 @@ export function reachableBrokers(image: MetadataImage, listenerName: string): No
 }
 
 /** Returns true if the broker is registered, is unfenced and has an endpoint on the listener. */
-export function isReachable(image: MetadataImage, brokerId: number, listenerName: string): boolean {
+function isReachable(image: MetadataImage, brokerId: number, listenerName: string): boolean {
   const broker = image.cluster.broker(brokerId);
   return broker !== undefined && !broker.fenced && broker.endpoints.has(listenerName);
 }

@@ -20,7 +20,7 @@ export interface ConfigSpec<T extends ConfigValue = ConfigValue> extends Omit<Co
   readonly parsed?: T;
 }
 
-export interface SpecOptions<Choice extends string = string> {
+interface SpecOptions<Choice extends string = string> {
   readonly doc: string;
   readonly min?: number;
   readonly max?: number;

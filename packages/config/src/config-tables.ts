@@ -42,7 +42,7 @@ const brokerSpecs = {
 };
 
 /** The parsed values of a table, by key. */
-export type ValuesOf<Specs> = {
+type ValuesOf<Specs> = {
   readonly [K in keyof Specs]: Specs[K] extends ConfigSpec<infer T> ? T : never;
 };
 

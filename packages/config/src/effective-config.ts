@@ -34,7 +34,7 @@ export const ConfigSource = {
 } as const;
 export type ConfigSource = (typeof ConfigSource)[keyof typeof ConfigSource];
 
-export interface ConfigSynonymValue {
+interface ConfigSynonymValue {
   readonly name: string;
   readonly value: string | null;
   readonly source: ConfigSource;

@@ -11,7 +11,7 @@ export type NetworkEvents<Owner extends string> = {
   REQUEST_QUEUE_SIZE: `${Owner}.network.request_queue_size`;
 };
 
-export type RequestPayload = {
+type RequestPayload = {
   apiKey: number;
   apiName: string;
   apiVersion: number;
@@ -25,9 +25,9 @@ export type RequestPayload = {
   size: number;
 };
 
-export type RequestTimeoutPayload = Omit<RequestPayload, 'duration' | 'size'>;
+type RequestTimeoutPayload = Omit<RequestPayload, 'duration' | 'size'>;
 
-export type QueueSizePayload = {
+type QueueSizePayload = {
   broker: string;
   clientId: string;
   queueSize: number;

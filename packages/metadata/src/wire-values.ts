@@ -16,7 +16,7 @@ export type EnvelopeEncoder = (envelope: Envelope, writer: Writer) => Writer;
 export type EnvelopeDecoder = (reader: Reader) => Envelope;
 
 /** Converts between the records of one type and their protobufjs messages. */
-export interface RecordConverter {
+interface RecordConverter {
   /** The record's field number in the envelope. */
   readonly fieldNumber: number;
   toWire(record: MetadataRecord): object;

@@ -22,7 +22,7 @@ import type { SlowHandlerLimiter } from './slow-handler-limiter.ts';
 export type CallStage = 'decode' | 'handle' | 'encode';
 
 /** State shared by the calls of all connections of a listener. */
-export interface SharedByCalls {
+interface SharedByCalls {
   readonly budgets: {
     /** Counts response bytes that clients have not read yet, plus reservations for responses being built. */
     readonly responseBytes: ByteBudget;

@@ -7,7 +7,7 @@ import { ConsumerProtocolAssignment, ConsumerProtocolSubscription } from './data
 import { ProtocolError } from './errors.ts';
 import type { DecodeLimits, Message } from './schema/message.ts';
 
-export interface EmbeddedDecodeOptions {
+interface EmbeddedDecodeOptions {
   /** The newest version whose fields the caller needs. Defaults to the newest known version. */
   readonly newest?: number;
   readonly limits?: DecodeLimits;

@@ -20,7 +20,7 @@ import type { FastifyInstance, FastifyRequest, onRequestHookHandler } from 'fast
 import type { MetricsRegistry } from './metrics/metrics-registry.ts';
 import { MetricsExporter } from './metrics/metrics-exporter.ts';
 
-export interface HttpOptions {
+interface HttpOptions {
   readonly world: World;
   readonly logger: Logger;
   readonly listener: HttpListener;
@@ -38,7 +38,7 @@ export interface HttpOptions {
   readonly findings: () => readonly Finding[];
 }
 
-export interface HttpEndpoint {
+interface HttpEndpoint {
   readonly port: number;
   close(): Promise<void>;
 }
@@ -75,7 +75,7 @@ export function createDeferredHttp(options: DeferredHttpOptions): { open(): void
   return { open, close };
 }
 
-export async function startHttp(options: HttpOptions): Promise<HttpEndpoint> {
+async function startHttp(options: HttpOptions): Promise<HttpEndpoint> {
   const { fastify } = (await import('fastify')).default;
   const { listener, metrics, world, logger, maxScrapeBytes: maxBytes } = options;
   const app = fastify({ forceCloseConnections: true, ...httpsOptions(listener) });

@@ -121,6 +121,6 @@ export class FetchSession implements FetchOwner {
 }
 
 /** Returns the partition's key in a session, based on the topic ID if the request has one and otherwise on the name. */
-export function keyOf({ topic, topicId, partition }: FetchPartitionId): string {
+function keyOf({ topic, topicId, partition }: FetchPartitionId): string {
   return topicId === '' ? `${topic}:${partition}` : `${topicId}:${partition}`;
 }

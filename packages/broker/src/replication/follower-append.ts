@@ -35,7 +35,7 @@ export type FetchedResult =
   | { readonly kind: 'refetching'; readonly done: Promise<void> };
 
 /** Sends a ListOffsets request to the leader over the fetcher's connection. */
-export type SendToLeader = (call: {
+type SendToLeader = (call: {
   readonly api: typeof ListOffsets;
   readonly request: EncodeOf<(typeof ListOffsets)['request']>;
 }) => Promise<ResponseOf<typeof ListOffsets>>;

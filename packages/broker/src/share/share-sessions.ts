@@ -18,7 +18,7 @@ export interface TopicIdPartition {
   readonly partition: number;
 }
 
-export interface SessionPartition extends TopicIdPartition {
+interface SessionPartition extends TopicIdPartition {
   /** The share-partition whose state has been verified for this session. */
   verified?: SharePartition;
 }

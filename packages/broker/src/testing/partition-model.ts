@@ -20,7 +20,7 @@ interface Entry {
 }
 
 /** An in-memory log that follows the epoch rules of Kafka's LeaderEpochFileCache. */
-export class ModelLog {
+class ModelLog {
   entries: Entry[] = [];
   highWatermark = 0;
 

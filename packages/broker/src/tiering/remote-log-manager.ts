@@ -29,7 +29,7 @@ import type { RemoteStorage } from './tiering-deps.ts';
 import { Uploader } from './uploader.ts';
 
 /** The replicas of the broker. */
-export interface TieredReplicas {
+interface TieredReplicas {
   readonly deadlines: Deadlines;
   readonly image: MetadataImage;
   readonly topicMetrics: TopicMetrics;

@@ -76,7 +76,7 @@ function startDaemon(): void {
   console.log(`Started process ${child.pid}, which logs to ${path}.`);
 }
 
-export async function runServer(file: string | undefined, flags: ServerFlags): Promise<void> {
+async function runServer(file: string | undefined, flags: ServerFlags): Promise<void> {
   const sources = {
     file: file === undefined ? undefined : readFileSync(file, 'utf8'),
     path: file,

@@ -17,7 +17,7 @@ export interface LineFormat {
   readonly nullMarker?: string | undefined;
 }
 
-export interface HeaderFormat {
+interface HeaderFormat {
   readonly delimiter: string;
   readonly separator: string;
   readonly keySeparator: string;

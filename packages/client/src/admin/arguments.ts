@@ -17,7 +17,7 @@ export function invalidArgument({ action, name, value }: Argument, expected: str
   return new KafkaError('INVALID_ARGUMENT', `${action}: invalid ${name} ${inspect(value)}: expected ${expected}`);
 }
 
-export function isIntegerUpTo(max: number, value: unknown): boolean {
+function isIntegerUpTo(max: number, value: unknown): boolean {
   return typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= max;
 }
 

@@ -2,7 +2,7 @@
 import { count, oneOf, time, type Shape } from '@tidelog/operations/views';
 import { Type } from 'typebox';
 
-export const eventKinds = ['broker', 'leader', 'replica', 'group', 'topic', 'config', 'controller'] as const;
+const eventKinds = ['broker', 'leader', 'replica', 'group', 'topic', 'config', 'controller'] as const;
 
 export const ClusterEvent = Type.Object({
   id: Type.String({ description: 'The event ID, which is the same on every broker' }),

@@ -19,7 +19,7 @@ import { noLeader, planPartitionChange, type Election, type PartitionTarget } fr
 import { isElrEnabled, minInSyncReplicas, uncleanElectionEnabled } from './topic-settings.ts';
 
 /** Broker state changes that are part of the current decision and are not in the metadata image yet. */
-export interface BrokerOverride {
+interface BrokerOverride {
   /** The broker that is being fenced, shut down, unregistered or registered again. */
   readonly leaving?: number;
   /** The broker that is being unfenced. */

@@ -12,7 +12,7 @@ import { commitOffset, fetchOffset, type CommitSpec } from './classic-members.ts
 import type { GroupHarness } from './group-harness.ts';
 
 /** The relative frequency of each random action. */
-export interface Weights {
+interface Weights {
   readonly join: number;
   /** A consumer sends its next protocol request. */
   readonly sendNext: number;

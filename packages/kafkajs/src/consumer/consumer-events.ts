@@ -63,7 +63,7 @@ export interface IBatchProcessEvent {
   lastOffset: string;
 }
 
-export type GroupJoin = Member & {
+type GroupJoin = Member & {
   duration: number;
   isLeader: boolean;
   leaderId: string;

@@ -6,7 +6,7 @@ import { defaultMaxRecordsBytes } from '@tidelog/protocol';
 
 export type CleanupPolicy = 'delete' | 'compact';
 export type CompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
-export type MessageTimestampType = 'CreateTime' | 'LogAppendTime';
+type MessageTimestampType = 'CreateTime' | 'LogAppendTime';
 
 export interface LogConfig {
   readonly segmentBytes: number;

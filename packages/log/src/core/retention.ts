@@ -40,7 +40,7 @@ export interface RetentionHoldStats {
   readonly unreadBytes: number;
 }
 
-export type RetentionReason = 'log start' | 'retention.ms' | 'retention.bytes' | 'free space';
+type RetentionReason = 'log start' | 'retention.ms' | 'retention.bytes' | 'free space';
 
 export interface RetentionPlan extends RetentionHoldStats {
   /** The number of segments to delete, starting with the oldest. */

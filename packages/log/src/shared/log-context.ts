@@ -65,7 +65,7 @@ export interface ProducerRules {
   limit?: ProducerLimit;
 }
 
-export interface LogLimits {
+interface LogLimits {
   /** The maximum accepted but unwritten bytes per log. Further appends are rejected. */
   readonly pendingBytesMax: number;
   /** The maximum accepted but unwritten bytes across all logs. */

@@ -22,12 +22,12 @@ import type { RequestContext } from '../request-context.ts';
 
 export const world = createNodeWorld();
 
-export interface LogLine extends LogFields {
+interface LogLine extends LogFields {
   readonly level: string;
   readonly message: string;
 }
 
-export class CollectedLog implements Logger {
+class CollectedLog implements Logger {
   readonly lines: LogLine[] = [];
   readonly debug = this.#collect('debug');
   readonly info = this.#collect('info');

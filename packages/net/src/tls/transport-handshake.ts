@@ -13,7 +13,7 @@ import { handshakeAdvice, type HandshakeAdvice } from './core/handshake-advice.t
  */
 export type TransportHandshake = (socket: Socket, done: (principal: string | undefined) => void) => void;
 
-export const anonymous = 'User:ANONYMOUS';
+const anonymous = 'User:ANONYMOUS';
 
 export const plaintext: TransportHandshake = (_, done) => done(anonymous);
 

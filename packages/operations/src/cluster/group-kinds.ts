@@ -17,7 +17,7 @@ export const kindOf = ({ type }: Pick<GroupListing, 'type'>): GroupKind =>
   type.toLowerCase() === 'share' ? 'share' : 'consumer';
 
 /** The committed offset of a consumer group or the start offset of a share group. Undefined if there is none yet. */
-export type GroupOffsets = ByPartition<number | undefined>;
+type GroupOffsets = ByPartition<number | undefined>;
 
 interface GroupRequests {
   /** @throws {ItemsFailedError} `GROUP_ID_NOT_FOUND` if a group does not exist or is of the other kind. */

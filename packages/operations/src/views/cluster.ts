@@ -128,7 +128,7 @@ const TopicTraffic = Type.Object({
   name: Type.String(),
   recent: Type.Array(Type.Number(), { description: 'Records produced per second in each sample, oldest first' }),
 });
-export type TopicTraffic = Shape<typeof TopicTraffic>;
+type TopicTraffic = Shape<typeof TopicTraffic>;
 
 export const TrafficView = Type.Object({
   intervalMs: count('The interval between samples in milliseconds'),

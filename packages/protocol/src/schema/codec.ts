@@ -42,7 +42,7 @@ export function defaultOf(field: FieldPlan): unknown {
   return field.struct === undefined ? [] : defaultStruct(field.struct);
 }
 
-export function defaultStruct(struct: StructPlan): Struct {
+function defaultStruct(struct: StructPlan): Struct {
   const value: Struct = {};
   for (const field of struct.fields) value[field.name] = defaultOf(field);
   return value;

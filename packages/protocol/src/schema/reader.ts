@@ -31,7 +31,7 @@ export const maxStringBytes = 0x7fff;
  * The maximum number of tagged fields per struct (CVE-2026-111115). Kafka has no such limit, but no schema comes close
  * to this number.
  */
-export const maxTaggedFields = 64;
+const maxTaggedFields = 64;
 
 /** Counts the elements of one message against its limit. */
 class ElementCount {

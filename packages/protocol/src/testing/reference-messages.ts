@@ -29,7 +29,7 @@ export interface ReferenceMessage {
 }
 
 /** Returns one line per field of a Kafka definition: `<path> <type> [nullable] [tag n] [flexible] = <default>`. */
-export function referenceLines(message: ReferenceMessage, version: number): string[] {
+function referenceLines(message: ReferenceMessage, version: number): string[] {
   const flexible = within(message.flexibleVersions, version);
   const structs = new Map(message.commonStructs?.map(({ name, fields }) => [name, fields]));
   collectStructs(message.fields ?? [], structs);

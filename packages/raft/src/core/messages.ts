@@ -123,7 +123,7 @@ export interface VoterChangeResponse extends LeaderInfo {
   readonly detail: string | undefined;
 }
 
-export interface DescribeQuorumRequest {
+interface DescribeQuorumRequest {
   readonly kind: 'describeQuorum';
 }
 
@@ -144,7 +144,7 @@ export interface DescribeQuorumResponse extends LeaderInfo {
 }
 
 /** Sent by the leader to learn which kraft.version levels a new voter supports. */
-export interface ApiVersionsRequest {
+interface ApiVersionsRequest {
   readonly kind: 'apiVersions';
 }
 

@@ -68,7 +68,7 @@ export interface Candidate {
   electionDeadline: number;
 }
 
-export interface Votes {
+interface Votes {
   readonly granted: Map<number, ReplicaKey>;
   readonly rejected: Set<number>;
 }
@@ -97,7 +97,7 @@ export interface Leader {
   readonly voterUpdates: Map<number, VoterUpdate>;
 }
 
-export interface VoterUpdate extends ReplicaKey {
+interface VoterUpdate extends ReplicaKey {
   readonly endpoints: readonly Endpoint[];
   readonly kraftVersions: VersionRange;
 }
@@ -112,7 +112,7 @@ export interface ReplicaProgress {
   leaderEndAtLastFetch: number;
 }
 
-export interface DelayedFetch {
+interface DelayedFetch {
   readonly token: number;
   readonly request: FetchRequest;
   readonly deadline: number;

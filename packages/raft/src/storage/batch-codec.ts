@@ -47,7 +47,7 @@ export function decodeBatches(records: Chunks): LogBatch[] {
   return batches;
 }
 
-export function describeBatch(bytes: Chunks, header: BatchHeader): LogBatch {
+function describeBatch(bytes: Chunks, header: BatchHeader): LogBatch {
   return {
     baseOffset: header.baseOffset,
     lastOffset: header.lastOffset,

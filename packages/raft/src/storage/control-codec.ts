@@ -15,7 +15,7 @@ import {
 import type { ControlRecord } from '../core/log-batch.ts';
 import { VoterSet } from '../core/voter-set.ts';
 
-export interface ControlPayload {
+interface ControlPayload {
   readonly type: ControlRecordName;
   readonly value: Buffer;
 }

@@ -14,7 +14,7 @@ import { writeSnapshot, type SnapshotInput } from './snapshot-writer.ts';
 const suffix = '.checkpoint';
 const pattern = /^(\d{20})-(\d{10})\.checkpoint$/;
 
-export function snapshotName({ offset, epoch }: OffsetAndEpoch): string {
+function snapshotName({ offset, epoch }: OffsetAndEpoch): string {
   return `${String(offset).padStart(20, '0')}-${String(epoch).padStart(10, '0')}${suffix}`;
 }
 

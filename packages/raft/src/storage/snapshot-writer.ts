@@ -22,7 +22,7 @@ export interface SnapshotInput {
 }
 
 /** Generates the encoded batches of a snapshot in file order. */
-export function* snapshotBytes(input: SnapshotInput): Generator<Buffer> {
+function* snapshotBytes(input: SnapshotInput): Generator<Buffer> {
   const { id, lastContainedLogTimestamp: timestamp, kraftVersion, voters } = input;
   let offset = 0;
   const controls: ControlRecord[] = [{ kind: 'snapshotHeader', offset: 0 }];

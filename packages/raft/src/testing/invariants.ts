@@ -6,7 +6,7 @@ import type { RaftCore } from '../core/raft-core.ts';
 import { mayBeReplica } from '../core/replica-key.ts';
 import type { VoterSet } from '../core/voter-set.ts';
 
-export interface MemberView {
+interface MemberView {
   readonly name: string;
   /** Incremented on every crash. */
   readonly incarnation: number;

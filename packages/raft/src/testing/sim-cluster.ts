@@ -387,7 +387,7 @@ function staticSimVoter(id: number): Voter {
   return staticVoter({ id, host: `n${id}`, port: 9093 }, 'CONTROLLER');
 }
 
-export function simVoter(id: number): Voter {
+function simVoter(id: number): Voter {
   const endpoints = [{ name: 'CONTROLLER', host: `n${id}`, port: 9093 }];
   return { id, directoryId: directoryIdOf(id), endpoints, kraftVersions: { min: 0, max: 1 } };
 }

@@ -16,7 +16,7 @@ import { TailProgress, type LeaderView, type PendingRange } from './core/tail-pr
 import type { PrefixOwnership } from './prefix-ownership.ts';
 import { listStamped, readTailHeaders } from './stamped-objects.ts';
 
-export interface TailLeader {
+interface TailLeader {
   readonly log: PartitionLog;
   readonly leaderEpoch: number;
   readonly epochStartOffset: number;

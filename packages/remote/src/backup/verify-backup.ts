@@ -18,7 +18,7 @@ export interface VerifyOptions {
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
 }
 
-export interface VerifiedPartition {
+interface VerifiedPartition {
   readonly topic: string;
   readonly partition: number;
   /** A restore would recover the offsets from `startOffset` to before `endOffset`. */

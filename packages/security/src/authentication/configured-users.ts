@@ -127,7 +127,7 @@ export class ConfiguredUsers {
   }
 }
 
-export function jaasKey(listener: string, mechanism: SaslMechanism): `listener.name.${string}` {
+function jaasKey(listener: string, mechanism: SaslMechanism): `listener.name.${string}` {
   return `listener.name.${listener.toLowerCase()}.${mechanism.toLowerCase()}.${jaasConfig}`;
 }
 

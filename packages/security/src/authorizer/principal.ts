@@ -1,5 +1,5 @@
 /** Helpers for Kafka principals, which have the form `<type>:<name>`, for example `User:alice`. */
-export const anonymous = 'User:ANONYMOUS';
+const anonymous = 'User:ANONYMOUS';
 export const userType = 'User';
 
 /** Returns whether a client may send delegation token requests: it must have authenticated, and not with a token. */

@@ -30,7 +30,7 @@ export interface ScramOptions {
 /** Looks up a delegation token. Resolves to undefined if the token is unknown or has expired. */
 export type ScramTokens = (tokenId: string) => Promise<ScramToken | undefined>;
 
-export interface ScramToken {
+interface ScramToken {
   readonly credential: ScramCredential;
   /** The principal that owns the token, for example `User:alice`. */
   readonly owner: string;

@@ -6,7 +6,7 @@ import type { Labels } from '@tidelog/core';
 import type { Collection, Sample } from './metrics-registry.ts';
 
 /** A naming convention. `prometheus.names` selects which ones are exported; `tidelog` is always exported. */
-export type NameSet = 'tidelog' | 'kafka' | 'kafka-exporter' | 'kminion' | 'kafka-lag-exporter';
+type NameSet = 'tidelog' | 'kafka' | 'kafka-exporter' | 'kminion' | 'kafka-lag-exporter';
 
 /** Identifies the node that exports the metrics. */
 export interface NodeIdentity {

@@ -4,7 +4,7 @@ import type { SeededRandom } from '@tidelog/core';
 import type { ProcessCluster } from '@tidelog/harness';
 import { nodeIds, type Links } from './links.ts';
 
-export interface FaultContext {
+interface FaultContext {
   readonly cluster: ProcessCluster;
   readonly links: Links;
   readonly random: SeededRandom;

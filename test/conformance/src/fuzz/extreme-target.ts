@@ -26,12 +26,12 @@ import { startCluster } from '../support/start-cluster.ts';
 export type User = 'guest' | 'tenant' | 'admin';
 export type Listener = 'port' | 'controllerPort';
 
-export const maxIterationMs = 250;
+const maxIterationMs = 250;
 /** The default of socket.request.max.elements. */
 export const maxElements = 50_000;
 
 /** The topics to create on the broker. Each has the most expensive configuration that a topic owner can choose. */
-export const topicConfigs: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+const topicConfigs: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   plain: {},
   gzip: { 'compression.type': 'gzip', 'compression.gzip.level': '9' },
   zstd: { 'compression.type': 'zstd', 'compression.zstd.level': '22' },

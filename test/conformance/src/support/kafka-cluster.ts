@@ -64,6 +64,6 @@ async function isFullyReplicated({ admin }: Kafka, brokerCount: number): Promise
   return partitions.every(({ replicas, inSyncReplicas }) => inSyncReplicas.length === replicas.length);
 }
 
-export async function createCluster({ brokers = 1, settings = {} }: ClusterOptions = {}): Promise<KafkaCluster> {
+async function createCluster({ brokers = 1, settings = {} }: ClusterOptions = {}): Promise<KafkaCluster> {
   return new KafkaCluster(await startKafka(brokers, { 'group.initial.rebalance.delay.ms': 0, ...settings }));
 }

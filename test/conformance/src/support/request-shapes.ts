@@ -73,7 +73,7 @@ export function shapedRequest(api: Api, version: number, { lengths, scalars = pl
  * Generates field values that refer to no existing resource, so that the request returns immediately and changes
  * nothing.
  */
-export const plainScalars: Scalars = (name, { kind }, index) => {
+const plainScalars: Scalars = (name, { kind }, index) => {
   if (name === 'acks') return 1;
   switch (kind) {
     case 'string':

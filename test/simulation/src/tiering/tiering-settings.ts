@@ -2,7 +2,7 @@
 import type { Millis } from '@tidelog/core';
 
 export const tailIntervalMs: Millis = 2000;
-export const collectionDelayMs: Millis = 10_000;
+const collectionDelayMs: Millis = 10_000;
 
 export function tieringProperties(localRetentionBytes: number): Readonly<Record<string, string>> {
   return {

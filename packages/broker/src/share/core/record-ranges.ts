@@ -111,7 +111,7 @@ export class RangeSet {
 }
 
 /** The ranges of a state that ends at their deadline. */
-export class TimedRangeSet extends RangeSet {
+class TimedRangeSet extends RangeSet {
   readonly #queue = new DeadlineQueue<RecordRange>();
   readonly #entries = new Map<RecordRange, DeadlineEntry<RecordRange>>();
 

@@ -3,7 +3,7 @@
 /** A share-partition stops reading ahead while this many of its records are waiting or archiving. */
 export const maxWaitingRecords = 100_000;
 /** A share-partition may have this many waiting or archiving records even if the broker's limit is used up. */
-export const guaranteedWaitingRecords = 1000;
+const guaranteedWaitingRecords = 1000;
 
 export class WaitingLimit {
   /** max.share.waiting.records */

@@ -7,7 +7,7 @@ export interface CommandTree {
   readonly commands: readonly CommandTree[];
 }
 
-export interface CommandOption {
+interface CommandOption {
   /** The option's flag, such as `--topic`. */
   readonly name: string;
   readonly description: string;

@@ -8,7 +8,7 @@ export interface Snapshot {
   readonly groups: readonly GroupState[];
 }
 
-export interface TopicState {
+interface TopicState {
   readonly name: string;
   readonly partitions: number;
   /** The number of partitions whose end offset could not be fetched. */
@@ -19,7 +19,7 @@ export interface TopicState {
   readonly bytes: number;
 }
 
-export interface GroupState {
+interface GroupState {
   readonly groupId: string;
   readonly state: string;
   /** Undefined if the lag is unknown, for example because a partition is offline. */

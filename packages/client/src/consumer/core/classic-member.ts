@@ -73,7 +73,7 @@ export type ClassicMemberEffect =
   | { readonly kind: 'leave'; readonly request: RequestInputOf<typeof LeaveGroup> };
 
 /** Tells the session to run a RawAssignor. */
-export interface RunAssignorEffect {
+interface RunAssignorEffect {
   readonly kind: 'runAssignor';
   readonly assignor: RawAssignor;
   readonly members: readonly RawSubscription[];

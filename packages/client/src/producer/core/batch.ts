@@ -53,7 +53,7 @@ export interface ProducerIdAndEpoch {
   readonly epoch: number;
 }
 
-export const noIdentity: ProducerIdAndEpoch = { producerId: -1, epoch: -1 };
+const noIdentity: ProducerIdAndEpoch = { producerId: -1, epoch: -1 };
 
 const firstCapacity = 1024;
 

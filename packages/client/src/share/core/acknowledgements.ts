@@ -1,7 +1,7 @@
 /** The acknowledgements that one request carries for one partition. The leader applies all of them or none. */
 
 /** The acknowledgement types of the wire protocol. `gap` marks an acquired offset that has no record to deliver. */
-export const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const;
+const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const;
 
 export type AcknowledgeType = keyof typeof acknowledgeTypes;
 

@@ -9,7 +9,7 @@ export const starts = {
   offset: 'From offset',
   time: 'From time',
 } as const;
-export type Start = keyof typeof starts;
+type Start = keyof typeof starts;
 
 export interface RecordFilter {
   readonly from: Start;

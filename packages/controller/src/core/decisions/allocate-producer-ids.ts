@@ -6,7 +6,7 @@ import { type AllocateProducerIds, ErrorCode, type RequestOf, type ResponseInput
 import { checkBrokerEpoch } from '../broker-epoch.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
 
-export const producerIdBlockSize = 1000;
+const producerIdBlockSize = 1000;
 
 export function decideAllocateProducerIds(
   context: DecisionContext,

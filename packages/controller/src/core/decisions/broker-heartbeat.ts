@@ -85,7 +85,7 @@ function responseOf(
   return { errorCode, ...outcome };
 }
 
-export function stateOf(broker: BrokerImage): Exclude<BrokerState, 'SHUTDOWN_NOW'> {
+function stateOf(broker: BrokerImage): Exclude<BrokerState, 'SHUTDOWN_NOW'> {
   if (broker.fenced) return 'FENCED';
   return broker.inControlledShutdown ? 'CONTROLLED_SHUTDOWN' : 'UNFENCED';
 }

@@ -126,7 +126,7 @@ export function decideRemoveExpiredTokens({ image, wallNow }: DecisionContext): 
     .map(({ tokenId }) => ({ type: 'removeDelegationToken', tokenId }));
 }
 
-export function hasExpired({ expirationTimestamp }: DelegationTokenImage, wallNow: number): boolean {
+function hasExpired({ expirationTimestamp }: DelegationTokenImage, wallNow: number): boolean {
   return expirationTimestamp < wallNow;
 }
 

@@ -6,7 +6,7 @@ import type { ClientIdentity, JoinInput } from './classic/classic-join.ts';
 import type { HeartbeatRequest, LeaveRequest, SyncRequest } from './classic/classic-membership.ts';
 import type { ShareInput } from './share/share-inputs.ts';
 
-export type CommitRequest = RequestOf<typeof OffsetCommit>;
+type CommitRequest = RequestOf<typeof OffsetCommit>;
 export type FetchGroup = RequestOf<typeof OffsetFetch>['groups'][number];
 export type OffsetDeleteRequest = RequestOf<typeof OffsetDelete>;
 export type ConsumerHeartbeatRequest = RequestOf<typeof ConsumerGroupHeartbeat>;

@@ -24,7 +24,7 @@ export interface StoredState {
 }
 
 /** The fixed size of a record, in state batches. */
-export const recordWeight = 3;
+const recordWeight = 3;
 /** Once the updates reach this weight, a snapshot can be due even if there are fewer than `updatesPerSnapshot`. */
 const heavyUpdates = 10_000;
 

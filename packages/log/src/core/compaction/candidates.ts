@@ -7,7 +7,7 @@
  */
 import type { LogConfig } from '../log-config.ts';
 
-export interface CleanableSegment {
+interface CleanableSegment {
   readonly baseOffset: number;
   readonly sizeInBytes: number;
   /** Returns the age of the newest record. Called only if min.compaction.lag.ms is set. */

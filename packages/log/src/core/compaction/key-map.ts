@@ -9,7 +9,7 @@ import { RecordCursor, type BatchHeader } from '@tidelog/protocol';
 import { KeyHash } from './key-hash.ts';
 
 const wordsPerSlot = 5;
-export const bytesPerSlot: number = wordsPerSlot * 4;
+const bytesPerSlot: number = wordsPerSlot * 4;
 const relativeMax = 0xffff_fffe;
 /** The maximum number of hash table slots. It keeps array indexes within V8's small integer range. */
 const slotsMax = 200_000_000;

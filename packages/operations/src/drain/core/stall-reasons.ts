@@ -1,7 +1,7 @@
 /** Explains why reassignments are stalled and what the operator can do about it. */
 import type { PartitionState } from './drain-plan.ts';
 
-export interface Disk {
+interface Disk {
   readonly usableBytes: number;
 }
 

@@ -160,7 +160,7 @@ export interface GroupReport {
   readonly uncommitted: readonly string[];
 }
 
-export interface LaggingPartition {
+interface LaggingPartition {
   readonly partition: string;
   readonly offset: number;
   readonly lag: number;
@@ -189,7 +189,7 @@ export interface UnattendedShareGroup {
   readonly unattendedMs: number;
 }
 
-export interface ThrottledClient {
+interface ThrottledClient {
   /** The kind of quota, such as `Produce`. */
   readonly resource: string;
   readonly user: string;

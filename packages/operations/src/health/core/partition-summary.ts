@@ -1,7 +1,7 @@
 /** Classifies partitions by the state of their leader and ISR. */
 import type { PartitionSet, PartitionSummary } from './node-report.ts';
 
-export interface PartitionReplicas {
+interface PartitionReplicas {
   readonly leader: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];

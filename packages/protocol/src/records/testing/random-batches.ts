@@ -3,7 +3,7 @@ import { Chunks, crc32c, type SeededRandom } from '@tidelog/core';
 import { type BatchInput, type RecordInput } from '../batch-builder.ts';
 import { crcStart } from '../batch-header.ts';
 
-export function randomRecord(random: SeededRandom, withKey = random.below(3) > 0): RecordInput {
+function randomRecord(random: SeededRandom, withKey = random.below(3) > 0): RecordInput {
   const bytes = (maxLength: number): Buffer => random.bytes(random.below(maxLength));
   const headers = Array.from({ length: random.below(8) === 0 ? random.below(4) : 0 }, () => ({
     key: bytes(80),

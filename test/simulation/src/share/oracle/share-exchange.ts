@@ -23,7 +23,7 @@ type FetchedPartition = ResponseOf<typeof ShareFetch>['responses'][number]['part
 /** The acknowledge types in the order of their codes. */
 const acknowledgeTypes = ['gap', 'accept', 'release', 'reject', 'renew'] as const;
 
-export interface RecordEvent {
+interface RecordEvent {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;

@@ -26,7 +26,7 @@ export type PartitionCounts = ReadonlyMap<string, number>;
 /**
  * Whether members revoke all partitions before rejoining (`eager`), or only those that move (`cooperative`, KIP-429).
  */
-export type RebalanceProtocol = 'eager' | 'cooperative';
+type RebalanceProtocol = 'eager' | 'cooperative';
 
 /**
  * A partition assignment strategy for the classic group protocol (partition.assignment.strategy). The group uses an

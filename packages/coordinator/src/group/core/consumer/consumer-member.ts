@@ -3,7 +3,7 @@ import { nothingAssigned, type AssignedPartitions } from '../modern/assignment.t
 import { joinEpoch, MemberState, sameNames, type ModernMember } from '../modern/modern-member.ts';
 
 /** The additional metadata of a consumer group member that uses the classic protocol. */
-export interface ClassicMemberMetadata {
+interface ClassicMemberMetadata {
   readonly sessionTimeoutMs: number;
   readonly supportedProtocols: readonly { readonly name: string; readonly metadata: Buffer }[];
 }
@@ -31,7 +31,7 @@ export interface ConsumerMember extends MemberSubscription, ModernMember {
   readonly pendingRevocation: AssignedPartitions;
 }
 
-export const noSubscription: MemberSubscription = {
+const noSubscription: MemberSubscription = {
   instanceId: null,
   rackId: null,
   clientId: '',

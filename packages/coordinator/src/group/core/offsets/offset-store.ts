@@ -5,7 +5,7 @@
 import type { Timeline } from '../../../runtime/core/timeline.ts';
 import type { CommittedOffset, OffsetRecord } from '../group-records.ts';
 
-export type TopicOffsets = ReadonlyMap<number, CommittedOffset>;
+type TopicOffsets = ReadonlyMap<number, CommittedOffset>;
 export type GroupOffsets = ReadonlyMap<string, TopicOffsets>;
 
 type Topics<Offset = CommittedOffset> = Map<string, Map<number, Offset>>;
