@@ -1,8 +1,6 @@
 /** Kafka's internal topics. Clients can read them but cannot produce to them. */
 const internalTopics = new Set(['__consumer_offsets', '__transaction_state', '__share_group_state']);
 
-const metadataTopic = '__cluster_metadata';
-
 export function isInternalTopic(topic: string): boolean {
   return internalTopics.has(topic);
 }

@@ -64,6 +64,6 @@ async function isFullyReplicated({ admin }: Kafka, brokerCount: number): Promise
   return partitions.every(({ replicas, inSyncReplicas }) => inSyncReplicas.length === replicas.length);
 }
 
-async function createCluster({ brokers = 1, settings = {} }: ClusterOptions = {}): Promise<KafkaCluster> {
+export async function createCluster({ brokers = 1, settings = {} }: ClusterOptions = {}): Promise<KafkaCluster> {
   return new KafkaCluster(await startKafka(brokers, { 'group.initial.rebalance.delay.ms': 0, ...settings }));
 }
