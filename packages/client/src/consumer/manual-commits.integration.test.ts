@@ -77,7 +77,7 @@ test('commit rejects a copy of a batch, which could leave out an unprocessed mes
   const batches = consumer.batches();
   const batch = must((await batches.next()).value ?? undefined);
   await batches.return();
-  const copy = { ...batch, messages: batch.messages.filter(({ offset }) => offset !== 1) };
+  const copy = Object.assign({}, batch, { messages: batch.messages.filter(({ offset }) => offset !== 1) });
   await expect(consumer.commit(copy)).rejects.toMatchObject(invalidArgument);
   await consumer.commit();
   expect(await committed('filtered')).toBe(0);

@@ -4,7 +4,7 @@
  * temporary failure is retried indefinitely and reported as a health problem, so no caller can mistake it for a bad
  * record.
  */
-import { backoffMs, errorMessage, RateLimitedLog, sleep, type Millis, type Timer } from '@tidelog/core';
+import { backoffMs, errorMessage, RateLimitedLog, sleep, type Millis } from '@tidelog/core';
 import type { BatchRecord } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaError } from '../kafka-error.ts';
@@ -58,7 +58,7 @@ export class RecordDecoder<Holder> {
   readonly #options: RecordDecoderOptions<Holder>;
   readonly #log: RateLimitedLog;
   readonly #pending = new Set<PendingRecord<Holder>>();
-  #timer: Timer | undefined;
+  #isCheckScheduled = false;
 
   constructor(cluster: Cluster, options: RecordDecoderOptions<Holder>) {
     this.#cluster = cluster;
@@ -129,8 +129,10 @@ export class RecordDecoder<Holder> {
 
   /** Interrupts the unwanted records, so that a deserializer that hangs cannot delay a rebalance or `close`. */
   #scheduleCheck(): void {
-    this.#timer ??= this.#cluster.world.timers.after(checkIntervalMs, () => {
-      this.#timer = undefined;
+    if (this.#isCheckScheduled) return;
+    this.#isCheckScheduled = true;
+    this.#cluster.world.timers.after(checkIntervalMs, () => {
+      this.#isCheckScheduled = false;
       for (const pending of this.#pending) {
         if (this.#isWanted(pending)) continue;
         this.#pending.delete(pending);
@@ -148,7 +150,7 @@ function attempt(source: RecordSource, record: BatchRecord): AnyMessage | Promis
     return messageOf(source, record);
   } catch (error) {
     if (isInvalidRecord(error, 'thrown')) throw new DeserializationError(source, record, error);
-    return Promise.reject(error as Error);
+    return Promise.reject(error);
   }
 }
 

@@ -31,8 +31,11 @@ async function listeningRegistry(
   const requested: string[] = [];
   const server = createServer(({ url = '' }, response) => {
     requested.push(url);
-    if (outage === 'reset') return void response.destroy();
-    if (outage !== undefined) return void response.writeHead(outage).end('<h1>Not Found</h1>');
+    if (outage !== undefined) {
+      if (outage === 'reset') response.destroy();
+      else response.writeHead(outage).end('<h1>Not Found</h1>');
+      return;
+    }
     const missing = url.startsWith('/schemas/') ? [40403, 'Schema 8 not found'] : [40401, 'Subject not found.'];
     response.writeHead(url in responses ? 200 : 404, { 'content-type': 'application/json' });
     response.end(JSON.stringify(responses[url] ?? { error_code: missing[0], message: missing[1] }));
@@ -100,11 +103,11 @@ test.each([
   expect(await failureOf(server.host, hex)).toBeInstanceOf(InvalidRecordError);
 });
 
-const outages = [200, 401, 403, 404, 429, 500, 503, 'reset', 'refused'] as const;
+const outages = [200, 401, 403, 404, 429, 500, 503, 'reset', 'ECONNREFUSED'] as const;
 
 test.each(outages)('the registry outage %s is temporary', async (outage) => {
-  await using server = await listeningRegistry(outage === 'refused' ? undefined : outage);
-  const failure = await failureOf(outage === 'refused' ? 'http://127.0.0.1:1' : server.host, validHex);
+  await using server = await listeningRegistry(outage === 'ECONNREFUSED' ? undefined : outage);
+  const failure = await failureOf(outage === 'ECONNREFUSED' ? 'http://127.0.0.1:1' : server.host, validHex);
   expect(failure).toBeInstanceOf(Error);
   expect(failure).not.toBeInstanceOf(InvalidRecordError);
 });
