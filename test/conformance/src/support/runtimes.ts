@@ -24,7 +24,8 @@ export async function runTestFile(runtime: 'bun' | 'deno', file: string): Promis
   const flags = {
     // The timeout only catches hangs.
     bun: ['--timeout=300000', '--reporter=junit', `--reporter-outfile=${report}`],
-    deno: ['-A', `--junit-path=${report}`],
+    // Deno's type check takes longer than the tests.
+    deno: ['-A', '--no-check', `--junit-path=${report}`],
   };
   await run(runtime, dirname(file), ['test', ...flags[runtime], file]);
   return readFileSync(report, 'utf8').match(/<testcase /g)?.length ?? 0;
