@@ -82,17 +82,10 @@ function realNextTick(): Defer {
   return (current as { readonly clock?: { readonly _nextTick?: Defer } }).clock?.['_nextTick'] ?? (current as Defer);
 }
 
-const wall = runInNewContext('Date.now') as () => Millis;
-
-/** Fake timers shadow `now` on the instance and leave the prototype alone. */
+/** Fake timers shadow `now` on the instance and leave the prototype alone. Bun defines it only on the instance. */
 function realMonotonic(): () => Millis {
   const prototype = Object.getPrototypeOf(performance) as typeof performance;
-  if (Reflect.has(prototype, 'now')) return prototype.now.bind(performance);
-  // Bun defines `now` on the instance. Its built-in fake timers stop every monotonic clock and replace `timeOrigin`, so
-  // the wall clock stands in while they are installed.
-  const now = performance.now.bind(performance);
-  const { timeOrigin } = performance;
-  return () => (performance.timeOrigin === timeOrigin ? now() : wall() - timeOrigin);
+  return (Reflect.has(prototype, 'now') ? prototype : performance).now.bind(performance);
 }
 
 const hasRealTimers = isReal(() => setTimeout(noop), clearTimeout) && isReal(() => setImmediate(noop), clearImmediate);
@@ -100,7 +93,7 @@ const after = hasRealTimers ? nodeTimer : atomicsTimers();
 
 /** Clocks and timers that fake timers do not affect. */
 export const realTime: RealTime = {
-  wall,
+  wall: runInNewContext('Date.now') as () => Millis,
   monotonic: realMonotonic(),
   after,
   setImmediate: hasRealTimers ? (callback) => void setImmediate(callback) : (callback) => void after(0, callback),

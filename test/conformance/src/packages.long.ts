@@ -1,5 +1,5 @@
 /** The tests of the published packages that are too slow for packages.conformance.ts. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -39,25 +39,6 @@ describe.for(['bun', 'deno'] as const)('on %s', (runtime) => {
     const { tests } = writeRecipes(where, 'node:test', '@tidelog/client');
     expect(await runTestFile(runtime, join(where, 'recipes.test.cjs'))).toBe(tests);
   });
-});
-
-test("the client and the test kit use real time under Bun's fake timers", requireTools('bun'), async () => {
-  const program = `
-    import { expect, jest, test } from 'bun:test';
-    import { Kafka } from '@tidelog/client';
-    import { createCluster } from '@tidelog/testing';
-    test('a producer lingers and a wait times out', async () => {
-      const startedAt = Date.now();
-      jest.useFakeTimers({ now: 0 });
-      await using cluster = await createCluster();
-      await using kafka = new Kafka(cluster.bootstrap);
-      const { timestamp } = await kafka.producer({ lingerMs: 5 }).send('orders', { value: 'pizza' });
-      expect(timestamp).toBeGreaterThanOrEqual(startedAt);
-      expect(await cluster.waitForGroup('billing', { timeoutMs: 50 }).catch(String)).toMatch(/timed out/);
-    });`;
-  const file = join(project, 'fake-timers.test.mjs');
-  writeFileSync(file, program);
-  expect(await runTestFile('bun', file)).toBe(1);
 });
 
 test('publint and arethetypeswrong accept every package', () => {
