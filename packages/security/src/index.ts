@@ -24,7 +24,7 @@ export {
   type ResourceType,
 } from './authorizer/authorizer.ts';
 export { aclMatcher } from './authorizer/core/acl-filter.ts';
-export { canonicalHost, parseHostRange } from './authorizer/core/hosts.ts';
+export { canonicalHost, isHostRange } from './authorizer/core/hosts.ts';
 export { mayHandleTokens, partsOf, principalOf, userType } from './authorizer/principal.ts';
 export { StandardAuthorizer } from './authorizer/standard-authorizer.ts';
 export { NodeSecurity } from './node-security.ts';

@@ -14,7 +14,7 @@ import {
   type RequestOf,
   type ResponseInputOf,
 } from '@tidelog/protocol';
-import { clusterResource, parseHostRange } from '@tidelog/security';
+import { clusterResource, isHostRange } from '@tidelog/security';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { aclBytes } from '../metadata-limits.ts';
 import { rejection, type MaybeRejection } from '../rejection.ts';
@@ -83,8 +83,7 @@ function check(
   if (!/^[^:]+:./.test(principal)) return invalid(`Could not parse principal "${principal}": expected User:<name>`);
   if (!host.includes('/'))
     return host === '' ? invalid('The host must not be empty. Use * to match all hosts.') : undefined;
-  if (parseHostRange(host) === undefined)
-    return invalid(`Invalid host ${host}: expected an IP address, a CIDR range or *`);
+  if (!isHostRange(host)) return invalid(`Invalid host ${host}: expected an IP address, a CIDR range or *`);
   if (metadataLevel >= MetadataLevel.CIDR_ACLS) return undefined;
   // Older brokers would treat the range as a host name, so the ACL would never match.
   return rejection(

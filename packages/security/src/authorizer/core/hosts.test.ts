@@ -1,7 +1,7 @@
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { AclRules } from './acl-rules.ts';
-import { canonicalHost, parseHostRange } from './hosts.ts';
+import { canonicalHost, isHostRange } from './hosts.ts';
 
 test.each([
   ['10.1.0.0/16', '10.1.255.3', true],
@@ -14,6 +14,9 @@ test.each([
   ['2001:DB8::/32', '2001:db8:ffff::1', true],
   ['2001:db8::/33', '2001:db8:8000::1', false],
   ['fe80::/10', 'fe80::1%eth0', true],
+  ['::ffff:a01:203', '10.1.2.3', true],
+  ['FE80::1%br-0.1', 'fe80:0::1%br-0.1', true],
+  ['10.0.0.0/8', '', false],
 ])('an ACL for %s applies to %s: %s', (host, client, isAllowed) => {
   const rules = new AclRules({ allowEveryoneIfNoAclFound: false });
   const resource = { resourceType: AclResourceType.TOPIC, resourceName: 't', patternType: AclPatternType.LITERAL };
@@ -30,6 +33,9 @@ test.each([
 
 test.each([
   '10.0.0/8',
+  '010.0.0.0/8',
+  '0xa.0.0.0/8',
+  'fe80::%eth0/10',
   '10.0.0.256/8',
   '10.0.0.0/33',
   '10.0.0.0/',
@@ -37,4 +43,4 @@ test.each([
   '1::2::3/64',
   '1:2/16',
   '::ffff:a00:0/104',
-])('%s is not a valid range', (text) => expect(parseHostRange(text)).toBeUndefined());
+])('%s is not a valid range', (text) => expect(isHostRange(text)).toBe(false));
