@@ -15,7 +15,7 @@ import { startCluster } from './support/start-cluster.ts';
 import { numbersBy, numbersIn, SteadyWriter } from './support/steady-writer.ts';
 
 /** The commit that the upgrade starts from. Until the first release, move it whenever a disk or wire format changes. */
-const from = '5330cf59';
+const from = '26e7e813';
 const partitions = 6;
 const testMs = 3_600_000;
 const firstSegment = '00000000000000000000.log';
