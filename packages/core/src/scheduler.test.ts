@@ -48,6 +48,22 @@ test('tasks share one budget per iteration and resume in turn', async () => {
   expect(await tasks.iterations()).toEqual(['aaaa', 'bbbb', 'cccc', 'aabb', 'cc']);
 });
 
+test.each([1, 2, 20])('a task keeps its turn while it awaits %i microtasks before each step', async (microtasks) => {
+  const tasks = new Tasks();
+  const { scheduler } = tasks;
+  void (async () => {
+    await scheduler.yield();
+    const steps = tasks.steps('a', 8);
+    for (let step = 0; step < 8; step++) {
+      for (let i = 0; i < microtasks; i++) await Promise.resolve();
+      steps.next();
+      if (scheduler.mustYield) await scheduler.yield();
+    }
+  })();
+  void tasks.queue('b', 12);
+  expect(await tasks.iterations()).toEqual(['aaaa', 'bbbb', 'aaaa', 'bbbb', 'bbbb']);
+});
+
 test('high priority tasks resume first, but do not starve the others', async () => {
   const tasks = new Tasks();
   void tasks.queue('a', 3);

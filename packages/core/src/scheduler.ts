@@ -11,6 +11,8 @@ import type { Clock, Millis, Timers, World } from './world.ts';
 const budgetMs: Millis = 4;
 /** The time that new work, and each priority with waiting tasks, may use even if the budget is spent. */
 const minSliceMs: Millis = 1;
+/** A task's turn has ended when this many microtasks have run without a check of `mustYield`. */
+const idleMicrotasks = 64;
 
 /** `high` is for Raft and metadata, on which leader elections and broker sessions depend. */
 export type Priority = 'high' | 'normal';
@@ -36,6 +38,8 @@ export class Scheduler {
   readonly #waiting: Record<Priority, (() => void)[]> = { high: [], normal: [] };
   /** When this iteration's budget ends. Undefined until a task uses the budget. The timer is armed while it is set. */
   #deadline: Millis | undefined;
+  /** The number of microtasks for which `#awaitIdle` has waited since the last check of `mustYield`. */
+  #idleFor = 0;
 
   /** Returns the scheduler of the world's event loop. Worlds that have the same timers have the same scheduler. */
   static of(world: Pick<World, 'clock' | 'timers'>): Scheduler {
@@ -51,6 +55,7 @@ export class Scheduler {
 
   /** True if this iteration's budget is spent. The first check in an iteration starts the budget. */
   get mustYield(): boolean {
+    this.#idleFor = 0;
     return this.#clock.monotonic() >= this.#startBudget();
   }
 
@@ -108,9 +113,17 @@ export class Scheduler {
       let resumed = 0;
       do {
         queue.shift()?.();
-        // The resumed task runs in the microtask before this one, until it yields, waits or ends.
-        await Promise.resolve();
+        await this.#awaitIdle();
       } while (++resumed < count && !this.mustYield);
     }
+  }
+
+  /**
+   * Waits until the resumed task has yielded, waits for I/O or has ended. An `await` of a settled promise must not end
+   * its turn, or the next task would spend the budget and leave it one step per turn. JavaScript does not report that
+   * the microtask queue is empty, so the task counts as running while it keeps checking `mustYield`.
+   */
+  async #awaitIdle(): Promise<void> {
+    for (this.#idleFor = 0; this.#idleFor < idleMicrotasks; this.#idleFor++) await Promise.resolve();
   }
 }
