@@ -149,6 +149,11 @@ export class ConsumerEpochs {
     return group.members.get(memberId);
   }
 
+  /** Restores the order of the epochs if the loaded log had a gap. */
+  repairEpochs(group: ConsumerGroup, ctx: GroupContext): void {
+    this.#modern.repairEpochs(group, ctx);
+  }
+
   /** Deletes a member's records and releases its partitions, without bumping the group epoch. */
   eraseMember(group: ConsumerGroup, memberId: string, ctx: GroupContext): void {
     this.#modern.eraseMember(group, memberId, ctx);

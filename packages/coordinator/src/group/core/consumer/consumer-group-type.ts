@@ -39,7 +39,7 @@ export function consumerGroupType(
       }),
     membersBytes,
     delete: (group, ctx) => groups.delete(group, ctx),
-    loaded: (group, ctx) => groups.members.restoreTimers(group, ctx),
+    loaded: (group, ctx) => groups.loaded(group, ctx),
     reverted: (group, ctx) => groups.reverted(group, ctx),
     // The group rechecks its subscribed topics on its next heartbeat.
     topicsChanged: (group) => group.markMetadataStale(),

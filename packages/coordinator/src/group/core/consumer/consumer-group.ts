@@ -55,6 +55,13 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
     return this.owners.get(topicId)?.get(partition);
   }
 
+  /** Returns true if the member is the owner of every partition that it is assigned or must revoke. */
+  isSoleOwner({ memberId, assigned, pendingRevocation }: ConsumerMember): boolean {
+    return [...assigned, ...pendingRevocation].every(([topicId, partitions]) =>
+      Array.from(partitions.keys()).every((partition) => this.ownerOf(topicId, partition) === memberId),
+    );
+  }
+
   /** Returns all topics that a member subscribes to, by name or by regex. */
   topicsOf(member: MemberSubscription): ReadonlySet<string> {
     const topics = new Set(member.subscribedTopicNames);

@@ -137,6 +137,18 @@ export class ConsumerGroups {
   }
 
   /**
+   * Starts the members' timers after a load. If the log had a gap, a member can still hold a partition that a later
+   * record gave to another member. That member is removed, and rejoins.
+   */
+  loaded(group: ConsumerGroup, ctx: GroupContext): void {
+    this.epochs.repairEpochs(group, ctx);
+    for (const member of Array.from(group.members.values())) {
+      if (!group.isSoleOwner(member)) this.members.removeWithoutDowngrade(group, member.memberId, ctx);
+    }
+    this.members.restoreTimers(group, ctx);
+  }
+
+  /**
    * Handles a rollback. Marks the metadata as stale, since a rolled-back record may have reflected a metadata change.
    */
   reverted(group: ConsumerGroup, ctx: GroupContext): void {

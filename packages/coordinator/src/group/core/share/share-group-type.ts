@@ -80,6 +80,7 @@ export class ShareGroupType implements GroupType<ShareGroup> {
   }
 
   loaded(group: ShareGroup, ctx: GroupContext): void {
+    this.#groups.epochs.repairEpochs(group, ctx);
     group.onChanged(ctx.now);
     this.#heartbeat.restoreSessions(group, ctx);
     this.#changes.dropDeletedTopics(group, ctx);
