@@ -30,9 +30,19 @@ export interface RecordAgesDeps {
 type RequestedRecord = RequestOf<typeof DescribeRecordAges>['records'][number];
 type Result = ResponseInputOf<typeof DescribeRecordAges>['results'][number];
 
+interface BatchSummary {
+  /** The timestamp of the first record, or -1 if it has none. */
+  readonly timestamp: number;
+  /** False for a transaction marker, and for a batch that compaction has emptied. */
+  readonly hasRecords: boolean;
+  readonly nextOffset: number;
+}
+
 /** How long one request may wait for the disk. The records that are not read by then get REQUEST_TIMED_OUT. */
 const readTimeoutMs: Millis = 1000;
-const maxCachedTimestamps = 20_000;
+const maxCachedBatches = 20_000;
+/** Bounds the reads for one offset. After this many batches without records, the next batch supplies the timestamp. */
+const maxSkippedBatches = 16;
 /** A read from the bucket continues in the background, and a later request finds its result in memory. */
 const noWaiter = { wake: (): void => undefined };
 
@@ -43,7 +53,7 @@ export const describeRecordAges = handler(DescribeRecordAges, [0, 0], async (age
 export class RecordAges {
   readonly #deps: RecordAgesDeps;
   /** Keeps a stalled group from causing a read per request. Within one leader epoch, committed records never change. */
-  readonly #timestamps = new LRUCache<string, number>({ max: maxCachedTimestamps });
+  readonly #batches = new LRUCache<string, BatchSummary>({ max: maxCachedBatches });
 
   constructor(deps: RecordAgesDeps) {
     this.#deps = deps;
@@ -85,32 +95,49 @@ export class RecordAges {
     const replica = replicas.get(topic, partition);
     if (replica === undefined) return { errorCode: replicas.errorOf(topic, partition) };
     if (replica.role !== 'leader') return { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
-    // If the record has been deleted, the oldest record that the group can still consume is the first in the log.
-    const first = Math.max(offset, replica.logStartOffset);
-    if (first >= replica.highWatermark) return { errorCode: ErrorCode.OFFSET_NOT_AVAILABLE };
+    if (offset >= replica.highWatermark) return { errorCode: ErrorCode.OFFSET_NOT_AVAILABLE };
     try {
-      const timestamp = await this.#timestampAt(replica, first);
-      const ageMs = timestamp < 0 ? -1 : Math.max(0, Math.round(world.clock.wall() - timestamp));
-      return { errorCode: ErrorCode.NONE, ageMs };
+      return await this.#ageFrom(replica, offset);
     } catch (cause) {
       if (!(cause instanceof DiskError || cause instanceof ProtocolError)) throw cause;
       return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
     }
   }
 
-  /** Returns the timestamp of the batch at the offset, or -1 if it has none or cannot be read now. */
-  async #timestampAt(replica: Replica, offset: number): Promise<number> {
+  /** Returns the age of the first record at or after the offset that a consumer can receive, or 0 if there is none. */
+  async #ageFrom(replica: Replica, offset: number): Promise<Result> {
+    let next = Math.max(offset, replica.logStartOffset);
+    for (let skipped = 0; next < replica.highWatermark; skipped++) {
+      const batch = await this.#batchAt(replica, next);
+      if (batch === undefined) return { errorCode: ErrorCode.NONE, ageMs: -1 };
+      if (batch.hasRecords || skipped === maxSkippedBatches) {
+        const ageMs = Math.max(0, Math.round(this.#deps.world.clock.wall() - batch.timestamp));
+        return { errorCode: ErrorCode.NONE, ageMs: batch.timestamp < 0 ? -1 : ageMs };
+      }
+      next = batch.nextOffset;
+    }
+    // A new leader may have committed records above its high watermark.
+    if (!replica.core.isHighWatermarkCurrent) return { errorCode: ErrorCode.OFFSET_NOT_AVAILABLE };
+    return { errorCode: ErrorCode.NONE, ageMs: 0 };
+  }
+
+  /** Returns the first batch at or after the offset, or undefined if it cannot be read now. */
+  async #batchAt(replica: Replica, offset: number): Promise<BatchSummary | undefined> {
     const key = `${replica.topicId}:${replica.partition}:${replica.leaderEpoch}:${offset}`;
-    const cached = this.#timestamps.get(key);
+    const cached = this.#batches.get(key);
     if (cached !== undefined) return cached;
     const oneBatch = { offset, maxBytes: 1, minOneBatch: true, upTo: 'highWatermark' } as const;
     const outcome = await this.#deps.remoteReads.read(replica, oneBatch, noWaiter);
     const header = outcome.kind === 'data' ? readBatchHeader(outcome.records) : undefined;
-    if (header === undefined) return -1;
+    if (header === undefined) return undefined;
     // In these two cases, the base timestamp is not that of the first record.
     const usesMax = header.timestampType === 'LogAppendTime' || header.hasDeleteHorizon;
-    const timestamp = usesMax ? header.maxTimestamp : header.baseTimestamp;
-    this.#timestamps.set(key, timestamp);
-    return timestamp;
+    const batch = {
+      timestamp: usesMax ? header.maxTimestamp : header.baseTimestamp,
+      hasRecords: !header.isControl && header.recordCount > 0,
+      nextOffset: header.lastOffset + 1,
+    };
+    this.#batches.set(key, batch);
+    return batch;
   }
 }

@@ -1,7 +1,14 @@
 import { commitOffset, GroupHarness } from '@tidelog/coordinator/testing';
-import { silentLogger } from '@tidelog/core';
+import { Chunks, silentLogger } from '@tidelog/core';
 import { NetworkError, type PeerConnections } from '@tidelog/net';
-import { DescribeRecordAges, ErrorCode, ListOffsets, type Api } from '@tidelog/protocol';
+import {
+  buildEndTxnMarker,
+  DeleteRecords,
+  DescribeRecordAges,
+  ErrorCode,
+  ListOffsets,
+  type Api,
+} from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { produce } from '../testing/client.ts';
 import { batchOf } from '../testing/records.ts';
@@ -105,4 +112,25 @@ test('the leader reports the age of its first record for an earlier offset, and 
   const [first, atEnd] = (await cluster.broker(1).request(DescribeRecordAges, { records })).results;
   expect(Math.round((first?.ageMs ?? 0) / hourMs)).toBe(3);
   expect(atEnd).toMatchObject({ errorCode: ErrorCode.OFFSET_NOT_AVAILABLE });
+});
+
+test('the lag in time is 0 if all unread records have been deleted', async () => {
+  const { records, hours } = await start();
+  const topics = [{ name: 't', partitions: [{ partitionIndex: 1, offset: 3 }] }];
+  await cluster.broker(2).request(DeleteRecords, { topics, timeoutMs: 5000 });
+  expect(await records()).toEqual([3, 2, 1]);
+  await expect.poll(hours).toEqual([3, 0, 1]);
+});
+
+test('a transaction marker is not an unread record', async () => {
+  const { commit, hours } = await start();
+  const producer = { producerId: 7, producerEpoch: 0, coordinatorEpoch: 0 };
+  const marker = buildEndTxnMarker({ ...producer, committed: true, timestamp: Date.now() - 5 * hourMs });
+  const append = { topic: 't', partition: 1, records: Chunks.of(marker), timeoutMs: 5000, transactionVersion: 0 };
+  expect(await cluster.broker(2).replicas.appendAndCommit(append).committed).toBe(ErrorCode.NONE);
+  commit(1, 3);
+  await expect.poll(hours).toEqual([3, 0, 1]);
+  const records = batchOf([], { records: [{ key: null, value: null, timestamp: Date.now() - 4 * hourMs }] });
+  await produce(cluster.broker(2), { topicId, partition: 1, records });
+  await expect.poll(hours).toEqual([3, 4, 1]);
 });
