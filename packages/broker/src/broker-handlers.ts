@@ -30,6 +30,7 @@ import { shareStateHandlers } from './api/share-state/share-state-handlers.ts';
 import { transactionHandlers } from './api/transactions/transaction-handlers.ts';
 import type { RemoteReads } from './fetch/remote-reads.ts';
 import type { ControllerForwarding } from './forwarding/controller-forwarding.ts';
+import type { RecordAges } from './lag/describe-record-ages.ts';
 import type { Replicas } from './replication/replicas.ts';
 import type { ShareStateService } from './share-state-service.ts';
 import { shareHandlers } from './share/share-handlers.ts';
@@ -47,6 +48,7 @@ export interface BrokerParts {
   readonly controller: ControllerChannel;
   readonly replicas: Replicas;
   readonly remoteReads: RemoteReads;
+  readonly recordAges: RecordAges;
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly topicCreation: TopicCreation;
@@ -83,6 +85,7 @@ function dataHandlers(parts: BrokerParts, log: RateLimitedLog): BoundHandler[] {
     store,
     replicas,
     remoteReads: parts.remoteReads,
+    recordAges: parts.recordAges,
     authorizer,
     quotas,
     producerIds,

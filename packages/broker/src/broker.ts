@@ -25,6 +25,7 @@ import type { Authorizer, ClientQuotas } from '@tidelog/security';
 import { brokerHandlers } from './broker-handlers.ts';
 import { RemoteReads } from './fetch/remote-reads.ts';
 import { ControllerForwarding } from './forwarding/controller-forwarding.ts';
+import { RecordAges } from './lag/describe-record-ages.ts';
 import { GroupLags } from './lag/group-lag.ts';
 import { BrokerLifecycle, type BrokerIdentity } from './lifecycle/broker-lifecycle.ts';
 import type { LifecycleState, LifecycleTimings } from './lifecycle/core/lifecycle-core.ts';
@@ -86,6 +87,7 @@ export class Broker {
   readonly #options: BrokerOptions;
   readonly #topicCreation: TopicCreation;
   readonly #settle: { resolve: () => void; reject: (error: Error) => void };
+  readonly #recordAges: RecordAges;
   readonly #tasks: PeriodicTask[] = [];
   #lifecycle: BrokerLifecycle | undefined;
   #onStopped: (() => void) | undefined;
@@ -131,7 +133,8 @@ export class Broker {
       topicCreation: this.#topicCreation,
     });
     this.shares = this.#createShares();
-    this.lags = new GroupLags({ world, logger, replicas, peers, nodeId, cores: () => this.groups.cores() });
+    const recordAges = (this.#recordAges = new RecordAges({ world, replicas, remoteReads: this.remoteReads }));
+    this.lags = new GroupLags({ world, logger, replicas, peers, nodeId, recordAges, cores: () => this.groups.cores() });
     const settingsOf = (image: MetadataImage, topic: string): WaitSettings | undefined => this.#waitsOf(image, topic);
     this.#retention = new GroupRetention({ ...options, replicas, settingsOf, shareState: this.shareState.persister });
     const brokerEpoch = (): number => this.#lifecycle?.brokerEpoch ?? -1;
@@ -175,6 +178,7 @@ export class Broker {
       controller,
       replicas: this.replicas,
       remoteReads: this.remoteReads,
+      recordAges: this.#recordAges,
       groups: this.groups,
       transactions: this.transactions,
       shareState: this.shareState,

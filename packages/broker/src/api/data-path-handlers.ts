@@ -12,7 +12,7 @@ import { offsetForLeaderEpoch } from '../fetch/offset-for-leader-epoch.ts';
 import type { RemoteReads } from '../fetch/remote-reads.ts';
 import { SessionCache } from '../fetch/session-cache.ts';
 import { UnsentRegions } from '../fetch/unsent-regions.ts';
-import { describeRecordAges, RecordAges } from '../lag/describe-record-ages.ts';
+import { describeRecordAges, type RecordAges } from '../lag/describe-record-ages.ts';
 import { produce } from '../produce/produce.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import { alterReplicaLogDirs } from './admin/alter-replica-log-dirs.ts';
@@ -28,6 +28,7 @@ export interface DataPathDeps {
   readonly store: LogStore;
   readonly replicas: Replicas;
   readonly remoteReads: RemoteReads;
+  readonly recordAges: RecordAges;
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly producerIds: ProducerIds;
@@ -48,7 +49,7 @@ export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
     bind(produce, { world, replicas, authorizer, quotas, metrics: topicMetrics, verifier, log: deps.log }),
     bind(fetch, { ...deps, sessions, followers, unsentRegions, rackAwareReads, metrics: topicMetrics }),
     bind(listOffsets, deps),
-    bind(describeRecordAges, new RecordAges(deps)),
+    bind(describeRecordAges, deps),
     bind(offsetForLeaderEpoch, deps),
     bind(deleteRecords, deps),
     bind(describeProducers, deps),

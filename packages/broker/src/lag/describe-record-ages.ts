@@ -4,7 +4,7 @@
  * value from here.
  */
 import { DiskError, type Millis, type World } from '@tidelog/core';
-import { handler, type RequestContext } from '@tidelog/net';
+import { handler } from '@tidelog/net';
 import {
   DescribeRecordAges,
   ErrorCode,
@@ -24,8 +24,14 @@ export interface RecordAgesDeps {
   readonly world: World;
   readonly replicas: Replicas;
   readonly remoteReads: RemoteReads;
+}
+
+interface HandlerDeps {
+  readonly recordAges: RecordAges;
   readonly authorizer: Authorizer;
 }
+
+type TopicFilter = (topic: string) => boolean;
 
 type RequestedRecord = RequestOf<typeof DescribeRecordAges>['records'][number];
 type Result = ResponseInputOf<typeof DescribeRecordAges>['results'][number];
@@ -46,9 +52,11 @@ const maxSkippedBatches = 16;
 /** A read from the bucket continues in the background, and a later request finds its result in memory. */
 const noWaiter = { wake: (): void => undefined };
 
-export const describeRecordAges = handler(DescribeRecordAges, [0, 0], async (ages: RecordAges, request, context) => ({
-  results: await ages.describe(request.records, context),
-}));
+export const describeRecordAges = handler(DescribeRecordAges, [0, 0], async (deps: HandlerDeps, request, context) => {
+  // ListOffsets reveals the same timestamps with the same permission.
+  const canDescribe: TopicFilter = (name) => deps.authorizer.authorize(context, 'DESCRIBE', { type: 'TOPIC', name });
+  return { results: await deps.recordAges.describe(request.records, canDescribe) };
+});
 
 export class RecordAges {
   readonly #deps: RecordAgesDeps;
@@ -60,7 +68,7 @@ export class RecordAges {
   }
 
   /** Reads one batch at a time, which bounds the memory and the disk bandwidth that a request can use. */
-  async describe(records: readonly RequestedRecord[], context: RequestContext): Promise<Result[]> {
+  async describe(records: readonly RequestedRecord[], canDescribe: TopicFilter = () => true): Promise<Result[]> {
     const { deadlines } = this.#deps.replicas;
     const timeout = Promise.withResolvers<void>();
     const results = records.map((_, index): Result => {
@@ -73,7 +81,9 @@ export class RecordAges {
     });
     const describeAll = async (): Promise<void> => {
       for (const [index, record] of records.slice(0, maxRecordAgesPerRequest).entries()) {
-        const result = await this.#describeOne(record, context);
+        const result = canDescribe(record.topic)
+          ? await this.#describeOne(record)
+          : { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED };
         if (isTimedOut) return;
         results[index] = result;
       }
@@ -86,12 +96,8 @@ export class RecordAges {
     return results;
   }
 
-  async #describeOne({ topic, partition, offset }: RequestedRecord, context: RequestContext): Promise<Result> {
-    const { world, replicas, authorizer } = this.#deps;
-    // ListOffsets reveals the same timestamps with the same permission.
-    if (!authorizer.authorize(context, 'DESCRIBE', { type: 'TOPIC', name: topic })) {
-      return { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED };
-    }
+  async #describeOne({ topic, partition, offset }: RequestedRecord): Promise<Result> {
+    const { replicas } = this.#deps;
     const replica = replicas.get(topic, partition);
     if (replica === undefined) return { errorCode: replicas.errorOf(topic, partition) };
     if (replica.role !== 'leader') return { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };

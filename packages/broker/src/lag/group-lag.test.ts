@@ -48,8 +48,9 @@ async function start(onRequest: (api: Api, brokerId: number) => unknown = () => 
       close: () => undefined,
     }),
   };
-  const { replicas, world } = cluster.broker(1);
-  const lags = new GroupLags({ world, logger: silentLogger, replicas, peers, nodeId: 1, cores: () => [groups.core] });
+  const { replicas, world, recordAges } = cluster.broker(1);
+  const cores = () => [groups.core];
+  const lags = new GroupLags({ world, logger: silentLogger, replicas, peers, nodeId: 1, recordAges, cores });
   const read = async (): Promise<readonly PartitionLag[]> => {
     const steps = lags.read();
     for (let step = steps.next(); ; step = steps.next()) {
@@ -133,4 +134,11 @@ test('a transaction marker is not an unread record', async () => {
   const records = batchOf([], { records: [{ key: null, value: null, timestamp: Date.now() - 4 * hourMs }] });
   await produce(cluster.broker(2), { topicId, partition: 1, records });
   await expect.poll(hours).toEqual([3, 4, 1]);
+});
+
+test('a broker that cannot reach its own advertised address knows the lag of its partitions', async () => {
+  const { hours } = await start((_, brokerId) => {
+    if (brokerId === 1) throw new NetworkError('connect', 'connection refused');
+  });
+  await expect.poll(hours).toEqual([3, 2, 1]);
 });

@@ -5,12 +5,11 @@
  * the bucket.
  */
 import type { Group, GroupCore, GroupOffsets } from '@tidelog/coordinator';
-import type { Logger, Millis, TopicPartition, World } from '@tidelog/core';
-import type { PeerConnections } from '@tidelog/net';
+import type { Logger, Millis, TopicPartition } from '@tidelog/core';
 import type { Replicas } from '../replication/replicas.ts';
 import { assignedMemberOf, type AssignedMember } from './assigned-members.ts';
 import { fetchEndOffsets } from './remote-end-offsets.ts';
-import { TimeLags, type CommittedPosition } from './time-lags.ts';
+import { TimeLags, type CommittedPosition, type TimeLagsDeps } from './time-lags.ts';
 
 /** The lag of a group on a partition for which it has committed an offset. */
 export interface PartitionLag extends TopicPartition {
@@ -38,12 +37,9 @@ export interface GroupLag {
   readonly commits: number;
 }
 
-export interface GroupLagsDeps {
-  readonly world: World;
+export interface GroupLagsDeps extends TimeLagsDeps {
   readonly logger: Logger;
   readonly replicas: Replicas;
-  readonly peers: PeerConnections;
-  readonly nodeId: number;
   readonly cores: () => Iterable<GroupCore>;
 }
 
@@ -66,7 +62,7 @@ export class GroupLags {
 
   constructor(deps: GroupLagsDeps) {
     this.#deps = deps;
-    this.#times = new TimeLags(deps.world.clock, deps.peers);
+    this.#times = new TimeLags(deps);
   }
 
   *read(): Generator<unknown, readonly GroupLag[], undefined> {

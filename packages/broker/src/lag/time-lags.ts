@@ -5,9 +5,18 @@
  * progress.
  */
 import type { GroupOffsets } from '@tidelog/coordinator';
-import type { Clock, Millis, TopicPartition } from '@tidelog/core';
+import type { Clock, Millis, TopicPartition, World } from '@tidelog/core';
 import { NetworkError, type PeerConnections } from '@tidelog/net';
 import { DescribeRecordAges, maxRecordAgesPerRequest, ProtocolError } from '@tidelog/protocol';
+import type { RecordAges } from './describe-record-ages.ts';
+
+export interface TimeLagsDeps {
+  readonly world: World;
+  readonly peers: PeerConnections;
+  readonly nodeId: number;
+  /** Serves the partitions that this broker leads. */
+  readonly recordAges: RecordAges;
+}
 
 /** One group's committed offsets for one topic. */
 type TopicOffsets = NonNullable<ReturnType<GroupOffsets['get']>>;
@@ -32,14 +41,14 @@ const requestTimeoutMs: Millis = 3000;
 
 export class TimeLags {
   readonly #clock: Clock;
-  readonly #peers: PeerConnections;
+  readonly #deps: TimeLagsDeps;
   readonly #samples = new WeakMap<TopicOffsets, Map<number, Sample>>();
   /** The leaders with a refresh in flight. */
   readonly #refreshing = new Set<number>();
 
-  constructor(clock: Clock, peers: PeerConnections) {
-    this.#clock = clock;
-    this.#peers = peers;
+  constructor(deps: TimeLagsDeps) {
+    this.#clock = deps.world.clock;
+    this.#deps = deps;
   }
 
   /** Returns the lag in time of a position that has unread records, or undefined if it is unknown. */
@@ -72,8 +81,7 @@ export class TimeLags {
     try {
       while (pending.length > 0) {
         const records = pending.splice(0, maxRecordAgesPerRequest);
-        const options = { timeoutMs: requestTimeoutMs };
-        const { results } = await this.#peers.to(leader, 'record-ages').send(DescribeRecordAges, { records }, options);
+        const results = await this.#describe(leader, records);
         for (const [index, position] of records.entries()) {
           const ageMs = results[index]?.ageMs ?? -1;
           if (ageMs >= 0) this.#set(position, ageMs);
@@ -85,6 +93,14 @@ export class TimeLags {
     } finally {
       this.#refreshing.delete(leader);
     }
+  }
+
+  /** Sends no request to this broker, because it may not reach its own advertised address, as in a container. */
+  async #describe(leader: number, records: CommittedPosition[]): ReturnType<RecordAges['describe']> {
+    const { nodeId, peers, recordAges } = this.#deps;
+    if (leader === nodeId) return await recordAges.describe(records);
+    const options = { timeoutMs: requestTimeoutMs };
+    return (await peers.to(leader, 'record-ages').send(DescribeRecordAges, { records }, options)).results;
   }
 
   #set({ offsets, partition, offset }: CommittedPosition, ageMs: Millis): void {

@@ -33,6 +33,7 @@ import { Manifests } from '@tidelog/remote';
 import { allowAll, type Authorizer } from '@tidelog/security';
 import { dataPathHandlers } from '../api/data-path-handlers.ts';
 import { RemoteReads, type RemoteReadsDeps } from '../fetch/remote-reads.ts';
+import { RecordAges } from '../lag/describe-record-ages.ts';
 import { Replicas } from '../replication/replicas.ts';
 import type { ReplicasDeps } from '../replication/replication-deps.ts';
 import type { RemoteStorage } from '../tiering/tiering-deps.ts';
@@ -71,6 +72,7 @@ export class TestBroker {
   };
   readonly replicas: Replicas;
   readonly remoteReads: RemoteReads;
+  readonly recordAges: RecordAges;
   /** The replica and topic metrics. */
   readonly metrics = readableMetrics();
   brokerEpoch: number;
@@ -97,6 +99,7 @@ export class TestBroker {
     const producerIds = new ProducerIds({ world, logger: silentLogger, controller, nodeId, brokerEpoch });
     const { replicas } = this;
     this.remoteReads = remoteReadsOf(options, { world, logger, metrics: this.metrics, replicas, settings });
+    this.recordAges = new RecordAges({ world, replicas, remoteReads: this.remoteReads });
     const image = (): typeof replicas.image => replicas.image;
     const groups = { serves: () => false, transactionEnded: () => undefined };
     const markers = new PartitionMarkers({ world, replicas, groups, timeoutMs: 1000 });
@@ -119,6 +122,7 @@ export class TestBroker {
       settings,
       replicas,
       remoteReads: this.remoteReads,
+      recordAges: this.recordAges,
       transactions,
       verifier: new TransactionVerifier({ world, peers, image, here, settings }),
       metrics: noMetrics,
