@@ -1,6 +1,7 @@
 /** Tests that every way of reading retries a temporary deserialization failure, and sets aside only invalid records. */
 import { silentLogger } from '@tidelog/core';
 import { expect, test } from 'vitest';
+import type { RequestEvent } from '../cluster/request-event.ts';
 import { InvalidRecordError, json, Kafka, string, topic, type Consumer, type Message, type Serde } from '../index.ts';
 import { committedOffset, filledTopic } from '../testing/filled-topic.ts';
 import { eventually, quickShareGroups, sharedTopic, skippingClient } from '../testing/share-groups.ts';
@@ -127,6 +128,31 @@ test.each([true, false])('a share consumer with autoRenew %s uses up no delivery
   expect(consumer.health()).toEqual(stuck);
   value.recover();
   await eventually(() => expect(outcomes.toSorted()).toEqual(['0#1', '2#1', 'invalid 1']));
+});
+
+test('a share consumer without autoRenew keeps its locks while a deserializer hangs', async () => {
+  let renewals = 0;
+  const onCompleted = ({ api }: RequestEvent): void => void (api.name === 'ShareAcknowledge' && renewals++);
+  await using kafka = skippingClient({ brokers: shared.servers.bootstrap, requestListener: { onCompleted } });
+  const { group } = await sharedTopic(kafka, 'share-hangs', { count: 2 });
+  const [called, recovered] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const deserialize = (bytes: Buffer | null) => (called.resolve(), recovered.promise.then(() => String(bytes)));
+  const topics = [topic(group, { value: { ...string, deserialize } })];
+  const outcomes: string[] = [];
+  const reading = (async () => {
+    for await (const { value, deliveryCount } of kafka.shareConsumer({ group, topics, autoRenew: false }))
+      if (outcomes.push(`${value}#${deliveryCount}`) === 2) break;
+  })();
+  await called.promise;
+  // Together, the steps exceed the lock duration of 30 seconds.
+  for (let step = 0; step < 3; step++) {
+    const before = renewals;
+    kafka.skip(11_000);
+    await eventually(() => expect(renewals).toBeGreaterThan(before));
+  }
+  recovered.resolve();
+  await reading;
+  expect(outcomes).toEqual(['0#1', '1#1']);
 });
 
 test('a queue worker uses up no attempt in an outage, and dead-letters only the invalid job', async () => {

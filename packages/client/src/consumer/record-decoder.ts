@@ -34,8 +34,10 @@ export class DeserializationError extends KafkaError {
 export interface RecordDecoderOptions<Holder> {
   /** Returns false once the reader has stopped or lost the record. */
   readonly isWanted: (holder: Holder) => boolean;
-  /** Called before each backoff, so that the reader can keep its hold on the record from timing out. */
+  /** Called before each backoff, so that the reader can restart its processing timeout. */
   readonly onRetry?: (holder: Holder) => void;
+  /** Called periodically with the records whose deserializer is slow or failing, so that the reader can keep them. */
+  readonly onDelayed?: (holders: readonly Holder[]) => void;
 }
 
 /** A record whose deserializer has not finished yet, or is being retried. */
@@ -139,7 +141,11 @@ export class RecordDecoder<Holder> {
         pending.backoff?.abort();
         pending.outcome.reject(new Interrupted(pending.failure));
       }
-      if (this.#pending.size > 0) this.#scheduleCheck();
+      if (this.#pending.size === 0) return;
+      this.#scheduleCheck();
+      const now = this.#cluster.world.clock.monotonic();
+      const delayed = [...this.#pending].filter(({ startedAt }) => now - startedAt >= checkIntervalMs);
+      if (delayed.length > 0) this.#options.onDelayed?.(delayed.map(({ holder }) => holder));
     });
   }
 }

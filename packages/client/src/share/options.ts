@@ -37,7 +37,8 @@ export interface ShareConsumerOptions<Choice = ShareTopic> {
    */
   readonly maxRecords?: number | undefined;
   /**
-   * Renews the lock of every unacknowledged record after a third of share.record.lock.duration.ms.
+   * Renews the lock of every unacknowledged record after a third of share.record.lock.duration.ms. If it is false,
+   * the consumer still renews the locks of records that wait for a deserializer.
    * @defaultValue true, unlike the Java client, which renews only on request.
    */
   readonly autoRenew?: boolean | undefined;

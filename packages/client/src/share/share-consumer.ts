@@ -76,7 +76,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     this.#subscription = new Subscription(options.topics);
     this.#decoder = new RecordDecoder(cluster, {
       isWanted: ({ lock, channel }) => this.#closing === undefined && channel.holds(lock),
-      onRetry: (delivery) => this.#keepLocked(delivery),
+      onDelayed: (deliveries) => this.#keepLocked(deliveries),
     });
     this.#log = new RateLimitedLog(cluster.world, cluster.logger);
     this.#slice = new TimeSlice(cluster.world);
@@ -297,13 +297,14 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   }
 
   /**
-   * Renews the locks of a record whose deserializer is being retried and of the records that wait for it. The
+   * Renews the locks of records whose deserializer is slow or failing, and of the records that wait for them. The
    * application cannot renew them yet, and each expiry would count toward the delivery limit.
    */
-  #keepLocked(delivery: Delivery): void {
+  #keepLocked(deliveries: readonly Delivery[]): void {
     if (this.#options.autoRenew !== false) return;
-    for (const { lock, channel } of [delivery, ...this.#buffer]) {
-      if (channel.holds(lock)) void channel.acknowledge(lock, 'renew');
+    const now = this.#cluster.world.clock.monotonic();
+    for (const { lock, channel } of [...deliveries, ...this.#buffer]) {
+      if (channel.holds(lock) && channel.session.needsRenewal(lock, now)) void channel.acknowledge(lock, 'renew');
     }
   }
 

@@ -133,6 +133,11 @@ export class ShareSession {
     return new KafkaError('INVALID_ARGUMENT', `Cannot ${type} ${record}: it is already acknowledged`);
   }
 
+  /** Returns true if `autoRenew` would have renewed this lock by now. */
+  needsRenewal({ expiresAt }: RecordLock, now: Millis): boolean {
+    return now >= expiresAt - this.#lockMs + this.#renewIntervalMs;
+  }
+
   /** Abandons all locks. The next request carries the remaining acknowledgements and closes the session. */
   close(out: SessionEffect[]): void {
     this.#isClosing = true;
@@ -235,9 +240,13 @@ export class ShareSession {
     return false;
   }
 
+  get #renewIntervalMs(): Millis {
+    return Math.min(this.#lockMs / 3, maxRenewIntervalMs);
+  }
+
   #lockTimes(now: Millis): LockTimes {
     const expiresAt = now + this.#lockMs;
-    const renewAt = this.#options.autoRenew ? now + Math.min(this.#lockMs / 3, maxRenewIntervalMs) : Infinity;
+    const renewAt = this.#options.autoRenew ? now + this.#renewIntervalMs : Infinity;
     this.#checkAt = Math.min(this.#checkAt, renewAt, expiresAt);
     return { expiresAt, renewAt };
   }
