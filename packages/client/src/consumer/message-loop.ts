@@ -21,19 +21,23 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
   #delivery: Delivery | undefined;
   /** The index of the current record in the lease. */
   #at = 0;
+  /** The result of the last `next` call, until it has settled. */
+  #pending: Promise<Result<M>> | undefined;
 
   constructor(deliveries: AsyncGenerator<Delivery, void, undefined>, runtime: ConsumerRuntime) {
     this.#deliveries = deliveries;
     this.#runtime = runtime;
   }
 
-  /** Marks the previous message as processed and returns the next one. */
+  /**
+   * Marks the previous message as processed and returns the next one. Overlapping calls run one at a time, as with an
+   * async generator. A call could otherwise mark a record that the previous call has not delivered yet.
+   */
   next(): Promise<Result<M>> {
-    const delivery = this.#delivery;
-    if (delivery === undefined) return this.#nextLease();
-    this.#finishCurrent(delivery);
-    const { slice } = this.#runtime;
-    return slice.isOver ? slice.next().then(() => this.#continue(delivery)) : this.#continue(delivery);
+    if (this.#pending !== undefined) return this.#nextAfter(this.#pending);
+    const result = this.#advance();
+    if (!(result instanceof Promise)) return Promise.resolve(result);
+    return (this.#pending = result.finally(this.#onSettled));
   }
 
   async return(): Promise<Result<M>> {
@@ -42,12 +46,29 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
     return { done: true, value: undefined };
   }
 
+  readonly #onSettled = (): void => {
+    this.#pending = undefined;
+  };
+
+  #nextAfter(previous: Promise<unknown>): Promise<Result<M>> {
+    const resume = (): Promise<Result<M>> => this.next();
+    return previous.then(resume, resume);
+  }
+
+  #advance(): Result<M> | Promise<Result<M>> {
+    const delivery = this.#delivery;
+    if (delivery === undefined) return this.#nextLease();
+    this.#finishCurrent(delivery);
+    const { slice } = this.#runtime;
+    return slice.isOver ? slice.next().then(() => this.#continue(delivery)) : this.#continue(delivery);
+  }
+
   #finishCurrent({ lease, call }: Delivery): void {
     lease.markProcessed(lease.records[this.#at]?.offset);
     call.onProgress();
   }
 
-  #continue(delivery: Delivery): Promise<Result<M>> {
+  #continue(delivery: Delivery): Result<M> | Promise<Result<M>> {
     const record = this.#following(delivery.lease);
     return record === undefined ? this.#nextLease() : this.#deliver(delivery, record);
   }
@@ -66,11 +87,11 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
     return await this.#deliver(delivery, delivery.lease.records[0]);
   }
 
-  #deliver(delivery: Delivery, record: BatchRecord): Promise<Result<M>> {
+  #deliver(delivery: Delivery, record: BatchRecord): Result<M> | Promise<Result<M>> {
     const { lease, decoder } = delivery;
     try {
       const message = decoder.decode(lease.source, record, lease) as M | Promise<M>;
-      if (!(message instanceof Promise)) return Promise.resolve({ done: false, value: message });
+      if (!(message instanceof Promise)) return { done: false, value: message };
       return message.then(
         (value) => ({ done: false, value }),
         (error: unknown) => this.#skipInvalid(delivery, record, error),

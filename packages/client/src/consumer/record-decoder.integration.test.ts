@@ -94,6 +94,24 @@ test.each(Object.entries(ways))('closing %s during an outage commits no record',
   expect([outcomes, (await committedOffset(kafka, `closes-${way}`)) ?? 0]).toEqual([[], 0]);
 });
 
+test('overlapping next() calls skip no record during an outage', async () => {
+  await using kafka = client();
+  const value = new RemoteSerde();
+  const { group } = await filledTopic(kafka, 'overlaps', 4);
+  const options = { group, topics: [topic(group, { value })], stopAtEnd: true, onInvalid: () => undefined };
+  const consumer = kafka.consumer(options);
+  const messages = consumer[Symbol.asyncIterator]();
+  const first = messages.next();
+  await value.outage;
+  // An application that polls with a timeout calls next() again.
+  const later = Array.from({ length: 3 }, () => messages.next());
+  await consumer.commit();
+  expect(await committedOffset(kafka, group)).toBe(0);
+  value.recover();
+  const results = await Promise.all([first, ...later]);
+  expect(results.map((result) => result.value?.value)).toEqual(['0', '2', '3', undefined]);
+});
+
 test('a deserializer that hangs is a health problem, and does not delay close', async () => {
   await using kafka = skippingClient({ brokers: shared.servers.bootstrap });
   await filledTopic(kafka, 'hangs', 1);
