@@ -4,6 +4,7 @@ import { MessageHeaders, noHeaders } from '../message-headers.ts';
 import { sourcePartition } from '../producer/record.ts';
 import { textParserOf, type SerdeContext } from '../serde/serde.ts';
 import type { TypedTopic } from '../serde/topic.ts';
+import { adoptThenable } from '../thenable.ts';
 
 /** The partition that records come from, with everything needed to deserialize them. */
 export interface RecordSource {
@@ -103,10 +104,10 @@ export function messageOf(
   source: RecordSource,
   record: BatchRecord,
 ): Message<unknown, unknown> | Promise<Message<unknown, unknown>> {
-  const key = keyOf(source, record);
+  const key = adoptThenable(keyOf(source, record));
   // If the value's serde throws, nothing awaits the key.
   if (key instanceof Promise) key.catch(() => undefined);
-  const value = valueOf(source, record);
+  const value = adoptThenable(valueOf(source, record));
   if (!(key instanceof Promise) && !(value instanceof Promise)) return new ReceivedMessage(source, record, key, value);
   return Promise.all([key, value]).then((both) => new ReceivedMessage(source, record, ...both));
 }

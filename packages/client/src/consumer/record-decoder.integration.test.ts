@@ -1,4 +1,5 @@
 /** Tests that every way of reading retries a temporary deserialization failure, and sets aside only invalid records. */
+import { runInNewContext } from 'node:vm';
 import { silentLogger } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import type { RequestEvent } from '../cluster/request-event.ts';
@@ -110,6 +111,26 @@ test('overlapping next() calls skip no record during an outage', async () => {
   value.recover();
   const results = await Promise.all([first, ...later]);
   expect(results.map((result) => result.value?.value)).toEqual(['0', '2', '3', undefined]);
+});
+
+test('a serde may return the promises of another realm', async () => {
+  await using kafka = client();
+  const foreign = runInNewContext('Promise') as PromiseConstructor;
+  const remote = new RemoteSerde();
+  const value: Serde<string> = {
+    serialize: (text) => foreign.resolve(Buffer.from(text)),
+    deserialize: (bytes) => foreign.resolve(remote.deserialize(bytes)),
+  };
+  const orders = topic('realms', { value });
+  await filledTopic(kafka, orders.name, 2);
+  await kafka.producer().send(orders, { value: 'new' });
+  const outcomes: unknown[] = [];
+  const consumer = kafka.consumer({ topics: [orders], stopAtEnd: true, onInvalid: () => undefined });
+  const running = consumer.run((message) => void outcomes.push(message.value));
+  await Promise.race([remote.outage, running]);
+  remote.recover();
+  await running;
+  expect(outcomes).toEqual(['0', 'new']);
 });
 
 test('a deserializer that hangs is a health problem, and does not delay close', async () => {

@@ -2,6 +2,7 @@
 import type { HeadersInput } from '../message-headers.ts';
 import { string, type SerdeContext } from '../serde/serde.ts';
 import type { TypedTopic } from '../serde/topic.ts';
+import { adoptThenable } from '../thenable.ts';
 import type { AtomicPart } from './core/batch.ts';
 
 /**
@@ -67,7 +68,7 @@ export type Bytes = Uint8Array | string | null;
 export function serialize(topic: AnyTopic, part: SerdeContext['part'], value: unknown): Bytes | Promise<Bytes> {
   if (typeof topic === 'string') return plainBytes(part, value);
   if (topic[part] === string && typeof value === 'string') return value;
-  const bytes = topic[part].serialize(value ?? null, { topic: topic.name, part });
+  const bytes = adoptThenable(topic[part].serialize(value ?? null, { topic: topic.name, part }));
   // Validate the serde's output, because the default serde passes through whatever value a JavaScript caller provides.
   return bytes instanceof Promise ? bytes.then((later) => plainBytes(part, later)) : plainBytes(part, bytes);
 }

@@ -1,4 +1,5 @@
 /** Serializers and deserializers. The built-in ones are byte-compatible with their Java counterparts. */
+import { adoptThenable } from '../thenable.ts';
 import { invalidRecord, InvalidRecordError } from './invalid-record.ts';
 import { isStandardSchema, validatorOf, type StandardSchema } from './standard-schema.ts';
 
@@ -76,7 +77,7 @@ export function json<T>(validator?: StandardSchema<T> | ((value: unknown) => T |
     ...ofText(format, parse),
     serialize(value) {
       const text = format(value);
-      const checked = parse(text);
+      const checked = adoptThenable(parse(text));
       return checked instanceof Promise ? checked.then(() => Buffer.from(text)) : Buffer.from(text);
     },
   };

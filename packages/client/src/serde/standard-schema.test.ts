@@ -1,3 +1,4 @@
+import { runInNewContext } from 'node:vm';
 import { expect, expectTypeOf, test } from 'vitest';
 import { z } from 'zod';
 import { json, type Serde } from './serde.ts';
@@ -19,6 +20,13 @@ test('an asynchronous schema rejects an invalid value', async () => {
   const serde = json(z.number().refine((value) => Promise.resolve(value > 0)));
   expect(String(await serde.serialize(1, context))).toBe('1');
   await expect(serde.serialize(-1, context)).rejects.toThrow('does not match the schema');
+});
+
+test('a validator may return the promises of another realm', async () => {
+  const foreign = runInNewContext('Promise') as PromiseConstructor;
+  const validate = () => foreign.resolve({ issues: [{ message: 'too small' }] });
+  const serdes = [json({ '~standard': { version: 1, validate } }), json(() => foreign.reject(new Error('too small')))];
+  for (const serde of serdes) await expect(serde.serialize(1, context)).rejects.toThrow('too small');
 });
 
 test('a validation function checks the JSON that the producer would write', () => {

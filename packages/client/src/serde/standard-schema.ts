@@ -1,4 +1,5 @@
 /** Adapts validators that implement Standard Schema version 1 (https://standardschema.dev). */
+import { adoptThenable } from '../thenable.ts';
 import { InvalidRecordError } from './invalid-record.ts';
 
 interface Issue {
@@ -24,7 +25,7 @@ export function isStandardSchema<T>(value: StandardSchema<T> | object): value is
 /** Returns a function that returns the schema's output, or throws an InvalidRecordError with the issues as `cause`. */
 export function validatorOf<T>({ '~standard': standard }: StandardSchema<T>): (value: unknown) => T | Promise<T> {
   return (value) => {
-    const result = standard.validate(value);
+    const result = adoptThenable(standard.validate(value));
     return result instanceof Promise ? result.then(outputOf) : outputOf(result);
   };
 }

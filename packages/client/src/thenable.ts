@@ -1,0 +1,9 @@
+/**
+ * Converts a thenable to a native promise, and returns any other value unchanged. Apply it to the result of application
+ * code before testing `instanceof Promise`, which misses the promises of libraries and of other realms. Under Jest, the
+ * promises of Node's own modules belong to another realm.
+ */
+export function adoptThenable<T>(value: T | Promise<T>): T | Promise<T> {
+  const isThenable = typeof (value as { readonly then?: unknown } | null | undefined)?.then === 'function';
+  return isThenable ? Promise.resolve(value) : value;
+}
