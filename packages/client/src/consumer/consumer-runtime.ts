@@ -54,6 +54,8 @@ export class ConsumerRuntime {
   #unassigned: UnassignedWatch | undefined;
   #state: 'new' | 'running' | 'closing' | 'closed' = 'new';
   #failure: unknown;
+  /** The partitions that were assigned when `stop` was called. */
+  #assignedAtStop: readonly PartitionBuffer[] = [];
   /** When the consumer started fetching the metadata of its subscription. Undefined once a broker has responded. */
   #searchingSince: Millis | undefined;
   #isMatchingPatterns = false;
@@ -222,6 +224,7 @@ export class ConsumerRuntime {
       ? this.#committer.commit(this.buffers.all)
       : this.#committer.commitTo(offsets.map((entry) => ({ ...entry, buffer: bufferOf(entry) }))));
     if (rejection !== undefined) throw rejection;
+    if (offsets === undefined) this.#checkCommittedBeforeLeaving();
   }
 
   /**
@@ -252,9 +255,21 @@ export class ConsumerRuntime {
     if (this.#state === 'new') this.#finish();
     if (this.#state !== 'running') return;
     this.#state = 'closing';
+    this.#assignedAtStop = [...this.buffers.all];
     this.handlers.interrupt(new KafkaError('CLOSED', 'The consumer is closing'));
     this.buffers.filled.wake();
     this.#leave();
+  }
+
+  /** Keeps a `commit` that comes too late from reporting success for offsets that were never committed. */
+  #checkCommittedBeforeLeaving(): void {
+    const missed = this.#assignedAtStop.find((buffer) => {
+      const { nextCommit, commits } = buffer;
+      return !this.buffers.has(buffer) && nextCommit !== undefined && nextCommit !== commits.offset;
+    });
+    if (missed === undefined) return;
+    const text = `Cannot commit offset ${missed.nextCommit} of ${missed.name}: the consumer has stopped`;
+    throw new KafkaError('CLOSED', `${text}. Commit in the handler, in onRevoked, or before calling stop() or close()`);
   }
 
   #allPartitions(test: (buffer: PartitionBuffer) => boolean): boolean {

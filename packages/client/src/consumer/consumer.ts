@@ -286,7 +286,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer has no group, an offset is invalid, a partition is not
    *   assigned, or the message or batch is a copy or comes from another consumer or an earlier assignment;
    *   `UNKNOWN_MEMBER_ID`, `ILLEGAL_GENERATION`, `STALE_MEMBER_EPOCH` or `REBALANCE_IN_PROGRESS` after a rebalance;
-   *   `GROUP_AUTHORIZATION_FAILED`; or `TIMED_OUT`.
+   *   `CLOSED` if the consumer has stopped and left processed offsets uncommitted; `GROUP_AUTHORIZATION_FAILED`; or
+   *   `TIMED_OUT`.
    * @example
    * ```ts
    * for await (const message of consumer) {

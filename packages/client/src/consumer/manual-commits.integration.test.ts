@@ -104,3 +104,20 @@ test('commit rejects a message of another consumer, a copy and a list of message
   });
   expect(await committed('foreign')).toBe(0);
 });
+
+test('commit() rejects if the consumer has stopped without committing its processed offsets', async () => {
+  const consumer = await open('late', 2);
+  await consumer.run(() => consumer.stop());
+  await consumer.close();
+  await expect(consumer.commit()).rejects.toMatchObject({ code: 'CLOSED' });
+  expect(await committed('late')).toBeUndefined();
+});
+
+test('a commit in onRevoked covers the message that stopped the consumer', async () => {
+  const options = { ...(await filledTopic(shared.kafka, 'revoked', 2)), ...manual };
+  const consumer: Consumer = shared.kafka.consumer({ ...options, onRevoked: () => consumer.commit() });
+  await consumer.run(() => consumer.stop());
+  await consumer.close();
+  await consumer.commit();
+  expect(await committed('revoked')).toBe(1);
+});
