@@ -10,6 +10,7 @@ const resolve = { conditions: ['source', 'node', 'default'] };
 const fromSource = { resolve, ssr: { resolve } };
 const besideSources = (suffix: string): string[] =>
   ['{packages,test}/*/src', 'bench/src', 'scripts'].map((folder) => `${folder}/**/*${suffix}`);
+const setupFiles = ['scripts/test/kafkajs-warning.ts'];
 
 // The timeouts only catch hangs. A busy machine can be ten times slower than an idle one.
 const oneMinute = { testTimeout: 60_000, hookTimeout: 60_000, expect: { poll: { timeout: 30_000 } } };
@@ -44,6 +45,7 @@ const integration: TestProjectInlineConfiguration = {
   test: {
     name: 'integration',
     include: besideSources('.integration.test.ts'),
+    setupFiles,
     pool: 'threads',
     isolate: false,
     ...(isAgainstKafka && { fileParallelism: false, sequence: { groupOrder: 1 } }),
@@ -81,6 +83,7 @@ function againstProcesses(name: 'conformance' | 'long', groupOrder: number): Tes
       name,
       include: [`test/conformance/src/**/*.${name}.ts`],
       ...(name === 'long' && { env: { TIDELOG_CONFORMANCE: 'all' } }),
+      setupFiles,
       globalSetup: 'test/conformance/src/support/shared-cluster.ts',
       pool: 'forks',
       isolate: false,
