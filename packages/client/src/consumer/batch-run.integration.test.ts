@@ -1,3 +1,4 @@
+import { silentLogger } from '@tidelog/core';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Kafka } from '../kafka.ts';
@@ -92,3 +93,38 @@ test.each(['leave', 'break', 'throw'])(
     await run;
   },
 );
+
+test('a retry receives the unprocessed messages although the handler has drained its array', async () => {
+  await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
+  await filled(kafka, 'drained', 4);
+  const seen: number[][] = [];
+  await kafka.consumer({ topics: ['drained'], stopAtEnd: true }).runBatches(
+    (batch) => {
+      if (seen.push(offsetsOf((batch.messages as Message[]).splice(0))) > 1) return;
+      batch.markProcessed(0);
+      throw new Error('database unavailable');
+    },
+    { retry: 1 },
+  );
+  expect(seen).toEqual([
+    [0, 1, 2, 3],
+    [1, 2, 3],
+  ]);
+});
+
+test('the messages of a failed batch are retried in offset order although the handler has reordered them', async () => {
+  await using kafka = new Kafka(servers.bootstrap);
+  await filled(kafka, 'reordered', 3);
+  const consumer = kafka.consumer({ group: 'reordered', topics: ['reordered'] });
+  const saved: number[] = [];
+  await consumer.runBatches(
+    ({ messages }) => {
+      if ((messages as Message[]).reverse().length > 1) throw new Error('constraint violation');
+      saved.push(...offsetsOf(messages));
+      consumer.stop();
+    },
+    { onFailed: () => undefined },
+  );
+  await consumer.close();
+  expect([saved, await kafka.admin.committedOffsets('reordered')]).toEqual([[0], { reordered: { 0: 1 } }]);
+});

@@ -47,13 +47,16 @@ class HandledBatch extends ReceivedBatch<AnyMessage> implements ConsumerBatch<An
   readonly endOffset: number;
   readonly #call: HandlerCall;
   readonly #lease: RecordLease;
+  readonly #lastOffset: number;
   #redelivers = false;
 
   constructor(call: HandlerCall, lease: RecordLease, messages: readonly AnyMessage[]) {
-    super(call, lease, messages);
+    // The handler may sort or drain its array. Retries and dead-lettering need the original.
+    super(call, lease, [...messages]);
     this.endOffset = Math.max(lease.end, lease.buffer.fetch.endOffset ?? 0);
     this.#call = call;
     this.#lease = lease;
+    this.#lastOffset = messages.at(-1)?.offset ?? -1;
   }
 
   get isStale(): boolean {
@@ -66,7 +69,7 @@ class HandledBatch extends ReceivedBatch<AnyMessage> implements ConsumerBatch<An
 
   markProcessed(offset: number): void {
     this.#call.onProgress();
-    this.#lease.markProcessed(Math.min(offset, this.messages.at(-1)?.offset ?? -1));
+    this.#lease.markProcessed(Math.min(offset, this.#lastOffset));
   }
 
   redeliverUnprocessed(): void {
