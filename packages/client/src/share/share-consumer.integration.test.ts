@@ -1,3 +1,5 @@
+import { PassThrough, Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
 import { must, silentLogger } from '@tidelog/core';
 import { Metadata } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -45,6 +47,16 @@ test.concurrent('a loop accepts the messages that it completes, and closing rele
   }
   await using second = shared.kafka.shareConsumer(options);
   expect((await take(second, 2)).map(describe).sort()).toEqual(['2#2', '3#2']);
+});
+
+test.concurrent('a stream can read from a share consumer only with explicit acknowledgement', async () => {
+  const options = await sharedTopic(shared.kafka, 'piped', { count: 1 });
+  await using implicit = shared.kafka.shareConsumer(options);
+  expect(() => Readable.from(implicit)).toThrow('Cannot pipe a share consumer');
+  const piping = pipeline(implicit, new PassThrough({ objectMode: true }));
+  await expect(piping).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
+  await using explicit = shared.kafka.shareConsumer({ ...options, acknowledgement: 'explicit' });
+  expect((await take<ShareMessage>(Readable.from(explicit), 1)).map(describe)).toEqual(['0#1']);
 });
 
 test.concurrent('run releases a message whose handler throws, and a handler may call stop', async () => {

@@ -8,6 +8,7 @@ import { Interrupted } from '../consumer/handler-calls.ts';
 import type { ConsumerHealth } from '../consumer/health.ts';
 import { bytesOf, recordSourceOf, type Message, type RecordSource } from '../consumer/message.ts';
 import { RecordDecoder } from '../consumer/record-decoder.ts';
+import { isFeedingStream } from '../consumer/stream-feeding.ts';
 import { Subscription } from '../consumer/subscription.ts';
 import { TimeSlice } from '../consumer/time-slice.ts';
 import { Wakeup } from '../consumer/wakeup.ts';
@@ -126,13 +127,18 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
    * The loop ends when the consumer has closed. After `break`, the remaining records stay locked for the next loop or
    * until {@link close}.
    *
-   * @throws {KafkaError} The codes listed for {@link run}.
+   * @throws {KafkaError} The codes listed for {@link run}. `INVALID_ARGUMENT` if a consumer with implicit
+   *   acknowledgement is passed to `pipeline` or `Readable.from`, which request messages before they are processed.
    * @example
    * ```ts
    * for await (const message of consumer) if (!(await deliver(message.value))) await message.release();
    * ```
    */
   [Symbol.asyncIterator](): AsyncIterator<M, void, undefined> {
+    if (this.#options.acknowledgement !== 'explicit' && isFeedingStream()) {
+      const text = 'Cannot pipe a share consumer into a stream, because messages would be accepted before processing';
+      throw new KafkaError('INVALID_ARGUMENT', `${text}. Set acknowledgement: 'explicit' and call accept() on each`);
+    }
     return this.#loop();
   }
 
