@@ -1,8 +1,10 @@
+import { silentLogger, sleep } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { Kafka } from './kafka.ts';
+import { quickShareGroups, sharedTopic, skippingClient } from './testing/share-groups.ts';
 import { shareCluster } from './testing/shared-cluster.ts';
 
-const shared = shareCluster({ brokers: 1 });
+const shared = shareCluster({ brokers: 1, settings: quickShareGroups });
 
 test.each(['run', 'transform'] as const)(
   'closing the client lets a running %s handler finish producing',
@@ -33,6 +35,42 @@ test.each(['run', 'transform'] as const)(
     expect(await kafka.admin.committedOffsets(way)).toEqual({ [orders]: { 0: 1 } });
   },
 );
+
+const readers: Record<string, (kafka: Kafka, name: string, handle: () => Promise<void>) => Promise<void>> = {
+  consumer: (kafka, name, handle) => kafka.consumer({ topics: [name] }).run(handle),
+  shareConsumer: (kafka, name, handle) => kafka.shareConsumer({ group: name, topics: [name] }).run(handle),
+  async worker(kafka, name, handle) {
+    const queue = kafka.queue(`${name}-jobs`);
+    await queue.add('job');
+    await queue.work(handle).closed;
+  },
+};
+
+test.each(Object.entries(readers))('stop() in the slow handler of a %s logs no warning', async (name, read) => {
+  await sharedTopic(shared.kafka, name, { count: 1 });
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (_: unknown, text: string) => void warnings.push(text) };
+  await using kafka = skippingClient({ brokers: shared.servers.bootstrap, logger });
+  await read(kafka, name, async () => {
+    kafka.stop();
+    const working = sleep(kafka.cluster.world, 2000);
+    kafka.skip(2000);
+    await working;
+  });
+  expect(warnings.filter((text) => text.includes('close()'))).toEqual([]);
+});
+
+test('close() rejects if an earlier stop() could not deliver an enqueued record', async () => {
+  await shared.kafka.admin.createTopics({ small: { config: { 'max.message.bytes': 100 } } });
+  const logged = Promise.withResolvers<void>();
+  const warn = (_: unknown, text: string): void =>
+    text === 'closing the client failed' ? logged.resolve() : undefined;
+  const kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: { ...silentLogger, warn } });
+  kafka.producer().enqueue('small', { value: Buffer.alloc(1000) });
+  kafka.stop();
+  await logged.promise;
+  await expect(kafka.close()).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE' });
+});
 
 test('the constructor accepts an array of bootstrap addresses', async () => {
   await using kafka = new Kafka(shared.servers.bootstrapBrokers);

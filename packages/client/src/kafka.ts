@@ -97,6 +97,9 @@ export interface KafkaOptions {
   readonly world?: World | undefined;
 }
 
+/** A consumer, share consumer or queue worker. */
+type Reader = Pick<Consumer, 'close' | 'closeQuietly'>;
+
 const optionNames: OptionNames<KafkaOptions> = {
   brokers: true,
   tls: true,
@@ -144,6 +147,8 @@ export class Kafka implements AsyncDisposable {
   /** The producers and consumers that have not been closed yet. */
   readonly #open = new Set<AsyncDisposable>();
   #queues: QueueClient | undefined;
+  /** The shutdown that `stop` has started. */
+  #stopping: Promise<void> | undefined;
 
   /**
    * Creates a client from options or from the bootstrap addresses. Opens no connection.
@@ -253,9 +258,14 @@ export class Kafka implements AsyncDisposable {
     return new Queue(this.#queues, name, options);
   }
 
-  /** Starts {@link close} and returns immediately. Use it in a handler or loop body. A failure is logged. */
+  /**
+   * Starts {@link close} and returns immediately. Use it in a handler or loop body. A failure is logged, and a later
+   * `close()` rejects with it.
+   */
   stop(): void {
-    this.close().catch((err: unknown) => this.cluster.logger.warn({ err }, 'closing the client failed'));
+    if (this.#stopping !== undefined) return;
+    this.#stopping = this.#close((reader) => reader.closeQuietly());
+    this.#stopping.catch((err: unknown) => this.cluster.logger.warn({ err }, 'closing the client failed'));
   }
 
   /**
@@ -265,18 +275,22 @@ export class Kafka implements AsyncDisposable {
    * @throws {KafkaError} After closing everything, if a record passed to `enqueue` was not delivered.
    */
   async close(): Promise<void> {
-    const end = (some: readonly AsyncDisposable[]) => Promise.allSettled(some.map((one) => one[Symbol.asyncDispose]()));
-    // Close consumers first, because their running handlers may still produce.
-    const readers = [...this.#open].filter((one) => one instanceof Consumer || one instanceof ShareConsumer);
-    const consumers = await end([...readers, ...(this.#queues?.workers ?? [])]);
-    const others = await end([...this.#open]);
-    this.cluster.close();
-    for (const one of [...consumers, ...others]) if (one.status === 'rejected') throw one.reason;
+    await this.#close((reader) => reader.close());
+    await this.#stopping;
   }
 
   /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  async #close(closeReader: (reader: Reader) => Promise<void>): Promise<void> {
+    // Close consumers first, because their running handlers may still produce.
+    const readers = [...this.#open].filter((one) => one instanceof Consumer || one instanceof ShareConsumer);
+    const consumers = await Promise.allSettled([...readers, ...(this.#queues?.workers ?? [])].map(closeReader));
+    const others = await Promise.allSettled([...this.#open].map((one) => one[Symbol.asyncDispose]()));
+    this.cluster.close();
+    for (const one of [...consumers, ...others]) if (one.status === 'rejected') throw one.reason;
   }
 }
 

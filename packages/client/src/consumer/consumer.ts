@@ -430,6 +430,12 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     await awaitClosed(this.#cluster, closed, { group: options.group, hasRunningHandler });
   }
 
+  /** @internal Like {@link close}, but does not warn about running handlers. For callers that are not a handler. */
+  closeQuietly(): Promise<void> {
+    this.stop();
+    return this.#runtime.closed;
+  }
+
   /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();

@@ -148,6 +148,12 @@ export class Worker implements AsyncDisposable {
     await this.closed.catch(() => undefined);
   }
 
+  /** @internal Like {@link close}, but does not warn about running handlers. For callers that are not a handler. */
+  closeQuietly(): Promise<void> {
+    this.stop();
+    return this.closed.catch(() => undefined);
+  }
+
   /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
@@ -169,7 +175,7 @@ export class Worker implements AsyncDisposable {
       throw error;
     } finally {
       this.stop();
-      await Promise.all([this.#jobs.close(), this.#delayed.close()]);
+      await Promise.all([this.#jobs.closeQuietly(), this.#delayed.closeQuietly()]);
       this.#runner.close();
       await this.#forwarder.close();
       this.#host.onClosed();

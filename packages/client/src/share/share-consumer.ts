@@ -176,6 +176,11 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     await awaitClosed(this.#cluster, this.#beginClose(options), { group: this.#options.group, hasRunningHandler });
   }
 
+  /** @internal Like {@link close}, but does not warn about running handlers. For callers that are not a handler. */
+  closeQuietly(): Promise<void> {
+    return this.#beginClose({});
+  }
+
   /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
