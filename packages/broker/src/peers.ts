@@ -21,7 +21,7 @@ export interface PeerTransport {
   /** inter.broker.listener.name */
   readonly listenerName: string;
   /** Returns a new connection, which `Peers` does not use again after closing it. */
-  readonly connect: (endpoint: Endpoint, purpose: PeerPurpose) => PeerConnection;
+  readonly connect: (endpoint: Endpoint, purpose: PeerPurpose, brokerId: number) => PeerConnection;
 }
 
 /** A connection, and the broker's registration as of the last metadata change. */
@@ -94,7 +94,7 @@ export class Peers implements PeerConnections, MetadataPublisher {
     if (registration === undefined || endpoint === undefined) {
       throw new NetworkError('connect', `broker ${brokerId} has no registered endpoint for listener ${listenerName}`);
     }
-    const connection = connect(endpoint, purpose);
+    const connection = connect(endpoint, purpose, brokerId);
     const open: OpenConnection = { brokerId, connection, endpoint, registration, outlasting: new Set() };
     this.#open.set(key, open);
     return open;

@@ -1,6 +1,6 @@
-/** Connects this broker to the other brokers, on the inter-broker listener. */
+/** Connects this broker to the other brokers and to itself, on the inter-broker listener. */
 import { Peers } from '@tidelog/broker';
-import { Connection } from '@tidelog/net';
+import { Connection, type ConnectionSecurity, type Endpoint } from '@tidelog/net';
 import type { NodeParts } from '../node-parts.ts';
 
 /**
@@ -9,19 +9,39 @@ import type { NodeParts } from '../node-parts.ts';
  */
 export const maxResponseBytes = 0x7fffffff;
 
-/** Call it before the broker starts, so that `Peers` receives metadata first and is closed last. */
-export function startPeers(parts: NodeParts): Peers {
+const loopbackOfWildcard = new Map([
+  ['', '127.0.0.1'],
+  ['0.0.0.0', '127.0.0.1'],
+  ['::', '::1'],
+]);
+
+/**
+ * Call it before the broker starts, so that `Peers` receives metadata first and is closed last. `bound` must have the
+ * address of each listener, by name, before the broker sends a request.
+ */
+export function startPeers(parts: NodeParts, bound: ReadonlyMap<string, Endpoint>): Peers {
   const { world, logger, config, loader } = parts;
   const listenerName = config.interBrokerListenerName;
   const security = parts.security.outbound(listenerName);
   const peers = new Peers({
     listenerName,
-    connect: ({ host, port }, purpose) => {
+    connect: ({ host, port }, purpose, brokerId) => {
       const clientId = `broker-${config.nodeId}-${purpose}`;
-      return new Connection({ world, logger, host, port, clientId, security, maxResponseBytes });
+      const own = brokerId === config.nodeId ? bound.get(listenerName) : undefined;
+      const target = own === undefined ? { host, port, security } : ownListener(own, security);
+      return new Connection({ world, logger, clientId, maxResponseBytes, ...target });
     },
   });
   loader.addPublisher(peers);
   parts.onStop(() => peers.close());
   return peers;
+}
+
+/**
+ * A broker connects to itself at its bound address, because it cannot reach its advertised address behind a mapped
+ * port. It verifies the certificate chain but not the host name, because the certificate names the advertised host.
+ */
+function ownListener({ host, port }: Endpoint, { tls, sasl }: ConnectionSecurity) {
+  const security = { sasl, tls: tls && (() => ({ ...tls(), checkServerIdentity: () => undefined })) };
+  return { host: loopbackOfWildcard.get(host) ?? host, port, security };
 }

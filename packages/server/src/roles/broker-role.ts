@@ -2,7 +2,7 @@
 import { Broker } from '@tidelog/broker';
 import type { Uuid } from '@tidelog/core';
 import type { MetadataLoader } from '@tidelog/metadata';
-import { bind, Dispatcher, KafkaListener, type BoundHandler } from '@tidelog/net';
+import { bind, Dispatcher, KafkaListener, type BoundHandler, type Endpoint } from '@tidelog/net';
 import { withCertificateChecks, type FirstImage } from '@tidelog/security';
 import { connectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
 import { networkLimits } from '../config/settings.ts';
@@ -40,7 +40,8 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
     return link;
   };
   const { nodeId } = config;
-  const peers = startPeers(parts);
+  const listeners = new Map<string, Endpoint>();
+  const peers = startPeers(parts, listeners);
   const broker: Broker = new Broker({
     world,
     logger,
@@ -68,7 +69,8 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
     current: () => loader.image.configs.broker(nodeId),
     check: (texts) => parts.security.checkSettings(texts),
   });
-  const listeners = await startListeners(parts, afterFirstImage(handlers, firstImage), firstImage);
+  const bound = await startListeners(parts, afterFirstImage(handlers, firstImage), firstImage);
+  for (const [name, address] of bound) listeners.set(name, address);
   parts.onControllerChange(() => broker.controllerChanged());
   parts.onStop(() => broker.shutdown());
   backUpBroker(parts, broker);
