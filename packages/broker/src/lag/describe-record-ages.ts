@@ -37,11 +37,13 @@ type RequestedRecord = RequestOf<typeof DescribeRecordAges>['records'][number];
 type Result = ResponseInputOf<typeof DescribeRecordAges>['results'][number];
 
 interface BatchSummary {
-  /** The timestamp of the first record, or -1 if it has none. */
+  /** The timestamp of the first record, or the time when this leader first read it if it has none. */
   readonly timestamp: number;
   /** False for a transaction marker, and for a batch that compaction has emptied. */
   readonly hasRecords: boolean;
   readonly nextOffset: number;
+  /** The log's clean point before the read. A later compaction may have removed the batch. */
+  readonly cleanPoint: number | undefined;
 }
 
 /** How long one request may wait for the disk. The records that are not read by then get REQUEST_TIMED_OUT. */
@@ -60,7 +62,7 @@ export const describeRecordAges = handler(DescribeRecordAges, [0, 0], async (dep
 
 export class RecordAges {
   readonly #deps: RecordAgesDeps;
-  /** Keeps a stalled group from causing a read per request. Within one leader epoch, committed records never change. */
+  /** Keeps a stalled group from causing a read per request. Within a leader epoch, only compaction changes a batch. */
   readonly #batches = new LRUCache<string, BatchSummary>({ max: maxCachedBatches });
 
   constructor(deps: RecordAgesDeps) {
@@ -118,7 +120,7 @@ export class RecordAges {
       if (batch === undefined) return { errorCode: ErrorCode.NONE, ageMs: -1 };
       if (batch.hasRecords || skipped === maxSkippedBatches) {
         const ageMs = Math.max(0, Math.round(this.#deps.world.clock.wall() - batch.timestamp));
-        return { errorCode: ErrorCode.NONE, ageMs: batch.timestamp < 0 ? -1 : ageMs };
+        return { errorCode: ErrorCode.NONE, ageMs };
       }
       next = batch.nextOffset;
     }
@@ -131,17 +133,22 @@ export class RecordAges {
   async #batchAt(replica: Replica, offset: number): Promise<BatchSummary | undefined> {
     const key = `${replica.topicId}:${replica.partition}:${replica.leaderEpoch}:${offset}`;
     const cached = this.#batches.get(key);
-    if (cached !== undefined) return cached;
+    const cleanPoint = replica.log?.cleanPoint;
+    if (cached !== undefined && cached.cleanPoint === cleanPoint) return cached;
     const oneBatch = { offset, maxBytes: 1, minOneBatch: true, upTo: 'highWatermark' } as const;
     const outcome = await this.#deps.remoteReads.read(replica, oneBatch, noWaiter);
     const header = outcome.kind === 'data' ? readBatchHeader(outcome.records) : undefined;
     if (header === undefined) return undefined;
     // In these two cases, the base timestamp is not that of the first record.
     const usesMax = header.timestampType === 'LogAppendTime' || header.hasDeleteHorizon;
+    const timestamp = usesMax ? header.maxTimestamp : header.baseTimestamp;
+    const nextOffset = header.lastOffset + 1;
+    const firstReadAt = cached?.nextOffset === nextOffset ? cached.timestamp : this.#deps.world.clock.wall();
     const batch = {
-      timestamp: usesMax ? header.maxTimestamp : header.baseTimestamp,
+      timestamp: timestamp < 0 ? firstReadAt : timestamp,
       hasRecords: !header.isControl && header.recordCount > 0,
-      nextOffset: header.lastOffset + 1,
+      nextOffset,
+      cleanPoint,
     };
     this.#batches.set(key, batch);
     return batch;

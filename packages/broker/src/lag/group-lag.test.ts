@@ -11,8 +11,10 @@ import {
 } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { produce } from '../testing/client.ts';
+import { ManualTime } from '../testing/manual-time.ts';
 import { batchOf } from '../testing/records.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
+import { RecordAges } from './describe-record-ages.ts';
 import { GroupLags, type PartitionLag } from './group-lag.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
@@ -141,4 +143,36 @@ test('a broker that cannot reach its own advertised address knows the lag of its
     if (brokerId === 1) throw new NetworkError('connect', 'connection refused');
   });
   await expect.poll(hours).toEqual([3, 2, 1]);
+});
+
+test('the lag in time of a record without a timestamp counts from when the leader first read it', async () => {
+  const { commit, hours } = await start();
+  const records = batchOf([], { records: [{ key: null, value: null, timestamp: -1 }] });
+  await produce(cluster.broker(2), { topicId, partition: 1, records });
+  commit(1, 3);
+  await expect.poll(hours).toEqual([3, 0, 1]);
+  const { world, replicas, remoteReads } = cluster.broker(2);
+  const time = new ManualTime();
+  const ages = new RecordAges({ world: { ...world, clock: time }, replicas, remoteReads });
+  const describe = () => ages.describe([{ topic: 't', partition: 1, offset: 3 }]);
+  expect(await describe()).toMatchObject([{ ageMs: 0 }]);
+  time.stepWallClock(hourMs);
+  expect(await describe()).toMatchObject([{ ageMs: hourMs }]);
+});
+
+test('the leader does not report the age of a record that compaction has removed', async () => {
+  cluster = await TestCluster.start({ brokers: 1, log: { cleanupPolicy: ['compact'], segmentBytes: 100 } });
+  cluster.controller.createTopic({ name: 't', topicId, replicas: [[1]] });
+  const broker = cluster.broker(1);
+  for (const hours of [3, 2, 1]) {
+    const record = { key: Buffer.from('k'), value: Buffer.from('v'), timestamp: Date.now() - hours * hourMs };
+    await produce(broker, { topicId, records: batchOf([], { records: [record] }) });
+  }
+  const hours = async (): Promise<number> => {
+    const [result] = await broker.recordAges.describe([{ topic: 't', partition: 0, offset: 0 }]);
+    return Math.round((result?.ageMs ?? 0) / hourMs);
+  };
+  expect(await hours()).toBe(3);
+  expect(await broker.store.cleaner.cleanFilthiest()).toBe(true);
+  expect(await hours()).toBe(2);
 });

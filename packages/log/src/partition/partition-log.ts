@@ -169,6 +169,11 @@ export class PartitionLog {
     return this.#state.status.corruption;
   }
 
+  /** The offset where the last compaction ended, or undefined if there has been none. */
+  get cleanPoint(): number | undefined {
+    return this.#state.maintenance.cleanPoint;
+  }
+
   /** The log's directory. */
   get path(): string {
     return this.#state.path;
