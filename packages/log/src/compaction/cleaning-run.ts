@@ -62,7 +62,7 @@ export class CleaningRun {
       bufferBytes: this.config.ioBufferBytes,
       onRead: async (bytes) => {
         this.bytesRead += bytes;
-        await this.throttler.onBytes(bytes);
+        await this.throttler.onBytes(bytes, this.state.maintenance.cleaningInterruption);
         this.check(segments);
       },
       afterBatch: () => (this.scheduler.mustYield ? this.pause(segments) : undefined),
@@ -71,7 +71,7 @@ export class CleaningRun {
 
   async onWritten(bytes: number, segments: readonly Segment[]): Promise<void> {
     this.bytesWritten += bytes;
-    await this.throttler.onBytes(bytes);
+    await this.throttler.onBytes(bytes, this.state.maintenance.cleaningInterruption);
     this.check(segments);
   }
 

@@ -145,6 +145,24 @@ test('raising the I/O rate limit wakes a throttled cleaner', async () => {
   expect(state.done).toBe(true);
 });
 
+test('a move to another log directory does not wait for a throttled cleaner', async () => {
+  const fixture = await LogFixture.open({
+    directories: ['/a', '/b'],
+    config: { cleanupPolicy: ['compact'], segmentBytes: 400 },
+  });
+  const { store, world } = fixture;
+  const log = fixture.log();
+  put(fixture, log, 20);
+  store.cleaner.reconfigure({ ioMaxBytesPerSecond: 1 });
+  const cleaned = store.cleaner.cleanFilthiest();
+  await world.settle();
+  store.moves.start();
+  store.moves.request({ topic: 't', partition: 0 }, '/b');
+  for (let seconds = 0; seconds < 30; seconds++) await world.advance(1000);
+  expect(log.path).toBe('/b/t-0');
+  expect(await cleaned).toBe(false);
+});
+
 test('deleting a log during a cleaning leaves no file open', async () => {
   const { fixture } = await filled();
   const { disk } = fixture.world;

@@ -31,13 +31,17 @@ export class Throttler {
     this.#sleeping?.abort();
   }
 
-  /** Records bytes that were read or written, and sleeps if they exceed the rate limit. Calls must not overlap. */
-  async onBytes(bytes: number): Promise<void> {
+  /**
+   * Records bytes that were read or written, and sleeps if they exceed the rate limit. The signal ends the sleep early,
+   * and the remaining delay applies to the next call. Calls must not overlap.
+   */
+  async onBytes(bytes: number, signal?: AbortSignal): Promise<void> {
     if (this.#stopped) return;
     const delayMs = this.#tokens.take(bytes, this.#bytesPerSecond, this.#world.clock.monotonic());
     if (delayMs <= minSleepMs) return;
     this.#sleeping = new AbortController();
-    await sleep(this.#world, delayMs, this.#sleeping.signal).catch(() => undefined);
+    const wake = signal === undefined ? this.#sleeping.signal : AbortSignal.any([this.#sleeping.signal, signal]);
+    await sleep(this.#world, delayMs, wake).catch(() => undefined);
   }
 
   /** Ends the current sleep and prevents further ones. */

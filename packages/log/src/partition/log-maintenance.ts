@@ -23,6 +23,7 @@ export class LogMaintenance {
   readonly #running: Record<Activity, number> = { clean: 0, move: 0, upload: 0 };
   /** Starts the move that waits for the cleaning to end. */
   #startMove: (() => void) | undefined;
+  #interruption: AbortController | undefined;
   #cleanPoint: number | undefined;
   #uncleanable: string | undefined;
   #tombstoneBound: (() => number) | undefined;
@@ -34,6 +35,11 @@ export class LogMaintenance {
   /** True if the cleaning must stop, because a move waits for it. */
   get isCleaningInterrupted(): boolean {
     return this.#startMove !== undefined;
+  }
+
+  /** Aborts when a move starts to wait for the cleaning, so that a throttled cleaner can stop sleeping. */
+  get cleaningInterruption(): AbortSignal {
+    return (this.#interruption ??= new AbortController()).signal;
   }
 
   /** The offset where the last compaction ended. The log has no duplicate keys below it. */
@@ -69,13 +75,14 @@ export class LogMaintenance {
     if (!this.isCleaning) return Promise.resolve(this.acquire('move'));
     return new Promise((resolve) => {
       const settle = (move: Disposable | undefined): void => {
-        this.#startMove = undefined;
+        this.#startMove = this.#interruption = undefined;
         signal.removeEventListener('abort', onAbort);
         resolve(move);
       };
       const onAbort = (): void => settle(undefined);
       signal.addEventListener('abort', onAbort);
       this.#startMove = () => settle(this.acquire('move'));
+      (this.#interruption ??= new AbortController()).abort();
     });
   }
 
@@ -109,7 +116,9 @@ export class LogMaintenance {
   #release(activity: Activity): void {
     assert(this.#running[activity] > 0, () => `the activity "${activity}" ended more often than it started`);
     this.#running[activity]--;
+    if (activity !== 'clean') return;
+    this.#interruption = undefined;
     // The move starts synchronously, so that no other cleaning can start first.
-    if (activity === 'clean') this.#startMove?.();
+    this.#startMove?.();
   }
 }
