@@ -1,4 +1,4 @@
-import { createNodeWorld, silentLogger, type World } from '@tidelog/core';
+import { createNodeWorld, must, silentLogger, type World } from '@tidelog/core';
 import { OffsetCommit, OffsetFetch, type Api, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { parseBrokers } from '../bootstrap.ts';
@@ -6,6 +6,7 @@ import { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 import { Consumer } from './consumer.ts';
+import type { Message } from './message.ts';
 
 const shared = shareCluster({ brokers: 1 });
 
@@ -92,6 +93,51 @@ test('a queued commit does not rewind the group after the partition was lost and
   await first;
   await expect(second).rejects.toMatchObject({ code: 'UNKNOWN_MEMBER_ID' });
   expect(await admin.committedOffsets(group)).toEqual({ queued: { 0: 1 } });
+});
+
+test('a queued commit of a message rejects if its partition is lost meanwhile', async () => {
+  const { admin } = shared.kafka;
+  const { group, topics } = await filled('lost');
+  await using cluster = new SlowCluster();
+  const lost = Promise.withResolvers<void>();
+  const options = { group, topics, protocol: 'classic', commit: 'manual', heartbeatIntervalMs: 50 } as const;
+  await using consumer = new Consumer(cluster, { ...options, onLost: () => lost.resolve() }, () => undefined);
+  let message: Message | undefined;
+  for await (message of consumer) break;
+  const first = consumer.commit();
+  await cluster.responded.promise;
+  const second = consumer.commit(must(message));
+  await admin.removeMembersFromConsumerGroup(group);
+  await lost.promise;
+  cluster.released.resolve();
+  await first;
+  await expect(second).rejects.toMatchObject({ code: 'REBALANCE_IN_PROGRESS' });
+  expect(await admin.committedOffsets(group)).toEqual({ lost: { 0: 0 } });
+});
+
+test('a queued commit of a message does not rewind the group after the partition was revoked', async () => {
+  const { kafka } = shared;
+  const { group, topics } = await filled('moved');
+  await filled('moved-other');
+  await using cluster = new SlowCluster();
+  const options = { group, topics, protocol: 'classic', commit: 'manual', heartbeatIntervalMs: 50 } as const;
+  await using consumer = new Consumer(cluster, options, () => undefined);
+  let message: Message | undefined;
+  for await (message of consumer) break;
+  const first = consumer.commit();
+  await cluster.responded.promise;
+  const second = consumer.commit(must(message));
+  await consumer.subscribe(['moved-other']);
+  await kafka.producer().send('moved', { value: 'b' });
+  await using nextOwner = kafka.consumer(options);
+  for await (const next of nextOwner) {
+    await nextOwner.commit(next);
+    if (next.offset === 1) break;
+  }
+  cluster.released.resolve();
+  await first;
+  await expect(second).rejects.toMatchObject({ code: 'ILLEGAL_GENERATION' });
+  expect(await kafka.admin.committedOffsets(group)).toEqual({ moved: { 0: 2 } });
 });
 
 test('an auto-commit that completes after close does not schedule another timer', async () => {

@@ -3,7 +3,7 @@ import type { Millis } from '@tidelog/core';
 import { ErrorCode, errorName, OffsetCommit } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
-import { brokerError, type KafkaError } from '../kafka-error.ts';
+import { brokerError, KafkaError } from '../kafka-error.ts';
 import type { ConsumerGroupMetadata } from '../producer/transaction-manager.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
 
@@ -47,33 +47,42 @@ export class Committer {
    * uncommitted messages.
    */
   commit(buffers: readonly PartitionBuffer[]): Promise<KafkaError | undefined> {
-    const run = (): Promise<KafkaError | undefined> => {
-      const changed = buffers.flatMap((buffer) => {
-        const offset = buffer.nextCommit;
-        if (offset === undefined) return [];
-        if (offset !== buffer.commits.offset) return [{ buffer, offset }];
-        return this.#mayExpire(buffer) ? [{ buffer, offset, metadata: buffer.commits.metadata }] : [];
+    const requested = buffers.flatMap((buffer) => this.#uncommitted(buffer));
+    return this.#enqueue(async (former) => {
+      // A lost partition has no position anymore, so it is not among the offsets to send.
+      const lost = requested.find(({ buffer, offset }) => {
+        return !this.#options.has(buffer) && buffer.nextCommit === undefined && offset !== buffer.commits.offset;
       });
-      return changed.length === 0 ? Promise.resolve(undefined) : this.#commit(changed, this.#options.member());
-    };
-    const result = this.#running.then(run, run);
-    this.#running = result;
-    return result;
+      const changed = buffers.flatMap((buffer) => this.#uncommitted(buffer));
+      const rejection = changed.length === 0 ? undefined : await this.#commit(changed, former);
+      if (rejection !== undefined || lost === undefined) return rejection;
+      const text = `Cannot commit offset ${lost.offset} of ${lost.buffer.name}: the partition was lost`;
+      return new KafkaError('REBALANCE_IN_PROGRESS', text);
+    });
   }
 
   /** Commits the given offsets, even if they are lower than the current ones. */
   commitTo(offsets: readonly Committed[]): Promise<KafkaError | undefined> {
     for (const { buffer, offset } of offsets) buffer.commits.onRequested(offset);
-    const { member, has } = this.#options;
-    const former = member();
-    // If a partition was lost while this commit was queued, the coordinator must reject the commit. In that case, send
-    // the member epoch from when the commit was requested. The member may have rejoined since, and with its new epoch
-    // the coordinator would accept the stale offset.
-    const run = (): Promise<KafkaError | undefined> =>
-      this.#commit(offsets, offsets.every(({ buffer }) => has(buffer)) ? member() : former);
+    return this.#enqueue((former) => this.#commit(offsets, former));
+  }
+
+  /** Runs a commit after the earlier ones, and passes it the member ID and epoch from when it was requested. */
+  #enqueue(
+    commit: (former: ConsumerGroupMetadata) => Promise<KafkaError | undefined>,
+  ): Promise<KafkaError | undefined> {
+    const former = this.#options.member();
+    const run = (): Promise<KafkaError | undefined> => commit(former);
     const result = this.#running.then(run, run);
     this.#running = result;
     return result;
+  }
+
+  #uncommitted(buffer: PartitionBuffer): Committed[] {
+    const offset = buffer.nextCommit;
+    if (offset === undefined) return [];
+    if (offset !== buffer.commits.offset) return [{ buffer, offset }];
+    return this.#mayExpire(buffer) ? [{ buffer, offset, metadata: buffer.commits.metadata }] : [];
   }
 
   #mayExpire(buffer: PartitionBuffer): boolean {
@@ -82,11 +91,12 @@ export class Committer {
     return member().memberId === '' && cluster.world.clock.monotonic() - committedAt >= repeatMs;
   }
 
-  async #commit(
-    wanted: readonly Committed[],
-    { memberId, epoch }: ConsumerGroupMetadata,
-  ): Promise<KafkaError | undefined> {
-    const { cluster, groupId, instanceId } = this.#options;
+  async #commit(wanted: readonly Committed[], former: ConsumerGroupMetadata): Promise<KafkaError | undefined> {
+    const { cluster, groupId, instanceId, member, has } = this.#options;
+    // If a partition was revoked or lost while this commit was queued, the coordinator must reject the commit. In that
+    // case, send the member epoch from when the commit was requested. The member may have rejoined since, and with its
+    // new epoch the coordinator would accept the stale offset.
+    const { memberId, epoch } = wanted.every(({ buffer }) => has(buffer)) ? member() : former;
     const topicIds = wanted.map(({ buffer }) => buffer.topicId);
     await cluster.metadata.ensureFresh(new Set(wanted.map(({ buffer }) => buffer.topic.name)));
     // Skip topics that were recreated: their old offsets do not apply to the new topic.
