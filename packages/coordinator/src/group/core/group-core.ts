@@ -57,6 +57,21 @@ export interface GroupCoreOptions {
 
 type Settled = StaticReplaced | AssignmentWritten;
 
+/**
+ * The inputs that never repeat a repair. Its records must not become part of a transaction, and reads must succeed
+ * while the log rejects writes.
+ */
+const inputsWithoutRepair: ReadonlySet<GroupInput['type']> = new Set([
+  'commitOffsets',
+  'transactionEnded',
+  'fetchOffsets',
+  'describeClassic',
+  'describeConsumer',
+  'describeShare',
+  'listSharePartitions',
+  'list',
+]);
+
 export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   readonly timeline = new Timeline();
   readonly groups = new Map<string, Group>();
@@ -75,6 +90,9 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   readonly #reader = new OffsetRecordReader();
   readonly #expiry: OffsetExpiry;
   readonly #newestImage: () => MetadataImage;
+  /** The IDs of the groups that needed a repair after the load. */
+  readonly #repaired: string[] = [];
+  #mayHaveRevertedRepair = false;
   #image: MetadataImage;
 
   constructor({ settings, timingsOf, patterns, image, expiryClock, limits = noGroupLimits }: GroupCoreOptions) {
@@ -117,6 +135,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   }
 
   step(input: GroupInput, ctx: GroupContext): void {
+    if (!inputsWithoutRepair.has(input.type)) this.#repeatRepairs(ctx);
     if (rejectOverLimit(this, input, ctx)) return;
     switch (input.type) {
       case 'join':
@@ -186,6 +205,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   }
 
   tick(ctx: GroupContext): void {
+    this.#repeatRepairs(ctx);
     for (let due = this.#timers.popDue(ctx.now); due !== undefined; due = this.#timers.popDue(ctx.now)) due(ctx);
   }
 
@@ -215,11 +235,15 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     this.#image = this.#newestImage();
     // A group that only stores offsets has no record of its own.
     for (const groupId of this.offsets.groupIds()) if (!this.groups.has(groupId)) this.#classic.create(groupId);
-    for (const group of this.groups.values()) this.typeOf(group).loaded(group, ctx);
+    for (const group of this.groups.values()) {
+      if (this.typeOf(group).repair?.(group, ctx) === true) this.#repaired.push(group.groupId);
+      this.typeOf(group).loaded(group, ctx);
+    }
     this.#expiry.start(ctx);
   }
 
   reverted(ctx: GroupContext): void {
+    this.#mayHaveRevertedRepair = true;
     this.#classic.reverted(ctx);
     for (const group of this.groups.values()) this.typeOf(group).reverted?.(group, ctx);
   }
@@ -227,6 +251,16 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   *unload(): Generator<Requester> {
     yield* this.#joins.waiting();
     for (const group of this.groups.values()) yield* this.typeOf(group).unload?.(group) ?? [];
+  }
+
+  /** Repeats the repairs after a rollback. Doing so in `reverted` would loop for as long as the log rejects writes. */
+  #repeatRepairs(ctx: GroupContext): void {
+    if (!this.#mayHaveRevertedRepair) return;
+    this.#mayHaveRevertedRepair = false;
+    for (const groupId of this.#repaired) {
+      const group = this.groups.get(groupId);
+      if (group !== undefined) this.typeOf(group).repair?.(group, ctx);
+    }
   }
 
   #join(input: { readonly type: 'join' } & JoinInput, ctx: GroupContext): void {

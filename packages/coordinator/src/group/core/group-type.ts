@@ -27,6 +27,8 @@ export interface GroupType<G extends Group = Group> {
   externalStateBytes?(group: G): number;
   /** Deletes an empty group, and writes its tombstones. */
   delete(group: G, ctx: GroupContext): void;
+  /** Makes the group consistent if the log had a gap. Called before `loaded`. Returns true if it wrote records. */
+  repair?(group: G, ctx: GroupContext): boolean;
   /** Called when the shard has replayed its log. */
   loaded(group: G, ctx: GroupContext): void;
   /** Called after a rollback. */

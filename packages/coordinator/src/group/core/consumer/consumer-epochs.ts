@@ -149,9 +149,9 @@ export class ConsumerEpochs {
     return group.members.get(memberId);
   }
 
-  /** Restores the order of the epochs if the loaded log had a gap. */
-  repairEpochs(group: ConsumerGroup, ctx: GroupContext): void {
-    this.#modern.repairEpochs(group, ctx);
+  /** Restores the order of the epochs if the loaded log had a gap. Returns true if it wrote records. */
+  repairEpochs(group: ConsumerGroup, ctx: GroupContext): boolean {
+    return this.#modern.repairEpochs(group, ctx);
   }
 
   /** Deletes a member's records and releases its partitions, without bumping the group epoch. */

@@ -39,7 +39,8 @@ export function consumerGroupType(
       }),
     membersBytes,
     delete: (group, ctx) => groups.delete(group, ctx),
-    loaded: (group, ctx) => groups.loaded(group, ctx),
+    repair: (group, ctx) => groups.repair(group, ctx),
+    loaded: (group, ctx) => groups.members.restoreTimers(group, ctx),
     reverted: (group, ctx) => groups.reverted(group, ctx),
     // The group rechecks its subscribed topics on its next heartbeat.
     topicsChanged: (group) => group.markMetadataStale(),

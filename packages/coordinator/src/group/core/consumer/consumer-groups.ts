@@ -137,15 +137,16 @@ export class ConsumerGroups {
   }
 
   /**
-   * Starts the members' timers after a load. If the log had a gap, a member can still hold a partition that a later
-   * record gave to another member. That member is removed, and rejoins.
+   * Repairs a group whose log had a gap, and returns true if it wrote records. A member can still hold a partition that
+   * a later record gave to another member. That member is removed, and rejoins.
    */
-  loaded(group: ConsumerGroup, ctx: GroupContext): void {
-    this.epochs.repairEpochs(group, ctx);
+  repair(group: ConsumerGroup, ctx: GroupContext): boolean {
+    const { size } = group.members;
+    const hasNewEpoch = this.epochs.repairEpochs(group, ctx);
     for (const member of Array.from(group.members.values())) {
       if (!group.isSoleOwner(member)) this.members.removeWithoutDowngrade(group, member.memberId, ctx);
     }
-    this.members.restoreTimers(group, ctx);
+    return hasNewEpoch || group.members.size < size;
   }
 
   /**

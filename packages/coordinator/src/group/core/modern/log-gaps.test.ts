@@ -26,15 +26,24 @@ function run(harness: GroupHarness, requests: readonly (() => unknown)[]): Histo
   return { harness, boundaries: [...boundaries] };
 }
 
-/** Repeats a history for every possible gap, and returns each after a new coordinator has loaded the remaining log. */
+/**
+ * Repeats a history for every possible gap, and returns each after a new coordinator has loaded the remaining log. Each
+ * gap occurs twice: the second time, the log rejects the records that the coordinator writes after loading.
+ */
 function* withEveryGap<H extends History>(create: () => H): Generator<H> {
   const { boundaries } = create();
   for (const from of boundaries) {
     for (const to of boundaries.filter((end) => end > from)) {
-      const history = create();
-      history.harness.log.splice(from, to - from);
-      history.harness.failOver();
-      yield history;
+      for (const isRejected of [false, true]) {
+        const history = create();
+        const { harness } = history;
+        harness.log.splice(from, to - from);
+        harness.holds = isRejected;
+        harness.failOver();
+        harness.holds = false;
+        if (isRejected) harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
+        yield history;
+      }
     }
   }
 }

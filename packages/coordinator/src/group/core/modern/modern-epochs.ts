@@ -33,15 +33,17 @@ export class ModernEpochs<G extends ModernGroups> {
   /**
    * Restores the order of the epochs after a load. A log with a gap, as a restore with `--skip-corrupt` leaves it, can
    * have a member epoch or an assignment epoch without the record that led to it. The group then starts a higher epoch.
+   * Returns true if it did.
    */
-  repairEpochs(group: G, ctx: GroupContext): void {
+  repairEpochs(group: G, ctx: GroupContext): boolean {
     const { groupId, groupEpoch, assignmentEpoch, metadataHash } = group;
     let highest = assignmentEpoch;
     for (const { memberEpoch } of group.members.values()) highest = Math.max(highest, memberEpoch);
-    if (highest === assignmentEpoch && assignmentEpoch <= groupEpoch) return;
+    if (highest === assignmentEpoch && assignmentEpoch <= groupEpoch) return false;
     const epoch = Math.max(highest, groupEpoch) + 1;
     this.#host.write(this.#protocol.epochRecord(groupId, { epoch, metadataHash }), ctx);
     this.advanceTarget(group, { isUrgent: true }, ctx);
+    return true;
   }
 
   /** Bumps the group epoch if `force` is set or the subscribed topics' metadata has changed. Returns true if it did. */

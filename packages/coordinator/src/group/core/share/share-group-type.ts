@@ -79,8 +79,11 @@ export class ShareGroupType implements GroupType<ShareGroup> {
     this.#groups.delete(group, ctx);
   }
 
+  repair(group: ShareGroup, ctx: GroupContext): boolean {
+    return this.#groups.epochs.repairEpochs(group, ctx);
+  }
+
   loaded(group: ShareGroup, ctx: GroupContext): void {
-    this.#groups.epochs.repairEpochs(group, ctx);
     group.onChanged(ctx.now);
     this.#heartbeat.restoreSessions(group, ctx);
     this.#changes.dropDeletedTopics(group, ctx);
