@@ -15,6 +15,7 @@ import { bytesText } from '../support/bytes-text.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
 import { StatusLine } from '../support/status-line.ts';
+import { onStopSignal } from '../support/stop-signal.ts';
 import { describeCluster, showBrokers } from './cluster.ts';
 import { byteCount } from '../support/units.ts';
 
@@ -84,7 +85,7 @@ async function knownBrokers(kafka: Kafka, texts: readonly string[]): Promise<Set
 async function run(kafka: Kafka, drained: ReadonlySet<number>, flags: DrainFlags): Promise<DrainOutcome> {
   const status = new StatusLine();
   const stopping = new AbortController();
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stopping.abort());
+  using _ = onStopSignal(() => stopping.abort());
   let lastReasons = '';
   const outcome = await new BrokerDrain(kafka, {
     drained,

@@ -15,6 +15,7 @@ import { parseDate } from '../support/dates.ts';
 import { LineOutput } from '../support/line-output.ts';
 import { printFailures } from '../support/output.ts';
 import { formatPrinter, jsonLine, visible } from '../support/record-format.ts';
+import { onStopSignal } from '../support/stop-signal.ts';
 import { durationMs, milliseconds } from '../support/units.ts';
 import { WaitNotices } from '../support/wait-notices.ts';
 
@@ -181,7 +182,7 @@ async function printRecords(
   const output = new LineOutput();
   let left = limit;
   const stop = (): void => void source.close();
-  process.once('SIGINT', stop).once('SIGTERM', stop);
+  using _ = onStopSignal(stop);
   let isPrinting = false;
   // Time spent waiting for a slow pipe reader does not count toward the timeout.
   const onIdle = (): void => (isPrinting ? undefined : stop());

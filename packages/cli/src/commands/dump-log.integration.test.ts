@@ -14,6 +14,7 @@ test('every error in a large index is reported', async () => {
     process.exitCode = undefined;
     rmSync(directory, { recursive: true });
   });
+  using _ = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   let reported = 0;
   console.error = () => void reported++;
   // Write many identical index entries, each of which is reported as a problem. The count exceeds the maximum number of

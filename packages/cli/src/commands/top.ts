@@ -10,6 +10,7 @@ import { bytesText } from '../support/bytes-text.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { LineOutput } from '../support/line-output.ts';
 import { tableText } from '../support/output.ts';
+import { onStopSignal } from '../support/stop-signal.ts';
 import { frameOf, type Frame, type GroupRow, type Snapshot, type TopicRow } from '../top/core/frame.ts';
 
 interface TopFlags extends CommonFlags {
@@ -40,7 +41,7 @@ async function watch(kafka: Kafka, flags: TopFlags): Promise<void> {
   const frames = Number(flags.frames ?? (process.stdout.isTTY ? Infinity : 1));
   const output = new LineOutput();
   const stopping = new AbortController();
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stopping.abort());
+  using _ = onStopSignal(() => stopping.abort());
   let before = await takeSnapshot(kafka);
   if (isScreen) output.text('Loading...\r');
   await output.flush({ all: true });

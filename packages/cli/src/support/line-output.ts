@@ -7,6 +7,11 @@ import { escapeLinesForTerminals } from '@tidelog/core';
 
 const pieceLength = 64 * 1024;
 
+function exitOnClosedPipe(error: NodeJS.ErrnoException): void {
+  if (error.code === 'EPIPE') process.exit(0);
+  throw error;
+}
+
 export class LineOutput {
   readonly #stream: NodeJS.WriteStream;
   #pending = '';
@@ -15,10 +20,7 @@ export class LineOutput {
 
   constructor(stream: NodeJS.WriteStream = process.stdout) {
     this.#stream = stream;
-    stream.on('error', (error: NodeJS.ErrnoException) => {
-      if (error.code === 'EPIPE') process.exit(0);
-      throw error;
-    });
+    stream.off('error', exitOnClosedPipe).on('error', exitOnClosedPipe);
   }
 
   /** Appends a line, with its control characters escaped. */
