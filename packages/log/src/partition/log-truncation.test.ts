@@ -87,6 +87,7 @@ for (const [index, [name, { syncsOnly, keep }]] of Object.entries(ends).entries(
   test.each([
     { offset: 10, segmentBytes: 260, syncedTo: 20 },
     { offset: 4, segmentBytes: 260, syncedTo: 20 },
+    { offset: 0, segmentBytes: 260, syncedTo: 20 },
     { offset: 10, segmentBytes: 10_000, syncedTo: 20 },
     { offset: 10, segmentBytes: 10_000, syncedTo: 10 },
   ])(`truncation to $offset survives ${name} (segment.bytes $segmentBytes, synced to $syncedTo)`, async (shape) => {
@@ -104,6 +105,7 @@ for (const [index, [name, { syncsOnly, keep }]] of Object.entries(ends).entries(
       disk.fault = undefined;
       const log = keep === undefined ? await run.fixture.kill() : await run.fixture.crash(keep);
       expect(log.offline?.message, `operation ${n}`).toBeUndefined();
+      expect(log.logStartOffset, `operation ${n}`).toBe(0);
       const found = await historyOf(run.fixture, log);
       if (isDurable) expect(found, `operation ${n}`).toBe(after);
       else expect(before.startsWith(found) || after.startsWith(found), `operation ${n}: ${found}`).toBe(true);
@@ -111,6 +113,22 @@ for (const [index, [name, { syncsOnly, keep }]] of Object.entries(ends).entries(
     }
   });
 }
+
+// A follower never fetches below its log start offset. It would rejoin the ISR without the records in between.
+test.each([0, 4, 6, 18, 20, 30])('a crash during a restart at offset %i leaves no later log start', async (offset) => {
+  for (let n = 0; ; n++) {
+    const { fixture, log } = await followed({ segmentBytes: 260, syncedTo: 20 });
+    let count = 0;
+    fixture.world.disk.fault = () => (count++ >= n ? 'EIO' : undefined);
+    await fixture.world.run(log.truncateFullyAndStartAt(offset));
+    fixture.world.disk.fault = undefined;
+    const reopened = await fixture.kill();
+    expect(reopened.offline?.message, `operation ${n}`).toBeUndefined();
+    expect(reopened.logStartOffset, `operation ${n}`).toBeLessThanOrEqual(offset);
+    expect(before, `operation ${n}`).toContain(await historyOf(fixture, reopened));
+    if (count <= n) break;
+  }
+});
 
 const producer = (baseSequence: number) => ({ producerId: 1, producerEpoch: 0, baseSequence });
 

@@ -282,19 +282,23 @@ function dropEmptyEpochs({ epochs, epochFile, offsets }: LogState): void {
   if (epochs.truncateFromEnd(offsets.end)) epochFile.onChange();
 }
 
-/** Empties the log. Directory changes persist in order, so a power failure leaves the old log or the new one. */
+/**
+ * Empties the log. Directory changes persist in order, so a crash leaves the new log or a contiguous part of the old
+ * one. That part never starts above the offset, because a follower would not fetch the records in between.
+ */
 function restartLog(state: LogState, truncation: PlannedTruncation, remoteEnd?: RemoteEnd): void {
   const { offset } = truncation;
   const keptSnapshot = remoteEnd === undefined ? -1 : offset;
   if (remoteEnd !== undefined) state.tier.setMarker(remoteEnd.remote.incarnation);
   state.checkpoint.onTruncated(truncation);
-  const segments = state.segments.all;
+  const earlier = state.segments.all.filter(({ baseOffset }) => baseOffset <= offset);
+  const later = state.segments.all.slice(earlier.length);
   const fresh = state.newSegment(offset);
   const isBeyond = offset > state.offsets.end;
   // Remove the snapshots at or above this offset, which would be mistaken for the new log's producer state.
   removeSnapshots(state, (snapshot) => snapshot >= offset && snapshot !== keptSnapshot);
   if (isBeyond) fresh.create();
-  removeSegments(state, segments, 0);
+  removeSegments(state, [...later.toReversed(), ...earlier], 0);
   if (!isBeyond) fresh.create();
   state.segments.resetTo(fresh);
   state.status.onRestarted();
