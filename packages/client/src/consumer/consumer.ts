@@ -237,7 +237,9 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    *
    * @throws The handler's own error, after aborting the transaction.
    * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer has no `group` or the producer has no `transactionalId`;
-   *   `PRODUCER_FENCED` if another producer took over the transactional ID; or the codes listed for {@link run}.
+   *   `PRODUCER_FENCED` if another producer took over the transactional ID; `MESSAGE_TOO_LARGE`,
+   *   `RECORD_LIST_TOO_LARGE` or an authorization error if the broker rejects the output; or the codes listed for
+   *   {@link run}.
    * @example
    * ```ts
    * const producer = kafka.producer({ transactionalId: 'invoicer-1' });

@@ -73,8 +73,16 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
   lease.markProcessed();
 }
 
-/** Returns true if a new transaction may succeed after this error. */
+/** The abortable errors that the same batch would cause again until its output, a limit or an ACL changes. */
+const repeating: ReadonlySet<string> = new Set([
+  'MESSAGE_TOO_LARGE',
+  'RECORD_LIST_TOO_LARGE',
+  'TOPIC_AUTHORIZATION_FAILED',
+  'GROUP_AUTHORIZATION_FAILED',
+]);
+
+/** Returns true if a new transaction for the same batch may succeed after this error. */
 export function canRetryTransaction(error: unknown): boolean {
-  if (!(error instanceof KafkaError) || error.fatal) return false;
+  if (!(error instanceof KafkaError) || error.fatal || repeating.has(error.code)) return false;
   return error.abortable || error.retriable || error.code === 'COMMIT_UNKNOWN';
 }

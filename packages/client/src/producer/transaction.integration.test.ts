@@ -78,6 +78,19 @@ test('a new producer with the same transactional ID fences the old one', async (
   await expectIn(kafka, 'fenced', ['old', 'young']);
 });
 
+test('transform rejects if an output record is too large, and commits nothing', async () => {
+  await using kafka = new Kafka(servers.bootstrap);
+  await kafka.admin.createTopics({ scans: {}, thumbnails: { config: { 'max.message.bytes': 1000 } } });
+  await kafka.producer().send('scans', { value: 'a' });
+  await using consumer = kafka.consumer({ group: 'resizing', topics: ['scans'], stopAtEnd: true });
+  const transforming = consumer.transform(kafka.producer({ transactionalId: 'resizing' }), (_, transaction) => {
+    void transaction.send('thumbnails', { value: Buffer.alloc(2000) });
+  });
+  await expect(transforming).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE' });
+  await consumer.close();
+  expect(await kafka.admin.committedOffsets('resizing')).toEqual({});
+});
+
 test('transform writes each record exactly once even if handlers fail after producing', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ orders: { partitions: 3 }, invoices: { partitions: 3 } });
