@@ -19,7 +19,7 @@ npm run setup                  installs the third-party tools that some tests ne
 
 To run one test file of any kind: npx vitest run packages/core/src/chunks.test.ts`;
 
-function checkSteps(paths: readonly string[]): Step[] {
+function staticSteps(paths: readonly string[]): Step[] {
   const formatted = paths.length > 0 ? paths : ['packages', 'test', 'bench', 'scripts', 'examples'];
   return [
     { name: 'types', command: ['tsc', '-p', '.'] },
@@ -28,8 +28,13 @@ function checkSteps(paths: readonly string[]): Step[] {
     { name: 'format', command: ['oxfmt', '--check', ...formatted] },
     { name: 'unused exports', command: ['knip', '--no-progress', '--no-config-hints'] },
     { name: 'terminology', command: ['node', 'scripts/terminology/main.ts'] },
-    { ...project('unit', ...paths, ...(paths.length > 0 ? ['--passWithNoTests'] : [])), nice: 5 },
   ];
+}
+
+/** The unit tests take longer than the static checks, so they start first and use every core. */
+function checkSteps(paths: readonly string[]): Step[] {
+  const filter = paths.length > 0 ? [...paths, '--passWithNoTests'] : [];
+  return [{ ...project('unit', '--maxWorkers=100%', ...filter), background: true, nice: 5 }, ...staticSteps(paths)];
 }
 
 /** The conformance tests take longest and mostly wait, so they start first and the other steps yield to them. */
@@ -55,7 +60,8 @@ function fromRoot(path: string): string {
 
 const [suite, ...args] = process.argv.slice(2);
 if (suite === 'test' && args.length === 0) {
-  const results = await runSteps([...conformanceSteps, ...checkSteps([]), { ...project('integration'), nice: 5 }]);
+  const tests = ['unit', 'integration'].map((name) => ({ ...project(name), nice: 5 }));
+  const results = await runSteps([...conformanceSteps, ...staticSteps([]), ...tests]);
   console.log('\nNot part of this run: the long scenarios and the long mutations (npm run conformance -- --all).');
   finish(results);
 } else if (suite === 'check' && args.map(fromRoot).every((path) => existsSync(path))) {
