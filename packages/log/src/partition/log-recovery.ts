@@ -22,6 +22,8 @@ export class LogRecovery {
   #checkpointedEpochs: readonly EpochStart[] = [];
   /** The offset after the last batch recovered so far. */
   #end = 0;
+  /** The highest epoch of the batches so far. It ignores the checkpoint, which must never cause a truncation. */
+  #epoch = -1;
 
   constructor(state: LogState, recoveryPoint: number) {
     this.state = state;
@@ -41,6 +43,8 @@ export class LogRecovery {
     state.replaceProducers(await readProducers(state, start));
     removeSnapshots(state, (offset) => offset > start);
     this.#end = start;
+    const durableEpochs = state.segments.all.slice(0, first).flatMap(({ indexes }) => indexes.epochs);
+    this.#epoch = durableEpochs.reduce((highest, { epoch }) => Math.max(highest, epoch), -1);
     await this.#readFrom(first);
     state.epochFile.write();
     return this.#end;
@@ -75,7 +79,9 @@ export class LogRecovery {
 
   #noteEpoch({ partitionLeaderEpoch: epoch, baseOffset }: BatchHeader): void {
     const { epochs } = this.state;
-    if (epoch <= epochs.latest) return;
+    if (epoch <= this.#epoch) return;
+    this.#epoch = epoch;
+    if (epoch === epochs.latest) return;
     // Prefer the checkpointed start offset, because compaction may have removed the epoch's first batches.
     const noted = this.#checkpointedEpochs.find((entry) => entry.epoch === epoch)?.startOffset ?? -1;
     epochs.assign(epoch, noted >= this.#end && noted < baseOffset ? noted : baseOffset);
@@ -94,7 +100,7 @@ export class LogRecovery {
     return scanSegment(segment, {
       size: segment.writtenBytes,
       checkCrc: true,
-      lowestEpoch: state.epochs.latest,
+      lowestEpoch: this.#epoch,
       endOffset,
       onStart: () => segment.resetDerivedState(),
       onBatch,

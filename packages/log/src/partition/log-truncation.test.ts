@@ -130,6 +130,25 @@ test.each([0, 4, 6, 18, 20, 30])('a crash during a restart at offset %i leaves n
   }
 });
 
+test.each([
+  { segmentBytes: 10_000, syncedTo: 24 },
+  { segmentBytes: 10_000, syncedTo: 20 },
+  { segmentBytes: 100, syncedTo: 20 },
+])('a wrong leader-epoch-checkpoint never makes recovery truncate or reject batches: %o', async (shape) => {
+  const { fixture, log } = await followed({ ...shape, syncedTo: 10 });
+  await fixture.world.run(log.truncateFullyAndStartAt(20));
+  await fixture.world.run(fixture.store.checkpoint());
+  replicate(fixture, log, 20, 3);
+  replicate(fixture, log, 22, 4);
+  await fixture.world.run(log.flush());
+  if (shape.syncedTo === 24) await fixture.world.run(fixture.store.checkpoint());
+  // One flipped bit turns the start offset of epoch 4 from 22 into 02, which is below the first segment.
+  fixture.world.disk.replaceFile('/data/t-0/leader-epoch-checkpoint', Buffer.from('0\n2\n3 20\n4 02\n'));
+  const reopened = await fixture.kill();
+  expect(reopened.offline?.message).toBeUndefined();
+  expect(await historyOf(fixture, reopened)).toBe('3:20 3:21 4:22 4:23');
+});
+
 const producer = (baseSequence: number) => ({ producerId: 1, producerEpoch: 0, baseSequence });
 
 test('truncation reverts the producer state synchronously, so retries are still deduplicated', async () => {
