@@ -67,11 +67,12 @@ const controllerPause: Fault = {
 const severalEmptyVoters: Fault = {
   name: 'several empty voters',
   inject(context) {
-    const { cluster, note, later } = context;
+    const { cluster, note, later, budget } = context;
     const survivor = completeLeader(context);
     if (survivor === undefined || !mayLoseMetadataDisks(context)) return false;
     if (cluster.scheduler.now < (nextMajorityLoss.get(cluster) ?? 0)) return false;
     nextMajorityLoss.set(cluster, cluster.scheduler.now + 60_000);
+    budget.onQuorumRecovery(survivor.node?.raft.state().leaderEpoch ?? 0);
     const emptied = cluster.allNodes.filter((node) => node.isVoter && node !== survivor);
     note(`all voters are killed, and only voter ${survivor.id} keeps its metadata disk`);
     for (const node of [survivor, ...emptied]) {
@@ -100,11 +101,14 @@ function completeLeader({ cluster }: FaultContext): SimNode | undefined {
   return voters.every(follows) ? leader : undefined;
 }
 
-/** Returns true if no partition data is at risk. Combined nodes restart uncleanly, as after a power loss. */
+/**
+ * Returns true if no partition data is at risk. Combined nodes restart uncleanly, as after a power loss, and a broker
+ * that lags behind a recovery of dedicated controllers exits.
+ */
 function mayLoseMetadataDisks({ cluster, budget }: FaultContext): boolean {
   const { settings, nodes } = cluster;
   if (settings.quorum !== 'static') return false;
-  if (!nodes.some(({ isVoter }) => isVoter)) return true;
+  if (!nodes.some(({ isVoter }) => isVoter)) return !budget.isRepairing;
   const hasDiskFault = nodes.some((node) => node.activeDiskFaults > 0 || node.hasFailedVolume || node.hasFullVolume);
   const isHealthy = !hasDiskFault && !budget.isRepairing && inSyncEverywhere(cluster);
   return settings.separateMetadataVolume && settings.flushBeforeAck && isHealthy;

@@ -11,6 +11,9 @@
  * While a replica recovers from a loss, no other process may shut down uncleanly, because the controller must assume
  * that this process lost data too (KIP-966).
  *
+ * A broker that lags during a quorum recovery may exit when it sees the recovered log, and no budget can prevent that
+ * unclean shutdown. No replica may therefore lose data until every broker has fetched from the recovered quorum.
+ *
  * Some seeds track the budget per partition (partition-losses.ts). The others track it for the whole cluster, and allow
  * a loss only while all replicas are in sync.
  *
@@ -38,6 +41,8 @@ export class LossBudget {
   readonly #partitions: PartitionLosses | undefined;
   #affectedNode: SimNode | undefined;
   #lastRemoval: Millis = -Infinity;
+  /** The brokers that may not have fetched from the recovered quorum yet, and the last epoch before that recovery. */
+  #quorumRecovery: { behind: readonly SimNode[]; readonly epoch: number } | undefined;
 
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;
@@ -80,6 +85,7 @@ export class LossBudget {
    * not restart the node; the loss then counts as repaired as soon as the node is back in the ISR.
    */
   mayLose(node: SimNode, { restarts = true }: { readonly restarts?: boolean } = {}): boolean {
+    if (this.#hasBrokerBehindRecovery()) return false;
     if (this.#partitions !== undefined) return this.#partitions.mayLose(node, { restarts });
     if (this.isRepairing || !this.#allInSync()) return false;
     this.#affectedNode = node;
@@ -114,9 +120,21 @@ export class LossBudget {
     this.#lastRemoval = this.#cluster.scheduler.now;
   }
 
+  /** Records that the operator is about to recover the quorum, whose last epoch is `epoch`. */
+  onQuorumRecovery(epoch: number): void {
+    this.#quorumRecovery = { behind: this.#cluster.nodes.filter(({ isVoter }) => !isVoter), epoch };
+  }
+
   /** Called when a process ends, for any reason. */
   onEnd(node: SimNode): void {
     this.#partitions?.onEnd(node);
+  }
+
+  #hasBrokerBehindRecovery(): boolean {
+    const recovery = this.#quorumRecovery;
+    if (recovery === undefined) return false;
+    recovery.behind = recovery.behind.filter(({ node }) => (node?.raft.inspect().log.lastEpoch ?? 0) <= recovery.epoch);
+    return recovery.behind.length > 0;
   }
 
   /** Returns true if every node is running and its metadata image shows all replicas in the ISR. */
