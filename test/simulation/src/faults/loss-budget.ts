@@ -133,7 +133,9 @@ export class LossBudget {
   #hasBrokerBehindRecovery(): boolean {
     const recovery = this.#quorumRecovery;
     if (recovery === undefined) return false;
-    recovery.behind = recovery.behind.filter(({ node }) => (node?.raft.inspect().log.lastEpoch ?? 0) <= recovery.epoch);
+    recovery.behind = recovery.behind.filter(
+      ({ node }) => (node?.raft.inspect()?.log.lastEpoch ?? 0) <= recovery.epoch,
+    );
     return recovery.behind.length > 0;
   }
 
