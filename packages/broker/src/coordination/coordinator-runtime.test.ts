@@ -20,6 +20,7 @@ import { must, noMetrics, silentLogger } from '@tidelog/core';
 import { expiryClockAt } from '@tidelog/log';
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
+import { until } from '../testing/client.ts';
 import type { TestBroker } from '../testing/test-broker.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
 
@@ -59,18 +60,17 @@ function coordinatorOn(cluster: TestCluster, broker: TestBroker, commitTimeoutMs
 }
 
 interface ClusterSpec {
-  readonly replicaLagTimeMaxMs?: number;
   readonly maxMessageBytes?: number;
   readonly segmentBytes?: number;
 }
 
-async function clusterOf(brokers: number, minInsyncReplicas = 1, spec: ClusterSpec = {}): Promise<TestCluster> {
-  const { replicaLagTimeMaxMs = 300, ...log } = spec;
+async function clusterOf(brokers: number, minInsyncReplicas = 1, log: ClusterSpec = {}): Promise<TestCluster> {
   const cluster = await TestCluster.start({
     brokers,
     minInsyncReplicas,
     log,
-    settings: { 'replica.lag.time.max.ms': replicaLagTimeMaxMs },
+    // The tests change the ISR themselves, so that a pause of the process cannot.
+    settings: { 'replica.lag.time.max.ms': 600_000 },
   });
   cleanups.push(() => cluster.stop());
   return cluster;
@@ -205,6 +205,12 @@ async function eventually<T>(read: () => Promise<T>, expected: T): Promise<void>
   expect(last).toBe(expected);
 }
 
+/** Removes every replica except the leader, broker 1, from the ISR of the offsets partition. */
+async function shrinkIsr(cluster: TestCluster): Promise<void> {
+  cluster.controller.commit({ type: 'partitionChange', topicId: offsetsId, partitionId: 0, isr: [1] });
+  await until(() => cluster.isSettled, 'the brokers to apply the ISR change');
+}
+
 test('a coordinator serves requests after loading, and a new leader takes over its offsets', async () => {
   const cluster = await clusterOf(2);
   const first = coordinatorOn(cluster, cluster.broker(1));
@@ -216,6 +222,7 @@ test('a coordinator serves requests after loading, and a new leader takes over i
   expect(await commit(second, 1)).toBe('NOT_COORDINATOR');
   expect(await fetch(first)).toBe(5);
   cluster.controller.elect(offsetsId, 0, { leader: 2 });
+  await until(() => cluster.isSettled, 'the brokers to apply the election');
   expect(await fetch(first)).toBe('NOT_COORDINATOR');
   await eventually(() => fetch(second), 5);
   expect(await commit(second, 7)).toBe('NONE');
@@ -255,13 +262,8 @@ test('a commit that the log rejects is rolled back', async () => {
   createTopics(cluster, [1, 2]);
   await eventually(() => commit(coordinator, 1), 'NONE');
   cluster.disconnect(2, 1);
-  const late = commit(coordinator, 2);
-  const isrSize = async (): Promise<number> => {
-    await Promise.resolve();
-    return cluster.broker(1).replicas.get('__consumer_offsets', 0)?.inSyncReplicas.length ?? 0;
-  };
-  await eventually(isrSize, 1);
-  expect(await late).toBe('COORDINATOR_NOT_AVAILABLE');
+  expect(await commit(coordinator, 2)).toBe('COORDINATOR_NOT_AVAILABLE');
+  await shrinkIsr(cluster);
   expect(await commit(coordinator, 3)).toBe('COORDINATOR_NOT_AVAILABLE');
   // The record for the offset commit of 2 is in the log and may still be replicated, so OffsetFetch fails until the
   // outcome is known.
@@ -335,9 +337,8 @@ test('offsets from a committed transaction survive the rollback of an earlier re
   const verificationGuard = must(replica.log?.startVerification(first));
   expect(await commit(coordinator, 5, { groupId: 'tx', producer: { ...producer, verificationGuard } })).toBe('NONE');
   cluster.disconnect(2, 1);
-  const late = commit(coordinator, 2);
-  await eventually(() => Promise.resolve(replica.inSyncReplicas.length), 1);
-  await late;
+  await commit(coordinator, 2);
+  await shrinkIsr(cluster);
   const rejected = commit(coordinator, 3);
   coordinator.transactionEnded(0, { producerId: 7, isCommit: true });
   expect(await rejected).toBe('COORDINATOR_NOT_AVAILABLE');
@@ -375,7 +376,7 @@ test('a subscription that is too large for the log does not create a member or a
 });
 
 test('a new leader does not return loaded offsets until they are committed', async () => {
-  const cluster = await clusterOf(2, 1, { replicaLagTimeMaxMs: 60_000 });
+  const cluster = await clusterOf(2);
   const coordinator = coordinatorOn(cluster, cluster.broker(1), 100);
   createTopics(cluster, [1, 2]);
   await eventually(() => commit(coordinator, 1), 'NONE');
@@ -406,7 +407,7 @@ test('a coordinator partition that fails to load is retried, and its groups are 
 });
 
 test('transactional offsets are not visible until the commit marker is replicated', async () => {
-  const cluster = await clusterOf(2, 1, { replicaLagTimeMaxMs: 60_000 });
+  const cluster = await clusterOf(2);
   const groups = coordinatorOn(cluster, cluster.broker(1), 100);
   createTopics(cluster, [1, 2]);
   await eventually(() => commit(groups, 1), 'NONE');
@@ -429,7 +430,7 @@ const transactional = { producerId: 7, producerEpoch: 0 };
 
 /** Starts two coordinators. The first one has committed offset 1, and has offset 5 in an open transaction. */
 async function withOpenTransaction() {
-  const cluster = await clusterOf(2, 1, { replicaLagTimeMaxMs: 60_000 });
+  const cluster = await clusterOf(2);
   const first = coordinatorOn(cluster, cluster.broker(1), 60_000);
   const second = coordinatorOn(cluster, cluster.broker(2), 60_000);
   createTopics(cluster, [1, 2]);

@@ -17,6 +17,8 @@ export class TestCluster {
   fetches = 0;
   /** The number of requests that the controller has handled. */
   controllerRequests = 0;
+  /** The number of requests that failed because the controller was down. */
+  failedControllerRequests = 0;
   /** Called before each inter-broker request, so that a test can disconnect a link at an exact point. */
   beforeRequest: ((from: number, api: Api) => void) | undefined;
 
@@ -84,7 +86,10 @@ export class TestCluster {
     return {
       send: async <A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> => {
         await Promise.resolve();
-        if (this.controller.isDown) throw new Error('the controller is down');
+        if (this.controller.isDown) {
+          this.failedControllerRequests++;
+          throw new Error('the controller is down');
+        }
         const version = api.latestStable;
         const decoded = api.request.decode(api.request.encode(request, version), version);
         this.controllerRequests++;
