@@ -2,6 +2,7 @@
  * The current leader, returned with NOT_LEADER_OR_FOLLOWER so that the client can skip a Metadata request (KIP-951).
  */
 import type { MetadataImage } from '@tidelog/metadata';
+import { ErrorCode } from '@tidelog/protocol';
 import { addressOf, type NodeAddress } from './cluster-view.ts';
 
 export interface LeaderHint {
@@ -33,4 +34,13 @@ export class LeaderHints {
   get nodes(): NodeAddress[] {
     return [...this.#nodes.values()];
   }
+}
+
+/** True for the errors that a routine leader change causes. As in Kafka, the failed request metrics exclude them. */
+export function isLeaderChange(error: number): boolean {
+  return (
+    error === ErrorCode.NOT_LEADER_OR_FOLLOWER ||
+    error === ErrorCode.FENCED_LEADER_EPOCH ||
+    error === ErrorCode.UNKNOWN_LEADER_EPOCH
+  );
 }

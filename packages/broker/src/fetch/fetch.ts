@@ -9,6 +9,7 @@ import { SegmentRegion } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, Fetch, SessionEpoch, type RequestOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer, type ClientQuotas } from '@tidelog/security';
+import { isLeaderChange } from '../leader-hints.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
 import { DelayedFetch } from './delayed-fetch.ts';
@@ -187,7 +188,7 @@ function finish(
       replicas.quotas.record('leader', partition, records.byteLength);
     } else counts.bytesOut += records.byteLength;
     if (!partition.isFollowerFetch) readBytes += records.byteLength;
-    if (errorCode !== ErrorCode.NONE) counts.failedFetchRequests++;
+    if (errorCode !== ErrorCode.NONE && !isLeaderChange(errorCode)) counts.failedFetchRequests++;
     if (!partition.isFollowerFetch) counts.totalFetchRequests++;
   }
   if (readBytes > 0) context.throttle(quotas.charge('consumer_byte_rate', context, readBytes));

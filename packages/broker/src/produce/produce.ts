@@ -24,7 +24,7 @@ import {
 } from '@tidelog/protocol';
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
 import { adminClientId, isInternalTopic } from '../internal-topics.ts';
-import { LeaderHints } from '../leader-hints.ts';
+import { isLeaderChange, LeaderHints } from '../leader-hints.ts';
 import type { Acks } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
@@ -311,7 +311,7 @@ function reject(response: PartitionResponse, error: ErrorCode, detail?: string):
 }
 
 function countFailure({ metrics, replicas }: ProduceDeps, topic: string, records: Chunks | null, error: number): void {
-  if (replicas.image.topics.get(topic) === undefined) return;
+  if (isLeaderChange(error) || replicas.image.topics.get(topic) === undefined) return;
   const counts = metrics.of(topic);
   counts.failedProduceRequests++;
   counts.bytesRejected += records?.byteLength ?? 0;

@@ -185,9 +185,12 @@ test('an ISR check of many partitions yields to the event loop between batches',
 
 test('below min.insync.replicas, acks=all is rejected and the high watermark does not advance', async () => {
   await start({ minInsyncReplicas: 2, settings: { 'replica.lag.time.max.ms': 500 } });
+  // Without a controller, a pause of the test process cannot shrink the ISR before the first record is committed.
+  cluster.controller.isDown = true;
   await produce(cluster.broker(1), { topicId });
   cluster.disconnect(2, 1);
   cluster.disconnect(3, 1);
+  cluster.controller.isDown = false;
   const waiting = await produce(cluster.broker(1), { topicId, timeoutMs: 400 });
   expect(waiting.errorCode).not.toBe(ErrorCode.NONE);
   await until(() => isr().length === 1, 'the ISR to shrink');
@@ -243,11 +246,12 @@ test('an empty follower starts at the log start offset of the leader', async () 
 
 test('an ISR change is retried until the controller is available again', async () => {
   await start({ settings: { 'replica.lag.time.max.ms': 100 } });
-  await produce(cluster.broker(1), { topicId });
   cluster.controller.isDown = true;
+  await produce(cluster.broker(1), { topicId });
   cluster.disconnect(3, 1);
-  const waiting = produce(cluster.broker(1), { topicId, timeoutMs: 5000 });
-  await pause(400);
+  const waiting = produce(cluster.broker(1), { topicId, timeoutMs: 50_000 });
+  const failedBefore = cluster.failedControllerRequests;
+  await until(() => cluster.failedControllerRequests >= failedBefore + 2, 'the leader to retry');
   expect(isr()).toEqual([1, 2, 3]);
   cluster.controller.isDown = false;
   expect((await waiting).errorCode).toBe(ErrorCode.NONE);
@@ -339,4 +343,18 @@ test('a running follower that gets a new broker epoch rejoins the ISR of an idle
   cluster.controller.registerBroker(2, 201);
   cluster.broker(2).brokerEpoch = 201;
   await until(() => isr().length === 2, 'the ISR to grow');
+});
+
+test('requests that reach a follower after a leader change are not counted as failed', async () => {
+  await start();
+  cluster.controller.elect(topicId, 0, { leader: 2 });
+  const former = cluster.broker(1);
+  expect((await produce(former, { topicId })).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  await fetch(former, { topicId, offset: 0, position: { currentLeaderEpoch: 0 } });
+  for (const name of ['failedproducerequests', 'failedfetchrequests']) {
+    expect(former.metrics.read(`kafka_server_brokertopicmetrics_${name}_total`)).not.toContainEqual([
+      expect.anything(),
+      1,
+    ]);
+  }
 });
