@@ -1,4 +1,4 @@
-import { cpSync, existsSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { createNodeWorld, must, randomUuid, silentLogger } from '@tidelog/core';
 import { defaultLogConfig, LogStore, type PartitionLog } from '@tidelog/log';
@@ -7,6 +7,7 @@ import type { ControllerChannel } from '@tidelog/net';
 import { AssignReplicasToDirs, type ResponseOf } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { batchOf } from '../testing/records.ts';
+import { TestController } from '../testing/test-controller.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
 import { ReplicaLogs, type AssignedPartition } from './replica-logs.ts';
 
@@ -236,4 +237,78 @@ test('no empty log is created for a replica that has just moved to a directory t
   renameSync(`${root}/b`, `${root}/c`);
   expect(openLog(await open({ unreadable: true }), { directories: [first, gone] })).toBeUndefined();
   await expect.poll(() => reported).toEqual([DirectoryId.LOST]);
+});
+
+/** Creates a checkpointed log in the first directory whose only record is in remote storage. */
+async function writeAndTier(logs: ReplicaLogs): Promise<void> {
+  const log = must(openLog(logs, { directories: [first, gone] }));
+  log.append(batchOf(['value']), { origin: 'client', leaderEpoch: 0, wallNow: world.clock.wall() });
+  await log.flush();
+  log.updateHighWatermark(1);
+  log.reconfigure({ ...defaultLogConfig, remoteStorageEnable: true, localRetentionBytes: 0 });
+  log.tier.setRemote({ manifest: 'm', startOffset: 0, endOffset: 1, lastEpoch: 0, sizeInBytes: 1, incarnation: 0 });
+  await log.runRetention();
+  await store?.checkpoint();
+  expect([log.sizeInBytes, log.logStartOffset, log.logEndOffset]).toEqual([0, 0, 1]);
+}
+
+/** Closes the store but keeps the earlier checkpoints of the first directory, as a crash would. */
+async function closeWithStaleCheckpoints(): Promise<void> {
+  const names = readdirSync(`${root}/a`).filter((name) => name.endsWith('-offset-checkpoint'));
+  const files = names.map((name) => ({ path: `${root}/a/${name}`, text: world.disk.readFile(`${root}/a/${name}`) }));
+  await store?.close({ brokerEpoch: 1 });
+  for (const { path, text } of files) world.disk.replaceFile(path, text);
+  rmSync(`${root}/a/.kafka_cleanshutdown`);
+}
+
+/** Starts as a broker does, and returns the replica's log, or undefined if the replica counts as lost. */
+async function restartAndOpenLog(): Promise<PartitionLog | undefined> {
+  const logs = await open();
+  const controller = new TestController();
+  controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
+  logs.findLostLogs(controller.image);
+  return openLog(logs, { directories: [first, gone] });
+}
+
+test('a moved log without local records is not lost if its former directory still lists it after a crash', async () => {
+  const logs = await open();
+  await writeAndTier(logs);
+  await moveToSecond(logs);
+  await closeWithStaleCheckpoints();
+  expect(await restartAndOpenLog()).toMatchObject({ directoryId: second, logEndOffset: 1 });
+});
+
+test('a log without local records is not lost if a crash interrupts its move between the renames', async () => {
+  const logs = await open();
+  await writeAndTier(logs);
+  await moveToSecond(logs);
+  await closeWithStaleCheckpoints();
+  const original = must(readdirSync(`${root}/a`).find((name) => name.endsWith('-moved')));
+  renameSync(`${root}/b/events-0`, `${root}/b/${original.replace(/moved$/, 'future')}`);
+  expect(await restartAndOpenLog()).toMatchObject({ directoryId: first, logEndOffset: 1 });
+});
+
+test('a new log is not lost if another directory still lists a removed log with the same name', async () => {
+  const logs = await open();
+  await writeAndTier(logs);
+  await store?.markStray('events', 0);
+  openLog(logs, { directories: [second, gone] });
+  await closeWithStaleCheckpoints();
+  expect(await restartAndOpenLog()).toMatchObject({ directoryId: second, logEndOffset: 0 });
+});
+
+test.each([
+  { lost: 'any file', pattern: /./, directory: 'a' },
+  { lost: 'partition.metadata', pattern: /^partition\.metadata$/, directory: 'a' },
+  { lost: 'its segments', pattern: /\.log$/, directory: 'a' },
+  { lost: 'its segments', pattern: /\.log$/, directory: 'b' },
+])('a log that is found in $directory without $lost is reported as empty', async ({ pattern, directory }) => {
+  const log = openLog(await open(), { directories: [first, gone] });
+  log?.append(batchOf(['value']), { origin: 'client', leaderEpoch: 0, wallNow: world.clock.wall() });
+  await store?.close({ brokerEpoch: 1 });
+  const path = `${root}/${directory}/events-0`;
+  renameSync(`${root}/a/events-0`, path);
+  for (const name of readdirSync(path)) if (pattern.test(name)) rmSync(`${path}/${name}`);
+  expect(await restartAndOpenLog()).toBeUndefined();
+  await expect.poll(() => reported).toEqual([DirectoryId.EMPTY]);
 });

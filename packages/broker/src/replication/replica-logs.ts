@@ -152,8 +152,10 @@ export class ReplicaLogs {
       const topicId = image.topics.get(topic)?.id ?? zeroUuid;
       const replicas = image.topics.partition(topicId, partition)?.replicas ?? [];
       const log = store.get(topic, partition);
-      // A log that has records was moved from another log directory.
-      if (!replicas.includes(nodeId) || (log?.topicId === topicId && log.sizeInBytes > 0)) continue;
+      // After a crash, a directory's checkpoints can list a log that has moved or was recreated elsewhere. The size of
+      // that log proves nothing: it is 0 if the log is new, or if all its records are in remote storage.
+      const isIntact = log?.topicId === topicId && !log.hasLostSegments;
+      if (!replicas.includes(nodeId) || isIntact) continue;
       const effect = replicas.length > 1 ? 'it will be replicated again' : 'the partition has no other replica';
       logger.error(
         { topic, partition },

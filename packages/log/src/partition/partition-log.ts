@@ -169,6 +169,11 @@ export class PartitionLog {
     return this.#state.status.corruption;
   }
 
+  /** True if the log had no segment file at startup, and has not been restarted at another offset since. */
+  get hasLostSegments(): boolean {
+    return this.#state.status.hasLostSegments;
+  }
+
   /** The offset where the last compaction ended, or undefined if there has been none. */
   get cleanPoint(): number | undefined {
     return this.#state.maintenance.cleanPoint;

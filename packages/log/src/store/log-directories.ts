@@ -65,7 +65,10 @@ export class LogDirectories {
     this.#offlineCallbacks.push(callback);
   }
 
-  /** Returns the logs whose records were missing at startup, and forgets them. The caller must act on the loss. */
+  /**
+   * Returns the logs whose records were missing from a directory at startup, and forgets them. The caller must act on
+   * the loss, unless the store has the log intact, as it does after a crash during a move.
+   */
   takeLostLogs(): TopicPartition[] {
     return this.all.flatMap(({ lostLogs, staleCheckpointEntries }) => {
       const lost = [...lostLogs.values()];
