@@ -142,7 +142,7 @@ export class Broker {
     this.#producerIds = new ProducerIds({ world, logger, controller, nodeId, brokerEpoch });
     const producerIds = this.#producerIds;
     const timeoutMs = settings.current['request.timeout.ms'];
-    this.#markers = new PartitionMarkers({ world, replicas, groups: this.groups, timeoutMs });
+    this.#markers = new PartitionMarkers({ replicas, groups: this.groups, timeoutMs });
     this.transactions = new TransactionCoordinator({
       world,
       logger,

@@ -411,13 +411,13 @@ test('transactional offsets are not visible until the commit marker is replicate
   const groups = coordinatorOn(cluster, cluster.broker(1), 100);
   createTopics(cluster, [1, 2]);
   await eventually(() => commit(groups, 1), 'NONE');
-  const { world, replicas } = cluster.broker(1);
+  const { replicas } = cluster.broker(1);
   const producer = { producerId: 7, producerEpoch: 0 };
   const first = { ...producer, baseSequence: 0, supportsEpochBump: false };
   const verificationGuard = must(replicas.get('__consumer_offsets', 0)?.log?.startVerification(first));
   await eventually(() => commit(groups, 5, { producer: { ...producer, verificationGuard } }), 'NONE');
   cluster.disconnect(2, 1);
-  const markers = new PartitionMarkers({ world, replicas, groups, timeoutMs: 60_000 });
+  const markers = new PartitionMarkers({ replicas, groups, timeoutMs: 60_000 });
   const marker = { ...producer, coordinatorEpoch: 0, transactionResult: true, transactionVersion: 0 };
   const [written] = markers.write(marker, [{ topic: '__consumer_offsets', partition: 0 }]);
   expect(await fetch(groups)).not.toBe(5);
@@ -435,7 +435,7 @@ async function withOpenTransaction() {
   const second = coordinatorOn(cluster, cluster.broker(2), 60_000);
   createTopics(cluster, [1, 2]);
   await eventually(() => commit(first, 1), 'NONE');
-  const { world, replicas } = cluster.broker(1);
+  const { replicas } = cluster.broker(1);
   const log = must(replicas.get('__consumer_offsets', 0)?.log);
   const verificationGuard = must(
     log.startVerification({ ...transactional, baseSequence: 0, supportsEpochBump: false }),
@@ -443,7 +443,7 @@ async function withOpenTransaction() {
   await eventually(() => commit(first, 5, { producer: { ...transactional, verificationGuard } }), 'NONE');
   const writeMarker = async (fields: Partial<TransactionMarker>, timeoutMs = 60_000): Promise<string> => {
     const marker = { ...transactional, coordinatorEpoch: 0, transactionResult: true, transactionVersion: 0, ...fields };
-    const markers = new PartitionMarkers({ world, replicas, groups: first, timeoutMs });
+    const markers = new PartitionMarkers({ replicas, groups: first, timeoutMs });
     return errorName(await must(markers.write(marker, [{ topic: '__consumer_offsets', partition: 0 }])[0]));
   };
   return { cluster, first, second, writeMarker };
@@ -514,6 +514,7 @@ test('a coordinator partition that is closed while it is loading stays closed', 
     deadlines: replicas.deadlines,
     replica: must(replicas.get('t', 0)),
     leaderEpoch: 0,
+    timestamp: () => replicas.timestamp(),
     core: new TransactionsCore({
       settings,
       writeMarkers: () => undefined,

@@ -102,7 +102,7 @@ export class TestBroker {
     this.recordAges = new RecordAges({ world, replicas, remoteReads: this.remoteReads });
     const image = (): typeof replicas.image => replicas.image;
     const groups = { serves: () => false, transactionEnded: () => undefined };
-    const markers = new PartitionMarkers({ world, replicas, groups, timeoutMs: 1000 });
+    const markers = new PartitionMarkers({ replicas, groups, timeoutMs: 1000 });
     const transactions = new TransactionCoordinator({
       world,
       logger,

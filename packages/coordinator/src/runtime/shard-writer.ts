@@ -42,6 +42,8 @@ export interface ShardWriterDeps {
   readonly leaderEpoch: number;
   readonly timeline: Timeline;
   readonly codec: Codec;
+  /** Returns the time for the shard's records (see `LocalReplicas.timestamp`). */
+  readonly timestamp: () => Millis;
   /** offsets.commit.timeout.ms */
   readonly commitTimeoutMs: number;
   /** Called after a rejected append has been rolled back. None of its records are in the log. */
@@ -210,8 +212,8 @@ export class ShardWriter {
     producer: TransactionalProducer | undefined,
     batch: InFlight,
   ): ErrorCode {
-    const { world, replica, leaderEpoch, codec } = this.#deps;
-    const timestamp = world.clock.wall();
+    const { replica, leaderEpoch, codec } = this.#deps;
+    const timestamp = this.#deps.timestamp();
     const bytes = buildBatch({
       records: records.map(({ key, value }) => ({ key, value, timestamp })),
       codec,

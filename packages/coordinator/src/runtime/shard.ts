@@ -8,7 +8,7 @@
  * Each request is applied on arrival, and the records are appended together at the end of the event loop iteration
  * (shard-writer.ts). If the state machine throws, the request fails and only this shard is reloaded.
  */
-import type { Deadlines, Logger, Timer, World } from '@tidelog/core';
+import type { Deadlines, Logger, Millis, Timer, World } from '@tidelog/core';
 import { codecOf, ErrorCode, errorName, type Codec } from '@tidelog/protocol';
 import type { EncodedRecord, ShardCore } from './core/shard-core.ts';
 import { StepContext, type Requester, type TransactionalProducer } from './core/step-context.ts';
@@ -42,6 +42,8 @@ export interface ShardDeps<Input, Rec> {
   readonly leaderEpoch: number;
   readonly core: ShardCore<Input, Rec>;
   readonly timings: ShardTimings;
+  /** Returns the time for the shard's records (see `LocalReplicas.timestamp`). */
+  readonly timestamp: () => Millis;
   /** Called when the shard has failed. The runtime creates a new one if this broker still leads the partition. */
   readonly onLost: () => void;
 }
@@ -64,7 +66,7 @@ export class Shard<Input, Rec> {
   #wasLoaded = false;
 
   constructor(deps: ShardDeps<Input, Rec>) {
-    const { world, deadlines, replica, leaderEpoch, core, timings } = deps;
+    const { world, deadlines, replica, leaderEpoch, core, timings, timestamp } = deps;
     this.#deps = deps;
     this.core = core;
     this.partition = replica.partition;
@@ -74,6 +76,7 @@ export class Shard<Input, Rec> {
       deadlines,
       replica,
       leaderEpoch,
+      timestamp,
       timeline: core.timeline,
       codec: timings.codec,
       commitTimeoutMs: timings.commitTimeoutMs,
@@ -148,8 +151,8 @@ export class Shard<Input, Rec> {
 
   #run(step: (ctx: StepContext<Rec>) => void, request?: ShardRequest): void {
     if (this.#state !== 'active') return;
-    const { clock } = this.#deps.world;
-    const ctx = new StepContext<Rec>(clock.monotonic(), clock.wall());
+    const { world, timestamp } = this.#deps;
+    const ctx = new StepContext<Rec>(world.clock.monotonic(), timestamp());
     const from = this.core.timeline.position;
     try {
       step(ctx);

@@ -1,4 +1,4 @@
-import { createNodeWorld, zeroUuid, type Chunks } from '@tidelog/core';
+import { zeroUuid, type Chunks } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { OffsetStore } from '../group/core/offsets/offset-store.ts';
@@ -16,8 +16,7 @@ test('each partition gets its own copy of the marker, unaffected by appends to o
   };
   const groups = { serves: () => true, transactionEnded: () => undefined };
   const markers = new PartitionMarkers({
-    world: createNodeWorld(),
-    replicas: { appendAndCommit },
+    replicas: { appendAndCommit, timestamp: () => 0 },
     groups,
     timeoutMs: 1000,
   });
@@ -38,8 +37,7 @@ test("a duplicate marker that commits late does not commit the next transaction'
   const offsets = new OffsetStore(new Timeline());
   const groups = { serves: () => true, transactionEnded: () => offsets.endTransaction(7, true) };
   const markers = new PartitionMarkers({
-    world: createNodeWorld(),
-    replicas: { appendAndCommit },
+    replicas: { appendAndCommit, timestamp: () => 0 },
     groups,
     timeoutMs: 1000,
   });

@@ -2,15 +2,14 @@
  * Appends transaction markers to the partitions that this broker leads. A marker is complete once it is replicated and,
  * for __consumer_offsets, applied by the group coordinator.
  */
-import { Chunks, type Millis, type TopicPartition, type World } from '@tidelog/core';
+import { Chunks, type Millis, type TopicPartition } from '@tidelog/core';
 import { buildEndTxnMarker, ErrorCode, type RequestOf, type WriteTxnMarkers } from '@tidelog/protocol';
 import type { LocalReplicas } from '../runtime/local-replicas.ts';
 import { offsetsTopic } from '../coordinator-topics.ts';
 import type { GroupCoordinator } from '../group/group-coordinator.ts';
 
 export interface PartitionMarkersDeps {
-  readonly world: Pick<World, 'clock'>;
-  readonly replicas: Pick<LocalReplicas, 'appendAndCommit'>;
+  readonly replicas: Pick<LocalReplicas, 'appendAndCommit' | 'timestamp'>;
   readonly groups: Pick<GroupCoordinator, 'serves' | 'transactionEnded'>;
   /** request.timeout.ms */
   readonly timeoutMs: Millis;
@@ -29,7 +28,7 @@ export class PartitionMarkers {
   /** Appends the marker to each partition. Returns one result per partition, in the same order. */
   write(marker: TransactionMarker, partitions: readonly TopicPartition[]): Promise<ErrorCode>[] {
     const { producerId, producerEpoch, coordinatorEpoch, transactionResult: committed } = marker;
-    const timestamp = this.#deps.world.clock.wall();
+    const timestamp = this.#deps.replicas.timestamp();
     const batch = buildEndTxnMarker({ producerId, producerEpoch, coordinatorEpoch, committed, timestamp });
     // Give each log its own copy of the batch, because a log overwrites the batch's offset, and possibly its timestamp,
     // in place.

@@ -52,12 +52,13 @@ export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<Cl
   const cleanPoint = map.latestOffset + 1;
   const segments = all.filter(({ baseOffset }) => baseOffset < cleanPoint);
   const parts = partsOf(state, segments, all[segments.length]?.baseOffset ?? plan.firstUncleanableOffset);
+  const { aging, world } = state.context;
   const shared = {
     map,
-    clock: state.context.aging.read(),
+    clock: aging.read(),
     transactions: new CleanedTransactions(aborted),
     lastRecords: lastRecordsOfProducers(state.producers.entries()),
-    deleteHorizon: Math.min(state.context.world.clock.wall() + state.config.deleteRetentionMs, horizonMax),
+    deleteHorizon: Math.min(aging.timestampOf(world.clock.wall()) + state.config.deleteRetentionMs, horizonMax),
   };
   const buffer = Buffer.allocUnsafe(config.ioBufferBytes);
   const bytesBefore = segments.reduce((sum, segment) => sum + segment.writtenBytes, 0);

@@ -150,7 +150,7 @@ function stampTime(
   if (!byAppendTime && maxTimestamp === header.maxTimestamp) {
     return { kind: 'checked', records, header, logAppendTimeMs: -1 };
   }
-  const time = byAppendTime ? (options.requestTime ?? options.wallNow) : maxTimestamp;
+  const time = byAppendTime ? options.wallNow : maxTimestamp;
   const timestampType = byAppendTime ? 'LogAppendTime' : 'CreateTime';
   patchTimestamps(records, 0, header, { timestampType, maxTimestamp: time });
   const patched = readBatchHeader(records, 0) ?? header;

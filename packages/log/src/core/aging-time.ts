@@ -5,6 +5,11 @@
  * without a checkpointed time uses its wall clock until another node reports an earlier time.
  *
  *   wall clock over an hour ahead ─▶ pending ─▶ clock set back, clock confirmed or protection expired ─▶ removed
+ *
+ * A wall clock that is set back by more than an hour may be wrong too. Its timestamps would make new data look old to
+ * every correct clock, so the last known time keeps running, and the broker takes its timestamps from that time.
+ *
+ *   wall clock over an hour behind ─▶ setback ─▶ clock corrected, clock confirmed or protection expired ─▶ removed
  */
 import type { Millis } from '@tidelog/core';
 import { leadSince, type ClockJump, type ClockJumps } from './clock-jumps.ts';
@@ -15,8 +20,8 @@ import { leadSince, type ClockJump, type ClockJumps } from './clock-jumps.ts';
  */
 const jumpMs = 3_600_000;
 /**
- * The maximum time that a jump stays pending. A smaller jump stays pending for its own size, for example two hours for
- * a two-hour jump. Downtime does not count toward this time.
+ * The maximum time that a jump or a setback stays pending. A smaller one stays pending for its own size, for example
+ * two hours for a two-hour jump. Downtime does not count toward this time. For a setback, a restart starts it again.
  */
 const protectionMaxMs = 7 * 86_400_000;
 /**
@@ -40,6 +45,8 @@ export class AgingTime {
   #known: { readonly time: Millis; readonly at: Millis } | undefined;
   /** The pending jumps, oldest first. The array is replaced on every change. */
   #jumps: ClockJumps = [];
+  /** How far the wall clock was behind at the last reading, and the monotonic time at which it first was. */
+  #setback: { readonly ms: Millis; readonly since: Millis } | undefined;
   #isTrusted = false;
 
   /**
@@ -48,6 +55,16 @@ export class AgingTime {
    */
   get isTrusted(): boolean {
     return this.#isTrusted;
+  }
+
+  /** How far the wall clock was behind the last known time when `jumpsAt` read it, or 0 if there is no setback. */
+  get setbackMs(): Millis {
+    return this.#setback?.ms ?? 0;
+  }
+
+  /** Returns false if `wall` shows no setback. This needs no reading of the monotonic clock. */
+  mayBeSetBack(wall: Millis): boolean {
+    return this.#known !== undefined && wall < this.#known.time - jumpMs;
   }
 
   /** Resumes from a checkpointed time. If there are several checkpoints, the latest time wins. */
@@ -62,10 +79,13 @@ export class AgingTime {
     const lead = wall - (time + monotonic - at);
     const found = withLead(this.#jumps, lead, wall);
     const jumps = found.slice(-pendingJumpsMax).filter((jump) => remainingMs(jump, found, wall) > 0);
-    // If the wall clock was set back, keep the last known time. Setting the clock back expires no data, and a later
-    // correction must not look like a forward jump.
-    if (lead >= 0) this.#restart(wall - leadSince(jumps, -Infinity), monotonic, jumps);
-    else this.#jumps = jumps;
+    const since = this.#setback?.since ?? monotonic;
+    const isSetBack = lead < -jumpMs;
+    const isAccepted = isSetBack && monotonic - since >= Math.min(-lead, protectionMaxMs);
+    // While the wall clock is behind, the last known time keeps running, so that a later correction does not look like
+    // a forward jump.
+    this.#restart(lead >= 0 || isAccepted ? wall - leadSince(jumps, -Infinity) : wall - lead, monotonic, jumps);
+    if (isSetBack && !isAccepted) this.#setback = { ms: Math.round(-lead), since };
     return jumps;
   }
 
@@ -93,6 +113,7 @@ export class AgingTime {
   #restart(time: Millis, monotonic: Millis, jumps: ClockJumps): void {
     this.#known = { time, at: monotonic };
     this.#jumps = jumps;
+    this.#setback = undefined;
   }
 }
 

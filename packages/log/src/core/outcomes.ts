@@ -21,8 +21,6 @@ export interface AppendOptions {
   readonly leaderEpoch: number;
   /** The current wall clock time, used for timestamp validation and LogAppendTime. */
   readonly wallNow: Millis;
-  /** The wall clock time at which the request arrived, used for LogAppendTime. Defaults to `wallNow`. */
-  readonly requestTime?: Millis;
   /**
    * Proof that the transaction was verified with its coordinator (KIP-890). Required for the transaction's first batch
    * in this partition.

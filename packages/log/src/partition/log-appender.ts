@@ -68,11 +68,13 @@ export class LogAppender {
   }
 
   #appendAssigned(records: Chunks, options: AppendOptions): AppendOutcome {
-    const { config } = this.#state;
-    const isClient = options.origin === 'client';
-    const checked = isClient
-      ? checkClientBatch(records, config, options)
-      : checkCoordinatorBatch(records, config, options);
+    const { config, context } = this.#state;
+    const check = options.origin === 'client' ? checkClientBatch : checkCoordinatorBatch;
+    // LogAppendTime determines when the batch expires, whereas CreateTime is only validated against the wall clock.
+    const checked =
+      config.messageTimestampType === 'LogAppendTime'
+        ? check(records, config, { ...options, wallNow: context.aging.timestampOf(options.wallNow) })
+        : check(records, config, options);
     if (checked.kind === 'rejected') return checked;
     const { header } = checked;
     const marker = readMarker(checked.records, 0, header);

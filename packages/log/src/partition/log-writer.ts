@@ -225,7 +225,7 @@ export class LogWriter implements DeferredTask {
       this.#state.offsets.written(append.lastOffset + 1);
     }
     if (run.position === 0) this.#events.created();
-    run.segment.modifiedAt = context.world.clock.wall();
+    run.segment.modifiedAt = context.aging.timestampOf(context.world.clock.wall());
     this.#release(run.bytes);
     context.stats.writes++;
     context.stats.bytesWritten += run.bytes;

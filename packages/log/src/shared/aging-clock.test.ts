@@ -1,4 +1,4 @@
-/** Tests that a forward jump of the wall clock does not make retention delete recent data. */
+/** Tests that a jump of the wall clock does not make retention delete recent data. */
 import { Chunks } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -233,7 +233,8 @@ test('a producer that starts after a downtime expires on time', async () => {
   expect(fixture.log().producerCount).toBe(0);
 });
 
-test('a tombstone does not age by a later jump, and is not delayed by an earlier one', async () => {
+/** A compacted log that keeps tombstones for two hours. */
+async function compacted() {
   const config = { cleanupPolicy: ['compact'], segmentBytes: 100, deleteRetentionMs: 2 * hourMs } as const;
   const fixture = await LogFixture.open({ config: { ...config, minCleanableDirtyRatio: 0 } });
   const { world } = fixture;
@@ -250,10 +251,85 @@ test('a tombstone does not age by a later jump, and is not delayed by an earlier
     await world.run(fixture.store.cleaner.cleanFilthiest());
     return (await readBack(fixture, log)).entries.filter(({ value }) => value === null).map(({ key }) => key);
   };
+  return { world, put, tombstonesAfter };
+}
+
+test('a tombstone does not expire when a clock that was set back is corrected', async () => {
+  const { world, put, tombstonesAfter } = await compacted();
+  put('key', null);
+  world.wallStart -= dayMs;
+  expect(await tombstonesAfter(0)).toEqual(['key']);
+  world.wallStart += dayMs;
+  expect(await tombstonesAfter(0)).toEqual(['key']);
+  expect(await tombstonesAfter(2 * hourMs)).toEqual([]);
+});
+
+test('a tombstone does not age by a later jump, and is not delayed by an earlier one', async () => {
+  const { world, put, tombstonesAfter } = await compacted();
   put('before', null);
   expect(await tombstonesAfter(0)).toEqual(['before']);
   world.wallStart += dayMs;
   put('after', null);
   expect(await tombstonesAfter(0)).toEqual(['before', 'after']);
   expect(await tombstonesAfter(2 * hourMs)).toEqual([]);
+});
+
+/** A log with LogAppendTime whose wall clock has just been set back by 30 days. */
+async function setBack() {
+  const fixture = await LogFixture.open({ config: { messageTimestampType: 'LogAppendTime' } });
+  const { world } = fixture;
+  fixture.log();
+  await world.run(fixture.store.runRetention());
+  world.wallStart -= 30 * dayMs;
+  /** Returns the number of days by which the broker's timestamps are ahead of its wall clock. */
+  const daysAhead = (): number => {
+    const wall = world.clock.wall();
+    return Math.round((fixture.store.aging.timestampOf(wall) - wall) / dayMs);
+  };
+  return { fixture, world, daysAhead };
+}
+
+test('a record with LogAppendTime does not expire when a clock that was set back is corrected', async () => {
+  const { fixture, world } = await setBack();
+  fixture.put(fixture.log(), ['v']);
+  fixture.log().updateHighWatermark(1);
+  world.wallStart += 30 * dayMs;
+  await world.run(fixture.store.runRetention());
+  expect(fixture.log().logStartOffset).toBe(0);
+  await world.advance(8 * dayMs);
+  await world.run(fixture.store.runRetention());
+  expect(fixture.log().logStartOffset).toBe(1);
+});
+
+test('a setback is still detected after a restart', async () => {
+  const { fixture, daysAhead } = await setBack();
+  await fixture.restart();
+  expect(daysAhead()).toBe(30);
+});
+
+test('a setback is confirmed only by a majority of the other nodes', async () => {
+  const { fixture, world, daysAhead } = await setBack();
+  const [same, later] = [world.clock.wall(), world.clock.wall() + 30 * dayMs];
+  fixture.store.aging.compareAll([same, later]);
+  expect(daysAhead()).toBe(30);
+  fixture.store.aging.compareAll([same, same, later]);
+  expect(daysAhead()).toBe(0);
+});
+
+test('an operator confirms a setback by deleting the checkpoint', async () => {
+  const { fixture, world, daysAhead } = await setBack();
+  await world.run(fixture.store.checkpoint());
+  expect(daysAhead()).toBe(30);
+  world.disk.remove(checkpoint);
+  await world.run(fixture.store.checkpoint());
+  expect(daysAhead()).toBe(0);
+});
+
+test('the protection against a setback ends after seven days', async () => {
+  const { world, daysAhead } = await setBack();
+  expect(daysAhead()).toBe(30);
+  await world.advance(7 * dayMs - 1);
+  expect(daysAhead()).toBe(30);
+  await world.advance(1);
+  expect(daysAhead()).toBe(0);
 });

@@ -20,6 +20,8 @@ export class AgingClock {
   readonly #time = new AgingTime();
   /** The number of pending jumps at the previous reading. */
   #pendingJumps = 0;
+  /** True if the wall clock was set back at the previous reading. */
+  #wasSetBack = false;
   /**
    * The directories whose checkpoint file was seen during the current clock jump. An operator confirms the jump by
    * deleting one of these files.
@@ -35,6 +37,20 @@ export class AgingClock {
   read(): ExpiryClock {
     const { wallNow, jumps } = this.#read();
     return expiryClockAt(wallNow, jumps);
+  }
+
+  /**
+   * Converts a reading of the wall clock to the timestamp for data that expires by its age. The two differ only while
+   * the wall clock is set back.
+   */
+  timestampOf(wall: Millis): Millis {
+    return this.#time.mayBeSetBack(wall) ? wall + this.#read().setbackMs : wall;
+  }
+
+  /** True while a forward jump or a setback of the wall clock awaits confirmation. */
+  get isUnconfirmed(): boolean {
+    const { jumps, setbackMs } = this.#read();
+    return jumps.length > 0 || setbackMs > 0;
   }
 
   /** The total size of the pending jumps, or 0 if there is none. */
@@ -58,10 +74,11 @@ export class AgingClock {
    * a clock jump the time is always checkpointed, because otherwise the next process could not detect the jump.
    */
   get checkpoint(): AgingCheckpoint | undefined {
-    const { wallNow, jumps } = this.#read();
+    const { wallNow, jumps, setbackMs } = this.#read();
     if (!this.#time.isTrusted && jumps.length === 0) return undefined;
+    const time = wallNow + setbackMs - leadSince(jumps, -Infinity);
     return {
-      time: Math.floor((wallNow - leadSince(jumps, -Infinity)) / checkpointStepMs) * checkpointStepMs,
+      time: Math.floor(time / checkpointStepMs) * checkpointStepMs,
       // Round up to minutes, so that clock drift does not change the file.
       jumps: jumps.map(({ at, leadMs }) => ({ at: Math.round(at), leadMs: Math.ceil(leadMs / minuteMs) * minuteMs })),
     };
@@ -81,12 +98,14 @@ export class AgingClock {
 
   /**
    * Compares the wall clock with that of one other node. A single node can establish the initial time, but is not
-   * enough to confirm a clock jump.
+   * enough to confirm a clock jump or to lower a trusted time.
    */
   compare(otherWall: Millis): void {
     const clocks = this.#clocks();
-    if (!AgingTime.agree(otherWall, clocks.wall)) this.startFrom(otherWall);
-    else if (this.#jumpsAt(clocks).length === 0) this.#time.confirm(clocks);
+    if (!AgingTime.agree(otherWall, clocks.wall)) return this.startFrom(otherWall);
+    const hasJumped = this.#jumpsAt(clocks).length > 0;
+    const isBehindTrustedTime = this.#time.isTrusted && this.#time.setbackMs > 0;
+    if (!hasJumped && !isBehindTrustedTime) this.#time.confirm(clocks);
   }
 
   /**
@@ -112,7 +131,7 @@ export class AgingClock {
 
   /** Accepts a clock jump if an operator has confirmed it by deleting the checkpoint file. */
   checkOperatorConfirmation(): void {
-    if (this.leadMs === 0) return;
+    if (!this.isUnconfirmed) return;
     const { disk } = this.#world;
     for (const directory of this.#directories) {
       // Skip an inaccessible directory, in which all checkpoint files appear to be missing.
@@ -125,15 +144,17 @@ export class AgingClock {
   /** Accepts the wall clock as correct, including all pending jumps. `reason` is logged. */
   confirm(reason: string): void {
     this.#time.confirm(this.#clocks());
-    if (this.#pendingJumps === 0) return;
+    if (this.#pendingJumps === 0 && !this.#wasSetBack) return;
     this.#pendingJumps = 0;
+    this.#wasSetBack = false;
     this.#seen.clear();
     this.#logger.info({ reason }, 'the wall clock was confirmed; time-based retention follows it again');
   }
 
-  #read(): { readonly wallNow: Millis; readonly jumps: ClockJumps } {
+  #read(): { readonly wallNow: Millis; readonly jumps: ClockJumps; readonly setbackMs: Millis } {
     const clocks = this.#clocks();
-    return { wallNow: clocks.wall, jumps: this.#jumpsAt(clocks) };
+    const jumps = this.#jumpsAt(clocks);
+    return { wallNow: clocks.wall, jumps, setbackMs: this.#time.setbackMs };
   }
 
   #clocks(): Clocks {
@@ -143,13 +164,26 @@ export class AgingClock {
 
   #jumpsAt(clocks: Clocks): ClockJumps {
     const jumps = this.#time.jumpsAt(clocks);
+    const isSetBack = this.#time.setbackMs > 0;
     if (jumps.length > this.#pendingJumps) this.#warn(jumps, clocks.wall);
-    else if (jumps.length === 0 && this.#pendingJumps > 0) {
+    else if (isSetBack && !this.#wasSetBack) this.#warnOfSetback();
+    else if (jumps.length === 0 && !isSetBack && (this.#pendingJumps > 0 || this.#wasSetBack)) {
       this.#seen.clear();
       this.#logger.info({}, 'the protection against the clock jump has ended; all data ages by the wall clock again');
     }
     this.#pendingJumps = jumps.length;
+    this.#wasSetBack = isSetBack;
     return jumps;
+  }
+
+  #warnOfSetback(): void {
+    const { setbackMs } = this.#time;
+    this.#logger.warn(
+      { setbackMs },
+      `the wall clock is ${Math.round(setbackMs / hourMs)} hours behind its last known value. The broker continues ` +
+        'its timestamps from that value, so that new data does not expire early. If the wall clock is right, ' +
+        `confirm it by deleting ${this.#directories[0] ?? ''}/${directoryFiles.agingTime}`,
+    );
   }
 
   #warn(jumps: ClockJumps, wall: Millis): void {

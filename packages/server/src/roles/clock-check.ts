@@ -41,7 +41,7 @@ export async function checkClock(deps: ClockCheckDeps): Promise<boolean> {
   if (controller === undefined) return aging.isTrusted;
   if (controller.source === 'otherNode' && aging.isTrusted) aging.compare(controller.time);
   else if (controller.time > 0) aging.startFrom(controller.time);
-  const isInDoubt = !aging.isTrusted || aging.leadMs > 0;
+  const isInDoubt = !aging.isTrusted || aging.isUnconfirmed;
   // Until the broker is running, its metadata may not list all other brokers.
   if (!isInDoubt || broker.state !== 'running') return aging.isTrusted;
   const { image } = broker.replicas;

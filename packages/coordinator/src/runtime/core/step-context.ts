@@ -38,7 +38,7 @@ export type ShardEffect<Rec> =
 export class StepContext<Rec> {
   /** The monotonic time, for timeouts. */
   readonly now: Millis;
-  /** The wall-clock time in milliseconds since the Unix epoch, for timestamps and retention. */
+  /** The time for timestamps, in milliseconds since the Unix epoch. It ignores a setback of the wall clock. */
   readonly wall: Millis;
   readonly effects: ShardEffect<Rec>[] = [];
 
