@@ -79,8 +79,9 @@ export class LogRecovery {
 
   #noteEpoch({ partitionLeaderEpoch: epoch, baseOffset }: BatchHeader): void {
     const { epochs } = this.state;
-    if (epoch <= this.#epoch) return;
+    if (epoch < 0) return;
     this.#epoch = epoch;
+    // The cache can lack the epoch of the previous segment, because it is verified only above the log start offset.
     if (epoch === epochs.latest) return;
     // Prefer the checkpointed start offset, because compaction may have removed the epoch's first batches.
     const noted = this.#checkpointedEpochs.find((entry) => entry.epoch === epoch)?.startOffset ?? -1;

@@ -149,6 +149,18 @@ test.each([
   expect(await historyOf(fixture, reopened)).toBe('3:20 3:21 4:22 4:23');
 });
 
+test.each(['0\n0\n', '0\n1\n6 10\n'])(
+  'recovery takes the epoch from the batches if the earlier segments are below the log start offset: %j',
+  async (checkpoint) => {
+    const { fixture, log } = await followed({ segmentBytes: 260, syncedTo: 20 });
+    const { disk } = fixture.world;
+    // The process crashes after the log start offset was checkpointed, and before retention has deleted the segments.
+    disk.replaceFile('/data/log-start-offset-checkpoint', Buffer.from(`0\n1\nt 0 ${log.logEndOffset - 2}\n`));
+    disk.replaceFile('/data/t-0/leader-epoch-checkpoint', Buffer.from(checkpoint));
+    expect(await historyOf(fixture, await fixture.kill())).toBe('2:18 2:19');
+  },
+);
+
 const producer = (baseSequence: number) => ({ producerId: 1, producerEpoch: 0, baseSequence });
 
 test('truncation reverts the producer state synchronously, so retries are still deduplicated', async () => {
