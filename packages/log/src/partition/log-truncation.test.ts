@@ -161,6 +161,25 @@ test.each(['0\n0\n', '0\n1\n6 10\n'])(
   },
 );
 
+test('a crash during a restart at an offset that compaction has removed leaves the log online', async () => {
+  for (let n = 0; ; n++) {
+    const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
+    for (const offset of [0, 2, 4, 6, 8, 10]) replicate(fixture, fixture.log(), offset, 1);
+    await fixture.world.run(fixture.store.close({ brokerEpoch: 7 }));
+    fixture.world.disk.remove('/data/t-0/00000000000000000006.log');
+    await fixture.openStore();
+    const log = fixture.log();
+    let count = 0;
+    fixture.world.disk.fault = () => (count++ >= n ? 'EIO' : undefined);
+    await fixture.world.run(log.truncateFullyAndStartAt(7));
+    fixture.world.disk.fault = undefined;
+    const reopened = await fixture.kill();
+    expect(reopened.offline?.message, `operation ${n}`).toBeUndefined();
+    expect(reopened.logStartOffset, `operation ${n}`).toBeLessThanOrEqual(7);
+    if (count <= n) break;
+  }
+});
+
 const producer = (baseSequence: number) => ({ producerId: 1, producerEpoch: 0, baseSequence });
 
 test('truncation reverts the producer state synchronously, so retries are still deduplicated', async () => {

@@ -91,7 +91,7 @@ export class LogTruncation {
 
   /** Deletes all records and restarts the log at the offset. */
   async restartAt(offset: number, { unless = never }: TruncateOptions): Promise<void> {
-    const truncation = this.#plan({ offset, recoveryPoint: offset }, unless);
+    const truncation = this.#planRestart(offset, unless);
     while (this.#mustWait(truncation)) await this.#prepare(truncation);
     if (this.#begin(truncation)) this.#truncate(() => restartLog(this.#state, truncation));
   }
@@ -107,7 +107,7 @@ export class LogTruncation {
     // Save the producer state first, so that no crash can leave the restarted log without it.
     await saveSnapshot(state, offset, end.producers);
     if (view.isStale) return false;
-    const truncation = this.#plan({ offset, recoveryPoint: offset }, unless);
+    const truncation = this.#planRestart(offset, unless);
     while (this.#mustWait(truncation)) await this.#prepare(truncation);
     if (!this.#begin(truncation)) return false;
     this.#truncate(() => restartLog(state, truncation, end));
@@ -121,6 +121,16 @@ export class LogTruncation {
   #newLastSegmentBase(offset: number): number {
     const { segments, offsets } = this.#state;
     return offset > offsets.start ? segments.floor(offset).baseOffset : offset;
+  }
+
+  /**
+   * A crash during a restart inside the log can leave the segment of the offset as the last one. If it is compacted, it
+   * can end below the offset, so the offset itself cannot be the recovery point.
+   */
+  #planRestart(offset: number, unless: () => boolean): Truncation {
+    const { localStart, end } = this.#state.offsets;
+    const isInside = offset > localStart && offset < end;
+    return this.#plan({ offset, recoveryPoint: isInside ? this.#newLastSegmentBase(offset) : offset }, unless);
   }
 
   #plan(planned: PlannedTruncation, unless: () => boolean): Truncation {
