@@ -1,5 +1,5 @@
 /** The consumer's internals. Coordinates partition assignment, initial positions, fetching and offset commits. */
-import { PeriodicTask, randomUuid, sleep, type Millis, type Timer, type Uuid } from '@tidelog/core';
+import { errorMessage, PeriodicTask, randomUuid, sleep, type Millis, type Timer, type Uuid } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
 import { isRetriableError, KafkaError } from '../kafka-error.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';
@@ -31,6 +31,14 @@ const noMember: ConsumerGroupMetadata = { memberId: '', epoch: -1 };
 /** Whether the consumer commits processed offsets itself, or transactions commit them. */
 export type CommitSource = 'processed' | 'transaction';
 
+/** A batch that `transform` retries because its transaction failed. */
+export interface FailedBatch {
+  readonly buffer: PartitionBuffer;
+  /** The partition's first unprocessed offset when the batch was delivered. */
+  readonly offset: number | undefined;
+  readonly error: unknown;
+}
+
 export class ConsumerRuntime {
   readonly options: ConsumerOptions;
   readonly maxBufferedBytes: number;
@@ -51,6 +59,7 @@ export class ConsumerRuntime {
   #membership: GroupMembership | undefined;
   /** The decoder of the current loop, stream or run. */
   #decoder: RecordDecoder<RecordLease> | undefined;
+  #failedBatch: FailedBatch | undefined;
   #unassigned: UnassignedWatch | undefined;
   #state: 'new' | 'running' | 'closing' | 'closed' = 'new';
   #failure: unknown;
@@ -151,8 +160,20 @@ export class ConsumerRuntime {
       group: id === undefined || lastResponseAt === undefined ? undefined : { id, lastResponseAt },
       searchingSince: this.#searchingSince,
       missing: named.filter((name) => !metadata.image.topics.has(name)),
-      overdue: [...this.handlers.problems, ...(this.#decoder?.problems ?? [])],
+      overdue: [...this.handlers.problems, ...(this.#decoder?.problems ?? []), ...this.#transformProblems],
     });
+  }
+
+  /** Reports the batch in `health` until its partition has advanced or is no longer assigned. */
+  onTransformFailed(batch: FailedBatch): void {
+    this.#failedBatch = batch;
+  }
+
+  get #transformProblems(): string[] {
+    if (this.#failedBatch === undefined) return [];
+    const { buffer, offset, error } = this.#failedBatch;
+    if (!this.buffers.has(buffer) || buffer.committable !== offset) return [];
+    return [`Cannot transform the batch at offset ${offset} of ${buffer.name}: ${errorMessage(error)} (retrying)`];
   }
 
   /** Resolves when the consumer has closed. */

@@ -8,7 +8,7 @@ import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transact
 import { BatchCollector, batchOptionNames, type BatchOptions } from './batch-collector.ts';
 import { BatchRun, type BatchHandler, type BatchRunOptions } from './batch-run.ts';
 import { awaitClosed } from './close-warning.ts';
-import { ConsumerRuntime, type CommitSource } from './consumer-runtime.ts';
+import { ConsumerRuntime, type CommitSource, type FailedBatch } from './consumer-runtime.ts';
 import type { Assignment } from './core/assignment.ts';
 import { Interrupted } from './handler-calls.ts';
 import { HandlerRun, type MessageHandler, type RunOptions } from './handler-run.ts';
@@ -233,7 +233,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   /**
    * Runs an exactly-once consume-transform-produce loop. For each batch, one transaction commits the handler's output
    * together with the consumed offsets. After an abortable or retriable `KafkaError`, the batch is redelivered unless
-   * its transaction committed. Resolves under the same conditions as {@link run}.
+   * its transaction committed, and {@link health} reports the error until it does. Resolves under the same conditions
+   * as {@link run}.
    *
    * @throws The handler's own error, after aborting the transaction.
    * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer has no `group` or the producer has no `transactionalId`;
@@ -254,17 +255,22 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     if (groupId === undefined)
       throw new KafkaError('INVALID_ARGUMENT', 'transform() requires a consumer with the group option');
     const transform = { cluster: this.#cluster, runtime: this.#runtime, groupId, producer, handler };
+    let batch: Omit<FailedBatch, 'error'> | undefined;
     for (;;) {
       // When stopping, make one last attempt to end an open transaction instead of retrying indefinitely.
       const isLast = this.#runtime.isEnded || options.signal?.aborted === true;
       try {
         // End any transaction left open by an earlier process or attempt, so that the group's offsets are stable.
         await producer.transaction(() => undefined);
-        for await (const delivery of this.#read(options, 'transaction')) await transformBatch(transform, delivery);
+        for await (const delivery of this.#read(options, 'transaction')) {
+          batch = { buffer: delivery.lease.buffer, offset: delivery.lease.buffer.committable };
+          await transformBatch(transform, delivery);
+        }
         return;
       } catch (error) {
         if (error instanceof Interrupted) continue;
         if (isLast || !canRetryTransaction(error)) throw error;
+        if (batch !== undefined) this.#runtime.onTransformFailed({ ...batch, error });
         this.#cluster.logger.warn(
           { err: error },
           'transaction failed; its messages will be redelivered unless it was committed',

@@ -10,8 +10,8 @@ export interface ConsumerHealth {
   /** True if `problems` is empty. */
   readonly isHealthy: boolean;
   /**
-   * One message per problem: a fatal error, a stuck handler, a deserializer that fails or hangs, a missing topic, or 10
-   * seconds without a broker response.
+   * One message per problem: a fatal error, a stuck handler, a deserializer that fails or hangs, a batch that
+   * `transform` retries, a missing topic, or 10 seconds without a broker response.
    */
   readonly problems: readonly string[];
 }
@@ -26,7 +26,7 @@ export interface HealthInputs {
   readonly searchingSince: Millis | undefined;
   /** The subscribed topics that do not exist. */
   readonly missing: readonly string[];
-  /** One message for each handler that has exceeded `processingTimeoutMs`, and each stuck deserializer. */
+  /** One message for each handler that has exceeded `processingTimeoutMs`, and each stuck deserializer or batch. */
   readonly overdue: readonly string[];
 }
 

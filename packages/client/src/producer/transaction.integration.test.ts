@@ -91,6 +91,21 @@ test('transform rejects if an output record is too large, and commits nothing', 
   expect(await kafka.admin.committedOffsets('resizing')).toEqual({});
 });
 
+test('transform is unhealthy until a batch whose transaction keeps failing is committed', async () => {
+  await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
+  await kafka.admin.createTopics({ drafts: {} });
+  await kafka.producer().send('drafts', { value: 'a' });
+  await using consumer = kafka.consumer({ group: 'publishing', topics: ['drafts'] });
+  const problems: (readonly string[])[] = [];
+  const transforming = consumer.transform(kafka.producer({ transactionalId: 'publishing' }), () => {
+    if (problems.push(consumer.health().problems) < 3) throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', 'no topic');
+  });
+  await expect.poll(() => [problems.length, consumer.health().isHealthy], { timeout: 60_000 }).toEqual([3, true]);
+  const problem = 'Cannot transform the batch at offset 0 of drafts-0: no topic (retrying)';
+  expect(problems).toEqual([[], [problem], [problem]]);
+  await Promise.all([consumer.close(), transforming]);
+});
+
 test('transform writes each record exactly once even if handlers fail after producing', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ orders: { partitions: 3 }, invoices: { partitions: 3 } });
