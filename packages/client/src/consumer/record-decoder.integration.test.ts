@@ -208,3 +208,22 @@ test('a queue worker uses up no attempt in an outage, and dead-letters only the 
   const dead = kafka.queue('jobs', { value: new RemoteSerde() }).dead();
   await expect(dead.next()).rejects.toThrow('ECONNREFUSED');
 });
+
+test('restarting a queue worker during an outage does not take a job to the delivery limit', async () => {
+  await using kafka = client();
+  let failed = Promise.withResolvers<void>();
+  const deserialize = () => (failed.resolve(), Promise.reject(new Error('connect ECONNREFUSED')));
+  const queue = kafka.queue('restarts', { value: { ...string, deserialize } });
+  const id = await queue.add('valid');
+  await kafka.admin.alterConfig({ group: 'restarts' }, { 'share.delivery.count.limit': 3 });
+  for (let restarts = 0; restarts < 3; restarts++) {
+    failed = Promise.withResolvers();
+    const worker = queue.work(() => undefined);
+    await failed.promise;
+    await worker.close();
+  }
+  const outcomes: string[] = [];
+  kafka.queue('restarts', { value: string }).work((job) => outcomes.push(`${job.id} ${job.value} ${job.attempt}`));
+  await eventually(async () => expect((await queue.counts()).dead + outcomes.length).toBe(1));
+  expect(outcomes).toEqual([`${id} valid 1`]);
+});

@@ -85,7 +85,7 @@ export class JobRunner<Value> {
       const result = handler(job as Job<Value>);
       await (timeoutMs === Infinity ? result : this.#limit(result, timeoutMs, job, message));
     } catch (failure) {
-      if (failure instanceof Interrupted) return;
+      if (failure instanceof Interrupted) return await this.#handOver(job, message);
       const error = DeserializationError.concerns(failure, source) ? invalidJob(failure) : failure;
       if ((await this.#onFailure(error, job, message)) === 'postpone') return;
       throw error;
@@ -108,6 +108,18 @@ export class JobRunner<Value> {
       this.#sources.set(partition, source);
     }
     return source;
+  }
+
+  /**
+   * Hands over a job that was waiting for its deserializer when the worker closed. Each release counts toward the
+   * delivery limit, so restarts during an outage would dead-letter a valid job. A redelivered job is therefore appended
+   * again, which resets its delivery count. After a first delivery, the job is released and keeps its position.
+   */
+  async #handOver({ attempt }: RunningJob<Value>, message: AcquiredMessage): Promise<void> {
+    if (message.deliveryCount === 1) return;
+    const { forwarder, topics } = this.#options;
+    const reason = message.headers.get(jobHeaders.error) ?? undefined;
+    await forwarder.forward(message, { topic: topics.jobs, reason, headers: nextHeaders(message, attempt, reason) });
   }
 
   async #limit(result: unknown, timeoutMs: number, job: RunningJob<Value>, message: AcquiredMessage): Promise<void> {
