@@ -65,7 +65,7 @@ export class DelayedShareFetch {
     const { partitions, deadlines, maxWaitMs } = this.#options;
     for (const { source } of partitions) source.park(this);
     this.wake();
-    if (!this.#isFinished && !this.#isFinal) this.#deadline = deadlines.after(maxWaitMs, () => this.complete());
+    if (!this.#isFinished && !this.#isFinal) this.#deadline = deadlines.after(maxWaitMs, () => this.#complete());
     return this.#done.promise;
   }
 
@@ -75,16 +75,16 @@ export class DelayedShareFetch {
     this.#run().catch((error: unknown) => this.#finish(() => this.#done.reject(error)));
   }
 
-  /** Completes the fetch with the records that are available, without waiting for more. */
-  complete(): void {
-    this.#isFinal = true;
-    this.wake();
-  }
-
-  /** Completes the fetch without acquiring any more records, because the member will not receive them. */
+  /** Completes the fetch with the records that it has already acquired. A read that is in flight acquires none. */
   abort(): void {
     this.#isAborted = true;
-    this.complete();
+    this.#complete();
+  }
+
+  /** Completes the fetch with the records that are available, without waiting for more. */
+  #complete(): void {
+    this.#isFinal = true;
+    this.wake();
   }
 
   /** Runs synchronously unless it reads from disk or skips records. */

@@ -228,6 +228,49 @@ describe('a parked fetch is woken', () => {
   });
 });
 
+describe('a fetch that is reading from disk acquires nothing after the next request of its session', () => {
+  /** The member holds offset 1. Its next fetch reads offsets 0 and 1, which takes until `finishRead` is called. */
+  async function withSlowFetch() {
+    const queue = await broker.createQueue();
+    await queue.add(2);
+    const member = queue.member('a');
+    await member.fetch();
+    await member.acknowledge(acknowledgement('RELEASE', 0));
+    const { replica } = queue;
+    const read = replica.read.bind(replica);
+    const disk = Promise.withResolvers<void>();
+    const slowRead = vi.spyOn(replica, 'read').mockImplementationOnce((one) => disk.promise.then(() => read(one)));
+    const fetch = member.fetch();
+    await until(() => slowRead.mock.calls.length > 0, 'the read');
+    return { queue, member, fetch, finishRead: disk.resolve };
+  }
+
+  test('if that request releases a record', async () => {
+    const { member, fetch, finishRead } = await withSlowFetch();
+    expect(await member.acknowledge(acknowledgement('RELEASE', 1))).toBe('NONE');
+    finishRead();
+    expect(await fetch).toBe('');
+    expect(await member.fetch()).toBe('0-1#2');
+  });
+
+  test('if that request is rejected because a lock has expired', async () => {
+    const { member, fetch, finishRead } = await withSlowFetch();
+    broker.time.advance(30_000);
+    expect(await member.acknowledge(acknowledgement('ACCEPT', 1))).toBe('INVALID_RECORD_STATE');
+    finishRead();
+    expect(await fetch).toBe('');
+    expect(await member.fetch()).toBe('0-1#2');
+  });
+
+  test('if that request removes the partition from the session', async () => {
+    const { queue, member, fetch, finishRead } = await withSlowFetch();
+    await member.poll({ topics: [], forgottenTopicsData: [{ topicId: queue.topicId, partitions: [0] }] });
+    finishRead();
+    expect(await fetch).toBe('');
+    expect(await queue.member('b').fetch()).toBe('0-0#2');
+  });
+});
+
 describe('delayed delivery', () => {
   test('a record is delivered at its timestamp, and does not hold up later records', async () => {
     const queue = await broker.createQueue({ topic: delays });

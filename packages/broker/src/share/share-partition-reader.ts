@@ -22,7 +22,7 @@ export interface FetchStep extends Omit<AcquireRequest, 'batches'> {
   readonly preferredBytes: number;
   /** The free space in the response. Only the first batch of a response may exceed it. */
   readonly maxBytes: number;
-  /** Returns true if the records can no longer be delivered, so none must be acquired. */
+  /** Returns true if the fetch has been aborted, so it must not acquire any more records. */
   readonly isAborted: () => boolean;
 }
 

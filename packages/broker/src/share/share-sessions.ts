@@ -93,14 +93,18 @@ export class ShareSessions {
     return session;
   }
 
-  /** Returns the session that a request with a nonzero epoch continues, and completes the session's parked fetch. */
+  /**
+   * Returns the session that a request with a nonzero epoch continues, and aborts the session's previous fetch.
+   *
+   * The requests of a session must take effect in the order of their epochs. If the previous fetch could still acquire
+   * a record that this request acknowledges, the member could not determine which delivery it has acknowledged.
+   */
   resume(member: ShareMember, epoch: number): ShareSession | ErrorCode {
     const session = this.#sessions.get(memberKeyOf(member));
     if (session === undefined) return ErrorCode.SHARE_SESSION_NOT_FOUND;
-    if (epoch === SessionEpoch.NONE) session.fetch?.abort();
-    else if (epoch !== session.nextEpoch) return ErrorCode.INVALID_SHARE_SESSION_EPOCH;
+    if (epoch !== SessionEpoch.NONE && epoch !== session.nextEpoch) return ErrorCode.INVALID_SHARE_SESSION_EPOCH;
     session.nextEpoch = nextSessionEpoch(session.nextEpoch);
-    session.fetch?.complete();
+    session.fetch?.abort();
     return session;
   }
 
