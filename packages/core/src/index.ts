@@ -63,6 +63,7 @@ export {
   type Timer,
   type Timers,
   type TlsPeer,
+  type VolumeSpace,
   type World,
 } from './world.ts';
 export {

@@ -2,9 +2,9 @@
  * The `Disk` implementation for Node.js. It maps operating system errors to `DiskError`, retries short writes until
  * they complete or fail, and replaces small files atomically and durably. It never retries a failed fsync.
  *
- * The synchronous calls block the event loop on purpose, because a buffered write of a few KiB takes a few microseconds
- * when made directly and about fifty through the thread pool. Callers switch to the asynchronous calls if they find
- * that the disk is slow.
+ * A running node appends with the synchronous `write` on purpose, because a buffered write of a few KiB takes a few
+ * microseconds when made directly and about fifty through the thread pool. Callers switch to `writeAsync` if they find
+ * that the disk is slow. Every asynchronous call enters the thread pool through `promised`.
  */
 import type * as Ffi from 'node:ffi';
 import * as fs from 'node:fs';
@@ -19,6 +19,7 @@ import {
   type FileStat,
   type OpenMode,
   type ReplaceOptions,
+  type VolumeSpace,
 } from './world.ts';
 
 const knownCodes: ReadonlySet<string> = new Set(['ENOENT', 'EEXIST', 'ENOSPC', 'EIO', 'EMFILE', 'EACCES', 'ENOTDIR']);
@@ -29,6 +30,11 @@ const knownCodes: ReadonlySet<string> = new Set(['ENOENT', 'EEXIST', 'ENOSPC', '
 const scratch = Buffer.allocUnsafeSlow(64 * 1024);
 const gatherPiecesMin = 5;
 const privateMode = 0o600;
+const readChunkBytes = 64 * 1024;
+const { O_RDONLY, O_RDWR, O_CREAT, O_NONBLOCK } = fs.constants;
+const openFlags: Record<OpenMode, number> = { read: O_RDONLY, write: O_RDWR | O_CREAT };
+/** Without O_NONBLOCK, opening a pipe waits for a writer. */
+const readFileFlags = O_RDONLY | O_NONBLOCK;
 
 /** Windows cannot fsync a directory. Its file system journals directory changes instead. */
 const syncsDirectories = process.platform !== 'win32';
@@ -39,22 +45,42 @@ export class NodeDisk implements Disk {
   readonly #privateDirectories = new Set<string>();
 
   open(path: string, mode: OpenMode): DiskFile {
-    const { O_RDONLY, O_RDWR, O_CREAT } = fs.constants;
-    const flags = mode === 'read' ? O_RDONLY : O_RDWR | O_CREAT;
-    return attempt(path, () => new NodeFile(path, fs.openSync(path, flags, this.#modeFor(path))));
+    return attempt(path, () => new NodeFile(path, fs.openSync(path, openFlags[mode], this.#modeFor(path))));
+  }
+
+  async openAsync(path: string, mode: OpenMode): Promise<DiskFile> {
+    const fd = await promised<number>(path, (done) => fs.open(path, openFlags[mode], this.#modeFor(path), done));
+    return new NodeFile(path, fd);
   }
 
   stat(path: string): FileStat | undefined {
     const stat = attempt(path, () => fs.statSync(path, { throwIfNoEntry: false }));
-    return stat && { size: stat.size, modifiedMs: stat.mtimeMs, isDirectory: stat.isDirectory() };
+    return stat && fileStatOf(stat);
+  }
+
+  async statAsync(path: string): Promise<FileStat | undefined> {
+    try {
+      return fileStatOf(await promised<fs.Stats>(path, (done) => fs.stat(path, done)));
+    } catch (error) {
+      if (error instanceof DiskError && (error.code === 'ENOENT' || error.code === 'ENOTDIR')) return undefined;
+      throw error;
+    }
   }
 
   list(directory: string): string[] {
     return attempt(directory, () => fs.readdirSync(directory));
   }
 
+  listAsync(directory: string): Promise<string[]> {
+    return promised<string[]>(directory, (done) => fs.readdir(directory, done));
+  }
+
   makeDirectory(path: string): void {
     attempt(path, () => fs.mkdirSync(path, { recursive: true }));
+  }
+
+  async makeDirectoryAsync(path: string): Promise<void> {
+    await promised<string>(path, (done) => fs.mkdir(path, { recursive: true }, done));
   }
 
   makePrivate(directory: string): void {
@@ -69,6 +95,10 @@ export class NodeDisk implements Disk {
 
   rename(from: string, to: string): void {
     attempt(from, () => fs.renameSync(from, to));
+  }
+
+  renameAsync(from: string, to: string): Promise<void> {
+    return promised<void>(from, (done) => fs.rename(from, to, done));
   }
 
   remove(path: string): void {
@@ -89,15 +119,14 @@ export class NodeDisk implements Disk {
 
   readFile(path: string, maxBytes = Infinity): Buffer {
     return attempt(path, () => {
-      // Without O_NONBLOCK, opening a pipe waits for a writer.
-      const fd = fs.openSync(path, fs.constants.O_RDONLY | fs.constants.O_NONBLOCK);
+      const fd = fs.openSync(path, readFileFlags);
       try {
         if (!fs.fstatSync(fd).isFile()) throw new DiskError('OTHER', path, 'is not a regular file');
         if (maxBytes === Infinity) return fs.readFileSync(fd);
         // Count the bytes while reading, because files in /proc report a size of 0.
         const chunks: Buffer[] = [];
         for (let total = 0; total <= maxBytes;) {
-          const chunk = Buffer.allocUnsafe(64 * 1024);
+          const chunk = Buffer.allocUnsafe(readChunkBytes);
           const length = fs.readSync(fd, chunk);
           if (length === 0) return Buffer.concat(chunks);
           chunks.push(chunk.subarray(0, length));
@@ -107,6 +136,23 @@ export class NodeDisk implements Disk {
       } finally {
         fs.closeSync(fd);
       }
+    });
+  }
+
+  readFileAsync(path: string, maxBytes = Infinity): Promise<Buffer> {
+    return withDescriptor({ path, flags: readFileFlags }, async (fd) => {
+      const stat = await promised<fs.Stats>(path, (done) => fs.fstat(fd, done));
+      if (!stat.isFile()) throw new DiskError('OTHER', path, 'is not a regular file');
+      // Count the bytes while reading, because files in /proc report a size of 0.
+      const chunks: Buffer[] = [];
+      for (let total = 0; total <= maxBytes;) {
+        const chunk = Buffer.allocUnsafe(Math.min(Math.max(stat.size - total, readChunkBytes), maxBytes + 1));
+        const length = await promised<number>(path, (done) => fs.read(fd, chunk, 0, chunk.length, null, done));
+        if (length === 0) return Buffer.concat(chunks);
+        chunks.push(chunk.subarray(0, length));
+        total += length;
+      }
+      throw new DiskError('OTHER', path, `is larger than ${maxBytes} bytes`);
     });
   }
 
@@ -131,19 +177,28 @@ export class NodeDisk implements Disk {
     });
   }
 
-  async syncDirectory(path: string): Promise<void> {
-    if (!syncsDirectories) return;
-    const fd = attempt(path, () => fs.openSync(path, 'r'));
-    try {
+  async replaceFileAsync(path: string, content: Uint8Array, { isPrivate = false }: ReplaceOptions = {}): Promise<void> {
+    const temporary = `${path}.tmp`;
+    const mode = isPrivate ? privateMode : this.#modeFor(path);
+    await withDescriptor({ path: temporary, flags: 'w', mode }, async (fd) => {
+      await new NodeFile(path, fd).writeAsync([content], 0);
       await promised<void>(path, (done) => fs.fsync(fd, done));
-    } finally {
-      fs.closeSync(fd);
-    }
+    });
+    await this.renameAsync(temporary, path);
+    await this.syncDirectory(dirname(path));
   }
 
-  freeBytes(path: string): { readonly total: number; readonly usable: number } {
-    const { blocks, bavail, bsize } = attempt(path, () => fs.statfsSync(path));
-    return { total: blocks * bsize, usable: bavail * bsize };
+  async syncDirectory(path: string): Promise<void> {
+    if (!syncsDirectories) return;
+    await withDescriptor({ path, flags: 'r' }, (fd) => promised<void>(path, (done) => fs.fsync(fd, done)));
+  }
+
+  freeBytes(path: string): VolumeSpace {
+    return volumeSpaceOf(attempt(path, () => fs.statfsSync(path)));
+  }
+
+  async freeBytesAsync(path: string): Promise<VolumeSpace> {
+    return volumeSpaceOf(await promised<fs.StatsFs>(path, (done) => fs.statfs(path, done)));
   }
 
   /**
@@ -250,6 +305,10 @@ class NodeFile implements DiskFile {
     attempt(this.path, () => fs.ftruncateSync(this.#fd, size));
   }
 
+  truncateAsync(size: number): Promise<void> {
+    return promised<void>(this.path, (done) => fs.ftruncate(this.#fd, size, done));
+  }
+
   sync(): Promise<void> {
     return promised<void>(this.path, (done) => fs.fdatasync(this.#fd, done));
   }
@@ -264,6 +323,31 @@ class NodeFile implements DiskFile {
       if (isRemoved(this.#fd)) fs.close(this.#fd, () => {});
       else fs.closeSync(this.#fd);
     });
+  }
+
+  closeAsync(): Promise<void> {
+    return promised<void>(this.path, (done) => fs.close(this.#fd, done));
+  }
+}
+
+function fileStatOf(stat: fs.Stats): FileStat {
+  return { size: stat.size, modifiedMs: stat.mtimeMs, isDirectory: stat.isDirectory() };
+}
+
+function volumeSpaceOf({ blocks, bavail, bsize }: fs.StatsFs): VolumeSpace {
+  return { total: blocks * bsize, usable: bavail * bsize };
+}
+
+/** Opens a file or directory, passes its descriptor to `use` and closes it, all without blocking. */
+async function withDescriptor<T>(
+  { path, flags, mode }: { readonly path: string; readonly flags: fs.OpenMode; readonly mode?: number },
+  use: (fd: number) => Promise<T>,
+): Promise<T> {
+  const fd = await promised<number>(path, (done) => fs.open(path, flags, mode, done));
+  try {
+    return await use(fd);
+  } finally {
+    await promised<void>(path, (done) => fs.close(fd, done));
   }
 }
 

@@ -51,6 +51,11 @@ export interface FileStat {
   readonly isDirectory: boolean;
 }
 
+export interface VolumeSpace {
+  readonly total: number;
+  readonly usable: number;
+}
+
 export interface ReplaceOptions {
   /** If true, only the owner can access the file. Use it for credentials. */
   readonly isPrivate?: boolean;
@@ -60,19 +65,27 @@ export interface ReplaceOptions {
  * File system access. Synchronous calls throw a `DiskError`, and asynchronous calls reject with one. Written data is
  * durable only after `sync()`. Creating, renaming or removing a file is durable only after `syncDirectory()` on its
  * parent.
+ *
+ * `nameAsync` is the form of `name` that does not block the event loop. A running node uses these forms, and only
+ * startup, shutdown and tools use the blocking ones. Asynchronous calls can take effect in any order, so a caller that
+ * depends on the order must await each one. In particular, two replacements of the same file must not overlap.
  */
 export interface Disk {
   /** False if no process on this platform can use `DiskFile.sendTo`, so that sockets never reference a file's pages. */
   readonly supportsSendfile: boolean;
   open(path: string, mode: OpenMode): DiskFile;
+  openAsync(path: string, mode: OpenMode): Promise<DiskFile>;
   stat(path: string): FileStat | undefined;
+  statAsync(path: string): Promise<FileStat | undefined>;
   list(directory: string): string[];
+  listAsync(directory: string): Promise<string[]>;
   makeDirectory(path: string): void;
+  makeDirectoryAsync(path: string): Promise<void>;
   /** Restricts an existing directory to its owner, including its files and those that this process creates in it. */
   makePrivate(directory: string): void;
   rename(from: string, to: string): void;
+  renameAsync(from: string, to: string): Promise<void>;
   remove(path: string): void;
-  /** Removes a file without blocking the event loop. Use it for large files, which are slow to remove. */
   removeAsync(path: string): Promise<void>;
   /** Removes a directory recursively. */
   removeDirectory(path: string): void;
@@ -82,11 +95,14 @@ export interface Disk {
    * reading one could block forever.
    */
   readFile(path: string, maxBytes?: number): Buffer;
+  readFileAsync(path: string, maxBytes?: number): Promise<Buffer>;
   /** Replaces a file atomically and durably: writes and syncs a temporary file, renames it, and syncs the directory. */
   replaceFile(path: string, content: Uint8Array, options?: ReplaceOptions): void;
+  replaceFileAsync(path: string, content: Uint8Array, options?: ReplaceOptions): Promise<void>;
   syncDirectory(path: string): Promise<void>;
   /** Returns the total and usable bytes of the volume that contains `path`. */
-  freeBytes(path: string): { readonly total: number; readonly usable: number };
+  freeBytes(path: string): VolumeSpace;
+  freeBytesAsync(path: string): Promise<VolumeSpace>;
   /** Takes an exclusive advisory lock. Returns false if this or another process already holds it. */
   lock(path: string): boolean;
   /** Releases a lock taken with `lock()`. Locks are also released when the process exits. */
@@ -117,11 +133,13 @@ export interface DiskFile {
    */
   sendTo?(socketDescriptor: number, position: number, length: number): number;
   truncate(size: number): void;
+  truncateAsync(size: number): Promise<void>;
   /** Runs fdatasync asynchronously. If it fails, no data can be assumed durable and the file must not be used again. */
   sync(): Promise<void>;
   /** Runs fdatasync and blocks the event loop. Use it only during startup and shutdown. */
   syncNow(): void;
   close(): void;
+  closeAsync(): Promise<void>;
 }
 
 export type DiskErrorCode = 'ENOENT' | 'EEXIST' | 'ENOSPC' | 'EIO' | 'EMFILE' | 'EACCES' | 'ENOTDIR' | 'OTHER';

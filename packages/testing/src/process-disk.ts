@@ -9,7 +9,15 @@
  * fsync is skipped, because killing an in-process node cannot lose written data, and on a slow disk fsync would
  * dominate the duration of a test.
  */
-import { DiskError, type Disk, type DiskFile, type FileStat, type OpenMode, type ReplaceOptions } from '@tidelog/core';
+import {
+  DiskError,
+  type Disk,
+  type DiskFile,
+  type FileStat,
+  type OpenMode,
+  type ReplaceOptions,
+  type VolumeSpace,
+} from '@tidelog/core';
 import type { VirtualProcess } from './virtual-process.ts';
 
 /**
@@ -37,16 +45,32 @@ export class ProcessDisk implements Disk {
     return file;
   }
 
+  openAsync(path: string, mode: OpenMode): Promise<DiskFile> {
+    return this.#atOnce(() => this.open(path, mode));
+  }
+
   stat(path: string): FileStat | undefined {
     return this.#alive(path).stat(path);
+  }
+
+  statAsync(path: string): Promise<FileStat | undefined> {
+    return this.#atOnce(() => this.stat(path));
   }
 
   list(directory: string): string[] {
     return this.#alive(directory).list(directory);
   }
 
+  listAsync(directory: string): Promise<string[]> {
+    return this.#atOnce(() => this.list(directory));
+  }
+
   makeDirectory(path: string): void {
     this.#alive(path).makeDirectory(path);
+  }
+
+  makeDirectoryAsync(path: string): Promise<void> {
+    return this.#atOnce(() => this.makeDirectory(path));
   }
 
   makePrivate(directory: string): void {
@@ -55,6 +79,10 @@ export class ProcessDisk implements Disk {
 
   rename(from: string, to: string): void {
     this.#alive(from).rename(from, to);
+  }
+
+  renameAsync(from: string, to: string): Promise<void> {
+    return this.#atOnce(() => this.rename(from, to));
   }
 
   remove(path: string): void {
@@ -77,6 +105,10 @@ export class ProcessDisk implements Disk {
     return this.#alive(path).readFile(path, maxBytes);
   }
 
+  readFileAsync(path: string, maxBytes?: number): Promise<Buffer> {
+    return this.#atOnce(() => this.readFile(path, maxBytes));
+  }
+
   replaceFile(path: string, content: Uint8Array, options?: ReplaceOptions): void {
     const disk = this.#alive(path);
     if (options?.isPrivate === true) return disk.replaceFile(path, content, options);
@@ -88,13 +120,21 @@ export class ProcessDisk implements Disk {
     disk.rename(temporary, path);
   }
 
+  replaceFileAsync(path: string, content: Uint8Array, options?: ReplaceOptions): Promise<void> {
+    return this.#atOnce(() => this.replaceFile(path, content, options));
+  }
+
   syncDirectory(path: string): Promise<void> {
     this.#alive(path);
     return this.#process.dispatchResult(Promise.resolve());
   }
 
-  freeBytes(path: string): { readonly total: number; readonly usable: number } {
+  freeBytes(path: string): VolumeSpace {
     return this.#alive(path).freeBytes(path);
+  }
+
+  freeBytesAsync(path: string): Promise<VolumeSpace> {
+    return this.#atOnce(() => this.freeBytes(path));
   }
 
   lock(path: string): boolean {
@@ -108,6 +148,11 @@ export class ProcessDisk implements Disk {
   unlock(path: string): void {
     this.#alive(path);
     if (this.#locks.delete(path)) locked.delete(path);
+  }
+
+  /** Runs an operation now and reports its result later, so that it cannot take effect after the node is killed. */
+  #atOnce<T>(operation: () => T): Promise<T> {
+    return this.#process.dispatchResult(new Promise<T>((resolve) => resolve(operation())));
   }
 
   #alive(path: string): Disk {
@@ -160,6 +205,10 @@ class ProcessFile implements DiskFile {
     this.#alive().truncate(size);
   }
 
+  truncateAsync(size: number): Promise<void> {
+    return this.#async(async (file) => file.truncate(size));
+  }
+
   sync(): Promise<void> {
     return this.#async(() => Promise.resolve());
   }
@@ -171,6 +220,11 @@ class ProcessFile implements DiskFile {
   close(): void {
     this.#alive().close();
     this.#onClosed();
+  }
+
+  async closeAsync(): Promise<void> {
+    this.close();
+    await this.#process.dispatchResult(Promise.resolve());
   }
 
   /** Closes the descriptor of a killed process as soon as its in-flight operations have completed. */

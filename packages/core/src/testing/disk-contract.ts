@@ -79,6 +79,37 @@ export function testDiskContract(name: string, makeDisk: () => { readonly disk: 
     expect(disk.list(root)).toEqual([]);
   });
 
+  test(`${name}: files can be created, truncated, replaced, renamed and read asynchronously`, async () => {
+    const { disk, root } = makeDisk();
+    await disk.makeDirectoryAsync(`${root}/x/y`);
+    const file = await disk.openAsync(`${root}/x/y/f`, 'write');
+    file.write([Buffer.from('abc')], 0);
+    await file.truncateAsync(2);
+    await file.closeAsync();
+    expect(await disk.statAsync(`${root}/x/y/f`)).toMatchObject({ size: 2, isDirectory: false });
+    const large = Buffer.alloc(200_000, 'xyz');
+    await disk.replaceFileAsync(`${root}/x/y/f`, large);
+    await disk.renameAsync(`${root}/x/y`, `${root}/x/z`);
+    expect(await disk.listAsync(`${root}/x/z`)).toEqual(['f']);
+    expect((await disk.readFileAsync(`${root}/x/z/f`)).equals(large)).toBe(true);
+    expect((await disk.readFileAsync(`${root}/x/z/f`, large.length)).equals(large)).toBe(true);
+    await expect(disk.readFileAsync(`${root}/x/z/f`, large.length - 1)).rejects.toThrow('is larger than');
+    await disk.replaceFileAsync(`${root}/x/z/f`, Buffer.alloc(0));
+    expect((await disk.readFileAsync(`${root}/x/z/f`)).length).toBe(0);
+    expect((await disk.freeBytesAsync(root)).usable).toBeGreaterThan(0);
+  });
+
+  test(`${name}: asynchronous operations report a missing file like the blocking ones`, async () => {
+    const { disk, root } = makeDisk();
+    const path = `${root}/none`;
+    expect(await disk.statAsync(path)).toBeUndefined();
+    await expect(disk.openAsync(path, 'read')).rejects.toMatchObject({ code: 'ENOENT' });
+    await expect(disk.readFileAsync(path)).rejects.toMatchObject({ code: 'ENOENT' });
+    await expect(disk.listAsync(path)).rejects.toMatchObject({ code: 'ENOENT' });
+    await expect(disk.renameAsync(path, `${root}/other`)).rejects.toMatchObject({ code: 'ENOENT' });
+    await expect(disk.replaceFileAsync(`${path}/f`, Buffer.from('1'))).rejects.toMatchObject({ code: 'ENOENT' });
+  });
+
   test(`${name}: an open file remains usable after it is renamed or removed`, async () => {
     const { disk, root } = makeDisk();
     const file = disk.open(`${root}/c`, 'write');

@@ -13,6 +13,7 @@ import {
   type Millis,
   type OpenMode,
   type Random,
+  type VolumeSpace,
 } from '@tidelog/core';
 import type { Owner } from '../scheduler.ts';
 
@@ -118,10 +119,18 @@ export class Volume {
    * Implements `Disk.replaceFile`. If the path matches `unsyncedReplacement`, a power loss restores the old content.
    */
   replaceFile(path: string, content: Uint8Array): void {
-    if (this.faults.unsyncedReplacement?.test(path) === true && !this.#unsynced.has(path)) {
-      this.#unsynced.set(path, this.disk.stat(path) === undefined ? undefined : this.disk.readFile(path));
-    }
+    this.#rememberUnsynced(path);
     this.disk.replaceFile(path, content);
+  }
+
+  replaceFileAsync(path: string, content: Uint8Array): Promise<void> {
+    this.#rememberUnsynced(path);
+    return this.disk.replaceFileAsync(path, content);
+  }
+
+  #rememberUnsynced(path: string): void {
+    if (this.faults.unsyncedReplacement?.test(path) !== true || this.#unsynced.has(path)) return;
+    this.#unsynced.set(path, this.disk.stat(path) === undefined ? undefined : this.disk.readFile(path));
   }
 
   /** Simulates a power loss. Each unsynced sector survives with the given probability. */
@@ -183,16 +192,32 @@ export class MountedDisk implements Disk {
     return this.#volumeOf(path).disk.open(path, mode);
   }
 
+  async openAsync(path: string, mode: OpenMode): Promise<DiskFile> {
+    return this.#volumeOf(path).disk.openAsync(path, mode);
+  }
+
   stat(path: string): FileStat | undefined {
     return this.#volumeOf(path).disk.stat(path);
+  }
+
+  async statAsync(path: string): Promise<FileStat | undefined> {
+    return this.#volumeOf(path).disk.statAsync(path);
   }
 
   list(directory: string): string[] {
     return this.#volumeOf(directory).disk.list(directory);
   }
 
+  async listAsync(directory: string): Promise<string[]> {
+    return this.#volumeOf(directory).disk.listAsync(directory);
+  }
+
   makeDirectory(path: string): void {
     this.#volumeOf(path).disk.makeDirectory(path);
+  }
+
+  async makeDirectoryAsync(path: string): Promise<void> {
+    return this.#volumeOf(path).disk.makeDirectoryAsync(path);
   }
 
   /** Does nothing, because simulated volumes have no file permissions. */
@@ -200,6 +225,10 @@ export class MountedDisk implements Disk {
 
   rename(from: string, to: string): void {
     this.#volumeOf(from).disk.rename(from, to);
+  }
+
+  async renameAsync(from: string, to: string): Promise<void> {
+    return this.#volumeOf(from).disk.renameAsync(from, to);
   }
 
   remove(path: string): void {
@@ -222,16 +251,28 @@ export class MountedDisk implements Disk {
     return this.#volumeOf(path).disk.readFile(path, maxBytes);
   }
 
+  async readFileAsync(path: string, maxBytes?: number): Promise<Buffer> {
+    return this.#volumeOf(path).disk.readFileAsync(path, maxBytes);
+  }
+
   replaceFile(path: string, content: Uint8Array): void {
     this.#volumeOf(path).replaceFile(path, content);
+  }
+
+  async replaceFileAsync(path: string, content: Uint8Array): Promise<void> {
+    return this.#volumeOf(path).replaceFileAsync(path, content);
   }
 
   syncDirectory(path: string): Promise<void> {
     return this.#volumeOf(path).disk.syncDirectory(path);
   }
 
-  freeBytes(path: string): { readonly total: number; readonly usable: number } {
+  freeBytes(path: string): VolumeSpace {
     return this.#volumeOf(path).disk.freeBytes();
+  }
+
+  async freeBytesAsync(path: string): Promise<VolumeSpace> {
+    return this.#volumeOf(path).disk.freeBytesAsync();
   }
 
   lock(path: string): boolean {
