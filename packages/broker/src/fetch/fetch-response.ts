@@ -77,5 +77,6 @@ function partitionResponse(result: PartitionResult, version: number, hint: Leade
     abortedTransactions: result.abortedTransactions,
     preferredReadReplica: result.preferredReadReplica ?? -1,
     records: result.records,
+    hasAllTombstones: result.hasAllTombstones,
   };
 }

@@ -41,6 +41,8 @@ export interface PartitionResult {
   /** Releases the records' buffer for reuse. Call it after the records have been sent or discarded. */
   readonly release?: (() => void) | undefined;
   readonly divergingEpoch?: { readonly epoch: number; readonly endOffset: number };
+  /** True if a follower may skip the offset gaps in the records (see replication/core/full-copy.ts). */
+  readonly hasAllTombstones?: boolean;
   readonly preferredReadReplica?: number;
   readonly abortedTransactions: readonly { readonly producerId: number; readonly firstOffset: number }[] | null;
 }
@@ -222,7 +224,9 @@ export class PartitionReader {
     const { records, release } = outcome;
     const isEmpty = records.byteLength === 0;
     const isFromDisk = !isEmpty && !outcome.fromMemory;
-    return this.#withAborted({ ...before, records, hasUnsentData: isEmpty, isFromDisk, release }, replica, outcome);
+    const result = { ...before, records, hasUnsentData: isEmpty, isFromDisk, release };
+    if (this.isFollower && maySkipGaps(before, replica)) return { ...result, hasAllTombstones: true };
+    return this.#withAborted(result, replica, outcome);
   }
 
   #withAborted(result: PartitionResult, replica: Replica, outcome?: TieredOutcome): PartitionResult {
@@ -234,6 +238,16 @@ export class PartitionReader {
     const range = { from: result.partition.position.fetchOffset, to: endOffsetOf(result.records) };
     return { ...result, abortedTransactions: outcome?.abortedTransactions?.() ?? log.abortedTransactions(range) };
   }
+}
+
+/**
+ * Returns true if a follower that lags misses no tombstone by skipping offset gaps. Call it after the read, because the
+ * cleaner can remove a tombstone during the read. Nothing above the high watermark is compacted, so a follower that is
+ * in sync needs no such confirmation.
+ */
+function maySkipGaps({ partition }: PartitionResult, { log, highWatermark }: Replica): boolean {
+  const { fetchOffset } = partition.position;
+  return fetchOffset < highWatermark && log !== undefined && fetchOffset >= log.resumableFrom;
 }
 
 /** Returns the offset after the last batch whose header is in `records`, even if that batch is incomplete. */

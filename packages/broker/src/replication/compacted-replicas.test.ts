@@ -17,11 +17,11 @@ let refetches: number;
 afterEach(() => cluster.stop());
 
 /** Starts a cluster in which every batch has its own segment and every fetch returns one batch. */
-async function start(replicas: number[], name = 'table'): Promise<void> {
+async function start(replicas: number[], name = 'table', deleteRetentionMs = 0): Promise<void> {
   refetches = 0;
   cluster = await TestCluster.start({
     brokers: 3,
-    log: { cleanupPolicy: ['compact'], segmentBytes: 139, deleteRetentionMs: 0, minCleanableDirtyRatio: 0 },
+    log: { cleanupPolicy: ['compact'], segmentBytes: 139, deleteRetentionMs, minCleanableDirtyRatio: 0 },
     settings: { 'replica.fetch.max.bytes': 1, 'replica.fetch.backoff.ms': 20, 'replica.fetch.wait.max.ms': 20 },
     logger: { ...silentLogger, info: (_, message) => void (message.includes('has compacted') && refetches++) },
   });
@@ -184,6 +184,58 @@ test('a replica keeps its log if the leader compacted only records that the repl
   await compact(1);
   await whileBroker3IsDown(() => put(['b=1']));
   expect([await contentOf(3), refetches]).toEqual([['a=1', 'b=1'], 0]);
+});
+
+test('a replica keeps its log if the leader removed only superseded and aborted records', async () => {
+  await start([1, 2, 3], 'table', 86_400_000);
+  await put(['a=1', 'deleted=1']);
+  await put(['aborted=1'], { baseSequence: 0 });
+  await whileBroker3IsDown(async () => {
+    await put(['aborted=2'], { baseSequence: 1 });
+    await endTransaction({ committed: false });
+    for (const entry of ['a=2', 'deleted', 'a=3']) await put([entry]);
+    await compact(1);
+  });
+  const content = ['a=1', 'deleted=1', 'aborted=1', 'marker', 'deleted', 'a=3'];
+  expect([await contentOf(3), refetches]).toEqual([content, 0]);
+  expect(replicaOn(3).log?.abortedTransactions({ from: 0, to: 3 })).toEqual([{ producerId: 7, firstOffset: 2 }]);
+});
+
+test('a replica keeps its log if it has fetched every tombstone that the leader removed', async () => {
+  await start([1, 2, 3]);
+  await put(['deleted=1']);
+  await put(['deleted']);
+  await whileBroker3IsDown(() => compact(1));
+  expect([await contentOf(1), await contentOf(3), refetches]).toEqual([[], ['deleted=1', 'deleted'], 0]);
+});
+
+test('a returning replica detects a tombstone that the leader removed before it restarted', async () => {
+  await start([1, 2, 3]);
+  await put(['deleted=1']);
+  await whileBroker3IsDown(async () => {
+    await put(['deleted']);
+    await compact(1);
+    await cluster.startBroker(1, await cluster.stopBroker(1));
+    cluster.controller.elect(topicId, 0, { leader: 1 });
+  });
+  expect([await contentOf(3), refetches]).toEqual([[], 1]);
+});
+
+test('a returning replica detects a tombstone that the leader never received', async () => {
+  await start([1, 3]);
+  await put(['deleted=1']);
+  const stopped = await cluster.stopBroker(3);
+  cluster.controller.fence(3, true);
+  cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, isr: [1] });
+  await put(['deleted']);
+  await compact(1);
+  cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, replicas: [1, 3, 2] });
+  await until(() => partition().isr.includes(2), 'broker 2 to join the ISR');
+  cluster.controller.elect(topicId, 0, { leader: 2 });
+  await cluster.startBroker(3, stopped);
+  cluster.controller.fence(3, false);
+  await broker3InSync();
+  expect([await contentOf(3), refetches]).toEqual([[], 1]);
 });
 
 /** Adds broker 3 as a replica, and disconnects it from broker 1 as soon as it has fetched the first batch. */

@@ -3,7 +3,7 @@
  * batches whose leader epoch is not newer than the request's epoch are appended (KAFKA-18723).
  */
 import type { Chunks, Millis } from '@tidelog/core';
-import type { PartitionLog } from '@tidelog/log';
+import { hasOffsetGap, type PartitionLog } from '@tidelog/log';
 import {
   batchesOf,
   ErrorCode,
@@ -18,7 +18,7 @@ import { restartAtRemoteEnd } from '../tiering/remote-restart.ts';
 import type { RemoteStorage } from '../tiering/tiering-deps.ts';
 import { planOutOfRange, planTruncation } from './core/truncation.ts';
 import type { FollowedPartition } from './core/followed-partition.ts';
-import { hasOffsetGap, isCopyComplete } from './core/full-copy.ts';
+import { isCopyComplete } from './core/full-copy.ts';
 import type { Replica } from './replica.ts';
 
 type Followed = FollowedPartition<Replica>;
@@ -31,7 +31,7 @@ export type FetchedResult =
   /** The disk is too full to accept client records. */
   | { readonly kind: 'diskFull' }
   | { readonly kind: 'repairing'; readonly done: Promise<unknown> }
-  /** The leader has compacted records that this follower never received. The local log is being discarded. */
+  /** The leader may have removed a tombstone that this follower never received. The local log is being discarded. */
   | { readonly kind: 'refetching'; readonly done: Promise<void> };
 
 /** Sends a ListOffsets request to the leader over the fetcher's connection. */
@@ -89,7 +89,7 @@ export function applyFetched(
   // even after retention has deleted its records, so a follower with an empty log may still need its marker.
   const isFromStart = followed.sentOffset <= followed.sentLogStartOffset || hasOnlyRemoteRecords(log);
   followed.isFullCopy ||= isFromStart && log.oldestOpenTransaction === undefined;
-  if (hasGap && !followed.isFullCopy) {
+  if (hasGap && !data.hasAllTombstones && !followed.isFullCopy) {
     const done = log.truncateFullyAndStartAt(data.logStartOffset, { unless: () => followed.removed });
     return { kind: 'refetching', done };
   }

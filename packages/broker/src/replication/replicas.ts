@@ -94,7 +94,8 @@ export class Replicas {
         refetches.add(1);
         logger.info(
           { topic, partition, leader: leaderId, logEndOffset },
-          'the leader has compacted records that this replica lacks; replicating the partition again from its start',
+          'the leader has compacted records that this replica lacks, possibly including tombstones; replicating the ' +
+            'partition again from its start',
         );
       },
     });

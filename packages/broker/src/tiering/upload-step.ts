@@ -6,7 +6,7 @@
  * Nothing is referenced until the controller commits the pointer, so a step may fail or be abandoned at any point.
  */
 import { type Bucket, type Chunks, type Millis, type Timers } from '@tidelog/core';
-import type { PartitionLog, SealedSegment } from '@tidelog/log';
+import { hasOffsetGap, type PartitionLog, type SealedSegment } from '@tidelog/log';
 import { hasRemoteData, type RemotePointer } from '@tidelog/metadata';
 import { batchesOf } from '@tidelog/protocol';
 import {
@@ -19,7 +19,6 @@ import {
   type RemoteSegment,
   type Stamp,
 } from '@tidelog/remote';
-import { hasOffsetGap } from '../replication/core/full-copy.ts';
 import type { TopicCounts } from '../topic-metrics.ts';
 import { manifestEpochs, type UploadPlan } from './core/upload-plan.ts';
 import type { PointerChange } from './pointer-sender.ts';

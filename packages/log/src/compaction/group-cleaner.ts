@@ -75,6 +75,8 @@ export class GroupCleaner {
     const { map, lastRecords, endOffset } = this.#source;
     const isRemovable = this.#isRemovable(batch);
     if (header.baseOffset > map.latestOffset) return this.#copy(batch);
+    const expiryTime = this.#expiryTimeOf(header);
+    if (hasPassedHorizon(header, expiryTime)) this.#run.state.maintenance.mayLackTombstonesBelow(header.nextOffset);
     const retention = decideBatchRetention(
       header,
       {
@@ -82,7 +84,7 @@ export class GroupCleaner {
         isLastOfGroup: header.nextOffset >= endOffset,
         lastOfProducer: header.hasProducerId ? lastRecords.get(header.producerId) : undefined,
       },
-      this.#expiryTimeOf(header),
+      expiryTime,
     );
     if (header.recordCount === 0) return retention.keepEmpty ? this.#copy(batch) : undefined;
     if (retention.records === 'drop') return retention.keepEmpty ? this.#empty(batch) : undefined;

@@ -292,3 +292,8 @@ export function readMarker(records: Chunks, at: number, header: BatchHeader): Tr
   }
   return undefined;
 }
+
+/** Returns true if compaction has removed records from the batch, or between `expectedOffset` and the batch. */
+export function hasOffsetGap(header: BatchHeader, expectedOffset: number): boolean {
+  return header.baseOffset > expectedOffset || header.recordCount <= header.lastOffsetDelta;
+}

@@ -9,6 +9,7 @@ import {
   checkClientBatch,
   checkCoordinatorBatch,
   checkReplicated,
+  hasOffsetGap,
   readMarker,
   reject,
   type AdmittedBatch,
@@ -137,7 +138,13 @@ export class LogAppender {
     if (gap) return this.#rejectGap(first.firstOffset);
     if (first.firstOffset < this.#state.segments.active.baseOffset) this.#beginAt(first, records);
     let maxTimestamp = -1;
-    for (const batch of run.batches) if (batch.maxTimestamp > maxTimestamp) maxTimestamp = batch.maxTimestamp;
+    let expectedOffset = next;
+    for (const batch of run.batches) {
+      if (batch.maxTimestamp > maxTimestamp) maxTimestamp = batch.maxTimestamp;
+      if (hasOffsetGap(batch.header, expectedOffset))
+        this.#state.maintenance.mayLackTombstonesBelow(batch.lastOffset + 1);
+      expectedOffset = batch.lastOffset + 1;
+    }
     const { wallNow } = options;
     this.#rollFor(first.firstOffset, {
       sizeInBytes: run.byteLength,

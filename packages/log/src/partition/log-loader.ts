@@ -59,6 +59,8 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
     highWatermark: Math.min(Math.max(highWatermark, localStart), end),
     recoveryPoint: cleanEnd ?? Math.min(recoveryPoint, found),
   });
+  // No file records which tombstones the previous process removed or skipped.
+  state.maintenance.mayLackTombstonesBelow(end);
   finishEpochs(state);
   state.tier.onLoaded();
   if (!isRecovered && end > 0) {

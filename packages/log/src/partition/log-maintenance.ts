@@ -25,6 +25,7 @@ export class LogMaintenance {
   #startMove: (() => void) | undefined;
   #interruption: AbortController | undefined;
   #cleanPoint: number | undefined;
+  #resumableFrom = 0;
   #uncleanable: string | undefined;
   #tombstoneBound: (() => number) | undefined;
 
@@ -45,6 +46,14 @@ export class LogMaintenance {
   /** The offset where the last compaction ended. The log has no duplicate keys below it. */
   get cleanPoint(): number | undefined {
     return this.#cleanPoint;
+  }
+
+  /**
+   * The offset from which the log is known to have every tombstone and transaction marker that no later record
+   * supersedes, and the exact start of every leader epoch. It never decreases.
+   */
+  get resumableFrom(): number {
+    return this.#resumableFrom;
   }
 
   /** The reason why the cleaner skips this log until the next restart. */
@@ -101,6 +110,11 @@ export class LogMaintenance {
   onCleaned(cleanPoint: number): void {
     assert(this.isCleaning, 'only a running cleaning can advance the clean point');
     this.#cleanPoint = cleanPoint;
+  }
+
+  /** Raises `resumableFrom`. Call it before a reader can see the log without the records. */
+  mayLackTombstonesBelow(offset: number): void {
+    this.#resumableFrom = Math.max(this.#resumableFrom, offset);
   }
 
   markUncleanable(reason: string): void {

@@ -179,6 +179,11 @@ export class PartitionLog {
     return this.#state.maintenance.cleanPoint;
   }
 
+  /** The lowest log end offset from which a follower can skip the records that compaction has removed from this log. */
+  get resumableFrom(): number {
+    return this.#state.maintenance.resumableFrom;
+  }
+
   /** The log's directory. */
   get path(): string {
     return this.#state.path;

@@ -1,5 +1,5 @@
 import { api } from '../schema/api.ts';
-import { array, int16, int32, int64, int8, records, string, struct, uuid } from '../schema/field.ts';
+import { array, boolean, int16, int32, int64, int8, records, string, struct, uuid } from '../schema/field.ts';
 
 /** Fetches record batches. Used by consumers, follower replicas and replicas of the metadata log. */
 // v4   adds the isolation level, last stable offset and aborted transactions
@@ -103,6 +103,9 @@ export const Fetch = api('Fetch', {
         ),
         preferredReadReplica: int32({ since: 11, default: -1 }),
         records: records({ nullable: true }),
+        // True if the leader still has every tombstone and transaction marker from the fetch offset on.
+        // This field is specific to Tidelog, so its tag is far above Kafka's.
+        hasAllTombstones: boolean({ since: 12, tag: 10_000 }),
       }),
     }),
     nodeEndpoints: array(

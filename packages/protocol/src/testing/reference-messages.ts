@@ -77,6 +77,9 @@ export function declaredLines(message: Message, version: number): string[] {
   return lines;
 }
 
+/** Matches the tagged fields that Tidelog adds to Kafka's messages. Their tags start at 10000. */
+const tidelogTag = / tag \d{5}/;
+
 /** Returns the lines that differ between the declaration and Kafka's definition, for all versions. */
 export function compareWithReference(message: Message, reference: ReferenceMessage | undefined): string[] {
   if (reference === undefined) return [`${message.name}: not found in the Kafka definitions`];
@@ -86,7 +89,7 @@ export function compareWithReference(message: Message, reference: ReferenceMessa
     return [`${message.name}: versions ${range}, expected ${reference.validVersions}`];
   return versionsOf(message).flatMap((version) => {
     const expected = referenceLines(reference, version);
-    const declared = declaredLines(message, version);
+    const declared = declaredLines(message, version).filter((line) => !tidelogTag.test(line));
     const missing = expected.filter((line, i) => declared[i] !== line);
     const extra = declared.filter((line, i) => expected[i] !== line);
     return [...missing.map((line) => `- ${line}`), ...extra.map((line) => `+ ${line}`)].map(

@@ -2,15 +2,15 @@
  * Keeps a follower from missing a tombstone or a transaction marker that compaction has removed from the leader's log.
  * Such a follower would keep the deleted or aborted records, and serve them when it becomes the leader.
  *
- * A follower cannot know what an offset gap in the fetched records contained. It therefore accepts a gap only during a
- * *full copy*, which starts from an empty log and stays within one leader epoch. At any other gap, it discards its log
- * and starts a full copy. The leader keeps all tombstones and markers that a running full copy has not reached yet.
+ * A follower cannot know what an offset gap in the fetched records contained. It therefore accepts a gap only if the
+ * response has `hasAllTombstones`, or during a *full copy*, which starts from an empty log and stays within one leader
+ * epoch. At any other gap, it discards its log and starts a full copy. The leader keeps all tombstones and markers that
+ * a running full copy has not reached yet.
  *
  * The leader and the follower each apply the same rule to decide whether a full copy is in progress, so no additional
  * message is needed. The follower's view of the high watermark is never newer than the leader's, so the follower is the
  * first to consider the copy complete.
  */
-import type { BatchHeader } from '@tidelog/protocol';
 import type { FollowerProgress } from './follower-progress.ts';
 
 export interface CopyProgress {
@@ -34,9 +34,4 @@ export function fullCopyOffset(followers: Iterable<FollowerProgress>): number {
   let lowest = Infinity;
   for (const { isFullCopy, logEndOffset } of followers) if (isFullCopy) lowest = Math.min(lowest, logEndOffset);
   return lowest;
-}
-
-/** Returns true if compaction has removed records from the batch, or between `expectedOffset` and the batch. */
-export function hasOffsetGap(header: BatchHeader, expectedOffset: number): boolean {
-  return header.baseOffset > expectedOffset || header.recordCount <= header.lastOffsetDelta;
 }
