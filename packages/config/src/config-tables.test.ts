@@ -44,6 +44,8 @@ const own = new Set([
   'prometheus.names',
   'log.level',
   'replace.lost.replicas.after.ms',
+  'self.healing.enable',
+  'self.healing.timeout.ms',
   'log.min.free.space',
   'log.sendfile.min.bytes',
   'socket.request.max.elements',

@@ -31,6 +31,7 @@ export { firstStepOf, type Steps, type StepsTo } from './steps.ts';
 export { Scheduler } from './scheduler.ts';
 export { PeriodicTask, type NextRun } from './periodic-task.ts';
 export { sleep } from './sleep.ts';
+export { Backlog, type SampleTime } from './backlog.ts';
 export { backoffMs, type Backoff } from './backoff.ts';
 export { TokenBucket, type TokenBucketOptions } from './token-bucket.ts';
 export { errorMessage, toError } from './errors.ts';

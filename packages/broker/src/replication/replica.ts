@@ -79,6 +79,8 @@ export interface ReplicaHost {
   /** Called when the replica leaves its current role. `resignedEpoch` is the epoch that it led, or -1 if none. */
   onStopped(replica: Replica, resignedEpoch: number): void;
   onIsrProposed(replica: Replica, proposal: IsrProposal): void;
+  /** Called when the leader puts a follower on probation and removes it from the ISR. */
+  onFollowerBlocking(replica: Replica, followerId: number): void;
   /** Called on a follower when all records below `logEndOffset` are written and, with flush.before.ack, synced. */
   onReplicated(replica: Replica, logEndOffset: number): void;
   onLogFailed(replica: Replica, detail: string): void;
@@ -399,6 +401,8 @@ export class Replica implements ReplicaIdentity {
         return this.#notify('highWatermark');
       case 'alterIsr':
         return this.#host.onIsrProposed(this, effect.proposal);
+      case 'startProbation':
+        return this.#host.onFollowerBlocking(this, effect.brokerId);
       case 'releaseDelete':
         return effect.waiter.onLowWatermark(effect.error, effect.lowWatermark);
       case 'becomeLeader':

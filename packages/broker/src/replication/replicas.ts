@@ -22,6 +22,7 @@ import { DirectoryAssignments } from './directory-assignments.ts';
 import { IsrSender } from './isr-sender.ts';
 import { startLogScrub } from './log-scrub.ts';
 import { MetadataTaskQueue } from './metadata-task-queue.ts';
+import { ProgressMonitor } from './progress-monitor.ts';
 import { ReplicaFetchers } from './replica-fetchers.ts';
 import { ReplicaLogs, type AssignedPartition } from './replica-logs.ts';
 import { exposeReplicas } from './replica-metrics.ts';
@@ -49,6 +50,7 @@ export class Replicas {
   readonly #isrSender: IsrSender;
   readonly #directories: DirectoryAssignments;
   readonly degraded: DegradedReplicas;
+  readonly progress: ProgressMonitor;
   readonly #brokers: BrokerView;
   readonly #host: ReplicaHost;
   readonly #listeners: LeadershipListener[] = [];
@@ -113,6 +115,7 @@ export class Replicas {
     };
     this.tiering = storage && new RemoteLogManager({ ...deps, storage, nodeId, replicas: this, reassign });
     exposeReplicas(deps.metrics, this.#table, world.timers);
+    this.progress = new ProgressMonitor({ world, logger, metrics, settings, replicas: this.#table });
     const intervalMs = settings.current['replica.lag.time.max.ms'] / 2;
     this.#isrChecks = new PeriodicTask(world, { intervalMs, run: () => this.#checkIsr() });
     this.#isrChecks.start(intervalMs);
@@ -254,6 +257,7 @@ export class Replicas {
   close(): Promise<void> {
     this.#closed = true;
     this.#isrChecks.stop();
+    this.progress.close();
     this.#openRetryTimer?.cancel();
     this.#scrub?.stop();
     this.#work.close();
@@ -410,6 +414,7 @@ export class Replicas {
         if (resignedEpoch >= 0) listeners.forEach((listener) => listener.onResigned(ledBy(replica, resignedEpoch)));
       },
       onIsrProposed: (replica, proposal) => this.#isrSender.send(replica, proposal),
+      onFollowerBlocking: (replica, followerId) => this.progress.onFollowerRemoved(replica, followerId),
       onReplicated: (replica, logEndOffset) => this.#fetchers.onReplicated(replica, logEndOffset),
       onLogFailed: (replica, detail) => {
         const { topic, partition } = replica;

@@ -358,3 +358,20 @@ test('requests that reach a follower after a leader change are not counted as fa
     ]);
   }
 });
+
+test('a follower that cannot reach the leader leaves the ISR early, and rejoins after its probation', async () => {
+  await start({ minInsyncReplicas: 2, settings: { 'replica.lag.time.max.ms': 3_600_000 } });
+  const leader = cluster.broker(1);
+  await produce(leader, { topicId });
+  cluster.disconnect(3, 1);
+  const produced = produce(leader, { topicId });
+  const isrHasAfterCheck = (size: number) => (): boolean => {
+    leader.replicas.progress.check();
+    return isr().length === size;
+  };
+  await until(() => leader.replicas.get('events', 0)?.core.leader?.followers.get(2)?.logEndOffset === 2, 'a witness');
+  await until(isrHasAfterCheck(2), 'the follower to leave the ISR');
+  expect([(await produced).errorCode, isr()]).toEqual([ErrorCode.NONE, [1, 2]]);
+  cluster.reconnect(3, 1);
+  await until(isrHasAfterCheck(3), 'the follower to rejoin the ISR');
+});

@@ -6,6 +6,7 @@ import { must, unreachable } from '@tidelog/core';
 import { errorName, ErrorCode } from '@tidelog/protocol';
 import { PartitionCore } from '../replication/core/partition-core.ts';
 import type {
+  FollowerStanding,
   IsrProposal,
   LogPosition,
   PartitionAssignment,
@@ -27,7 +28,9 @@ export class PartitionHarness {
   readonly fenced = new Set<number>();
   readonly epochs = new Map<number, number>();
   readonly racks = new Map<number, string>();
+  readonly standings = new Map<number, FollowerStanding>();
   mayLead = true;
+  isHealingEnabled = true;
   #assignment: PartitionAssignment;
   #log: LogPosition;
   #now = 1000;
@@ -122,6 +125,17 @@ export class PartitionHarness {
     return this.step({ type: 'tick' });
   }
 
+  /** Runs a progress check every 500 ms for `ms`, with the default self.healing.timeout.ms of 4 seconds. */
+  checkProgress(ms: number): string {
+    const standingOf = (id: number): FollowerStanding => this.standings.get(id) ?? 'trusted';
+    const effects = Array.from({ length: ms / 500 }, () => {
+      this.wait(500);
+      const check = { now: this.#now, timeoutMs: 4000, isEnabled: this.isHealingEnabled, standingOf };
+      return this.core.leader?.isIdle === false ? this.step({ type: 'progressChecked', check }) : '';
+    });
+    return effects.filter((text) => text !== '').join(', ');
+  }
+
   #render(effect: PartitionEffect): string {
     switch (effect.type) {
       case 'becomeLeader':
@@ -135,6 +149,8 @@ export class PartitionHarness {
       case 'alterIsr':
         this.#proposal = effect.proposal;
         return `alter isr [${effect.proposal.isr.map((member) => member.brokerId).join(',')}]`;
+      case 'startProbation':
+        return `probation ${effect.brokerId}`;
       case 'release':
         return errorName(effect.error);
       case 'releaseDelete':

@@ -101,6 +101,11 @@ export class ModelReplica {
     this.step({ type: 'appended', logEndOffset: this.log.logEndOffset });
   }
 
+  checkProgress(): void {
+    const check = { now: this.#model.now, timeoutMs: 20, isEnabled: true, standingOf: () => 'trusted' as const };
+    this.step({ type: 'progressChecked', check });
+  }
+
   /** Performs one fetch from the leader in this replica's current metadata. */
   fetch(): void {
     const assignment = this.core.assignment;
@@ -164,7 +169,8 @@ export class PartitionModel {
     else if (roll < 55) replica.append(this.#nextValue++);
     else if (roll < 75) replica.learn();
     else if (roll < 90) this.#respondToProposal();
-    else if (roll < 97) replica.step({ type: 'tick' });
+    else if (roll < 94) replica.step({ type: 'tick' });
+    else if (roll < 97) replica.checkProgress();
     else if (roll < 98) this.now += 150;
     else if (this.#isReconfigured && this.random.below(2) === 0) this.#reconfigure();
     else this.#elect();
@@ -178,6 +184,7 @@ export class PartitionModel {
         while (replica.inbox.length > 0) replica.learn();
         replica.fetch();
         replica.step({ type: 'tick' });
+        replica.checkProgress();
       }
       while (this.proposals.length > 0) this.#respondToProposal();
     }

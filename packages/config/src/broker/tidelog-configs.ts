@@ -70,6 +70,15 @@ export const tidelogConfigs = {
     or: [-1],
     doc: 'Time after which the replicas of an offline broker are reassigned to others; -1 disables it.',
   }),
+  'self.healing.enable': boolean(true, {
+    update: 'cluster-wide',
+    doc: 'Whether the cluster works around a broker that sends heartbeats but makes no progress.',
+  }),
+  'self.healing.timeout.ms': int(4000, {
+    min: 100,
+    update: 'cluster-wide',
+    doc: 'Time without progress after which self-healing acts on a broker, if the other brokers are healthy.',
+  }),
   'log.min.free.space': list(['1%', '1073741824'], {
     validator: { kind: 'diskSpace' },
     importance: 'high',

@@ -5,8 +5,8 @@
  * its previous fetch when its fetch offset reaches the log end offset that the leader had at that fetch. An incremental
  * fetch omits idle partitions (KIP-227), so a fully replicated follower stays caught up until the leader's log grows.
  */
-import type { Millis } from '@tidelog/core';
-import type { FollowerFetch } from './partition-events.ts';
+import { Backlog, backoffMs, type Millis } from '@tidelog/core';
+import type { FollowerFetch, ProgressCheck } from './partition-events.ts';
 
 export class FollowerProgress {
   readonly brokerId: number;
@@ -17,6 +17,11 @@ export class FollowerProgress {
   brokerEpoch = -1;
   /** True while the follower copies the log from its start (see full-copy.ts). */
   isFullCopy = false;
+  /** The age of the oldest record that the follower lacks. */
+  readonly backlog = new Backlog();
+  #probations = 0;
+  /** The end of the current probation on the clock of the progress checks, or undefined if there is none. */
+  #probationEndsAt: Millis | undefined;
   #lastCaughtUpMs: Millis;
   #lastFetchMs: Millis = -Infinity;
   #leaderEndAtLastFetch: number;
@@ -25,6 +30,28 @@ export class FollowerProgress {
     this.brokerId = brokerId;
     this.#lastCaughtUpMs = options.lastCaughtUpMs;
     this.#leaderEndAtLastFetch = options.leaderLogEndOffset;
+  }
+
+  /** True from an early removal from the ISR until the follower has kept up for the probation time. */
+  get isOnProbation(): boolean {
+    return this.#probationEndsAt !== undefined;
+  }
+
+  startProbation(check: ProgressCheck): void {
+    this.#probations++;
+    this.#restartProbation(check);
+  }
+
+  /** `position` is the offset below which the follower is known to have all records. */
+  onProgressChecked(position: number, leaderLogEndOffset: number, check: ProgressCheck): void {
+    this.backlog.sample(position, leaderLogEndOffset, check);
+    if (this.#probationEndsAt === undefined) return;
+    if (check.isEnabled && this.backlog.ageMs >= check.timeoutMs / 2) this.#restartProbation(check);
+    else if (!check.isEnabled || check.now >= this.#probationEndsAt) this.#probationEndsAt = undefined;
+  }
+
+  #restartProbation({ now, timeoutMs }: ProgressCheck): void {
+    this.#probationEndsAt = now + backoffMs(this.#probations, { baseMs: 2 * timeoutMs, maxMs: 16 * timeoutMs });
   }
 
   onFetched(fetch: FollowerFetch, leaderLogEndOffset: number, now: Millis): void {

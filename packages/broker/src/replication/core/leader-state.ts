@@ -14,6 +14,7 @@
  */
 import { assert, type Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
+import { blockingFollowers } from './blocking-followers.ts';
 import { FollowerProgress } from './follower-progress.ts';
 import { isCopyComplete } from './full-copy.ts';
 import { InSyncSet } from './in-sync-set.ts';
@@ -27,6 +28,7 @@ import type {
   LowWatermarkWaiter,
   PartitionAssignment,
   PartitionEffect,
+  ProgressCheck,
 } from './partition-events.ts';
 
 export interface LeaderOptions {
@@ -220,6 +222,38 @@ export class LeaderState {
     this.#releaseDeletes(out);
   }
 
+  /** True if a progress check would change nothing, because every follower has all records and none is on probation. */
+  get isIdle(): boolean {
+    for (const { logEndOffset, backlog, isOnProbation } of this.followers.values()) {
+      if (logEndOffset < this.logEndOffset || backlog.ageMs > 0 || isOnProbation) return false;
+    }
+    return true;
+  }
+
+  /** Proposes to remove the followers that block commits, and to add those whose probation has ended. */
+  checkProgress(check: ProgressCheck, now: Millis, out: PartitionEffect[]): void {
+    const members: FollowerProgress[] = [];
+    let hasProbationEnded = false;
+    for (const follower of this.followers.values()) {
+      const { brokerId, logEndOffset, isOnProbation } = follower;
+      const isMember = this.inSync.committed.includes(brokerId);
+      if (isMember) members.push(follower);
+      // An ISR member has all committed records, even before its first fetch in this leader epoch.
+      follower.onProgressChecked(Math.max(logEndOffset, isMember ? this.highWatermark : 0), this.logEndOffset, check);
+      hasProbationEnded ||= isOnProbation && !follower.isOnProbation;
+    }
+    if (hasProbationEnded) this.#proposeExpansion(now, out);
+    if (!check.isEnabled || this.inSync.pending !== undefined) return;
+    const blocking = blockingFollowers(members, check);
+    const kept = this.inSync.committed.filter((id) => !blocking.some(({ brokerId }) => brokerId === id));
+    if (blocking.length === 0 || kept.length < this.effectiveMinInsyncReplicas) return;
+    for (const follower of blocking.filter(({ isOnProbation }) => !isOnProbation)) {
+      follower.startProbation(check);
+      out.push({ type: 'startProbation', brokerId: follower.brokerId });
+    }
+    this.#propose(kept, out);
+  }
+
   /** Fails all pending appends and DeleteRecords requests with `error`. Called when the leadership ends. */
   releaseAll(error: ErrorCode, out: PartitionEffect[]): void {
     releaseUpTo(this.#writes, { offset: Infinity, error }, out);
@@ -258,6 +292,8 @@ export class LeaderState {
 
   #isEligible(follower: FollowerProgress): boolean {
     const { brokers } = this.#options;
+    // Probation does not apply if the partition needs the follower to commit records or to have a second replica.
+    if (follower.isOnProbation && this.inSync.committed.length > 1 && this.hasEnoughReplicas) return false;
     if (!brokers.isEligible(follower.brokerId)) return false;
     return follower.brokerEpoch === -1 || follower.brokerEpoch === brokers.epochOf(follower.brokerId);
   }

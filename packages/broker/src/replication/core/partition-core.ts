@@ -85,6 +85,8 @@ export class PartitionCore implements Core<PartitionInput, PartitionEffect> {
         return this.#leader?.configure(input.minInsyncReplicas, now, out);
       case 'brokersChanged':
         return this.#leader?.checkIsr(now, out);
+      case 'progressChecked':
+        return this.#leader?.checkProgress(input.check, now, out);
       case 'tick':
         return this.#onTick(now, out);
       default:

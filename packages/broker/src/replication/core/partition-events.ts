@@ -2,6 +2,7 @@
  * The inputs and effects of the PartitionCore state machine. An input reports an event, and an effect is a command for
  * the caller, which performs the I/O. The caller must run effects in the order in which they are emitted.
  */
+import type { SampleTime } from '@tidelog/core';
 import type { ErrorCode } from '@tidelog/protocol';
 
 /** The state of a partition as the controller committed it to the metadata log. */
@@ -77,7 +78,18 @@ export type PartitionInput =
   | { readonly type: 'configured'; readonly minInsyncReplicas: number }
   /** A broker's registration, fencing state or epoch changed. */
   | { readonly type: 'brokersChanged' }
+  | { readonly type: 'progressChecked'; readonly check: ProgressCheck }
   | { readonly type: 'tick' };
+
+/** A follower is a suspect if it is already known to be unhealthy from outside this partition. */
+export type FollowerStanding = 'trusted' | 'suspect';
+
+/** A periodic check of the followers' progress. Its clock is not that of the other inputs (see ProgressMonitor). */
+export interface ProgressCheck extends SampleTime {
+  /** self.healing.enable */
+  readonly isEnabled: boolean;
+  readonly standingOf: (brokerId: number) => FollowerStanding;
+}
 
 export interface FollowerFetch {
   readonly replicaId: number;
@@ -111,6 +123,8 @@ export type PartitionEffect =
   | { readonly type: 'goOffline' }
   | { readonly type: 'advanceHighWatermark'; readonly highWatermark: number }
   | { readonly type: 'alterIsr'; readonly proposal: IsrProposal }
+  /** The leader is about to propose the early removal of a follower that blocks commits. */
+  | { readonly type: 'startProbation'; readonly brokerId: number }
   | { readonly type: 'release'; readonly waiter: AppendWaiter; readonly error: ErrorCode }
   | {
       readonly type: 'releaseDelete';
