@@ -7,6 +7,8 @@ import { withAllFeatures, type ClusterSettings } from './cluster/settings.ts';
 import type { LogLine } from './cluster/sim-cluster.ts';
 import type { Fault } from './faults/fault.ts';
 import { allFaults } from './faults/nemesis.ts';
+import { describeAvailability } from './liveness/liveness-check.ts';
+import { directedRun, livenessScenarios, type LivenessScenario } from './liveness/partial-faults.ts';
 import type { Mutation } from './mutating.ts';
 import { updateMutationSeeds } from './mutation-search.ts';
 import { mutations as otherMutations, testedMutations } from './mutations.ts';
@@ -27,6 +29,7 @@ const flags = readFlags(help(), {
   keep: { type: 'boolean', default: false },
   mutation: { type: 'string' },
   'update-mutation-seeds': { type: 'boolean', default: false },
+  liveness: { type: 'string' },
   faults: { type: 'string' },
   'fault-seconds': { type: 'string' },
   settings: { type: 'string' },
@@ -44,8 +47,9 @@ async function main(): Promise<number> {
   const endsAt = performance.now() + Number(flags.minutes ?? Infinity) * 60_000;
   const totals = { seeds: 0, failed: 0, virtualMs: 0, realMs: 0, acknowledged: 0, eligible: 0, lastKnown: 0 };
   const exemptions = new Map<string, number>();
-  for (let seed = first; seed < first + count && performance.now() < endsAt; seed++) {
-    const result = await run(seed);
+  for (const { seed, liveness } of runs(first, count)) {
+    if (performance.now() >= endsAt) break;
+    const result = await run(seed, liveness);
     for (const [name, uses] of result.exemptions) exemptions.set(name, (exemptions.get(name) ?? 0) + uses);
     totals.seeds++;
     totals.virtualMs += result.virtualMs;
@@ -53,7 +57,7 @@ async function main(): Promise<number> {
     totals.acknowledged += result.acknowledged;
     if (result.elections.eligible > 0) totals.eligible++;
     if (result.elections.lastKnown > 0) totals.lastKnown++;
-    report(result);
+    report(result, liveness);
     if (result.violation === undefined) continue;
     totals.failed++;
     if (!flags.keep) break;
@@ -68,10 +72,19 @@ async function main(): Promise<number> {
   return totals.failed > 0 ? 1 : 0;
 }
 
-async function run(seed: number): Promise<RunResult> {
+/** Yields each seed once for every scenario that `--liveness` selects, or once without that option. */
+function* runs(first: number, count: number): Generator<{ seed: number; liveness: LivenessScenario | undefined }> {
+  const scenarios = flags.liveness === undefined ? [undefined] : scenariosOf(flags.liveness);
+  for (let seed = first; seed < first + count; seed++) for (const liveness of scenarios) yield { seed, liveness };
+}
+
+async function run(seed: number, liveness: LivenessScenario | undefined): Promise<RunResult> {
   const named = mutationOf(flags.mutation);
   const mutation = named !== undefined && flags.ordinary ? { apply: named.apply } : named;
-  const options = { seed, mutation, faults: faultsOf(flags.faults), faultMs: faultMs(), settings: settings() };
+  const options =
+    liveness === undefined || flags.ordinary
+      ? { seed, mutation, liveness, faults: faultsOf(flags.faults), faultMs: faultMs(), settings: settings() }
+      : { seed, mutation, ...directedRun(liveness, settings()) };
   const result = await runSeed({ ...options, onLine: flags.verbose || flags.debug ? print : undefined });
   const runsTwice = flags.twice || seed % determinismInterval === 0;
   if (!runsTwice || result.violation !== undefined) return result;
@@ -100,6 +113,12 @@ function faultsOf(names: string | undefined): readonly Fault[] | undefined {
   });
 }
 
+function scenariosOf(text: string): LivenessScenario[] {
+  const found = livenessScenarios.filter(({ name }) => text === 'all' || name.includes(text));
+  if (found.length > 0) return found;
+  throw new Error(`unknown scenario "${text}"; expected part of: ${livenessScenarios.map((s) => s.name).join('; ')}`);
+}
+
 function mutationOf(name: string | undefined): Mutation | undefined {
   if (name === undefined) return undefined;
   const found = mutations.find((mutation) => mutation.name.includes(name));
@@ -112,10 +131,11 @@ function listOf(counts: ReadonlyMap<string, number>): string {
   return [...counts].map(([name, count]) => `${name} ${count}`).join(', ') || 'none';
 }
 
-function report(result: RunResult): void {
+function report(result: RunResult, liveness: LivenessScenario | undefined): void {
   const { seed, violation, state, traceHash, virtualMs, realMs, acknowledged, injected, exemptions } = result;
   const speed = (virtualMs / realMs).toFixed(0);
   const faults = listOf(injected);
+  if (result.availability !== undefined) console.log(describeAvailability(result.availability));
   if (violation === undefined) {
     const seconds = (virtualMs / 1000).toFixed(0);
     console.log(`seed ${seed} ok ${traceHash} ${seconds} s at ${speed}/s, ${acknowledged} acknowledged; ${faults}`);
@@ -128,6 +148,7 @@ function report(result: RunResult): void {
   const given = (['mutation', 'faults', 'fault-seconds', 'settings'] as const).map((name) => {
     return flags[name] === undefined ? '' : ` --${name} '${flags[name]}'`;
   });
+  if (liveness !== undefined) given.push(` --liveness '${liveness.name}'`);
   console.log(
     `seed ${seed} FAILED at ${virtualMs.toFixed(1)} ms: ${invariant}\n  ${violation.message}\n${state}\n` +
       `  faults: ${faults}`,
@@ -156,6 +177,8 @@ function help(): string {
     'npm run simulate -- --all                  enable all optional workloads and fault categories',
     "npm run simulate -- --mutation 'name'      inject a known bug, which the simulator should detect",
     '  --ordinary                               with the settings and faults of the seed, not those of the mutation',
+    "npm run simulate -- --liveness 'name'      require progress during each permanent fault that matches, or 'all'",
+    '  --ordinary                               after the faults and with the settings of the seed, not the defaults',
     'npm run simulate -- --update-mutation-seeds',
     '                                           record a detecting seed for each mutation, which speeds up npm test',
     '',
@@ -163,6 +186,7 @@ function help(): string {
     "  --faults 'kill,pause' --fault-seconds 20 --settings '{\"partitions\":1}'",
     '',
     `Faults: ${allFaults.map(({ name }) => name).join(', ')}`,
+    `Liveness scenarios: ${livenessScenarios.map(({ name }) => name).join('; ')}`,
     `Mutations: ${mutations.map(({ name }) => name).join('; ')}`,
   ].join('\n');
 }

@@ -8,6 +8,7 @@ import type { ClusterSettings } from './cluster/settings.ts';
 import type { SimCluster } from './cluster/sim-cluster.ts';
 import type { Fault } from './faults/fault.ts';
 import { allFaults } from './faults/nemesis.ts';
+import type { LivenessScenario } from './liveness/partial-faults.ts';
 import type { Exemption } from './oracle/exemptions.ts';
 
 export interface Mutation {
@@ -24,6 +25,8 @@ export interface Mutation {
   readonly manualOnly?: boolean;
   /** The faults that expose the bug. */
   readonly faults: readonly Fault[];
+  /** The permanent fault that exposes the bug. */
+  readonly liveness?: LivenessScenario;
   readonly settings: (settings: ClusterSettings) => ClusterSettings;
   /** Injects the bug and returns a function that removes it. */
   readonly apply: (cluster: SimCluster) => () => void;

@@ -2,7 +2,7 @@
  * Runs the simulation for one seed and reports any invariant violation. The seed determines every event.
  *
  *   start ─▶ create topics ─▶ load and faults (safety phase) ─▶ heal ─▶ require progress (liveness phase) ─▶
- *   compare all logs with what the clients observed
+ *   optionally, require progress during a permanent fault of one node ─▶ compare all logs with what the clients observed
  */
 import { SeededRandom } from '@tidelog/core';
 import { pickSettings, withoutOptionalFeatures, type ClusterSettings } from './cluster/settings.ts';
@@ -22,6 +22,8 @@ import { transactionFaults } from './faults/transaction-faults.ts';
 import { chooseSome, Nemesis } from './faults/nemesis.ts';
 import { offsetsTopic } from './groups/group-settings.ts';
 import { GroupWorkload } from './groups/group-workload.ts';
+import { LivenessCheck, type Availability } from './liveness/liveness-check.ts';
+import type { LivenessScenario } from './liveness/partial-faults.ts';
 import type { Mutation } from './mutating.ts';
 import type { Exemption } from './oracle/exemptions.ts';
 import type { PartitionViews } from './oracle/partition-views.ts';
@@ -44,6 +46,8 @@ export interface RunOptions {
   readonly faultMs?: number | undefined;
   /** The faults to inject. By default the seed chooses them. */
   readonly faults?: readonly Fault[] | undefined;
+  /** The permanent fault to inject after all other faults have healed. */
+  readonly liveness?: LivenessScenario | undefined;
   /** The bug to inject. If it has no settings or faults, the seed chooses them. */
   readonly mutation?: (Pick<Mutation, 'apply'> & Partial<Mutation>) | undefined;
   readonly settings?: Partial<ClusterSettings> | undefined;
@@ -65,6 +69,8 @@ export interface RunResult {
   readonly exemptions: ReadonlyMap<Exemption, number>;
   readonly elections: PartitionViews['elections'];
   readonly settings: ClusterSettings;
+  /** What the clients observed during the permanent fault, if the run had one. */
+  readonly availability: Availability | undefined;
 }
 
 const startWithinMs = 60_000;
@@ -116,11 +122,13 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   if (settings.tiering) addNemesis(true, bucketFaults);
   const shares = settings.shareGroups ? new ShareWorkload(cluster, random.fork()) : undefined;
   const disaster = settings.restore && settings.tiering ? new Disaster(cluster, random.fork(), faultMs) : undefined;
+  const scenario = options.liveness ?? options.mutation?.liveness;
+  const liveness = scenario && new LivenessCheck(cluster, workload, scenario);
   const undo = options.mutation?.apply(cluster);
   const onRejection = (error: unknown): void => cluster.fail(error, cluster.scheduler.current);
   process.on('unhandledRejection', onRejection);
   try {
-    await phases({ cluster, workload, groups, transactions, shares, nemeses, faultMs, disaster });
+    await phases({ cluster, workload, groups, transactions, shares, nemeses, faultMs, disaster, liveness });
   } catch (error) {
     cluster.fail(error);
   } finally {
@@ -140,6 +148,7 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
     exemptions: cluster.exemptions,
     elections: cluster.views.elections,
     settings,
+    availability: liveness?.availability,
   };
 }
 
@@ -152,10 +161,11 @@ interface Parts {
   readonly nemeses: readonly Nemesis[];
   readonly faultMs: number;
   readonly disaster: Disaster | undefined;
+  readonly liveness: LivenessCheck | undefined;
 }
 
 async function phases(parts: Parts): Promise<void> {
-  const { cluster, workload, groups, transactions, shares, nemeses, faultMs, disaster } = parts;
+  const { cluster, workload, groups, transactions, shares, nemeses, faultMs, disaster, liveness } = parts;
   const historyOf = (name: string) => workload.histories.get(name) ?? groups.histories.get(name);
   const tiering = cluster.settings.tiering ? new TieringChecks(cluster, historyOf) : undefined;
   startWatches(cluster, tiering);
@@ -178,6 +188,7 @@ async function phases(parts: Parts): Promise<void> {
   await must(cluster, 'every producer gets an acknowledgment', workload.progress(), progressWithinMs);
   await must(cluster, 'every writer commits transactions', transactions.progress(), progressWithinMs);
   await must(cluster, 'every partition has one owner in every group', () => groups.allAssigned(), progressWithinMs);
+  await liveness?.run();
   await disaster?.awaitBackup();
   for (const clients of [workload, groups, transactions, shares]) clients?.stopProducing();
   const allAcknowledged = (): boolean => workload.allAcknowledged() && groups.allAcknowledged();

@@ -59,6 +59,8 @@ export interface ClusterSettings {
   readonly operatorFaults: boolean;
   /** Adds a high-throughput producer that writes about 25 MB. */
   readonly bulk: boolean;
+  /** The number of producers, and of consumers, on each partition of the load topic. */
+  readonly loadClients: number;
   /** Adds a topic that is repeatedly deleted and recreated while producers write to it. */
   readonly churn: boolean;
   /** The retention.bytes of the load topic, or -1 for no limit. */
@@ -205,6 +207,7 @@ export const metadataVolume = '/meta';
 export const dataVolume = '/data';
 const secondDataVolume = '/data2';
 export const controllerListener = 'CONTROLLER';
+export const brokerPort = 9092;
 export const controllerPort = 9093;
 
 /** Returns the IDs of the nodes that are only controllers. */
@@ -247,6 +250,7 @@ export function pickSettings(random: SeededRandom): ClusterSettings {
     machineFaults: random.next() < 0.6,
     operatorFaults: random.next() < 0.5,
     churn: random.next() < 0.4,
+    loadClients: 2,
     bulk: random.next() < 0.2,
     ...(random.next() < 0.7 ? defaultReplication : pickReplication(random, brokers)),
     retentionBytes: random.next() < 0.7 ? -1 : oneOf(10_000, 50_000, 200_000),
@@ -288,7 +292,7 @@ export function propertiesOf(nodeId: number, settings: ClusterSettings): Propert
   const isBroker = nodeId <= settings.brokers;
   const isController = controllerIdsOf(settings).includes(nodeId);
   const roles = [
-    ...(isBroker ? [{ name: 'broker', listener: `PLAINTEXT://n${nodeId}:9092` }] : []),
+    ...(isBroker ? [{ name: 'broker', listener: `PLAINTEXT://n${nodeId}:${brokerPort}` }] : []),
     ...(isController ? [{ name: 'controller', listener: `CONTROLLER://n${nodeId}:${controllerPort}` }] : []),
   ];
   const hasRetention = settings.machineFaults || settings.retentionBytes >= 0 || settings.cleanedTopics;

@@ -99,6 +99,7 @@ export class SimNode {
         if (this.#owner !== undefined) options.host.scheduler.after(delayMs, this.#owner, 'disk', completion);
       },
       stall: (ms) => {
+        if (ms === Infinity) return this.pause();
         const { now } = options.host.scheduler;
         if (this.#owner !== undefined) this.#owner.busyUntil = Math.max(this.#owner.busyUntil, now) + ms;
       },

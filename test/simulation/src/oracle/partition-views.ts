@@ -60,6 +60,10 @@ export class PartitionViews {
     return this.#views.get(`${topicId}-${partition}`);
   }
 
+  ofTopic(name: string): PartitionView[] {
+    return [...this.all()].filter(({ topicId }) => this.#newest?.topics.getById(topicId)?.name === name);
+  }
+
   /**
    * Returns the partitions that need an unclean election because their last leader lost its disk before any record was
    * committed. This can happen despite the limits on data loss, when a partition is created on brokers that are dead

@@ -5,6 +5,7 @@
 import { silentLogger, type Millis, type SeededRandom, type World } from '@tidelog/core';
 import { Connection, NetworkError } from '@tidelog/net';
 import { ErrorCode, Metadata, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
+import { brokerPort } from '../cluster/settings.ts';
 import { createOwner, type Owner, type Scheduler } from '../scheduler.ts';
 import type { SimNetwork } from '../world/sim-network.ts';
 import { createSimWorld } from '../world/sim-world.ts';
@@ -24,7 +25,6 @@ export interface SimClientOptions {
 }
 
 const requestTimeoutMs: Millis = 5000;
-const brokerPort = 9092;
 
 export class SimClient {
   readonly hostName: string;
@@ -121,6 +121,12 @@ export class SimClient {
     return this.#refreshing;
   }
 
+  /** Refreshes the metadata from one broker. */
+  async refreshFrom(nodeId: number): Promise<void> {
+    const response = this.send({ nodeId, channel: 'any' }, Metadata, this.#metadataRequest());
+    this.#onMetadata(await response.catch(onlyNetworkErrors));
+  }
+
   /** Discards the metadata of a recreated topic, because its leader epochs restart. */
   #forget(topic: string): void {
     for (let i = 0; i < this.partitionsOf(topic); i++) this.#leaders.delete(`${topic}-${i}`);
@@ -128,8 +134,14 @@ export class SimClient {
   }
 
   async #refresh(): Promise<void> {
-    const topics = this.#options.topics.map((name) => ({ name }));
-    const response = await this.call(Metadata, { topics, allowAutoTopicCreation: false });
+    this.#onMetadata(await this.call(Metadata, this.#metadataRequest()));
+  }
+
+  #metadataRequest(): RequestInputOf<typeof Metadata> {
+    return { topics: this.#options.topics.map((name) => ({ name })), allowAutoTopicCreation: false };
+  }
+
+  #onMetadata(response: ResponseOf<typeof Metadata> | undefined): void {
     for (const { errorCode, name, topicId, partitions } of response?.topics ?? []) {
       if (errorCode !== ErrorCode.NONE || name === null) continue;
       if (topicId !== this.#topicIds.get(name)) this.#forget(name);

@@ -6,14 +6,12 @@ import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { PartitionHistory } from '../oracle/partition-history.ts';
 import { Admin } from './admin.ts';
 import { Churn, churnTopic } from './churn.ts';
+import { AvailabilityProbe } from './availability-probe.ts';
 import { SimClient } from './sim-client.ts';
 import { SimConsumer } from './sim-consumer.ts';
 import { SimProducer } from './sim-producer.ts';
 import { probeTimestamps } from './timestamp-prober.ts';
 import { VoterOperator } from './voter-operator.ts';
-
-const producers = 2;
-const consumers = 2;
 
 export class Workload {
   readonly admin: Admin;
@@ -30,14 +28,14 @@ export class Workload {
     this.#cluster = cluster;
     this.#random = random;
     this.admin = new Admin(this.#client(), { settings: cluster.settings, topics: [topic] });
-    const { partitions } = cluster.settings;
+    const { partitions, loadClients } = cluster.settings;
     for (let partition = 0; partition < partitions; partition++) {
       const name = `${topic}-${partition}`;
       this.histories.set(name, new PartitionHistory(cluster, topic, partition));
     }
-    for (let i = 0; i < producers; i++) this.#addProducers(i);
+    for (let i = 0; i < loadClients; i++) this.#addProducers(i);
     if (cluster.settings.bulk) this.#addBulkProducer();
-    for (let i = 0; i < consumers; i++) this.#addConsumers(i);
+    for (let i = 0; i < loadClients; i++) this.#addConsumers(i);
     // With auto-join, the controllers add themselves as voters and need no operator.
     const { quorum } = cluster.settings;
     const needsOperator = quorum === 'dynamic' || quorum === 'upgraded';
@@ -74,6 +72,12 @@ export class Workload {
   progress(): () => boolean {
     const before = this.#producers.map((producer) => producer.acknowledgedBatches);
     return () => this.#producers.every((producer, i) => producer.acknowledgedBatches > (before[i] ?? 0) + 1);
+  }
+
+  /** Starts measuring the availability of these partitions of the load topic. */
+  probe(partitions: readonly number[]): AvailabilityProbe {
+    const histories = new Map(partitions.map((partition) => [partition, this.#historyOf(partition)]));
+    return new AvailabilityProbe(this.#client(), histories);
   }
 
   stopProducing(): void {
@@ -117,6 +121,7 @@ export class Workload {
     const codecs: readonly Codec[] = ['none', 'none', 'gzip', 'snappy', 'lz4', 'zstd'];
     const codec = codecs[this.#random.below(codecs.length)] ?? 'none';
     const intervalMs = 120 * 8 ** this.#random.next();
+    const { expiry, loadClients } = this.#cluster.settings;
     const maxInFlight = 1 + this.#random.below(5);
     for (let partition = 0; partition < this.#cluster.settings.partitions; partition++) {
       const producer = new SimProducer({
@@ -129,7 +134,7 @@ export class Workload {
         name: `p${index}-${partition}`,
         history: this.#historyOf(partition),
         // The last producer is non-idempotent with a probability of one half.
-        idempotent: !this.#cluster.settings.expiry && (index < producers - 1 || this.#random.next() < 0.5),
+        idempotent: !expiry && (index < loadClients - 1 || this.#random.next() < 0.5),
       });
       this.#producers.push(producer);
     }

@@ -22,7 +22,7 @@ export interface VolumeHost {
   readonly syncsPerDirectory?: boolean;
   /** Schedules the completion of a disk operation as an event of the process that started it. */
   defer(delayMs: Millis, completion: () => void): void;
-  /** Blocks the process for the given time. */
+  /** Blocks the process for the given time. If that is infinite, the process stays paused until it is resumed. */
   stall(ms: Millis): void;
   wall(): Millis;
   /** Called before every disk operation of the process. */
@@ -38,6 +38,13 @@ export interface VolumeFaults {
   slowness: number;
   /** The additional latency of every asynchronous operation, in milliseconds. */
   delayMs: Millis;
+  /**
+   * How long the device takes for each operation, or `Infinity` if it hangs. Unlike `delayMs`, this also blocks a
+   * process that syncs, truncates or renames synchronously. Synchronous reads and writes use the page cache.
+   */
+  deviceMs: Millis;
+  /** True if synchronous writes wait for the device too, as they do at the kernel's limit for dirty pages. */
+  blocksWrites: boolean;
   /** Matches files for which `replaceFile` is not durable. Mutations use it to simulate a missing fsync. */
   unsyncedReplacement: RegExp | undefined;
   /** Called before every operation. It can end the process and throw, so that the operation never happens. */
@@ -46,6 +53,8 @@ export interface VolumeFaults {
 
 const syncMs = 0.6;
 const stallAboveSlowness = 50;
+/** How often an operation on a hung device checks whether the device works again. */
+const hungRetryMs = 500;
 
 export class Volume {
   readonly mountPoint: string;
@@ -55,12 +64,16 @@ export class Volume {
     syncError: false,
     slowness: 1,
     delayMs: 0,
+    deviceMs: 0,
+    blocksWrites: false,
     unsyncedReplacement: undefined,
     beforeOperation: undefined,
   };
   readonly #random: Random;
   readonly #host: VolumeHost;
   readonly #unsynced = new Map<string, Buffer | undefined>();
+  /** True while an asynchronous operation takes effect. */
+  #isCompleting = false;
   disk: MemoryDisk;
 
   constructor(mountPoint: string, random: Random, host: VolumeHost) {
@@ -82,6 +95,7 @@ export class Volume {
     this.isFull = false;
     this.faults.beforeOperation = undefined;
     Object.assign(this.faults, { failed: false, readError: false, syncError: false, slowness: 1, delayMs: 0 });
+    Object.assign(this.faults, { deviceMs: 0, blocksWrites: false });
   }
 
   /** Makes the content of these files durable, as kernel writeback may do at any time. */
@@ -145,7 +159,7 @@ export class Volume {
 
   #newDisk(): MemoryDisk {
     const disk = new MemoryDisk({
-      defer: (completion) => this.#host.defer(this.#latency() + this.faults.delayMs, completion),
+      defer: (completion) => this.#defer(completion),
       wall: () => this.#host.wall(),
       syncsPerDirectory: this.#host.syncsPerDirectory ?? false,
     });
@@ -164,9 +178,26 @@ export class Volume {
       if (operation === 'write' && this.faults.slowness > stallAboveSlowness && this.#random.next() < 0.2) {
         this.#host.stall(this.#random.next() * this.faults.slowness);
       }
+      if (this.#blocksProcess(operation)) this.#host.stall(this.faults.deviceMs);
       return undefined;
     };
     return disk;
+  }
+
+  #defer(completion: () => void): void {
+    const complete = (): void => {
+      if (this.faults.deviceMs === Infinity) return this.#host.defer(hungRetryMs, complete);
+      this.#isCompleting = true;
+      completion();
+      this.#isCompleting = false;
+    };
+    const { delayMs, deviceMs } = this.faults;
+    this.#host.defer(this.#latency() + delayMs + (deviceMs === Infinity ? 0 : deviceMs), complete);
+  }
+
+  #blocksProcess(operation: DiskOperation): boolean {
+    if (this.faults.deviceMs === 0 || this.#isCompleting) return false;
+    return operation === 'write' ? this.faults.blocksWrites : operation !== 'read' && operation !== 'open';
   }
 
   #latency(): Millis {

@@ -4,6 +4,19 @@
  */
 import type { Millis, Random } from '@tidelog/core';
 
+/** The properties of a packet that a firewall or a faulty middlebox can act on. */
+export interface Packet {
+  /** The port of the listener that the connection was made to. */
+  readonly port: number;
+  /** A `request` travels toward the listener. */
+  readonly direction: 'request' | 'response';
+  /** The API key of the connection's latest request. Undefined before the first request. */
+  readonly apiKey: number | undefined;
+  readonly bytes: number;
+}
+
+export type PacketFilter = (packet: Packet) => boolean;
+
 export interface LinkSettings {
   /** True if no packets pass. */
   cut: boolean;
@@ -14,6 +27,8 @@ export interface LinkSettings {
   loss: number;
   /** True if TCP segments are split and merged at random positions, regardless of the sender's write boundaries. */
   fragments: boolean;
+  /** How long the sending host needs to resolve the name of the receiving host, for each new connection. */
+  lookupMs: Millis;
 }
 
 /** The settings of a link without faults. */
@@ -24,6 +39,7 @@ export const healthyLink: Readonly<LinkSettings> = {
   bytesPerMs: 100_000,
   loss: 0,
   fragments: false,
+  lookupMs: 0,
 };
 
 const retransmissionMs = 200;
@@ -32,6 +48,7 @@ export class Link {
   readonly settings: LinkSettings = { ...healthyLink };
   readonly #random: Random;
   readonly #onHealed: (() => void)[] = [];
+  #filter: PacketFilter | undefined;
 
   constructor(random: Random) {
     this.#random = random;
@@ -39,6 +56,11 @@ export class Link {
 
   get isCut(): boolean {
     return this.settings.cut;
+  }
+
+  /** Returns true if the packet cannot pass until the link heals. */
+  drops(packet: Packet): boolean {
+    return this.settings.cut || this.#filter?.(packet) === true;
   }
 
   /** Returns the delivery time for a packet of this size, including any retransmission. */
@@ -67,8 +89,13 @@ export class Link {
     this.settings.cut = true;
   }
 
+  /** Drops the matching packets and their retransmissions, which stalls their connections until the link heals. */
+  drop(filter: PacketFilter): void {
+    this.#filter = filter;
+  }
+
   heal(): void {
-    if (!this.settings.cut) return;
+    this.#filter = undefined;
     this.settings.cut = false;
     for (const callback of this.#onHealed.splice(0)) callback();
   }

@@ -160,6 +160,7 @@ export class SimNetwork {
       remoteAddress: options.host,
       remotePort: options.port,
       links: { forth, back },
+      flow: { port: options.port, apiKey: undefined },
       isDialed: true,
       machineIsUp: () => this.isUp(host),
     });
@@ -172,13 +173,14 @@ export class SimNetwork {
     });
     const attempt = (retryMs: Millis): void => {
       if (client.isClosed || owner.dead) return;
-      if (forth.isCut || back.isCut || !this.isUp(options.host)) {
+      const syn = client.packetOf(0);
+      if (forth.drops(syn) || back.drops({ ...syn, direction: 'response' }) || !this.isUp(options.host)) {
         scheduler.after(retryMs, undefined, 'packet', () => attempt(retryMs * 2));
         return;
       }
       isEstablished = this.#handshake(client, { host, port: this.#nextPort++ }, options);
     };
-    scheduler.after(forth.delayMs(0), undefined, 'packet', () => attempt(firstSynRetryMs));
+    scheduler.after(forth.settings.lookupMs + forth.delayMs(0), undefined, 'packet', () => attempt(firstSynRetryMs));
     return client;
   }
 
@@ -198,6 +200,7 @@ export class SimNetwork {
       remoteAddress: from.host,
       remotePort: from.port,
       links: { forth: back, back: forth },
+      flow: client.flow,
       isDialed: false,
       machineIsUp: () => this.isUp(to.host),
     });

@@ -7,7 +7,7 @@
  */
 import type { Millis } from '@tidelog/core';
 import type { Scheduler } from '../scheduler.ts';
-import type { Link } from './sim-link.ts';
+import type { Link, Packet } from './sim-link.ts';
 
 const windowBytes = 131_072;
 const segmentBytes = 65_536;
@@ -15,6 +15,8 @@ const segmentBytes = 65_536;
 export type Segment = { readonly kind: 'data'; readonly bytes: Buffer } | { readonly kind: 'end' };
 
 export interface PipeEnds {
+  /** Describes a packet of this size that is sent now. */
+  packetOf(bytes: number): Packet;
   /** Called when the send queue becomes empty after a write had to wait. */
   onDrained(): void;
   /** Called when a segment reaches the receiver's host. */
@@ -23,6 +25,7 @@ export interface PipeEnds {
 
 interface InFlight {
   readonly segment: Segment;
+  readonly packet: Packet;
   readonly at: Millis;
 }
 
@@ -166,7 +169,7 @@ export class Pipe {
   #send(segment: Segment): void {
     const size = segment.kind === 'data' ? segment.bytes.length : 0;
     this.#lastArrival = Math.max(this.#lastArrival, this.#scheduler.now + this.#forth.delayMs(size));
-    this.#inFlight.push({ segment, at: this.#lastArrival });
+    this.#inFlight.push({ segment, packet: this.#ends.packetOf(size), at: this.#lastArrival });
     this.#arm();
   }
 
@@ -184,7 +187,8 @@ export class Pipe {
       this.#wantsRelease = true;
       return;
     }
-    if (this.#forth.isCut) {
+    const next = this.#inFlight[0];
+    if (next === undefined ? this.#forth.isCut : this.#forth.drops(next.packet)) {
       this.#arriving = true;
       this.#forth.whenHealed(() => this.#later(this.#forth.retryMs(), () => this.#arrive()));
       return;

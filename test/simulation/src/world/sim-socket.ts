@@ -8,7 +8,13 @@
 import { crc32c, type Millis, type Socket, type SocketHandlers } from '@tidelog/core';
 import type { Owner, Scheduler } from '../scheduler.ts';
 import { Pipe, type Segment } from './sim-pipe.ts';
-import type { Link } from './sim-link.ts';
+import type { Link, Packet } from './sim-link.ts';
+
+/** The state that both ends of a connection share, by which packet filters classify its traffic. */
+export interface Flow {
+  readonly port: number;
+  apiKey: number | undefined;
+}
 
 export interface SimSocketOptions {
   readonly scheduler: Scheduler;
@@ -17,12 +23,15 @@ export interface SimSocketOptions {
   readonly remotePort: number;
   /** The links to and from the peer. */
   readonly links: { readonly forth: Link; readonly back: Link };
+  readonly flow: Flow;
   /** True if this end initiated the connection. */
   readonly isDialed: boolean;
   /** Returns true if the socket's host is powered on and can therefore send resets for a dead process. */
   readonly machineIsUp: () => boolean;
 }
 
+/** The position of the API key in a request, after the length of the frame. */
+const apiKeyAt = 4;
 const readMs = 0.01;
 const silentRetryMs = 1000;
 
@@ -47,6 +56,7 @@ export class SimSocket implements Socket {
     this.remoteAddress = options.remoteAddress;
     this.remotePort = options.remotePort;
     this.out = new Pipe(options.scheduler, options.links, {
+      packetOf: (bytes) => this.packetOf(bytes),
       onDrained: () => this.#process('drain', () => this.#handlers?.onDrain?.()),
       onArrived: (segment) => this.#peer?.receive(segment),
     });
@@ -66,6 +76,16 @@ export class SimSocket implements Socket {
 
   get owner(): Owner {
     return this.#options.owner;
+  }
+
+  get flow(): Flow {
+    return this.#options.flow;
+  }
+
+  /** Describes a packet of this size that this end sends now. */
+  packetOf(bytes: number): Packet {
+    const { port, apiKey } = this.flow;
+    return { port, direction: this.isDialed ? 'request' : 'response', apiKey, bytes };
   }
 
   /** Sets the other end of the connection during the handshake. */
@@ -139,6 +159,9 @@ export class SimSocket implements Socket {
 
   write(pieces: readonly Uint8Array[]): void {
     if (this.#closed || this.#ending) return;
+    // A client's write starts with a request. The other requests of the same write count as the same API.
+    const [high, low] = [pieces[0]?.[apiKeyAt], pieces[0]?.[apiKeyAt + 1]];
+    if (this.isDialed && high !== undefined && low !== undefined) this.flow.apiKey = (high << 8) | low;
     this.out.write(pieces);
     this.#endWhenSent();
   }
@@ -227,7 +250,9 @@ export class SimSocket implements Socket {
   #reset(): void {
     const { scheduler, links } = this.#options;
     const arrive = (): void => {
-      if (links.forth.isCut) return links.forth.whenHealed(() => scheduler.after(1, undefined, 'packet', arrive));
+      if (links.forth.drops(this.packetOf(0))) {
+        return links.forth.whenHealed(() => scheduler.after(1, undefined, 'packet', arrive));
+      }
       this.#peer?.failed(new Error('ECONNRESET: the connection was reset by the peer'));
     };
     scheduler.after(links.forth.delayMs(0), undefined, 'packet', arrive);
