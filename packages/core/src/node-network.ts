@@ -20,6 +20,7 @@ import type { TLSSocket } from 'node:tls';
 import { realTime, type RealTimer } from './node-real-time.ts';
 import { assert } from './assert.ts';
 import { isInMemory, type SocketPiece } from './file-region.ts';
+import { isolatedLookup } from './node-lookup.ts';
 import { RegionWriter } from './node-region-writer.ts';
 import { handleOf } from './node-stream-handle.ts';
 import { nodeTls, TlsAcceptor, writeLargeBuffersSeparately, type Handshake } from './node-tls.ts';
@@ -51,7 +52,7 @@ export type OpenStream = (to: StreamTarget, onOpen: () => void) => Stream;
 type StreamTarget = Pick<ConnectOptions, 'host' | 'port' | 'tls'>;
 
 function openStream({ host, port, tls }: StreamTarget, onOpen: () => void, onread?: OnReadOpts): Stream {
-  const options = { host, port, allowHalfOpen: true, highWaterMark: 1, onread };
+  const options = { host, port, allowHalfOpen: true, highWaterMark: 1, onread, lookup: isolatedLookup };
   const named = isIP(host) === 0 ? { servername: host } : {};
   const stream =
     tls === undefined ? connect(options, onOpen) : nodeTls().connect({ ...named, ...tls, ...options }, onOpen);

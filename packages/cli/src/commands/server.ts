@@ -6,7 +6,7 @@ import { totalmem } from 'node:os';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { collectProperties, memoryLimitKey, SettingsError } from '@tidelog/config';
-import { createNodeWorld } from '@tidelog/core';
+import { createNodeWorld, isolateAllLookups } from '@tidelog/core';
 import { createLogger, logLevelOf, MetricsRegistry, nodeIdOf, TidelogNode, type ServerLogger } from '@tidelog/server';
 import type { Command } from 'commander';
 import { saveCodeCache, saveCodeCacheGradually } from '../loader/script-loader.ts';
@@ -87,6 +87,7 @@ async function runServer(file: string | undefined, flags: ServerFlags): Promise<
   const isText = process.stdout.isTTY;
   const logger = createLogger({ level: logLevelOf(texts), base: { node: nodeIdOf(texts) }, isText });
   const signal = stopSignal(logger);
+  isolateAllLookups();
   try {
     const start = TidelogNode.start({
       world: createNodeWorld({ onReceived: receivedBuffersCollector() }),
