@@ -1,4 +1,9 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, existsSync, openSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
+import { must } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { logLevelOf, nodeIdOf } from './logging.ts';
 
@@ -47,4 +52,61 @@ test('long values, lists and errors are truncated, and the other fields are kept
     err: { type: 'TypeError', code: 'E', message: expect.stringContaining('xxx') },
     host: '10.0.0.7',
   });
+});
+
+/** Starts a process that runs `body` with a `logger`, and with `dropped()`, which reads the metric. */
+function spawnLogger(body: string, stdout: 'pipe' | number): ChildProcess {
+  const program = `
+    import { once } from 'node:events';
+    import { createLogger } from ${JSON.stringify(import.meta.resolve('./logging.ts'))};
+    let dropped;
+    const logger = createLogger({ level: 'info', base: {}, metrics: { counterOf: (_, read) => (dropped = read) } });
+    await logger.open();
+    ${body}
+    process.disconnect();
+  `;
+  const args = ['--conditions=source', '--input-type=module', '-e', program];
+  return spawn(process.execPath, args, { stdio: ['ignore', stdout, 'inherit', 'ipc'] });
+}
+
+const logThreeLines = `
+  for (let i = 0; i < 3; i++) logger.info({}, 'lost');
+  await logger.open();
+  process.exitCode = 10 + dropped();
+`;
+
+test('lines are dropped and counted while the volume is full', async ({ skip }) => {
+  skip(!existsSync('/dev/full'), 'needs /dev/full: run the test on Linux');
+  const full = openSync('/dev/full', 'w');
+  const child = spawnLogger(logThreeLines, full);
+  closeSync(full);
+  expect(await once(child, 'exit')).toEqual([13, null]);
+});
+
+test('lines are dropped and counted after the pipe is closed', async () => {
+  const child = spawnLogger(logThreeLines, 'pipe');
+  child.stdout?.destroy();
+  expect(await once(child, 'exit')).toEqual([13, null]);
+});
+
+test('a stalled pipe does not block the process, and each line is either complete or counted', async () => {
+  const child = spawnLogger(
+    `for (let i = 0; i < 3000; i++) logger.info({ i }, 'x'.repeat(4000));
+     process.send(dropped());
+     await once(process, 'message');`,
+    'pipe',
+  );
+  const [dropped] = (await once(child, 'message')) as [number];
+  expect(dropped).toBeGreaterThan(0);
+  const lines: { i?: number; dropped?: number }[] = [];
+  for await (const line of createInterface(must(child.stdout))) {
+    if (lines.push(JSON.parse(line)) === 3000 - dropped + 1) child.send('exit');
+  }
+  expect(lines.flatMap(({ i }) => i ?? [])).toEqual(Array.from({ length: 3000 - dropped }, (_, i) => i));
+  expect(lines.flatMap((line) => line.dropped ?? [])).toEqual([dropped]);
+});
+
+test('waiting lines are written when the process exits abruptly', async () => {
+  const child = spawnLogger(`logger.info({}, 'first'); logger.info({}, 'second'); process.exit(1);`, 'pipe');
+  expect(await text(must(child.stdout))).toContain('second');
 });

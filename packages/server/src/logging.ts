@@ -3,8 +3,9 @@
  * deferred. Earlier lines are buffered and written with their original timestamps once pino has loaded.
  */
 import { withImpliedSettings, type Properties } from '@tidelog/config';
-import { escapeForTerminals, type LogFields, type Logger, type LogLevel } from '@tidelog/core';
+import { escapeForTerminals, type LogFields, type Logger, type LogLevel, type Metrics } from '@tidelog/core';
 import { limitedFields, limitedMessage } from './log-limits.ts';
+import { LogOutput } from './log-output.ts';
 import { logText, type LogLine } from './log-text.ts';
 
 type Sink = (line: LogLine) => void;
@@ -15,14 +16,20 @@ export interface LoggingOptions {
   readonly base: LogFields;
   /** If true, writes text for a terminal instead of JSON. */
   readonly isText?: boolean;
+  /** Receives the count of dropped lines. */
+  readonly metrics?: Metrics;
 }
 
 export interface ServerLogger extends Logger {
-  /** Loads pino and writes the buffered lines. Call it when the node is ready or is about to exit. */
+  /**
+   * Loads pino and waits up to a second for all lines to be written. Call it when the node is ready or about to exit.
+   */
   open(): Promise<void>;
 }
 
 const ranks: Readonly<Record<LogLevel, number>> = { debug: 0, info: 1, warn: 2, error: 3 };
+
+const flushTimeoutMs = 1000;
 
 const levels = ['debug', 'info', 'warn', 'error'] as const;
 
@@ -37,10 +44,17 @@ export function nodeIdOf(texts: Properties): number {
   return Number(withImpliedSettings(texts).get('node.id') ?? -1);
 }
 
-export function createLogger({ level: first, base, isText = false }: LoggingOptions): ServerLogger {
+export function createLogger({ level: first, base, isText = false, metrics }: LoggingOptions): ServerLogger {
   let level = first;
   let waiting: LogLine[] | undefined = [];
-  const print: Sink = (line) => console.log(logText({ ...line, fields: { ...base, ...line.fields } }));
+  // Creating `process.stdout` makes a pipe non-blocking, so that a stalled reader holds no thread.
+  const output = new LogOutput(process.stdout.fd, (dropped) => {
+    log('warn')({ dropped }, 'dropped log lines because standard output was full, closed or too slow');
+  });
+  process.once('exit', () => output.flushAtExit());
+  const help = 'Log lines that were dropped because standard output was full, closed or too slow.';
+  metrics?.counterOf({ name: 'tidelog_logger_dropped_lines_total', help }, () => output.droppedLines);
+  const print: Sink = (line) => output.writeLine(logText({ ...line, fields: { ...base, ...line.fields } }));
   let sink: Sink = isText ? print : (line) => waiting?.push(line);
   const log =
     (at: LogLevel) =>
@@ -54,8 +68,7 @@ export function createLogger({ level: first, base, isText = false }: LoggingOpti
     const { err } = pino.stdSerializers;
     // Let pino accept every level, because `log` already filters the lines by a level that can change at runtime.
     const options = { level: 'debug', base, timestamp: false, messageKey: 'message', serializers: { err } };
-    const output = pino.destination({ sync: true });
-    const logger = pino(options, { write: (line) => void output.write(`${escapeForTerminals(line.trimEnd())}\n`) });
+    const logger = pino(options, { write: (line) => output.writeLine(escapeForTerminals(line.trimEnd())) });
     sink = ({ level: at, time, fields, message }) => logger[at]({ time, ...fields }, message);
     for (const line of waiting ?? []) sink(line);
     waiting = undefined;
@@ -71,6 +84,9 @@ export function createLogger({ level: first, base, isText = false }: LoggingOpti
     info: log('info'),
     warn: log('warn'),
     error: log('error'),
-    open: () => (opened ??= isText ? Promise.resolve() : open()),
+    open: async () => {
+      if (!isText) await (opened ??= open());
+      await output.flush(flushTimeoutMs);
+    },
   };
 }

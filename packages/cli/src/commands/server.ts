@@ -85,7 +85,8 @@ async function runServer(file: string | undefined, flags: ServerFlags): Promise<
   };
   const texts = new Map([[memoryLimitKey, `${memoryLimit()}`], ...collectProperties(sources)]);
   const isText = process.stdout.isTTY;
-  const logger = createLogger({ level: logLevelOf(texts), base: { node: nodeIdOf(texts) }, isText });
+  const metrics = new MetricsRegistry();
+  const logger = createLogger({ level: logLevelOf(texts), base: { node: nodeIdOf(texts) }, isText, metrics });
   const signal = stopSignal(logger);
   isolateAllLookups();
   try {
@@ -93,7 +94,7 @@ async function runServer(file: string | undefined, flags: ServerFlags): Promise<
       world: createNodeWorld({ onReceived: receivedBuffersCollector() }),
       texts,
       logger,
-      metrics: new MetricsRegistry(),
+      metrics,
       format: flags.format,
       clusterId: flags.clusterId ?? process.env['CLUSTER_ID'],
       openFileLimit: openFileLimit(),
