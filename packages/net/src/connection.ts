@@ -125,12 +125,12 @@ export class Connection {
     return this.#withLink('ApiVersions', timeoutMs, (link, waiter) => waiter.onResponse(link.versions));
   }
 
-  /** Closes the connection permanently and rejects all pending requests. */
-  close(): void {
+  /** Closes the connection permanently and rejects all pending requests. Their error ends with `reason`. */
+  close(reason = 'locally'): void {
     if (this.#closed) return;
     this.#closed = true;
     this.#deadlines.cancel(this.#attempt);
-    const error = new NetworkError('closed', `the connection to ${this.#peerName} was closed locally`);
+    const error = new NetworkError('closed', `the connection to ${this.#peerName} was closed ${reason}`);
     this.#link?.close(error);
     this.#rejectWaiting(error);
   }

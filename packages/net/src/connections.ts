@@ -38,10 +38,10 @@ export class Connections {
     return this.to(endpoint).send(api, request, options);
   }
 
-  /** Closes the connection to a peer that has been removed permanently, and deletes it from the pool. */
-  drop({ host, port }: Endpoint): void {
+  /** Closes the connection to a peer and deletes it from the pool. See `Connection.close` for `reason`. */
+  drop({ host, port }: Endpoint, reason?: string): void {
     const key = `${host}:${port}`;
-    this.#byEndpoint.get(key)?.close();
+    this.#byEndpoint.get(key)?.close(reason);
     this.#byEndpoint.delete(key);
   }
 

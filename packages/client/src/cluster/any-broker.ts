@@ -5,6 +5,9 @@
  *
  * Read-only requests are hedged: if a broker accepts the connection but does not respond, the request is also sent to
  * the next broker.
+ *
+ * A broker with stale metadata responds promptly but keeps naming a former leader or coordinator. While requests keep
+ * failing, the client therefore moves on to another broker every second.
  */
 import { addressText, type Logger, type Millis, type World } from '@tidelog/core';
 import { NetworkError, type Endpoint, type NetworkErrorCode } from '@tidelog/net';
@@ -26,6 +29,10 @@ export interface AnyBrokerRequestOptions {
 }
 
 const hedgeMs: Millis = 1000;
+/** How long routed requests must keep failing before the client stops using the broker that supplied the routes. */
+const rotateAfterMs: Millis = 1000;
+/** Failures that are further apart than this are unrelated. */
+const failureGapMs: Millis = 5000;
 /**
  * How long the cluster must be unreachable before the client logs a warning. The delay avoids warnings during a quick
  * restart.
@@ -36,9 +43,30 @@ export class AnyBroker {
   readonly #options: AnyBrokerOptions;
   #last: Endpoint | undefined;
   #outage: { readonly since: Millis; isLogged: boolean } | undefined;
+  /** When each address was last passed to `avoid`. */
+  readonly #avoidedAt = new Map<string, Millis>();
+  #lastFailureAt: Millis = -Infinity;
+  #rotateAt: Millis = Infinity;
 
   constructor(options: AnyBrokerOptions) {
     this.#options = options;
+  }
+
+  /** Makes the next request try all other known brokers before this one. */
+  avoid(endpoint: Endpoint): void {
+    const address = addressText(endpoint);
+    this.#avoidedAt.set(address, this.#options.world.clock.monotonic());
+    if (this.#last !== undefined && addressText(this.#last) === address) this.#last = undefined;
+  }
+
+  /** Records that a leader or coordinator is unknown, or has failed to serve a request. */
+  onRouteFailed(): void {
+    const now = this.#options.world.clock.monotonic();
+    const isFirst = now - this.#lastFailureAt > failureGapMs;
+    this.#lastFailureAt = now;
+    if (!isFirst && now < this.#rotateAt) return;
+    this.#rotateAt = now + rotateAfterMs;
+    if (!isFirst && this.#last !== undefined) this.avoid(this.#last);
   }
 
   /** Resolves with the first response. Rejects if no broker is reachable or the request cannot be retried. */
@@ -75,8 +103,8 @@ export class AnyBroker {
         const hedge = hedged ? timers.after(hedgeMs, tryNext) : undefined;
         const onResponse = (response: T): void => {
           hedge?.cancel();
+          if (!isSettled && this.#lastAvoided(endpoint) < startedAt) this.#last = endpoint;
           isSettled = true;
-          this.#last = endpoint;
           this.#outage = undefined;
           resolve(response);
         };
@@ -101,12 +129,17 @@ export class AnyBroker {
   #candidates(bootstrap: readonly Endpoint[]): Endpoint[] {
     const { known, world } = this.#options;
     const last = this.#last === undefined ? [] : [this.#last];
-    const all = [...last, ...shuffled([...known()], world), ...shuffled(bootstrap, world)];
+    const brokers = shuffled([...known()], world).toSorted((a, b) => this.#lastAvoided(a) - this.#lastAvoided(b));
+    const all = [...last, ...brokers, ...shuffled(bootstrap, world)];
     const seen = new Set<string>();
     return all.filter(({ host, port }) => {
       const key = `${host}:${port}`;
       return !seen.has(key) && seen.add(key);
     });
+  }
+
+  #lastAvoided(endpoint: Endpoint): Millis {
+    return this.#avoidedAt.get(addressText(endpoint)) ?? Number.MIN_SAFE_INTEGER;
   }
 
   #unreachable(cause: unknown, startedAt: Millis, addresses: readonly Endpoint[]): KafkaError {

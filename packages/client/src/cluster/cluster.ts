@@ -1,7 +1,7 @@
 /** Request routing, retries and connection management, shared by producers, consumers and the admin client. */
-import type { Backoff, Logger, Millis, World } from '@tidelog/core';
+import { addressText, type Backoff, type Logger, type Millis, type TopicPartition, type World } from '@tidelog/core';
 import type { ConnectionSecurity, Endpoint, RequestFor } from '@tidelog/net';
-import { ErrorCode, FindCoordinator, Metadata, type Api, type ResponseOf } from '@tidelog/protocol';
+import { ErrorCode, FindCoordinator, InitProducerId, Metadata, type Api, type ResponseOf } from '@tidelog/protocol';
 import { asKafkaError, brokerError, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { AnyBroker, type Bootstrap } from './any-broker.ts';
 import { ConnectionPool, type ConnectionPurpose } from './connection-pool.ts';
@@ -9,7 +9,8 @@ import { defaultBackoff } from './core/backoff.ts';
 import { Coordinators, type Coordinator } from './coordinators.ts';
 import type { Topic } from './core/cluster-image.ts';
 import { codesOf, isTransient } from './core/error-codes.ts';
-import { MetadataCache } from './metadata-cache.ts';
+import { MetadataCache, type RefreshOptions } from './metadata-cache.ts';
+import { OverdueRequests } from './overdue-requests.ts';
 import { sendObserved, type RequestListener } from './request-event.ts';
 import { RetryDeadline, untilAborted, within } from './retry-deadline.ts';
 import { describeTarget, type RequestTarget } from './target.ts';
@@ -83,6 +84,23 @@ export interface RequestOnceOptions {
   readonly maxVersion?: number | undefined;
   /** Stops waiting and rejects with the signal's reason. The broker may still process the request. */
   readonly signal?: AbortSignal | undefined;
+  /**
+   * For a request to `routeTo.broker`, returns the partitions that the broker was chosen for. If the response is
+   * overdue and one of them has moved to another broker, the request fails with `NETWORK_EXCEPTION`. The client does
+   * the same for every request to a leader or a coordinator.
+   */
+  readonly routedPartitions?: (() => readonly RoutedPartition[]) | undefined;
+  /**
+   * The time for which a healthy broker may delay the response, in milliseconds. The response is overdue 1.5 seconds
+   * after that.
+   * @defaultValue 0
+   */
+  readonly waitMs?: Millis | undefined;
+}
+
+interface RoutedPartition extends TopicPartition {
+  /** True if any in-sync replica can serve the request (KIP-392). */
+  readonly isFollowerRead?: boolean;
 }
 
 /** Options for {@link Cluster.request}. */
@@ -163,6 +181,7 @@ export class Cluster implements AsyncDisposable {
   readonly #connections: ConnectionPool;
   readonly #any: AnyBroker;
   readonly #coordinators: Coordinators;
+  readonly #overdue: OverdueRequests;
 
   /** Creates a client without opening a connection. */
   constructor(options: ClusterOptions) {
@@ -190,6 +209,7 @@ export class Cluster implements AsyncDisposable {
     });
     this.#any = new AnyBroker({ world, logger, bootstrap, known: () => this.metadata.image.brokers.values() });
     this.#coordinators = new Coordinators((request) => this.#sendToAny(FindCoordinator, request));
+    this.#overdue = new OverdueRequests(world);
   }
 
   /**
@@ -219,11 +239,12 @@ export class Cluster implements AsyncDisposable {
     target: RequestTarget,
     api: A,
     request: RequestFor<A>,
-    { purpose = 'general' }: RequestOnceOptions = {},
+    options: RequestOnceOptions = {},
   ): Promise<void> {
     try {
       const endpoint = this.#known(target) ?? (await this.#find(target));
-      await this.#connections.to(endpoint, purpose).post(api, request);
+      const sent = this.#connections.to(endpoint, options.purpose ?? 'general').post(api, request);
+      await this.#watch(sent, target, endpoint, options);
     } catch (error) {
       throw this.#toKafkaError(error);
     }
@@ -307,9 +328,19 @@ export class Cluster implements AsyncDisposable {
       const isUnknown = failure instanceof KafkaError && failure.code === 'UNKNOWN_TOPIC_OR_PARTITION';
       if (isUnknown && unknownFor.remainingMs === 0 && responses >= unknownTopicResponses) throw failure;
       deadline.recordFailure(failure);
+      this.#any.onRouteFailed();
       if (!(await deadline.backOff()))
         throw isUnknown ? failure : deadline.timedOut(`Fetching metadata for topic ${name}`);
     }
+  }
+
+  /**
+   * Fetches the metadata of topics whose leader is unknown or has failed a request. If the calls continue, the client
+   * queries other brokers in rotation, because one broker's metadata can be stale.
+   */
+  refreshLeaders(topics: Iterable<string>, options?: RefreshOptions): Promise<void> {
+    this.#any.onRouteFailed();
+    return this.metadata.refresh(topics, options);
   }
 
   /**
@@ -348,6 +379,7 @@ export class Cluster implements AsyncDisposable {
   /** Closes all connections. Pending and later requests reject with `CLOSED`. */
   close(): void {
     this.metadata.close();
+    this.#overdue.close();
     this.#connections.close();
   }
 
@@ -361,14 +393,54 @@ export class Cluster implements AsyncDisposable {
     target: RequestTarget,
     api: A,
     request: RequestFor<A>,
-    { purpose = 'general', maxVersion, requestTimeoutMs = this.requestTimeoutMs }: RequestOnceOptions,
+    options: RequestOnceOptions,
   ): Promise<ResponseOf<A>> {
-    const options = { purpose, timeoutMs: requestTimeoutMs, maxVersion };
-    const sendTo = (endpoint: Endpoint): Promise<ResponseOf<A>> => this.#exchange(endpoint, api, request, options);
+    const { purpose = 'general', maxVersion, requestTimeoutMs = this.requestTimeoutMs } = options;
+    const sendTo = (endpoint: Endpoint): Promise<ResponseOf<A>> => {
+      const response = this.#exchange(endpoint, api, request, { purpose, timeoutMs: requestTimeoutMs, maxVersion });
+      return this.#watch(response, target, endpoint, options);
+    };
     const known = this.#known(target);
     if (known !== undefined) return sendTo(known);
-    const found = target.kind === 'any' ? this.#any.send(sendTo, { hedged: false }) : this.#find(target).then(sendTo);
+    // Requesting a producer ID from two brokers only wastes an ID.
+    const hedged = api.key === InitProducerId.key;
+    const found = target.kind === 'any' ? this.#any.send(sendTo, { hedged }) : this.#find(target).then(sendTo);
     return within(this.world, requestTimeoutMs, found);
+  }
+
+  /** Closes the request's connection if its response is overdue and another broker has taken over. */
+  #watch<T>(response: Promise<T>, target: RequestTarget, endpoint: Endpoint, options: RequestOnceOptions): Promise<T> {
+    const {
+      purpose = 'general',
+      waitMs = 0,
+      routedPartitions = target.kind === 'leader' ? () => [target] : undefined,
+    } = options;
+    if (routedPartitions === undefined && target.kind !== 'coordinator') return response;
+    const hasMoved = (): Promise<boolean> => this.#hasMoved(target, endpoint, routedPartitions?.() ?? []);
+    const abort = (): void => {
+      const broker = addressText(endpoint);
+      this.logger.info({ broker, purpose }, 'a broker is not responding, and another has taken over; disconnecting');
+      this.#connections.drop(endpoint, purpose, 'because the broker is not responding and another has taken over');
+    };
+    this.#overdue.watch(response, { waitMs, hasMoved, abort });
+    return response;
+  }
+
+  /** Queries another broker. Returns true if the target or one of the partitions is no longer at `endpoint`. */
+  async #hasMoved(target: RequestTarget, endpoint: Endpoint, partitions: readonly RoutedPartition[]): Promise<boolean> {
+    const { image } = this.metadata;
+    const isElsewhere = (broker: Endpoint | undefined): boolean =>
+      broker !== undefined && addressText(broker) !== addressText(endpoint);
+    if (![...image.brokers.values()].some(isElsewhere)) return false;
+    this.#any.onRouteFailed();
+    this.#any.avoid(endpoint);
+    if (target.kind === 'coordinator') return isElsewhere(await this.#coordinators.refresh(target.type, target.key));
+    await this.metadata.refresh(partitions.map(({ topic }) => topic));
+    return partitions.some(({ topic, partition, isFollowerRead = false }) => {
+      if (!isElsewhere(image.leaderOf(topic, partition))) return false;
+      const inSync = image.topics.get(topic)?.partitions[partition]?.inSyncReplicas ?? [];
+      return !isFollowerRead || target.kind !== 'broker' || !inSync.includes(target.nodeId);
+    });
   }
 
   async #find(target: RequestTarget): Promise<Endpoint> {
@@ -404,6 +476,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Marks the cached route to a target as stale, so that the next request looks up the broker again. */
   invalidate(target: RequestTarget): void {
+    this.#any.onRouteFailed();
     if (target.kind === 'coordinator') this.#coordinators.invalidate(target.type, target.key);
     else if (target.kind === 'leader') this.metadata.invalidate(target.topic);
     else if (target.kind === 'controller') this.metadata.invalidate();

@@ -65,6 +65,11 @@ export class ConnectionPool {
     this.#byPurpose.delete(purpose);
   }
 
+  /** Closes one connection and fails its in-flight requests. The next request reconnects. */
+  drop(endpoint: Endpoint, purpose: ConnectionPurpose, reason: string): void {
+    this.#byPurpose.get(purpose)?.drop(endpoint, reason);
+  }
+
   close(): void {
     this.#closed = true;
     for (const connections of this.#byPurpose.values()) connections.close();

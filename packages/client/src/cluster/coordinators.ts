@@ -54,6 +54,13 @@ export class Coordinators {
     }
   }
 
+  /** Looks up the coordinator again. Other callers keep using the cached one in the meantime. */
+  async refresh(kind: CoordinatorType, key: string): Promise<Coordinator> {
+    const found = await this.#find(kind, key);
+    this.#known.set(idOf(kind, key), found);
+    return found;
+  }
+
   invalidate(kind: CoordinatorType, key: string): void {
     this.#known.delete(idOf(kind, key));
     this.#pending.delete(idOf(kind, key));

@@ -47,8 +47,15 @@ interface ResponseHandlers<Response> {
   readonly onResponse: (response: Response) => void;
   /** Called if no response arrives. The coordinator may still have processed the request. */
   readonly onNoResponse: () => void;
+  /** Set for a request whose response the coordinator delays until the other members are ready. */
   readonly timeoutMs?: Millis;
 }
+
+/**
+ * The expected duration of a rebalance, which is the default of group.initial.rebalance.delay.ms. During a longer one,
+ * the client checks for a new coordinator less often than it would otherwise send heartbeats.
+ */
+const rebalanceWaitMs: Millis = 3000;
 
 export class CoordinatorChannel {
   #lastResponseAt: Millis;
@@ -77,7 +84,8 @@ export class CoordinatorChannel {
   ): void {
     const { cluster, groupId, purpose, onEnd } = this.#host;
     const { signal } = this.#request;
-    const options = { purpose, requestTimeoutMs: timeoutMs, signal };
+    const waitMs = timeoutMs === undefined ? 0 : rebalanceWaitMs;
+    const options = { purpose, requestTimeoutMs: timeoutMs, waitMs, signal };
     const onSuccess = (response: ResponseOf<A>): void => {
       this.#lastResponseAt = cluster.world.clock.monotonic();
       onResponse(response);

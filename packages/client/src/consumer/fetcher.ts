@@ -166,7 +166,12 @@ export class Fetcher {
     let response: ResponseOf<typeof Fetch>;
     try {
       const requestTimeoutMs = cluster.requestTimeoutMs + this.#maxWaitMs;
-      response = await cluster.requestOnce(routeTo.broker(nodeId), Fetch, request, { purpose, requestTimeoutMs });
+      const routedPartitions = () =>
+        buffers.map(({ topic, partition, fetch }) => {
+          return { topic: topic.name, partition, isFollowerRead: fetch.preferredReplica === nodeId };
+        });
+      const options = { purpose, requestTimeoutMs, routedPartitions, waitMs: request.maxWaitMs };
+      response = await cluster.requestOnce(routeTo.broker(nodeId), Fetch, request, options);
       if (!session.onResponse(response)) return;
       if (response.errorCode !== ErrorCode.NONE) throw brokerError('Fetch request failed', response.errorCode);
     } catch (error) {
@@ -311,7 +316,7 @@ export class Fetcher {
         this.kick();
       });
     };
-    cluster.metadata.refresh(topics).then(resume, resume);
+    cluster.refreshLeaders(topics).then(resume, resume);
   }
 }
 

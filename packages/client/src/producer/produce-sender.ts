@@ -185,7 +185,7 @@ export class ProduceSender {
     };
     // A deleted topic is auto-created for waiting batches, as it would be for a new producer.
     const create = this.#options.allowAutoTopicCreation && [...topics].some((name) => !metadata.image.topics.has(name));
-    metadata.refresh(topics, { create }).then(resume, resume);
+    this.#cluster.refreshLeaders(topics, { create }).then(resume, resume);
   }
 
   async #send({ nodeId, parts }: PlannedRequest): Promise<void> {
@@ -193,7 +193,8 @@ export class ProduceSender {
     try {
       if (transactions?.mustAddPartitions === true) await transactions.addPartitions(parts.map(({ queue }) => queue));
       const request = this.#requestOf(parts);
-      const options = { purpose: 'produce', maxVersion: transactions?.maxProduceVersion };
+      const routedPartitions = (): PartitionQueue[] => parts.map(({ queue }) => queue);
+      const options = { purpose: 'produce', maxVersion: transactions?.maxProduceVersion, routedPartitions };
       if (acks === 0) {
         await this.#cluster.sendOneWay(routeTo.broker(nodeId), Produce, request, options);
         for (const part of parts) this.#deliver(part, -1, noAppendInfo);
@@ -304,7 +305,7 @@ export class ProduceSender {
 
   #refresh(topic: string): void {
     // Do not wait for the refresh. The next send uses whatever metadata is available by then.
-    this.#cluster.metadata.refresh([topic]).catch(() => undefined);
+    this.#cluster.refreshLeaders([topic]).catch(() => undefined);
   }
 
   #deliver(part: Sendable, baseOffset: number, transactions: AppendInfo): void {

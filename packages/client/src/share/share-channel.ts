@@ -100,7 +100,12 @@ export class ShareChannel {
   #send({ epoch, fetch, partitions, forgotten }: ShareRequest): Promise<ShareResponse> {
     const { cluster, groupId, memberId, maxFetchWaitMs } = this.#host;
     const target = routeTo.broker(this.#nodeId);
-    const options = { purpose: this.#purpose, requestTimeoutMs: cluster.requestTimeoutMs + maxFetchWaitMs };
+    const options = {
+      purpose: this.#purpose,
+      requestTimeoutMs: cluster.requestTimeoutMs + maxFetchWaitMs,
+      waitMs: fetch?.mayWait === true ? maxFetchWaitMs : 0,
+      routedPartitions: () => Array.from(partitions.keys(), ({ id }) => id),
+    };
     const topics = byTopicId(
       Array.from(partitions, ([{ id }, sent]) => {
         return [id.topicId, { partitionIndex: id.partition, acknowledgementBatches: sent?.toBatches() ?? [] }];

@@ -140,7 +140,8 @@ export class ShareFetcher {
   }
 
   #refreshMetadata(): void {
-    const { metadata, logger } = this.#options.cluster;
-    metadata.refresh(this.#assignment.keys()).catch((err: unknown) => logger.debug({ err }, 'metadata refresh failed'));
+    const { cluster } = this.#options;
+    const onFailure = (err: unknown): void => cluster.logger.debug({ err }, 'metadata refresh failed');
+    cluster.refreshLeaders(this.#assignment.keys()).catch(onFailure);
   }
 }
