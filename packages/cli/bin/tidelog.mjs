@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import process, { env, version, versions } from 'node:process';
 
 rejectOtherRuntimes();
+enlargeThreadPool();
 const bundle = new URL('../dist/bundle/main.js', import.meta.url);
 if (existsSync(bundle)) {
   rejectOldNode();
@@ -29,6 +30,14 @@ function rejectOtherRuntimes() {
     `tidelog requires Node.js 22.15 or later, but it was started with ${runtime}. Run "npx tidelog" instead`,
   );
   process.exit(1);
+}
+
+/**
+ * A node divides the thread pool among its disks, and the default of four threads leaves too few for each. The size is
+ * fixed on first use, and older Node.js versions may have used the pool to load this file.
+ */
+function enlargeThreadPool() {
+  if (Number.parseInt(versions.node, 10) >= 26) env.UV_THREADPOOL_SIZE ??= '16';
 }
 
 function rejectOldNode() {

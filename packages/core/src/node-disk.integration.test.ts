@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -65,4 +65,26 @@ test('readFile() rejects pipes, devices and oversized files instead of blocking'
   disk.replaceFile(`${root}/file`, Buffer.alloc(100_000, 1));
   expect(disk.readFile(`${root}/file`, 100_000).equals(Buffer.alloc(100_000, 1))).toBe(true);
   expect(() => disk.readFile(`${root}/file`, 99_999)).toThrow('is larger than 99999 bytes');
+});
+
+test('operations that hang in one directory leave threads for another', ({ skip }) => {
+  skip(process.platform === 'win32', 'needs mkfifo: run the test on Linux or macOS');
+  const program = `
+    import { execFileSync } from 'node:child_process';
+    import { mkdtempSync, rmSync, writeSync } from 'node:fs';
+    import { tmpdir } from 'node:os';
+    import { NodeDisk } from ${JSON.stringify(import.meta.resolve('./node-disk.ts'))};
+    const disk = new NodeDisk();
+    const directories = ['hung', 'healthy'].map((name) => mkdtempSync(tmpdir() + '/' + name));
+    const [hung] = directories.map((directory) => disk.isolate(directory, () => {}));
+    // Opening a pipe blocks its thread until a writer appears.
+    execFileSync('mkfifo', [directories[0] + '/pipe']);
+    for (let i = 0; i < 50; i++) void disk.openAsync(directories[0] + '/pipe', 'read');
+    await disk.replaceFileAsync(directories[1] + '/file', Buffer.of(1));
+    writeSync(1, 'pending ' + hung.pendingOperations());
+    for (const directory of directories) rmSync(directory, { recursive: true });
+    process.kill(process.pid, 'SIGKILL');
+  `;
+  const options = { encoding: 'utf8', timeout: 50_000, killSignal: 'SIGKILL' } as const;
+  expect(spawnSync(process.execPath, ['--input-type=module', '-e', program], options).stdout).toBe('pending 50');
 });

@@ -9,6 +9,7 @@
 import type * as Ffi from 'node:ffi';
 import * as fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { DiskQueues } from './node-disk-queue.ts';
 import { isSupportedPlatform, optionalSystemCalls } from './node-ffi.ts';
 import { nodeSendfile } from './node-sendfile.ts';
 import {
@@ -16,7 +17,10 @@ import {
   type Disk,
   type DiskErrorCode,
   type DiskFile,
+  type DiskPriority,
   type FileStat,
+  type IsolatedDisk,
+  type Millis,
   type OpenMode,
   type ReplaceOptions,
   type VolumeSpace,
@@ -29,6 +33,7 @@ const knownCodes: ReadonlySet<string> = new Set(['ENOENT', 'EEXIST', 'ENOSPC', '
  */
 const scratch = Buffer.allocUnsafeSlow(64 * 1024);
 const gatherPiecesMin = 5;
+const defaultThreadPoolSize = 4;
 const privateMode = 0o600;
 const readChunkBytes = 64 * 1024;
 const { O_RDONLY, O_RDWR, O_CREAT, O_NONBLOCK } = fs.constants;
@@ -38,6 +43,9 @@ const readFileFlags = O_RDONLY | O_NONBLOCK;
 
 /** Windows cannot fsync a directory. Its file system journals directory changes instead. */
 const syncsDirectories = process.platform !== 'win32';
+
+/** The thread pool belongs to the process, so all instances share the queues. The first `isolate` creates them. */
+let sharedQueues: DiskQueues | undefined;
 
 export class NodeDisk implements Disk {
   readonly supportsSendfile = isSupportedPlatform;
@@ -113,8 +121,16 @@ export class NodeDisk implements Disk {
     attempt(path, () => fs.rmSync(path, { recursive: true, force: true }));
   }
 
-  removeDirectoryAsync(path: string): Promise<void> {
-    return promised<void>(path, (done) => fs.rm(path, { recursive: true, force: true }, done));
+  /** Removes one entry at a time. `fs.rm` would start on all of them at once and exceed the disk's share of threads. */
+  async removeDirectoryAsync(path: string): Promise<void> {
+    try {
+      const stat = await promised<fs.Stats>(path, (done) => fs.lstat(path, done));
+      if (!stat.isDirectory()) return await this.removeAsync(path);
+      for (const name of await this.listAsync(path)) await this.removeDirectoryAsync(join(path, name));
+      await promised<void>(path, (done) => fs.rmdir(path, done));
+    } catch (error) {
+      if (!(error instanceof DiskError && error.code === 'ENOENT')) throw error;
+    }
   }
 
   readFile(path: string, maxBytes = Infinity): Buffer {
@@ -226,6 +242,11 @@ export class NodeDisk implements Disk {
     this.#locks.delete(path);
   }
 
+  isolate(directory: string, onCompleted: (latencyMs: Millis) => void): IsolatedDisk {
+    sharedQueues ??= new DiskQueues(Number(process.env['UV_THREADPOOL_SIZE']) || defaultThreadPoolSize);
+    return sharedQueues.isolate(directory, onCompleted);
+  }
+
   #modeFor(path: string): number {
     return this.#privateDirectories.has(resolve(dirname(path))) ? privateMode : 0o666;
   }
@@ -281,13 +302,15 @@ class NodeFile implements DiskFile {
     return nodeCachedRead()?.(this.#fd, position, into) ?? false;
   }
 
-  async readAsync(position: number, length: number, into?: Buffer): Promise<Buffer> {
+  async readAsync(position: number, length: number, into?: Buffer, priority?: DiskPriority): Promise<Buffer> {
     const buffer = into?.subarray(0, length) ?? Buffer.allocUnsafe(length);
     let done = 0;
     while (done < length) {
       const from = done;
-      const n = await promised<number>(this.path, (callback) =>
-        fs.read(this.#fd, buffer, from, length - from, position + from, callback),
+      const n = await promised<number>(
+        this.path,
+        (callback) => fs.read(this.#fd, buffer, from, length - from, position + from, callback),
+        priority,
       );
       if (n === 0) break;
       done += n;
@@ -320,7 +343,7 @@ class NodeFile implements DiskFile {
   close(): void {
     attempt(this.path, () => {
       // Closing a removed file frees its space, which is slow for a large file. It has no data to lose to an error.
-      if (isRemoved(this.#fd)) fs.close(this.#fd, () => {});
+      if (isRemoved(this.#fd)) this.closeAsync().catch(() => undefined);
       else fs.closeSync(this.#fd);
     });
   }
@@ -403,9 +426,29 @@ function attempt<T>(path: string, operation: () => T): T {
   }
 }
 
-function promised<T>(path: string, start: (done: (error: Error | null, value?: T) => void) => void): Promise<T> {
+/** Runs one operation in the thread pool, within its disk's share. */
+function promised<T>(
+  path: string,
+  start: (done: (error: Error | null, value?: T) => void) => void,
+  priority: DiskPriority = 'normal',
+): Promise<T> {
   return new Promise((resolve, reject) => {
-    start((error, value) => (error === null ? resolve(value as T) : reject(diskError(path, error))));
+    const run = (finish?: () => void): void => {
+      const done = (error: unknown, value?: T): void => {
+        finish?.();
+        if (error === null) resolve(value as T);
+        else reject(diskError(path, error));
+      };
+      try {
+        start(done);
+      } catch (error) {
+        // Node.js throws for an invalid argument.
+        reject(error);
+        finish?.();
+      }
+    };
+    if (sharedQueues === undefined) run();
+    else sharedQueues.submit(path, priority, run);
   });
 }
 

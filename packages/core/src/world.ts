@@ -107,7 +107,25 @@ export interface Disk {
   lock(path: string): boolean;
   /** Releases a lock taken with `lock()`. Locks are also released when the process exits. */
   unlock(path: string): void;
+  /**
+   * Treats a directory as a disk of its own. Its asynchronous operations get a share of the thread pool, so that they
+   * cannot delay other directories if they hang. `onCompleted` receives the duration of each.
+   */
+  isolate?(directory: string, onCompleted: (latencyMs: Millis) => void): IsolatedDisk;
 }
+
+/** The asynchronous operations in a directory that was passed to `Disk.isolate`. */
+export interface IsolatedDisk {
+  /** Returns the number of operations that are running or waiting for a thread. */
+  pendingOperations(): number;
+  /** Returns how long the oldest unfinished operation has been running, or 0 if there is none. */
+  oldestOperationMs(): Millis;
+  /** Ends the isolation. Pending operations still complete. */
+  close(): void;
+}
+
+/** Operations with `low` priority use at most half of their disk's threads. */
+export type DiskPriority = 'normal' | 'low';
 
 export interface DiskFile {
   readonly path: string;
@@ -125,7 +143,7 @@ export interface DiskFile {
   /**
    * Like `read()`, but does not block the event loop. If `into` is given, reads into it and returns the filled part.
    */
-  readAsync(position: number, length: number, into?: Buffer): Promise<Buffer>;
+  readAsync(position: number, length: number, into?: Buffer, priority?: DiskPriority): Promise<Buffer>;
   /**
    * Sends a range to a socket with sendfile(2) and returns the number of bytes sent. Returns 0 if the range is not in
    * the page cache, the socket buffer is full or the call fails. The socket references the file's pages until the peer

@@ -26,6 +26,7 @@ import { loadAdminToken } from './admin-token.ts';
 import { dynamicConfigWarnings } from './config/dynamic-config-warnings.ts';
 import { nodeConfigOf, type NodeConfig } from './config/node-config.ts';
 import { logStoreConfig, networkLimits, quotaWindows } from './config/settings.ts';
+import { isolateDisks } from './disk-isolation.ts';
 import { HealthMonitor } from './health/health-monitor.ts';
 import { RecentLog } from './health/recent-log.ts';
 import { createDeferredHttp } from './http-endpoint.ts';
@@ -170,6 +171,8 @@ async function assemble(
     await formatNode({ world, config, clusterId: randomUuid(world.random), initialVoters: { kind: 'standalone' } });
   }
   const { identities, failed } = openDirectories(options, config);
+  const disks = isolateDisks(world.disk, options.metrics, config);
+  onStop(() => disks.forEach((disk) => disk.close()));
   const remote = await startRemoteStorage(options, config, onStop);
   const store = await openLogStore(options, config, { identities, failed });
   let brokerEpoch = (): number => -1;

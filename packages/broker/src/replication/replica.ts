@@ -283,7 +283,9 @@ export class Replica implements ReplicaIdentity {
     if (log === undefined) {
       return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: 'the log directory is offline' };
     }
-    return log.read({ ...options, upTo: this.endOf(options.upTo) });
+    // Only followers and coordinators read beyond the high watermark.
+    const priority = options.upTo === 'logEnd' ? 'normal' : 'low';
+    return log.read({ ...options, upTo: this.endOf(options.upTo), priority });
   }
 
   /** Notifies the watcher of every change until `unwatch` is called. */

@@ -2,7 +2,7 @@
  * The options and results of partition log operations. Failures are returned as data, never thrown. A rejection carries
  * the protocol error code, a detail for logs and the console, and per-record errors (KIP-467).
  */
-import type { Chunks, Millis } from '@tidelog/core';
+import type { Chunks, DiskPriority, Millis } from '@tidelog/core';
 import type { BatchHeader, Decompressed, RecordErrors, ErrorCode } from '@tidelog/protocol';
 
 /**
@@ -89,6 +89,8 @@ export interface ReadOptions {
   readonly allowCachedRead?: boolean | undefined;
   /** If true, the records may wrap a `SegmentRegion`, which can only be sent to a socket and must be released. */
   readonly allowRegion?: boolean | undefined;
+  /** The priority of the file reads. Consumers use `low`, so that they cannot starve replication. */
+  readonly priority?: DiskPriority | undefined;
 }
 
 export interface ReadData {

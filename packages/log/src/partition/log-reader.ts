@@ -255,7 +255,8 @@ class SegmentRead {
   async #readFile(position: number, length: number): Promise<FileBytes> {
     const { stats, readBuffers } = this.#state.context;
     const pooled = length < largeReadBytes ? undefined : readBuffers.acquire(length);
-    const bytes = await this.#segment.use('read', (file) => file.readAsync(position, length, pooled));
+    const { priority } = this.#options;
+    const bytes = await this.#segment.use('read', (file) => file.readAsync(position, length, pooled, priority));
     stats.fileReads++;
     stats.bytesFromFiles += bytes.length;
     return { bytes, pooled };

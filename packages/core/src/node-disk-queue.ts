@@ -1,0 +1,91 @@
+/**
+ * Shares the thread pool between disks, and measures each disk.
+ *
+ * An operation on a hung disk never returns its thread, so each disk has a queue in front of the pool. A disk starts an
+ * operation only if it holds fewer threads than are free. The first hung disk therefore takes half of the pool, the
+ * second a quarter, and so on. Low-priority operations get half of their disk's share.
+ */
+import { resolve, sep } from 'node:path';
+import { realTime } from './node-real-time.ts';
+import type { DiskPriority, IsolatedDisk, Millis } from './world.ts';
+
+/** Starts an operation in the thread pool. It must call `finish` exactly once and must not throw. */
+type Start = (finish: () => void) => void;
+
+interface Waiting {
+  readonly start: Start;
+  readonly ordinal: number;
+}
+
+interface Queue {
+  readonly prefix: string;
+  readonly onCompleted: (latencyMs: Millis) => void;
+  readonly waiting: Record<DiskPriority, Waiting[]>;
+  /** The operations that hold a thread, oldest first. */
+  readonly running: Set<{ readonly since: Millis }>;
+  runningLow: number;
+}
+
+export class DiskQueues {
+  readonly #threads: number;
+  /** Longest prefix first, so that a nested directory has its own queue. */
+  #queues: Queue[] = [];
+  #running = 0;
+  #nextOrdinal = 0;
+
+  constructor(threads: number) {
+    this.#threads = threads;
+  }
+
+  /** See `Disk.isolate`. */
+  isolate(directory: string, onCompleted: (latencyMs: Millis) => void): IsolatedDisk {
+    const waiting: Queue['waiting'] = { normal: [], low: [] };
+    const queue: Queue = { prefix: prefixOf(directory), onCompleted, waiting, running: new Set(), runningLow: 0 };
+    this.#queues = [queue, ...this.#queues].toSorted((a, b) => b.prefix.length - a.prefix.length);
+    return {
+      pendingOperations: () => queue.running.size + waiting.normal.length + waiting.low.length,
+      oldestOperationMs: () => {
+        const [oldest] = queue.running;
+        return oldest === undefined ? 0 : realTime.monotonic() - oldest.since;
+      },
+      close: () => void (this.#queues = this.#queues.filter((one) => one !== queue)),
+    };
+  }
+
+  /** Starts an operation when its disk may use a thread. A path outside the isolated directories does not wait. */
+  submit(path: string, priority: DiskPriority, start: Start): void {
+    const prefix = prefixOf(path);
+    const queue = this.#queues.find((one) => prefix.startsWith(one.prefix));
+    if (queue === undefined) return start(() => undefined);
+    queue.waiting[priority].push({ start, ordinal: this.#nextOrdinal++ });
+    this.#startWaiting(queue);
+  }
+
+  /** A disk may always run one operation, so the completions of its own operations suffice to drain its queue. */
+  #startWaiting(queue: Queue): void {
+    const { waiting, running } = queue;
+    while (running.size < Math.max(1, this.#threads - this.#running)) {
+      const mayStartLow = 3 * queue.runningLow < Math.max(1, this.#threads - this.#running);
+      const low = mayStartLow ? waiting.low[0] : undefined;
+      const isLow = low !== undefined && low.ordinal < (waiting.normal[0]?.ordinal ?? Infinity);
+      const next = (isLow ? waiting.low : waiting.normal).shift();
+      if (next === undefined) return;
+      const operation = { since: realTime.monotonic() };
+      running.add(operation);
+      queue.runningLow += Number(isLow);
+      this.#running++;
+      next.start(() => {
+        running.delete(operation);
+        queue.runningLow -= Number(isLow);
+        this.#running--;
+        queue.onCompleted(realTime.monotonic() - operation.since);
+        this.#startWaiting(queue);
+      });
+    }
+  }
+}
+
+function prefixOf(path: string): string {
+  const absolute = resolve(path);
+  return absolute.endsWith(sep) ? absolute : absolute + sep;
+}
