@@ -23,10 +23,6 @@ export type CallStage = 'decode' | 'handle' | 'encode';
 
 /** State shared by the calls of all connections of a listener. */
 interface SharedByCalls {
-  readonly budgets: {
-    /** Counts response bytes that clients have not read yet, plus reservations for responses being built. */
-    readonly responseBytes: ByteBudget;
-  };
   /** Enforces request quotas. If absent, clients are not throttled for request time. */
   readonly clientThrottle?: ClientThrottle | undefined;
 }
@@ -38,8 +34,12 @@ export interface CallOwner {
   /** Present only on listeners that require SASL. */
   readonly authenticator?: SaslServerAuthenticator | undefined;
   readonly acceptsFileRegions?: boolean;
-  /** If absent, no memory budget or quota applies. */
+  /** If absent, no quota applies. */
   readonly shared?: SharedByCalls;
+  /** Counts unread response bytes, plus reservations for responses being built. If absent, no budget applies. */
+  readonly responseBytes?: ByteBudget;
+  /** Called when a handler has established that the peer is another node. It may change `responseBytes`. */
+  onNodeRequest?(): void;
   /** Mutes the connection: no further call starts for `delayMs`. */
   mute?(delayMs: Millis): void;
   /** Calls `callback` once when the connection closes, or immediately if it is already closed. */
@@ -89,6 +89,8 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   #startedAt: Millis = 0;
   #returnedAt: Millis = 0;
   #reservedBytes = 0;
+  /** The budget that holds the reservation. */
+  #budget: ByteBudget | undefined;
   #isLarge = false;
   #closeCallbacks: (() => void)[] | undefined;
   readonly receivedAt: Millis;
@@ -180,8 +182,8 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   }
 
   reserveResponse(bytes: number): number {
-    const { shared, closed } = this.#owner;
-    const responseBytes = shared?.budgets.responseBytes;
+    const { closed } = this.#owner;
+    const responseBytes = (this.#budget ??= this.#owner.responseBytes);
     if (responseBytes === undefined) return bytes;
     const before = this.#reservedBytes;
     const available = responseBytes.limit - responseBytes.used + before;
@@ -210,6 +212,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
 
   exemptFromQuotas(): void {
     this.#cost?.exempt();
+    this.#owner.onNodeRequest?.();
   }
 
   start(now: Millis): void {

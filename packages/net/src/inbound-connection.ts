@@ -14,6 +14,7 @@
  *      └──── close(), or a protocol violation ───────────────────────────┘
  */
 import type { Chunks, Deadline, Deadlines, Millis, RateLimitedLog, Socket, World } from '@tidelog/core';
+import type { ByteBudget } from './byte-budget.ts';
 import type { Call, CallOwner, CallStage } from './call.ts';
 import type { ClientThrottle } from './client-throttle.ts';
 import type { Dispatcher } from './dispatcher.ts';
@@ -42,6 +43,8 @@ export interface ConnectionShared {
   readonly dispatcher: Dispatcher;
   readonly limits: NetworkLimits;
   readonly budgets: NetworkBudgets;
+  /** See `KafkaListenerOptions.isForNodes`. */
+  readonly isForNodes: boolean;
   /** Set if the listener requires SASL authentication. */
   readonly sasl: ListenerSasl | undefined;
   readonly deadlines: Deadlines;
@@ -60,6 +63,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   readonly #socket: Socket;
   readonly #frames: FrameReader;
   #partialFrames: PartialFrames;
+  #responseBytes: ByteBudget;
   readonly #pipeline: Pipeline<Call>;
   readonly #outbox: Outbox;
   readonly #onRequestCapacity = (): void => this.#pump();
@@ -90,13 +94,14 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
         : { minBytes: rawTokenMinBytes, maxBytes: sasl.maxReceiveBytes },
     );
     this.#partialFrames = sasl === undefined ? budgets.partialFrames : budgets.unauthenticatedFrames;
+    this.#responseBytes = shared.isForNodes ? budgets.nodeResponseBytes : budgets.responseBytes;
     this.#pipeline = new Pipeline(this);
     const maxUnreadBytes = limits.connectionMaxUnreadBytes;
     this.#outbox = new Outbox({
       socket,
       flushScheduler,
       maxUnreadBytes,
-      responseBytes: budgets.responseBytes,
+      responseBytes: this.#responseBytes,
       onFlushed: () => this.#progress(),
     });
     this.authenticator =
@@ -138,6 +143,17 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   /** True once the connection can no longer send responses. */
   get closed(): boolean {
     return this.#state === 'ending' || this.#state === 'closed';
+  }
+
+  get responseBytes(): ByteBudget {
+    return this.#responseBytes;
+  }
+
+  onNodeRequest(): void {
+    const { nodeResponseBytes } = this.shared.budgets;
+    if (this.#responseBytes === nodeResponseBytes) return;
+    this.#responseBytes = nodeResponseBytes;
+    this.#outbox.chargeTo(nodeResponseBytes);
   }
 
   get isPaused(): boolean {
@@ -183,7 +199,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   mayStart(): boolean {
     if (this.#mutedUntil !== undefined || this.closed || this.#outbox.isBackpressured) return false;
     // While the response memory budget is exhausted, each connection runs only one request at a time.
-    return !this.#pipeline.hasStarted || this.shared.budgets.responseBytes.hasCapacity;
+    return !this.#pipeline.hasStarted || this.#responseBytes.hasCapacity;
   }
 
   onCallAdvanced(): void {

@@ -44,6 +44,11 @@ export interface KafkaListenerOptions {
   readonly connectionLimiter?: ConnectionLimiter | undefined;
   /** If true, requests on this listener are marked as coming from brokers or controllers. */
   readonly isPrivileged?: boolean;
+  /**
+   * If true, all responses use the memory budget for other nodes. Otherwise a connection uses that budget from its
+   * first inter-node request, because clients may share the listener.
+   */
+  readonly isForNodes?: boolean;
   /** TLS settings. If absent, the listener uses plaintext. */
   readonly tls?: ListenerTls | undefined;
   /** If set, clients must authenticate with SASL, even if they present a TLS certificate. */
@@ -88,6 +93,7 @@ export class KafkaListener {
       dispatcher,
       limits: this.#limits,
       budgets,
+      isForNodes: options.isForNodes === true,
       sasl: options.sasl,
       clientThrottle: options.clientThrottle,
       deadlines: new Deadlines(world),

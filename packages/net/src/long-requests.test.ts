@@ -94,3 +94,18 @@ test('a pipelined request waits while an earlier request on its connection is sp
   expect(log).toEqual(['a1', 'a2', 'a3', 'b1', 'b2', 'b3']);
   expect(client.correlationIds).toEqual([1, 2]);
 });
+
+test('clients that exhaust the response memory budget leave that of other nodes intact', async () => {
+  const granted: number[] = [];
+  const reserving = handler(Metadata, [12, 12], (_: undefined, _request, context) => {
+    if (granted.length === 2) context.exemptFromQuotas();
+    granted.push(context.reserveResponse(1000));
+    return new Promise<never>(() => {});
+  });
+  const { connect } = await serving([bind(reserving, undefined)], 1000);
+  for (let count = 1; count <= 3; count++) {
+    connect().send(requestFrame(Metadata, 12, { topics: [] }));
+    await until(() => granted.length === count);
+  }
+  expect(granted).toEqual([1000, 0, 1000]);
+});

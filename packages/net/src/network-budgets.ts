@@ -8,6 +8,8 @@ import { PendingAuthentications } from './sasl/pending-authentications.ts';
 export class NetworkBudgets {
   readonly requestBytes: ByteBudget;
   readonly responseBytes: ByteBudget;
+  /** Responses to other nodes, so that clients cannot starve replication or the quorum. */
+  readonly nodeResponseBytes: ByteBudget;
   readonly partialFrames: PartialFrames;
   /** Incomplete frames of unauthenticated connections. */
   readonly unauthenticatedFrames: PartialFrames;
@@ -17,6 +19,7 @@ export class NetworkBudgets {
     const all = { ...defaultNetworkLimits, ...limits };
     this.requestBytes = new ByteBudget(all.queuedMaxRequestBytes);
     this.responseBytes = new ByteBudget(all.unreadResponsesMaxBytes);
+    this.nodeResponseBytes = new ByteBudget(all.unreadResponsesMaxBytes);
     const deadlines = new Deadlines(world);
     this.partialFrames = new PartialFrames(all, world.clock, deadlines);
     const unauthenticatedLimits = { ...all, partialFramesMaxBytes: all.unauthenticatedFramesMaxBytes };
@@ -27,5 +30,8 @@ export class NetworkBudgets {
   registerMetrics(metrics: Metrics): void {
     const help = 'Size of the responses that clients have not read yet, including those being prepared.';
     metrics.gaugeOf({ name: 'tidelog_network_unread_response_bytes', help }, () => this.responseBytes.used);
+    const nodeHelp = 'Size of the responses that other nodes have not read yet, including those being prepared.';
+    const name = 'tidelog_network_unread_node_response_bytes';
+    metrics.gaugeOf({ name, help: nodeHelp }, () => this.nodeResponseBytes.used);
   }
 }

@@ -41,9 +41,11 @@ export class Outbox implements Flushable {
   #isClosed = false;
   /** The number of bytes currently charged to the `responseBytes` budget. */
   #chargedBytes = 0;
+  #responseBytes: ByteBudget | undefined;
 
   constructor(options: OutboxOptions) {
     this.#options = options;
+    this.#responseBytes = options.responseBytes;
   }
 
   get isEmpty(): boolean {
@@ -111,6 +113,13 @@ export class Outbox implements Flushable {
     }
   }
 
+  /** Moves the unread bytes to another budget, which is also charged for all later ones. */
+  chargeTo(budget: ByteBudget): void {
+    this.#responseBytes?.release(this.#chargedBytes);
+    budget.acquire(this.#chargedBytes);
+    this.#responseBytes = budget;
+  }
+
   discard(): void {
     this.#onSent = [];
     this.#pieces = [];
@@ -126,7 +135,7 @@ export class Outbox implements Flushable {
   }
 
   #charge(unsentBytes: number): void {
-    const { responseBytes } = this.#options;
+    const responseBytes = this.#responseBytes;
     // A closed socket may still count the bytes that it never sent, and nothing would release them later.
     const bytes = this.#isClosed ? 0 : unsentBytes;
     const before = this.#chargedBytes;

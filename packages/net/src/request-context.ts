@@ -57,6 +57,9 @@ export interface RequestContext {
    * request on this connection starts until that time has passed.
    */
   throttle(delayMs: Millis): void;
-  /** Exempts this request from the request quota. Used for inter-node requests. */
+  /**
+   * Marks an inter-node request. It is exempt from the request quota, and the responses on its connection no longer
+   * compete with those of clients for memory.
+   */
   exemptFromQuotas(): void;
 }

@@ -24,22 +24,27 @@ export const partitionsPerSlice = 10_000;
 export interface RoundOptions {
   readonly world: Pick<World, 'clock' | 'timers'>;
   readonly reader: PartitionReader;
+  /** Reserves response memory and returns the bytes granted (see RequestContext.reserveResponse). */
+  readonly reserve: (bytes: number) => number;
 }
 
 export class FetchRound {
   readonly #world: RoundOptions['world'];
   readonly #reader: PartitionReader;
+  readonly #reserve: RoundOptions['reserve'];
+  readonly #maxBytes: number;
   readonly #partitions: readonly FetchPartition[];
   readonly #results: PartitionResult[] = [];
   #remaining: number;
   #bytes = 0;
   #isUrgent = false;
 
-  constructor({ world, reader }: RoundOptions, partitions: readonly FetchPartition[], maxBytes: number) {
+  constructor({ world, reader, reserve }: RoundOptions, partitions: readonly FetchPartition[], maxBytes: number) {
     this.#world = world;
     this.#reader = reader;
     this.#partitions = partitions;
-    this.#remaining = maxBytes;
+    this.#reserve = reserve;
+    this.#remaining = this.#maxBytes = maxBytes;
   }
 
   run(): RoundResult | Promise<RoundResult> {
@@ -57,14 +62,24 @@ export class FetchRound {
       partition.dirty = false;
       const result = this.#reader.read(partition, { maxBytes: this.#remaining, minOneBatch: this.#bytes === 0 });
       if (result instanceof Promise) {
+        // The disk may be slow, so hold only the memory that this read can fill.
+        this.#reserve(this.#bytes + Math.max(0, Math.min(this.#remaining, partition.position.partitionMaxBytes)));
         return result.then((diskResult) => {
           this.#take(diskResult);
+          this.#reserveRest();
           return this.#from(i + 1);
         });
       }
       this.#take(result);
     }
     return { results: this.#results, bytes: this.#bytes, isUrgent: this.#isUrgent };
+  }
+
+  /** Takes at most half of the available memory, so that fetches that wait for the disk leave some to all others. */
+  #reserveRest(): void {
+    const share = Math.floor(this.#reserve(2 * this.#maxBytes) / 2);
+    this.#remaining = Math.max(0, share - this.#bytes);
+    this.#reserve(this.#bytes + this.#remaining);
   }
 
   #take(result: PartitionResult): void {

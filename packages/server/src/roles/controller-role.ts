@@ -64,6 +64,7 @@ export async function startController(parts: NodeParts): Promise<RunningControll
       ),
       budgets: parts.budgets,
       isPrivileged: true,
+      isForNodes: true,
       ...parts.security.inbound(listenerName),
     });
     await listener.start();
