@@ -110,3 +110,20 @@ test('a fragmenting link splits large writes and merges small ones', async () =>
   expect(peer.received.bytes).toHaveLength(1100);
   expect(peer.received.chunks - before).toBeLessThan(100);
 });
+
+test('a filter stalls only the connections whose packets it matches, until the link heals', async () => {
+  const { fabric, pass, dial } = await network();
+  const [dropped, passing] = [await dial(), await dial()];
+  const link = fabric.link('b', 'a');
+  link.drop(({ port, direction, apiKey }) => port === 9 && direction === 'response' && apiKey === 1);
+  dropped.socket.write([Buffer.of(0, 0, 0, 2), Buffer.of(0, 1)]);
+  passing.socket.write([Buffer.of(0, 0, 0, 2), Buffer.of(0, 3)]);
+  await pass(5);
+  for (const { peer } of [dropped, passing]) peer.socket.write([Buffer.from('response')]);
+  await pass(1000);
+  expect(dropped.peer.received.bytes).toHaveLength(6);
+  expect([dropped.received.bytes, passing.received.bytes]).toEqual(['', 'response']);
+  link.heal();
+  await pass(1000);
+  expect(dropped.received.bytes).toBe('response');
+});

@@ -160,8 +160,8 @@ export class SimSocket implements Socket {
   write(pieces: readonly Uint8Array[]): void {
     if (this.#closed || this.#ending) return;
     // A client's write starts with a request. The other requests of the same write count as the same API.
-    const [high, low] = [pieces[0]?.[apiKeyAt], pieces[0]?.[apiKeyAt + 1]];
-    if (this.isDialed && high !== undefined && low !== undefined) this.flow.apiKey = (high << 8) | low;
+    if (this.isDialed && pieces.length > 0)
+      this.flow.apiKey = Buffer.concat(pieces, apiKeyAt + 2).readInt16BE(apiKeyAt);
     this.out.write(pieces);
     this.#endWhenSent();
   }
