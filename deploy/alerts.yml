@@ -210,6 +210,13 @@ groups:
         annotations:
           summary: A job queue has pending jobs but no workers
           description: Start its workers, or check their logs. "tidelog queues list" shows the job counts.
+      - alert: TidelogLimitNearlyReached
+        expr: max by (instance) (tidelog_health_findings{cause="limit-nearly-reached"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }}: A node uses at least 80% of a limit'
+          description: Raise the limit with "tidelog configs alter", which needs no restart, or stop the client that uses it up.
       - alert: TidelogClientThrottled
         expr: max(tidelog_health_findings{cause="client-throttled"}) > 0
         for: 30m

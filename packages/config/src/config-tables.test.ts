@@ -59,6 +59,9 @@ const own = new Set([
   'storage.cluster.id',
 ]);
 
+/** The keys that Kafka reads only at startup, but that Tidelog can update dynamically. */
+const dynamicInTidelog = new Set(['group.share.max.share.sessions']);
+
 /** The keys that Kafka can update dynamically, but that Tidelog reads only at startup. */
 const readOnlyInTidelog = new Set([
   'config.providers',
@@ -108,7 +111,8 @@ test("broker keys match Kafka's types, defaults and update modes", ({ skip }) =>
   compare(configDefinitions.broker, expected);
   for (const [, name = '', , , , , update] of expected) {
     const key = configDefinitions.broker.get(name.replace(' *(internal)*', ''));
-    expect([name, key?.update]).toEqual([name, readOnlyInTidelog.has(name) ? 'read-only' : update]);
+    const unlessReadOnly = dynamicInTidelog.has(name) ? 'cluster-wide' : update;
+    expect([name, key?.update]).toEqual([name, readOnlyInTidelog.has(name) ? 'read-only' : unlessReadOnly]);
   }
 });
 

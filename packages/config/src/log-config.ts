@@ -62,13 +62,19 @@ function localRetention(local: number, total: number): number {
  * limit.
  */
 const defaultDecompressedBytes = 32 * 1024 * 1024;
+/** Decompression blocks the event loop, so only the broker's setting can allow more than this, not a topic's. */
+const largestRecordBytes = 64 * 1024 * 1024;
 
-/** The broker's max.decompressed.message.bytes is a ceiling: a topic can lower the limit but cannot raise it. */
+/**
+ * The broker's max.decompressed.message.bytes is a ceiling: a topic can lower the limit but cannot raise it. If the
+ * broker sets none, a topic that accepts a large record uncompressed also accepts it compressed, within a bound.
+ */
 function decompressionLimits(effective: EffectiveConfigs, values: TopicConfigValues) {
   const key = 'max.decompressed.message.bytes';
   const ofBroker = effective.get(key)?.synonyms.find(({ source }) => source !== ConfigSource.DYNAMIC_TOPIC_CONFIG);
   const configured = Number(ofBroker?.value ?? arrayMax);
-  const ceiling = configured < arrayMax ? configured : defaultDecompressedBytes;
+  const uncompressed = Math.min(values['max.message.bytes'], largestRecordBytes);
+  const ceiling = configured < arrayMax ? configured : Math.max(defaultDecompressedBytes, uncompressed);
   return {
     maxDecompressedMessageBytes: Math.min(values[key], ceiling),
     maxDecompressedBatchBytes: Math.max(defaultDecompressedBytes, ceiling),

@@ -1,3 +1,4 @@
+import { limitWarningRatio } from '@tidelog/core';
 import { expect, expectTypeOf, test } from 'vitest';
 import type { DynamicConfigs } from './config-resource.ts';
 import { validateDynamicBrokerConfig } from './config-validation.ts';
@@ -90,7 +91,22 @@ test("a listener's own value does not fall back to the broker's", () => {
 test('each kind of state has its own limit, which is a share of the heap unless it is set', () => {
   const settings = settingsOf({ 'max.state.bytes': 'acls:1048576, groups:5', 'max.log.segments': '7' });
   const kinds = ['acls', 'groups', 'group_members', 'log_segments', 'producer_ids'] as const;
-  expect(kinds.map((kind) => settings.stateLimit(kind).max)).toEqual([1_048_576, 5, 2 ** 26, 7, 2 ** 18]);
+  expect(kinds.map((kind) => settings.stateLimit(kind).max())).toEqual([1_048_576, 5, 2 ** 26, 7, 2 ** 20]);
+});
+
+test.each([
+  ['producer_ids', 800_000],
+  ['log_segments', 50_000],
+  ['share_waiting_records', 400_000],
+] as const)('with a 1 GiB heap, the default limit for %s holds %d without a warning', (kind, count) => {
+  expect(count / settingsOf({}).stateLimit(kind).max()).toBeLessThan(limitWarningRatio);
+});
+
+test('a state limit follows the dynamic configuration, and the budgets that it omits keep their static values', () => {
+  const settings = settingsOf({ 'max.state.bytes': 'acls:1, groups:2', 'max.producer.ids': '3' });
+  const limits = (['acls', 'groups', 'producer_ids'] as const).map((kind) => settings.stateLimit(kind));
+  settings.update(configsOf({ own: { 'max.state.bytes': 'acls:10', 'max.producer.ids': '30' } }));
+  expect(limits.map(({ max }) => max())).toEqual([10, 2, 30]);
 });
 
 test.each([

@@ -67,9 +67,9 @@ export class Settings {
     return this.#resolve({ ...definition, default: null }, this.#dynamic) as BrokerSettings[Key] | null;
   }
 
-  /** Returns the limit on one kind of state that clients can create. */
+  /** Returns the limit on one kind of state that clients can create. It follows the dynamic configuration. */
   stateLimit(kind: StateKind): StateLimitSetting {
-    return stateLimitOf(kind, this.#current, this.#heapLimitBytes);
+    return stateLimitOf(kind, this, this.#heapLimitBytes);
   }
 
   /** Returns the inputs for resolving the configuration of a topic or group on this node. */

@@ -2,6 +2,7 @@
  * The limits on the state that clients can create. Each kind of state has its own limit, so that one kind cannot starve
  * the others. The name of a kind is also part of its `tidelog_state_*` metrics.
  */
+import type { Limit } from '@tidelog/core';
 import { hintFor } from './nearest-key.ts';
 
 /** The kinds that `max.state.bytes` limits. The default budget is the heap limit divided by the number. */
@@ -24,7 +25,7 @@ const heapDivisors = {
 const countedKinds = {
   broker_replicas: { setting: 'max.broker.replicas', heapBytes: 65_536 },
   log_segments: { setting: 'max.log.segments', heapBytes: 16_384 },
-  producer_ids: { setting: 'max.producer.ids', heapBytes: 4096 },
+  producer_ids: { setting: 'max.producer.ids', heapBytes: 1024 },
   share_waiting_records: { setting: 'max.share.waiting.records', heapBytes: 2048 },
 } as const;
 
@@ -34,25 +35,28 @@ export type StateKind = SizedKind | CountedKind;
 
 const sizedKinds = Object.keys(heapDivisors);
 
-export interface StateLimitSetting {
-  readonly kind: StateKind;
-  readonly unit: 'bytes' | 'entries';
-  /** How messages name the setting, for example `max.producer.ids` or `acls in max.state.bytes`. */
-  readonly setting: string;
-  readonly max: number;
-}
+export type StateLimitSetting = Omit<Limit, 'measure'>;
 
 type LimitValues = Readonly<
   Record<(typeof countedKinds)[CountedKind]['setting'], number | null> & Record<'max.state.bytes', readonly string[]>
 >;
 
-export function stateLimitOf(kind: StateKind, values: LimitValues, heapLimitBytes: number): StateLimitSetting {
+interface LimitSource {
+  readonly current: LimitValues;
+  readonly staticValues: LimitValues;
+}
+
+export function stateLimitOf(kind: StateKind, source: LimitSource, heapLimitBytes: number): StateLimitSetting {
   if (isCounted(kind)) {
     const { setting, heapBytes } = countedKinds[kind];
-    return { kind, unit: 'entries', setting, max: values[setting] ?? Math.floor(heapLimitBytes / heapBytes) };
+    const max = (): number => source.current[setting] ?? Math.floor(heapLimitBytes / heapBytes);
+    return { kind, unit: 'entries', setting, max };
   }
-  const budget = values['max.state.bytes'].map(parseBudget).find((one) => one?.kind === kind);
-  const max = budget?.bytes ?? Math.floor(heapLimitBytes / heapDivisors[kind]);
+  const budgetIn = (values: LimitValues): number | undefined =>
+    values['max.state.bytes'].map(parseBudget).find((one) => one?.kind === kind)?.bytes;
+  // A dynamic list that raises one budget must not reset the others that the static configuration has raised.
+  const max = (): number =>
+    budgetIn(source.current) ?? budgetIn(source.staticValues) ?? Math.floor(heapLimitBytes / heapDivisors[kind]);
   return { kind, unit: 'bytes', setting: `${kind} in max.state.bytes`, max };
 }
 
@@ -79,7 +83,7 @@ export function stateBudgetsError(items: readonly string[]): string | undefined 
 export function budgetKeyError(key: string): string | undefined {
   const kind = /^max\.(.+)\.bytes$/.exec(key)?.[1]?.replaceAll('.', '_');
   if (kind === undefined || !sizedKinds.includes(kind)) return undefined;
-  return `${key} is not a setting: add ${kind}:<bytes> to max.state.bytes in the static configuration instead`;
+  return `${key} is not a setting: add ${kind}:<bytes> to max.state.bytes instead`;
 }
 
 function isCounted(kind: string): kind is CountedKind {

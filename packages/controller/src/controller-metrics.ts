@@ -1,6 +1,14 @@
 /** The controller's metrics, under Kafka's names. Gauges are computed at scrape time from existing counts. */
 import type { Settings } from '@tidelog/config';
-import { noMetrics, RateLimitedLog, type Counter, type Logger, type Metrics, type World } from '@tidelog/core';
+import {
+  noMetrics,
+  RateLimitedLog,
+  registerLimit,
+  type Counter,
+  type Logger,
+  type Metrics,
+  type World,
+} from '@tidelog/core';
 import { LeaderRecoveryState, type MetadataRecord } from '@tidelog/metadata';
 import type { ControllerState } from './core/controller-state.ts';
 import { metadataKinds, type LimitedKind } from './core/metadata-limits.ts';
@@ -42,10 +50,6 @@ export function publishMetrics(metrics: Metrics, { state, isActive }: Source): C
   gauge('lastcommittedrecordoffset', 'Offset of the last committed metadata record', () => state.committed.offset);
   const elections = (name: string, help: string): Counter =>
     metrics.counter({ name: `kafka_controller_controllerstats_${name}`, help });
-  metrics.gaugeOf(
-    { name: 'tidelog_state_delegation_tokens_used_entries', help: 'Number of delegation tokens' },
-    () => state.image.delegationTokens.size,
-  );
   return {
     rejectedTokens: metrics.counter({
       name: 'tidelog_state_delegation_tokens_rejected_total',
@@ -78,20 +82,26 @@ interface LimitsSource {
   readonly state: ControllerState;
 }
 
-/** Exports the metadata limits as `tidelog_state_*` metrics. Returns a function that counts and logs a rejection. */
+/** Registers the metadata limits. Returns a function that counts and logs a rejection. */
 export function monitorLimits(source: LimitsSource): (kind: LimitedKind, message: string) => void {
   const { world, logger, metrics = noMetrics, settings, state } = source;
   const rejected = new Map<LimitedKind, Counter>();
-  const publish = (kind: LimitedKind, used: () => number): void => {
-    const prefix = `tidelog_state_${kind}`;
-    const { unit, setting, max } = settings.stateLimit(kind);
-    metrics.gaugeOf({ name: `${prefix}_used_${unit}`, help: `Current usage of ${setting}.` }, used);
-    metrics.gaugeOf({ name: `${prefix}_max_${unit}`, help: `The value of ${setting}.` }, () => max);
-    rejected.set(kind, metrics.counter({ name: `${prefix}_rejected_total`, help: `Rejections caused by ${setting}.` }));
+  const publish = (kind: LimitedKind, measure: () => number): void => {
+    const limit = settings.stateLimit(kind);
+    registerLimit(metrics, { ...limit, measure });
+    const help = `Rejections caused by ${limit.setting}.`;
+    rejected.set(kind, metrics.counter({ name: `tidelog_state_${kind}_rejected_total`, help }));
   };
   for (const kind of metadataKinds) publish(kind, () => state.usage.bytesOf(kind));
   publish('broker_replicas', () => {
     return Math.max(0, ...state.index.holders().map((id) => state.index.replicasOn(id)));
+  });
+  registerLimit(metrics, {
+    kind: 'delegation_tokens',
+    unit: 'entries',
+    setting: 'max.delegation.tokens',
+    max: () => settings.current['max.delegation.tokens'],
+    measure: () => state.image.delegationTokens.size,
   });
   const log = new RateLimitedLog(world, logger);
   return (kind, message) => {

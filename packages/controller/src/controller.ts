@@ -159,7 +159,7 @@ export class Controller {
    * `others`, so that forwarded requests such as DescribeQuorum and AddRaftVoter can be dispatched to them.
    * `maxRequestElements` is socket.request.max.elements, which also applies to the request inside an envelope.
    */
-  handlers(others: readonly BoundHandler[] = [], maxRequestElements?: number): readonly BoundHandler[] {
+  handlers(others: readonly BoundHandler[] = [], maxRequestElements?: () => number): readonly BoundHandler[] {
     const { world, logger, metrics = noMetrics, nodeId, clusterId, raft, authorizer, quotas, settings } = this.#options;
     const log = new RateLimitedLog(world, logger);
     const own = controllerHandlers({

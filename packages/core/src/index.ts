@@ -26,6 +26,7 @@ export { nativeLibrary } from './native-library.ts';
 export { PerClientLog } from './per-client-log.ts';
 export { RateLimitedLog } from './rate-limited-log.ts';
 export { SeededRandom, type Random } from './random.ts';
+export { limitWarningRatio, registeredLimits, registerLimit, type Limit } from './limit-registry.ts';
 export { monitoredLimit, noStateLimit, StateLimit, textBytes } from './state-limit.ts';
 export { firstStepOf, type Steps, type StepsTo } from './steps.ts';
 export { Scheduler } from './scheduler.ts';

@@ -6,6 +6,7 @@
  * that sum reaches the limit or the measurement is old. Expiration, rollbacks and leader changes therefore need no
  * bookkeeping.
  */
+import { registerLimit, type Limit } from './limit-registry.ts';
 import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
 import { RateLimitedLog } from './rate-limited-log.ts';
@@ -16,10 +17,7 @@ const minAgeMs: Millis = 1000;
 /** The maximum age of a measurement. State also grows without admission, for example through replication. */
 const maxAgeMs: Millis = 10_000;
 
-export interface StateLimitOptions {
-  readonly max: number;
-  /** Returns the current usage, in the unit of `max`. */
-  readonly measure: () => number;
+export interface StateLimitOptions extends Pick<Limit, 'max' | 'measure'> {
   readonly onRejected?: () => void;
 }
 
@@ -32,10 +30,11 @@ export class StateLimit {
     this.#options = options;
   }
 
-  /** Returns true and reserves `growth` if it fits. `now` is a monotonic time. */
-  admit(growth: number, now: Millis): boolean {
+  /** Returns true and reserves `growth` if it fits into `share` of the limit. `now` is a monotonic time. */
+  admit(growth: number, now: Millis, share = 1): boolean {
     if (growth <= 0) return true;
-    const { max, measure, onRejected } = this.#options;
+    const { measure, onRejected } = this.#options;
+    const max = share * this.#options.max();
     if (now - this.#measuredAt >= (this.#used + growth > max ? minAgeMs : maxAgeMs)) {
       this.#used = measure();
       this.#measuredAt = now;
@@ -48,44 +47,38 @@ export class StateLimit {
 
   /** Returns true if over 90% of the limit is in use, so that the caller can free state before any is rejected. */
   isNearlyFull(now: Millis): boolean {
-    const { max, measure } = this.#options;
+    const max = this.#options.max();
     if (max === Infinity) return false;
     if (now - this.#measuredAt >= minAgeMs) {
-      this.#used = measure();
+      this.#used = this.#options.measure();
       this.#measuredAt = now;
     }
     return this.#used > 0.9 * max;
   }
 }
 
-export const noStateLimit = new StateLimit({ max: Infinity, measure: () => 0 });
+export const noStateLimit = new StateLimit({ max: () => Infinity, measure: () => 0 });
 
-export interface MonitoredLimitOptions extends Omit<StateLimitOptions, 'onRejected'> {
-  /** The value of the `kind` log field, and the middle of the metric names, for example `offsets`. */
-  readonly kind: string;
-  readonly unit: 'bytes' | 'entries';
-  /** The configuration key of `max`. */
-  readonly setting: string;
+export interface MonitoredLimitOptions extends Limit {
   /** The action that the log line reports when the limit is reached. Defaults to `rejected a request`. */
   readonly action?: string;
 }
 
-/** Returns a limit that exports its usage, maximum and rejections as `tidelog_state_*` metrics and logs rejections. */
+/** Registers a limit, and returns a `StateLimit` for it that counts and logs its rejections. */
 export function monitoredLimit(
   { world, logger, metrics }: { world: Pick<World, 'clock'>; logger: Logger; metrics: Metrics },
-  { kind, unit, setting, max, measure, action = 'rejected a request' }: MonitoredLimitOptions,
+  { action = 'rejected a request', ...limit }: MonitoredLimitOptions,
 ): StateLimit {
-  const prefix = `tidelog_state_${kind}`;
-  const what = kind.replaceAll('_', ' ');
-  metrics.gaugeOf({ name: `${prefix}_used_${unit}`, help: `Current usage by ${what}, in ${unit}.` }, measure);
-  metrics.gaugeOf({ name: `${prefix}_max_${unit}`, help: `The value of ${setting}.` }, () => max);
-  const rejected = metrics.counter({ name: `${prefix}_rejected_total`, help: `Rejections caused by ${setting}.` });
+  const { kind, unit, setting, max, measure } = limit;
+  registerLimit(metrics, limit);
+  const help = `Rejections caused by ${setting}.`;
+  const rejected = metrics.counter({ name: `tidelog_state_${kind}_rejected_total`, help });
   const log = new RateLimitedLog(world, logger);
-  const message =
-    `${action} because ${what} would exceed ${max} ${unit} (${setting}). ` +
-    'Stop the client that creates them, or raise the limit';
   const onRejected = (): void => {
     rejected.add();
+    const message =
+      `${action} because ${kind.replaceAll('_', ' ')} would exceed ${max()} ${unit} (${setting}). ` +
+      'Stop the client that creates them, or raise the limit';
     log.write('warn', kind, { kind }, message);
   };
   return new StateLimit({ max, measure, onRejected });

@@ -43,7 +43,7 @@ export interface DispatcherOptions {
   readonly logger: Logger;
   readonly metrics: Metrics;
   /** socket.request.max.elements, which applies to every API. Defaults to 50,000. */
-  readonly maxRequestElements?: number | undefined;
+  readonly maxRequestElements?: (() => number) | undefined;
   /**
    * This broker's identity. A client that expects another node must rebootstrap (KIP-1242). If absent, the client's
    * expectation is not checked.
@@ -76,7 +76,7 @@ export class Dispatcher {
     });
     const networkMetrics = NetworkMetrics.of(metrics);
     const slowHandlers = new SlowHandlerLimiter(world);
-    const largeRequests = new LargeRequests(world, options.maxRequestElements ?? defaultMaxRequestElements);
+    const largeRequests = new LargeRequests(world, options.maxRequestElements ?? (() => defaultMaxRequestElements));
     const serve = (handler: BoundHandler): ApiRoute => ({
       handler,
       scheduler: Scheduler.of(world),

@@ -57,6 +57,11 @@ export class FrameReader {
     return this.#lengthBytesSoFar + this.#bodyBytes;
   }
 
+  /** The number of bytes that the current frame still lacks, or 0 while its length is unknown. */
+  get missingBytes(): number {
+    return Math.max(0, this.#remainingBytes);
+  }
+
   /** True if there are buffered bytes that `next` has not parsed yet. */
   get hasUnread(): boolean {
     return this.#chunks.length > 0;

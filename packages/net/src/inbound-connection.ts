@@ -160,6 +160,14 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     return this.#paused;
   }
 
+  get missingBytes(): number {
+    return this.#frames.missingBytes;
+  }
+
+  resumeReading(): void {
+    this.#pump();
+  }
+
   /** Stops reading, responds to the requests in flight, and then closes the connection. */
   drain(): void {
     if (this.#state !== 'open') return;
@@ -289,7 +297,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     if (this.#hasPeerEnded && !this.#frames.hasUnread) this.drain();
     if (this.closed) return;
     this.#partialFrames.update(this, this.#frames.partialBytes, frames > 0);
-    const paused = this.#isBlocked();
+    const paused = this.#isBlocked() || this.#partialFrames.mustWait(this);
     if (this.closed || paused === this.#paused) return;
     this.#paused = paused;
     if (paused) this.#socket.pause();

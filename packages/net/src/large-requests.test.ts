@@ -16,7 +16,7 @@ function manualQueue() {
     },
     endOfTurn: (callback) => callback(),
   };
-  const queue = new LargeRequests({ timers }, 100);
+  const queue = new LargeRequests({ timers }, () => 100);
   const started: string[] = [];
   const aborted: string[] = [];
   const add = (name: string, elements: number): LargeRequest => {

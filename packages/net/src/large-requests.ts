@@ -51,12 +51,16 @@ export class LargeRequests {
   #parkedElements = 0;
   /** True while a timer is pending that will start the next request. */
   #isStarting = false;
-  /** socket.request.max.elements */
-  readonly maxElements: number;
+  readonly #maxElements: () => number;
 
-  constructor(world: Pick<World, 'timers'>, maxElements: number) {
+  constructor(world: Pick<World, 'timers'>, maxElements: () => number) {
     this.#world = world;
-    this.maxElements = maxElements;
+    this.#maxElements = maxElements;
+  }
+
+  /** socket.request.max.elements */
+  get maxElements(): number {
+    return this.#maxElements();
   }
 
   /** Starts the request now if possible, and otherwise queues it. */

@@ -3,6 +3,8 @@
  * slowly. If the total size exceeds the limit, the connection with the oldest frame is closed. Many connections that
  * each send half a request therefore use a bounded amount of memory.
  *
+ * Once a quarter of the limit is in use, large frames take turns, so that honest clients do not reach the limit.
+ *
  * The deadline restarts for a connection that the server itself has paused.
  */
 import {
@@ -14,8 +16,12 @@ import {
   type Deadlines,
   type Millis,
 } from '@tidelog/core';
+import { FrameReservations, type FrameReceiver } from './frame-reservations.ts';
 
-export interface PartialFrameHolder {
+/** Frames up to this size never wait. It is twice the producer's default max.request.size. */
+const smallFrameBytes = 2 * 1024 * 1024;
+
+export interface PartialFrameHolder extends FrameReceiver {
   /** True if the server has paused reading, so the delay is not the peer's fault. */
   readonly isPaused: boolean;
   dropPartialFrame(reason: 'slow' | 'memory'): void;
@@ -45,12 +51,14 @@ export class PartialFrames {
   readonly #deadlines: Deadlines;
   readonly #byBeginning = new DeadlineQueue<PartialFrameHolder>();
   readonly #partials = new Map<PartialFrameHolder, Partial>();
+  readonly #reservations: FrameReservations;
   #bytes = 0;
 
   constructor(limits: PartialFrameLimits, clock: Clock, deadlines: Deadlines) {
     this.#limits = limits;
     this.#clock = clock;
     this.#deadlines = deadlines;
+    this.#reservations = new FrameReservations(limits.partialFramesMaxBytes / 2, deadlines);
   }
 
   get bytes(): number {
@@ -65,7 +73,7 @@ export class PartialFrames {
   /** Records the size of the holder's incomplete frame. `isNew` means that a frame completed since the last call. */
   update(holder: PartialFrameHolder, bytes: number, isNew: boolean): void {
     let partial = this.#partials.get(holder);
-    if (partial !== undefined && (bytes === 0 || isNew)) this.#endFrame(partial);
+    if (partial !== undefined && (bytes === 0 || isNew)) this.#endFrame(holder, partial);
     if (bytes === 0) return;
     partial ??= this.#watch(holder);
     if (partial.entry === undefined) {
@@ -74,14 +82,21 @@ export class PartialFrames {
     }
     this.#bytes += bytes - partial.bytes;
     partial.bytes = bytes;
+    if (this.#bytes > this.maxBytes / 4 && bytes + holder.missingBytes > smallFrameBytes)
+      this.#reservations.request(holder);
     while (this.#bytes > this.maxBytes) this.#drop(must(this.#byBeginning.popDue(Infinity)), 'memory');
+  }
+
+  /** Returns true if the holder must not read more of its frame until its `resumeReading` is called. */
+  mustWait(holder: PartialFrameHolder): boolean {
+    return this.#reservations.mustWait(holder);
   }
 
   /** Stops tracking the holder and releases its bytes. */
   forget(holder: PartialFrameHolder): void {
     const partial = this.#partials.get(holder);
     if (partial === undefined) return;
-    this.#endFrame(partial);
+    this.#endFrame(holder, partial);
     this.#partials.delete(holder);
     this.#deadlines.cancel(partial.check);
   }
@@ -93,8 +108,9 @@ export class PartialFrames {
     return partial;
   }
 
-  #endFrame(partial: Partial): void {
+  #endFrame(holder: PartialFrameHolder, partial: Partial): void {
     if (partial.entry === undefined) return;
+    this.#reservations.end(holder);
     this.#byBeginning.remove(partial.entry);
     this.#bytes -= partial.bytes;
     partial.entry = undefined;

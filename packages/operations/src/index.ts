@@ -34,6 +34,7 @@ export {
   maxReportedItems,
   type BrokerPeer,
   type GroupReport,
+  type LimitReport,
   type LogEntry,
   type MetadataSummary,
   type NodeReport,

@@ -50,6 +50,12 @@ async function createTopic(name: string, numPartitions: number, retentionMs = '6
   return nameOf((await client.request(CreateTopics, 7, { topics, timeoutMs: waitTimeoutMs }))?.topics[0]);
 }
 
+async function setClusterDefault(name: string, value: string): Promise<void> {
+  const resources = [{ resourceType: 4, resourceName: '', configs: [{ name, value, configOperation: 0 }] }];
+  const response = await client.request(IncrementalAlterConfigs, 1, { resources, validateOnly: false });
+  expect(nameOf(response?.responses[0])).toBe('NONE');
+}
+
 /** Sends one request with a batch for each partition, from the producer at that index. */
 async function produce(producerIds: readonly number[]): Promise<string[]> {
   const records = [{ key: null, value: Buffer.from('v'), timestamp: Date.now() }];
@@ -62,19 +68,22 @@ async function produce(producerIds: readonly number[]): Promise<string[]> {
 }
 
 test('new producers are rejected at max.producer.ids until idle ones are evicted', async () => {
-  expect(await produce([1, 2, 3])).toEqual(['NONE', 'NONE', 'THROTTLING_QUOTA_EXCEEDED']);
+  expect(await produce([1, 2, 3])).toEqual(['NONE', 'NONE', 'NOT_ENOUGH_REPLICAS']);
   await expect.poll(() => produce([4]), wait).toEqual(['NONE']);
   await expect.poll(() => cluster.node(1).output(), wait).toContain('evicted producer IDs');
 });
 
-test('new transactional IDs are rejected at the transactional_ids budget', async () => {
+test('new transactional IDs are rejected at the transactional_ids budget until it is raised', async () => {
   const init = async (transactionalId: string): Promise<string> => {
     await client.request(FindCoordinator, 3, { key: transactionalId, keyType: 1, coordinatorKeys: [] });
     return nameOf(await client.request(InitProducerId, 4, { transactionalId, transactionTimeoutMs: 60_000 }));
   };
   await expect.poll(() => init('a'), wait).toBe('NONE');
-  await expect.poll(() => init('b'), wait).toBe('POLICY_VIOLATION');
+  await expect.poll(() => init('b'), wait).toBe('COORDINATOR_NOT_AVAILABLE');
+  await expect.poll(() => init('b').then(() => cluster.node(1).output()), wait).toContain('would exceed 400 bytes');
   expect(await init('a')).toBe('NONE');
+  await setClusterDefault('max.state.bytes', 'transactional_ids:4000');
+  await expect.poll(() => init('b'), wait).toBe('NONE');
 });
 
 test('the groups budget applies across the partitions of __consumer_offsets', async () => {
@@ -85,10 +94,21 @@ test('the groups budget applies across the partitions of __consumer_offsets', as
     return nameOf((await client.request(OffsetCommit, 8, { groupId, memberId: '', topics }))?.topics[0]?.partitions[0]);
   };
   await expect.poll(() => commit('a'), wait).toBe('NONE');
-  await expect.poll(() => commit('b'), wait).toBe('INVALID_COMMIT_OFFSET_SIZE');
+  await expect.poll(() => commit('b'), wait).toBe('COORDINATOR_NOT_AVAILABLE');
+  await expect
+    .poll(() => commit('b').then(() => cluster.node(1).output()), wait)
+    .toContain('would exceed 2000 bytes (groups in max.state.bytes)');
+});
+
+test('max.broker.replicas warns before it is reached, and can be raised without a restart', async () => {
+  // The broker has 11 replicas: those of topic t and of the two internal topics.
+  await setClusterDefault('max.broker.replicas', '12');
   await expect
     .poll(() => cluster.node(1).output(), wait)
-    .toContain('would exceed 2000 bytes (groups in max.state.bytes)');
+    .toContain('11 of 12 entries are in use (max.broker.replicas)');
+  expect(await createTopic('raised', 2)).toBe('POLICY_VIOLATION');
+  await setClusterDefault('max.broker.replicas', '100');
+  await expect.poll(() => createTopic('raised', 2), wait).toBe('NONE');
 });
 
 test('the controller enforces the topic policy', async () => {

@@ -35,7 +35,7 @@ export class ProducerEviction {
   /** Evicts the producers that have not written since the previous run. Runs every `producer.id.eviction.idle.ms`. */
   async run(): Promise<void> {
     const { world, logger, settings, replicas } = this.#deps;
-    const { max } = settings.stateLimit('producer_ids');
+    const max = settings.stateLimit('producer_ids').max();
     const idleMs = settings.current['producer.id.eviction.idle.ms'];
     const shouldEvict = this.#count() > max / 2;
     const scheduler = Scheduler.of(world);

@@ -23,7 +23,7 @@ export function shareHandlers(parts: ShareHandlerDeps): BoundHandler[] {
   const { metrics, settings, shares } = parts;
   const sessions = new ShareSessions({
     metrics,
-    maxSessions: settings.current['group.share.max.share.sessions'],
+    maxSessions: () => settings.current['group.share.max.share.sessions'],
     onClosed: ({ groupId, memberId }) => shares.releaseMember(groupId, memberId),
   });
   const deps = { ...parts, sessions };

@@ -1,14 +1,13 @@
 import { expect, test } from 'vitest';
 import { readableMetrics } from '../testing/readable-metrics.ts';
 import { AcknowledgeType } from './core/acknowledgements.ts';
-import { WaitingLimit } from './core/waiting-limit.ts';
 import { ShareMetrics } from './share-metrics.ts';
 
 test('the metrics report each share-partition, and count acknowledged records by type', () => {
   const metrics = readableMetrics();
   const counts = { acquired: 1, waiting: 20, archiving: 300, lockTimeouts: 4, isReadAheadStopped: true };
   const stats = { groupId: 'g', topic: 't', partition: 7, startOffset: 0, deadLetterError: undefined, ...counts };
-  const shareMetrics = new ShareMetrics(metrics, { stats: () => [stats], waitingLimit: new WaitingLimit(1) });
+  const shareMetrics = new ShareMetrics(metrics, { stats: () => [stats] });
   shareMetrics.onAcknowledged([{ firstOffset: 5, lastOffset: 9, type: AcknowledgeType.RELEASE }]);
   const expected = {
     tidelog_share_partition_acquired_records: 1,

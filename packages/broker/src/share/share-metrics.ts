@@ -2,7 +2,6 @@
 import type { Counter, Histogram, Labels, Metrics, TopicPartition } from '@tidelog/core';
 import type { Acknowledgement } from './core/acknowledgements.ts';
 import { lengthOf } from './core/range-list.ts';
-import type { WaitingLimit } from './core/waiting-limit.ts';
 
 /** The state of a share-partition that is loaded on its leader. The counts are numbers of records. */
 export interface SharePartitionStats extends TopicPartition {
@@ -24,7 +23,6 @@ export interface SharePartitionStats extends TopicPartition {
 
 export interface ShareMetricSources {
   readonly stats: () => Iterable<SharePartitionStats>;
-  readonly waitingLimit: WaitingLimit;
 }
 
 /** Indexed by `AcknowledgeType`. */
@@ -76,14 +74,6 @@ export class ShareMetrics {
         labels: ['acktype'],
       },
       () => acknowledgeTypeLabels.map((label, type) => [label, this.#acknowledged[type] ?? 0]),
-    );
-    const { waitingLimit } = sources;
-    const prefix = 'tidelog_state_share_waiting_records';
-    const help = 'Records that are waiting or archiving in all share-partitions.';
-    metrics.gaugeOf({ name: `${prefix}_used_entries`, help }, () => waitingLimit.used);
-    metrics.gaugeOf(
-      { name: `${prefix}_max_entries`, help: 'The value of max.share.waiting.records.' },
-      () => waitingLimit.max,
     );
     this.loadTimeMs = metrics.histogram({
       name: 'kafka_server_sharegroupmetrics_partitionloadtimems',

@@ -4,7 +4,15 @@
  */
 import { groupConfigValues, overrideOf, type GroupConfigValues } from '@tidelog/config';
 import { shareVersionOf } from '@tidelog/coordinator';
-import { PeriodicTask, RateLimitedLog, type Logger, type Metrics, type Millis, type NextRun } from '@tidelog/core';
+import {
+  PeriodicTask,
+  RateLimitedLog,
+  registerLimit,
+  type Logger,
+  type Metrics,
+  type Millis,
+  type NextRun,
+} from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
@@ -40,8 +48,10 @@ export class SharePartitionManager {
     this.#eviction = new PeriodicTask(options.world, { intervalMs: evictionIntervalMs, run: () => this.#evictIdle() });
     const { world, logger, metrics, replicas, remoteReads, persister } = options;
     const log = new RateLimitedLog(world, logger);
-    const waitingLimit = new WaitingLimit(options.settings.stateLimit('share_waiting_records').max);
-    const shareMetrics = new ShareMetrics(metrics, { stats: () => this.stats(), waitingLimit });
+    const limit = options.settings.stateLimit('share_waiting_records');
+    const waitingLimit = new WaitingLimit(limit.max);
+    registerLimit(metrics, { ...limit, measure: () => waitingLimit.used });
+    const shareMetrics = new ShareMetrics(metrics, { stats: () => this.stats() });
     this.#deps = { world, log, metrics: shareMetrics, replicas, remoteReads, persister, waitingLimit };
     this.#deadLetters = new DeadLetterWriter({ ...options, ...this.#deps });
     this.#configuredImage = replicas.image;

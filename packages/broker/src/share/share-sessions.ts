@@ -2,7 +2,7 @@
  * The share sessions of this broker (KIP-932). A session belongs to one member of one group and to the connection that
  * opened it. It holds the partitions that the member fetches from, and orders the member's requests by an epoch.
  */
-import type { Metrics, Uuid } from '@tidelog/core';
+import { registerLimit, type Metrics, type Uuid } from '@tidelog/core';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode, nextSessionEpoch, SessionEpoch } from '@tidelog/protocol';
 import type { DelayedShareFetch } from './delayed-share-fetch.ts';
@@ -41,7 +41,7 @@ export interface ShareSession extends ShareMember {
 export interface ShareSessionsOptions {
   readonly metrics: Metrics;
   /** group.share.max.share.sessions */
-  readonly maxSessions: number;
+  readonly maxSessions: () => number;
   /** Called when a member's session ends without being replaced. */
   readonly onClosed: (member: ShareMember) => void;
 }
@@ -55,6 +55,13 @@ export class ShareSessions {
   constructor(options: ShareSessionsOptions) {
     this.#options = options;
     const { metrics } = options;
+    registerLimit(metrics, {
+      kind: 'share_sessions',
+      unit: 'entries',
+      setting: 'group.share.max.share.sessions',
+      max: options.maxSessions,
+      measure: () => this.#sessions.size,
+    });
     const prefix = 'kafka_server_sharesessioncache';
     metrics.gaugeOf({ name: `${prefix}_sharesessionscount`, help: 'Open share sessions.' }, () => this.#sessions.size);
     metrics.gaugeOf({ name: `${prefix}_sharepartitionscount`, help: 'Partitions in all share sessions.' }, () =>
@@ -74,7 +81,7 @@ export class ShareSessions {
   open(member: ShareMember, context: RequestContext): ShareSession | undefined {
     const previous = this.#sessions.get(memberKeyOf(member));
     if (previous !== undefined) this.#remove(previous);
-    if (this.#sessions.size >= this.#options.maxSessions) return undefined;
+    if (this.#sessions.size >= this.#options.maxSessions()) return undefined;
     const { groupId, memberId } = member;
     const { connectionId } = context;
     const session = {

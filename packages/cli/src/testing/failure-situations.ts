@@ -296,8 +296,20 @@ const clientSituations: readonly Situation[] = [
   {
     name: 'a state limit',
     settings: () => ({ 'max.state.bytes': 'transactional_ids:1' }),
-    inflict: ({ kafka }) => kafka.admin.fenceProducers(['new']).catch(ignore),
+    // The client retries until its timeout.
+    inflict:
+      async ({ kafka }) =>
+      () =>
+        kafka.admin.fenceProducers(['new'], { timeoutMs: 1000 }).catch(ignore),
     expected: [is('limit-reached', /transactional_ids in max.state.bytes/, /raise the limit/)],
+  },
+  {
+    name: 'a nearly reached limit',
+    settings: () => ({ 'max.state.bytes': 'client_quotas:700' }),
+    inflict: async ({ kafka }) => {
+      await kafka.admin.alterClientQuotas({ clientId: 'app' }, { producer_byte_rate: 1000 });
+    },
+    expected: [is('limit-nearly-reached', /uses 81% of client_quotas in max.state.bytes/, /Raise the limit/)],
   },
   {
     name: 'records above max.message.bytes',

@@ -8,31 +8,46 @@ export const limitConfigs = {
   }),
   'max.state.bytes': list([], {
     validator: { kind: 'stateBudgets' },
+    update: 'cluster-wide',
     doc: 'Memory for each kind of state, as in acls:1048576. Other kinds get a share of the heap.',
   }),
   'max.log.segments': long(null, {
     min: 1,
+    update: 'cluster-wide',
     doc: 'Segments on a broker above which rolls are postponed. If unset, one per 16 KiB of the heap limit.',
   }),
   'max.share.waiting.records': long(null, {
     min: 1,
+    update: 'cluster-wide',
     doc: 'Waiting and archiving records of share groups on a broker. If unset, one per 2 KiB of the heap limit.',
   }),
   'max.producer.ids': long(null, {
     min: 1,
-    doc: 'Producer IDs on a broker, counted per replica. If unset, one per 4 KiB of the heap limit.',
+    update: 'cluster-wide',
+    doc: 'Producer IDs on a broker, counted per replica. If unset, one per KiB of the heap limit.',
   }),
   'producer.id.eviction.idle.ms': int(600_000, {
     min: 1000,
     doc: 'Idle time after which a producer ID is evicted while more than half of max.producer.ids is in use.',
   }),
+  'transactional.id.eviction.idle.ms': int(86_400_000, {
+    min: 1000,
+    update: 'cluster-wide',
+    doc: 'Idle time after which a transactional ID is evicted while more than 90% of its budget is in use.',
+  }),
   'max.broker.replicas': long(null, {
     min: 1,
+    update: 'cluster-wide',
     doc: 'Maximum number of replicas on a broker. If unset, one per 64 KiB of the heap limit.',
   }),
-  'max.delegation.tokens': int(10_000, { min: 0, doc: 'Maximum number of delegation tokens in the cluster.' }),
+  'max.delegation.tokens': int(10_000, {
+    min: 0,
+    update: 'cluster-wide',
+    doc: 'Maximum number of delegation tokens in the cluster.',
+  }),
   'max.delegation.tokens.per.user': int(1000, {
     min: 0,
+    update: 'cluster-wide',
     doc: 'Maximum number of delegation tokens that one principal has requested.',
   }),
   'max.delegation.token.bytes': int(4096, {

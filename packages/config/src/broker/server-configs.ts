@@ -72,7 +72,7 @@ export const serverConfigs = {
     min: 1,
     max: arrayMax,
     update: 'cluster-wide',
-    doc: 'Maximum decompressed size of a record, which no topic can raise. The default stands for 32 MiB.',
+    doc: 'Maximum decompressed size of a record. The default means max.message.bytes, within 32 to 64 MiB.',
   }),
   'message.max.bytes': int(1_048_588, {
     min: 0,

@@ -37,7 +37,11 @@ export const shareConfigs = {
     max: 3_600_000,
     doc: 'Maximum record lock duration that a share group may configure.',
   }),
-  'group.share.max.share.sessions': int(2000, { min: 1, doc: 'Maximum number of share sessions per broker.' }),
+  'group.share.max.share.sessions': int(2000, {
+    min: 1,
+    update: 'cluster-wide',
+    doc: 'Maximum number of share sessions per broker.',
+  }),
   'group.share.min.delivery.count.limit': int(2, {
     min: 2,
     max: 5,

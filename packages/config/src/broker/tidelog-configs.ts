@@ -93,6 +93,7 @@ export const tidelogConfigs = {
   }),
   'socket.request.max.elements': int(50_000, {
     min: 1000,
+    update: 'cluster-wide',
     doc: 'Maximum number of elements, such as topics, partitions and groups, in all arrays of one request.',
   }),
   'ssl.keystore.key.location': string(null, {

@@ -11,7 +11,7 @@ const required: TestSettings = {
 };
 
 /** Returns the default settings with the given static values, which are validated. State is unlimited by default. */
-export function testSettings(values: TestSettings = {}): Settings {
+export function testSettings(values: TestSettings = {}, heapLimitBytes = Infinity): Settings {
   const entries = Object.entries({ ...required, ...values }).filter(([, value]) => value !== null);
-  return new Settings(new Map(entries.map(([key, value]) => [key, String(value)])), Infinity);
+  return new Settings(new Map(entries.map(([key, value]) => [key, String(value)])), heapLimitBytes);
 }

@@ -106,7 +106,7 @@ export class MetadataBudget {
     const { settings, usage } = this.#options;
     const added = (this.#addedBytes.get(kind) ?? 0) + growth;
     const total = usage.bytesOf(kind) + added;
-    if (total > settings.stateLimit(kind).max) {
+    if (total > settings.stateLimit(kind).max()) {
       return this.#reject(kind, `The ${descriptions[kind]} of the cluster would take ${total} bytes`);
     }
     this.#addedBytes.set(kind, added);
@@ -123,7 +123,7 @@ export class MetadataBudget {
 
   takeReplicas(partitions: readonly PartitionRecord[]): MaybeRejection {
     const { settings, index } = this.#options;
-    const { max } = settings.stateLimit('broker_replicas');
+    const max = settings.stateLimit('broker_replicas').max();
     const added = new Map<number, number>();
     for (const { replicas } of partitions) {
       for (const id of replicas) added.set(id, (added.get(id) ?? this.#addedReplicas.get(id) ?? 0) + 1);
@@ -152,7 +152,7 @@ export class MetadataBudget {
   #reject(kind: LimitedKind, detail: string): MaybeRejection {
     const { settings, onRejected } = this.#options;
     const { max, setting } = settings.stateLimit(kind);
-    const message = `${detail}; the maximum is ${max} (${setting}).`;
+    const message = `${detail}; the maximum is ${max()} (${setting}).`;
     onRejected?.(kind, message);
     return rejection(ErrorCode.POLICY_VIOLATION, message);
   }

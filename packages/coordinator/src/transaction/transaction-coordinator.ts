@@ -4,7 +4,15 @@
  * their transaction markers.
  */
 import type { Settings } from '@tidelog/config';
-import { monitoredLimit, type Logger, type Metrics, type Millis, type StateLimit, type World } from '@tidelog/core';
+import {
+  monitoredLimit,
+  type Counter,
+  type Logger,
+  type Metrics,
+  type Millis,
+  type StateLimit,
+  type World,
+} from '@tidelog/core';
 import type { ExpiryClock } from '@tidelog/log';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
@@ -51,6 +59,7 @@ export class TransactionCoordinator {
   readonly #markers: MarkerWriter;
   readonly #limit: StateLimit;
   readonly #partitionsLimit: StateLimit;
+  readonly #evicted: Counter;
 
   constructor(deps: TransactionCoordinatorDeps) {
     const { world, logger, metrics, replicas, peers, settings, here } = deps;
@@ -62,6 +71,10 @@ export class TransactionCoordinator {
     this.#partitionsLimit = monitoredLimit(deps, {
       ...settings.stateLimit('transaction_partitions'),
       measure: () => this.#sum((_id, { partitions }) => partitionsBytes(partitions)),
+    });
+    this.#evicted = metrics.counter({
+      name: 'tidelog_state_transactional_ids_evicted_total',
+      help: 'Idle transactional IDs that were evicted before transactional.id.expiration.ms.',
     });
     const timeoutMs = settings.current['request.timeout.ms'];
     this.#markers = new MarkerWriter({ world, logger, peers, timeoutMs, here, image: () => replicas.image });
@@ -176,11 +189,21 @@ export class TransactionCoordinator {
     return bytes;
   }
 
+  #onEvicted(evicted: number): void {
+    this.#evicted.add(evicted);
+    this.#deps.logger.warn(
+      { evicted },
+      'evicted transactional IDs that were idle for transactional.id.eviction.idle.ms because more than 90% of ' +
+        'transactional_ids in max.state.bytes is in use. Reuse transactional IDs, or raise the limit',
+    );
+  }
+
   #makeCore(partition: number, coordinatorEpoch: number): TransactionsCore {
     const core: TransactionsCore = new TransactionsCore({
       settings: this.#deps.settings,
       expiryClock: this.#deps.expiryClock,
       limit: this.#limit,
+      onEvicted: (count) => this.#onEvicted(count),
       partitionsLimit: this.#partitionsLimit,
       writeMarkers: (ending) => {
         const { transactionalId, ending: transaction } = ending;

@@ -25,22 +25,67 @@ export interface ProducerEntry {
   /** The first offset of the producer's open transaction, or -1 if it has none. */
   readonly currentTxnFirstOffset: number;
   /** The last five batches of the current producer epoch, oldest first. */
-  readonly batches: readonly CachedBatch[];
+  readonly batches: PackedBatches;
+}
+
+/**
+ * The fields of consecutive `CachedBatch` values in one array of exactly their size. A broker keeps an entry for every
+ * pair of producer and partition, and an object per batch would double the size of an entry.
+ */
+type PackedBatches = readonly number[];
+const field = { lastSequence: 0, lastOffset: 1, offsetDelta: 2, timestamp: 3 } as const;
+const fieldCount = 4;
+
+export const noBatches: PackedBatches = [];
+
+export function batchCountOf({ batches }: ProducerEntry): number {
+  return batches.length / fieldCount;
+}
+
+/** `index` counts from the oldest batch and must be below `batchCountOf(entry)`. */
+export function batchAt({ batches }: ProducerEntry, index: number): CachedBatch {
+  const at = index * fieldCount;
+  return {
+    lastSequence: batches[at + field.lastSequence] as number,
+    lastOffset: batches[at + field.lastOffset] as number,
+    offsetDelta: batches[at + field.offsetDelta] as number,
+    timestamp: batches[at + field.timestamp] as number,
+  };
+}
+
+/** Returns a copy that ends with `batch`, without the oldest batch if there would be more than five. */
+export function appendBatch(batches: PackedBatches, batch: CachedBatch): PackedBatches {
+  const dropped = batches.length < cachedBatches * fieldCount ? 0 : fieldCount;
+  const at = batches.length - dropped;
+  // oxlint-disable-next-line unicorn/no-new-array -- An array that grows reserves spare capacity.
+  const packed = new Array<number>(at + fieldCount);
+  for (let i = 0; i < at; i++) packed[i] = batches[dropped + i] as number;
+  packed[at + field.lastSequence] = batch.lastSequence;
+  packed[at + field.lastOffset] = batch.lastOffset;
+  packed[at + field.offsetDelta] = batch.offsetDelta;
+  packed[at + field.timestamp] = batch.timestamp;
+  return packed;
 }
 
 export function lastSequenceOf(entry: ProducerEntry): number {
-  return entry.batches.at(-1)?.lastSequence ?? -1;
+  return entry.batches.at(field.lastSequence - fieldCount) ?? -1;
 }
 
 export function lastOffsetOf(entry: ProducerEntry): number {
-  return entry.batches.at(-1)?.lastOffset ?? -1;
+  return entry.batches.at(field.lastOffset - fieldCount) ?? -1;
 }
 
 /** Returns the cached batch with the same producer epoch and sequence range, if there is one. */
 export function findDuplicate(entry: ProducerEntry, header: BatchHeader): CachedBatch | undefined {
   if (entry.producerEpoch !== header.producerEpoch) return undefined;
   const { lastSequence, lastOffsetDelta } = header;
-  return entry.batches.find((batch) => batch.lastSequence === lastSequence && batch.offsetDelta === lastOffsetDelta);
+  const { batches } = entry;
+  for (let at = 0; at < batches.length; at += fieldCount) {
+    if (batches[at + field.lastSequence] === lastSequence && batches[at + field.offsetDelta] === lastOffsetDelta) {
+      return batchAt(entry, at / fieldCount);
+    }
+  }
+  return undefined;
 }
 
 /** Returns true if `next` directly follows `last`. Sequence numbers wrap from 2^31-1 to 0. */
@@ -57,7 +102,7 @@ export function withBatch(entry: ProducerEntry | undefined, header: BatchHeader,
     offsetDelta: header.lastOffsetDelta,
     timestamp: header.maxTimestamp,
   };
-  const known = entry?.producerEpoch === header.producerEpoch ? entry.batches : [];
+  const known = entry?.producerEpoch === header.producerEpoch ? entry.batches : noBatches;
   const open = entry?.currentTxnFirstOffset ?? -1;
   return {
     producerId: header.producerId,
@@ -65,7 +110,7 @@ export function withBatch(entry: ProducerEntry | undefined, header: BatchHeader,
     coordinatorEpoch: entry?.coordinatorEpoch ?? -1,
     lastTimestamp: header.maxTimestamp,
     currentTxnFirstOffset: open < 0 && header.isTransactional ? firstOffset : open,
-    batches: known.length < cachedBatches ? [...known, batch] : [...known.slice(1), batch],
+    batches: appendBatch(known, batch),
   };
 }
 
@@ -86,6 +131,6 @@ export function withMarker(
     coordinatorEpoch: marker.coordinatorEpoch,
     lastTimestamp: header.maxTimestamp,
     currentTxnFirstOffset: -1,
-    batches: entry?.producerEpoch === header.producerEpoch ? entry.batches : [],
+    batches: entry?.producerEpoch === header.producerEpoch ? entry.batches : noBatches,
   };
 }

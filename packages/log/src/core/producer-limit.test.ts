@@ -1,5 +1,5 @@
-import { StateLimit } from '@tidelog/core';
-import { errorName, ErrorCode } from '@tidelog/protocol';
+import { Chunks, must, StateLimit } from '@tidelog/core';
+import { buildBatch, errorName, ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 import { ProducerLimit } from './producer-limit.ts';
@@ -7,8 +7,10 @@ import { ProducerLimit } from './producer-limit.ts';
 async function limited(max: number) {
   const fixture = await LogFixture.open({ store: { transactionVerification: false } });
   const log = fixture.log();
-  const limit = { max, measure: () => log.producerCount };
-  fixture.store.producerRules.limit = new ProducerLimit(new StateLimit(limit));
+  const limit = { max };
+  fixture.store.producerRules.limit = new ProducerLimit(
+    new StateLimit({ max: () => limit.max, measure: () => log.producerCount }),
+  );
   const produce = (producerId: number, baseSequence = 0, isTransactional = false): string => {
     const outcome = fixture.put(log, ['v'], { producerId, producerEpoch: 0, baseSequence, isTransactional });
     return outcome.kind === 'rejected' ? errorName(outcome.error) : outcome.kind;
@@ -17,7 +19,7 @@ async function limited(max: number) {
   return { fixture, log, limit, produce, evict };
 }
 
-const throttled = errorName(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
+const throttled = errorName(ErrorCode.NOT_ENOUGH_REPLICAS);
 
 test('at the limit, new producers are rejected and known ones keep their idempotence', async () => {
   const { produce } = await limited(1);
@@ -29,6 +31,15 @@ test('a later batch does not overtake a rejected one when capacity becomes avail
   expect(produce(1, 0)).toBe(throttled);
   limit.max = 1;
   expect([produce(1, 1), produce(1, 0), produce(1, 1)]).toEqual([throttled, 'accepted', 'accepted']);
+});
+
+test('a partition with many producers leaves the last tenth of the limit to other partitions', () => {
+  const limit = new ProducerLimit(new StateLimit({ max: () => 1000, measure: () => 900 }));
+  const header = must(
+    readBatchHeader(Chunks.of(buildBatch({ records: [{ key: null, value: null, timestamp: 0 }] })), 0),
+  );
+  const errorAt = (size: number) => limit.admit({ name: `t-${size}`, producers: { size } }, header, 0)?.error;
+  expect([errorAt(900), errorAt(0)]).toEqual([ErrorCode.NOT_ENOUGH_REPLICAS, undefined]);
 });
 
 test('eviction keeps producers with a recent batch, an uncommitted batch or an open transaction', async () => {

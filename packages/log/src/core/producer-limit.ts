@@ -1,6 +1,9 @@
 /**
  * Limits the producer state of all logs on a broker. A leader rejects the batches of a producer that is unknown to the
  * partition while the limit is reached. Known producers and replicated batches are never rejected.
+ *
+ * The last tenth of the limit is reserved for partitions with few producers, so that an application that floods its own
+ * topics with producer IDs does not lock out the others.
  */
 import type { Millis, StateLimit } from '@tidelog/core';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
@@ -9,6 +12,14 @@ import type { Rejection } from './producer-checks.ts';
 /** How long after a rejection the producer's later batches may still be in flight. */
 const inFlightWindowMs: Millis = 30_000;
 const rememberedMax = 10_000;
+/** A partition with at least this many producers may use only `crowdedShare` of the limit. */
+const crowdedProducers = 100;
+const crowdedShare = 0.9;
+
+interface LimitedLog {
+  readonly name: string;
+  readonly producers: { readonly size: number };
+}
 
 interface RejectedBatch {
   readonly baseSequence: number;
@@ -29,19 +40,21 @@ export class ProducerLimit {
     this.#limit = limit;
   }
 
-  /** Admits the first batch of a producer in the named log, or returns a retriable error. */
-  admit(log: string, { producerId, producerEpoch, baseSequence }: BatchHeader, now: Millis): Rejection | undefined {
-    const key = `${log}/${producerId}/${producerEpoch}`;
+  /** Admits the first batch of a producer in the log, or returns a retriable error. */
+  admit(log: LimitedLog, { producerId, producerEpoch, baseSequence }: BatchHeader, now: Millis): Rejection | undefined {
+    const key = `${log.name}/${producerId}/${producerEpoch}`;
     const first = this.#recent.get(key) ?? this.#older.get(key);
     const overtakes = first !== undefined && baseSequence > first.baseSequence && now - first.at < inFlightWindowMs;
     if (!overtakes) {
-      if (this.#limit.admit(1, now)) return undefined;
+      const share = log.producers.size < crowdedProducers ? 1 : crowdedShare;
+      if (this.#limit.admit(1, now, share)) return undefined;
       if (this.#recent.size >= rememberedMax) [this.#older, this.#recent] = [this.#recent, new Map()];
       this.#recent.set(key, { baseSequence, at: now });
     }
     const detail =
-      `producer ${producerId} is new to this partition, and the broker has reached max.producer.ids. Reuse ` +
-      'producer instances instead of creating new ones';
-    return { error: ErrorCode.THROTTLING_QUOTA_EXCEEDED, detail };
+      `producer ${producerId} is new to this partition, and the broker has reached max.producer.ids. Raise ` +
+      'it, or reuse producer instances instead of creating new ones';
+    // Every producer retries this error, whereas librdkafka fails the batch on THROTTLING_QUOTA_EXCEEDED.
+    return { error: ErrorCode.NOT_ENOUGH_REPLICAS, detail };
   }
 }

@@ -11,7 +11,14 @@
  */
 import { crc32c } from '@tidelog/core';
 import { writeInt64 } from './index-entries.ts';
-import type { CachedBatch, ProducerEntry } from './producer-entry.ts';
+import {
+  appendBatch,
+  batchAt,
+  batchCountOf,
+  noBatches,
+  type CachedBatch,
+  type ProducerEntry,
+} from './producer-entry.ts';
 
 const headerBytes = 10;
 const entryBytes = 46;
@@ -26,7 +33,7 @@ export class SnapshotEncoder {
   constructor(producers: readonly ProducerEntry[]) {
     this.#producers = producers;
     let count = 0;
-    for (const { batches } of producers) count += Math.max(1, batches.length);
+    for (const entry of producers) count += Math.max(1, batchCountOf(entry));
     this.bytes = Buffer.allocUnsafe(headerBytes + count * entryBytes);
     this.bytes.writeInt16BE(1, 0);
     this.bytes.writeInt32BE(count, 6);
@@ -43,13 +50,13 @@ export class SnapshotEncoder {
 
   /** Writes one entry per cached batch. The last one also carries the last timestamp and the open transaction. */
   #encode(entry: ProducerEntry): void {
-    const { batches, lastTimestamp, currentTxnFirstOffset } = entry;
-    const last = batches.length - 1;
+    const { lastTimestamp, currentTxnFirstOffset } = entry;
+    const last = batchCountOf(entry) - 1;
     for (let index = 0; index < last; index++) {
-      const batch = batches[index] as CachedBatch;
+      const batch = batchAt(entry, index);
       this.#put(entry, batch, batch.timestamp, -1);
     }
-    this.#put(entry, batches[last] ?? noBatch, lastTimestamp, currentTxnFirstOffset);
+    this.#put(entry, last < 0 ? noBatch : batchAt(entry, last), lastTimestamp, currentTxnFirstOffset);
   }
 
   #put(entry: ProducerEntry, batch: CachedBatch, lastTimestamp: number, currentTxnFirstOffset: number): void {
@@ -79,15 +86,17 @@ export function decodeSnapshot(bytes: Buffer): ProducerEntry[] | undefined {
   if (!isValidSnapshot(bytes)) return undefined;
   const producers = new Map<number, ProducerEntry>();
   for (let at = headerBytes; at < bytes.length; at += entryBytes) {
-    const entry = decodeEntry(bytes, at);
-    const before = producers.get(entry.producerId)?.batches ?? [];
-    producers.set(entry.producerId, { ...entry, batches: [...before, ...entry.batches] });
+    const entry = decodeEntry(bytes, at, producers);
+    producers.set(entry.producerId, entry);
   }
   return [...producers.values()];
 }
 
-function decodeEntry(bytes: Buffer, at: number): ProducerEntry {
+/** The result includes the batches of the producer's entry in `earlier`. */
+function decodeEntry(bytes: Buffer, at: number, earlier: ReadonlyMap<number, ProducerEntry>): ProducerEntry {
   const int64 = (position: number): number => Number(bytes.readBigInt64BE(at + position));
+  const producerId = int64(0);
+  const before = earlier.get(producerId)?.batches ?? noBatches;
   const lastOffset = int64(14);
   const timestamp = int64(26);
   const batch = {
@@ -97,11 +106,11 @@ function decodeEntry(bytes: Buffer, at: number): ProducerEntry {
     timestamp,
   };
   return {
-    producerId: int64(0),
+    producerId,
     producerEpoch: bytes.readInt16BE(at + 8),
     coordinatorEpoch: bytes.readInt32BE(at + 34),
     lastTimestamp: timestamp,
     currentTxnFirstOffset: int64(38),
-    batches: lastOffset >= 0 ? [batch] : [],
+    batches: lastOffset >= 0 ? appendBatch(before, batch) : before,
   };
 }

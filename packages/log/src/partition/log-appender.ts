@@ -121,7 +121,7 @@ export class LogAppender {
     });
     if (wrong !== undefined) return reject(wrong.error, wrong.detail);
     if (options.origin !== 'client' || producers.has(header.producerId)) return undefined;
-    const overLimit = context.producerRules.limit?.admit(this.#state.name, header, context.world.clock.monotonic());
+    const overLimit = context.producerRules.limit?.admit(this.#state, header, context.world.clock.monotonic());
     return overLimit && reject(overLimit.error, overLimit.detail);
   }
 

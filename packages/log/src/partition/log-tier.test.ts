@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { appendBatch, noBatches } from '../core/producer-entry.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
 import { LogFixture, type FixtureOptions } from '../testing/log-fixture.ts';
 import type { PartitionLog } from './partition-log.ts';
@@ -85,12 +86,12 @@ test('a truncation to the local log start keeps the state of the remote part, an
 });
 
 test('uploaded segments are deleted early when max.log.segments is nearly reached', async () => {
-  const { log } = await openWithLocalDeletion({ config: { localRetentionBytes: -1 }, store: { maxSegments: 6 } });
+  const { log } = await openWithLocalDeletion({ config: { localRetentionBytes: -1 }, store: { maxSegments: () => 6 } });
   expect(log.localLogStartOffset).toBe(2);
 });
 
 test.each([3, 9])('a restart at remote end %i survives a power failure at every step', async (endOffset) => {
-  const batches = [{ lastSequence: 40, lastOffset: 1, offsetDelta: 0, timestamp: 1 }];
+  const batches = appendBatch(noBatches, { lastSequence: 40, lastOffset: 1, offsetDelta: 0, timestamp: 1 });
   const entry = { producerId: 7, producerEpoch: 0, coordinatorEpoch: -1, lastTimestamp: 1, currentTxnFirstOffset: -1 };
   const pointer = { ...remote, endOffset, lastEpoch: 5 };
   const end = { remote: pointer, epochs: [{ epoch: 5, startOffset: 0 }], producers: [{ ...entry, batches }] };

@@ -6,7 +6,7 @@ import { Chunks, type Disk } from '@tidelog/core';
 import { readBatchHeader, recordsOf, verifyCrc, type BatchHeader, type Record } from '@tidelog/protocol';
 import { decodeEpochs, decodePartitionMetadata } from '../core/checkpoint-text.ts';
 import type { EpochStart } from '../core/leader-epochs.ts';
-import type { ProducerEntry } from '../core/producer-entry.ts';
+import { batchAt, batchCountOf, type CachedBatch, type ProducerEntry } from '../core/producer-entry.ts';
 import { decodeSnapshot } from '../core/producer-snapshot.ts';
 import { parseFileName, suffixes } from '../core/segment-names.ts';
 import { decodeAborted, type AbortedEntry } from '../core/transaction-index.ts';
@@ -150,8 +150,13 @@ export function dumpTransactionIndex(disk: Disk, path: string): readonly Aborted
   return decodeAborted(disk.readFile(path));
 }
 
-export function dumpProducerSnapshot(disk: Disk, path: string): readonly ProducerEntry[] | undefined {
-  return decodeSnapshot(disk.readFile(path));
+type DumpedProducer = Omit<ProducerEntry, 'batches'> & { readonly batches: readonly CachedBatch[] };
+
+export function dumpProducerSnapshot(disk: Disk, path: string): readonly DumpedProducer[] | undefined {
+  return decodeSnapshot(disk.readFile(path))?.map((entry) => ({
+    ...entry,
+    batches: Array.from({ length: batchCountOf(entry) }, (_, index) => batchAt(entry, index)),
+  }));
 }
 
 export function dumpEpochs(disk: Disk, path: string): readonly EpochStart[] | undefined {

@@ -81,7 +81,7 @@ function segmentLimitOf(
       unit: 'entries',
       setting: 'max.log.segments',
       action: 'postponed a segment roll',
-      max: config.maxSegments ?? Infinity,
+      max: config.maxSegments ?? (() => Infinity),
       measure,
     },
   );

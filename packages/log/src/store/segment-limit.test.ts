@@ -4,7 +4,7 @@ import { batch, LogFixture, readAll } from '../testing/log-fixture.ts';
 test.each([{ segmentMs: 1 }, { segmentIndexBytes: 4 }, { segmentBytes: 100 }])(
   'a topic with %j stops rolling at max.log.segments, and other logs can still roll once',
   async (config) => {
-    const fixture = await LogFixture.open({ config, store: { maxSegments: 5 } });
+    const fixture = await LogFixture.open({ config, store: { maxSegments: () => 5 } });
     const fill = (partition: number) => {
       const log = fixture.log(partition);
       for (let i = 0; i < 20; i++) {

@@ -22,7 +22,7 @@ export interface LogStoreConfig {
   /** The maximum number of cached file handles. Default 4096. */
   readonly maxOpenFiles?: number;
   /** max.log.segments: the number of segments of all logs above which rolls are postponed. Unlimited by default. */
-  readonly maxSegments?: number;
+  readonly maxSegments?: () => number;
   /** producer.id.expiration.ms. Default one day. */
   readonly producerIdExpirationMs?: number;
   /** num.recovery.threads.per.data.dir: the number of logs recovered concurrently per directory. Default 2. */

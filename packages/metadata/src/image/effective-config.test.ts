@@ -139,11 +139,17 @@ test('any negative log.retention.ms means unlimited retention', () => {
   expect(logConfigOf(effectiveTopicConfig(context, 'orders')).retentionMs).toBe(-1);
 });
 
+test('a topic accepts a compressed record that is as large as its max.message.bytes', () => {
+  const image = configs([TOPIC, 't', 'max.message.bytes', String(50 << 20)]);
+  expect(logConfigOf(effectiveTopicConfig(context(image, {}), 't')).maxDecompressedMessageBytes).toBe(50 << 20);
+});
+
 test.each([
-  { topic: undefined, broker: undefined, record: 32 << 20, batch: 32 << 20 },
+  { topic: undefined, broker: undefined, record: 64 << 20, batch: 64 << 20 },
   { topic: 1000, broker: undefined, record: 1000, batch: 32 << 20 },
   { topic: 2_000_000_000, broker: undefined, record: 32 << 20, batch: 32 << 20 },
   { topic: 2_000_000_000, broker: 5000, record: 5000, batch: 32 << 20 },
+  { topic: undefined, broker: 5000, record: 5000, batch: 32 << 20 },
   { topic: undefined, broker: 100 << 20, record: 100 << 20, batch: 100 << 20 },
 ])('max.decompressed.message.bytes of $topic on the topic and $broker on the broker', (limits) => {
   const key = 'max.decompressed.message.bytes';

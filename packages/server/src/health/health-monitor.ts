@@ -18,6 +18,7 @@ import type { OwnershipState } from '@tidelog/remote';
 import type { NodeParts } from '../node-parts.ts';
 import { BrokerObserver, noBrokerObservation } from './broker-observer.ts';
 import { UnchangedSince } from './core/unchanged-since.ts';
+import { LimitMonitor } from './limit-monitor.ts';
 import { summarizeMetadata, type Summarized } from './metadata-summary.ts';
 import { PeerProbes } from './peer-probes.ts';
 import type { RecentLog } from './recent-log.ts';
@@ -44,6 +45,7 @@ export class HealthMonitor {
   readonly #stallMs: Millis;
   readonly #voterProbes: PeerProbes;
   readonly #failing = new UnchangedSince();
+  readonly #limits: LimitMonitor;
   #role: BrokerRole | undefined;
   #summarized: (Summarized & { readonly image: MetadataImage }) | undefined;
   #inFlight: Promise<NodeReport> | undefined;
@@ -55,6 +57,7 @@ export class HealthMonitor {
     const { world, config, security, metrics } = parts;
     this.#parts = parts;
     this.#log = log;
+    this.#limits = new LimitMonitor(parts);
     this.#stallMs = config.settings.current['health.stall.ms'];
     this.#intervalMs = Math.min(5000, Math.max(reuseMs, this.#stallMs / 6));
     this.#task = new PeriodicTask(world, {
@@ -144,12 +147,14 @@ export class HealthMonitor {
     const { pendingWrites, ...observed } =
       role === undefined ? noBrokerObservation : await scheduler.run(role.observer.observePartitions(reassignments));
     const remote = await scheduler.run(observeRemoteStorage(this.#parts, role?.broker));
+    const limits = await scheduler.run(this.#limits.observe());
     const { isLeaderConfirmed, leaderId } = raft.state();
     return {
       ...observed,
       ...role?.shareObserver.observe(),
       ...this.#fromMetrics(),
       groups,
+      limits,
       remote,
       voters,
       brokers: brokers.map((one) => ({ ...one, isFenced: loader.image.cluster.broker(one.id)?.fenced ?? true })),

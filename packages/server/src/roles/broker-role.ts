@@ -1,6 +1,6 @@
 /** Starts the broker role: replicas, coordinators, request handlers, and the client and inter-broker listeners. */
 import { Broker } from '@tidelog/broker';
-import type { Uuid } from '@tidelog/core';
+import { registerLimit, type Uuid } from '@tidelog/core';
 import type { MetadataLoader } from '@tidelog/metadata';
 import { bind, Dispatcher, KafkaListener, type BoundHandler, type Endpoint } from '@tidelog/net';
 import { withCertificateChecks, type FirstImage } from '@tidelog/security';
@@ -114,12 +114,19 @@ async function startListeners(
     metrics,
     handlers: parts.wrapHandler === undefined ? handlers : handlers.map(parts.wrapHandler),
     listenerKind: 'broker',
-    maxRequestElements: config.settings.current['socket.request.max.elements'],
+    maxRequestElements: () => config.settings.current['socket.request.max.elements'],
     identity: { clusterId: parts.realClusterId, nodeId: config.nodeId },
     features: () => advertisedFeatures(config, loader.image, parts.raft.kraftVersion),
   });
   // The broker-wide limiter, shared by all client listeners.
   const clients = createConnectionLimiter(parts, () => connectionLimits(config.settings.current));
+  registerLimit(metrics, {
+    kind: 'connections',
+    unit: 'entries',
+    setting: 'max.connections',
+    max: () => clients.limits.maxConnections,
+    measure: () => clients.count,
+  });
   const bound = new Map<string, { host: string; port: number }>();
   for (const { listenerName, host, port } of config.brokerListeners) {
     const isPrivileged = listenerName === config.interBrokerListenerName;

@@ -37,7 +37,7 @@ export async function startController(parts: NodeParts): Promise<RunningControll
     bootstrapRecords,
   });
   const quorum = quorumHandlers(raft, authorizer);
-  const maxRequestElements = config.settings.current['socket.request.max.elements'];
+  const maxRequestElements = (): number => config.settings.current['socket.request.max.elements'];
   const dispatcher = new Dispatcher({
     world,
     logger,

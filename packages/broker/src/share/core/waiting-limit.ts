@@ -7,12 +7,12 @@ const guaranteedWaitingRecords = 1000;
 
 export class WaitingLimit {
   /** max.share.waiting.records */
-  readonly max: number;
+  readonly #max: () => number;
   readonly #counts = new Map<object, number>();
   #used = 0;
 
-  constructor(max: number) {
-    this.max = max;
+  constructor(max: () => number) {
+    this.#max = max;
   }
 
   /** The sum of the reported counts. */
@@ -30,7 +30,7 @@ export class WaitingLimit {
   /** Returns how many more waiting or archiving records the share-partition `owner` may have if it has `count`. */
   capacityOf(owner: object, count: number): number {
     const ofOthers = this.#used - (this.#counts.get(owner) ?? 0);
-    const limit = Math.min(maxWaitingRecords, Math.max(guaranteedWaitingRecords, this.max - ofOthers));
+    const limit = Math.min(maxWaitingRecords, Math.max(guaranteedWaitingRecords, this.#max() - ofOthers));
     return Math.max(0, limit - count);
   }
 }

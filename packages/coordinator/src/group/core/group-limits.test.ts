@@ -4,8 +4,7 @@ import { ClassicMembers, commitOffset, type CommitSpec } from '../../testing/cla
 import { ConsumerMembers } from '../../testing/consumer-members.ts';
 import { GroupHarness } from '../../testing/group-harness.ts';
 
-const full = 'GROUP_MAX_SIZE_REACHED';
-const tooLarge = 'INVALID_COMMIT_OFFSET_SIZE';
+const full = 'COORDINATOR_NOT_AVAILABLE';
 
 function setUp(settings: TestSettings) {
   const harness = new GroupHarness({ settings: { 'group.initial.rebalance.delay.ms': 0, ...settings } });
@@ -19,7 +18,7 @@ test('the groups budget rejects every way to create a group until one is deleted
   const { harness, commit } = setUp({ 'max.state.bytes': ['groups:2000'] });
   expect(commit({})).toBe('NONE');
   harness.failOver();
-  expect(commit({ groupId: 'h' })).toBe(tooLarge);
+  expect(commit({ groupId: 'h' })).toBe(full);
   expect(new ClassicMembers(harness, 'h').join('a')).toBe(full);
   expect(new ConsumerMembers(harness, 'h').join('a')).toContain(full);
   expect([...harness.core.groups.keys()]).toEqual(['g']);
@@ -55,13 +54,13 @@ test('the group_members budget rejects new members of a consumer group, whicheve
 
 test('the committed_offsets budget rejects new offsets and longer metadata, but not updates', () => {
   const { harness, commit } = setUp({ 'max.state.bytes': ['committed_offsets:700'] });
-  expect([0, 1, 2].map((partition) => commit({ partition }))).toEqual(['NONE', 'NONE', tooLarge]);
+  expect([0, 1, 2].map((partition) => commit({ partition }))).toEqual(['NONE', 'NONE', full]);
   harness.failOver();
-  expect(commit({ partition: 2 })).toBe(tooLarge);
-  expect(commit({ metadata: 'm'.repeat(500) })).toBe(tooLarge);
+  expect(commit({ partition: 2 })).toBe(full);
+  expect(commit({ metadata: 'm'.repeat(500) })).toBe(full);
   expect(commit({ offset: 2, metadata: 'short' })).toBe('NONE');
   expect(commit({ producer: { producerId: 1, producerEpoch: 0 } })).toBe('NONE');
-  expect(commit({ producer: { producerId: 2, producerEpoch: 0 } })).toBe(tooLarge);
+  expect(commit({ producer: { producerId: 2, producerEpoch: 0 } })).toBe(full);
   harness.request((to) => ({ type: 'deleteGroup', groupId: 'g', to }));
   expect(harness.core.offsets.committedBytes).toBe(0);
 });

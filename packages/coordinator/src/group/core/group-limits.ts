@@ -4,7 +4,7 @@
  * ones.
  */
 import { noStateLimit, textBytes, type Millis, type StateLimit } from '@tidelog/core';
-import { ErrorCode } from '@tidelog/protocol';
+import { noCapacity } from '../../runtime/core/no-capacity.ts';
 import { joinError, syncError } from './classic/classic-responses.ts';
 import type { Group } from './group-host.ts';
 import type { ConsumerHeartbeatRequest, GroupInput } from './group-inputs.ts';
@@ -44,34 +44,36 @@ export function rejectOverLimit(core: LimitedGroups, input: GroupInput, ctx: Gro
 
 function limitResponse({ limits, groups, typeOf }: LimitedGroups, input: GroupInput, now: Millis): object | undefined {
   const hasGroup = (groupId: string): boolean => groups.has(groupId) || limits.groups.admit(groupBytes(groupId), now);
-  const full = ErrorCode.GROUP_MAX_SIZE_REACHED;
   switch (input.type) {
     case 'join': {
       const { groupId, memberId } = input.request;
       const growth = joinGrowth(groups.get(groupId), input, typeOf);
       const fits = (memberId !== '' || hasGroup(groupId)) && limits.members.admit(growth, now);
-      return fits ? undefined : joinError(full, '');
+      return fits ? undefined : joinError(noCapacity, '');
     }
     case 'sync': {
       const group = groups.get(input.request.groupId);
       const growth = group && typeOf(group).classicApis.syncGrowth?.(group, input.request);
-      return limits.members.admit(growth ?? 0, now) ? undefined : syncError(full);
+      return limits.members.admit(growth ?? 0, now) ? undefined : syncError(noCapacity);
     }
     case 'consumerHeartbeat':
     case 'shareHeartbeat': {
       const { groupId, memberEpoch } = input.request;
       if (memberEpoch === joinEpoch && !hasGroup(groupId)) {
-        return heartbeatError(full, 'The coordinator has no capacity for more groups (groups in max.state.bytes).');
+        return heartbeatError(
+          noCapacity,
+          'The coordinator has no capacity for more groups (groups in max.state.bytes).',
+        );
       }
       if (limits.members.admit(heartbeatGrowth(groups.get(groupId), input), now)) return undefined;
       return heartbeatError(
-        full,
+        noCapacity,
         'The coordinator has no capacity for this member (group_members in max.state.bytes).',
       );
     }
     case 'commitOffsets':
       if (input.generationIdOrMemberEpoch >= 0 || hasGroup(input.groupId)) return undefined;
-      return commitFailure(input.topics, ErrorCode.INVALID_COMMIT_OFFSET_SIZE);
+      return commitFailure(input.topics, noCapacity);
     default:
       return undefined;
   }

@@ -25,6 +25,8 @@ type TestInput = TransactionInput extends infer Each
 /** Runs a `TransactionsCore` whose records commit immediately and whose log can be replayed after a failover. */
 class TransactionHarness {
   now = 0;
+  /** The usage of the transactional_ids budget, which is 1,000,000 bytes. */
+  idBytes = 0;
   /** The simulated forward jump of the wall clock, in milliseconds. */
   wallOffset = 0;
   /** The unconfirmed jumps of the wall clock. */
@@ -126,8 +128,9 @@ class TransactionHarness {
     return new TransactionsCore({
       settings,
       expiryClock: () => expiryClockAt(this.now + this.wallOffset, this.clockJumps),
+      limit: new StateLimit({ max: () => 1e6, measure: () => this.idBytes }),
       partitionsLimit: new StateLimit({
-        max: 1000,
+        max: () => 1000,
         measure: () => partitionsBytes(this.#core.transactions.get(transactionalId)?.partitions ?? new Map()),
       }),
       writeMarkers: ({ ending, isCommit, partitions }) => {
@@ -410,6 +413,21 @@ test('an unused transactional ID expires after transactional.id.expiration.ms', 
   expect(harness.end(0)).toBe('INVALID_PRODUCER_ID_MAPPING | none -@-');
 });
 
+test('an idle transactional ID is evicted early only while the budget is nearly used up', () => {
+  const harness = new TransactionHarness();
+  harness.init({ freshProducerId: 7 });
+  harness.failOver();
+  const isEvictedAt = (now: number, idBytes: number): boolean => {
+    Object.assign(harness, { now, idBytes });
+    harness.tick();
+    return harness.log.at(-1)?.value === null;
+  };
+  const idleMs = settings.current['transactional.id.eviction.idle.ms'];
+  expect(isEvictedAt(idleMs, 950_000)).toBe(false);
+  expect(isEvictedAt(2 * idleMs, 850_000)).toBe(false);
+  expect(isEvictedAt(3 * idleMs, 950_000)).toBe(true);
+});
+
 test('a transaction is completed later if its CompleteCommit record cannot be written', () => {
   const harness = new TransactionHarness();
   harness.init({ freshProducerId: 7 });
@@ -480,7 +498,7 @@ test('new partitions are rejected at the transaction_partitions budget, and exis
   const add = (from: number): string => harness.add(0, { partitions: Array.from({ length: 100 }, (_, i) => from + i) });
   expect([add(0), add(100), add(0)]).toEqual([
     'NONE | Ongoing 7@0',
-    'POLICY_VIOLATION | Ongoing 7@0',
+    'COORDINATOR_NOT_AVAILABLE | Ongoing 7@0',
     'NONE | Ongoing 7@0',
   ]);
 });

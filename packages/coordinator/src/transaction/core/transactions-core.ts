@@ -11,6 +11,7 @@ import { assert, type Millis, type StateLimit } from '@tidelog/core';
 import type { ExpiryClock } from '@tidelog/log';
 import { ErrorCode } from '@tidelog/protocol';
 import { fitsWire } from '../../group/core/text-limit.ts';
+import { noCapacity } from '../../runtime/core/no-capacity.ts';
 import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/shard-core.ts';
 import type { Requester, StepContext } from '../../runtime/core/step-context.ts';
 import { Timeline } from '../../runtime/core/timeline.ts';
@@ -49,6 +50,8 @@ export interface TransactionsCoreOptions {
   readonly expiryClock: () => ExpiryClock;
   /** The broker's limit on the memory of transactional IDs, in bytes. Defaults to no limit. */
   readonly limit?: StateLimit;
+  /** Called with the number of transactional IDs that were removed early because `limit` is nearly reached. */
+  readonly onEvicted?: (count: number) => void;
   /** The broker's limit on the memory of the partitions of open transactions, in bytes. Defaults to no limit. */
   readonly partitionsLimit?: StateLimit;
 }
@@ -210,7 +213,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     if (needsId && freshProducerId === undefined) return ctx.replyNow(to, needsProducerId);
     const growth = known === undefined ? transactionalIdBytes(transactionalId) : 0;
     if (this.#options.limit?.admit(growth, ctx.now) === false) {
-      return ctx.replyNow(to, rejected(ErrorCode.POLICY_VIOLATION));
+      return ctx.replyNow(to, rejected(noCapacity));
     }
     const next: Transaction = {
       producerId: needsId ? (freshProducerId ?? -1) : known.producerId,
@@ -244,7 +247,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     if (isOpen && partitions === undefined) return this.#confirm(input, ErrorCode.NONE, ctx);
     if (verifyOnly) return reject(ErrorCode.TRANSACTION_ABORTABLE);
     const growth = partitionsBytes(partitions ?? noPartitions) - partitionsBytes(known.partitions);
-    if (this.#options.partitionsLimit?.admit(growth, ctx.now) === false) return reject(ErrorCode.POLICY_VIOLATION);
+    if (this.#options.partitionsLimit?.admit(growth, ctx.now) === false) return reject(noCapacity);
     const next: Transaction = {
       ...known,
       previousProducerId: -1,
@@ -387,14 +390,20 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   }
 
   #expireIdleIds(ctx: TransactionContext): void {
-    const { settings, expiryClock } = this.#options;
+    const { settings, expiryClock, limit, onEvicted } = this.#options;
     const expirationMs = settings.current['transactional.id.expiration.ms'];
+    // Eviction is early expiration, for applications that use a new transactional ID for every transaction.
+    const evictionMs = limit?.isNearlyFull(ctx.now) ? settings.current['transactional.id.eviction.idle.ms'] : Infinity;
     const clock = expiryClock();
+    let evicted = 0;
     for (const [transactionalId, known] of this.transactions) {
-      if (!isIdle(known) || clock.ageOf(known.updatedAt) <= expirationMs) continue;
+      const idleMs = clock.ageOf(known.updatedAt);
+      if (!isIdle(known) || idleMs <= Math.min(expirationMs, evictionMs)) continue;
+      if (idleMs <= expirationMs) evicted++;
       this.timeline.delete(this.transactions, transactionalId);
       ctx.append({ transactionalId, value: null });
     }
+    if (evicted > 0) onEvicted?.(evicted);
   }
 
   #list(): ListedTransaction[] {

@@ -197,6 +197,11 @@ export const causes = {
     advice: 'Start its workers, or check their logs. "tidelog queues list" shows the job counts.',
     isSensitive: true,
   },
+  'limit-nearly-reached': {
+    severity: 'warning',
+    summary: 'A node uses at least 80% of a limit',
+    advice: 'Raise the limit with "tidelog configs alter", which needs no restart, or stop the client that uses it up.',
+  },
   'client-throttled': {
     severity: 'warning',
     summary: 'A client exceeds its quota and is throttled',

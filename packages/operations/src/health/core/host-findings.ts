@@ -1,4 +1,4 @@
-/** Diagnoses the resources of each node: disks, certificates, the clock, and what it recently logged. */
+/** Diagnoses the resources of each node: disks, limits, certificates, the clock, and what it recently logged. */
 import type { Finding } from '../../views/health.ts';
 import { finding, type Cause } from './causes.ts';
 import type { DirectoryReport, LogEntry, NodeReport } from './node-report.ts';
@@ -9,7 +9,7 @@ const maxClockSkewMs = 10_000;
 
 export function hostFindings(reports: readonly NodeReport[]): Finding[] {
   return [
-    ...reports.flatMap((report) => [...diskFindings(report), ...certificateFindings(report)]),
+    ...reports.flatMap((report) => [...diskFindings(report), ...limitFindings(report), ...certificateFindings(report)]),
     ...clockFindings(reports),
     ...logFindings(reports),
   ];
@@ -33,6 +33,13 @@ function diskFindings({ nodeId, stallMs, directories, corruptReplicas }: NodeRep
     ...directories.flatMap(check),
     ...(corruptReplicas.length > 0 ? [finding('corrupt-log', corrupt, { nodeId })] : []),
   ];
+}
+
+function limitFindings({ nodeId, limits = [] }: NodeReport): Finding[] {
+  return limits.map(({ setting, unit, used, max }) => {
+    const usage = `${Math.floor((100 * used) / max)}% of ${setting} (${used} of ${max} ${unit})`;
+    return finding('limit-nearly-reached', `Node ${nodeId} uses ${usage}.`, { nodeId });
+  });
 }
 
 function certificateFindings({ nodeId, certificates }: NodeReport): Finding[] {
@@ -69,6 +76,7 @@ const loggedCauses: readonly (readonly [RegExp, Cause | undefined])[] = [
   [/^access denied/, 'access-denied'],
   [/^(SASL authentication|TLS handshake) failed/, 'authentication-failed'],
   [/^rejected a request because .* would exceed|^connection rejected/, 'limit-reached'],
+  [/^a limit is nearly reached/, undefined],
   [
     /^the metadata quorum has no|^fenced a broker|^the certificate of|^the disk is (nearly full|not completing)/,
     undefined,

@@ -37,6 +37,8 @@ export interface NodeReport {
   readonly unattendedShareGroups?: readonly UnattendedShareGroup[] | undefined;
   readonly throttledClients: readonly ThrottledClient[];
   readonly certificates: readonly { readonly listener: string; readonly expiresInMs: number }[];
+  /** The limits that are nearly or fully used. */
+  readonly limits?: readonly LimitReport[] | undefined;
   readonly recentLog: readonly LogEntry[];
   /** Absent if the node has no bucket. */
   readonly remote?: RemoteReport | undefined;
@@ -114,6 +116,14 @@ export interface DirectoryReport {
   readonly usableBytes: number;
   /** The longest time that a write has been pending without progress. */
   readonly pendingWriteMs: number;
+}
+
+export interface LimitReport {
+  /** The name of the setting, for example `max.producer.ids` or `acls in max.state.bytes`. */
+  readonly setting: string;
+  readonly unit: string;
+  readonly used: number;
+  readonly max: number;
 }
 
 export interface ReassignmentReport {

@@ -11,6 +11,7 @@ import {
   type OffsetFetch,
   type ResponseInputOf,
 } from '@tidelog/protocol';
+import { noCapacity } from '../../../runtime/core/no-capacity.ts';
 import { consumerProtocolSince } from '../consumer/consumer-offset-rules.ts';
 import type { Group, GroupHost } from '../group-host.ts';
 import type { CommitInput, CommitTopic, FetchInput, OffsetDeleteRequest } from '../group-inputs.ts';
@@ -106,7 +107,7 @@ export class OffsetRequests {
       metadata,
       isPending,
     });
-    if (!offsetLimit.admit(growth, ctx.now)) return ErrorCode.INVALID_COMMIT_OFFSET_SIZE;
+    if (!offsetLimit.admit(growth, ctx.now)) return noCapacity;
     const { retentionTimeMs } = input;
     const value: CommittedOffset = {
       offset: committedOffset,

@@ -297,9 +297,9 @@ test("a consumer group's ID cannot be used by share consumers", () => {
 });
 
 test('the state limits apply to share groups, their members and their partitions', () => {
-  expect(codeOf(new TestGroup({ 'max.state.bytes': ['groups:100'] }).heartbeat('a'))).toBe('GROUP_MAX_SIZE_REACHED');
+  expect(codeOf(new TestGroup({ 'max.state.bytes': ['groups:100'] }).heartbeat('a'))).toBe('COORDINATOR_NOT_AVAILABLE');
   expect(codeOf(new TestGroup({ 'max.state.bytes': ['group_members:100'] }).heartbeat('a'))).toBe(
-    'GROUP_MAX_SIZE_REACHED',
+    'COORDINATOR_NOT_AVAILABLE',
   );
   const group = new TestGroup({ 'max.state.bytes': ['groups:2000'] });
   group.heartbeat('a');
