@@ -8,7 +8,7 @@
  * This file only wires the other packages together and contains no policy. Components stop in reverse start order.
  */
 import { EventHistory } from '@tidelog/console';
-import { randomUuid, type Logger, type Uuid } from '@tidelog/core';
+import { PeriodicTask, randomUuid, type Logger, type Uuid } from '@tidelog/core';
 import { LogStore } from '@tidelog/log';
 import { MetadataLoader, snapshotValues, type MetadataImage } from '@tidelog/metadata';
 import { Connections, NetworkBudgets } from '@tidelog/net';
@@ -177,6 +177,7 @@ async function assemble(
   const store = await openLogStore(options, config, { identities, failed });
   let brokerEpoch = (): number => -1;
   onStop(() => store.close({ brokerEpoch: brokerEpoch() }));
+  startSegmentCheckpoints({ ...options, config, store, onStop });
   const toControllers = security.outbound(config.controllerListenerNames[0] ?? '');
   const connectionsFor = (purpose: string, { onLost, traffic }: LinkOptions = {}): Connections => {
     const clientId = `node-${config.nodeId}-${purpose}`;
@@ -248,6 +249,14 @@ async function openLogStore(
   });
   exposeLogStore(options.metrics, store);
   return store;
+}
+
+/** Runs on every node, because the metadata log of a controller also needs recovery after a crash. */
+function startSegmentCheckpoints(parts: Pick<NodeParts, 'world' | 'config' | 'store' | 'onStop'>): void {
+  const intervalMs = parts.config.settings.current['log.flush.offset.checkpoint.interval.ms'];
+  const task = new PeriodicTask(parts.world, { intervalMs, run: () => parts.store.checkpointSegments() });
+  task.start(intervalMs);
+  parts.onStop(() => task.stop());
 }
 
 /**

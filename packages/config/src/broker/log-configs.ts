@@ -47,7 +47,7 @@ export const logConfigs = {
   'log.flush.offset.checkpoint.interval.ms': int(60_000, {
     min: 0,
     importance: 'high',
-    doc: 'Interval at which log recovery points are checkpointed.',
+    doc: 'Interval at which growing logs are synced and checkpointed, which limits what crash recovery reads.',
   }),
   'log.flush.scheduler.interval.ms': long(longMax, {
     importance: 'high',

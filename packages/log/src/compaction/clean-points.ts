@@ -3,7 +3,7 @@
  * must never be too high, or the cleaner would remove a tombstone but keep the older record that the tombstone deletes.
  * The file is therefore written immediately whenever an offset decreases, a log is deleted or a compaction ends.
  */
-import type { Disk } from '@tidelog/core';
+import { DiskError, type Disk } from '@tidelog/core';
 import { encodeOffsets, type CheckpointEntry } from '../core/checkpoint-text.ts';
 import { directoryFiles } from '../core/segment-names.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
@@ -21,7 +21,7 @@ export class CleanPoints {
   }
 
   /** Records the offsets loaded at startup, so that an unchanged file is not rewritten. */
-  onLoaded(directory: DirectoryHealth, offsets: ReadonlyMap<string, number>): void {
+  async onLoaded(directory: DirectoryHealth, offsets: ReadonlyMap<string, number>): Promise<void> {
     let same = true;
     let known = 0;
     for (const { name, maintenance } of this.#of(directory)) {
@@ -30,8 +30,15 @@ export class CleanPoints {
       known++;
       same &&= offsets.get(name) === cleanPoint;
     }
-    if (same && known === offsets.size) this.#written.set(directory, this.#text(directory));
-    else this.write(directory);
+    if (same && known === offsets.size) return void this.#written.set(directory, this.#text(directory));
+    try {
+      this.write(directory);
+    } catch (error) {
+      if (!(error instanceof DiskError) || error.code !== 'ENOSPC') throw error;
+      // An entry may be too high. Without the file, the next process cleans every log from its start.
+      this.#disk.remove(`${directory.path}/${directoryFiles.cleaner}`);
+      await this.#disk.syncDirectory(directory.path);
+    }
   }
 
   /** Writes the directory's checkpoint if it has changed. Throws DiskError. */

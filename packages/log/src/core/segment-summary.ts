@@ -2,11 +2,12 @@
  * The `<base>.summary` file, which is specific to Tidelog. It records what the indexes must contain for a segment of a
  * given size. Without it, a lost or outdated index would look valid, because Kafka's index formats have no checksum and
  * a segment without aborted transactions has no `.txnindex`. It also stores values that startup would otherwise have to
- * read from the batches.
+ * read from the batches. The summary of an active segment describes a prefix; see partition/segment-checkpoint.ts.
  *
  *   line 1: CRC-32C of line 2, in decimal      line 2: SegmentSummary and a version, as JSON
  */
 import { crc32c } from '@tidelog/core';
+import { suffixes } from './segment-names.ts';
 
 const version = 0;
 
@@ -57,4 +58,17 @@ export function decodeSummary(bytes: Buffer): SegmentSummary | undefined {
   if (json === '' || crc !== String(crc32c(Buffer.from(json)))) return undefined;
   const summary = JSON.parse(json) as SegmentSummary & { readonly version: number };
   return summary.version === version ? summary : undefined;
+}
+
+/** Returns the suffix and the checksum of each index file. */
+export function indexFilesOf({
+  offsetIndex,
+  timeIndex,
+  txnIndex,
+}: SegmentSummary): (readonly [string, FileChecksum])[] {
+  return [
+    [suffixes.index, offsetIndex],
+    [suffixes.timeIndex, timeIndex],
+    [suffixes.txnIndex, txnIndex],
+  ];
 }

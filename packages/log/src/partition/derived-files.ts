@@ -6,13 +6,13 @@
  *   .index, .timeindex        the size in the summary; IndexFile verifies the CRC when it reads the file
  *   leader-epoch-checkpoint   the epochs in the summaries
  */
-import { DiskError } from '@tidelog/core';
+import { crc32c, DiskError } from '@tidelog/core';
 import { verifyCrc } from '@tidelog/protocol';
 import { decodeEpochs } from '../core/checkpoint-text.ts';
 import { LeaderEpochs } from '../core/leader-epochs.ts';
 import type { Producers } from '../core/producers.ts';
 import { suffixes } from '../core/segment-names.ts';
-import { decodeSummary } from '../core/segment-summary.ts';
+import { decodeSummary, indexFilesOf } from '../core/segment-summary.ts';
 import { scanSegment, type ScannedBatch } from '../segment/segment-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 import { corruptLogError } from '../shared/log-offline-error.ts';
@@ -49,11 +49,7 @@ function loadIndexes({ context }: LogState, segment: Segment): string | undefine
   if (summary.sizeInBytes !== segment.sizeInBytes) {
     return `${path} describes a segment of ${summary.sizeInBytes} bytes, but the segment has ${segment.sizeInBytes}`;
   }
-  for (const [suffix, { size }] of [
-    [suffixes.index, summary.offsetIndex],
-    [suffixes.timeIndex, summary.timeIndex],
-    [suffixes.txnIndex, summary.txnIndex],
-  ] as const) {
+  for (const [suffix, { size }] of indexFilesOf(summary)) {
     const found = disk.stat(segment.pathOf(suffix))?.size;
     if (found === size || (found === undefined && size === 0 && suffix === suffixes.txnIndex)) continue;
     return `${segment.pathOf(suffix)} ${found === undefined ? 'is missing' : `has ${found} bytes instead of ${size}`}`;
@@ -61,8 +57,28 @@ function loadIndexes({ context }: LogState, segment: Segment): string | undefine
   if (!segment.transactions.load(summary.txnIndex)) {
     return `${segment.pathOf(suffixes.txnIndex)} does not match its checksum`;
   }
-  segment.replaceIndexes(segment.newIndexes(summary));
+  segment.loadSummary(summary);
   return undefined;
+}
+
+/**
+ * Loads the indexes of the part of a segment that its summary describes, if that part ends at or below `durableEnd`.
+ * Otherwise it clears the indexes, so that recovery reads the whole segment. Throws DiskError.
+ */
+export function restoreCheckpointedPrefix({ context }: LogState, segment: Segment, durableEnd: number): void {
+  const { disk } = context.world;
+  const read = (path: string): Buffer => (disk.stat(path) === undefined ? Buffer.alloc(0) : disk.readFile(path));
+  segment.resetDerivedState();
+  const summary = decodeSummary(read(segment.pathOf(suffixes.summary)));
+  if (summary?.baseOffset !== segment.baseOffset) return;
+  if (summary.nextOffset > durableEnd || summary.sizeInBytes > segment.sizeInBytes) return;
+  for (const [suffix, { size, crc }] of indexFilesOf(summary)) {
+    const path = segment.pathOf(suffix);
+    const content = read(path);
+    if (content.length < size || crc32c(content.subarray(0, size)) !== crc) return;
+    if (content.length > size) context.handles.once(path, 'write', (file) => file.truncate(size));
+  }
+  if (segment.transactions.load(summary.txnIndex)) segment.loadSummary(summary);
 }
 
 /** Rebuilds all three indexes. `producers` is the state at the segment's base offset, and is advanced to its end. */
@@ -107,11 +123,17 @@ export function restoreEpochs(state: LogState, segments: readonly Segment[]): vo
   const problem = exists ? (entries === undefined ? 'is corrupt' : 'does not match the batches') : 'is missing';
   context.logger.warn({ log: state.name, path: epochFile.path }, `${epochFile.path} ${problem}; rebuilding it`);
   for (const { epoch, firstOffset } of ranges) if (epoch > epochs.latest) epochs.assign(epoch, firstOffset);
+  saveEpochs(state);
+}
+
+/** Writes the leader epochs. On a full disk, the log writes them before its next batch instead. */
+export function saveEpochs({ epochFile }: LogState): void {
   epochFile.onChange();
   unlessExhausted(() => epochFile.write());
 }
 
-function unlessExhausted(write: () => void): void {
+/** Runs a write that is repeated later if it fails for lack of disk space or file descriptors. */
+export function unlessExhausted(write: () => void): void {
   try {
     write();
   } catch (error) {

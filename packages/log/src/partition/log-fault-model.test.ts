@@ -81,6 +81,7 @@ class Run {
     },
     flush: () => this.#attempt(this.#log.flush()),
     checkpoint: () => this.#attempt(this.#fixture.store.checkpoint()),
+    checkpointSegments: () => this.#attempt(this.#fixture.store.checkpointSegments()),
     wait: () => this.#fixture.world.advance(1100),
     truncate: () => this.#truncate(),
     delete: () => {
@@ -114,7 +115,7 @@ class Run {
     });
     // Odd seeds often delete records on a full disk.
     const often = 1 + 2 * (seed % 2);
-    const usual = { append: 12, commit: 4, flush: 1, checkpoint: 2, wait: 1, truncate: 2 };
+    const usual = { append: 12, commit: 4, flush: 1, checkpoint: 2, checkpointSegments: 3, wait: 1, truncate: 2 };
     const weights = { ...usual, delete: often, fill: often, free: 2, stop: 1, kill: 1 };
     this.#deck = Object.entries(weights).flatMap(([name, weight]) => Array.from({ length: weight }, () => name));
   }
@@ -145,7 +146,7 @@ class Run {
   async #step(): Promise<void> {
     const name = must(this.#deck[this.#random.below(this.#deck.length)]);
     this.trace.push(name);
-    if (this.#random.below(name === 'append' ? 15 : 4) === 0) this.#dieWithin(14);
+    if (this.#random.below(name === 'append' ? 15 : 4) === 0) this.#dieWithin(name === 'checkpointSegments' ? 40 : 14);
     await must(this.#steps[name])();
     await this.#fixture.world.settle();
     this.#disk.fault = undefined;
@@ -222,7 +223,7 @@ class Run {
     };
   }
 
-  /** Restarts after a process crash or a power failure, until the log opens. The process can also die in recovery. */
+  /** Restarts after a process crash or a power failure, even on a full disk. The process can also die in recovery. */
   async #restart(): Promise<void> {
     const { world } = this.#fixture;
     const keep = this.#random.below(2) === 0 ? undefined : [0, 0.5, 0.9, 1][this.#random.below(4)];
@@ -236,11 +237,7 @@ class Run {
     const failure = await this.#open();
     this.#disk.fault = undefined;
     if (this.#isDead) return this.#restart();
-    if (failure === undefined) return;
-    if (!this.#isFull) throw failure;
-    this.trace.push('free');
-    this.#disk.capacityBytes = Infinity;
-    return this.#restart();
+    if (failure !== undefined) throw failure;
   }
 
   /** Opens the store and the log. Returns the error if the log is offline. */

@@ -6,7 +6,13 @@ import { must } from '@tidelog/core';
 import { offsetName, parseFileName, parseRemoteMarker, suffixes } from '../core/segment-names.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
-import { restoreEpochs, restoreIndexes } from './derived-files.ts';
+import {
+  restoreCheckpointedPrefix,
+  restoreEpochs,
+  restoreIndexes,
+  saveEpochs,
+  unlessExhausted,
+} from './derived-files.ts';
 import { LogRecovery } from './log-recovery.ts';
 import type { LogState } from './log-state.ts';
 import type { UnsavedFiles } from './log-syncer.ts';
@@ -24,6 +30,11 @@ export interface LogCheckpoints {
 
 /** The files that loading has left to LogSyncer. */
 type Loaded = Omit<UnsavedFiles, 'isMetadataUnsynced'>;
+
+interface Recovered {
+  readonly end: number;
+  readonly unsavedSnapshots: Loaded['unsavedSnapshots'];
+}
 
 /** Opens the log. It does not yield to the event loop if the shutdown was clean and all derived files are intact. */
 export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<Loaded> {
@@ -47,7 +58,8 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   // A recovery point at or below the log start offset does not prove that any batch is durable. In that case, recover
   // from the first segment's base offset, because the first batch may start before the log start offset.
   const durableEnd = recoveryPoint > localStart ? recoveryPoint : state.segments.first.baseOffset;
-  const found = cleanEnd ?? (await recover(state, durableEnd));
+  const { end: found, unsavedSnapshots } =
+    cleanEnd === undefined ? await recover(state, durableEnd) : { end: cleanEnd };
   const isRecovered = cleanEnd === undefined;
   let hasUnsavedState = isRecovered && (found > localStart || state.segments.active.sizeInBytes > 0);
   if (localStart > found) restartAt(state, localStart);
@@ -69,7 +81,7 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
     hasUnsavedState = state.context.world.disk.stat(snapshotPath(state, end)) === undefined;
   }
   state.producers.onHighWatermark(state.offsets.highWatermark);
-  return { isRecovered, hasUnsavedState };
+  return { isRecovered, hasUnsavedState, unsavedSnapshots };
 }
 
 /** Returns the log end offset, or undefined if the files are inconsistent with a clean shutdown. */
@@ -87,12 +99,16 @@ async function loadClean(state: LogState, recoveryPoint: number): Promise<number
   return active.indexes.nextOffset;
 }
 
-/** Recovers the segments that extend past the recovery point, and returns the log end offset. */
-async function recover(state: LogState, recoveryPoint: number): Promise<number> {
-  const durable = state.segments.all.slice(0, state.segments.floorIndex(recoveryPoint));
-  await restoreIndexes(state, durable);
-  restoreEpochs(state, durable);
-  return new LogRecovery(state, recoveryPoint).run();
+/** Recovers the batches that no summary below the recovery point describes. */
+async function recover(state: LogState, recoveryPoint: number): Promise<Recovered> {
+  const { segments } = state;
+  const index = segments.floorIndex(recoveryPoint);
+  await restoreIndexes(state, segments.all.slice(0, index));
+  const durableEnd = Math.min(recoveryPoint, segments.all[index + 1]?.baseOffset ?? Infinity);
+  restoreCheckpointedPrefix(state, segments.floor(recoveryPoint), durableEnd);
+  restoreEpochs(state, segments.all.slice(0, index + 1));
+  const recovery = new LogRecovery(state, recoveryPoint);
+  return { end: await recovery.run(), unsavedSnapshots: recovery.unsavedSnapshots };
 }
 
 /** Loads the producer state after a clean shutdown, which leaves a snapshot at the log end offset. */
@@ -132,7 +148,7 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
   if (segments.length === 0) {
     // All segments are lost. Start at the highest checkpointed offset, so that no offset is assigned twice.
     const first = state.newSegment(Math.max(logStartOffset, recoveryPoint));
-    first.create();
+    unlessExhausted(() => first.create());
     segments.push(first);
   }
   state.segments.load(segments);
@@ -221,7 +237,7 @@ function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: reado
 function finishEpochs(state: LogState): void {
   const end = state.epochs.truncateFromEnd(state.offsets.end);
   const start = state.epochs.truncateFromStart(state.offsets.start);
-  if (end || start) state.epochFile.write();
+  if (end || start) saveEpochs(state);
 }
 
 function restartAt(state: LogState, offset: number): void {
@@ -229,7 +245,7 @@ function restartAt(state: LogState, offset: number): void {
   const fresh = state.newSegment(offset);
   state.segments.resetTo(fresh);
   removeSegments(state, segments, 0);
-  fresh.create();
+  unlessExhausted(() => fresh.create());
   state.epochs.clear();
   // Clear the producer state, or a transaction could stay open forever. Its marker may have been lost, and the
   // coordinator will not resend it.

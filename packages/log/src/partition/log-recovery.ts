@@ -1,22 +1,29 @@
 /**
- * Recovers a log after an unclean shutdown. It reads every segment that extends past the recovery point, and rebuilds
- * the indexes, the producer state and the leader epochs. An invalid batch above the recovery point is a torn write, and
- * the log is truncated there. An invalid batch or a log end below the recovery point means that durable data is
- * corrupt: the log goes offline and its files are not modified.
+ * Recovers a log after an unclean shutdown. It reads the batches after the last segment checkpoint below the recovery
+ * point (see segment-checkpoint.ts), and rebuilds the indexes, the producer state and the leader epochs. An invalid batch
+ * above the recovery point is a torn write, and the log is truncated there. An invalid batch or a log end below the
+ * recovery point means that durable data is corrupt: the log goes offline and its segments are not modified.
+ *
+ * Recovery needs no free disk space. Whatever it cannot write stays in memory, and LogSyncer saves it later.
  */
-import { must } from '@tidelog/core';
+import { DiskError, must } from '@tidelog/core';
 import type { BatchHeader } from '@tidelog/protocol';
 import type { EpochStart } from '../core/leader-epochs.ts';
+import { suffixes } from '../core/segment-names.ts';
 import { scanSegment, type ScannedBatch, type ScanResult } from '../segment/segment-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 import { corruptLogError } from '../shared/log-offline-error.ts';
+import { saveEpochs, unlessExhausted } from './derived-files.ts';
 import { asWritten } from './index-rebuild.ts';
 import type { LogState } from './log-state.ts';
+import type { SegmentStart } from './log-writer.ts';
 import { readProducers, replayProducer, saveSnapshot } from './producer-files.ts';
-import { removeSegments, removeSnapshots } from './segment-files.ts';
+import { removeIfExists, removeSegments, removeSnapshots } from './segment-files.ts';
 
 export class LogRecovery {
   readonly state: LogState;
+  /** The producer snapshots that could not be written, because the disk is full. */
+  readonly unsavedSnapshots: SegmentStart[] = [];
   readonly #recoveryPoint: number;
   /** The entries from leader-epoch-checkpoint, which may be older or newer than the batches. */
   #checkpointedEpochs: readonly EpochStart[] = [];
@@ -31,22 +38,23 @@ export class LogRecovery {
   }
 
   /**
-   * Returns the log end offset. The indexes and epochs of the segments that end at or below the recovery point must be
-   * loaded. Throws LogOfflineError if the log is corrupt below the recovery point.
+   * Returns the log end offset. The indexes and epochs of the segments below the recovery point, and of the
+   * checkpointed prefix of the segment that contains it, must be loaded. Throws LogOfflineError if the log is
+   * corrupt below the recovery point.
    */
   async run(): Promise<number> {
     const { state } = this;
     const first = state.segments.floorIndex(this.#recoveryPoint);
-    const start = must(state.segments.all[first]).baseOffset;
+    const start = must(state.segments.all[first]).indexes.nextOffset;
     this.#checkpointedEpochs = state.epochs.entries;
     state.epochs.truncateFromEnd(start);
     state.replaceProducers(await readProducers(state, start));
     removeSnapshots(state, (offset) => offset > start);
     this.#end = start;
-    const durableEpochs = state.segments.all.slice(0, first).flatMap(({ indexes }) => indexes.epochs);
+    const durableEpochs = state.segments.all.slice(0, first + 1).flatMap(({ indexes }) => indexes.epochs);
     this.#epoch = durableEpochs.reduce((highest, { epoch }) => Math.max(highest, epoch), -1);
     await this.#readFrom(first);
-    state.epochFile.write();
+    saveEpochs(state);
     return this.#end;
   }
 
@@ -61,8 +69,14 @@ export class LogRecovery {
         return this.#truncateTornWrite(index - 1, { end: must(state.segments.all[index - 1]).writtenBytes, problem });
       }
       this.#end = Math.max(this.#end, baseOffset);
-      if (index > first) await saveSnapshot(state, baseOffset, state.producers.entries());
+      if (index > first) {
+        await this.#saveProducers(baseOffset);
+        segment.resetDerivedState();
+      }
       const next = state.segments.all[index + 1];
+      // An unused summary may predate a truncation. It would look valid once the recovery point has passed it again.
+      const mayBeStale = segment.writtenBytes === 0 && (next?.baseOffset ?? Infinity) > state.offsets.recoveryPoint;
+      if (mayBeStale) removeIfExists(state, segment.pathOf(suffixes.summary));
       const result = await this.#rebuild(segment, next?.baseOffset);
       const isLast = next === undefined;
       if (this.#end < this.#recoveryPoint && (isLast || result.problem !== undefined)) {
@@ -71,9 +85,19 @@ export class LogRecovery {
       }
       if (result.problem !== undefined) return this.#truncateTornWrite(index, result);
       if (segment.writtenBytes < segment.sizeInBytes) truncateFile(segment, segment.writtenBytes);
-      segment.spillIndexes();
+      unlessExhausted(() => segment.spillIndexes());
       // Startup must not fill the descriptor table with files that may never be read.
       segment.close();
+    }
+  }
+
+  async #saveProducers(baseOffset: number): Promise<void> {
+    const producers = [...this.state.producers.entries()];
+    try {
+      await saveSnapshot(this.state, baseOffset, producers);
+    } catch (error) {
+      if (!(error instanceof DiskError) || !error.isResourceExhausted) throw error;
+      this.unsavedSnapshots.push({ baseOffset, producers });
     }
   }
 
@@ -88,7 +112,7 @@ export class LogRecovery {
     epochs.assign(epoch, noted >= this.#end && noted < baseOffset ? noted : baseOffset);
   }
 
-  /** Scans a whole segment and rebuilds its indexes, the leader epochs and the producer state. */
+  /** Scans the batches that the segment's indexes lack, and adds them to the indexes, the leader epochs and the producer state. */
   #rebuild(segment: Segment, endOffset?: number): Promise<ScanResult> {
     const { state } = this;
     const onBatch = ({ header, bytes }: ScannedBatch): void => {
@@ -99,11 +123,12 @@ export class LogRecovery {
       this.#end = header.nextOffset;
     };
     return scanSegment(segment, {
-      size: segment.writtenBytes,
+      from: segment.writtenBytes,
+      firstOffset: segment.indexes.nextOffset,
+      size: segment.sizeInBytes,
       checkCrc: true,
       lowestEpoch: this.#epoch,
       endOffset,
-      onStart: () => segment.resetDerivedState(),
       onBatch,
     });
   }
@@ -116,7 +141,7 @@ export class LogRecovery {
     state.context.logger.warn({ ...fields, segments: lost.length }, 'truncating the log at an incomplete write');
     removeSegments(state, lost, 0);
     truncateFile(segment, position);
-    segment.spillIndexes();
+    unlessExhausted(() => segment.spillIndexes());
   }
 }
 

@@ -30,6 +30,8 @@ export interface UnsavedFiles {
   readonly hasUnsavedState: boolean;
   /** True if partition.metadata and the log's directory entry may not be synced yet. */
   readonly isMetadataUnsynced: boolean;
+  /** The producer snapshots that recovery could not write, because the disk is full. */
+  readonly unsavedSnapshots?: readonly SegmentStart[] | undefined;
 }
 
 export class LogSyncer {
@@ -62,6 +64,7 @@ export class LogSyncer {
       if (end > offsets.recoveryPoint || (unsaved.isRecovered && end === offsets.recoveryPoint))
         this.#dirty.add(segment);
     });
+    for (const { baseOffset, producers } of unsaved.unsavedSnapshots ?? []) this.#saveLater(baseOffset, producers);
   }
 
   onWritten(segments: readonly Segment[]): void {

@@ -40,6 +40,7 @@ import { LogSyncer, type UnsavedFiles } from './log-syncer.ts';
 import { LogTier } from './log-tier.ts';
 import { LogTruncation, type TruncateOptions } from './log-truncation.ts';
 import { LogWriter } from './log-writer.ts';
+import { beginSegmentCheckpoint, type FinishCheckpoint } from './segment-checkpoint.ts';
 import { readRegion } from './segment-region.ts';
 
 export class PartitionLog {
@@ -340,6 +341,11 @@ export class PartitionLog {
     } finally {
       this.#writer.resume();
     }
+  }
+
+  /** Starts a checkpoint of the active segment if one is due. Only LogStore calls it. */
+  beginSegmentCheckpoint(): Promise<FinishCheckpoint | undefined> {
+    return beginSegmentCheckpoint(this.#state, { writer: this.#writer, syncer: this.#syncer });
   }
 
   /** Starts syncing the written records in the background. The observer receives the result. */

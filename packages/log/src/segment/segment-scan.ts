@@ -29,7 +29,6 @@ export interface ScanOptions {
    * batch is no longer part of the log.
    */
   readonly endOffset?: number | undefined;
-  readonly onStart?: () => void;
   readonly onBatch?: (batch: ScannedBatch) => void;
   /** Called for each batch. Returning true stops the scan. */
   readonly until?: (batch: ScannedBatch) => boolean;
@@ -44,7 +43,6 @@ export interface ScanResult {
 
 export async function scanSegment(segment: Segment, options: ScanOptions): Promise<ScanResult> {
   const size = options.size ?? segment.writtenBytes;
-  options.onStart?.();
   let position = options.from ?? 0;
   let expected = options.firstOffset ?? segment.baseOffset;
   const { endOffset = Infinity } = options;

@@ -8,7 +8,7 @@ import { Chunks } from '@tidelog/core';
 import { BatchScan } from './batch-scan.ts';
 import { CheckedBytes } from '../core/checked-bytes.ts';
 import { offsetName, suffixes } from '../core/segment-names.ts';
-import { encodeSummary, type IndexSummary } from '../core/segment-summary.ts';
+import { encodeSummary, type IndexSummary, type SegmentSummary } from '../core/segment-summary.ts';
 import type { FileHandles } from './file-handles.ts';
 import type { IndexCache } from './index-cache.ts';
 import { SegmentIndexes, type WrittenBatch } from './segment-indexes.ts';
@@ -64,6 +64,7 @@ export class Segment {
   readonly #cache: IndexCache;
   readonly #onCorruptIndex: SegmentStart['onCorruptIndex'];
   #indexes: SegmentIndexes;
+  #summarizedBytes = 0;
   #firstTimestamp: number | undefined;
   /** The end of the last file read. A sequential read starts there without an index lookup. */
   #cursor: { readonly offset: number; readonly position: number } | undefined;
@@ -154,11 +155,27 @@ export class Segment {
     this.transactions.spill();
   }
 
-  /** Writes all index entries and the summary that lets the next startup verify them. Throws DiskError. */
-  saveIndexes(): void {
+  /** The size of the batches that the summary file does not describe, and that recovery would therefore read. */
+  get unsummarizedBytes(): number {
+    return this.writtenBytes - this.#summarizedBytes;
+  }
+
+  /** Writes all index entries, and returns the summary of the batches written so far. Throws DiskError. */
+  summarize(): SegmentSummary {
     const { baseOffset, writtenBytes: sizeInBytes } = this;
     this.#indexes.indexNewest();
-    const summary = { baseOffset, sizeInBytes, ...this.#indexes.spill(), txnIndex: this.transactions.spill() };
+    return { baseOffset, sizeInBytes, ...this.#indexes.spill(), txnIndex: this.transactions.spill() };
+  }
+
+  /** Records that the summary file describes the first `sizeInBytes` bytes. */
+  onSummarized(sizeInBytes: number): void {
+    this.#summarizedBytes = sizeInBytes;
+  }
+
+  /** Writes all index entries and the summary that lets the next startup verify them. Throws DiskError. */
+  saveIndexes(): void {
+    const summary = this.summarize();
+    const { sizeInBytes } = summary;
     // Skip the summary for an empty segment, which needs none, and during a rebuild, because startup would then accept
     // the incomplete indexes.
     if (sizeInBytes === 0 || this.isRebuilding) return;
@@ -167,6 +184,7 @@ export class Segment {
       file.write([content], 0);
       if (file.size() > content.length) file.truncate(content.length);
     });
+    this.onSummarized(sizeInBytes);
   }
 
   /**
@@ -195,6 +213,7 @@ export class Segment {
     this.file('write').truncate(position);
     this.sizeInBytes = position;
     this.writtenBytes = position;
+    this.#summarizedBytes = 0;
     this.checked.truncate(position);
     this.#cursor = undefined;
     this.#indexes.truncate(position, offset);
@@ -206,8 +225,17 @@ export class Segment {
   resetDerivedState(): void {
     this.checked = new CheckedBytes(0);
     this.writtenBytes = 0;
+    this.#summarizedBytes = 0;
     this.replaceIndexes(this.newIndexes());
     this.transactions.truncate(0);
+  }
+
+  /** Adopts a verified summary. If it describes only a prefix of the file, recovery must add the remaining batches. */
+  loadSummary(summary: SegmentSummary): void {
+    this.checked = new CheckedBytes(summary.sizeInBytes);
+    this.writtenBytes = summary.sizeInBytes;
+    this.#summarizedBytes = summary.sizeInBytes;
+    this.replaceIndexes(this.newIndexes(summary));
   }
 
   /** Creates indexes for this segment's files. They are not used until they are passed to `replaceIndexes`. */

@@ -8,6 +8,7 @@ import type { RetentionHold } from '../core/retention.ts';
 import { deletedDirectoryName, partitionDirectoryName, strayDirectoryName } from '../core/segment-names.ts';
 import { LogState } from '../partition/log-state.ts';
 import { PartitionLog } from '../partition/partition-log.ts';
+import type { FinishCheckpoint } from '../partition/segment-checkpoint.ts';
 import { AgingClock } from '../shared/aging-clock.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext, LogStoreStats, ProducerRules } from '../shared/log-context.ts';
@@ -57,6 +58,7 @@ export class LogStore {
   #previousBrokerEpoch = -1;
   /** True once the time of the retention clock is checkpointed, so that the next process can detect a clock jump. */
   #isAgingTimeSaved = false;
+  #checkpointingSegments: Promise<void> = Promise.resolve();
   #closed = false;
 
   private constructor(options: LogStoreOptions) {
@@ -106,6 +108,8 @@ export class LogStore {
       const facts = found[index];
       if (facts !== undefined && (facts.lacksCheckpoints || hasJumped)) store.#checkpoints.writeNow(health);
     }
+    // Checkpoint the recovered data, so that another crash does not read it again.
+    await store.#checkpointSegments(options.config.recoveryConcurrency ?? 2);
     const known = found.flatMap((facts) => facts?.cleanBrokerEpoch ?? []);
     if (known.length === found.length && known.length > 0) store.#previousBrokerEpoch = Math.min(...known);
     return store;
@@ -218,11 +222,21 @@ export class LogStore {
     return this.#checkpoints.write();
   }
 
+  /**
+   * Syncs the logs that have grown and checkpoints their active segments, which limits what recovery has to read. Call
+   * it every log.flush.offset.checkpoint.interval.ms. Calls must not overlap.
+   */
+  checkpointSegments(): Promise<void> {
+    // Sync one log at a time, to leave the disk to produce and fetch requests.
+    this.#checkpointingSegments = this.#checkpointSegments(1);
+    return this.#checkpointingSegments;
+  }
+
   /** Flushes and closes every log, and writes the clean shutdown marker in each directory that had no failure. */
   async close({ brokerEpoch }: { readonly brokerEpoch: number }): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
-    await Promise.all([this.cleaner.stop(), this.moves.close()]);
+    await Promise.all([this.cleaner.stop(), this.moves.close(), this.#checkpointingSegments]);
     await this.#checkpoints.close();
     await Promise.all(this.logDirs.all.map((health) => this.#closeDirectory(health, brokerEpoch)));
     await Promise.all([this.#remover.close(), this.#context.segmentCopies.run(() => Promise.resolve())]);
@@ -265,7 +279,7 @@ export class LogStore {
           );
         }
       }
-      this.cleaner.points.onLoaded(health, facts.cleanPoints);
+      await this.cleaner.points.onLoaded(health, facts.cleanPoints);
       for (const name of namesIn(facts)) health.staleCheckpointEntries.add(name);
       for (const { state } of loaded) health.staleCheckpointEntries.delete(state.name);
       const tookMs = Math.round(this.#world.clock.monotonic() - start);
@@ -341,6 +355,20 @@ export class LogStore {
     }
   }
 
+  async #checkpointSegments(concurrency: number): Promise<void> {
+    const begun: FinishCheckpoint[] = [];
+    const scheduler = Scheduler.of(this.#world);
+    await forEachConcurrently([...this.logs()], concurrency, async (log) => {
+      if (this.#closed) return;
+      const finish = await log.beginSegmentCheckpoint();
+      if (finish !== undefined) begun.push(finish);
+      if (scheduler.mustYield) await scheduler.yield();
+    });
+    if (begun.length === 0 || this.#closed) return;
+    await this.#checkpoints.write();
+    await forEachConcurrently(begun, concurrency, (finish) => finish());
+  }
+
   async #closeDirectory(health: DirectoryHealth, brokerEpoch: number): Promise<void> {
     if (health.offline !== undefined) return;
     const duplicates = this.#duplicates;
@@ -349,11 +377,7 @@ export class LogStore {
     // unresolved duplicate, which has no checkpoint entries.
     const isUnclean = logs.some((one) => one.state.status.hasFailed || duplicates.includes(one));
     try {
-      const next = logs.values();
-      const worker = async (): Promise<void> => {
-        for (const { log } of next) await log.close();
-      };
-      await Promise.all(Array.from({ length: 8 }, worker));
+      await forEachConcurrently(logs, 8, ({ log }) => log.close());
       if (this.#checkpoints.writeNow(health) && !isUnclean)
         writeCleanMarker(this.#world.disk, health.path, brokerEpoch);
     } catch (error) {
@@ -364,4 +388,16 @@ export class LogStore {
 
 function* statesOf(logs: Iterable<OpenLog>): Generator<LogState, void, undefined> {
   for (const { state } of logs) yield state;
+}
+
+async function forEachConcurrently<T>(
+  items: readonly T[],
+  limit: number,
+  run: (item: T) => Promise<void>,
+): Promise<void> {
+  const next = items.values();
+  const worker = async (): Promise<void> => {
+    for (const item of next) await run(item);
+  };
+  await Promise.all(Array.from({ length: limit }, worker));
 }
