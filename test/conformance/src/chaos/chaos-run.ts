@@ -43,11 +43,6 @@ export interface ChaosResult {
 }
 
 const topic = 'chaos';
-/**
- * The time limit for recovering from a fault. Recovery normally takes three seconds. The limit is much higher so that
- * only a permanent stall fails the run, even on an overloaded machine.
- */
-const recoverWithinMs = 60_000;
 /** Minimum number of faults per run, even if a slow machine exceeds the requested duration. */
 const faultsMin = 3;
 
@@ -108,13 +103,13 @@ async function run(cluster: ProcessCluster, options: RunOptions): Promise<ChaosR
   const names = Object.keys(faults);
   const until = Date.now() + minutes * 60_000;
   try {
-    await progress(producer);
+    await producer.progress();
     while (Date.now() < until || recoveryMs.length < faultsMin) {
       const name = names[random.below(names.length)] ?? 'kill';
       producer.outage.begin(performance.now());
       await faults[name]?.({ cluster, links, random: random.fork(), log });
       counts.set(name, (counts.get(name) ?? 0) + 1);
-      await progress(producer);
+      await producer.progress();
       const longestMs = Math.round(producer.outage.longestMs);
       recoveryMs.push(longestMs);
       log(`  ${producer.acknowledged} records acknowledged; longest partition stall: ${longestMs} ms`);
@@ -141,20 +136,6 @@ async function run(cluster: ProcessCluster, options: RunOptions): Promise<ChaosR
     producer.kill();
     rejected.kill();
     await reader.finish().catch(() => undefined);
-  }
-}
-
-/** Waits until every partition has acknowledged a new record. Throws if the cluster does not recover in time. */
-async function progress(producer: Producer): Promise<void> {
-  const from = performance.now();
-  while (!producer.outage.hasAllSince(from)) {
-    if (performance.now() - from > recoverWithinMs) {
-      const recentLog = producer.recentLog.join('\n');
-      throw new Error(
-        `a partition was still unavailable ${recoverWithinMs} ms after the fault ended; kcat:\n${recentLog}`,
-      );
-    }
-    await sleep(10);
   }
 }
 

@@ -6,6 +6,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, createReadStream, globSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { toolPath } from '@tidelog/harness';
 import { rejectedPrefix, type Acknowledged, type Observed } from './history.ts';
 import { Outage } from './outage.ts';
@@ -13,6 +14,11 @@ import { Outage } from './outage.ts';
 /** How long the producer retries a record. This is much longer than any fault lasts. */
 const messageTimeoutMs = 300_000;
 const feedIntervalMs = 20;
+/**
+ * The time limit for recovering from a fault. Recovery normally takes three seconds. The limit is much higher so that
+ * only a permanent stall fails the run, even on an overloaded machine.
+ */
+const recoverWithinMs = 60_000;
 
 export interface Produced {
   readonly sent: number;
@@ -38,6 +44,8 @@ export interface ProducerOptions {
   readonly topic: string;
   readonly ratePerSecond: number;
   readonly partitions: number;
+  /** Additional arguments for kcat, which override the defaults. */
+  readonly args?: readonly string[];
 }
 
 export class Producer {
@@ -50,13 +58,13 @@ export class Producer {
   #undelivered = 0;
   readonly #log: string[] = [];
 
-  constructor({ bootstrap, topic, ratePerSecond, partitions }: ProducerOptions) {
+  constructor({ bootstrap, topic, ratePerSecond, partitions, args: more = [] }: ProducerOptions) {
     this.outage = new Outage(partitions);
     const safe = ['-X', 'enable.idempotence=true', '-X', 'acks=all', '-X', `message.timeout.ms=${messageTimeoutMs}`];
     const pace = ['-X', 'linger.ms=5', '-X', 'sticky.partitioning.linger.ms=0', '-X', 'socket.timeout.ms=10000'];
     // -E keeps kcat running when all brokers are temporarily unreachable.
     const args = ['-b', bootstrap, '-P', '-E', '-t', topic, '-v', '-v', '-v', ...safe, ...pace, ...common];
-    const child = spawn('kcat', args, { stdio: ['pipe', 'ignore', 'pipe'], env: withPinnedLibrdkafka() });
+    const child = spawn('kcat', [...args, ...more], { stdio: ['pipe', 'ignore', 'pipe'], env: withPinnedLibrdkafka() });
     this.#child = child;
     createInterface({ input: child.stderr }).on('line', (line) => this.#onLine(line));
     this.#ended = new Promise((done) => void child.once('close', (code) => done(code)));
@@ -66,13 +74,20 @@ export class Producer {
     this.#feeding = setInterval(() => this.#feed(batch), feedIntervalMs);
   }
 
-  /** The last lines that kcat logged, other than delivery reports. */
-  get recentLog(): readonly string[] {
-    return this.#log.slice(-20);
-  }
-
   get acknowledged(): number {
     return this.#acknowledged.length;
+  }
+
+  /** Waits until every partition has acknowledged a new record. Throws if the cluster does not recover in time. */
+  async progress(): Promise<void> {
+    const from = performance.now();
+    while (!this.outage.hasAllSince(from)) {
+      if (performance.now() - from > recoverWithinMs) {
+        const log = this.#log.slice(-20).join('\n');
+        throw new Error(`a partition was still unavailable ${recoverWithinMs} ms after the fault ended; kcat:\n${log}`);
+      }
+      await sleep(10);
+    }
   }
 
   /** Closes kcat's input and waits until every record has been delivered or has failed. */

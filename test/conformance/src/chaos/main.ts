@@ -1,10 +1,12 @@
 /**
  * Entry point of `npm run chaos`. Runs three broker processes under load from kcat while they are killed, paused,
  * restarted and partitioned. Prints one line per result, and exits with code 1 if any record was lost, duplicated or
- * inconsistent.
+ * inconsistent. With `--matrix`, it measures the outage during each partial fault instead.
  */
 import { readFlags, toolPath } from '@tidelog/harness';
 import { runChaos } from './chaos-run.ts';
+import { defaultResultsFile, formatTable, readResults } from './matrix/results.ts';
+import { runMatrix } from './matrix/run-matrix.ts';
 import { formatResult } from './report.ts';
 
 const help = `npm run chaos                                 inject faults for five minutes, with a time-based seed
@@ -14,7 +16,17 @@ npm run chaos -- --proxies                    partition the network with proxies
 npm run chaos -- --quiet                      print only the results
 
 Requires kcat, and pip to install a newer librdkafka. Prints "chaos <name>=<value>" lines. If it finds an anomaly, it
-prints a replay command and exits with code 1.`;
+prints a replay command and exits with code 1.
+
+npm run chaos -- --matrix                     measure the outage during each partial fault, which takes over an hour
+npm run chaos -- --matrix --only 'hung data'  measure only the cells whose names contain this text
+npm run chaos -- --matrix --kafka             measure Apache Kafka
+npm run chaos -- --matrix --seconds 30        set how long each fault lasts (default: 60)
+npm run chaos -- --table                      print the recorded results as a Markdown table
+
+The matrix also requires root on Linux, nftables, iproute2 and loop devices. It updates the file that --results names
+(default: test/conformance/partial-fault-results.json). It exits with code 1 if a record is lost, or if a partition of
+Tidelog accepts no writes for more than 20 seconds.`;
 
 const flags = readFlags(help, {
   minutes: { type: 'string', default: '5' },
@@ -23,23 +35,49 @@ const flags = readFlags(help, {
   partitions: { type: 'string', default: '4' },
   proxies: { type: 'boolean', default: false },
   quiet: { type: 'boolean', default: false },
+  matrix: { type: 'boolean', default: false },
+  only: { type: 'string', default: '' },
+  kafka: { type: 'boolean', default: false },
+  seconds: { type: 'string', default: '60' },
+  results: { type: 'string', default: defaultResultsFile },
+  table: { type: 'boolean', default: false },
 });
+
+if (flags.table) {
+  console.log(formatTable(readResults(flags.results)));
+  process.exit(0);
+}
 
 // Fail before the run, because kcat reads the results only at its end.
 toolPath('kcat');
-const seed = Number(flags.seed);
-console.log(`chaos seed=${seed} minutes=${flags.minutes}`);
-const result = await runChaos({
-  seed,
-  minutes: Number(flags.minutes),
-  ratePerSecond: Number(flags.rate),
-  partitions: Number(flags.partitions),
-  proxies: flags.proxies,
-  log: flags.quiet ? () => undefined : (line) => console.error(line),
-});
-for (const line of formatResult(result)) console.log(line);
-for (const { anomaly, detail } of result.findings.slice(0, 20)) console.error(`${anomaly}: ${detail}`);
-if (result.findings.length > 0) {
-  console.error(`replay: npm run chaos -- --seed ${seed} --minutes ${flags.minutes}`);
-  process.exitCode = 1;
+if (flags.matrix) {
+  const { only, kafka, seconds, results } = flags;
+  const isPassed = await runMatrix({
+    only,
+    system: kafka ? 'kafka' : 'tidelog',
+    seconds: Number(seconds),
+    file: results,
+  });
+  if (!isPassed) process.exitCode = 1;
+} else {
+  await runRandomFaults();
+}
+
+async function runRandomFaults(): Promise<void> {
+  const seed = Number(flags.seed);
+  console.log(`chaos seed=${seed} minutes=${flags.minutes}`);
+  const result = await runChaos({
+    seed,
+    minutes: Number(flags.minutes),
+    ratePerSecond: Number(flags.rate),
+    partitions: Number(flags.partitions),
+    proxies: flags.proxies,
+    log: flags.quiet ? () => undefined : (line) => console.error(line),
+  });
+  for (const line of formatResult(result)) console.log(line);
+  for (const { anomaly, detail } of result.findings.slice(0, 20)) console.error(`${anomaly}: ${detail}`);
+  if (result.findings.length > 0) {
+    console.error(`replay: npm run chaos -- --seed ${seed} --minutes ${flags.minutes}`);
+    process.exitCode = 1;
+  }
 }

@@ -7,8 +7,8 @@ import { spawnSync } from 'node:child_process';
 import type { NodeAddress, NodeSettings } from '@tidelog/config';
 import { nodeIds, type Links } from './links.ts';
 
-const brokerPort = 9092;
-const controllerPort = 9093;
+export const brokerPort = 9092;
+export const controllerPort = 9093;
 const httpPort = 8080;
 /** Last octet of this process's IP address, which can always reach every broker. */
 const clientNode = 254;
@@ -47,6 +47,11 @@ export class NamespaceLinks implements Links {
 
   addressOf(nodeId: number): Required<NodeAddress> {
     return { nodeId, host: this.#ipOf(nodeId), port: brokerPort, controllerPort, httpPort };
+  }
+
+  /** Returns the names of a node's network interfaces that lead to the other nodes. */
+  peerInterfacesOf(nodeId: number): string[] {
+    return nodeIds.filter((id) => id !== nodeId).map(toNode);
   }
 
   block(from: number, to: number): void {

@@ -24,6 +24,11 @@ export class Outage {
     return this.#lastAt.every((at) => at !== undefined && at > time);
   }
 
+  /** Returns the longest time that any partition has been waiting for its next acknowledgment. */
+  currentMs(now: number): number {
+    return Math.max(...this.#lastAt.map((at) => now - Math.max(this.#since, at ?? 0)));
+  }
+
   /** The longest completed stall of any partition since the fault began. */
   get longestMs(): number {
     return this.#longest;

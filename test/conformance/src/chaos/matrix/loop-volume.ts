@@ -1,0 +1,95 @@
+/**
+ * An ext4 file system on a device that can hang. The device is a loop device whose image is on a second file system.
+ * Freezing that outer file system stalls the device, while the page cache of the inner one still accepts writes.
+ */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, rmSync, statfsSync } from 'node:fs';
+import { join } from 'node:path';
+
+export class LoopVolume implements Disposable {
+  readonly #outer: string;
+  readonly #inner: string;
+
+  /** Creates the volume in an empty directory. Its images are sparse. */
+  static create(directory: string): LoopVolume {
+    const volume = new LoopVolume(directory);
+    try {
+      format(join(directory, 'image'), '9G', volume.#outer);
+      format(volume.#image, '8G', volume.#inner);
+      return volume;
+    } catch (error) {
+      volume[Symbol.dispose]();
+      throw error;
+    }
+  }
+
+  private constructor(directory: string) {
+    this.#outer = join(directory, 'outer');
+    this.#inner = join(directory, 'inner');
+    for (const path of [this.#outer, this.#inner]) mkdirSync(path, { recursive: true });
+  }
+
+  /** A directory on the volume. It is not the mount point, because Apache Kafka rejects `lost+found`. */
+  get path(): string {
+    return join(this.#inner, 'logs');
+  }
+
+  get #image(): string {
+    return join(this.#outer, 'image');
+  }
+
+  get #ballast(): string {
+    return join(this.#inner, 'ballast');
+  }
+
+  /** Stalls every write to the device, and so every fsync, until `resume` is called. */
+  hang(): void {
+    execFileSync('fsfreeze', ['--freeze', this.#outer]);
+  }
+
+  /** Blocks every write to the file system, even to the page cache, until `resume` is called. */
+  freeze(): void {
+    execFileSync('fsfreeze', ['--freeze', this.#inner]);
+  }
+
+  resume(): void {
+    for (const path of [this.#outer, this.#inner]) spawnSync('fsfreeze', ['--unfreeze', path]);
+  }
+
+  fill(): void {
+    const { bavail, bsize } = statfsSync(this.#inner);
+    // Both commands may end with ENOSPC. The second uses up the blocks that the first leaves.
+    spawnSync('fallocate', ['--length', String(bavail * bsize), this.#ballast]);
+    spawnSync('dd', ['if=/dev/zero', `of=${this.#ballast}`, 'bs=4k', 'oflag=append', 'conv=notrunc']);
+  }
+
+  freeSpace(): void {
+    rmSync(this.#ballast);
+  }
+
+  /** Aborts the journal, as ext4 does after an I/O error. All writes then fail until `remount` is called. */
+  fail(): void {
+    execFileSync('mount', ['-o', 'remount,abort', this.#inner]);
+  }
+
+  /** Requires that no process uses the volume. */
+  remount(): void {
+    execFileSync('umount', [this.#inner]);
+    mount(this.#image, this.#inner);
+  }
+
+  [Symbol.dispose](): void {
+    this.resume();
+    for (const path of [this.#inner, this.#outer]) spawnSync('umount', ['--lazy', path]);
+  }
+}
+
+function format(image: string, size: string, mountPoint: string): void {
+  execFileSync('truncate', ['--size', size, image]);
+  execFileSync('mkfs.ext4', ['-q', '-m', '0', '-E', 'lazy_itable_init=1,lazy_journal_init=1', image]);
+  mount(image, mountPoint);
+}
+
+function mount(image: string, mountPoint: string): void {
+  execFileSync('mount', ['-o', 'loop,noinit_itable', image, mountPoint]);
+}

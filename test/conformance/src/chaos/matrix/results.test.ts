@@ -1,0 +1,35 @@
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { formatTable, readResults, recordResult, type CellResult } from './results.ts';
+
+const result: CellResult = {
+  system: 'tidelog',
+  fault: 'hung disk',
+  target: 'broker',
+  version: 'abc',
+  date: '2026-01-01',
+  nodeId: 2,
+  faultMs: 60_000,
+  outageMs: 9000,
+  isUnresolved: false,
+  acknowledged: 100,
+  anomalies: [],
+  doctor: [
+    { cause: 'slow-disk', severity: 'error', problem: '', nodeId: 2 },
+    { cause: 'clock-skew', severity: 'warning', problem: '', nodeId: 3 },
+  ],
+};
+
+test('the table shows the latest result of each cell, and only findings about the faulty node', () => {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'tidelog-results-'));
+  const file = join(directory.path, 'results.json');
+  recordResult(file, result);
+  recordResult(file, { ...result, system: 'kafka', outageMs: 59_900, isUnresolved: true, doctor: undefined });
+  recordResult(file, { ...result, outageMs: 4240 });
+  expect(formatTable(readResults(file)).split('\n').slice(2)).toEqual([
+    '| hung disk | broker | 4.2 s | over 59 s | `slow-disk` |',
+    '| hung disk | controller | not measured | not measured | not measured |',
+  ]);
+});

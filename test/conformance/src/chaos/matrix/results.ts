@@ -1,0 +1,87 @@
+/** The recorded results of the partial fault matrix, and their Markdown table. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { repositoryRoot, type Runtime } from '@tidelog/harness';
+
+export const defaultResultsFile: string = join(repositoryRoot, 'test/conformance/partial-fault-results.json');
+
+export const targets = ['broker', 'controller'] as const;
+
+export interface Cell {
+  readonly system: Runtime['name'];
+  readonly fault: string;
+  /** The active controller, or a broker that is not the active controller. */
+  readonly target: (typeof targets)[number];
+}
+
+export interface DoctorFinding {
+  readonly cause: string;
+  readonly severity: string;
+  readonly problem: string;
+  readonly nodeId?: number;
+}
+
+export interface Measurement {
+  /** The faulty node. */
+  readonly nodeId: number;
+  readonly faultMs: number;
+  /** The longest time during the fault in which a partition acknowledged no record. */
+  readonly outageMs: number;
+  /** True if that outage had not ended when the fault did. */
+  readonly isUnresolved: boolean;
+  readonly acknowledged: number;
+  /** The lost, duplicated and reordered records. */
+  readonly anomalies: readonly string[];
+  /** What `tidelog doctor` reported at the end of the fault. Absent for Apache Kafka. */
+  readonly doctor?: readonly DoctorFinding[] | undefined;
+}
+
+export interface CellResult extends Cell, Measurement {
+  /** Tidelog's commit, or Apache Kafka's release. */
+  readonly version: string;
+  readonly date: string;
+}
+
+export function readResults(file: string): CellResult[] {
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as CellResult[]) : [];
+}
+
+/** Adds a result to the file, or replaces the previous result of the same cell. */
+export function recordResult(file: string, result: CellResult): void {
+  const results = readResults(file);
+  const index = results.findIndex((other) => isSameCell(other, result));
+  results[index < 0 ? results.length : index] = result;
+  writeFileSync(file, `${JSON.stringify(results, undefined, 2)}\n`);
+}
+
+export function formatOutage({ outageMs, isUnresolved }: Measurement): string {
+  return isUnresolved ? `over ${Math.floor(outageMs / 1000)} s` : `${(outageMs / 1000).toFixed(1)} s`;
+}
+
+/** Returns the causes of the findings that name the faulty node. */
+export function formatDiagnosis({ doctor = [], nodeId }: Measurement): string {
+  const causes = new Set(doctor.filter((finding) => finding.nodeId === nodeId).map(({ cause }) => `\`${cause}\``));
+  return [...causes].join(', ') || 'nothing';
+}
+
+export function formatTable(results: readonly CellResult[]): string {
+  const rows = [...new Set(results.map(({ fault }) => fault))].flatMap((fault) => {
+    return targets.map((target) => {
+      const [tidelog, kafka] = (['tidelog', 'kafka'] as const).map((system) => {
+        return results.find((result) => isSameCell(result, { system, fault, target }));
+      });
+      const cells = [
+        tidelog && formatOutage(tidelog),
+        kafka && formatOutage(kafka),
+        tidelog && formatDiagnosis(tidelog),
+      ];
+      return [fault, target, ...cells.map((cell) => cell ?? 'not measured')];
+    });
+  });
+  const header = ['Fault', 'Node', 'Tidelog', 'Apache Kafka', '`doctor` reports for the node'];
+  return [header, header.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
+}
+
+function isSameCell(one: Cell, other: Cell): boolean {
+  return one.system === other.system && one.fault === other.fault && one.target === other.target;
+}

@@ -1,0 +1,186 @@
+/**
+ * Applies each partial fault to a plain broker and to the active controller, and measures the outage while the fault
+ * persists. Each cell has a new cluster of three nodes with default timeouts, so cells do not affect each other.
+ *
+ *   start ─▶ produce ─▶ inject ─▶ measure ─▶ run doctor ─▶ repair ─▶ read the topic and check the history
+ */
+import { execFileSync } from 'node:child_process';
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Kafka } from '@tidelog/client';
+import { replicationSettings } from '@tidelog/config';
+import { must } from '@tidelog/core';
+import {
+  apacheKafka,
+  kafkaVersion,
+  ProcessCluster,
+  repositoryRoot,
+  tidelogCommand,
+  tidelogSource,
+  toolPath,
+} from '@tidelog/harness';
+import { runProgram } from '../../support/run-program.ts';
+import { check } from '../history.ts';
+import { nodeIds } from '../links.ts';
+import { Producer, readEverything } from '../load.ts';
+import { NamespaceLinks } from '../namespace-links.ts';
+import { LoopVolume } from './loop-volume.ts';
+import { partialFaults, type DiskName } from './partial-faults.ts';
+import {
+  formatDiagnosis,
+  formatOutage,
+  recordResult,
+  targets,
+  type Cell,
+  type DoctorFinding,
+  type Measurement,
+} from './results.ts';
+
+export interface MatrixOptions {
+  readonly system: Cell['system'];
+  /** Selects the cells whose names contain this text. */
+  readonly only: string;
+  /** How long each fault is measured. */
+  readonly seconds: number;
+  /** The JSON file to update after each cell. */
+  readonly file: string;
+}
+
+const topic = 'matrix';
+/** Every node leads two partitions, each with a different next replica. */
+const assignment = [
+  [1, 2, 3],
+  [2, 3, 1],
+  [3, 1, 2],
+  [1, 3, 2],
+  [2, 1, 3],
+  [3, 2, 1],
+];
+const maxOutageMs = 20_000;
+/** A healthy partition acknowledges records much more often than this. */
+const minOutageMs = 3000;
+const warmUpMs = 5000;
+
+/** Short timeouts make the producer measure the cluster and not itself. The header makes every batch a large packet. */
+const producerArgs = [
+  'socket.timeout.ms=4000',
+  'request.timeout.ms=3000',
+  'socket.connection.setup.timeout.ms=2000',
+  'topic.metadata.refresh.interval.ms=1000',
+  'metadata.max.age.ms=300000',
+]
+  .flatMap((setting) => ['-X', setting])
+  .concat('-H', `padding=${'x'.repeat(2000)}`);
+
+/** Returns true if every cell ran, no cell had an anomaly and, for Tidelog, no outage exceeded 20 seconds. */
+export async function runMatrix({ system, only, seconds, file }: MatrixOptions): Promise<boolean> {
+  const all = Object.keys(partialFaults).flatMap((fault) => targets.map((target) => ({ system, fault, target })));
+  const cells = all.filter((cell) => nameOf(cell).includes(only));
+  if (cells.length === 0) throw new Error(`unknown cell "${only}"; expected part of: ${all.map(nameOf).join('; ')}`);
+  const version = system === 'kafka' ? kafkaVersion : currentCommit();
+  // Finish the cleanup after a signal. A file system that stays frozen blocks every process that touches it.
+  const interrupt = new AbortController();
+  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => interrupt.abort());
+  let isPassed = true;
+  for (const cell of cells) {
+    if (interrupt.signal.aborted) return false;
+    try {
+      const result = await measure(cell, seconds * 1000, interrupt.signal);
+      recordResult(file, { ...cell, version, date: new Date().toISOString(), ...result });
+      const { acknowledged, anomalies, outageMs } = result;
+      const doctor = system === 'kafka' ? '' : `; doctor reports ${formatDiagnosis(result)}`;
+      const records = `${acknowledged} records acknowledged, ${anomalies.length} anomalies`;
+      console.log(`${nameOf(cell)}: outage ${formatOutage(result)}; ${records}${doctor}`);
+      for (const anomaly of anomalies.slice(0, 10)) console.error(`  ${anomaly}`);
+      if (anomalies.length > 0 || (system === 'tidelog' && outageMs > maxOutageMs)) isPassed = false;
+    } catch (error) {
+      console.error(`${nameOf(cell)}: failed:`, error);
+      isPassed = false;
+    }
+  }
+  return isPassed;
+}
+
+async function measure(cell: Cell, faultMs: number, signal: AbortSignal): Promise<Measurement> {
+  await using cleanup = new AsyncDisposableStack();
+  const { cluster, links, volumes, directory } = await startCluster(cell, cleanup);
+  const { bootstrap } = cluster;
+  await using kafka = new Kafka(bootstrap);
+  while ((await kafka.admin.describeCluster()).brokers.length < nodeIds.length) await sleep(200, undefined, { signal });
+  await kafka.admin.createTopics({ [topic]: { assignment } });
+  const partitions = assignment.length;
+  const producer = new Producer({ bootstrap, topic, partitions, ratePerSecond: 100, args: producerArgs });
+  cleanup.defer(() => producer.kill());
+  await producer.progress();
+  await sleep(warmUpMs, undefined, { signal });
+  const { leaderId } = await kafka.admin.describeMetadataQuorum();
+  const nodeId = cell.target === 'controller' ? leaderId : must(nodeIds.find((id) => id !== leaderId));
+  const node = cluster.node(nodeId);
+
+  const { outage } = producer;
+  outage.begin(performance.now());
+  const repair = must(partialFaults[cell.fault]).inject({ node, links, volumes: volumes.get(nodeId) ?? new Map() });
+  let observed: Pick<Measurement, 'outageMs' | 'isUnresolved' | 'doctor'>;
+  try {
+    await sleep(faultMs, undefined, { signal });
+    const currentMs = outage.currentMs(performance.now());
+    observed = {
+      outageMs: Math.round(Math.max(outage.longestMs, currentMs)),
+      isUnresolved: currentMs > Math.max(outage.longestMs, minOutageMs),
+      doctor: cell.system === 'tidelog' ? await runDoctor(bootstrap) : undefined,
+    };
+  } finally {
+    await repair();
+  }
+
+  if (!node.isRunning) node.spawn();
+  await producer.progress();
+  const produced = await producer.finish();
+  const final = await readEverything({ bootstrap, topic, file: join(directory, 'final') });
+  const findings = check({ ...produced, final, during: [], replicas: new Map() });
+  const anomalies = findings.map(({ anomaly, detail }) => `${anomaly}: ${detail}`);
+  return { nodeId, faultMs, ...observed, acknowledged: produced.acknowledged.length, anomalies };
+}
+
+async function startCluster({ system, fault }: Cell, cleanup: AsyncDisposableStack) {
+  const directory = cleanup.use(mkdtempDisposableSync(join(tmpdir(), 'tidelog-matrix-'))).path;
+  const links = cleanup.use(NamespaceLinks.create());
+  if (links === undefined) throw new Error('cannot create network namespaces. Run as root on Linux, with iproute2');
+  const volumes = new Map<number, Map<DiskName, LoopVolume>>();
+  for (const id of partialFaults[fault]?.needsVolumes === true ? nodeIds : []) {
+    const create = (name: DiskName) =>
+      [name, cleanup.use(LoopVolume.create(join(directory, `${name}-${id}`)))] as const;
+    volumes.set(id, new Map([create('data'), create('metadata')]));
+  }
+  const cluster = cleanup.use(
+    await ProcessCluster.prepare({
+      brokers: nodeIds.map((id) => links.addressOf(id)),
+      settings: replicationSettings(nodeIds.length),
+      runtime: system === 'kafka' ? apacheKafka(['-Xmx512m', '-cp', toolPath('kafka')]) : tidelogSource(),
+    }),
+  );
+  for (const node of cluster.nodes) {
+    const own = volumes.get(node.nodeId);
+    if (own) node.configure({ 'log.dirs': own.get('data')?.path, 'metadata.log.dir': own.get('metadata')?.path });
+    node.runtime = { ...node.runtime, server: [...links.launcherOf(node.nodeId), ...node.runtime.server] };
+  }
+  if (system === 'kafka') await cluster.format();
+  await cluster.startAll();
+  return { cluster, links, volumes, directory };
+}
+
+async function runDoctor(bootstrap: string): Promise<DoctorFinding[]> {
+  const command = tidelogCommand('doctor', '--json', '--bootstrap-server', bootstrap);
+  const { findings } = JSON.parse(await runProgram({ ...command, mayFail: true })) as { findings: DoctorFinding[] };
+  return findings;
+}
+
+function nameOf({ fault, target }: Cell): string {
+  return `${fault} on the ${target}`;
+}
+
+function currentCommit(): string {
+  return execFileSync('git', ['describe', '--always', '--dirty'], { cwd: repositoryRoot, encoding: 'utf8' }).trim();
+}
