@@ -112,6 +112,7 @@ export class Broker {
       settings,
       brokerEpoch: () => this.#lifecycle?.brokerEpoch ?? -1,
       mayLead: () => this.#lifecycle?.mayLead ?? true,
+      onProgressChanged: () => this.#lifecycle?.statusChanged(),
       topicSettings: (image, topic) => topicSettingsOf(settings, image, topic),
     });
     const { replicas } = this;
@@ -205,6 +206,7 @@ export class Broker {
       timings: lifecycleTimingsOf(settings.current),
       offlineLogDirs: () => idsOf(store, ({ offline }) => offline),
       cordonedLogDirs: () => cordonedIdsOf(store),
+      progress: () => this.replicas.progress.report,
       onChange: (state, detail) => this.#onLifecycle(state, detail),
     });
     this.replicas.tiering?.start();
@@ -326,7 +328,7 @@ export class Broker {
     Object.assign(store.producerRules, producerRulesOf(current));
     store.logDirs.setMinFreeSpace(current['log.min.free.space']);
     store.moves.setRate(current['replica.alter.log.dirs.io.max.bytes.per.second']);
-    if (store.logDirs.cordon(current['cordoned.log.dirs'])) this.#lifecycle?.directoriesChanged();
+    if (store.logDirs.cordon(current['cordoned.log.dirs'])) this.#lifecycle?.statusChanged();
   }
 
   #onLifecycle(state: LifecycleState, detail: string): void {
@@ -348,7 +350,7 @@ export class Broker {
 
   #onDirectoryOffline(): void {
     const { store, logger } = this.#options;
-    this.#lifecycle?.directoriesChanged();
+    this.#lifecycle?.statusChanged();
     if (store.directories().every(({ offline }) => offline)) {
       logger.error({}, 'all log directories are offline; this broker cannot serve any partition until it is restarted');
     }

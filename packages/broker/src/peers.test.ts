@@ -24,6 +24,7 @@ function registration({ brokerId = 2, brokerEpoch = 10, host = 'old' } = {}): An
     inControlledShutdown: false,
     logDirs: [],
     cordonedLogDirs: [],
+    demotion: 0,
   };
 }
 

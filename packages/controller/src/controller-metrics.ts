@@ -50,6 +50,10 @@ export function publishMetrics(metrics: Metrics, { state, isActive }: Source): C
   gauge('lastcommittedrecordoffset', 'Offset of the last committed metadata record', () => state.committed.offset);
   const elections = (name: string, help: string): Counter =>
     metrics.counter({ name: `kafka_controller_controllerstats_${name}`, help });
+  metrics.gaugeOf(
+    { name: 'tidelog_healing_demoted_brokers', help: 'Number of brokers that self-healing has demoted' },
+    () => [...state.image.cluster.brokers.keys()].filter((id) => state.image.cluster.isDemoted(id)).length,
+  );
   return {
     rejectedTokens: metrics.counter({
       name: 'tidelog_state_delegation_tokens_rejected_total',

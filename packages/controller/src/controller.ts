@@ -232,7 +232,7 @@ export class Controller {
     reject: Reject<Response>,
   ): Response | Promise<Response> {
     if (!this.isActive) return reject(ErrorCode.NOT_CONTROLLER, this.#notController());
-    const { records, response, divisible } = decide(this.#context());
+    const { records, response, divisible, reportsProgress } = decide(this.#context());
     if (records.length > 0 && !this.#append(records, divisible === true)) {
       return this.isActive
         ? reject(
@@ -244,6 +244,7 @@ export class Controller {
     // Make the periodic tasks recheck their deadlines. This must not move into `#append`, because the periodic tasks
     // also call `#append` and would then retrigger themselves without yielding to the event loop.
     if (records.length > 0) this.#periodic.submit({ kind: 'sessionsChanged' });
+    if (reportsProgress === true) this.#periodic.submit({ kind: 'progressReported' });
     if (!this.#state.hasUncommitted) return response;
     return this.#commits.wait(this.#lastAppended, response, () =>
       reject(ErrorCode.NOT_CONTROLLER, this.#notController()),
@@ -394,7 +395,7 @@ export class Controller {
     const { records, unfinished, notice } = decidePeriodic(work, this.#context());
     this.#append(records, true);
     if (notice !== undefined) this.#options.logger.warn({}, notice);
-    if (unfinished === true) this.#periodic.submit({ kind: 'balanceUnfinished' });
+    if (unfinished === true) this.#periodic.submit({ kind: 'unfinished', work });
   }
 
   #fenceStaleBrokers(): void {

@@ -32,6 +32,7 @@ export type PeerPurpose =
   | 'clock'
   | 'dead-letters'
   | 'lag'
+  | 'probe'
   | 'record-ages'
   | 'replication'
   | 'retention'

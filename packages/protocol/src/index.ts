@@ -29,6 +29,8 @@ export * from './messages.ts';
 export { AlterRemotePointers } from './apis/alter-remote-pointers.ts';
 export { DescribeNode } from './apis/describe-node.ts';
 export { DescribeRecordAges, maxRecordAgesPerRequest } from './apis/describe-record-ages.ts';
+export { ProbeBroker } from './apis/probe-broker.ts';
+export type { ProgressReport } from './apis/broker-heartbeat.ts';
 export { apiByKey, apis } from './apis/all.ts';
 export {
   attributeBits,

@@ -32,6 +32,8 @@ const nodeClientId = /^(broker|node)-\d+-|^tidelog-console$/;
 /** Settings that shorten what a test would otherwise wait for. Keep the list in the README up to date. */
 const testSettings: NodeSettings = {
   'group.initial.rebalance.delay.ms': 0,
+  // A broker that a test has paused must be able to lead again as soon as the test resumes it.
+  'self.healing.enable': false,
   'group.min.session.timeout.ms': 100,
   'group.consumer.session.timeout.ms': 10_000,
   'group.consumer.min.session.timeout.ms': 100,

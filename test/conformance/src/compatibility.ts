@@ -85,7 +85,7 @@ librdkafka clients, but accepts only version 3 and later.`;
 
 const privateApis = `## Private APIs
 
-Tidelog also advertises three APIs that Kafka does not have. Kafka clients ignore them. They are not a stable interface
+Tidelog also advertises four APIs that Kafka does not have. Kafka clients ignore them. They are not a stable interface
 for applications.
 
 | Key | API | Listener | Purpose | Permission (on the cluster, unless stated) |
@@ -93,7 +93,8 @@ for applications.
 | 1000 | AlterRemotePointers | Controllers | Commits uploads to tiered storage. | \`ClusterAction\` |
 | 1001 | DescribeNode | Brokers | Returns the broker's wall clock. | \`ClusterAction\` |
 | | | | Returns the broker's [health report](monitoring.md#health-model) too. | \`Describe\` and \`DescribeConfigs\` |
-| 1002 | DescribeRecordAges | Brokers | Returns record ages for the lag in seconds. | \`Describe\` on the topic |`;
+| 1002 | DescribeRecordAges | Brokers | Returns record ages for the lag in seconds. | \`Describe\` on the topic |
+| 1003 | ProbeBroker | Brokers | Tests a [demoted broker](design/replication.md#self-healing). | \`ClusterAction\` |`;
 
 const differences = `## Deliberate differences
 

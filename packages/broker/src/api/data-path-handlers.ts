@@ -14,6 +14,7 @@ import { SessionCache } from '../fetch/session-cache.ts';
 import { UnsentRegions } from '../fetch/unsent-regions.ts';
 import { describeRecordAges, type RecordAges } from '../lag/describe-record-ages.ts';
 import { produce } from '../produce/produce.ts';
+import { DiskProbe, probeBroker } from '../replication/recovery-probes.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import { alterReplicaLogDirs } from './admin/alter-replica-log-dirs.ts';
 import { deleteRecords } from './admin/delete-records.ts';
@@ -51,6 +52,7 @@ export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
     bind(listOffsets, deps),
     bind(describeRecordAges, deps),
     bind(offsetForLeaderEpoch, deps),
+    bind(probeBroker, { authorizer, diskProbe: new DiskProbe(world.disk, deps.store) }),
     bind(deleteRecords, deps),
     bind(describeProducers, deps),
     bind(describeLogDirs, { ...deps, nodeId: deps.settings.nodeId }),

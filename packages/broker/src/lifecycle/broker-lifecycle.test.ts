@@ -2,6 +2,7 @@ import { createNodeWorld, silentLogger, type LogFields, type Millis, type World 
 import type { ControllerChannel } from '@tidelog/net';
 import { BrokerHeartbeat, ErrorCode, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
+import { emptyProgressReport } from '../replication/core/progress-summary.ts';
 import { until } from '../testing/client.ts';
 import { BrokerLifecycle, type LifecycleDeps } from './broker-lifecycle.ts';
 
@@ -35,6 +36,7 @@ function lifecycleWith(deps: Pick<LifecycleDeps, 'world' | 'logger'> & { respond
     },
     offlineLogDirs: () => [],
     cordonedLogDirs: () => [],
+    progress: () => emptyProgressReport,
     onChange: () => undefined,
   });
 }

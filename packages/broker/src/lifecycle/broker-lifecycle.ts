@@ -7,7 +7,14 @@
 import { Driver, PeriodicTask, RateLimitedLog, type Logger, type Millis, type Uuid, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { ControllerChannel } from '@tidelog/net';
-import { BrokerHeartbeat, BrokerRegistration, ErrorCode, errorName, isRetriable } from '@tidelog/protocol';
+import {
+  BrokerHeartbeat,
+  BrokerRegistration,
+  ErrorCode,
+  errorName,
+  isRetriable,
+  type ProgressReport,
+} from '@tidelog/protocol';
 import {
   LifecycleCore,
   type LifecycleEffect,
@@ -38,6 +45,7 @@ export interface LifecycleDeps {
   readonly offlineLogDirs: () => readonly Uuid[];
   /** Returns the directories that must not get new replicas, because they are cordoned or nearly full. */
   readonly cordonedLogDirs: () => readonly Uuid[];
+  readonly progress: () => ProgressReport;
   readonly onChange: (state: LifecycleState, detail: string) => void;
 }
 
@@ -102,9 +110,9 @@ export class BrokerLifecycle {
     this.#driver.submit({ kind: 'controllerLost' });
   }
 
-  /** Triggers an immediate heartbeat after a log directory has failed or its cordon state has changed. */
-  directoriesChanged(): void {
-    this.#driver.submit({ kind: 'directoriesChanged' });
+  /** Triggers an immediate heartbeat after a change of the log directories' state or of the progress report. */
+  statusChanged(): void {
+    this.#driver.submit({ kind: 'statusChanged' });
   }
 
   onMetadata(image: MetadataImage): void {
@@ -168,7 +176,7 @@ export class BrokerLifecycle {
   }
 
   async #heartbeat(effect: { wantShutDown: boolean; currentMetadataOffset: number }): Promise<LifecycleInput> {
-    const { identity, controller, logger, offlineLogDirs, cordonedLogDirs, timings } = this.#deps;
+    const { identity, controller, logger, offlineLogDirs, cordonedLogDirs, progress, timings } = this.#deps;
     const sentAt = this.#now;
     this.#stallDetector.check(sentAt);
     try {
@@ -182,6 +190,7 @@ export class BrokerLifecycle {
           wantShutDown: effect.wantShutDown,
           offlineLogDirs: [...offlineLogDirs()],
           cordonedLogDirs: [...cordonedLogDirs()],
+          progress: progress(),
         },
         { timeoutMs: heartbeatTimeoutMs(timings) },
       );

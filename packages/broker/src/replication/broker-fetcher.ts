@@ -7,7 +7,15 @@
  * goes to the end of the queue.
  */
 import type { Settings } from '@tidelog/config';
-import type { Deadline, Deadlines, Logger, Millis, World } from '@tidelog/core';
+import {
+  Backlog,
+  type Deadline,
+  type Deadlines,
+  type Logger,
+  type Millis,
+  type SampleTime,
+  type World,
+} from '@tidelog/core';
 import type { PeerConnection } from '@tidelog/net';
 import { ErrorCode, errorName, Fetch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
 import type { RemoteStorage } from '../tiering/tiering-deps.ts';
@@ -45,6 +53,7 @@ export class BrokerFetcher {
   readonly #deps: BrokerFetcherDeps;
   readonly #connection: PeerConnection;
   readonly #core: FetcherCore<Replica, FetchedPartitionData>;
+  readonly #responseBacklog = new Backlog();
   #effects: Effect[] = [];
   #performing = false;
   #deadline: Deadline | undefined;
@@ -67,6 +76,16 @@ export class BrokerFetcher {
 
   get size(): number {
     return this.#core.size;
+  }
+
+  /**
+   * Returns how long a successful Fetch response has been overdue. It must be called at each progress check. A leader
+   * responds within replica.fetch.wait.max.ms even if it has no records, so this also works on idle partitions.
+   */
+  responseDelayMs(time: SampleTime): Millis {
+    const { responses, awaitsResponse } = this.#core;
+    this.#responseBacklog.sample(responses, awaitsResponse ? responses + 1 : responses, time);
+    return Math.max(0, this.#responseBacklog.ageMs - this.#deps.settings.current['replica.fetch.wait.max.ms']);
   }
 
   submit(input: Input): void {

@@ -1,5 +1,5 @@
 /**
- * Tracks replicas that are degraded because their disk is full or hung or their log is corrupt, and reports them to the
+ * Tracks replicas that are degraded because their disk is full or their log is corrupt, and reports them to the
  * controller. The controller removes such a replica from the ISR so that producers do not wait for it. If the replica
  * was the leader, the controller elects another ISR member. If it is the last ISR member, it stays in the ISR and
  * serves the data that it has.
@@ -7,7 +7,7 @@
  * A report replaces the replica's log directory ID with a reserved ID. Once the replica has caught up again, the broker
  * reports the real directory ID, as it does at startup, and the replica may rejoin the ISR.
  *
- *    healthy ──failed or hung write, CRC mismatch──▶ degraded ──reaches the high watermark──▶ healthy
+ *    healthy ──failed write, CRC mismatch──▶ degraded ──reaches the high watermark──▶ healthy
  */
 import type { Clock, Millis } from '@tidelog/core';
 import { DirectoryId, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
@@ -21,15 +21,6 @@ import type { ReplicaIdentity } from './replica.ts';
  */
 const reportIntervalMs: Millis = 1000;
 
-/** A disk counts as hung if appends have waited for it this long without any progress. */
-const hungAfterMs: Millis = 10_000;
-
-/** Appends have been waiting for the disk at this offset since this time. */
-interface Waiting {
-  readonly offset: number;
-  readonly since: Millis;
-}
-
 export class DegradedReplicas {
   readonly #clock: Clock;
   readonly #assignments: DirectoryAssignments;
@@ -37,8 +28,6 @@ export class DegradedReplicas {
   readonly #reportedAt = new Map<string, Millis>();
   /** Replicas whose corrupt log was replaced with an empty one and that have not caught up yet. */
   readonly #replaced = new Set<string>();
-  /** The replicas whose appends were waiting for the disk at the last `checkDisks` call. */
-  #waiting = new Map<Replica, Waiting>();
 
   constructor(clock: Clock, assignments: DirectoryAssignments) {
     this.#clock = clock;
@@ -47,26 +36,6 @@ export class DegradedReplicas {
 
   onDegraded(replica: Replica): void {
     if (replica.role !== 'leader' || replica.inSyncReplicas.length > 1) this.#report(replica);
-  }
-
-  /**
-   * Reports the leaders whose disk is hung, and returns them. Such a leader still sends heartbeats and its followers
-   * are caught up, so nothing else would move the leadership. A hung follower lags and leaves the ISR by itself.
-   */
-  checkDisks(replicas: Iterable<Replica>, now: Millis): Replica[] {
-    const before = this.#waiting;
-    this.#waiting = new Map();
-    const hung: Replica[] = [];
-    for (const replica of replicas) {
-      const offset = waitingOffsetOf(replica);
-      if (offset === undefined) continue;
-      const known = before.get(replica);
-      const since = known?.offset === offset ? known.since : now;
-      this.#waiting.set(replica, { offset, since });
-      if (now - since >= hungAfterMs && replica.role === 'leader') hung.push(replica);
-    }
-    for (const replica of hung) this.onDegraded(replica);
-    return hung;
   }
 
   /**
@@ -142,9 +111,6 @@ export class DegradedReplicas {
 
   onCaughtUp(replica: Replica): void {
     if (this.#reportedAt.size === 0) return;
-    // A replica with a hung disk has all committed records until the new leader commits more.
-    const waiting = this.#waiting.get(replica);
-    if (waiting !== undefined && waiting.offset === waitingOffsetOf(replica)) return;
     const { topicId, partition, log } = replica;
     if (log === undefined || log.corruption !== undefined || !this.#reportedAt.delete(keyOf(replica))) return;
     this.#replaced.delete(keyOf(replica));
@@ -159,13 +125,6 @@ export class DegradedReplicas {
 
 function healthyLogOf({ log }: Replica): Replica['log'] {
   return (log?.offline ?? log?.corruption) === undefined ? log : undefined;
-}
-
-/** Returns the first offset whose append is waiting for a write or a required sync, or undefined if none is. */
-export function waitingOffsetOf({ log }: Replica): number | undefined {
-  if (log === undefined) return undefined;
-  const stored = log.config.flushBeforeAck ? log.recoveryPoint : log.logEndOffset;
-  return stored < log.nextOffset ? stored : undefined;
 }
 
 function keyOf({ topicId, partition }: ReplicaIdentity): string {

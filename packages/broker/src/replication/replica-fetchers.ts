@@ -14,6 +14,10 @@ export class ReplicaFetchers {
     this.#deps = deps;
   }
 
+  all(): Iterable<BrokerFetcher> {
+    return this.#byLeader.values();
+  }
+
   follow(replica: Replica, leaderId: number): void {
     this.unfollow(replica);
     let fetcher = this.#byLeader.get(leaderId);

@@ -238,6 +238,8 @@ export class Replica implements ReplicaIdentity {
 
   configure({ log: config, minInsyncReplicas }: TopicSettings): void {
     this.log?.reconfigure(config);
+    // If flush.before.ack was just enabled, the existing records would otherwise look like appends on a hung disk.
+    if (this.ackableEndOffset < this.logEndOffset) this.log?.sync();
     this.#step({ type: 'configured', minInsyncReplicas });
   }
 

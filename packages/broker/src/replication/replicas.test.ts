@@ -8,7 +8,14 @@ const [good, failed] = ['GGGGGGGGGGGGGGGGGGGGGA', 'FFFFFFFFFFFFFFFFFFFFFA'];
 /** Returns an image in which broker 1 has two log directories with one replica each, and one directory has failed. */
 function imageAfterFailure(): MetadataImage {
   const delta = new MetadataDelta(emptyMetadataImage);
-  const registration = { brokerEpoch: 1, endPoints: [], features: [], rack: null, cordonedLogDirs: [] };
+  const registration = {
+    brokerEpoch: 1,
+    endPoints: [],
+    features: [],
+    rack: null,
+    cordonedLogDirs: [],
+    demotion: 0 as const,
+  };
   const state = { fenced: false, inControlledShutdown: false, incarnationId: topicId };
   delta.replay({ type: 'registerBroker', brokerId: 1, logDirs: [good, failed], ...registration, ...state });
   delta.replay({ type: 'topic', name: 't', topicId });

@@ -115,7 +115,12 @@ export class Replicas {
     };
     this.tiering = storage && new RemoteLogManager({ ...deps, storage, nodeId, replicas: this, reassign });
     exposeReplicas(deps.metrics, this.#table, world.timers);
-    this.progress = new ProgressMonitor({ world, logger, metrics, settings, replicas: this.#table });
+    this.progress = new ProgressMonitor({
+      ...deps,
+      replicas: this.#table,
+      fetchers: this.#fetchers,
+      image: () => this.#image,
+    });
     const intervalMs = settings.current['replica.lag.time.max.ms'] / 2;
     this.#isrChecks = new PeriodicTask(world, { intervalMs, run: () => this.#checkIsr() });
     this.#isrChecks.start(intervalMs);
@@ -395,10 +400,6 @@ export class Replicas {
 
   /** One check covers all leader replicas. */
   #checkIsr(): void {
-    for (const { topic, partition } of this.degraded.checkDisks(this.#table, this.#deps.world.clock.monotonic())) {
-      const message = 'the disk is not completing writes; another in-sync replica takes over if there is one';
-      this.#rateLimitedLog.write('error', 'diskHung', { topic, partition }, message);
-    }
     this.#submitToLeaders({ type: 'tick' });
     this.#work.run();
   }

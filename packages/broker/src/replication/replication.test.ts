@@ -360,7 +360,10 @@ test('requests that reach a follower after a leader change are not counted as fa
 });
 
 test('a follower that cannot reach the leader leaves the ISR early, and rejoins after its probation', async () => {
-  await start({ minInsyncReplicas: 2, settings: { 'replica.lag.time.max.ms': 3_600_000 } });
+  await start({
+    minInsyncReplicas: 2,
+    settings: { 'replica.lag.time.max.ms': 3_600_000, 'self.healing.enable': true },
+  });
   const leader = cluster.broker(1);
   await produce(leader, { topicId });
   cluster.disconnect(3, 1);

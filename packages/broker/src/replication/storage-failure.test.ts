@@ -71,24 +71,34 @@ function isr(): readonly number[] {
   return cluster.controller.image.topics.partition(topicId, 0)?.isr ?? [];
 }
 
-test('a leader whose disk hangs resigns and rejoins the ISR when the disk responds', async () => {
+/** Runs the progress checks of more than one self.healing.timeout.ms, and returns whether the disk is reported. */
+function reportsStalledDisk(nodeId: number): boolean {
+  const { progress } = cluster.broker(nodeId).replicas;
+  for (let check = 0; check < 10; check++) progress.check();
+  return progress.report.diskStalled;
+}
+
+test('a broker reports a stalled disk while a sync hangs', async () => {
   await start(2, { log: { flushBeforeAck: true } });
   const broker = cluster.broker(1);
   await produce(broker, { topicId });
-  const replica = must(broker.replicas.get('events', 0));
-  const hungAt = (now: number): unknown[] => broker.replicas.degraded.checkDisks([replica], now);
-  expect([hungAt(0), hungAt(60_000)]).toEqual([[], []]);
+  expect(reportsStalledDisk(1)).toBe(false);
   const disk = Promise.withResolvers<void>();
   broker.world.disk.syncsWaitFor = disk.promise;
   const produced = produce(broker, { topicId });
-  await until(() => replica.logEndOffset === 2, 'the record to be written');
-  expect([hungAt(100_000), hungAt(109_000), hungAt(110_000)]).toEqual([[], [], [replica]]);
-  expect((await produced).errorCode).not.toBe(ErrorCode.NONE);
-  await until(() => cluster.broker(2).replicas.get('events', 0)?.role === 'leader', 'the other replica to lead');
-  expect((await produce(cluster.broker(2), { topicId })).errorCode).toBe(ErrorCode.NONE);
-  expect(isr()).toEqual([2]);
+  await until(() => broker.replicas.get('events', 0)?.logEndOffset === 2, 'the record to be written');
+  expect(reportsStalledDisk(1)).toBe(true);
   disk.resolve();
-  await until(() => isr().length === 2, 'the former leader to join the ISR');
+  await produced;
+  expect(reportsStalledDisk(1)).toBe(false);
+});
+
+test('enabling flush.before.ack on an idle partition does not look like a stalled disk', async () => {
+  await start(2);
+  await produce(cluster.broker(1), { topicId });
+  const replica = must(cluster.broker(1).replicas.get('events', 0));
+  replica.configure({ log: { ...must(replica.log).config, flushBeforeAck: true }, minInsyncReplicas: 1 });
+  await until(() => !reportsStalledDisk(1), 'the existing records to be synced');
 });
 
 test('a follower with a full disk leaves the ISR immediately and rejoins when space is freed', async () => {

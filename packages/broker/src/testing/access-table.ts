@@ -42,6 +42,7 @@ import {
   OffsetDelete,
   OffsetFetch,
   OffsetForLeaderEpoch,
+  ProbeBroker,
   Produce,
   ShareAcknowledge,
   ShareFetch,
@@ -112,6 +113,7 @@ export const accessTable: readonly Access[] = [
     isolationLevel: 0,
     topics: [{ name, partitions: [{ partitionIndex: 0, timestamp: -1 }] }],
   })),
+  access(ProbeBroker, ['CLUSTER_ACTION CLUSTER'], () => ({ padding: Buffer.alloc(1) })),
   access(DescribeRecordAges, ['DESCRIBE TOPIC'], ({ name: topic }) => ({
     records: [{ topic, partition: 0, offset: 0 }],
   })),

@@ -129,6 +129,7 @@ export class StandaloneBroker {
       inControlledShutdown: false,
       logDirs: logDirIds,
       cordonedLogDirs: [],
+      demotion: 0,
     });
     await standalone.broker.ready;
     return standalone;

@@ -90,6 +90,8 @@ export class TestBroker {
     const settings = testSettings({
       'node.id': nodeId,
       'request.timeout.ms': 5000,
+      // Most tests script the ISR themselves.
+      'self.healing.enable': false,
       'max.incremental.fetch.session.cache.slots': 10,
       ...options.settings,
     });

@@ -66,6 +66,7 @@ export class TestController {
       inControlledShutdown: false,
       logDirs: [],
       cordonedLogDirs: [],
+      demotion: 0,
     });
   }
 

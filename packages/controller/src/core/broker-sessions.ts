@@ -15,6 +15,7 @@
  */
 import type { Settings } from '@tidelog/config';
 import type { Millis } from '@tidelog/core';
+import { BrokerHealth } from './broker-health.ts';
 import { OfflineBrokers } from './offline-brokers.ts';
 
 export interface Contact {
@@ -59,6 +60,7 @@ const controllerFailoverGraceMs: Millis = 1000;
 export class BrokerSessions {
   /** Tracks the offline brokers that host replicas. */
   readonly offlineBrokers = new OfflineBrokers();
+  readonly health: BrokerHealth;
   readonly #settings: Settings;
   readonly #sessions = new Map<number, Session>();
   /**
@@ -70,6 +72,7 @@ export class BrokerSessions {
 
   constructor(settings: Settings) {
     this.#settings = settings;
+    this.health = new BrokerHealth(settings);
   }
 
   /** Starts a failover grace period for a registered broker that has not contacted this controller yet. */
@@ -156,6 +159,7 @@ export class BrokerSessions {
     this.#sessions.clear();
     this.#catchUpOffsets.clear();
     this.offlineBrokers.clear();
+    this.health.clear();
     this.#beganAt = beginAt;
   }
 

@@ -46,4 +46,14 @@ export interface Decision<Response> {
   readonly response: Response;
   /** True if every prefix of the records leaves a consistent state, so they may be split into several batches. */
   readonly divisible?: boolean;
+  /** True if the request delivered a broker's progress report, which self-healing must then evaluate. */
+  readonly reportsProgress?: boolean;
+}
+
+export interface PeriodicDecision {
+  readonly records: readonly MetadataRecord[];
+  /** True if more work of the same kind remains for a later event loop iteration. */
+  readonly unfinished?: boolean;
+  /** A warning to log. */
+  readonly notice?: string | undefined;
 }

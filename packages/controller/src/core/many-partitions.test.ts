@@ -5,7 +5,7 @@
 import { ConfigResourceType } from '@tidelog/config';
 import { must, randomUuid } from '@tidelog/core';
 import { beforeAll, expect, test } from 'vitest';
-import { CoreHarness } from '../testing/core-harness.ts';
+import { CoreHarness, noFaults } from '../testing/core-harness.ts';
 import { decideAlterConfigs } from './decisions/alter-configs.ts';
 import { decideBrokerHeartbeat } from './decisions/broker-heartbeat.ts';
 import { decideRegisterBroker } from './decisions/register-broker.ts';
@@ -65,6 +65,7 @@ test('a failed log directory with 20,000 replicas does not overflow the stack', 
     wantShutDown: false,
     offlineLogDirs: [...broker().logDirs],
     cordonedLogDirs: null,
+    progress: noFaults(),
   };
   expect(onSmallStack(() => decideBrokerHeartbeat(harness.context, request, 1)).records.length).toBe(count + 1);
 });

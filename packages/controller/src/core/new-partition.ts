@@ -1,4 +1,7 @@
-/** Builds the record of a new partition. All active replicas start in the ISR, and the first of them is the leader. */
+/**
+ * Builds the record of a new partition. All active replicas start in the ISR, and the first of them that is not demoted
+ * is the leader.
+ */
 import type { Uuid } from '@tidelog/core';
 import { newPartition, type PartitionRecord } from '@tidelog/metadata';
 import { isBrokerCordoned, takesReplicas } from './cordoned-directories.ts';
@@ -17,7 +20,7 @@ export function newPartitionRecord(context: DecisionContext, partition: NewParti
   const { topicId, partitionId, replicas } = partition;
   const { cluster } = context.image;
   const isr = replicas.every((id) => cluster.isActive(id)) ? replicas : replicas.filter((id) => cluster.isActive(id));
-  const [leader] = isr;
+  const leader = isr.find((id) => !cluster.isDemoted(id)) ?? isr[0];
   if (leader === undefined) return undefined;
   const directories = replicas.map((id) => defaultDirectory(context, id));
   return newPartition({ topicId, partitionId, replicas, directories, isr, leader });

@@ -33,7 +33,7 @@ function plan({ partition, alive, ...options }: Scenario): Partial<PartitionImag
     target: {},
     election: 'online',
     isAcceptableLeader: (id) => alive.includes(id),
-    isUncordoned: () => true,
+    rankOf: () => 0,
     minInSyncReplicas: 2,
     elrEnabled: true,
     defaultDirectory: directory,

@@ -17,9 +17,13 @@ import { sameList, sameMembers, without } from './lists.ts';
  * - `online`: keeps the current leader if possible.
  * - `preferred`: elects the first replica if possible.
  * - `unclean`: elects an out-of-sync replica if no replica with all committed records is available.
- * - `uncordoned`: elects a replica whose log directory is not cordoned, if there is one.
+ * - `handover`: elects a replica with a better `LeaderRank` than the current leader, if there is one.
  */
-export type Election = 'online' | 'preferred' | 'unclean' | 'uncordoned';
+export type Election = 'online' | 'preferred' | 'unclean' | 'handover';
+
+/** A replica is elected only if no replica of a lower rank can be. */
+export const LeaderRank = { HEALTHY: 0, CORDONED: 1, DEMOTED: 2 } as const;
+export type LeaderRank = (typeof LeaderRank)[keyof typeof LeaderRank];
 
 export const noLeader = -1;
 
@@ -43,8 +47,7 @@ export interface PartitionChangeOptions {
   readonly election: Election;
   /** Returns true if the broker is active and the replica's log directory is online. */
   readonly isAcceptableLeader: (brokerId: number) => boolean;
-  /** Returns true if the replica's log directory is not cordoned. A cordoned replica leads only if no other can. */
-  readonly isUncordoned: (brokerId: number) => boolean;
+  readonly rankOf: (brokerId: number) => LeaderRank;
   readonly minInSyncReplicas: number;
   readonly elrEnabled: boolean;
   /** Brokers that restarted after an unclean shutdown. They may have lost acknowledged data and never join the ELR. */
@@ -158,13 +161,15 @@ interface Elected {
 }
 
 function electLeader(next: NextState, options: PartitionChangeOptions): Elected {
-  const { partition, target, election, isAcceptableLeader, isUncordoned, elrEnabled } = options;
+  const { partition, target, election, isAcceptableLeader, rankOf, elrEnabled } = options;
   const isValid = (id: number): boolean =>
     (next.isr.includes(id) || (elrEnabled && next.isr.length === 0 && next.elr.includes(id))) && isAcceptableLeader(id);
-  const best = next.replicas.find((id) => isValid(id) && isUncordoned(id)) ?? next.replicas.find(isValid);
+  const best = next.replicas.filter(isValid).sort((a, b) => rankOf(a) - rankOf(b))[0];
   if (best !== undefined) {
     const mayTakeOver =
-      election === 'uncordoned' ? isUncordoned(best) : election === 'preferred' && best === next.replicas[0];
+      election === 'handover'
+        ? rankOf(best) < rankOf(partition.leader)
+        : election === 'preferred' && best === next.replicas[0];
     return clean(isValid(partition.leader) && !mayTakeOver ? partition.leader : best);
   }
   const lastKnown = lastKnownLeader(next, options);

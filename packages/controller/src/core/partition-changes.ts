@@ -15,7 +15,7 @@ import {
 import { isReplicaUncordoned } from './cordoned-directories.ts';
 import type { DecisionContext } from './decision.ts';
 import { without } from './lists.ts';
-import { noLeader, planPartitionChange, type Election, type PartitionTarget } from './partition-change.ts';
+import { LeaderRank, noLeader, planPartitionChange, type Election, type PartitionTarget } from './partition-change.ts';
 import { isElrEnabled, minInSyncReplicas, uncleanElectionEnabled } from './topic-settings.ts';
 
 /** Broker state changes that are part of the current decision and are not in the metadata image yet. */
@@ -53,7 +53,7 @@ export function planChange(context: DecisionContext, plan: PartitionChangePlan):
     target: plan.target ?? {},
     election: plan.election ?? (uncleanElectionEnabled(context, topic.name) ? 'unclean' : 'online'),
     isAcceptableLeader: (id) => isAcceptableLeader(context, plan, id),
-    isUncordoned: (id) => isUncordoned(context, plan, id),
+    rankOf: (id) => rankOf(context, plan, id),
     minInSyncReplicas: plan.minInSyncReplicas ?? minInSyncReplicas(context, topic.name),
     elrEnabled: isElrEnabled(context.image),
     ...(lossy === undefined ? {} : { uncleanShutdown: new Set([lossy]) }),
@@ -72,13 +72,15 @@ function isAcceptableLeader(context: DecisionContext, plan: PartitionChangePlan,
   return at < 0 || isOnlineDirectory(directory ?? DirectoryId.UNASSIGNED, broker.logDirs);
 }
 
-function isUncordoned(
+function rankOf(
   { image }: DecisionContext,
   { partition, cordoning }: PartitionChangePlan,
   brokerId: number,
-): boolean {
+): LeaderRank {
+  if (image.cluster.isDemoted(brokerId)) return LeaderRank.DEMOTED;
   const broker = image.cluster.broker(brokerId);
-  return brokerId !== cordoning && (broker === undefined || isReplicaUncordoned(partition, broker));
+  const isUncordoned = brokerId !== cordoning && (broker === undefined || isReplicaUncordoned(partition, broker));
+  return isUncordoned ? LeaderRank.HEALTHY : LeaderRank.CORDONED;
 }
 
 /** Returns the log directory for a new replica on the broker, or UNASSIGNED if the broker has several. */
@@ -150,10 +152,33 @@ export function planUncordonedLeaders(
     for (const [partitionId, partition] of topic.partitions) {
       if (partition.leader !== broker.id || isReplicaUncordoned(partition, { ...broker, cordonedLogDirs })) continue;
       if (!others.some((other) => partition.isr.includes(other.id) && isReplicaUncordoned(partition, other))) continue;
-      const plan = { topic, partitionId, partition, election: 'uncordoned', cordoning: broker.id } as const;
+      const plan = { topic, partitionId, partition, election: 'handover', cordoning: broker.id } as const;
       const change = planChange(context, plan);
       if (change !== undefined) records.push(change);
       if (records.length >= maxChanges) return records;
+    }
+  }
+  return records;
+}
+
+/** Returns the records that move a demoted broker's leaderships to replicas that have all committed records. */
+export function planDemotedLeaders(
+  context: DecisionContext,
+  { brokerId, maxChanges }: { readonly brokerId: number; readonly maxChanges: number },
+): MetadataRecord[] {
+  const { index, image } = context;
+  const records: MetadataRecord[] = [];
+  if (index.leaderships(brokerId) === 0) return records;
+  for (const topic of topicsOf(context, index.topicsOn(brokerId))) {
+    for (const [partitionId, partition] of topic.partitions) {
+      const { leader, isr, elr } = partition;
+      if (leader !== brokerId || isr.length + elr.length === 1) continue;
+      // An ELR member can be elected only from an empty ISR, so the last ISR member must leave it.
+      const handover = isr.length > 1 ? {} : { target: { isr: [] }, leaving: brokerId };
+      const change = planChange(context, { topic, partitionId, partition, election: 'handover', ...handover });
+      const successor = change?.leader ?? noLeader;
+      if (change === undefined || ![...isr, ...elr].includes(successor) || image.cluster.isDemoted(successor)) continue;
+      if (records.push(change) >= maxChanges) return records;
     }
   }
   return records;

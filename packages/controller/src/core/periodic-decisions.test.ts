@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CoreHarness } from '../testing/core-harness.ts';
+import { CoreHarness, noFaults } from '../testing/core-harness.ts';
 import { decideBrokerHeartbeat } from './decisions/broker-heartbeat.ts';
 import { decideMissingLeaders } from './periodic-decisions.ts';
 
@@ -16,6 +16,7 @@ test('the periodic check elects the remaining leaders if unfencing was only part
     wantShutDown: false,
     offlineLogDirs: [],
     cordonedLogDirs: null,
+    progress: noFaults(),
   };
   const { records } = decideBrokerHeartbeat(harness.context, request, 1);
   // Simulate a controller failure between two batches.

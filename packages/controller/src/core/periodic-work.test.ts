@@ -8,7 +8,7 @@ it('continues an unfinished leader balancing round after a short pause', () => {
   const core = new PeriodicCore(settings, new BrokerSessions(settings));
   const work: PeriodicWork[] = [];
   core.step({ kind: 'activated' }, 0, work);
-  core.step({ kind: 'balanceUnfinished' }, 0, work);
+  core.step({ kind: 'unfinished', work: 'balancePreferredLeaders' }, 0, work);
   core.step({ kind: 'ticked' }, 0, work);
   expect(work).not.toContain('balancePreferredLeaders');
   core.step({ kind: 'ticked' }, partPauseMs, work);

@@ -1,6 +1,6 @@
 /**
  * Schedules the active controller's periodic tasks: fencing timed-out brokers, preferred leader balancing, elections
- * for offline partitions, replacing lost replicas and removing expired delegation tokens.
+ * for offline partitions, self-healing, replacing lost replicas and removing expired delegation tokens.
  *
  * If the timer fires late, this process has stalled, for example in a long GC pause. Broker sessions are then extended,
  * because their heartbeats may still be waiting unread in the socket buffers.
@@ -14,14 +14,17 @@ export type PeriodicInput =
   | { readonly kind: 'deactivated' }
   /** A broker session was created or shortened, so the next deadline may have changed. */
   | { readonly kind: 'sessionsChanged' }
-  /** The last leader balancing round stopped at its limit and must be continued. */
-  | { readonly kind: 'balanceUnfinished' }
+  /** A heartbeat delivered a broker's progress report. */
+  | { readonly kind: 'progressReported' }
+  /** The last round of `work` stopped at its limit and must be continued. */
+  | { readonly kind: 'unfinished'; readonly work: PeriodicWork }
   | { readonly kind: 'ticked' };
 
 export type PeriodicWork =
   | 'fenceStaleBrokers'
   | 'balancePreferredLeaders'
   | 'electMissingLeaders'
+  | 'healBrokers'
   | 'replaceLostReplicas'
   | 'removeExpiredTokens';
 
@@ -37,6 +40,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
   #active = false;
   #balanceAt: Millis = Infinity;
   #missingLeadersAt: Millis = Infinity;
+  #healAt: Millis = Infinity;
   #offlineCheckAt: Millis = Infinity;
   #tokensAt: Millis = Infinity;
 
@@ -58,8 +62,12 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
       case 'deactivated':
         this.#active = false;
         return;
-      case 'balanceUnfinished':
-        this.#balanceAt = now + partPauseMs;
+      case 'progressReported':
+        this.#healAt = now;
+        return;
+      case 'unfinished':
+        if (input.work === 'healBrokers') this.#healAt = now + partPauseMs;
+        else this.#balanceAt = now + partPauseMs;
         return;
       case 'sessionsChanged':
         return;
@@ -74,6 +82,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
       this.#sessions.nextExpiry(),
       this.#balanceAt,
       this.#missingLeadersAt,
+      this.#healAt,
       this.#offlineCheckAt,
       this.#tokensAt,
     );
@@ -89,6 +98,10 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
     if (this.#missingLeadersAt <= now) {
       this.#missingLeadersAt = now + this.#settings.current['unclean.leader.election.interval.ms'];
       out.push('electMissingLeaders');
+    }
+    if (this.#healAt <= now) {
+      this.#healAt = Infinity;
+      out.push('healBrokers');
     }
     if (this.#offlineCheckAt <= now) {
       this.#offlineCheckAt = this.#nextOfflineCheck(now);

@@ -7,6 +7,7 @@
 import { ConfigResourceType } from '@tidelog/config';
 import { randomUuid, zeroUuid, type Random, type Uuid } from '@tidelog/core';
 import {
+  Demotion,
   DirectoryId,
   imageToRecords,
   initialRemotePointer,
@@ -120,6 +121,7 @@ function placeholderRegistration(brokerId: number, features: readonly SupportedF
     inControlledShutdown: false,
     logDirs: [],
     cordonedLogDirs: [],
+    demotion: Demotion.NONE,
   };
 }
 

@@ -10,7 +10,11 @@ import { BrokerSessions } from '../core/broker-sessions.ts';
 import { ControllerState } from '../core/controller-state.ts';
 import type { Decision, DecisionContext } from '../core/decision.ts';
 import { decideBootstrap } from '../core/decisions/bootstrap.ts';
-import { decideBrokerHeartbeat, type BrokerHeartbeatResponse } from '../core/decisions/broker-heartbeat.ts';
+import {
+  decideBrokerHeartbeat,
+  type BrokerHeartbeatRequest,
+  type BrokerHeartbeatResponse,
+} from '../core/decisions/broker-heartbeat.ts';
 import { decideCreateTopics, type CreatableTopicResult } from '../core/decisions/create-topics.ts';
 import { decideFenceStaleBroker } from '../core/decisions/fence-stale-brokers.ts';
 import { decideRegisterBroker } from '../core/decisions/register-broker.ts';
@@ -28,6 +32,11 @@ export interface BrokerOptions {
 }
 
 const wallStart = 1_700_000_000_000;
+
+/** Returns the progress report of a broker in a healthy cluster. */
+export function noFaults(): BrokerHeartbeatRequest['progress'] {
+  return { diskStalled: false, unresponsiveLeaders: [], laggingFollowers: [], slowBrokers: [], recoveredBrokers: [] };
+}
 
 export interface CoreHarnessOptions {
   readonly seed?: number;
@@ -138,6 +147,7 @@ export class CoreHarness {
       offset?: number;
       offlineLogDirs?: Uuid[];
       cordonedLogDirs?: Uuid[];
+      progress?: Partial<BrokerHeartbeatRequest['progress']>;
     } = {},
   ): BrokerHeartbeatResponse {
     const request = {
@@ -148,6 +158,7 @@ export class CoreHarness {
       wantShutDown: want.shutDown ?? false,
       offlineLogDirs: want.offlineLogDirs ?? [],
       cordonedLogDirs: want.cordonedLogDirs ?? null,
+      progress: { ...noFaults(), ...want.progress },
     };
     return this.decide((context) => decideBrokerHeartbeat(context, request, brokerId));
   }

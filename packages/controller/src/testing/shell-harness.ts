@@ -13,6 +13,7 @@ import {
 import { allowAll, ClientQuotas, type Authorizer } from '@tidelog/security';
 import { Controller } from '../controller.ts';
 import { baseFeatures } from '../core/supported-features.ts';
+import { noFaults } from './core-harness.ts';
 import { ManualWorld } from './manual-world.ts';
 import { MemoryQuorum } from './memory-quorum.ts';
 
@@ -116,6 +117,7 @@ export class ShellHarness {
       wantShutDown: false,
       offlineLogDirs: [],
       cordonedLogDirs: null,
+      progress: noFaults(),
     };
     return this.send(BrokerHeartbeat, request, { connectionId: brokerId });
   }

@@ -24,6 +24,7 @@ export function brokerOf(record: RegisterBrokerRecord): BrokerImage {
     inControlledShutdown: record.inControlledShutdown,
     logDirs: record.logDirs,
     cordonedLogDirs: record.cordonedLogDirs,
+    demotion: record.demotion,
   };
 }
 
@@ -43,6 +44,7 @@ export function changedBroker(before: BrokerImage, record: BrokerRegistrationCha
     inControlledShutdown: record.inControlledShutdown ?? before.inControlledShutdown,
     logDirs: record.logDirs ?? before.logDirs,
     cordonedLogDirs: record.cordonedLogDirs ?? before.cordonedLogDirs,
+    demotion: record.demotion ?? before.demotion,
   };
 }
 

@@ -75,6 +75,8 @@ export const converters: wire.RecordConverters = {
 
 const checkLeaderRecoveryState = wire.enumCheck('LeaderRecoveryState', [0, 1]);
 
+const checkDemotion = wire.enumCheck('Demotion', [0, 1, 2, 3, 4]);
+
 const checkRemoteOwnerState = wire.enumCheck('RemoteOwnerState', [0, 1, 2, 3]);
 
 function toWireRegisterBrokerRecord(record) {
@@ -89,6 +91,7 @@ function toWireRegisterBrokerRecord(record) {
     inControlledShutdown: record.inControlledShutdown,
     logDirs: record.logDirs.map(wire.uuidToWire),
     cordonedLogDirs: record.cordonedLogDirs.map(wire.uuidToWire),
+    demotion: wire.checkInt32(record.demotion),
     $unknowns: record.unknownFields && [record.unknownFields],
   };
 }
@@ -107,6 +110,7 @@ function fromWireRegisterBrokerRecord(message) {
     logDirs: message.logDirs === undefined ? wire.emptyList : message.logDirs.map(wire.uuidFromWire),
     cordonedLogDirs:
       message.cordonedLogDirs === undefined ? wire.emptyList : message.cordonedLogDirs.map(wire.uuidFromWire),
+    demotion: message.demotion === undefined ? 0 : checkDemotion(message.demotion),
   };
   if (message.$unknowns !== undefined) record.unknownFields = Buffer.concat(message.$unknowns);
   return record;
@@ -397,6 +401,7 @@ function toWireBrokerRegistrationChangeRecord(record) {
     logDirs: record.logDirs === undefined ? undefined : { values: record.logDirs.map(wire.uuidToWire) },
     cordonedLogDirs:
       record.cordonedLogDirs === undefined ? undefined : { values: record.cordonedLogDirs.map(wire.uuidToWire) },
+    demotion: record.demotion === undefined ? undefined : wire.checkInt32(record.demotion),
     $unknowns: record.unknownFields && [record.unknownFields],
   };
 }
@@ -417,6 +422,7 @@ function fromWireBrokerRegistrationChangeRecord(message) {
       message.cordonedLogDirs.values === undefined
         ? wire.emptyList
         : message.cordonedLogDirs.values.map(wire.uuidFromWire);
+  if (message.demotion !== undefined) record.demotion = checkDemotion(message.demotion);
   if (message.$unknowns !== undefined) record.unknownFields = Buffer.concat(message.$unknowns);
   return record;
 }
@@ -1102,6 +1108,8 @@ function encodeRegisterBrokerRecord(m, w, q) {
   if (m.cordonedLogDirs != null && m.cordonedLogDirs.length) {
     for (var i = 0; i < m.cordonedLogDirs.length; ++i) w.uint32(82).bytes(m.cordonedLogDirs[i]);
   }
+  if (m.demotion != null && Object.hasOwnProperty.call(m, 'demotion') && m.demotion !== 0)
+    w.uint32(88).int32(m.demotion);
   if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
     for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
   return w;
@@ -1187,6 +1195,12 @@ function decodeRegisterBrokerRecord(r, l, z, q, g) {
         if (u !== 2) break;
         if (!(m.cordonedLogDirs && m.cordonedLogDirs.length)) m.cordonedLogDirs = [];
         m.cordonedLogDirs.push(r.bytes());
+        continue;
+      }
+      case 11: {
+        if (u !== 0) break;
+        if ((v = r.int32())) m.demotion = v;
+        else delete m.demotion;
         continue;
       }
     }
@@ -2221,6 +2235,7 @@ function encodeBrokerRegistrationChangeRecord(m, w, q) {
     encodeUuidList(m.logDirs, w.uint32(42).fork(), q + 1).ldelim();
   if (m.cordonedLogDirs != null && Object.hasOwnProperty.call(m, 'cordonedLogDirs'))
     encodeUuidList(m.cordonedLogDirs, w.uint32(50).fork(), q + 1).ldelim();
+  if (m.demotion != null && Object.hasOwnProperty.call(m, 'demotion')) w.uint32(56).int32(m.demotion);
   if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
     for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
   return w;
@@ -2282,6 +2297,12 @@ function decodeBrokerRegistrationChangeRecord(r, l, z, q, g) {
         if (u !== 2) break;
         m.cordonedLogDirs = decodeUuidList(r, r.size(), undefined, q + 1, m.cordonedLogDirs);
         m._cordonedLogDirs = 'cordonedLogDirs';
+        continue;
+      }
+      case 7: {
+        if (u !== 0) break;
+        m.demotion = r.int32();
+        m._demotion = 'demotion';
         continue;
       }
     }

@@ -16,6 +16,7 @@ export interface RegisterBrokerRecord extends RecordExtras {
   readonly logDirs: readonly Uuid[];
   /** The log directories that must not receive new replicas (KIP-1066). */
   readonly cordonedLogDirs: readonly Uuid[];
+  readonly demotion: Demotion;
 }
 
 /** Removes a broker from the cluster. */
@@ -147,6 +148,7 @@ export interface BrokerRegistrationChangeRecord extends RecordExtras {
   readonly inControlledShutdown?: boolean;
   readonly logDirs?: readonly Uuid[];
   readonly cordonedLogDirs?: readonly Uuid[];
+  readonly demotion?: Demotion;
 }
 
 /** Creates an ACL. The resource type, pattern type, operation and permission type use Kafka's numeric codes. */
@@ -312,6 +314,10 @@ export interface QuotaEntity extends MessageExtras {
 /** RECOVERING marks a leader that won an unclean election and has not finished recovery (KIP-704). */
 export type LeaderRecoveryState = 0 | 1;
 export const LeaderRecoveryState = { RECOVERED: 0, RECOVERING: 1 } as const;
+
+/** Why the controller has demoted a broker. A demoted broker leads a partition only if no other replica can. */
+export type Demotion = 0 | 1 | 2 | 3 | 4;
+export const Demotion = { NONE: 0, DISK_STALLED: 1, UNREACHABLE: 2, LAGGING: 3, METADATA_STALLED: 4 } as const;
 
 /**
  * A cluster writes to the bucket only as OWNER. OUTDATED means that the bucket has newer metadata than the cluster.

@@ -1,6 +1,6 @@
 /** The registered brokers and controllers in a metadata image. */
 import type { Uuid } from '@tidelog/core';
-import type { Endpoint, SupportedFeature } from '../metadata-record.ts';
+import { Demotion, type Endpoint, type SupportedFeature } from '../metadata-record.ts';
 import { PersistentMap } from '../persistent-map.ts';
 
 export interface BrokerImage {
@@ -15,7 +15,17 @@ export interface BrokerImage {
   readonly inControlledShutdown: boolean;
   readonly logDirs: readonly Uuid[];
   readonly cordonedLogDirs: readonly Uuid[];
+  readonly demotion: Demotion;
 }
+
+/** Completes the sentence "The controller demoted the broker because ...". */
+export const demotionReasons: Readonly<Record<Demotion, string>> = {
+  [Demotion.NONE]: '',
+  [Demotion.DISK_STALLED]: 'its disk is not completing writes',
+  [Demotion.UNREACHABLE]: 'other brokers get no responses to their replica fetches from it',
+  [Demotion.LAGGING]: 'it does not keep up with the partitions of other brokers',
+  [Demotion.METADATA_STALLED]: 'it is not applying the metadata log',
+};
 
 export interface ControllerImage {
   readonly id: number;
@@ -48,6 +58,11 @@ export class ClusterImage {
   isActive(id: number): boolean {
     const broker = this.brokers.get(id);
     return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
+  }
+
+  /** Returns true if the broker may lead a partition only if no other replica can. */
+  isDemoted(id: number): boolean {
+    return (this.brokers.get(id)?.demotion ?? Demotion.NONE) !== Demotion.NONE;
   }
 
   /** Yields the unfenced brokers, which are the ones that clients may use. */

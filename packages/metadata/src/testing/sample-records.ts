@@ -24,6 +24,7 @@ export const fullRecords: { readonly [T in MetadataRecordType]: RecordOf<T> } = 
     inControlledShutdown: true,
     logDirs: [sampleUuid, otherUuid],
     cordonedLogDirs: [otherUuid],
+    demotion: 0,
   },
   unregisterBroker: { type: 'unregisterBroker', brokerId: 3, brokerEpoch: 77 },
   topic: { type: 'topic', name: 'café', topicId: sampleUuid },

@@ -6,6 +6,7 @@ import type { Message } from '../schema/message.ts';
 import { AlterRemotePointers } from './alter-remote-pointers.ts';
 import { DescribeNode } from './describe-node.ts';
 import { DescribeRecordAges } from './describe-record-ages.ts';
+import { ProbeBroker } from './probe-broker.ts';
 
 /** All APIs of Kafka 4.4, sorted by API key. Keys 4 to 7 belonged to the ZooKeeper controller and were removed. */
 export const apis: readonly Api[] = Object.values<Api | Message>(messages)
@@ -13,7 +14,7 @@ export const apis: readonly Api[] = Object.values<Api | Message>(messages)
   .sort((one, other) => one.key - other.key);
 
 /** The APIs that Kafka does not have. */
-const privateApis: readonly Api[] = [AlterRemotePointers, DescribeNode, DescribeRecordAges];
+const privateApis: readonly Api[] = [AlterRemotePointers, DescribeNode, DescribeRecordAges, ProbeBroker];
 
 const byKey = new Map<number, Api>();
 for (const api of [...apis, ...privateApis]) {

@@ -1,5 +1,5 @@
 import { api } from '../schema/api.ts';
-import { array, boolean, int16, int32, int64, uuid } from '../schema/field.ts';
+import { array, boolean, int16, int32, int64, struct, uuid } from '../schema/field.ts';
 
 /** Renews a broker's lease, reports its metadata offset, and requests unfencing or controlled shutdown (KIP-631). */
 // v1  reports offline log directories (KIP-858)
@@ -17,6 +17,17 @@ export const BrokerHeartbeat = api('BrokerHeartbeat', {
     wantShutDown: boolean(),
     offlineLogDirs: array(uuid(), { since: 1, tag: 0 }),
     cordonedLogDirs: array(uuid(), { since: 2, nullable: true, default: null, tag: 1 }),
+    // A ProgressReport. This field is specific to Tidelog, so its tag is far above Kafka's.
+    progress: struct(
+      {
+        diskStalled: boolean(),
+        unresponsiveLeaders: array(int32()),
+        laggingFollowers: array(int32()),
+        slowBrokers: array(int32()),
+        recoveredBrokers: array(int32()),
+      },
+      { tag: 10_000 },
+    ),
   },
   response: {
     throttleTimeMs: int32({ default: 0 }),
@@ -26,3 +37,17 @@ export const BrokerHeartbeat = api('BrokerHeartbeat', {
     shouldShutDown: boolean(),
   },
 });
+
+/** A broker's observations for self-healing. The lists contain broker IDs, and the timeout is self.healing.timeout.ms. */
+export interface ProgressReport {
+  /** True if an append on the sender has waited for its disk for the timeout. */
+  readonly diskStalled: boolean;
+  /** The leaders from which the sender has received no successful Fetch response for the timeout. */
+  readonly unresponsiveLeaders: readonly number[];
+  /** The followers that the sender has removed from an ISR early, and that still lag by the timeout. */
+  readonly laggingFollowers: readonly number[];
+  /** The brokers that have recently been half a timeout behind. This includes the sender's own disks and event loop. */
+  readonly slowBrokers: readonly number[];
+  /** The demoted brokers that pass the sender's probes and keep up with its partitions. */
+  readonly recoveredBrokers: readonly number[];
+}

@@ -77,8 +77,11 @@ export function declaredLines(message: Message, version: number): string[] {
   return lines;
 }
 
-/** Matches the tagged fields that Tidelog adds to Kafka's messages. Their tags start at 10000. */
-const tidelogTag = / tag \d{5}/;
+/** Drops the tagged fields that Tidelog adds to Kafka's messages, with their nested fields. Their tags start at 10000. */
+function withoutTidelogFields(lines: readonly string[]): string[] {
+  const names = lines.flatMap((line) => /^(\S+) .* tag \d{5}/.exec(line)?.[1] ?? []);
+  return lines.filter((line) => !names.some((name) => line.startsWith(`${name} `) || line.startsWith(`${name}.`)));
+}
 
 /** Returns the lines that differ between the declaration and Kafka's definition, for all versions. */
 export function compareWithReference(message: Message, reference: ReferenceMessage | undefined): string[] {
@@ -89,7 +92,7 @@ export function compareWithReference(message: Message, reference: ReferenceMessa
     return [`${message.name}: versions ${range}, expected ${reference.validVersions}`];
   return versionsOf(message).flatMap((version) => {
     const expected = referenceLines(reference, version);
-    const declared = declaredLines(message, version).filter((line) => !tidelogTag.test(line));
+    const declared = withoutTidelogFields(declaredLines(message, version));
     const missing = expected.filter((line, i) => declared[i] !== line);
     const extra = declared.filter((line, i) => expected[i] !== line);
     return [...missing.map((line) => `- ${line}`), ...extra.map((line) => `+ ${line}`)].map(

@@ -6,7 +6,7 @@ function broker(id: number, endpoints: Readonly<Record<string, string>>): Broker
   const list = Object.entries(endpoints).map(([name, host]) => {
     return [name, { name, host, port: 9092, securityProtocol: 0 }] as const;
   });
-  const dirs = { logDirs: [], cordonedLogDirs: [] };
+  const dirs = { logDirs: [], cordonedLogDirs: [], demotion: 0 as const };
   const state = { fenced: false, inControlledShutdown: false, ...dirs };
   return { id, epoch: 1, incarnationId: '', endpoints: new Map(list), features: [], rack: null, ...state };
 }

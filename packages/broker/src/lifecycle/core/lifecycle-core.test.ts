@@ -126,7 +126,7 @@ test('a heartbeat is sent immediately when the active controller changes', () =>
 test('a directory failure during a heartbeat is reported right after the response', () => {
   const core = running();
   expect(run(core, { kind: 'ticked' }, 2007)).toEqual(['sendHeartbeat']);
-  expect(run(core, { kind: 'directoriesChanged' }, 2008)).toEqual([]);
+  expect(run(core, { kind: 'statusChanged' }, 2008)).toEqual([]);
   expect(run(core, heartbeatResponse(), 2009)).toEqual(['sendHeartbeat']);
   expect(run(core, heartbeatResponse(), 2010)).toEqual([]);
 });

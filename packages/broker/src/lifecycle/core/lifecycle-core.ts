@@ -33,7 +33,8 @@ export type LifecycleInput =
   | { readonly kind: 'metadataApplied'; readonly offset: number; readonly brokerEpoch: number }
   | ({ readonly kind: 'heartbeatCompleted' } & HeartbeatResponse)
   | { readonly kind: 'heartbeatFailed'; readonly mustRegister: boolean }
-  | { readonly kind: 'directoriesChanged' }
+  /** The log directories or the progress report have changed, and the controller needs a heartbeat soon. */
+  | { readonly kind: 'statusChanged' }
   /** The active controller has changed and needs a heartbeat soon. */
   | { readonly kind: 'controllerChanged' }
   /** The controller connection was lost. The controller considers the broker failed until the next heartbeat. */
@@ -112,7 +113,7 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
         return this.#onHeartbeatResponse(input, now, out);
       case 'heartbeatFailed':
         return this.#onHeartbeatFailed(input.mustRegister, now, out);
-      case 'directoriesChanged':
+      case 'statusChanged':
         if (this.#brokerEpoch >= 0) this.#nextSendAt = now;
         return;
       case 'controllerChanged':

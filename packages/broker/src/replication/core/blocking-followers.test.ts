@@ -126,3 +126,11 @@ test('disabling self-healing ends probations and prevents early removals', () =>
   leader.fetch(2, 20);
   expect(leader.checkProgress(20_000)).toBe('');
 });
+
+test('the only follower in the ISR leaves early only if it has reported a stalled disk', () => {
+  const leader = leaderWithRecords({ replicas: [1, 3], isr: [1, 3], minInsyncReplicas: 1 });
+  leader.standings.set(3, 'suspect');
+  expect(leader.checkProgress(10_000)).toBe('');
+  leader.standings.set(3, 'diskStalled');
+  expect(leader.checkProgress(500)).toBe('probation 3, alter isr [1]');
+});

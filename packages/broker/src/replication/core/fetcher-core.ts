@@ -53,6 +53,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
   #inFlight = 0;
   #awaitsTurnEnd = false;
   #failures = 0;
+  #responses = 0;
   #pausedUntil: Millis = Infinity;
   #stragglersUntil: Millis = Infinity;
 
@@ -62,6 +63,17 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
 
   get size(): number {
     return this.#partitions.size;
+  }
+
+  /** The number of successful Fetch responses so far. */
+  get responses(): number {
+    return this.#responses;
+  }
+
+  /** True if the follower is waiting for the leader, as opposed to its own disk or the replication quota. */
+  get awaitsResponse(): boolean {
+    const isRetrying = this.#failures > 0 && (this.#pausedUntil !== Infinity || this.#awaitsTurnEnd);
+    return this.#partitions.size > 0 && (this.#inFlight > 0 || isRetrying);
   }
 
   nextDeadline(): Millis {
@@ -258,6 +270,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
       if (!this.#sessionRejected) [this.#sessionId, this.#sessionEpoch] = [response.sessionId, 1];
     }
     this.#failures = 0;
+    this.#responses++;
     for (const { topicId, partition, data } of response.partitions) {
       const followed = this.#partitions.get(keyOf({ topicId, partition }));
       // Ignore stale data: a later request has listed the partition again, or the partition's fetch position has

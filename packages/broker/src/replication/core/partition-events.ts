@@ -81,8 +81,11 @@ export type PartitionInput =
   | { readonly type: 'progressChecked'; readonly check: ProgressCheck }
   | { readonly type: 'tick' };
 
-/** A follower is a suspect if it is already known to be unhealthy from outside this partition. */
-export type FollowerStanding = 'trusted' | 'suspect';
+/**
+ * What the leader knows about a follower from outside this partition. A suspect is demoted, or lags on probation in
+ * another partition. `diskStalled` is a suspect that has reported its own disk.
+ */
+export type FollowerStanding = 'trusted' | 'suspect' | 'diskStalled';
 
 /** A periodic check of the followers' progress. Its clock is not that of the other inputs (see ProgressMonitor). */
 export interface ProgressCheck extends SampleTime {

@@ -13,7 +13,7 @@ const random = new SeededRandom(1);
 const topicId = randomUuid(random);
 
 function registered(brokerId: number): AnyMetadataRecord {
-  const lists = { endPoints: [], features: [], logDirs: [], cordonedLogDirs: [] };
+  const lists = { endPoints: [], features: [], logDirs: [], cordonedLogDirs: [], demotion: 0 as const };
   const state = { rack: null, fenced: false, inControlledShutdown: false };
   return { type: 'registerBroker', brokerId, brokerEpoch: 1, incarnationId: randomUuid(random), ...lists, ...state };
 }

@@ -59,6 +59,7 @@ export function decideBrokerHeartbeat(
   const leaving = request.wantShutDown ? planBrokerLeaving(context, { brokerId, maxChanges: changesAtOnce }) : [];
   const next = nextState(context, request, { broker, hasMoreToLeave: leaving.length === changesAtOnce });
   context.sessions.touch({ brokerId, brokerEpoch, metadataOffset: currentMetadataOffset, connectionId }, context.now);
+  context.sessions.health.onReport(broker, request.progress, context.now);
   const isLeaving = next === 'CONTROLLED_SHUTDOWN' && leaving.length > 0;
   const records = [...transition(context, broker, next), ...(isLeaving ? leaving : []), ...cordon(broker, request)];
   if (isLeaving || (next === 'CONTROLLED_SHUTDOWN' && current !== next)) {
@@ -75,7 +76,13 @@ export function decideBrokerHeartbeat(
     isFenced: next === 'FENCED' || next === 'SHUTDOWN_NOW',
     shouldShutDown: next === 'SHUTDOWN_NOW',
   });
-  return { records: decided, response, divisible: true, ...(next === current ? {} : { became: next }) };
+  return {
+    records: decided,
+    response,
+    divisible: true,
+    reportsProgress: true,
+    ...(next === current ? {} : { became: next }),
+  };
 }
 
 function responseOf(

@@ -18,7 +18,7 @@ import { rejection, type Rejection } from '../rejection.ts';
 export type ElectLeadersResponse = ResponseInputOf<typeof ElectLeaders>;
 type PartitionResult = ElectLeadersResponse['replicaElectionResults'][number]['partitionResult'][number];
 
-type RequestedElection = Exclude<Election, 'online'>;
+type RequestedElection = Extract<Election, 'preferred' | 'unclean'>;
 
 const electionTypes: readonly RequestedElection[] = ['preferred', 'unclean'];
 
@@ -116,7 +116,7 @@ function elected(context: DecisionContext, candidate: Candidate): MetadataRecord
       : change?.leader !== undefined && change.leader !== noLeader;
   if (change !== undefined && isElected) return [change];
   return candidate.election === 'preferred'
-    ? rejection(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, 'The preferred leader is offline or not in the ISR.')
+    ? rejection(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, 'The preferred leader is offline, demoted or not in the ISR.')
     : rejection(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, 'No replica of the partition is available.');
 }
 

@@ -6,7 +6,13 @@
  * Rejects a wrong cluster ID, a broker ID that a live process is using, invalid or shared log directories, and a broker
  * that does not support a finalized feature level.
  */
-import type { BrokerImage, Endpoint, MetadataRecord, RegisterBrokerRecord } from '@tidelog/metadata';
+import {
+  Demotion,
+  type BrokerImage,
+  type Endpoint,
+  type MetadataRecord,
+  type RegisterBrokerRecord,
+} from '@tidelog/metadata';
 import { ErrorCode, type BrokerRegistration, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { isReservedDirectory } from '../directories.ts';
@@ -35,7 +41,7 @@ export function decideRegisterBroker(
   const lacksDirectory = existing?.logDirs.some((id) => !request.logDirs.includes(id)) === true;
   const records: MetadataRecord[] = isSame ? [] : planBrokerLeaving(context, { brokerId, unclean, lacksDirectory });
   const brokerEpoch = isSame ? existing.epoch : context.nextOffset + records.length;
-  records.push(registration(request, brokerEpoch, isSame ? existing : undefined));
+  records.push(registration(request, brokerEpoch, existing));
   context.sessions.touch({ brokerId, brokerEpoch, metadataOffset: -1, connectionId }, context.now);
   return { records, response: { errorCode: ErrorCode.NONE, brokerEpoch }, divisible: true };
 }
@@ -88,8 +94,9 @@ function checkFeatures({ image }: DecisionContext, { brokerId, features }: Broke
 function registration(
   request: BrokerRegistrationRequest,
   brokerEpoch: number,
-  same: BrokerImage | undefined,
+  existing: BrokerImage | undefined,
 ): RegisterBrokerRecord {
+  const same = existing?.incarnationId === request.incarnationId ? existing : undefined;
   return {
     type: 'registerBroker',
     brokerId: request.brokerId,
@@ -106,6 +113,8 @@ function registration(
     inControlledShutdown: same?.inControlledShutdown ?? false,
     logDirs: request.logDirs,
     cordonedLogDirs: same?.cordonedLogDirs ?? [],
+    // A restart does not prove that a fault of the machine or its network is over.
+    demotion: existing?.demotion ?? Demotion.NONE,
   };
 }
 

@@ -12,7 +12,14 @@ import { hashOfTopics } from '../modern/topic-hash.ts';
 const names = new Set(['t']);
 
 function imageOf(replicas: number[], racks: readonly (string | null)[]): MetadataImage {
-  const registration = { brokerEpoch: 1, endPoints: [], features: [], logDirs: [], cordonedLogDirs: [] };
+  const registration = {
+    brokerEpoch: 1,
+    endPoints: [],
+    features: [],
+    logDirs: [],
+    cordonedLogDirs: [],
+    demotion: 0 as const,
+  };
   const state = { fenced: false, inControlledShutdown: false, incarnationId: idOf('i') };
   const brokers = racks.map((rack, brokerId): AnyMetadataRecord => {
     return { type: 'registerBroker', brokerId, rack, ...registration, ...state };

@@ -1,0 +1,47 @@
+import type { ProgressReport } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { emptyProgressReport, ProgressSummary } from './progress-summary.ts';
+
+/** Runs one check on broker 1, with a timeout of 4 seconds. */
+function reportOf(
+  add: (summary: ProgressSummary) => void,
+  { summary = new ProgressSummary(1), now = 0, eventLoopDelayMs = 0, passedProbes = [] as number[] } = {},
+): ProgressReport {
+  summary.begin({ now, timeoutMs: 4000 }, { eventLoopDelayMs });
+  add(summary);
+  return summary.end({ passedProbes });
+}
+
+test('a delay of half the timeout makes a broker slow, and the whole timeout is a fault', () => {
+  const after = (delayMs: number): ProgressReport =>
+    reportOf((summary) => {
+      summary.addWrite(delayMs);
+      summary.addLeader(2, delayMs);
+    });
+  expect(after(1999)).toEqual(emptyProgressReport);
+  expect(after(2000)).toEqual({ ...emptyProgressReport, slowBrokers: [1, 2] });
+  expect(after(4000)).toMatchObject({ diskStalled: true, unresponsiveLeaders: [2] });
+});
+
+test('a broker whose event loop was delayed reports itself as slow for one timeout', () => {
+  const summary = new ProgressSummary(1);
+  const slowAt = (now: number, eventLoopDelayMs: number): readonly number[] =>
+    reportOf(() => undefined, { summary, now, eventLoopDelayMs }).slowBrokers;
+  expect([slowAt(0, 1000), slowAt(3500, 0), slowAt(4000, 0)]).toEqual([[1], [1], []]);
+});
+
+test('a follower is accused only if it is on probation, and lag outside the ISR does not make it slow', () => {
+  const report = reportOf((summary) => {
+    summary.addFollower(2, { lagMs: 60_000, isInSync: false, isOnProbation: false });
+    summary.addFollower(3, { lagMs: 60_000, isInSync: true, isOnProbation: false });
+    summary.addFollower(4, { lagMs: 60_000, isInSync: false, isOnProbation: true });
+  });
+  expect(report).toMatchObject({ laggingFollowers: [4], slowBrokers: [3] });
+});
+
+test('a broker that passes its probe has not recovered while it lags', () => {
+  const lagging = { lagMs: 2000, isInSync: false, isOnProbation: false };
+  expect(reportOf((summary) => summary.addFollower(2, lagging), { passedProbes: [2, 3] }).recoveredBrokers).toEqual([
+    3,
+  ]);
+});

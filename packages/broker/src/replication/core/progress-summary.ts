@@ -1,0 +1,79 @@
+/**
+ * Condenses the delays that one progress check measures into the broker's report to the controller. A delay of
+ * self.healing.timeout.ms is a fault. A delay of half that time makes a broker slow for one timeout, which lets the
+ * controller distinguish one faulty broker from an overloaded cluster.
+ */
+import type { Millis, SampleTime } from '@tidelog/core';
+import type { ProgressReport } from '@tidelog/protocol';
+
+export const emptyProgressReport: ProgressReport = {
+  diskStalled: false,
+  unresponsiveLeaders: [],
+  laggingFollowers: [],
+  slowBrokers: [],
+  recoveredBrokers: [],
+};
+
+interface FollowerSample {
+  readonly lagMs: Millis;
+  readonly isInSync: boolean;
+  readonly isOnProbation: boolean;
+}
+
+export class ProgressSummary {
+  readonly #localId: number;
+  /** The latest time at which each broker was slow. Only this field outlasts a check. */
+  readonly #slowAt = new Map<number, Millis>();
+  readonly #unresponsive = new Set<number>();
+  readonly #lagging = new Set<number>();
+  /** The followers that are slow in any partition, including those whose ISR they have left. */
+  readonly #behind = new Set<number>();
+  #diskStalled = false;
+  #time: SampleTime = { now: 0, timeoutMs: Infinity };
+
+  constructor(localId: number) {
+    this.#localId = localId;
+  }
+
+  begin(time: SampleTime, { eventLoopDelayMs }: { readonly eventLoopDelayMs: Millis }): void {
+    this.#time = time;
+    this.#diskStalled = false;
+    for (const set of [this.#unresponsive, this.#lagging, this.#behind]) set.clear();
+    for (const [brokerId, at] of this.#slowAt) if (time.now - at >= time.timeoutMs) this.#slowAt.delete(brokerId);
+    // The delay of a timer understates a stall by up to one interval, so it has a lower threshold.
+    if (eventLoopDelayMs >= time.timeoutMs / 4) this.#slowAt.set(this.#localId, time.now);
+  }
+
+  /** Adds a local replica whose oldest pending append has waited for the disk for `delayMs`. */
+  addWrite(delayMs: Millis): void {
+    this.#noteDelay(this.#localId, delayMs);
+    this.#diskStalled ||= delayMs >= this.#time.timeoutMs;
+  }
+
+  /** Adds a leader whose Fetch response is overdue by `delayMs`. */
+  addLeader(brokerId: number, delayMs: Millis): void {
+    this.#noteDelay(brokerId, delayMs);
+    if (delayMs >= this.#time.timeoutMs) this.#unresponsive.add(brokerId);
+  }
+
+  addFollower(brokerId: number, { lagMs, isInSync, isOnProbation }: FollowerSample): void {
+    // Outside the ISR, lag is normal during a reassignment or after a restart.
+    if (isInSync) this.#noteDelay(brokerId, lagMs);
+    if (lagMs >= this.#time.timeoutMs / 2) this.#behind.add(brokerId);
+    if (isOnProbation && lagMs >= this.#time.timeoutMs) this.#lagging.add(brokerId);
+  }
+
+  end({ passedProbes }: { readonly passedProbes: readonly number[] }): ProgressReport {
+    return {
+      diskStalled: this.#diskStalled,
+      unresponsiveLeaders: [...this.#unresponsive],
+      laggingFollowers: [...this.#lagging],
+      slowBrokers: [...this.#slowAt.keys()],
+      recoveredBrokers: passedProbes.filter((id) => !this.#behind.has(id) && !this.#slowAt.has(id)),
+    };
+  }
+
+  #noteDelay(brokerId: number, delayMs: Millis): void {
+    if (delayMs >= this.#time.timeoutMs / 2) this.#slowAt.set(brokerId, this.#time.now);
+  }
+}

@@ -1,0 +1,223 @@
+import type { TestSettings } from '@tidelog/config/testing';
+import { must } from '@tidelog/core';
+import { Demotion } from '@tidelog/metadata';
+import { describe, expect, it } from 'vitest';
+import { CoreHarness } from '../../testing/core-harness.ts';
+import { decideBalancePreferredLeaders } from '../periodic-decisions.ts';
+import { decideHealBrokers } from './heal-brokers.ts';
+
+type Heartbeat = NonNullable<Parameters<CoreHarness['heartbeat']>[1]>;
+type Report = NonNullable<Heartbeat['progress']>;
+/** The heartbeats that differ from those of a healthy broker, by broker ID. `silent` sends none. */
+type Heartbeats = Readonly<Record<number, Heartbeat | 'silent'>>;
+
+const reporting = (progress: Report): Heartbeat => ({ progress });
+const unreachable = (id: number, more: Report = {}): Heartbeat =>
+  reporting({ unresponsiveLeaders: [id], slowBrokers: [id], ...more });
+const stalledDisk = (id: number): Heartbeat => reporting({ diskStalled: true, slowBrokers: [id] });
+const recovered = (id: number): Heartbeat => reporting({ recoveredBrokers: [id] });
+const firstUnreachable = { 2: unreachable(1), 3: unreachable(1) };
+const firstRecovered = { 2: recovered(1), 3: recovered(1) };
+
+/** Three brokers. Broker n is the preferred leader of partition n - 1 of the topic `t`. */
+class Cluster extends CoreHarness {
+  readonly notices: string[] = [];
+
+  constructor(settings: TestSettings = {}) {
+    super({ settings });
+    this.bringUp([1, 2, 3]);
+    const assignments = [1, 2, 3].map((id) => [id, (id % 3) + 1, ((id + 1) % 3) + 1]);
+    this.createTopic('t', { assignments, configs: { 'min.insync.replicas': '2' } });
+  }
+
+  get demotions(): Demotion[] {
+    return [1, 2, 3].map((id) => must(this.state.image.cluster.broker(id)).demotion);
+  }
+
+  get leaders(): number[] {
+    return [0, 1, 2].map((index) => this.partition('t', index).leader);
+  }
+
+  /** Sends each broker's heartbeat once per second. */
+  run(seconds: number, heartbeats: Heartbeats = {}): void {
+    for (let second = 0; second < seconds; second++) {
+      this.now += 1000;
+      for (const id of [1, 2, 3]) {
+        const heartbeat = heartbeats[id] ?? {};
+        if (heartbeat !== 'silent') this.heartbeat(id, heartbeat);
+      }
+      this.#heal();
+    }
+  }
+
+  changePartition(change: { isr: number[]; eligibleLeaderReplicas?: number[] }): void {
+    const topicId = must(this.state.image.topics.get('t')).id;
+    this.apply([{ type: 'partitionChange', topicId, partitionId: 0, ...change }]);
+  }
+
+  #heal(): void {
+    const { records, unfinished, notice } = decideHealBrokers(this.context);
+    this.apply(records);
+    if (notice !== undefined) this.notices.push(notice);
+    if (unfinished === true) this.#heal();
+  }
+}
+
+const { NONE, UNREACHABLE, DISK_STALLED, LAGGING } = Demotion;
+
+describe('demotion', () => {
+  it('moves the leaderships of a broker that two followers cannot reach, and keeps it in the ISR', () => {
+    const cluster = new Cluster();
+    cluster.run(1, firstUnreachable);
+    expect(cluster.demotions).toEqual([UNREACHABLE, NONE, NONE]);
+    expect(cluster.leaders).toEqual([2, 2, 3]);
+    expect(cluster.partition('t').isr).toEqual([1, 2, 3]);
+    expect(cluster.notices).toEqual([expect.stringMatching(/^demoted broker 1 because other brokers get no resp/)]);
+  });
+
+  it('applies to a broker that reports a stalled disk', () => {
+    const cluster = new Cluster();
+    cluster.run(1, { 2: stalledDisk(2) });
+    expect(cluster.demotions).toEqual([NONE, DISK_STALLED, NONE]);
+  });
+
+  it('applies to a broker that lags behind two leaders, whatever it reports about them', () => {
+    const cluster = new Cluster();
+    const lagging = reporting({ laggingFollowers: [3] });
+    cluster.run(1, { 1: lagging, 2: lagging, 3: reporting({ unresponsiveLeaders: [1, 2], slowBrokers: [1, 2] }) });
+    expect(cluster.demotions).toEqual([NONE, NONE, LAGGING]);
+  });
+
+  it('hands over to the ELR if the broker is the last ISR member', () => {
+    const cluster = new Cluster();
+    cluster.changePartition({ isr: [1], eligibleLeaderReplicas: [3] });
+    cluster.run(1, firstUnreachable);
+    expect(cluster.partition('t')).toMatchObject({ leader: 3, isr: [3], elr: [1], leaderRecoveryState: 0 });
+  });
+
+  it('never elects a replica that lacks committed records, and never leaves a partition without a leader', () => {
+    const cluster = new Cluster({ 'unclean.leader.election.enable': true });
+    cluster.changePartition({ isr: [1], eligibleLeaderReplicas: [3] });
+    cluster.heartbeat(3, { fence: true });
+    cluster.run(3, { 1: stalledDisk(1), 3: 'silent' });
+    expect(cluster.demotions[0]).toBe(DISK_STALLED);
+    expect(cluster.partition('t')).toMatchObject({ leader: 1, isr: [1], leaderEpoch: 0 });
+  });
+
+  it('prefers a broker with cordoned directories to a demoted one', () => {
+    const cluster = new Cluster();
+    const cordoned = (id: number): Heartbeat => ({
+      ...unreachable(1),
+      cordonedLogDirs: [...must(cluster.state.image.cluster.broker(id)).logDirs],
+    });
+    cluster.run(3, { 2: cordoned(2), 3: cordoned(3) });
+    expect(cluster.leaders).not.toContain(1);
+  });
+
+  it('keeps a broker from leading new partitions and from preferred elections, unless no other replica can lead', () => {
+    const cluster = new Cluster();
+    cluster.run(1, firstUnreachable);
+    cluster.createTopic('new', { assignments: [[1, 2]] });
+    expect(cluster.partition('new').leader).toBe(2);
+    expect(decideBalancePreferredLeaders(cluster.context).records).toEqual([]);
+    cluster.expireSessions(2);
+    expect(cluster.partition('new').leader).toBe(1);
+  });
+});
+
+describe('healing does no harm', () => {
+  const everybodyUnresponsive = (id: number): Heartbeat => {
+    const others = [1, 2, 3].filter((other) => other !== id);
+    return reporting({ unresponsiveLeaders: others, slowBrokers: others });
+  };
+
+  it.each<[string, Heartbeats]>([
+    ['all disks are stalled', { 1: stalledDisk(1), 2: stalledDisk(2), 3: stalledDisk(3) }],
+    ['one disk is stalled and another is slow', { 1: stalledDisk(1), 2: reporting({ slowBrokers: [2] }) }],
+    ['all links are slow', { 1: everybodyUnresponsive(1), 2: everybodyUnresponsive(2), 3: everybodyUnresponsive(3) }],
+    ['an accuser is overloaded', { 2: unreachable(1), 3: unreachable(1, { slowBrokers: [1, 3] }) }],
+    ['only the link between two brokers is broken', { 1: unreachable(2), 2: unreachable(1) }],
+    ['one broker accuses both others', { 3: everybodyUnresponsive(3) }],
+    ['the health of another broker is unknown', { 1: stalledDisk(1), 3: 'silent' }],
+  ])('demotes no broker if %s', (_, heartbeats) => {
+    const cluster = new Cluster();
+    cluster.run(4, { 3: 'silent' });
+    cluster.run(60, heartbeats);
+    expect([cluster.notices, cluster.leaders]).toEqual([[], [1, 2, 3]]);
+  });
+
+  it('demotes at most a minority of the brokers', () => {
+    const cluster = new Cluster();
+    cluster.run(1, firstUnreachable);
+    cluster.run(60, { 2: stalledDisk(2) });
+    expect(cluster.demotions).toEqual([UNREACHABLE, NONE, NONE]);
+  });
+
+  it('moves leadership once for a fault that comes and goes', () => {
+    const cluster = new Cluster();
+    for (let round = 0; round < 20; round++) {
+      cluster.run(5, firstUnreachable);
+      cluster.run(20, firstRecovered);
+      cluster.apply(decideBalancePreferredLeaders(cluster.context).records);
+    }
+    expect(cluster.partition('t')).toMatchObject({ leader: 2, leaderEpoch: 1 });
+  });
+
+  it('demotes no broker and lifts existing demotions if self.healing.enable is false', () => {
+    const cluster = new Cluster({ 'self.healing.enable': false });
+    const brokerEpoch = cluster.state.image.cluster.brokerEpoch(2);
+    cluster.apply([{ type: 'brokerRegistrationChange', brokerId: 2, brokerEpoch, demotion: LAGGING }]);
+    cluster.run(5, firstUnreachable);
+    expect(cluster.demotions).toEqual([NONE, NONE, NONE]);
+  });
+});
+
+describe('recovery', () => {
+  /** Returns the seconds that broker 1 must pass its probes until its demotion is lifted. */
+  function holdTimeOf(cluster: Cluster): number {
+    let seconds = -1;
+    for (; cluster.demotions[0] !== NONE && seconds < 2000; seconds++) cluster.run(1, firstRecovered);
+    return seconds;
+  }
+
+  it('requires passed probes, and not merely the absence of accusations, a restart or a new controller', () => {
+    const cluster = new Cluster();
+    cluster.run(1, firstUnreachable);
+    cluster.expireSessions(1);
+    cluster.bringUp([1]);
+    cluster.commit();
+    cluster.revert();
+    cluster.run(120);
+    expect(cluster.demotions[0]).toBe(UNREACHABLE);
+  });
+
+  it('returns leadership after a hold time that doubles with each repeat and is forgotten eventually', () => {
+    const cluster = new Cluster();
+    const holdTimes = [0, 0, 0, 2100].map((healthySeconds) => {
+      cluster.run(healthySeconds);
+      cluster.run(1, firstUnreachable);
+      return holdTimeOf(cluster);
+    });
+    expect(holdTimes).toEqual([32, 64, 128, 32]);
+    cluster.apply(decideBalancePreferredLeaders(cluster.context).records);
+    expect(cluster.leaders).toEqual([1, 2, 3]);
+  });
+
+  it('does not wait for the probes of a fenced broker', () => {
+    const cluster = new Cluster();
+    cluster.run(1, firstUnreachable);
+    cluster.expireSessions(3);
+    cluster.run(40, { 2: recovered(1), 3: 'silent' });
+    expect(cluster.demotions[0]).toBe(NONE);
+  });
+
+  it('ends early if another broker becomes faulty', () => {
+    const cluster = new Cluster();
+    cluster.run(1, firstUnreachable);
+    const secondUnreachable = { 1: unreachable(2), 3: unreachable(2, { recoveredBrokers: [1] }) };
+    cluster.run(8, secondUnreachable);
+    expect(cluster.demotions).toEqual([UNREACHABLE, NONE, NONE]);
+    cluster.run(1, secondUnreachable);
+    expect([cluster.demotions, cluster.leaders.includes(2)]).toEqual([[NONE, UNREACHABLE, NONE], false]);
+  });
+});

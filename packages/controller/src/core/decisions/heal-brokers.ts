@@ -1,0 +1,86 @@
+/**
+ * Demotes a broker that sends heartbeats but makes no progress, moves its leaderships, and lifts the demotion when the
+ * broker has recovered. It runs after each heartbeat, on the evidence in `BrokerHealth`.
+ *
+ *    healthy ──faulty while the others are healthy──▶ demoted ──passes probes for the hold time──▶ healthy
+ *
+ * Each decision does one of these steps, so that the next one is planned on the updated metadata image.
+ */
+import { Demotion, demotionReasons, type BrokerImage, type MetadataRecord } from '@tidelog/metadata';
+import type { DecisionContext, PeriodicDecision } from '../decision.ts';
+import { planDemotedLeaders } from '../partition-changes.ts';
+
+/** The maximum number of partition changes per batch, so that a handover does not block the event loop. */
+const changesAtOnce = 500;
+/** The fraction of its hold time after which a recovering broker gives its place to a faulty one. */
+const holdBeforeExchange = 0.25;
+
+export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
+  const { image, settings, sessions, now } = context;
+  const brokers = [...image.cluster.brokers.values()];
+  if (!settings.current['self.healing.enable']) {
+    const demoted = brokers.find(isDemoted);
+    return demoted === undefined ? { records: [] } : lift(demoted, 'self.healing.enable is false');
+  }
+  const active = brokers.filter(({ id }) => image.cluster.isActive(id));
+  for (const { id } of brokers) if (!image.cluster.isActive(id)) sessions.health.onInactive(id);
+  const demoted = active.filter(isDemoted);
+  let exchangeable: BrokerImage | undefined;
+  for (const broker of demoted) {
+    const held = sessions.health.checkRecovery(broker, except(active, broker), now);
+    if (held >= 1) return lift(broker, 'it has recovered');
+    if (held >= holdBeforeExchange) exchangeable = broker;
+  }
+  const faulty = findFaulty(
+    context,
+    active.filter((broker) => !isDemoted(broker) || broker === exchangeable),
+  );
+  if (faulty !== undefined) {
+    // Demote only a minority, because the other brokers must carry the whole load.
+    if (demoted.length < Math.max(1, Math.floor((active.length - 1) / 2))) return demote(context, faulty);
+    if (exchangeable !== undefined) return lift(exchangeable, `it is healthier than broker ${faulty.broker.id}`);
+  }
+  for (const { id: brokerId } of demoted) {
+    const records = planDemotedLeaders(context, { brokerId, maxChanges: changesAtOnce });
+    if (records.length > 0) return { records, unfinished: true };
+  }
+  return { records: [] };
+}
+
+interface Faulty {
+  readonly broker: BrokerImage;
+  readonly demotion: Demotion;
+}
+
+/** `trusted` are the active brokers whose reports count. */
+function findFaulty({ sessions, now }: DecisionContext, trusted: readonly BrokerImage[]): Faulty | undefined {
+  const suspects = sessions.health.suspects();
+  for (const broker of trusted.filter((one) => suspects.has(one.id) && !isDemoted(one))) {
+    const demotion = sessions.health.faultOf(broker, except(trusted, broker), now);
+    if (demotion !== Demotion.NONE) return { broker, demotion };
+  }
+  return undefined;
+}
+
+function demote({ sessions, now }: DecisionContext, { broker, demotion }: Faulty): PeriodicDecision {
+  sessions.health.onDemoted(broker.id, now);
+  const notice = `demoted broker ${broker.id} because ${demotionReasons[demotion]}; moving its leaderships`;
+  return { records: [demotionRecord(broker, demotion)], unfinished: true, notice };
+}
+
+function lift(broker: BrokerImage, reason: string): PeriodicDecision {
+  const notice = `lifted the demotion of broker ${broker.id} because ${reason}`;
+  return { records: [demotionRecord(broker, Demotion.NONE)], unfinished: true, notice };
+}
+
+function demotionRecord({ id, epoch }: BrokerImage, demotion: Demotion): MetadataRecord {
+  return { type: 'brokerRegistrationChange', brokerId: id, brokerEpoch: epoch, demotion };
+}
+
+function isDemoted({ demotion }: BrokerImage): boolean {
+  return demotion !== Demotion.NONE;
+}
+
+function except(brokers: readonly BrokerImage[], broker: BrokerImage): BrokerImage[] {
+  return brokers.filter((other) => other !== broker);
+}
