@@ -32,6 +32,7 @@ export interface Availability {
 const faultMs = 60_000;
 const settleWithinMs = 300_000;
 const pollIntervalMs = 100;
+const pollsPerMetadataChange = 50;
 const quorum = 'the metadata quorum';
 
 export class LivenessCheck {
@@ -55,6 +56,7 @@ export class LivenessCheck {
   async run(): Promise<void> {
     const cluster = this.#cluster;
     await this.#settle('before the permanent fault');
+    await this.#makeTargetLeader();
     const probe = this.#workload.probe(this.#redundantPartitions().map(({ partition }) => partition));
     const isReady = (): boolean => probe.isReady && this.#target() !== undefined;
     await must(cluster, 'the probe gets acknowledgments', isReady, settleWithinMs);
@@ -62,6 +64,7 @@ export class LivenessCheck {
     if (cluster.violation !== undefined || node === undefined) return;
     cluster.note(`the permanent fault begins: ${this.#scenario.name}, node ${node.id}`);
     const repair = this.#scenario.inject(cluster, node);
+    if (this.#scenario.promotes === true) this.#promote(node, this.#partitionsOf(node));
     await this.#observe(node, probe);
     if (cluster.violation !== undefined) return;
     cluster.note('the permanent fault is repaired');
@@ -92,8 +95,9 @@ export class LivenessCheck {
     const cluster = this.#cluster;
     const { name, maxDowntimeMs, maxLeaderChanges } = this.#scenario;
     const since = cluster.scheduler.now;
-    while (cluster.scheduler.now < since + faultMs && cluster.violation === undefined) {
+    for (let poll = 0; poll < faultMs / pollIntervalMs && cluster.violation === undefined; poll++) {
       this.#recordLeaders();
+      if (poll % pollsPerMetadataChange === 0) this.#changeMetadata(poll);
       await cluster.runUntil(() => false, pollIntervalMs);
     }
     const downtimes = probe.downtimes(since);
@@ -121,6 +125,31 @@ export class LivenessCheck {
     }
   }
 
+  /** Moves a leadership to the target if it has none, because many faults do not affect a follower. */
+  async #makeTargetLeader(): Promise<void> {
+    const node = this.#target();
+    if (node === undefined) return;
+    const partitions = this.#partitionsOf(node);
+    if (partitions.some(({ leader }) => leader === node.id)) return;
+    this.#promote(node, partitions.slice(0, 1));
+    await this.#cluster.runUntil(() => false, 2000);
+    await this.#settle('after the reassignment');
+  }
+
+  /** Makes the node the preferred leader of these partitions, and requests an election a second later. */
+  #promote({ id }: SimNode, partitions: readonly PartitionView[]): void {
+    const { admin } = this.#workload;
+    for (const { partition, replicas } of partitions) {
+      admin.reassign({ topic: loadTopic, partition, replicas: [id, ...replicas.filter((other) => other !== id)] });
+    }
+    this.#cluster.scheduler.after(1000, undefined, 'nemesis', () => admin.electPreferred());
+  }
+
+  /** Changes a setting that has no effect on the run. An idle metadata log would hide the faults that affect it. */
+  #changeMetadata(sequence: number): void {
+    this.#workload.admin.configure(loadTopic, { name: 'max.message.bytes', value: String(2_000_000 + sequence) });
+  }
+
   #recordLeaders(): void {
     const record = (of: string, leader = -1): void => {
       const leaders = this.#leaders.get(of) ?? [];
@@ -135,6 +164,10 @@ export class LivenessCheck {
     const { views, settings } = this.#cluster;
     const minReplicas = Math.max(3, settings.minInsyncReplicas + 1);
     return views.ofTopic(loadTopic).filter(({ replicas }) => replicas.length >= minReplicas);
+  }
+
+  #partitionsOf({ id }: SimNode): PartitionView[] {
+    return this.#redundantPartitions().filter(({ replicas }) => replicas.includes(id));
   }
 
   /** Returns the faulty node. Of the brokers, it prefers one that leads a partition. */

@@ -19,6 +19,8 @@ export interface LivenessScenario {
   /** The active controller, or a broker that is not the active controller. */
   readonly target: 'broker' | 'controller';
   readonly inject: PartialFault;
+  /** True if the operator moves leaderships to the node just after it has become faulty. */
+  readonly promotes?: boolean;
   /** The limit for the sum of each partition's outages. */
   readonly maxDowntimeMs: Millis;
   /** The limit for the leader changes of each partition, and for those of the metadata quorum. */
@@ -156,6 +158,7 @@ function onAllNodes(fault: PartialFault): PartialFault {
 }
 
 const unreachableListener = drop('inbound', requests(brokerPort));
+const staleMetadata = drop('both', responses(controllerPort, Fetch));
 const hungDisks = slowDevice('disks', { deviceMs: Infinity });
 
 const partialFaults: Readonly<Record<string, PartialFault>> = {
@@ -170,7 +173,7 @@ const partialFaults: Readonly<Record<string, PartialFault>> = {
   'controller listeners of peers unreachable': drop('outbound', requests(controllerPort)),
   'replica Fetch responses lost outbound': drop('outbound', responses(brokerPort, Fetch)),
   'replica Fetch responses lost inbound': drop('inbound', responses(brokerPort, Fetch)),
-  'metadata Fetch responses lost': drop('both', responses(controllerPort, Fetch)),
+  'metadata Fetch responses lost': staleMetadata,
   'heartbeat requests lost': drop('both', requests(controllerPort, BrokerHeartbeat)),
   'heartbeat responses lost': drop('both', responses(controllerPort, BrokerHeartbeat)),
   'AlterPartition requests lost': drop('both', requests(controllerPort, AlterPartition)),
@@ -195,12 +198,21 @@ const partialFaults: Readonly<Record<string, PartialFault>> = {
 
 const targets = ['broker', 'controller'] as const;
 
+const limits = { maxDowntimeMs: 20_000, maxLeaderChanges: 2 };
+
 /** One node is faulty, and the cluster must work around it. */
-export const permanentFaults: readonly LivenessScenario[] = Object.entries(partialFaults).flatMap(([name, inject]) => {
-  return targets.map((target) => {
-    return { name: `${name} on the ${target}`, target, inject, maxDowntimeMs: 20_000, maxLeaderChanges: 2 };
-  });
-});
+export const permanentFaults: readonly LivenessScenario[] = [
+  ...Object.entries(partialFaults).flatMap(([name, inject]) => {
+    return targets.map((target) => ({ name: `${name} on the ${target}`, target, inject, ...limits }));
+  }),
+  {
+    name: 'election of a broker with stale metadata',
+    target: 'broker',
+    inject: staleMetadata,
+    promotes: true,
+    ...limits,
+  },
+];
 
 /** All nodes are equally slow, so no leader change can help. Writes are slow, and may time out. */
 export const uniformFaults: readonly LivenessScenario[] = Object.entries({
@@ -231,9 +243,8 @@ export const livenessScenarios: readonly LivenessScenario[] = [
 ];
 
 /**
- * The settings of a run without other faults. Each broker leads one partition, the probe is the only client, and all
- * timeouts have their defaults. Preferred leader elections are frequent, so that leadership would soon return to a
- * node that is still faulty.
+ * The settings of a run without other faults. The probe is the only client, and all timeouts have their defaults.
+ * Preferred leader elections are frequent, so that leadership would soon return to a node that is still faulty.
  */
 export const directedSettings = {
   ...withoutOptionalFeatures,
