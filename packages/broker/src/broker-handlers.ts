@@ -12,6 +12,7 @@ import type {
 } from '@tidelog/coordinator';
 import { RateLimitedLog, type Logger, type Metrics, type World } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
+import type { MetadataImage } from '@tidelog/metadata';
 import { bind, type BoundHandler, type ControllerChannel } from '@tidelog/net';
 import { tokenSecretOf, type Authorizer, type ClientQuotas } from '@tidelog/security';
 import { describeClientQuotas } from './api/admin/describe-client-quotas.ts';
@@ -47,6 +48,8 @@ export interface BrokerParts {
   readonly settings: Settings;
   readonly controller: ControllerChannel;
   readonly replicas: Replicas;
+  /** Returns the metadata to describe to clients. */
+  readonly clientImage: () => MetadataImage;
   readonly remoteReads: RemoteReads;
   readonly recordAges: RecordAges;
   readonly authorizer: Authorizer;
@@ -96,8 +99,7 @@ function dataHandlers(parts: BrokerParts, log: RateLimitedLog): BoundHandler[] {
 }
 
 function metadataHandlers(parts: BrokerParts): BoundHandler[] {
-  const { world, logger, replicas, authorizer, clusterId, settings, topicCreation } = parts;
-  const image = (): Replicas['image'] => replicas.image;
+  const { world, logger, clientImage: image, authorizer, clusterId, settings, topicCreation } = parts;
   const pick = (count: number): number => world.random.below(count);
   const coordinators = coordinatorKinds(parts);
   return [

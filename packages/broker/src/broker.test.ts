@@ -143,3 +143,23 @@ test('a produce by topic ID fails if the topic is recreated while the request is
   const { responses } = await standalone.request(Produce, { acks: 1, timeoutMs: 5000, topicData }, { inSteps });
   expect(responses[0]?.partitionResponses[1]?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_ID);
 });
+
+test('a broker that a heartbeat response has fenced stops leading before its metadata shows that', async () => {
+  standalone = await StandaloneBroker.start();
+  const { broker } = standalone;
+  standalone.commit({ type: 'topic', name: 't', topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
+  await until(() => broker.replicas.get('t', 0)?.role === 'leader', 'the broker to lead');
+  const errors = async (): Promise<unknown[]> => {
+    const topicData = [{ topicId, partitionData: [{ index: 0, records: batchOf(['a']) }] }];
+    const { responses } = await standalone.request(Produce, { acks: -1, timeoutMs: 60_000, topicData });
+    const { topics } = await standalone.request(Metadata, { topics: [{ name: 't' }] });
+    return [responses[0]?.partitionResponses[0]?.errorCode, topics[0]?.partitions[0]?.errorCode];
+  };
+  standalone.onHeartbeat = () => ({ isCaughtUp: false, isFenced: true });
+  await until(() => broker.state === 'fenced', 'the broker to be fenced');
+  expect(await errors()).toEqual([ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.LEADER_NOT_AVAILABLE]);
+  standalone.onHeartbeat = () => ({ isCaughtUp: true, isFenced: false });
+  await until(() => broker.state === 'running', 'the broker to be unfenced');
+  // The broker is the leader again. It was registered without listeners.
+  expect(await errors()).toEqual([ErrorCode.NONE, ErrorCode.LISTENER_NOT_FOUND]);
+});

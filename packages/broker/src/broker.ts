@@ -23,6 +23,7 @@ import { DirectoryId, type MetadataDelta, type MetadataImage, type MetadataLoade
 import type { BoundHandler, ControllerChannel, PeerConnections } from '@tidelog/net';
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
 import { brokerHandlers } from './broker-handlers.ts';
+import { withFenced } from './cluster-view.ts';
 import { RemoteReads } from './fetch/remote-reads.ts';
 import { ControllerForwarding } from './forwarding/controller-forwarding.ts';
 import { RecordAges } from './lag/describe-record-ages.ts';
@@ -111,7 +112,7 @@ export class Broker {
       remoteStorage: options.remote,
       settings,
       brokerEpoch: () => this.#lifecycle?.brokerEpoch ?? -1,
-      mayLead: () => this.#lifecycle?.mayLead ?? true,
+      mayLead: () => (this.#lifecycle?.mayLead ?? true) && !this.#isWithdrawn,
       onProgressChanged: () => this.#lifecycle?.statusChanged(),
       topicSettings: (image, topic) => topicSettingsOf(settings, image, topic),
     });
@@ -178,6 +179,7 @@ export class Broker {
       settings,
       controller,
       replicas: this.replicas,
+      clientImage: () => (this.#isWithdrawn ? withFenced(this.replicas.image, settings.nodeId) : this.replicas.image),
       remoteReads: this.remoteReads,
       recordAges: this.#recordAges,
       groups: this.groups,
@@ -285,6 +287,11 @@ export class Broker {
         `reporting this broker as ready because its replicas have stopped catching up: ${readiness.reason}`,
       );
     return readiness.kind === 'catchingUp' ? readiness.reason : undefined;
+  }
+
+  /** True if the controller has fenced this broker, which must then send its clients to the other brokers. */
+  get #isWithdrawn(): boolean {
+    return this.#lifecycle?.wasFenced === true && this.#options.settings.current['self.healing.enable'];
   }
 
   #createShares(): SharePartitionManager {

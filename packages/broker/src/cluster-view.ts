@@ -2,7 +2,7 @@
  * Queries on the metadata image for one listener: which brokers a client can reach, at which addresses, and which
  * replicas it sees as offline.
  */
-import type { BrokerImage, MetadataImage, PartitionImage } from '@tidelog/metadata';
+import { ClusterImage, type BrokerImage, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 
 export interface NodeAddress {
@@ -17,6 +17,14 @@ export function addressOf(broker: BrokerImage | undefined, listenerName: string)
   const endpoint = broker?.endpoints.get(listenerName);
   if (broker === undefined || endpoint === undefined) return undefined;
   return { nodeId: broker.id, host: endpoint.host, port: endpoint.port, rack: broker.rack };
+}
+
+/** Returns a copy of the image in which the broker is fenced, so that clients see it neither as a broker nor as a leader. */
+export function withFenced(image: MetadataImage, brokerId: number): MetadataImage {
+  const { brokers, controllers } = image.cluster;
+  const broker = brokers.get(brokerId);
+  if (broker === undefined) return image;
+  return { ...image, cluster: new ClusterImage(brokers.set(brokerId, { ...broker, fenced: true }), controllers) };
 }
 
 /** Returns the unfenced brokers that have an endpoint on the listener. */

@@ -93,6 +93,11 @@ export class BrokerLifecycle {
     return !this.#stallDetector.check(this.#now);
   }
 
+  /** See `LifecycleCore.wasFenced`. */
+  get wasFenced(): boolean {
+    return this.#core.wasFenced;
+  }
+
   start(): void {
     this.#stallChecks.start(this.#stallDetector.intervalMs);
     this.#driver.submit({ kind: 'started' });

@@ -4,22 +4,36 @@
  * the first heartbeats, and starts each hold time again.
  */
 import type { Settings } from '@tidelog/config';
-import { backoffMs, type Millis } from '@tidelog/core';
+import { Backlog, backoffMs, type Millis, type SampleTime } from '@tidelog/core';
 import { Demotion, type BrokerImage } from '@tidelog/metadata';
 import type { ProgressReport } from '@tidelog/protocol';
 
-interface Received {
-  readonly brokerEpoch: number;
+export interface Heartbeat {
   readonly progress: ProgressReport;
-  readonly at: Millis;
+  /** The offset up to which the broker has applied the metadata log. */
+  readonly metadataOffset: number;
+  /** The offset of the controller's latest metadata record. */
+  readonly metadataEndOffset: number;
 }
+
+interface Report extends ProgressReport {
+  readonly brokerEpoch: number;
+  readonly receivedAt: Millis;
+  readonly metadataOffset: number;
+  readonly metadataBacklog: Backlog;
+  /** The clock of `metadataBacklog`. It skips long gaps between heartbeats, in which this process may have stalled. */
+  readonly time: SampleTime;
+}
+
+/** How long a broker may take to apply a metadata record, in timeouts. Applying one can mean creating many logs. */
+const metadataTimeouts = 1.5;
 
 /** The first and the longest hold time, and the time after which a demotion is forgotten, in timeouts. */
 const holdTimeouts = { first: 8, longest: 256, forgotten: 512 } as const;
 
 export class BrokerHealth {
   readonly #settings: Settings;
-  readonly #reports = new Map<number, Received>();
+  readonly #reports = new Map<number, Report>();
   /** For each demoted broker, the time since which it has been healthy without interruption. */
   readonly #healthySince = new Map<number, Millis>();
   readonly #demotions = new Map<number, { readonly count: number; readonly latestAt: Millis }>();
@@ -28,8 +42,18 @@ export class BrokerHealth {
     this.#settings = settings;
   }
 
-  onReport({ id, epoch }: BrokerImage, progress: ProgressReport, now: Millis): void {
-    this.#reports.set(id, { brokerEpoch: epoch, progress, at: now });
+  onHeartbeat(
+    { id, epoch }: BrokerImage,
+    { progress, metadataOffset, metadataEndOffset }: Heartbeat,
+    now: Millis,
+  ): void {
+    const latest = this.#reports.get(id);
+    const previous = latest?.brokerEpoch === epoch ? latest : undefined;
+    const clock = previous === undefined ? 0 : previous.time.now + Math.min(now - previous.receivedAt, this.#maxAgeMs);
+    const time = { now: clock, timeoutMs: this.#timeoutMs };
+    const metadataBacklog = previous?.metadataBacklog ?? new Backlog();
+    metadataBacklog.sample(metadataOffset, metadataEndOffset, time);
+    this.#reports.set(id, { ...progress, brokerEpoch: epoch, receivedAt: now, metadataOffset, metadataBacklog, time });
   }
 
   onDemoted(brokerId: number, now: Millis): void {
@@ -62,6 +86,7 @@ export class BrokerHealth {
       .filter(({ slowBrokers }) => !slowBrokers.some(isPeer));
     if (witnesses.length <= peers.length / 2) return Demotion.NONE;
     if (this.#reportOf(broker, now)?.diskStalled === true) return Demotion.DISK_STALLED;
+    if (this.hasStaleMetadata(broker, peers, now)) return Demotion.METADATA_STALLED;
     const accusers = witnesses.filter((report) => accusedBy(report).includes(broker.id));
     // One accuser is not enough, because the fault could be its own.
     if (accusers.length < 2) return Demotion.NONE;
@@ -69,12 +94,22 @@ export class BrokerHealth {
     return isUnreachable ? Demotion.UNREACHABLE : Demotion.LAGGING;
   }
 
+  /** Returns true if the broker has long failed to apply a metadata record that most of `peers` applied promptly. */
+  hasStaleMetadata(broker: BrokerImage, peers: readonly BrokerImage[], now: Millis): boolean {
+    const stale = this.#reportOf(broker, now);
+    if (stale === undefined || !lagsOnMetadata(stale)) return false;
+    const witnesses = peers
+      .flatMap((peer) => this.#reportOf(peer, now) ?? [])
+      .filter((one) => one.metadataOffset >= stale.metadataBacklog.mark && !one.metadataBacklog.wasSlow(one.time));
+    return witnesses.length > peers.length / 2;
+  }
+
   /** Returns the IDs of the brokers that any report names as faulty. It is empty in a healthy cluster. */
   suspects(): ReadonlySet<number> {
     const suspects = new Set<number>();
-    for (const [brokerId, { progress }] of this.#reports) {
-      for (const accused of accusedBy(progress)) suspects.add(accused);
-      if (progress.diskStalled) suspects.add(brokerId);
+    for (const [brokerId, report] of this.#reports) {
+      for (const accused of accusedBy(report)) suspects.add(accused);
+      if (report.diskStalled || lagsOnMetadata(report)) suspects.add(brokerId);
     }
     return suspects;
   }
@@ -87,8 +122,9 @@ export class BrokerHealth {
     const { id } = broker;
     const confirming = others.filter((other) => this.#reportOf(other, now)?.recoveredBrokers.includes(id)).length;
     const isConfirmed = others.length === 0 || confirming >= Math.max(1, others.length - 1);
-    const isHealthy = isConfirmed && this.#reportOf(broker, now)?.slowBrokers.includes(id) === false;
-    if (!isHealthy) this.#healthySince.delete(id);
+    const own = this.#reportOf(broker, now);
+    const isSlow = own === undefined || own.slowBrokers.includes(id) || own.metadataBacklog.wasSlow(own.time);
+    if (isSlow || !isConfirmed) this.#healthySince.delete(id);
     else if (!this.#healthySince.has(id)) this.#healthySince.set(id, now);
     const hold = { baseMs: holdTimeouts.first * this.#timeoutMs, maxMs: holdTimeouts.longest * this.#timeoutMs };
     return (now - (this.#healthySince.get(id) ?? now)) / backoffMs(this.#demotions.get(id)?.count ?? 1, hold);
@@ -98,12 +134,20 @@ export class BrokerHealth {
     return this.#settings.current['self.healing.timeout.ms'];
   }
 
-  /** Returns the broker's latest report, unless its next heartbeat is overdue. */
-  #reportOf({ id, epoch }: BrokerImage, now: Millis): ProgressReport | undefined {
-    const received = this.#reports.get(id);
-    const maxAgeMs = this.#settings.current['broker.heartbeat.interval.ms'] + this.#timeoutMs / 4;
-    return received?.brokerEpoch === epoch && now - received.at <= maxAgeMs ? received.progress : undefined;
+  /** The age of a report at which the broker's next heartbeat is overdue. */
+  get #maxAgeMs(): Millis {
+    return this.#settings.current['broker.heartbeat.interval.ms'] + this.#timeoutMs / 4;
   }
+
+  /** Returns the broker's latest report, unless it is outdated. */
+  #reportOf({ id, epoch }: BrokerImage, now: Millis): Report | undefined {
+    const report = this.#reports.get(id);
+    return report?.brokerEpoch === epoch && now - report.receivedAt <= this.#maxAgeMs ? report : undefined;
+  }
+}
+
+function lagsOnMetadata({ metadataBacklog, time }: Report): boolean {
+  return metadataBacklog.ageMs >= metadataTimeouts * time.timeoutMs;
 }
 
 function accusedBy({ unresponsiveLeaders, laggingFollowers }: ProgressReport): number[] {

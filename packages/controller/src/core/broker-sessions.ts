@@ -27,7 +27,12 @@ export interface Contact {
 }
 
 /** The reason why a session expires at its current deadline. */
-export type ExpiryCause = 'sessionTimeout' | 'connectionLost' | 'connectionRefused' | 'noContactAfterFailover';
+export type ExpiryCause =
+  | 'sessionTimeout'
+  | 'connectionLost'
+  | 'connectionRefused'
+  | 'noContactAfterFailover'
+  | 'staleMetadata';
 
 interface Session {
   brokerEpoch: number;
@@ -142,6 +147,14 @@ export class BrokerSessions {
       session.expiresAt = Math.max(session.expiresAt, atLeast);
       session.timeoutAt = Math.max(session.timeoutAt, atLeast);
     }
+  }
+
+  /** Ends the session of a broker that sends heartbeats but has stopped applying the metadata log. */
+  expireForStaleMetadata(brokerId: number, now: Millis): void {
+    const session = this.#sessions.get(brokerId);
+    if (session === undefined) return;
+    session.expiresAt = session.timeoutAt = now;
+    session.cause = 'staleMetadata';
   }
 
   /** Reschedules an expired session, so that fencing continues at time `at`. */

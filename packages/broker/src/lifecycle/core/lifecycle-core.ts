@@ -65,6 +65,7 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
   #brokerEpoch = -1;
   #metadataOffset = -1;
   #epochInImage = -1;
+  #wasFenced = false;
   #inFlight = false;
   #nextSendAt: Millis = Infinity;
   #leaveSince: Millis = Infinity;
@@ -81,6 +82,14 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
   /** The epoch of the current registration, or -1 if the broker is not registered. */
   get brokerEpoch(): number {
     return this.#brokerEpoch;
+  }
+
+  /**
+   * True from a heartbeat response that fences a running broker until one unfences it. The broker has then lost its
+   * leaderships, although its metadata may not show that yet.
+   */
+  get wasFenced(): boolean {
+    return this.#wasFenced;
   }
 
   nextDeadline(): Millis {
@@ -165,6 +174,7 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
       if (shouldShutDown) this.#become('stopped', 'controlled shutdown completed', out);
       return;
     }
+    this.#wasFenced = isFenced && (this.#wasFenced || this.#state === 'running');
     if (this.#state === 'fenced' && !isFenced) this.#become('running', 'unfenced', out);
     else if (this.#state === 'running' && isFenced) this.#become('fenced', 'the controller fenced this broker', out);
   }

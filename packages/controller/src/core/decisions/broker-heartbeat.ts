@@ -59,7 +59,8 @@ export function decideBrokerHeartbeat(
   const leaving = request.wantShutDown ? planBrokerLeaving(context, { brokerId, maxChanges: changesAtOnce }) : [];
   const next = nextState(context, request, { broker, hasMoreToLeave: leaving.length === changesAtOnce });
   context.sessions.touch({ brokerId, brokerEpoch, metadataOffset: currentMetadataOffset, connectionId }, context.now);
-  context.sessions.health.onReport(broker, request.progress, context.now);
+  const offsets = { metadataOffset: currentMetadataOffset, metadataEndOffset: context.image.offset };
+  context.sessions.health.onHeartbeat(broker, { progress: request.progress, ...offsets }, context.now);
   const isLeaving = next === 'CONTROLLED_SHUTDOWN' && leaving.length > 0;
   const records = [...transition(context, broker, next), ...(isLeaving ? leaving : []), ...cordon(broker, request)];
   if (isLeaving || (next === 'CONTROLLED_SHUTDOWN' && current !== next)) {

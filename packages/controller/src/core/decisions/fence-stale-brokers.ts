@@ -23,6 +23,7 @@ const reasons: Readonly<Record<ExpiryCause, string>> = {
   connectionLost: 'its heartbeat connection closed, it did not reconnect, and its listeners are unreachable',
   connectionRefused: 'it has no heartbeat connection and its listeners refuse connections',
   noContactAfterFailover: 'it did not connect to the new active controller',
+  staleMetadata: 'it is not applying the metadata log (self.healing.timeout.ms)',
 };
 
 /** The maximum number of partition changes per batch, so that fencing does not block the event loop. */

@@ -4,6 +4,7 @@ import { Demotion } from '@tidelog/metadata';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
 import { decideBalancePreferredLeaders } from '../periodic-decisions.ts';
+import { decideFenceStaleBroker } from './fence-stale-brokers.ts';
 import { decideHealBrokers } from './heal-brokers.ts';
 
 type Heartbeat = NonNullable<Parameters<CoreHarness['heartbeat']>[1]>;
@@ -47,6 +48,7 @@ class Cluster extends CoreHarness {
         if (heartbeat !== 'silent') this.heartbeat(id, heartbeat);
       }
       this.#heal();
+      this.apply(decideFenceStaleBroker(this.context)?.records ?? []);
     }
   }
 
@@ -63,7 +65,7 @@ class Cluster extends CoreHarness {
   }
 }
 
-const { NONE, UNREACHABLE, DISK_STALLED, LAGGING } = Demotion;
+const { NONE, UNREACHABLE, DISK_STALLED, LAGGING, METADATA_STALLED } = Demotion;
 
 describe('demotion', () => {
   it('moves the leaderships of a broker that two followers cannot reach, and keeps it in the ISR', () => {
@@ -140,7 +142,7 @@ describe('healing does no harm', () => {
     ['one broker accuses both others', { 3: everybodyUnresponsive(3) }],
     ['the health of another broker is unknown', { 1: stalledDisk(1), 3: 'silent' }],
   ])('demotes no broker if %s', (_, heartbeats) => {
-    const cluster = new Cluster();
+    const cluster = new Cluster({ 'broker.session.timeout.ms': 600_000 });
     cluster.run(4, { 3: 'silent' });
     cluster.run(60, heartbeats);
     expect([cluster.notices, cluster.leaders]).toEqual([[], [1, 2, 3]]);
@@ -219,5 +221,70 @@ describe('recovery', () => {
     expect(cluster.demotions).toEqual([UNREACHABLE, NONE, NONE]);
     cluster.run(1, secondUnreachable);
     expect([cluster.demotions, cluster.leaders.includes(2)]).toEqual([[NONE, UNREACHABLE, NONE], false]);
+  });
+});
+
+describe('stale metadata', () => {
+  /** Returns the heartbeat of a broker that has applied every record before the one that this function appends. */
+  function appendRecord(cluster: Cluster): Heartbeat {
+    const offset = cluster.nextOffset - 1;
+    cluster.apply([{ type: 'noOp' }]);
+    return { offset };
+  }
+
+  const isFenced = (cluster: Cluster): boolean => must(cluster.state.image.cluster.broker(1)).fenced;
+
+  it('demotes and fences a broker, which is unfenced when it catches up and leads after its hold time', () => {
+    const cluster = new Cluster();
+    const stale = appendRecord(cluster);
+    cluster.run(6, { 1: stale });
+    expect(cluster.notices).toEqual([]);
+    cluster.run(1, { 1: stale });
+    expect([cluster.demotions[0], isFenced(cluster), cluster.leaders]).toEqual([METADATA_STALLED, true, [2, 2, 3]]);
+    cluster.run(60, { ...firstRecovered, 1: stale });
+    expect(isFenced(cluster)).toBe(true);
+    cluster.run(30, firstRecovered);
+    expect([cluster.demotions[0], isFenced(cluster)]).toEqual([METADATA_STALLED, false]);
+    cluster.run(10, firstRecovered);
+    expect(cluster.demotions[0]).toBe(NONE);
+  });
+
+  it('applies to a broker whose offset advances too slowly', () => {
+    const cluster = new Cluster();
+    const offsets = Array.from({ length: 20 }, () => appendRecord(cluster));
+    for (const heartbeat of offsets.slice(0, 7)) cluster.run(1, { 1: heartbeat });
+    expect(isFenced(cluster)).toBe(true);
+  });
+
+  it.each([[[1]], [[1, 2]]])('only demotes a broker that a partition with the replicas %j needs', (replicas) => {
+    const cluster = new Cluster();
+    cluster.createTopic('needy', { assignments: [replicas], configs: { 'min.insync.replicas': `${replicas.length}` } });
+    cluster.run(60, { ...firstRecovered, 1: appendRecord(cluster) });
+    expect([cluster.demotions[0], isFenced(cluster), cluster.leaders]).toEqual([METADATA_STALLED, false, [2, 2, 3]]);
+  });
+
+  it('is not a fault if only a minority of the brokers has the record', () => {
+    const cluster = new Cluster();
+    const stale = appendRecord(cluster);
+    cluster.run(60, { 1: stale, 2: stale });
+    expect(cluster.notices).toEqual([]);
+  });
+
+  it('is not a fault if the other brokers were almost as slow', () => {
+    const cluster = new Cluster();
+    const stale = appendRecord(cluster);
+    cluster.run(6, { 1: stale, 2: stale, 3: stale });
+    cluster.run(2, { 1: stale });
+    cluster.run(10);
+    expect(cluster.notices).toEqual([]);
+  });
+
+  it('does not count a stall of the controller', () => {
+    const cluster = new Cluster();
+    const stale = appendRecord(cluster);
+    cluster.run(1, { 1: stale });
+    cluster.now += 60_000;
+    cluster.run(1, { 1: stale });
+    expect(cluster.notices).toEqual([]);
   });
 });

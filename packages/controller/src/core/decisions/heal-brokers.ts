@@ -1,6 +1,7 @@
 /**
  * Demotes a broker that sends heartbeats but makes no progress, moves its leaderships, and lifts the demotion when the
- * broker has recovered. It runs after each heartbeat, on the evidence in `BrokerHealth`.
+ * broker has recovered. A demoted broker whose metadata is stale is also fenced. This runs after each heartbeat, on the
+ * evidence in `BrokerHealth`.
  *
  *    healthy ──faulty while the others are healthy──▶ demoted ──passes probes for the hold time──▶ healthy
  *
@@ -8,7 +9,8 @@
  */
 import { Demotion, demotionReasons, type BrokerImage, type MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext, PeriodicDecision } from '../decision.ts';
-import { planDemotedLeaders } from '../partition-changes.ts';
+import { planDemotedLeaders, topicsOf } from '../partition-changes.ts';
+import { minInSyncReplicas } from '../topic-settings.ts';
 
 /** The maximum number of partition changes per batch, so that a handover does not block the event loop. */
 const changesAtOnce = 500;
@@ -40,9 +42,13 @@ export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
     if (demoted.length < Math.max(1, Math.floor((active.length - 1) / 2))) return demote(context, faulty);
     if (exchangeable !== undefined) return lift(exchangeable, `it is healthier than broker ${faulty.broker.id}`);
   }
-  for (const { id: brokerId } of demoted) {
-    const records = planDemotedLeaders(context, { brokerId, maxChanges: changesAtOnce });
+  for (const broker of demoted) {
+    const records = planDemotedLeaders(context, { brokerId: broker.id, maxChanges: changesAtOnce });
     if (records.length > 0) return { records, unfinished: true };
+    // Such a broker cannot learn of its demotion, and gives clients outdated leaders. Fencing hides it from them.
+    if (sessions.health.hasStaleMetadata(broker, except(active, broker), now) && !isIndispensable(context, broker.id)) {
+      sessions.expireForStaleMetadata(broker.id, now);
+    }
   }
   return { records: [] };
 }
@@ -60,6 +66,15 @@ function findFaulty({ sessions, now }: DecisionContext, trusted: readonly Broker
     if (demotion !== Demotion.NONE) return { broker, demotion };
   }
   return undefined;
+}
+
+/** Returns true if fencing the broker would take a partition offline or below min.insync.replicas. */
+function isIndispensable(context: DecisionContext, brokerId: number): boolean {
+  for (const topic of topicsOf(context, context.index.topicsOn(brokerId))) {
+    const minimum = minInSyncReplicas(context, topic.name);
+    for (const { isr } of topic.partitions.values()) if (isr.length <= minimum && isr.includes(brokerId)) return true;
+  }
+  return false;
 }
 
 function demote({ sessions, now }: DecisionContext, { broker, demotion }: Faulty): PeriodicDecision {
