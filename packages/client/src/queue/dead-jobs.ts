@@ -7,7 +7,7 @@
  * All redrives of a queue use one transactional ID, and each reads the list after it has fenced the previous one. Two
  * redrives therefore never copy the same dead letter.
  */
-import { randomUuid, type Uuid } from '@tidelog/core';
+import { randomUuid, Scheduler, type Uuid } from '@tidelog/core';
 import type { Admin } from '../admin/admin.ts';
 import type { AdminOptions } from '../admin/items.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -20,6 +20,7 @@ import { topic, type TypedTopic } from '../serde/topic.ts';
 import { nextHeaders } from './core/job-headers.ts';
 import { queueTopics, type QueueTopics } from './core/names.ts';
 import { OffsetRanges, type OffsetRange } from './core/offset-ranges.ts';
+import { parseRedriven, RemainingOffsets, type RedrivenOffsets } from './core/redriven-log.ts';
 import { jobProducerOptions } from './job-forwarder.ts';
 import { toleratingErrors, type QueueSpec } from './queue-setup.ts';
 import { extentOf, readRanges } from './topic-ranges.ts';
@@ -38,20 +39,12 @@ export interface RedriveOptions extends Pick<AdminOptions, 'timeoutMs' | 'signal
   readonly jobs?: readonly { readonly partition: number; readonly offset: number }[] | undefined;
 }
 
-/** A record of the `redriven` topic. The topic ID keeps it from applying to a recreated dead-letter topic. */
-interface RedrivenOffsets {
-  /** Identifies the transaction, so that a redrive can find out whether its unconfirmed commit has succeeded. */
-  readonly commitId: Uuid;
-  readonly topicId: Uuid;
-  readonly partition: number;
-  readonly ranges: readonly OffsetRange[];
-}
-
 interface DeadOffsets {
   readonly topicId: Uuid;
   /** The offsets of the dead jobs, by partition number. */
   readonly partitions: readonly OffsetRanges[];
-  readonly commitIds: ReadonlySet<Uuid>;
+  /** True if the `redriven` topic has a record of the transaction that the caller named. */
+  readonly hasCommit: boolean;
 }
 
 interface RedriveProgress {
@@ -129,10 +122,10 @@ export class DeadJobs {
     await using producer = new Producer(this.#cluster, { ...jobProducerOptions, transactionalId });
     // The first transaction fences earlier redrives and waits until their transactions have ended.
     await producer.transaction(() => undefined);
-    const current = await this.#offsets(options, { isRedrivenKnown: true });
-    if (current?.topicId !== selected.topicId) return;
     const { unconfirmed } = progress;
-    if (unconfirmed !== undefined && current.commitIds.has(unconfirmed.commitId)) progress.count += unconfirmed.count;
+    const current = await this.#offsets(options, { isRedrivenKnown: true, commitId: unconfirmed?.commitId });
+    if (current?.topicId !== selected.topicId) return;
+    if (unconfirmed !== undefined && current.hasCommit) progress.count += unconfirmed.count;
     progress.unconfirmed = undefined;
     const letters = this.#read(
       restrict(selected, (partition) => current.partitions[partition]),
@@ -183,25 +176,28 @@ export class DeadJobs {
   }
 
   /** Returns undefined if the dead-letter topic does not exist. */
-  async #offsets(options: AdminOptions, { isRedrivenKnown = false } = {}): Promise<DeadOffsets | undefined> {
+  async #offsets(
+    options: AdminOptions,
+    { isRedrivenKnown = false, commitId }: { isRedrivenKnown?: boolean; commitId?: Uuid | undefined } = {},
+  ): Promise<DeadOffsets | undefined> {
     const { dead, redriven } = this.#topics;
     const extent = await extentOf(this.#admin, dead, options);
     if (extent === undefined) return undefined;
-    const listed = extent.partitions.map((): OffsetRange[] => []);
-    const commitIds = new Set<Uuid>();
+    const remaining = extent.partitions.map((range) => new RemainingOffsets(range));
+    const scheduler = Scheduler.of(this.#cluster.world);
+    let hasCommit = false;
     // If the `redriven` topic is known to exist, skip the lookup. A broker with stale metadata could report the topic
     // as missing, and the redriven jobs would then appear dead again.
     const exists = isRedrivenKnown || (await extentOf(this.#admin, redriven, options)) !== undefined;
     const all: OffsetRange[] = exists ? [[0, Infinity]] : [];
     for await (const { value } of readRanges(this.#cluster, { topic: redriven, partition: 0 }, all, options)) {
-      const { commitId, topicId, partition, ranges } = JSON.parse(String(value)) as RedrivenOffsets;
-      commitIds.add(commitId);
-      if (topicId === extent.topicId) listed[partition]?.push(...ranges);
+      if (scheduler.mustYield) await scheduler.yield();
+      const record = parseRedriven(value);
+      if (record === undefined) continue;
+      hasCommit ||= record.commitId === commitId;
+      if (record.topicId === extent.topicId) remaining[record.partition]?.remove(record.ranges);
     }
-    const partitions = extent.partitions.map((range, partition) => {
-      return new OffsetRanges([range]).without(new OffsetRanges(listed[partition] ?? []));
-    });
-    return { topicId: extent.topicId, partitions, commitIds };
+    return { topicId: extent.topicId, partitions: remaining.map((offsets) => offsets.toRanges()), hasCommit };
   }
 
   async *#read(offsets: DeadOffsets | undefined, options: AdminOptions): AsyncGenerator<Message, void, undefined> {

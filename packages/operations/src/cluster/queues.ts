@@ -13,6 +13,8 @@ export interface QueueSources {
 
 /** Monitoring must not wait for a leader election, so a figure that takes longer than this is unknown. */
 const readOptions = { timeoutMs: 5000 };
+/** Counting the dead jobs reads a topic, whose length the queue's owner chooses. */
+const maxCountMs = 10_000;
 /** Limits the requests in flight on a cluster with many queues. */
 const concurrency = 8;
 
@@ -56,11 +58,12 @@ async function readJobCounts(
   name: string,
 ): Promise<Omit<QueueSummary, 'name' | 'workers'>> {
   const topics = queueTopics(name);
+  const signal = AbortSignal.timeout(maxCountMs);
   const counts = await kafka
     .queue(name)
-    .counts(readOptions)
+    .counts({ ...readOptions, signal })
     .catch((error: unknown) => {
-      if (error instanceof KafkaError) return undefined;
+      if (error instanceof KafkaError || signal.aborted) return undefined;
       throw error;
     });
   const isVisible = (both: string): boolean =>
