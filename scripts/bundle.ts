@@ -17,6 +17,12 @@ export const oldestNode = 'node22.15';
 /** Optional native dependencies of packages/cli. They cannot be bundled and are loaded on first use. */
 export const nativeLibraries = ['@node-rs/crc32', 'lz4-napi', 'snappy'];
 
+/** The modules that run in worker threads. Each is a file of its own, which `workerFile` finds by this name. */
+export const workerEntryPoints = {
+  'console-worker': 'packages/console/src/worker/console-worker.ts',
+  'schema-worker': 'packages/console/src/decoders/schema-worker.ts',
+};
+
 /**
  * An esbuild plugin that loads Node's built-in modules with `process.getBuiltinModule`.
  *
@@ -79,13 +85,17 @@ export async function bundleCommand(to: string): Promise<void> {
 async function buildModules(outdir: string): Promise<void> {
   await build({
     ...commonOptions,
-    entryPoints: {
-      main: 'packages/cli/src/loader/main.ts',
-      // The console starts this worker thread by its file name.
-      'schema-worker': 'packages/console/src/decoders/schema-worker.ts',
-    },
+    entryPoints: { main: 'packages/cli/src/loader/main.ts' },
     outdir,
     plugins: [builtins],
+  });
+  await build({
+    ...commonOptions,
+    entryPoints: workerEntryPoints,
+    outdir,
+    plugins: [builtins],
+    // Bundled CommonJS libraries require Node's built-in modules.
+    banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
   });
 }
 

@@ -11,8 +11,8 @@ interface Edit {
 }
 
 /**
- * Returns a script whose value is a function of `exports`, `require` and the script's URL. Imports become constants,
- * which is correct because esbuild's chunks have no import cycles.
+ * Returns a script whose value is a function of `exports`, `require` and the script's URL and path. Imports become
+ * constants, which is correct because esbuild's chunks have no import cycles.
  *
  * @throws If the chunk reassigns an exported variable, because an importer would keep the old value.
  */
@@ -24,7 +24,7 @@ export function chunkToScript(file: string, source: string): string {
   new Visitor({
     ImportDeclaration: (node) => replace(node, importAsConstants(node)),
     ImportExpression: ({ start }) => replace({ start, end: start + 'import'.length }, '__import'),
-    MetaProperty: (node) => node.meta.name === 'import' && replace(node, '({url:__url})'),
+    MetaProperty: (node) => node.meta.name === 'import' && replace(node, '({url:__url,filename:__filename})'),
     ExportDefaultDeclaration: ({ start, declaration }) =>
       replace({ start, end: declaration.start }, '__exports.default='),
     ExportNamedDeclaration: (node) => {
@@ -35,7 +35,7 @@ export function chunkToScript(file: string, source: string): string {
   rejectReassignments(file, program, new Set(exported.values()));
   const body = edits.reduceRight((code, { start, end, text }) => code.slice(0, start) + text + code.slice(end), source);
   return (
-    `(function(__exports,require,__url){"use strict";const __import=async(id)=>require(await id);${body}\n` +
+    `(function(__exports,require,__url,__filename){"use strict";const __import=async(id)=>require(await id);${body}\n` +
     `${[...exported].map(([name, local]) => `__exports.${name}=${local};`).join('')}})`
   );
 }

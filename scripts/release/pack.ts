@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
-import { builtins, bundleCommand, oldestNode } from '../bundle.ts';
+import { builtins, bundleCommand, oldestNode, workerEntryPoints } from '../bundle.ts';
 import { published, type Published } from './published.ts';
 import { copyTypes } from './types.ts';
 
@@ -49,7 +49,7 @@ async function stage(one: Published, staged: string, declarations: string): Prom
 
 /** Bundles a library into one CommonJS file, which works with `import`, `require` and test runners such as jest. */
 async function stageLibrary(
-  { name, directory, library, arrange }: Published,
+  { name, directory, library, arrange, hasWorkers }: Published,
   staged: string,
   declarations: string,
 ): Promise<string> {
@@ -57,8 +57,8 @@ async function stageLibrary(
     throw new Error(`cannot bundle ${directory} as a library: published.ts defines no entry point for it`);
   await build({
     absWorkingDir: root,
-    entryPoints: [join(directory, library.entry)],
-    outfile: join(staged, 'index.js'),
+    entryPoints: { index: join(directory, library.entry), ...(hasWorkers === true && workerEntryPoints) },
+    outdir: staged,
     bundle: true,
     format: 'cjs',
     platform: 'node',
@@ -70,7 +70,7 @@ async function stageLibrary(
     plugins: [builtins],
     banner: { js: nodeVersionCheck(name) },
     // Disable native library lookup, because the user's project may contain incompatible versions.
-    define: { 'import.meta.url': '"file:///"' },
+    define: { 'import.meta.url': '"file:///"', 'import.meta.filename': '__filename' },
     // The libraries are not minified, because Node prints the source line of an uncaught error.
     legalComments: 'eof',
     logLevel: 'warning',

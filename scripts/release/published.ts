@@ -14,6 +14,8 @@ export interface Published {
    * field, so that all of its files can be imported.
    */
   readonly arrange?: (source: string, staged: string, types: string) => string;
+  /** True if the library contains a broker, which starts worker threads. */
+  readonly hasWorkers?: boolean;
   /** Maps each command name to its script. */
   readonly bin?: Readonly<Record<string, string>>;
   /** Maps further import paths of the package to their files. */
@@ -37,6 +39,7 @@ export const published: readonly Published[] = [
     description: 'A real Kafka cluster inside a test, in milliseconds and without Docker',
     keywords: ['kafka', 'testing', 'vitest', 'jest', 'kafkajs', 'testcontainers'],
     library: { entry: 'src/published.ts', types: 'src/public.ts' },
+    hasWorkers: true,
     bin: { 'tidelog-testing': 'bin/tidelog-testing.cjs' },
     subpaths: { './global-setup': './bin/global-setup.cjs', './global-teardown': './bin/global-teardown.cjs' },
   },

@@ -25,6 +25,7 @@ const own = new Set([
   'admin.token.file',
   'admin.listeners',
   'admin.principal',
+  'admin.max.memory.bytes',
   'admin.chart.idle.interval.ms',
   'admin.schema.registry.url',
   'admin.schema.registry.basic.auth.user.info',

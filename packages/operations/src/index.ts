@@ -10,7 +10,14 @@ export { isOffline, isUnderReplicated } from './cluster/partition-health.ts';
 export { queueNames, queueTopics } from '@tidelog/client';
 export { checkQueueExists, listQueues, readQueues } from './cluster/queues.ts';
 export { commitOffsetReset, planOffsetReset } from './cluster/reset-offsets.ts';
-export { partitionsOfTopic, readTopic, readTopics, fetchTopic, type RemoteLogLookup } from './cluster/topics.ts';
+export {
+  partitionsOfTopic,
+  readTopic,
+  readTopics,
+  fetchTopic,
+  type RemoteLog,
+  type RemoteLogLookup,
+} from './cluster/topics.ts';
 export {
   readOpenTransactions,
   transactionsView,

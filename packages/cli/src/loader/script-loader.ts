@@ -12,7 +12,7 @@ import { crc32 } from 'node:zlib';
 import { cacheDirectories, CacheFile } from './cache-file.ts';
 
 /** The value of a script. See scripts/chunk-to-script.ts. */
-type ModuleFunction = (exports: object, require: (id: string) => unknown, url: string) => void;
+type ModuleFunction = (exports: object, require: (id: string) => unknown, url: string, path: string) => void;
 
 /** The scripts that were compiled without a valid cache. It stays empty if the command runs from its sources. */
 const uncached = new Map<Script, CacheFile>();
@@ -30,7 +30,7 @@ export function runScript(entry: URL, profile: string): void {
   const load = (id: string): object => {
     const path = join(directory, id);
     const exports = {};
-    compile(path, caches)(exports, require, pathToFileURL(path).href);
+    compile(path, caches)(exports, require, pathToFileURL(path).href, path);
     modules.set(id, exports);
     return exports;
   };

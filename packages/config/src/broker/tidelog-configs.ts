@@ -41,6 +41,10 @@ export const tidelogConfigs = {
   'admin.principal': string('User:admin', {
     doc: 'Principal of requests authenticated with admin.token.',
   }),
+  'admin.max.memory.bytes': int(384 * 1024 * 1024, {
+    min: 128 * 1024 * 1024,
+    doc: 'Memory limit of the thread that runs the console and admin API, which restarts if it exceeds it.',
+  }),
   'admin.chart.idle.interval.ms': int(30_000, {
     min: 0,
     internal: true,

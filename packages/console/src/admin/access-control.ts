@@ -1,13 +1,11 @@
-/** Checks the origin and the credentials of every admin API request, and logs rejected requests and writes. */
+/** Checks the origin and the credentials of every admin API request, and logs rejected requests. */
 import { must, PerClientLog, type Logger, type World } from '@tidelog/core';
 import { canonicalHost } from '@tidelog/security';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Problem, SignInMethod } from '../api/problem.ts';
-import { NewSession, SessionView } from '../api/session.ts';
 import type { Authenticator, Caller, Failure } from './authenticator.ts';
 import { rejectionOf } from './core/guard.ts';
-import { sendProblem } from './problems.ts';
-import { describe, emptyResponse } from './route.ts';
+import { sendProblem } from './replies.ts';
 
 export interface AccessOptions {
   readonly world: World;
@@ -26,8 +24,7 @@ export type CallerOf = (request: FastifyRequest) => Caller;
 export function protect(api: FastifyInstance, options: AccessOptions): CallerOf {
   const { world, logger, authenticator, allowedHosts } = options;
   const rejections = new PerClientLog(world, logger);
-  // The address is read when the request arrives, because it is unavailable after the client has disconnected.
-  const accepted = new WeakMap<FastifyRequest, { readonly caller: Caller; readonly host: string }>();
+  const accepted = new WeakMap<FastifyRequest, Caller>();
   api.addHook('onRequest', async (request, reply) => {
     const { method, url, headers, socket } = request;
     const host = canonicalHost(socket.remoteAddress ?? '');
@@ -42,69 +39,13 @@ export function protect(api: FastifyInstance, options: AccessOptions): CallerOf 
     const rejection = rejectionOf({ host: headers.host, origin: headers.origin, site }, allowedHosts);
     if (rejection !== undefined) return reject({ reason: rejection.detail }, rejection);
     const caller = await authenticator.authenticate(headers.authorization);
-    if ('principal' in caller) return void accepted.set(request, { caller, host });
+    if ('principal' in caller) return void accepted.set(request, caller);
     // Send a Bearer challenge. A Basic challenge would make browsers show their own password dialog and then attach the
     // password to every request.
     reply.header('www-authenticate', 'Bearer realm="tidelog"');
     return reject(caller, problemOfFailure(caller, authenticator.methods));
   });
-  // Use the onSend hook, because onResponse does not run if the client disconnects before its write request completes.
-  api.addHook('onSend', (request, { statusCode: status }, _payload, done) => {
-    const { method, url } = request;
-    const source = accepted.get(request);
-    if (source === undefined || method === 'GET' || method === 'HEAD') return done();
-    const { audit } = request.routeOptions.config;
-    if (audit === 'never') return done();
-    const { caller, host } = source;
-    const { name } = (request.body ?? {}) as { readonly name?: unknown };
-    const { principal } = caller;
-    const change = audit === 'body' && status < 400 && { change: request.body };
-    const fields = {
-      principal,
-      host,
-      method,
-      url,
-      ...(typeof name === 'string' && { topic: name }),
-      ...change,
-      status,
-    };
-    const message = 'admin API write';
-    if (status < 400 || status >= 500) logger.info(fields, message);
-    else rejections.write({ level: 'info', client: `${principal} ${host}`, key: `${method} ${url}`, fields, message });
-    done();
-  });
-  return (request) => must(accepted.get(request)).caller;
-}
-
-export function addSessionRoutes(api: FastifyInstance, authenticator: Authenticator, callerOf: CallerOf): void {
-  api.get(
-    '/session',
-    describe({ summary: 'Get the principal of the caller', needs: 'nothing', response: SessionView }),
-    (request): SessionView => ({ principal: callerOf(request).principal }),
-  );
-  api.post(
-    '/session',
-    describe({
-      summary: 'Exchange a user name and password for a session token',
-      needs: 'nothing',
-      response: NewSession,
-      status: 201,
-    }),
-    (request, reply) => {
-      const caller = callerOf(request);
-      if (caller.credential === 'password') return reply.code(201).send({ token: authenticator.startSession(caller) });
-      const detail = 'A session requires a user name and password in the header "Authorization: Basic"';
-      return sendProblem(reply, { title: 'INVALID_REQUEST', status: 400, detail });
-    },
-  );
-  api.delete(
-    '/session',
-    describe({ summary: 'End the session of the caller', needs: 'nothing', response: emptyResponse }),
-    ({ headers }) => {
-      authenticator.endSession(headers.authorization);
-      return {};
-    },
-  );
+  return (request) => must(accepted.get(request));
 }
 
 const instructions: Readonly<Record<SignInMethod, string>> = {

@@ -14,8 +14,10 @@ import { fastify, type FastifyInstance } from 'fastify';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { EventPage } from '../api/events.ts';
 import { EventHistory } from '../events/event-history.ts';
+import { brokerState } from '../testing/admin-options.ts';
 import { ClusterHealth, visibleFindings } from './cluster-health.ts';
-import { problemOf, sendProblem } from './problems.ts';
+import { problemOf } from './problems.ts';
+import { sendProblem } from './replies.ts';
 import { addRoutes } from './routes.ts';
 import { Viewer } from './viewer.ts';
 
@@ -235,11 +237,9 @@ async function start(
     addRoutes(api, {
       kafka,
       authorizer,
-      callerOf: () => ({ principal, isValid: () => true }),
-      history,
+      callerOf: () => ({ principal, recheck: () => Promise.resolve(true) }),
+      state: brokerState(history),
       health,
-      drained: () => new Set(),
-      remoteLogOf: () => undefined,
       trafficIntervalMs: 20,
     });
     done();

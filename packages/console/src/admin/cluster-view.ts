@@ -20,8 +20,8 @@ const shownTopics = 5;
 const shownFindingsPerCause = 5;
 
 export async function readCluster(context: AdminContext, viewer: Viewer): Promise<ClusterView> {
-  const { kafka, history, health } = context;
-  const drained = context.drained();
+  const { kafka, health } = context;
+  const { drained, changedAt } = await context.state.brokerChanges();
   // The findings matter most when other requests fail, so such a failure only leaves parts of the view unknown.
   const [{ examination, findings }, disks, isFetched] = await Promise.all([
     health.read(),
@@ -38,7 +38,7 @@ export async function readCluster(context: AdminContext, viewer: Viewer): Promis
     const { leaders, ...counts } = countsOf(nodeId, partitions, disks?.get(nodeId));
     const state = brokerState(nodeId, findings);
     // The history records fencing, which is unrelated to the other states.
-    const since = state === (isFenced ? 'down' : 'up') ? history.changedAt(nodeId) : undefined;
+    const since = state === (isFenced ? 'down' : 'up') ? changedAt.get(nodeId) : undefined;
     const isDrained = drained.has(nodeId);
     const isVoter = newest?.voters.some(({ id }) => id === nodeId);
     return {

@@ -20,7 +20,7 @@ import type { LiveQuery, RecordView } from '../api/records.ts';
 import type { RecordDecoder } from '../decoders/record-decoder.ts';
 import { RecordSelector, slicesOf } from '../records/record-selector.ts';
 import { followRecords } from './follow-records.ts';
-import { sendProblem } from './problems.ts';
+import { sendProblem } from './replies.ts';
 
 export interface LiveRequest extends LiveQuery {
   readonly topic: string;
@@ -31,7 +31,7 @@ export interface LiveRequest extends LiveQuery {
    * Rechecks the client's authorization, and returns the error if access is now denied. The broker reads the topic with
    * its own credentials, so without this check a revoked ACL would not end the stream.
    */
-  readonly rejection: () => Problem | undefined;
+  readonly rejection: () => Promise<Problem | undefined>;
 }
 
 /** Limits concurrent streams, each of which can buffer several megabytes. */
@@ -110,7 +110,7 @@ async function* eventsOf(
   yield eventText('start', {}, encodePositions(positions));
   try {
     for await (const { partition, messages } of consumer.batches({ maxMessages: 200 })) {
-      const rejection = request.rejection();
+      const rejection = await request.rejection();
       if (rejection !== undefined) {
         yield eventText('problem', rejection);
         return;

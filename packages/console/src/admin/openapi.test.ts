@@ -2,7 +2,7 @@ import { Kafka } from '@tidelog/client';
 import { allowAll } from '@tidelog/security';
 import { fastify } from 'fastify';
 import { expect, test } from 'vitest';
-import { EventHistory } from '../events/event-history.ts';
+import { brokerState } from '../testing/admin-options.ts';
 import { ClusterHealth } from './cluster-health.ts';
 import { addOpenApi } from './openapi.ts';
 import { addRoutes } from './routes.ts';
@@ -22,15 +22,16 @@ test('the OpenAPI document has a summary and responses for every route', async (
   await app.register(async (api) => {
     await addOpenApi(api);
     document = () => api.swagger();
-    const access = { authorizer: allowAll, callerOf: () => ({ principal: 'User:ANONYMOUS', isValid: () => true }) };
+    const access = {
+      authorizer: allowAll,
+      callerOf: () => ({ principal: 'User:ANONYMOUS', recheck: () => Promise.resolve(true) }),
+    };
     const health = new ClusterHealth({ bootstrap: 'localhost:1', world: kafka.cluster.world, security: {} });
     addRoutes(api, {
       kafka,
       ...access,
-      history: new EventHistory(),
       health,
-      drained: () => new Set(),
-      remoteLogOf: () => undefined,
+      state: brokerState(),
     });
   });
   await app.ready();

@@ -1,8 +1,9 @@
 /** Converts errors to problem details responses (RFC 9457). */
 import { KafkaError, type KafkaErrorCode } from '@tidelog/client';
 import type { Logger } from '@tidelog/core';
-import type { FastifyError, FastifyReply } from 'fastify';
+import type { FastifyError } from 'fastify';
 import type { Problem } from '../api/problem.ts';
+import { problemOfHttpError } from './replies.ts';
 
 const statusOf: Readonly<Partial<Record<KafkaErrorCode, number>>> = {
   UNKNOWN_TOPIC_OR_PARTITION: 404,
@@ -17,17 +18,10 @@ const statusOf: Readonly<Partial<Record<KafkaErrorCode, number>>> = {
   CLUSTER_AUTHORIZATION_FAILED: 403,
 };
 
-export function sendProblem(reply: FastifyReply, problem: Problem): FastifyReply {
-  return reply.code(problem.status).type('application/problem+json').send(JSON.stringify(problem));
-}
-
 export function problemOf(error: FastifyError | KafkaError, logger: Logger): Problem {
   if (error instanceof KafkaError) {
     const status = statusOf[error.code] ?? (error.retriable ? 503 : 400);
     return { title: error.code, status, detail: error.message };
   }
-  const { statusCode, code, message } = error;
-  if (statusCode !== undefined && statusCode < 500) return { title: code, status: statusCode, detail: message };
-  logger.error({ err: error }, 'admin API request failed');
-  return { title: 'INTERNAL', status: 500, detail: 'Internal error. See the broker log for details' };
+  return problemOfHttpError(error, logger);
 }

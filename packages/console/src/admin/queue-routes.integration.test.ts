@@ -1,7 +1,8 @@
 /** Tests the routes for job queues, and the group routes with a share group. */
 import { Kafka, UnrecoverableError } from '@tidelog/client';
 import { silentLogger } from '@tidelog/core';
-import { allowAll, type Authorizer } from '@tidelog/security';
+import type { AclImage } from '@tidelog/metadata';
+import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } from '@tidelog/protocol';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { DeadJobPage } from '../api/queues.ts';
@@ -15,12 +16,24 @@ let admin: AdminEndpoint | undefined;
 let denied = '';
 const finished = Promise.withResolvers<void>();
 
+function acls(): Map<string, AclImage> {
+  const aclOf = (permissionType: number, text: string): [string, AclImage] => {
+    const [operation, type, resourceName] = text.split(' ') as ['READ', 'TOPIC', string];
+    const resource = { resourceType: AclResourceType[type], resourceName, patternType: AclPatternType.LITERAL };
+    return [
+      text,
+      { ...resource, id: text, principal: 'User:*', host: '*', operation: AclOperationCode[operation], permissionType },
+    ];
+  };
+  const allowed = ['ALL TOPIC *', 'ALL GROUP *'].map((text) => aclOf(AclPermissionType.ALLOW, text));
+  return new Map(denied === '' ? allowed : [...allowed, aclOf(AclPermissionType.DENY, denied)]);
+}
+
 beforeAll(async () => {
   cluster = await createCluster();
   kafka = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger });
-  const authorize: Authorizer['authorize'] = (_, operation, { type, name }) =>
-    denied !== `${operation} ${type} ${name}`;
-  admin = await openAdmin({ ...adminOptions(), authorizer: { ...allowAll, authorize } }, cluster.bootstrap);
+  const authorizer = { superUsers: [], allowEveryoneIfNoAclFound: false };
+  admin = await openAdmin({ ...adminOptions(), authorizer, acls }, cluster.bootstrap);
   // The queue ends up with two dead jobs, one running job, one pending job and one delayed job.
   const queue = kafka.queue<string>('emails');
   await queue.add(['bad 1', 'bad 2', 'slow', 'waiting']);
@@ -96,4 +109,13 @@ test('dead jobs have their errors and values, and a job is redriven only once', 
   expect(await read('/queues/emails/redrive', { jobs })).toEqual({ redriven: 1 });
   expect(await read('/queues/emails/redrive', { jobs })).toEqual({ redriven: 0 });
   await eventually('/queues/emails/dead').toMatchObject({ jobs: [{ value: { text: '"bad 2"' } }], isComplete: true });
+});
+
+test('records that no redrive has written do not break the list of queues', async () => {
+  await kafka.queue('hostile').setUp();
+  await kafka.admin.createTopics({ 'hostile.redriven': { partitions: 1 } });
+  const producer = kafka.producer();
+  for (const value of [`{"commitId":[${'{},'.repeat(100_000)}{}]}`, '{', 'null'])
+    await producer.send('hostile.redriven', { value });
+  await eventually('/queues').toContainEqual(expect.objectContaining({ name: 'hostile', dead: 0 }));
 });

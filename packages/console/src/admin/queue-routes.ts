@@ -6,7 +6,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
 import { DeadJobPage, DeadJobQuery, Redrive, Redriven, type DeadJobView } from '../api/queues.ts';
 import { payloadOf } from '../records/record-view.ts';
-import { sendProblem } from './problems.ts';
+import { sendProblem } from './replies.ts';
 import { describe, type AdminContext } from './route.ts';
 
 interface OfQueue {

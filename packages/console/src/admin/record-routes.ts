@@ -18,7 +18,7 @@ import { RecordDecoder } from '../decoders/record-decoder.ts';
 import type { SchemaRegistryOptions } from '../decoders/schema-registry.ts';
 import { readRecord, readRecords } from '../records/record-search.ts';
 import { LiveRecords } from './live-records.ts';
-import { sendProblem } from './problems.ts';
+import { sendProblem } from './replies.ts';
 import { countCopiedBytes } from './request-quotas.ts';
 import { describe, type AdminContext } from './route.ts';
 
@@ -99,8 +99,8 @@ function addLiveRoute(app: FastifyInstance, { kafka, decoder, callerOf, viewerOf
       const { params, query, headers } = request;
       const caller = callerOf(request);
       const viewer = viewerOf(request);
-      const rejection = () =>
-        caller.isValid() ? viewer.reject({ operation: 'READ', on: 'TOPIC' }, params.topic) : expired;
+      const rejection = async () =>
+        (await caller.recheck()) ? viewer.reject({ operation: 'READ', on: 'TOPIC' }, params.topic) : expired;
       const lastId = String(headers['last-event-id'] ?? '');
       return live.send({ ...query, ...params, principal: caller.principal, rejection, lastId }, reply);
     },

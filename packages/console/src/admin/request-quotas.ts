@@ -6,23 +6,19 @@ import { performance } from 'node:perf_hooks';
 import { Readable } from 'node:stream';
 import type { Kafka } from '@tidelog/client';
 import { sleep, type World } from '@tidelog/core';
+import type { Remote } from '@tidelog/core/worker';
 import { fetchTopic } from '@tidelog/operations';
-import type { ClientQuotas } from '@tidelog/security';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import type { CallerOf } from './access-control.ts';
-import { sendProblem } from './problems.ts';
-
-/** The client ID of the console, both for its Kafka requests and for selecting a user's quota. */
-export const consoleClientId = 'tidelog-console';
+import type { BrokerFunctions, QuotaKey } from '../worker/messages.ts';
+import { sendProblem } from './replies.ts';
+import type { AdminContext } from './route.ts';
 
 export interface QuotaOptions {
   readonly world: Pick<World, 'timers'>;
   readonly kafka: Kafka;
-  readonly quotas: ClientQuotas;
-  readonly callerOf: CallerOf;
+  readonly broker: Remote<BrokerFunctions>;
+  readonly callerOf: AdminContext['callerOf'];
 }
-
-type QuotaKey = Parameters<ClientQuotas['charge']>[0];
 
 /** The quota that applies besides `request_percentage`, by the permission that the route requires. */
 const quotaByPermission: Readonly<Record<string, QuotaKey>> = {
@@ -34,7 +30,7 @@ const quotaByPermission: Readonly<Record<string, QuotaKey>> = {
 };
 
 interface Admitted {
-  readonly client: { readonly principal: string; readonly clientId: string };
+  readonly principal: string;
   readonly quota: QuotaKey | undefined;
   /** The active time of the event loop when the request was admitted, in milliseconds. */
   readonly activeMs: number;
@@ -49,25 +45,26 @@ export function countCopiedBytes(request: FastifyRequest, bytes: number): void {
 }
 
 export function enforceQuotas(api: FastifyInstance, options: QuotaOptions): void {
-  const { kafka, quotas, callerOf } = options;
+  const { kafka, broker, callerOf } = options;
   const admitted = new WeakMap<FastifyRequest, Admitted>();
   api.addHook('preHandler', async (request, reply) => {
     // A throttled user must still be able to sign in and out.
     if (request.routeOptions.url?.endsWith('/session') === true) return undefined;
-    const client = { principal: callerOf(request).principal, clientId: consoleClientId };
-    const quota = quotaOf(request);
+    const { principal } = callerOf(request);
+    let quota = quotaOf(request);
     for (const key of quota === undefined ? [timeQuota] : [timeQuota, quota]) {
-      const isBytes = key === 'producer_byte_rate' || key === 'consumer_byte_rate';
-      const delayMs = isBytes ? quotas.admissionDelayMs(key, client) : quotas.throttleMs(key, client);
-      if (delayMs === 0) continue;
-      const detail = `${client.principal} has exceeded its ${key} quota. Retry in ${Math.ceil(delayMs)} ms`;
+      const delayMs = await broker.call('quotaDelayMs', key, principal);
+      // Counting the changed partitions takes a request, which is unnecessary without a quota.
+      if (delayMs === undefined && key === 'controller_mutation_rate') quota = undefined;
+      if (delayMs === undefined || delayMs === 0) continue;
+      const detail = `${principal} has exceeded its ${key} quota. Retry in ${Math.ceil(delayMs)} ms`;
       reply.header('retry-after', Math.ceil(delayMs / 1000));
       return sendProblem(reply, { title: 'THROTTLING_QUOTA_EXCEEDED', status: 429, detail });
     }
-    const state = { client, quota, activeMs: performance.eventLoopUtilization().active, partitionsBefore: 0 };
+    const state = { principal, quota, activeMs: performance.eventLoopUtilization().active, partitionsBefore: 0 };
     admitted.set(request, state);
-    if (quota === undefined || !quotas.isSet(quota)) return undefined;
-    if (quota === 'producer_byte_rate') quotas.charge(quota, client, sizeOf(JSON.stringify(request.body)));
+    if (quota === 'producer_byte_rate')
+      broker.notify('chargeQuota', quota, principal, sizeOf(JSON.stringify(request.body)));
     const { topic } = request.params as { readonly topic?: string };
     if (quota === 'controller_mutation_rate' && topic !== undefined) {
       // The route reports a missing topic, but only after it has authorized the request.
@@ -79,21 +76,21 @@ export function enforceQuotas(api: FastifyInstance, options: QuotaOptions): void
   api.addHook('onSend', (request, reply, payload, done) => {
     const state = admitted.get(request);
     if (state === undefined) return done();
-    const { client, quota, activeMs, partitionsBefore } = state;
+    const { principal, quota, activeMs, partitionsBefore } = state;
     // This is an upper bound, because the event loop also serves other clients during the request.
-    quotas.recordRequestTime(client, performance.eventLoopUtilization().active - activeMs);
+    broker.notify('recordRequestTime', principal, performance.eventLoopUtilization().active - activeMs);
     if (reply.statusCode >= 400) return done();
-    if (quota === 'producer_byte_rate') quotas.charge(quota, client, copiedBytes.get(request) ?? 0);
-    if (quota === 'controller_mutation_rate' && quotas.isSet(quota)) {
+    if (quota === 'producer_byte_rate') broker.notify('chargeQuota', quota, principal, copiedBytes.get(request) ?? 0);
+    if (quota === 'controller_mutation_rate') {
       const { partitions = 0 } = JSON.parse(String(payload)) as { readonly partitions?: number };
-      quotas.charge(quota, client, Math.abs(partitions - partitionsBefore));
+      broker.notify('chargeQuota', quota, principal, Math.abs(partitions - partitionsBefore));
     }
     if (quota !== 'consumer_byte_rate') return done();
     if (payload instanceof Readable) {
       reply.raw.once('close', () => payload.destroy());
-      return done(null, throttled(payload, client, options));
+      return done(null, throttled(payload, principal, options));
     }
-    quotas.charge(quota, client, sizeOf(payload));
+    broker.notify('chargeQuota', quota, principal, sizeOf(payload));
     return done();
   });
 }
@@ -110,13 +107,13 @@ function sizeOf(payload: unknown): number {
 }
 
 /** Charges each chunk of a stream, and pauses the stream while the client is over its quota. */
-function throttled(source: Readable, client: Admitted['client'], { world, quotas }: QuotaOptions): Readable {
+function throttled(source: Readable, principal: string, { world, broker }: QuotaOptions): Readable {
   async function* chunks(): AsyncGenerator {
     for await (const chunk of source) {
-      quotas.charge('consumer_byte_rate', client, sizeOf(chunk));
+      broker.notify('chargeQuota', 'consumer_byte_rate', principal, sizeOf(chunk));
       yield chunk;
       while (!source.destroyed) {
-        const delayMs = quotas.admissionDelayMs('consumer_byte_rate', client);
+        const delayMs = (await broker.call('quotaDelayMs', 'consumer_byte_rate', principal)) ?? 0;
         if (delayMs === 0) break;
         await sleep(world, Math.min(delayMs, 1000));
       }

@@ -4,11 +4,11 @@
  */
 import type { Kafka } from '@tidelog/client';
 import type { Drains, RemoteLogLookup } from '@tidelog/operations';
-import type { AuthenticatedUser } from '@tidelog/security';
 import type { FastifyReply, FastifyRequest, RouteShorthandOptions } from 'fastify';
 import { Type, type TObject, type TSchema } from 'typebox';
+import type { ClusterEvent } from '../api/events.ts';
 import { Problem } from '../api/problem.ts';
-import type { EventHistory } from '../events/event-history.ts';
+import type { BrokerChanges } from '../worker/messages.ts';
 import type { ClusterHealth } from './cluster-health.ts';
 import type { GroupEvents } from './group-events.ts';
 import type { Traffic } from './traffic.ts';
@@ -25,20 +25,31 @@ declare module 'fastify' {
   }
 }
 
+/** The state that the Kafka protocol does not expose. The console reads it from its own broker. */
+export interface BrokerState {
+  /** Returns the recent metadata events, oldest first, and the start of the period that they cover. */
+  readonly history: () => Promise<{ readonly events: readonly ClusterEvent[]; readonly since: number }>;
+  readonly brokerChanges: () => Promise<BrokerChanges>;
+  readonly remoteLogsOf: RemoteLogLookup;
+}
+
+export interface ApiCaller {
+  readonly principal: string;
+  /** Brings the ACLs up to date, and returns whether the caller's credentials are still valid. */
+  readonly recheck: () => Promise<boolean>;
+}
+
 /** The dependencies of the route handlers. */
 export interface AdminContext {
   readonly kafka: Kafka;
   readonly traffic: Traffic;
-  readonly history: EventHistory;
+  readonly state: BrokerState;
   readonly health: ClusterHealth;
-  /** Returns the IDs of the brokers that are being drained or have been drained. */
-  readonly drained: () => ReadonlySet<number>;
-  readonly remoteLogOf: RemoteLogLookup;
   readonly drains: Drains;
   readonly groupEvents: GroupEvents;
   /** Runs a read within the limits on concurrent searches. The signal aborts when the client disconnects. */
   readonly limited: <T>(reply: FastifyReply, read: (signal: AbortSignal) => Promise<T>) => Promise<T>;
-  readonly callerOf: (request: FastifyRequest) => AuthenticatedUser;
+  readonly callerOf: (request: FastifyRequest) => ApiCaller;
   readonly viewerOf: (request: FastifyRequest) => Viewer;
 }
 

@@ -19,14 +19,13 @@ import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 import { EventPage, EventQuery, type ClusterEvent } from '../api/events.ts';
 import type { SchemaRegistryOptions } from '../decoders/schema-registry.ts';
-import type { EventHistory } from '../events/event-history.ts';
 import { SearchLimiter } from '../records/search-limiter.ts';
 import { visibleFindings } from './cluster-health.ts';
 import { readCluster } from './cluster-view.ts';
 import { readConfigs } from './configs.ts';
 import { GroupEvents } from './group-events.ts';
 import { addGroupRoutes } from './group-routes.ts';
-import { sendProblem } from './problems.ts';
+import { sendProblem } from './replies.ts';
 import { addQueueRoutes } from './queue-routes.ts';
 import { addReassignmentRoutes } from './reassignment-routes.ts';
 import { addRecordRoutes } from './record-routes.ts';
@@ -41,10 +40,8 @@ export interface RoutesOptions {
   readonly kafka: Kafka;
   readonly authorizer: Authorizer;
   readonly callerOf: AdminContext['callerOf'];
-  readonly history: EventHistory;
+  readonly state: AdminContext['state'];
   readonly health: AdminContext['health'];
-  readonly drained: () => ReadonlySet<number>;
-  readonly remoteLogOf: AdminContext['remoteLogOf'];
   readonly schemaRegistry?: SchemaRegistryOptions | undefined;
   /** The interval between throughput samples. Defaults to 5 seconds. */
   readonly trafficIntervalMs?: number;
@@ -67,7 +64,7 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
     return limiter.run(callerOf(request).principal, client.signal, () => read(client.signal));
   };
   const context = { ...options, traffic, drains, groupEvents, limited, viewerOf };
-  app.addHook('onListen', async () => traffic.sampleWhileIdle(options.idleIntervalMs ?? 0));
+  app.addHook('onReady', async () => traffic.sampleWhileIdle(options.idleIntervalMs ?? 0));
   app.addHook('onClose', async () => {
     traffic.close();
     await groupEvents.close();
@@ -151,7 +148,7 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
       needs: 'DESCRIBE CLUSTER',
       response: Type.Array(DrainView),
     }),
-    () => context.drains.read(context.drained()),
+    () => context.state.brokerChanges().then(({ drained }) => context.drains.read(drained)),
   );
 }
 
@@ -187,13 +184,9 @@ function brokerId(text: string): number {
   throw new KafkaError('INVALID_REQUEST', `Invalid broker ID "${text}": expected a number`);
 }
 
-interface Timeline {
-  readonly history: EventHistory;
-  readonly groupEvents: GroupEvents;
-}
-
 /** Merges metadata events and group events into one timeline, restricted to what the viewer is authorized to see. */
-function readEvents({ history, groupEvents }: Timeline, query: EventQuery, viewer: Viewer): EventPage {
+async function readEvents({ state, groupEvents }: AdminContext, query: EventQuery, viewer: Viewer): Promise<EventPage> {
+  const history = await state.history();
   const { from = 0, to = Infinity, kind, text = '', limit } = query;
   const wanted = text.toLowerCase();
   const matches = (event: ClusterEvent): boolean => {

@@ -17,7 +17,7 @@ interface OfTopic {
   Params: { topic: string };
 }
 
-export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf, remoteLogOf }: AdminContext): void {
+export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf, state }: AdminContext): void {
   const { cluster, admin } = kafka;
   app.get(
     '/topics',
@@ -30,13 +30,13 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf, remoteLo
     async ({ body }, reply) => {
       const { name, configs: config, ...counts } = body;
       await admin.createTopics({ [name]: { ...counts, config } });
-      return reply.code(201).send(await readTopic(kafka, name, remoteLogOf));
+      return reply.code(201).send(await readTopic(kafka, name, state.remoteLogsOf));
     },
   );
   app.get<OfTopic>(
     '/topics/:topic',
     describe({ summary: 'Describe a topic and its partitions', needs: 'DESCRIBE TOPIC', response: TopicView }),
-    ({ params }) => readTopic(kafka, params.topic, remoteLogOf),
+    ({ params }) => readTopic(kafka, params.topic, state.remoteLogsOf),
   );
   app.delete<OfTopic>(
     '/topics/:topic',
@@ -51,7 +51,7 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf, remoteLo
     describe({ summary: 'Add partitions to a topic', needs: 'ALTER TOPIC', body: PartitionCount, response: TopicView }),
     async ({ params, body }) => {
       await admin.createPartitions({ [params.topic]: body.count });
-      return await readTopic(kafka, params.topic, remoteLogOf);
+      return await readTopic(kafka, params.topic, state.remoteLogsOf);
     },
   );
   const configs = Type.Array(ConfigView);

@@ -1,28 +1,28 @@
 /**
- * Runs the schema worker. Parsing an untrusted schema can take any amount of time and memory, so it happens in a thread
- * with a heap limit, which is terminated if a job takes too long. The thread starts on first use and stops when idle.
+ * Runs the schema worker. Parsing an untrusted schema can take any amount of time and memory, so it has its own
+ * bounded worker, whose failure does not interrupt the console's other requests. The worker stops when idle.
  */
-import { once } from 'node:events';
-import { extname } from 'node:path';
-import { Worker } from 'node:worker_threads';
+import { silentLogger } from '@tidelog/core';
+import { BoundedWorker, workerFile } from '@tidelog/core/worker';
 import { messageOf, type Decoding } from './core/decoding.ts';
-import type { DecodeJob } from './schema-worker.ts';
+import type { DecodeJob, SchemaWorker } from './schema-worker.ts';
 
-const maxHeapMb = 128;
+const maxMemoryBytes = 256 * 1024 * 1024;
 const idleTimeoutMs = 60_000;
 /** How long a schema is rejected after it has exceeded a limit, so that it cannot occupy the thread. */
 const penaltyMs = 60_000;
 
 export class DecoderThread {
-  readonly #timeoutMs: number;
+  readonly #worker: BoundedWorker<SchemaWorker>;
   readonly #penalties = new Map<number, { readonly error: string; readonly until: number }>();
-  #worker: Worker | undefined;
   #idleTimer: NodeJS.Timeout | undefined;
   /** Jobs run sequentially, so that an exceeded limit is attributed to the right schema. */
   #lastJob: Promise<unknown> = Promise.resolve();
 
-  constructor(timeoutMs = 10_000) {
-    this.#timeoutMs = timeoutMs;
+  constructor(maxStallMs = 10_000) {
+    const file = workerFile('schema-worker', import.meta.filename);
+    // The user sees a failure next to the record, so it is not logged.
+    this.#worker = new BoundedWorker({ name: 'schema worker', file, logger: silentLogger, maxMemoryBytes, maxStallMs });
   }
 
   /** Returns a result for each payload. It never rejects. */
@@ -34,9 +34,7 @@ export class DecoderThread {
 
   async close(): Promise<void> {
     clearTimeout(this.#idleTimer);
-    const worker = this.#worker;
-    this.#worker = undefined;
-    await worker?.terminate();
+    await this.#worker.close();
   }
 
   async #run(job: DecodeJob): Promise<readonly Decoding[]> {
@@ -45,29 +43,14 @@ export class DecoderThread {
     const penalty = this.#penalties.get(schema.id);
     if (penalty !== undefined) return payloads.map(() => ({ error: penalty.error }));
     clearTimeout(this.#idleTimer);
-    const signal = AbortSignal.timeout(this.#timeoutMs);
     try {
-      const worker = (this.#worker ??= this.#start());
-      worker.postMessage(job, []);
-      const [results] = (await once(worker, 'message', { signal })) as [Decoding[]];
-      this.#idleTimer = setTimeout(() => void this.close(), idleTimeoutMs).unref();
+      const results = await this.#worker.call('decode', job);
+      this.#idleTimer = setTimeout(() => void this.#worker.stop(), idleTimeoutMs).unref();
       return results;
     } catch (cause) {
-      await this.close();
-      const reason = signal.aborted ? `it took longer than ${this.#timeoutMs} ms` : messageOf(cause);
-      const error = `Cannot decode with ${schema.format} schema ${schema.id}: ${reason}`;
+      const error = `Cannot decode with ${schema.format} schema ${schema.id}: ${messageOf(cause)}`;
       this.#penalties.set(schema.id, { error, until: performance.now() + penaltyMs });
       return payloads.map(() => ({ error }));
     }
-  }
-
-  #start(): Worker {
-    // The extension is .ts in a source checkout and .js in a build.
-    const file = new URL(`schema-worker${extname(import.meta.url)}`, import.meta.url);
-    const worker = new Worker(file, { env: {}, execArgv: [], resourceLimits: { maxOldGenerationSizeMb: maxHeapMb } });
-    // Without a listener, an error between jobs would stop the broker.
-    worker.on('error', () => this.#worker === worker && (this.#worker = undefined));
-    worker.unref();
-    return worker;
   }
 }

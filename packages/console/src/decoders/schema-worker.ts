@@ -1,14 +1,15 @@
-/**
- * The worker thread that parses schemas and decodes Avro and Protobuf payloads. It must import no workspace package at
- * run time, because a worker does not inherit the module resolution of a test runner.
- */
-import { parentPort } from 'node:worker_threads';
+/** The worker thread that parses schemas and decodes Avro and Protobuf payloads. */
+import { serveParent } from '@tidelog/core/worker';
 import { avroDecoder } from './core/avro.ts';
 import { messageOf, type Decoding, type PayloadDecoder, type Schema } from './core/decoding.ts';
 
 export interface DecodeJob {
   readonly schema: Schema;
   readonly payloads: readonly Uint8Array[];
+}
+
+export interface SchemaWorker {
+  decode(job: DecodeJob): Promise<Decoding[]>;
 }
 
 /** Limits the parsed schemas that the worker keeps, by the total length of their text. */
@@ -43,4 +44,4 @@ async function run({ schema, payloads }: DecodeJob): Promise<Decoding[]> {
   });
 }
 
-parentPort?.on('message', (job: DecodeJob) => void run(job).then((results) => parentPort?.postMessage(results, [])));
+serveParent((): SchemaWorker => ({ decode: run }));

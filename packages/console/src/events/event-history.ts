@@ -25,11 +25,9 @@ export class EventHistory {
     return this.#events;
   }
 
-  /**
-   * Returns the time at which a broker was last fenced or unfenced, or undefined if that was before the history starts.
-   */
-  changedAt(nodeId: number): Millis | undefined {
-    return this.#changedAt.get(nodeId);
+  /** The time at which each broker was last fenced or unfenced, unless that was before the history starts. */
+  get changedAt(): ReadonlyMap<number, Millis> {
+    return this.#changedAt;
   }
 
   onMetadata(change: MetadataChange): void {

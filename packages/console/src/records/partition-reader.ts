@@ -8,7 +8,7 @@ import {
   batchesOf,
   batchHeaderLength,
   BatchRecord,
-  decompressAsync,
+  decompress,
   defaultMaxRecordsBytes,
   Fetch,
   RecordCursor,
@@ -132,7 +132,8 @@ export class PartitionReader {
         throw new KafkaError('UNSUPPORTED_COMPRESSION_TYPE', `The batch at offset ${baseOffset} has an unknown codec`);
       }
       const stored = bytes.contiguous(batchHeaderLength, sizeInBytes - batchHeaderLength);
-      const payload = await decompressAsync(codec, stored, defaultMaxRecordsBytes);
+      // Blocking the console's own thread leaves the process's thread pool to the broker's disk I/O.
+      const payload = decompress(codec, stored, defaultMaxRecordsBytes);
       size += payload.length;
       let [from, to] = [Math.max(range.from, baseOffset), Math.min(range.to, nextOffset)];
       while (from < to) {

@@ -27,21 +27,24 @@ export async function fetchTopic(cluster: Cluster, name: string): Promise<Topic>
   );
 }
 
-/** Returns the committed remote log of a partition. The Kafka protocol has no request for its size. */
-export type RemoteLogLookup = (
-  topicId: string,
-  partition: number,
-) => { readonly sizeInBytes: number; readonly endOffset: number } | undefined;
+/** Returns the committed remote logs of a topic by partition. The Kafka protocol has no request for their size. */
+export type RemoteLogLookup = (topicId: string) => Promise<ReadonlyMap<number, RemoteLog>>;
+
+export interface RemoteLog {
+  readonly sizeInBytes: number;
+  readonly endOffset: number;
+}
 
 /** @throws {KafkaError} `UNKNOWN_TOPIC_OR_PARTITION` if the topic does not exist. */
 export async function readTopic(
   { admin, cluster }: Kafka,
   name: string,
-  remoteLogOf: RemoteLogLookup,
+  remoteLogsOf: RemoteLogLookup,
 ): Promise<TopicView> {
   const topic = await fetchTopic(cluster, name);
   const all = partitionsOfTopic(topic);
-  const [disks, starts, ends] = await Promise.all([
+  const [remoteLogs, disks, starts, ends] = await Promise.all([
+    remoteLogsOf(topic.topicId),
     readLogDirs(admin),
     readOffsets(admin, all, 'earliest'),
     readOffsets(admin, all, 'latest'),
@@ -50,7 +53,7 @@ export async function readTopic(
     const { partition, leaderId, leaderEpoch, replicas, inSyncReplicas } = one;
     const key = partitionName({ topic: name, partition });
     const [startOffset, endOffset] = [starts.get(key), ends.get(key)];
-    const { sizeInBytes: remoteBytes, endOffset: remoteEndOffset } = remoteLogOf(topic.topicId, partition) ?? {};
+    const { sizeInBytes: remoteBytes, endOffset: remoteEndOffset } = remoteLogs.get(partition) ?? {};
     const sizes = { bytes: bytesOf(name, one, disks), remoteBytes, remoteEndOffset };
     return { partition, leaderId, leaderEpoch, replicas, inSyncReplicas, startOffset, endOffset, ...sizes };
   });

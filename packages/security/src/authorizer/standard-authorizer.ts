@@ -4,7 +4,7 @@
  * a cluster connect to each other before any metadata exists.
  */
 import { ConfigError } from '@tidelog/config';
-import { PerClientLog, type Logger, type World } from '@tidelog/core';
+import { PerClientLog, type Logger, type Uuid, type World } from '@tidelog/core';
 import type { AclImage, MetadataDelta, MetadataImage, MetadataPublisher } from '@tidelog/metadata';
 import { aclCodeName, AclOperationCode, AclPatternType, AclPermissionType } from '@tidelog/protocol';
 import type { AuthorizationContext, Authorizer, Operation, Purpose, Resource, ResourceType } from './authorizer.ts';
@@ -35,7 +35,12 @@ export class StandardAuthorizer implements Authorizer, MetadataPublisher {
   }
 
   onMetadata(_image: MetadataImage, delta: MetadataDelta): void {
-    for (const [id, acl] of delta.changes.acls) this.#rules.set(id, acl);
+    this.onAclChanges(delta.changes.acls);
+  }
+
+  /** Adds each ACL, or removes it if it is undefined. */
+  onAclChanges(changes: Iterable<readonly [Uuid, AclImage | undefined]>): void {
+    for (const [id, acl] of changes) this.#rules.set(id, acl);
     this.#isLoaded = true;
   }
 

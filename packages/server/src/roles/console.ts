@@ -1,6 +1,6 @@
 import { openAdmin } from '@tidelog/console';
 import { hasRemoteData } from '@tidelog/metadata';
-import { drainedBrokers, type RemoteLogLookup } from '@tidelog/operations';
+import { drainedBrokers, type RemoteLog } from '@tidelog/operations';
 import type { UnreadResponses } from '@tidelog/security';
 import { localHostName } from '../local-host-name.ts';
 import type { NodeParts } from '../node-parts.ts';
@@ -17,7 +17,7 @@ export function startConsole(
   { listeners }: RunningBroker,
   { adminToken, unreadResponses }: ConsoleOptions,
 ): void {
-  const { world, logger, config, authorizer, history, killSignal } = parts;
+  const { world, logger, config, history, killSignal } = parts;
   const { settings, interBrokerListenerName: name } = config;
   const security = parts.security.outbound(name);
   const { host: bound = '', port } = listeners.get(name) ?? {};
@@ -39,22 +39,28 @@ export function startConsole(
   ];
   const listener = config.adminListener && { ...parts.security.http(config.adminListener, 'admin'), killSignal };
   const drained = (): ReadonlySet<number> => drainedBrokers(parts.loader.image);
-  const remoteLogOf: RemoteLogLookup = (topicId, partition) => {
-    const remote = parts.loader.image.topics.partition(topicId, partition)?.remote;
-    return hasRemoteData(remote) ? remote : undefined;
+  const remoteLogsOf = (topicId: string): ReadonlyMap<number, RemoteLog> => {
+    const logs = new Map<number, RemoteLog>();
+    for (const [index, { remote }] of parts.loader.image.topics.getById(topicId)?.partitions ?? []) {
+      if (remote === undefined || !hasRemoteData(remote)) continue;
+      logs.set(index, { sizeInBytes: remote.sizeInBytes, endOffset: remote.endOffset });
+    }
+    return logs;
   };
   const options = {
     world,
     logger,
     listener,
     authentication,
-    authorizer,
+    authorizer: config.authorizer,
+    acls: () => parts.loader.image.acls,
     quotas: parts.quotas,
     allowedHosts,
     unreadResponses,
     history,
     drained,
-    remoteLogOf,
+    remoteLogsOf,
+    maxMemoryBytes: settings.current['admin.max.memory.bytes'],
     security,
     schemaRegistry: config.schemaRegistry,
     idleIntervalMs: settings.current['admin.chart.idle.interval.ms'],
