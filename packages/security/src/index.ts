@@ -25,6 +25,7 @@ export {
 } from './authorizer/authorizer.ts';
 export { aclMatcher } from './authorizer/core/acl-filter.ts';
 export { canonicalHost, isHostRange } from './authorizer/core/hosts.ts';
+export { checkDeadLetterAccess } from './authorizer/dead-letter-access.ts';
 export { mayHandleTokens, partsOf, principalOf, userType } from './authorizer/principal.ts';
 export { StandardAuthorizer } from './authorizer/standard-authorizer.ts';
 export { NodeSecurity } from './node-security.ts';

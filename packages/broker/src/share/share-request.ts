@@ -2,7 +2,7 @@
 import type { Settings } from '@tidelog/config';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode, SessionEpoch, type RequestOf, type ShareAcknowledge } from '@tidelog/protocol';
-import type { ClientQuotas } from '@tidelog/security';
+import { checkDeadLetterAccess, type ClientQuotas } from '@tidelog/security';
 import { authorizeTopic } from '../api/groups/group-authorization.ts';
 import type { GroupDeps } from '../api/groups/group-deps.ts';
 import { accessError, errorFields } from '../api/share-groups/share-errors.ts';
@@ -58,10 +58,14 @@ export function checkRequest(
   { groupId, memberId, topics, shareSessionEpoch }: ShareRequest,
   context: RequestContext,
 ): ShareMember | ErrorResponse {
-  const { replicas } = deps;
+  const { replicas, authorizer, shares, settings } = deps;
   if (groupId === null || groupId === '') return invalidRequest(deps, context, 'the group ID is empty');
   const { errorCode, errorMessage } = errorFields(accessError(deps, context, { operation: 'READ', groupId }));
   if (errorCode !== ErrorCode.NONE) return errorResponse(errorCode, errorMessage);
+  // Every delivery can end in a dead letter, because it counts toward the delivery limit.
+  const topic = shares.groupConfigOf(groupId)['errors.deadletterqueue.topic.name'];
+  const denial = checkDeadLetterAccess(authorizer, context, { topic, image: replicas.image, settings });
+  if (denial !== undefined) return errorResponse(ErrorCode.TOPIC_AUTHORIZATION_FAILED, denial);
   if (memberId === null || memberId === '') return invalidRequest(deps, context, 'the member ID is empty');
   if (shareSessionEpoch < SessionEpoch.NONE) return errorResponse(ErrorCode.INVALID_SHARE_SESSION_EPOCH);
   const count = topics.reduce((sum, { partitions }) => sum + partitions.length, 0);

@@ -25,7 +25,9 @@ function acls(): Map<string, AclImage> {
       { ...resource, id: text, principal: 'User:*', host: '*', operation: AclOperationCode[operation], permissionType },
     ];
   };
-  const allowed = ['ALL TOPIC *', 'ALL GROUP *'].map((text) => aclOf(AclPermissionType.ALLOW, text));
+  const allowed = ['ALL TOPIC *', 'ALL GROUP *', 'ALL TRANSACTIONAL_ID *'].map((text) =>
+    aclOf(AclPermissionType.ALLOW, text),
+  );
   return new Map(denied === '' ? allowed : [...allowed, aclOf(AclPermissionType.DENY, denied)]);
 }
 
@@ -89,6 +91,8 @@ test.each([
   ['READ TOPIC dlq.emails', '/queues/emails/dead', undefined],
   ['WRITE TOPIC emails', '/queues/emails/redrive', { max: 1 }],
   ['READ TOPIC dlq.emails', '/queues/emails/redrive', { max: 1 }],
+  ['CREATE TOPIC emails.redriven', '/queues/emails/redrive', { max: 1 }],
+  ['WRITE TRANSACTIONAL_ID emails.redrive', '/queues/emails/redrive', { max: 1 }],
   ['WRITE TOPIC emails.redriven', '/queues/emails/redrive', { max: 1 }],
 ])('%s is required for %s', async (permission, path, body) => {
   denied = permission;

@@ -93,12 +93,18 @@ function addRedriveRoute(app: FastifyInstance, { kafka, viewerOf, limited }: Adm
       const viewer = viewerOf(request);
       const rejection =
         viewer.reject({ operation: 'READ', on: 'TOPIC' }, dead) ??
-        viewer.reject({ operation: 'WRITE', on: 'TOPIC' }, log);
+        viewer.reject({ operation: 'WRITE', on: 'TOPIC' }, log) ??
+        viewer.reject({ operation: 'WRITE', on: 'TRANSACTIONAL_ID' }, `${params.queue}.redrive`);
       if (rejection !== undefined) return sendProblem(reply, rejection);
       if ((body.max === undefined) === (body.jobs === undefined)) {
         throw new KafkaError('INVALID_REQUEST', 'Specify either "max" or "jobs"');
       }
       await checkQueueExists(kafka, params.queue);
+      // The first redrive of a queue creates this topic.
+      await kafka.cluster.metadata.refresh([log]);
+      const isMissing = kafka.cluster.metadata.topic(log) === undefined;
+      const denial = isMissing ? viewer.reject({ operation: 'CREATE', on: 'TOPIC' }, log) : undefined;
+      if (denial !== undefined) return sendProblem(reply, denial);
       return { redriven: await limited(reply, () => kafka.queue(params.queue, { value: bytes }).redrive(body)) };
     },
   );

@@ -108,7 +108,8 @@ function addLiveRoute(app: FastifyInstance, { kafka, decoder, callerOf, viewerOf
 }
 
 function addWriteRoutes(app: FastifyInstance, { kafka, viewerOf, limited }: RecordContext): void {
-  const producer = kafka.producer({ deliveryTimeoutMs: 10_000 });
+  // The producer has the broker's credentials, so it must not recreate a topic that is deleted during a request.
+  const producer = kafka.producer({ deliveryTimeoutMs: 10_000, allowAutoTopicCreation: false });
   const written = { needs: 'WRITE TOPIC', response: WrittenRecord, status: 201 } as const;
   app.post<OfTopic & { Body: NewRecord }>(
     '/topics/:topic/records',

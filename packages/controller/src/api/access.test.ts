@@ -176,11 +176,11 @@ const raftHandlers: RaftHandlers = {
 
 const random = new SeededRandom(1);
 
-function start() {
+function start(settings = {}) {
   const world = { clock: { monotonic: () => 0, wall: () => 0 } };
   const options = { superUsers: ['User:admin'], allowEveryoneIfNoAclFound: false };
   const authorizer = new StandardAuthorizer({ world, logger: silentLogger, ...options });
-  const harness = new ShellHarness({}, quorumHandlers({ handlers: raftHandlers }, authorizer), authorizer);
+  const harness = new ShellHarness(settings, quorumHandlers({ handlers: raftHandlers }, authorizer), authorizer);
   harness.quorum.lead();
   let image = emptyMetadataImage;
   /** Replaces all ACLs with the given ones for this principal. */
@@ -294,4 +294,24 @@ test("CreateTopics returns a topic's configs only with DESCRIBE_CONFIGS permissi
     { name, errorCode: 0, numPartitions: 1, configs: expect.any(Array) },
     { name: 'orders-eu', errorCode: 0, numPartitions: -1, configs: null, topicConfigErrorCode: 29 },
   ]);
+});
+
+test("configuring a group's dead letters requires WRITE on the topic, and CREATE if it would be created", async () => {
+  const { grant, send } = start({ 'errors.deadletterqueue.auto.create.topics.enable': true });
+  const resourceOf = (key: string, value: string, configOperation = 0) => {
+    const configs = [{ name: `errors.deadletterqueue.${key}`, value, configOperation }];
+    return { resources: [{ resourceType: 32, resourceName: name, configs }], validateOnly: false };
+  };
+  const alter = async (needs: readonly Need[], request: ReturnType<typeof resourceOf>): Promise<string[]> => {
+    grant('User:a', ...['ALTER_CONFIGS GROUP' as const, ...needs].map((need) => [need, 'ALLOW', 'LITERAL'] as const));
+    const { response } = await send(IncrementalAlterConfigs, request, 'User:a');
+    return response.responses.map(({ errorCode }) => errorName(errorCode));
+  };
+  const [denied, topic] = [['TOPIC_AUTHORIZATION_FAILED'], resourceOf('topic.name', ` ${name}`)];
+  expect(await alter([], topic)).toEqual(denied);
+  expect([...(await send(AlterConfigs, topic, 'User:a')).rejections]).toEqual(denied);
+  expect(await alter(['WRITE TOPIC'], topic)).toEqual(denied);
+  expect(await alter(['WRITE TOPIC', 'CREATE TOPIC'], topic)).toEqual(['NONE']);
+  expect(await alter([], resourceOf('copy.record.enable', 'true'))).toEqual(denied);
+  expect(await alter([], resourceOf('topic.name', '', 1))).toEqual(['NONE']);
 });
