@@ -10,7 +10,15 @@
  * REBOOTSTRAP_REQUIRED (KIP-1242), so that a broker which took over the address does not receive the client's records.
  */
 import type { RateLimitedLog } from '@tidelog/core';
-import { ApiVersions, ErrorCode, Produce, type Api, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import {
+  ApiVersions,
+  checkNameLength,
+  ErrorCode,
+  Produce,
+  type Api,
+  type RequestOf,
+  type ResponseInputOf,
+} from '@tidelog/protocol';
 import { bind, handler, type BoundHandler, type VersionRange } from './handler.ts';
 
 export interface FeatureRange {
@@ -113,5 +121,6 @@ function isForAnother({ clusterId, nodeId }: ApiVersionsRequest, identity: NodeI
 
 /** Checks that the text has only letters, digits, dots and hyphens, and starts and ends with a letter or digit. */
 function isName(text: string): boolean {
+  if (checkNameLength('client software name or version', text) !== undefined) return false;
   return /^[a-zA-Z0-9.-]+$/.test(text) && !/^[.-]|[.-]$/.test(text);
 }

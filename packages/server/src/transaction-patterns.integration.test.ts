@@ -9,7 +9,7 @@ test('ListTransactions rejects a pattern that is too expensive to compile or to 
   await using cluster = await createCluster({ brokers: 1 });
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka
-    .producer({ transactionalId: 'x'.repeat(30_000) })
+    .producer({ transactionalId: 'x'.repeat(1024) })
     .transaction((transaction) => transaction.send('t', { value: 'a' }));
   const [host = '', port] = cluster.bootstrap.split(':');
   const connection = new Connection({
@@ -27,7 +27,7 @@ test('ListTransactions rejects a pattern that is too expensive to compile or to 
     });
     return `${errorName(response.errorCode)} ${response.transactionStates.length}`;
   };
-  const outcomes = await Promise.all(['x.*', 'y.*', `(?i)${'[B-\u{1e942}]'.repeat(680)}`, '.*x.{900}'].map(list));
+  const outcomes = await Promise.all(['x.*', 'y.*', `(?i)${'[B-\u{1e942}]'.repeat(680)}`, '.*x.{900}.{900}'].map(list));
   connection.close();
   expect(outcomes).toEqual(['NONE 1', 'NONE 0', 'INVALID_REGULAR_EXPRESSION 0', 'INVALID_REGULAR_EXPRESSION 0']);
 });

@@ -289,7 +289,7 @@ test('a group ID that is too long to be stored in the log is rejected with INVAL
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
   await eventually(() => commit(coordinator, 1), 'NONE');
-  expect(await commit(coordinator, 2, { groupId: '\u{fffd}'.repeat(20_000) })).toBe('INVALID_GROUP_ID');
+  expect(await commit(coordinator, 2, { groupId: '\u{fffd}'.repeat(400) })).toBe('INVALID_GROUP_ID');
 });
 
 test('a record that is too large for the log fails without affecting other commits', async () => {

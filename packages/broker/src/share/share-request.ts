@@ -1,7 +1,7 @@
 /** The parts that ShareFetch and ShareAcknowledge have in common: request checks, acknowledgements and leader hints. */
 import type { Settings } from '@tidelog/config';
 import type { RequestContext } from '@tidelog/net';
-import { ErrorCode, SessionEpoch, type RequestOf, type ShareAcknowledge } from '@tidelog/protocol';
+import { checkNameLength, ErrorCode, SessionEpoch, type RequestOf, type ShareAcknowledge } from '@tidelog/protocol';
 import { checkDeadLetterAccess, type ClientQuotas } from '@tidelog/security';
 import { authorizeTopic } from '../api/groups/group-authorization.ts';
 import type { GroupDeps } from '../api/groups/group-deps.ts';
@@ -60,6 +60,8 @@ export function checkRequest(
 ): ShareMember | ErrorResponse {
   const { replicas, authorizer, shares, settings } = deps;
   if (groupId === null || groupId === '') return invalidRequest(deps, context, 'the group ID is empty');
+  const tooLong = checkNameLength('group ID', groupId) ?? checkNameLength('member ID', memberId);
+  if (tooLong !== undefined) return errorResponse(tooLong.errorCode, tooLong.errorMessage);
   const { errorCode, errorMessage } = errorFields(accessError(deps, context, { operation: 'READ', groupId }));
   if (errorCode !== ErrorCode.NONE) return errorResponse(errorCode, errorMessage);
   // Every delivery can end in a dead letter, because it counts toward the delivery limit.

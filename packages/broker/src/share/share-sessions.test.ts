@@ -148,3 +148,8 @@ test('ShareFetch v1 works, and no version does while share.version is 0', async 
   expect((await member.send()).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
   broker.standalone.commit({ type: 'featureLevel', name: 'share.version', featureLevel: 2 });
 });
+
+test('a member ID that is too long opens no session', async () => {
+  const queue = await broker.createQueue();
+  expect(await queue.member('m'.repeat(2000)).fetch()).toBe('INVALID_REQUEST');
+});

@@ -315,3 +315,27 @@ test("configuring a group's dead letters requires WRITE on the topic, and CREATE
   expect(await alter([], resourceOf('copy.record.enable', 'true'))).toEqual(denied);
   expect(await alter([], resourceOf('topic.name', '', 1))).toEqual(['NONE']);
 });
+
+test('a name that is too long is not stored in the metadata', async () => {
+  const { send } = start();
+  const long = 'x'.repeat(5000);
+  const acl = { resourceType: 2, resourceName: name, principal: 'User:a', host: '*', operation: 3, permissionType: 3 };
+  const creations = [{ resourceName: long }, { principal: `User:${long}` }, { host: long }].map((one) => ({
+    ...acl,
+    ...one,
+  }));
+  const ops = [{ key: 'producer_byte_rate', value: 1, remove: false }];
+  const entries = ['user', 'client-id'].map((entityType) => ({ entity: [{ entityType, entityName: long }], ops }));
+  const secret = { mechanism: 1, iterations: 4096, salt: Buffer.alloc(16), saltedPassword: Buffer.alloc(32) };
+  const resources = [16, 32].map((resourceType) => ({ resourceType, resourceName: long, configs: [] }));
+  const results = [
+    (await send(CreateAcls, { creations }, 'User:admin')).response.results,
+    (await send(AlterClientQuotas, { entries, validateOnly: false }, 'User:admin')).response.entries,
+    (await send(AlterUserScramCredentials, { deletions: [], upsertions: [{ name: long, ...secret }] }, 'User:admin'))
+      .response.results,
+    (await send(AlterConfigs, { resources, validateOnly: false }, 'User:admin')).response.responses,
+  ].flat();
+  expect(results.map(({ errorMessage }) => errorMessage)).toEqual(
+    Array.from({ length: 8 }, () => expect.stringContaining('the maximum is')),
+  );
+});

@@ -15,7 +15,7 @@ import {
   type ConfigTexts,
 } from '@tidelog/config';
 import type { MetadataRecord } from '@tidelog/metadata';
-import { ErrorCode } from '@tidelog/protocol';
+import { checkNameLength, ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
 import { rejection, type MaybeRejection, type Rejection } from './rejection.ts';
@@ -118,7 +118,10 @@ function checkResource({ image }: DecisionContext, { resourceType, resourceName 
     case ConfigResourceType.CLIENT_METRICS:
       return resourceName === ''
         ? rejection(ErrorCode.INVALID_REQUEST, 'The resource name must not be empty.')
-        : undefined;
+        : checkNameLength(
+            resourceType === ConfigResourceType.GROUP ? 'group ID' : 'client metrics subscription name',
+            resourceName,
+          );
     default:
       return unsupportedType(resourceType);
   }

@@ -8,7 +8,7 @@ import type { Settings } from '@tidelog/config';
 import type { Labels, Logger, Metrics, World } from '@tidelog/core';
 import type { ExpiryClock } from '@tidelog/log';
 import type { MetadataDelta, MetadataImage } from '@tidelog/metadata';
-import { ErrorCode } from '@tidelog/protocol';
+import { checkNameLength, ErrorCode } from '@tidelog/protocol';
 import { offsetsTopic } from '../coordinator-topics.ts';
 import { CoordinatorRuntime, type ShardCall } from '../runtime/coordinator-runtime.ts';
 import type { Requester } from '../runtime/core/step-context.ts';
@@ -20,7 +20,6 @@ import type { GroupInput } from './core/group-inputs.ts';
 import type { GroupRecord } from './core/group-records.ts';
 import { groupTimingsOf, type GroupTimings } from './core/group-settings.ts';
 import type { ListedGroup } from './core/group-views.ts';
-import { fitsWire } from './core/text-limit.ts';
 import { monitoredGroupLimits } from './monitored-group-limits.ts';
 import { Re2TopicPatterns } from './topic-patterns.ts';
 
@@ -94,7 +93,7 @@ export class GroupCoordinator {
     groupId: string,
     call: ShardCall<GroupInput, Response> & { readonly allowsEmptyId?: true },
   ): Promise<Response> {
-    const isValid = groupId === '' ? call.allowsEmptyId === true : fitsWire(groupId);
+    const isValid = groupId === '' ? call.allowsEmptyId === true : checkNameLength('group ID', groupId) === undefined;
     if (!isValid) return Promise.resolve(call.failed(ErrorCode.INVALID_GROUP_ID));
     return this.#runtime.call(groupId, call);
   }

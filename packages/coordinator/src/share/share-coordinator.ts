@@ -5,9 +5,8 @@
 import type { Settings } from '@tidelog/config';
 import type { Counter, Histogram, Logger, Metrics, Millis, Timer, World } from '@tidelog/core';
 import type { MetadataDelta } from '@tidelog/metadata';
-import { ErrorCode } from '@tidelog/protocol';
+import { checkNameLength, ErrorCode } from '@tidelog/protocol';
 import { shareStateTopic } from '../coordinator-topics.ts';
-import { fitsWire } from '../group/core/text-limit.ts';
 import { CoordinatorRuntime, type ShardCall } from '../runtime/coordinator-runtime.ts';
 import type { LocalReplica, LocalReplicas } from '../runtime/local-replicas.ts';
 import { configuredCodec } from '../runtime/shard.ts';
@@ -88,7 +87,8 @@ export class ShareCoordinator {
   /** Resolves once the result is committed, or with NOT_COORDINATOR if another broker has the state. Never rejects. */
   async call(call: ShareStateCall): Promise<ShareStateResult> {
     const { operation, key } = call;
-    if (key.groupId === '' || !fitsWire(key.groupId)) return emptyResult(ErrorCode.INVALID_GROUP_ID);
+    const isValid = key.groupId !== '' && checkNameLength('group ID', key.groupId) === undefined;
+    if (!isValid) return emptyResult(ErrorCode.INVALID_GROUP_ID);
     const partition = this.#runtime.partitionOf(coordinatorKeyOf(key));
     if (partition === undefined) return emptyResult(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     const { clock } = this.#deps.world;

@@ -3,7 +3,13 @@
  * atomic.
  */
 import { quotaEntityKey, sortedEntity, type MetadataRecord, type QuotaEntity } from '@tidelog/metadata';
-import { ErrorCode, type AlterClientQuotas, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import {
+  checkNameLength,
+  ErrorCode,
+  type AlterClientQuotas,
+  type RequestOf,
+  type ResponseInputOf,
+} from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf, hasDuplicates } from '../lists.ts';
 import { quotaBytes } from '../metadata-limits.ts';
@@ -79,6 +85,8 @@ function quotasOf(entity: readonly QuotaEntity[]): ReadonlyMap<string, QuotaKind
     if (!['user', 'client-id', 'ip'].includes(entityType))
       return invalid(`Unhandled client quota entity type: ${entityType}`);
     if (entityName === '') return invalid(`Empty ${entityType} not supported`);
+    const tooLong = checkNameLength(entityType === 'user' ? 'user name' : 'client ID', entityName);
+    if (tooLong !== undefined) return tooLong;
   }
   const ip = entity.find(({ entityType }) => entityType === 'ip');
   if (ip === undefined) return clientQuotas;

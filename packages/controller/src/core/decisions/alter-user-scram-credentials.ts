@@ -4,7 +4,13 @@
  * atomic.
  */
 import type { MetadataRecord } from '@tidelog/metadata';
-import { ErrorCode, type AlterUserScramCredentials, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import {
+  checkNameLength,
+  ErrorCode,
+  type AlterUserScramCredentials,
+  type RequestOf,
+  type ResponseInputOf,
+} from '@tidelog/protocol';
 import { credentialOf, scramHashes, scramMechanisms, storedIterations } from '@tidelog/security/sasl';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { credentialBytes } from '../metadata-limits.ts';
@@ -62,7 +68,7 @@ function check({ name, mechanism }: Deletion): MaybeRejection {
 function checkUpsertion(upsertion: Upsertion): MaybeRejection {
   const { iterations, salt, saltedPassword, mechanism } = upsertion;
   const { min, max } = storedIterations;
-  const failure = check(upsertion);
+  const failure = check(upsertion) ?? checkNameLength('user name', upsertion.name);
   if (failure !== undefined) return failure;
   if (iterations < min || iterations > max) {
     return rejection(ErrorCode.UNACCEPTABLE_CREDENTIAL, `Iterations must be between ${min} and ${max}.`);

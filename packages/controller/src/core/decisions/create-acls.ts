@@ -4,11 +4,12 @@
 import { randomUuid } from '@tidelog/core';
 import type { AclImage, MetadataRecord } from '@tidelog/metadata';
 import {
+  aclCodeName,
   AclOperationCode,
   AclPatternType,
   AclPermissionType,
   AclResourceType,
-  aclCodeName,
+  checkNameLength,
   ErrorCode,
   type CreateAcls,
   type RequestOf,
@@ -70,6 +71,11 @@ function check(
 ): MaybeRejection {
   const { resourceType, resourceName, principal, operation, permissionType, host } = creation;
   const invalid = (detail: string): MaybeRejection => rejection(ErrorCode.INVALID_REQUEST, detail);
+  const tooLong =
+    checkNameLength('ACL resource name', resourceName) ??
+    checkNameLength('principal', principal) ??
+    checkNameLength('ACL host', host);
+  if (tooLong !== undefined) return tooLong;
   if (!isSpecific(AclResourceType, resourceType)) return invalid(`Invalid resourceType ${resourceType}`);
   if (patternType !== AclPatternType.LITERAL && patternType !== AclPatternType.PREFIXED) {
     return invalid(`Invalid patternType ${patternType}: expected LITERAL or PREFIXED`);

@@ -5,7 +5,7 @@
  */
 import { randomUuid } from '@tidelog/core';
 import type { DelegationTokenImage, MetadataRecord } from '@tidelog/metadata';
-import { ErrorCode, type CreateDelegationToken, type RequestOf } from '@tidelog/protocol';
+import { checkNameLength, ErrorCode, type CreateDelegationToken, type RequestOf } from '@tidelog/protocol';
 import { principalOf, userType } from '@tidelog/security';
 import type { Decision, DecisionContext } from '../decision.ts';
 
@@ -44,6 +44,8 @@ export function decideCreateDelegationToken(
     maxTimestamp,
     expirationTimestamp: Math.min(maxTimestamp, wallNow + settings.current['delegation.token.expiry.time.ms']),
   };
+  const tooLong = checkNameLength('principal', [owner, ...token.renewers]);
+  if (tooLong !== undefined) return rejected(tooLong.errorCode);
   const reason = exceededLimit(context, token);
   if (reason !== undefined) {
     onLimit?.(reason);

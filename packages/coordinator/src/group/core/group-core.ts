@@ -18,7 +18,7 @@ import type { Requester } from '../../runtime/core/step-context.ts';
 import { Timeline } from '../../runtime/core/timeline.ts';
 import { classicGroupType } from './classic/classic-group-type.ts';
 import { ClassicGroups } from './classic/classic-groups.ts';
-import { ClassicJoin, fitsStringLimits, type JoinInput, type StaticReplaced } from './classic/classic-join.ts';
+import { checkJoinNames, ClassicJoin, type JoinInput, type StaticReplaced } from './classic/classic-join.ts';
 import { ClassicMembership, type AssignmentWritten } from './classic/classic-membership.ts';
 import { ClassicRebalance } from './classic/classic-rebalance.ts';
 import { joinError } from './classic/classic-responses.ts';
@@ -266,7 +266,8 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   #join(input: { readonly type: 'join' } & JoinInput, ctx: GroupContext): void {
     const { request, to } = input;
     const { sessionTimeoutMs, memberId, groupId } = request;
-    if (!fitsStringLimits(input)) return ctx.replyNow(to, joinError(ErrorCode.INVALID_REQUEST, ''));
+    const tooLong = checkJoinNames(input);
+    if (tooLong !== undefined) return ctx.replyNow(to, joinError(tooLong.errorCode, ''));
     if (
       sessionTimeoutMs < this.#settings.current['group.min.session.timeout.ms'] ||
       sessionTimeoutMs > this.#settings.current['group.max.session.timeout.ms']

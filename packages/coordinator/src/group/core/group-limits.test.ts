@@ -49,7 +49,7 @@ test('the group_members budget rejects new members of a consumer group, whicheve
   expect(members.join('b')).toContain(full);
   expect(new ClassicMembers(harness).join('c', { memberId: 'chosen' })).toBe(full);
   expect(members.heartbeat('a', { isFull: true })).not.toContain(full);
-  expect(members.join('a', { topics: ['t'.repeat(5000)] })).toContain(full);
+  expect(members.join('a', { topics: ['t', 'u', 'v', 'w', 'x'].map((letter) => letter.repeat(1000)) })).toContain(full);
 });
 
 test('the committed_offsets budget rejects new offsets and longer metadata, but not updates', () => {

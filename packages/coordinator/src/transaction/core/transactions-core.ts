@@ -9,8 +9,7 @@
 import type { Settings } from '@tidelog/config';
 import { assert, type Millis, type StateLimit } from '@tidelog/core';
 import type { ExpiryClock } from '@tidelog/log';
-import { ErrorCode } from '@tidelog/protocol';
-import { fitsWire } from '../../group/core/text-limit.ts';
+import { checkNameLength, ErrorCode } from '@tidelog/protocol';
 import { noCapacity } from '../../runtime/core/no-capacity.ts';
 import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/shard-core.ts';
 import type { Requester, StepContext } from '../../runtime/core/step-context.ts';
@@ -191,7 +190,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
 
   #init(input: InitInput, ctx: TransactionContext): void {
     const { to, transactionalId, timeoutMs, freshProducerId } = input;
-    if (!fitsWire(transactionalId)) return ctx.replyNow(to, rejected(ErrorCode.INVALID_REQUEST));
+    const tooLong = checkNameLength('transactional ID', transactionalId);
+    if (tooLong !== undefined) return ctx.replyNow(to, rejected(tooLong.errorCode));
     if (timeoutMs <= 0 || timeoutMs > this.#options.settings.current['transaction.max.timeout.ms']) {
       return ctx.replyNow(to, rejected(ErrorCode.INVALID_TRANSACTION_TIMEOUT));
     }
@@ -327,7 +327,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     response: ProducerResult | ErrorCode,
     ctx: TransactionContext,
   ): void {
-    if (!fitsWire(transactionalId)) return ctx.replyNow(to, response);
+    if (checkNameLength('transactional ID', transactionalId) !== undefined) return ctx.replyNow(to, response);
     ctx.append({ transactionalId, value: this.transactions.get(transactionalId) ?? null });
     ctx.reply(to, response);
   }

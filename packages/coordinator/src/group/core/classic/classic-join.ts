@@ -3,11 +3,10 @@
  * rejoins with its instance ID replaces the previous member, without a rebalance if nothing changed (KIP-345).
  * Responses are delayed until the join phase ends.
  */
-import { ErrorCode, type JoinGroup, type RequestOf } from '@tidelog/protocol';
+import { checkNameLength, ErrorCode, type JoinGroup, type NameError, type RequestOf } from '@tidelog/protocol';
 import type { Requester } from '../../../runtime/core/step-context.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { GroupContext, OnDue } from '../group-timers.ts';
-import { fitsMemberId, fitsWire } from '../text-limit.ts';
 import {
   emptyBytes,
   sameProtocols,
@@ -267,11 +266,16 @@ export class ClassicJoin {
   }
 }
 
-/** Returns true if every string that the group stores from this request fits the protocol's length limit. */
-export function fitsStringLimits({ request, client }: JoinInput): boolean {
-  const { memberId, groupInstanceId, protocolType, protocols } = request;
-  const namesFit = fitsMemberId(groupInstanceId) && fitsMemberId(client.clientId) && fitsWire(memberId);
-  return namesFit && fitsWire(protocolType) && protocols.every(({ name }) => fitsWire(name));
+/** Checks every name that the group stores from this request. */
+export function checkJoinNames({ request, client }: JoinInput): NameError | undefined {
+  const protocolNames = request.protocols.map(({ name }) => name);
+  return (
+    checkNameLength('member ID', request.memberId) ??
+    checkNameLength('group instance ID', request.groupInstanceId) ??
+    checkNameLength('client ID', client.clientId) ??
+    checkNameLength('protocol type', request.protocolType) ??
+    checkNameLength('protocol name', protocolNames)
+  );
 }
 
 /**

@@ -285,11 +285,11 @@ test('a protocol that a member lists twice is counted once', () => {
   expect(group.join('b')).toBe('generation 2 of range, leads b-2');
 });
 
-test('JoinGroup is rejected if an ID or protocol name exceeds the maximum string length', () => {
+test('JoinGroup is rejected if an ID or protocol name is too long', () => {
   const group = members();
-  const tooLong = '\u{fffd}'.repeat(20_000);
+  const tooLong = '\u{fffd}'.repeat(400);
   expect(group.join(tooLong)).toBe('INVALID_REQUEST');
-  expect(group.join('x'.repeat(32_740))).toBe('INVALID_REQUEST');
+  expect(group.join('x'.repeat(1025))).toBe('INVALID_REQUEST');
   expect(group.join('a', { memberId: tooLong })).toBe('INVALID_REQUEST');
   expect(group.join('a', { instanceId: tooLong })).toBe('INVALID_REQUEST');
   expect(group.join('a', { protocols: [tooLong] })).toBe('INVALID_REQUEST');

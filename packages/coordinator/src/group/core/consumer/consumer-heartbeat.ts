@@ -2,7 +2,7 @@
  * Handles ConsumerGroupHeartbeat (KIP-848). A member joins with epoch 0 and leaves with epoch -1, or with -2 if it is a
  * static member that will rejoin. A heartbeat that changes nothing writes no records.
  */
-import { ErrorCode } from '@tidelog/protocol';
+import { checkNameLength, ErrorCode, type NameError } from '@tidelog/protocol';
 import type { GroupHost } from '../group-host.ts';
 import type { ConsumerHeartbeatInput, ConsumerHeartbeatRequest } from '../group-inputs.ts';
 import { enabledAssignors } from '../group-settings.ts';
@@ -10,7 +10,6 @@ import type { GroupContext } from '../group-timers.ts';
 import { isSubset, sameAssignment } from '../modern/assignment.ts';
 import { heartbeatError, heartbeatResponse, leaveResponse } from '../modern/heartbeat-responses.ts';
 import { joinEpoch, leaveEpoch } from '../modern/modern-member.ts';
-import { fitsWire } from '../text-limit.ts';
 import type { ConsumerEpochs } from './consumer-epochs.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { newMember, staticLeaveEpoch, type ConsumerMember } from './consumer-member.ts';
@@ -221,7 +220,8 @@ export function requestRejection(input: ConsumerHeartbeatInput, host: GroupHost)
   const { request, apiVersion } = input;
   const { memberEpoch, memberId, instanceId, rebalanceTimeoutMs, topicPartitions } = request;
   const invalid = (message: string): Rejection => rejection(ErrorCode.INVALID_REQUEST, message);
-  if (!fitsStringLimits(input)) return invalid('An ID or topic name is longer than 32767 bytes in UTF-8.');
+  const tooLong = checkNames(input);
+  if (tooLong !== undefined) return rejection(tooLong.errorCode, tooLong.errorMessage);
   if (instanceId === '') return invalid('InstanceId must not be empty.');
   if (memberEpoch < staticLeaveEpoch) return invalid(`MemberEpoch is ${memberEpoch} but must be at least -2.`);
   if (apiVersion >= 1 && memberId === '') return invalid('MemberId must not be empty.');
@@ -250,11 +250,14 @@ export function requestRejection(input: ConsumerHeartbeatInput, host: GroupHost)
   return rejection(ErrorCode.INVALID_REGULAR_EXPRESSION, message);
 }
 
-/** Returns true if every string that the group stores from this request fits the protocol's length limit. */
-function fitsStringLimits({ request, client }: ConsumerHeartbeatInput): boolean {
-  const { memberId, instanceId, rackId, subscribedTopicNames } = request;
-  return [memberId, instanceId, rackId, client.clientId, ...(subscribedTopicNames ?? [])].every((text) =>
-    fitsWire(text),
+/** Checks every name that the group stores from this request. */
+function checkNames({ request, client }: ConsumerHeartbeatInput): NameError | undefined {
+  return (
+    checkNameLength('member ID', request.memberId) ??
+    checkNameLength('group instance ID', request.instanceId) ??
+    checkNameLength('rack ID', request.rackId) ??
+    checkNameLength('client ID', client.clientId) ??
+    checkNameLength('subscribed topic name', request.subscribedTopicNames)
   );
 }
 

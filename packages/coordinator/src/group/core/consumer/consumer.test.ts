@@ -247,9 +247,9 @@ test('members, target assignments and epochs are unchanged after a coordinator f
   for (const name of ['a', 'b', 'c']) expect(group.heartbeat(name)).toBe(`epoch ${after.groupEpoch}`);
 });
 
-test('a heartbeat is rejected if an ID or topic name exceeds the maximum string length', () => {
+test('a heartbeat is rejected if an ID or topic name is too long', () => {
   const group = members();
-  const tooLong = '\u{fffd}'.repeat(20_000);
+  const tooLong = '\u{fffd}'.repeat(400);
   expect(group.join(tooLong)).toBe('INVALID_REQUEST');
   expect(group.join('a', { topics: ['t', tooLong] })).toBe('INVALID_REQUEST');
   expect(group.join('a', { topics: ['t'], instanceId: tooLong })).toBe('INVALID_REQUEST');

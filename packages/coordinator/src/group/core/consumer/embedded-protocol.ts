@@ -3,7 +3,7 @@
  * state of a consumer group, which uses topic IDs.
  */
 import type { MetadataImage } from '@tidelog/metadata';
-import { embeddedAssignment, embeddedSubscription } from '@tidelog/protocol';
+import { checkNameLength, embeddedAssignment, embeddedSubscription } from '@tidelog/protocol';
 import type { ClassicProtocol } from '../classic/classic-group.ts';
 import { embeddedLimits } from '../classic/classic-records.ts';
 import {
@@ -13,7 +13,6 @@ import {
   type Assignment,
   type TopicPartitions,
 } from '../modern/assignment.ts';
-import { fitsWire } from '../text-limit.ts';
 
 export interface EmbeddedSubscription {
   readonly topics: readonly string[];
@@ -41,7 +40,8 @@ export function subscriptionIn(
   );
   const [first] = subscriptions;
   if (first === undefined || subscriptions.includes(undefined)) return undefined;
-  if (![first.rackId, ...first.topics].every((text) => fitsWire(text))) return undefined;
+  const tooLong = checkNameLength('rack ID', first.rackId) ?? checkNameLength('subscribed topic name', first.topics);
+  if (tooLong !== undefined) return undefined;
   return {
     topics: [...new Set(first.topics)].sort(),
     rackId: first.rackId,

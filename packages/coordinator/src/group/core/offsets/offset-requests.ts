@@ -6,6 +6,7 @@
 import { zeroUuid } from '@tidelog/core';
 import {
   ErrorCode,
+  maxStringBytes,
   type OffsetCommit,
   type OffsetDelete,
   type OffsetFetch,
@@ -18,7 +19,6 @@ import type { CommitInput, CommitTopic, FetchInput, OffsetDeleteRequest } from '
 import type { CommittedOffset, OffsetRecord } from '../group-records.ts';
 import type { GroupContext } from '../group-timers.ts';
 import type { OffsetRules, TypeOf } from '../group-type.ts';
-import { fitsWire } from '../text-limit.ts';
 
 export type CommitResponse = ResponseInputOf<typeof OffsetCommit>;
 type WireGroup = NonNullable<ResponseInputOf<typeof OffsetFetch>['groups']>[number];
@@ -92,9 +92,8 @@ export class OffsetRequests {
   ): OffsetRecord | ErrorCode {
     const { partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata } = partition;
     const metadata = committedMetadata ?? '';
-    if (Buffer.byteLength(metadata) > this.#host.settings.current['offset.metadata.max.bytes'] || !fitsWire(metadata)) {
-      return ErrorCode.OFFSET_METADATA_TOO_LARGE;
-    }
+    const maxBytes = Math.min(this.#host.settings.current['offset.metadata.max.bytes'], maxStringBytes);
+    if (Buffer.byteLength(metadata) > maxBytes) return ErrorCode.OFFSET_METADATA_TOO_LARGE;
     const { name, topicId } = topic;
     const isStale = group && this.#rulesOf(group).isStaleAt?.(group, input, { topicId, partition: partitionIndex });
     if (isStale === true) return ErrorCode.STALE_MEMBER_EPOCH;

@@ -3,7 +3,7 @@
  * A heartbeat that changes nothing writes no records.
  */
 import { must, type Millis } from '@tidelog/core';
-import { ErrorCode } from '@tidelog/protocol';
+import { checkNameLength, ErrorCode } from '@tidelog/protocol';
 import type { GroupHost } from '../group-host.ts';
 import type { GroupContext } from '../group-timers.ts';
 import { partitionsOf, sameAssignment } from '../modern/assignment.ts';
@@ -15,7 +15,6 @@ import {
 } from '../modern/heartbeat-responses.ts';
 import { MemberSessions } from '../modern/member-sessions.ts';
 import { joinEpoch, leaveEpoch, MemberState, sameNames } from '../modern/modern-member.ts';
-import { fitsWire } from '../text-limit.ts';
 import type { ShareGroup } from './share-group.ts';
 import type { ShareGroups } from './share-groups.ts';
 import type { ShareHeartbeatInput } from './share-inputs.ts';
@@ -168,8 +167,12 @@ export class ShareHeartbeat {
 
 function requestProblem({ request, client }: ShareHeartbeatInput): string | undefined {
   const { memberId, memberEpoch, rackId, subscribedTopicNames } = request;
-  const texts = [memberId, rackId, client.clientId, ...(subscribedTopicNames ?? [])];
-  if (!texts.every((text) => fitsWire(text))) return 'An ID or topic name is longer than 32767 bytes in UTF-8.';
+  const tooLong =
+    checkNameLength('member ID', memberId) ??
+    checkNameLength('rack ID', rackId) ??
+    checkNameLength('client ID', client.clientId) ??
+    checkNameLength('subscribed topic name', subscribedTopicNames);
+  if (tooLong !== undefined) return tooLong.errorMessage;
   if (memberId === '') return 'MemberId must not be empty.';
   if (memberEpoch < leaveEpoch) return `MemberEpoch is ${memberEpoch} but must be at least -1.`;
   const lacksTopics = memberEpoch === joinEpoch && (subscribedTopicNames?.length ?? 0) === 0;
