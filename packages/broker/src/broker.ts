@@ -93,6 +93,7 @@ export class Broker {
   #lifecycle: BrokerLifecycle | undefined;
   #onStopped: (() => void) | undefined;
   readonly #readiness = new RestartReadiness();
+  #retentionTask: PeriodicTask | undefined;
   #closed = false;
 
   constructor(options: BrokerOptions) {
@@ -222,7 +223,9 @@ export class Broker {
       current['log.flush.offset.checkpoint.interval.ms'],
       current['replica.high.watermark.checkpoint.interval.ms'],
     );
-    this.#startTask('check retention', current['log.retention.check.interval.ms'], () => this.#checkRetention());
+    this.#retentionTask = this.#startTask('check retention', current['log.retention.check.interval.ms'], () =>
+      this.#checkRetention(),
+    );
     this.#startTask('write checkpoints', checkpointIntervalMs, () => store.checkpoint());
     this.#startTask('evict producers', current['producer.id.eviction.idle.ms'], () => this.#eviction.run());
     this.#startTask('expire producers', current['producer.id.expiration.check.interval.ms'], () =>
@@ -250,6 +253,11 @@ export class Broker {
     this.shareState.close();
     this.transactions.close();
     await this.replicas.close();
+  }
+
+  /** Starts the next retention check without its delay. Unlike `cleanLogs`, it verifies the wall clock first. */
+  checkRetentionNow(): void {
+    this.#retentionTask?.wake();
   }
 
   /** Runs retention, producer expiration and compaction on all logs without waiting for their check intervals. */
@@ -370,12 +378,13 @@ export class Broker {
   }
 
   /** Starts a periodic task. Its first run waits for a whole interval, so that a restart deletes nothing early. */
-  #startTask(what: string, intervalMs: number, run: () => Promise<void>): void {
+  #startTask(what: string, intervalMs: number, run: () => Promise<void>): PeriodicTask {
     const { world, logger } = this.#options;
     const onError = (error: unknown): void => logger.error({ err: error }, `failed to ${what}`);
     const task = new PeriodicTask(world, { intervalMs, run, onError });
     this.#tasks.push(task);
     task.start(intervalMs);
+    return task;
   }
 }
 

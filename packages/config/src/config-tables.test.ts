@@ -48,6 +48,7 @@ const own = new Set([
   'self.healing.enable',
   'self.healing.timeout.ms',
   'log.min.free.space',
+  'metadata.log.reserved.bytes',
   'log.sendfile.min.bytes',
   'socket.request.max.elements',
   'ssl.keystore.key.location',

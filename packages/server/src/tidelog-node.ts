@@ -27,6 +27,7 @@ import { dynamicConfigWarnings } from './config/dynamic-config-warnings.ts';
 import { nodeConfigOf, type NodeConfig } from './config/node-config.ts';
 import { logStoreConfig, networkLimits, quotaWindows } from './config/settings.ts';
 import { isolateDisks } from './disk-isolation.ts';
+import { DiskReserve } from './disk-reserve.ts';
 import { HealthMonitor } from './health/health-monitor.ts';
 import { RecentLog } from './health/recent-log.ts';
 import { createDeferredHttp } from './http-endpoint.ts';
@@ -46,7 +47,7 @@ import { startBackup } from './roles/backup.ts';
 import { startBroker, type RunningBroker } from './roles/broker-role.ts';
 import { startConsole } from './roles/console.ts';
 import { startController } from './roles/controller-role.ts';
-import { createQuorumMember } from './roles/quorum-member.ts';
+import { createQuorumMember, syncMetadataLog } from './roles/quorum-member.ts';
 import { ShutdownHooks } from './shutdown-hooks.ts';
 import { formatStorage, isUnformatted, openStorage, StorageError, type OpenedStorage } from './storage.ts';
 
@@ -103,6 +104,8 @@ export class TidelogNode {
       });
       hooks.add(() => http.close());
       const parts = await assemble(options, { config, security }, (stop) => hooks.add(stop));
+      const reserve = await startDiskReserve(parts);
+      await syncMetadataLog(parts);
       const adminToken = loadAdminToken(options.world, logger, config);
       const health = new HealthMonitor(parts, recentLog);
       findings = () => health.findings;
@@ -117,6 +120,9 @@ export class TidelogNode {
       await Promise.race([aborted, broker?.ready]);
       signal?.throwIfAborted();
       health.onReady();
+      reserve.onReady();
+      const isLowOnSpace = parts.store.directories().some(({ freeSpace }) => freeSpace !== 'normal');
+      if (reserve.hasFoundDiskFull || isLowOnSpace) broker?.broker.checkRetentionNow();
       logger.info({ nodeId: config.nodeId, clusterId: parts.realClusterId }, 'ready');
       const openHttp = (): void => {
         http.open();
@@ -249,6 +255,14 @@ async function openLogStore(
   });
   exposeLogStore(options.metrics, store);
   return store;
+}
+
+async function startDiskReserve({ world, logger, config, onStop }: NodeParts): Promise<DiskReserve> {
+  const bytes = config.settings.current['metadata.log.reserved.bytes'];
+  const reserve = new DiskReserve({ world, logger, bytes, metadataLogDir: config.metadataLogDir });
+  onStop(() => reserve.close());
+  await reserve.start();
+  return reserve;
 }
 
 /** Runs on every node, because the metadata log of a controller also needs recovery after a crash. */

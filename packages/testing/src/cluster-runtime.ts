@@ -46,6 +46,7 @@ const testSettings: NodeSettings = {
   'group.share.assignment.interval.ms': 0,
   'group.share.min.record.lock.duration.ms': 1000,
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1000,
+  'metadata.log.reserved.bytes': 0,
 };
 
 function tieredSettings({ directory }: ClusterStorage): NodeSettings {

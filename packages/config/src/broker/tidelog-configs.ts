@@ -89,6 +89,10 @@ export const tidelogConfigs = {
     update: 'cluster-wide',
     doc: 'Free disk space (bytes or percent; the smallest applies) below which writes are rejected.',
   }),
+  'metadata.log.reserved.bytes': int(8_388_608, {
+    min: 0,
+    doc: 'Disk space in metadata.log.dir that is reserved for starting on a full disk; 0 disables the reserve.',
+  }),
   'log.sendfile.min.bytes': int(131_072, {
     min: 1024,
     or: [-1],

@@ -1,6 +1,6 @@
 /** Creates this node's Raft replica of the metadata log, with its storage and network transport. */
-import { DiskError, metadataTopicId } from '@tidelog/core';
-import { defaultLogConfig, type LogStore } from '@tidelog/log';
+import { DiskError, metadataTopicId, sleep } from '@tidelog/core';
+import { defaultLogConfig, LogOfflineError, type LogStore } from '@tidelog/log';
 import type { Connections } from '@tidelog/net';
 import { Fetch, type Api, type ResponseOf } from '@tidelog/protocol';
 import { createRaftNode, type RaftNode, type Transport, type TransportCall } from '@tidelog/raft';
@@ -10,6 +10,7 @@ import { raftTraffic, type Traffic } from '../links/counted-network.ts';
 import type { NodeOptions, NodeParts } from '../node-parts.ts';
 
 const metadataTopic = '__cluster_metadata';
+const diskFullRetryMs = 1000;
 
 export function createQuorumMember(
   parts: NodeOptions & Pick<NodeParts, 'config' | 'store' | 'directoryIdOf' | 'realClusterId' | 'connectionsFor'>,
@@ -67,6 +68,24 @@ function metadataLog(store: LogStore, directory: string): ReturnType<LogStore['c
   }
   existing.reconfigure(config);
   return existing;
+}
+
+/**
+ * Syncs the metadata log, which Raft needs in order to start. A recovered log has files to write, so on a full disk this
+ * waits for free space. The log reports each failed attempt.
+ */
+export async function syncMetadataLog({ world, store, signal }: NodeParts): Promise<void> {
+  for (;;) {
+    try {
+      return await store.get(metadataTopic, 0)?.flush();
+    } catch (error) {
+      const isFull =
+        error instanceof LogOfflineError && error.cause instanceof DiskError && error.cause.code === 'ENOSPC';
+      if (!isFull || store.get(metadataTopic, 0)?.offline !== undefined) throw error;
+    }
+    await sleep(world, diskFullRetryMs);
+    signal?.throwIfAborted();
+  }
 }
 
 interface RaftTransportOptions {

@@ -308,6 +308,7 @@ export function propertiesOf(nodeId: number, settings: ClusterSettings): Propert
     'offsets.topic.replication.factor': String(Math.min(3, settings.brokers)),
     'offsets.topic.num.partitions': '1',
     'log.flush.before.ack': String(settings.flushBeforeAck),
+    'metadata.log.reserved.bytes': '0',
     'auto.create.topics.enable': 'false',
     'http.listeners': '',
     'admin.listeners': '',
