@@ -110,26 +110,35 @@ async function keySource({ url, refreshMs }: JwksOptions, world: World): Promise
   const { createRemoteJWKSet, createLocalJWKSet } = await import('jose');
   if (url.protocol !== 'file:') return createRemoteJWKSet(url, { cacheMaxAge: refreshMs });
   const path = fileURLToPath(url);
-  let cached: { readonly getKey: JWTVerifyGetKey; readonly readAt: number } | undefined;
-  const read = (maxAgeMs: number): JWTVerifyGetKey => {
+  // Concurrent authentications share one read. A failed read is not cached.
+  let cached: { readonly keys: Promise<JWTVerifyGetKey>; readonly readAt: number } | undefined;
+  const read = (maxAgeMs: number): Promise<JWTVerifyGetKey> => {
     const now = world.clock.monotonic();
-    if (cached === undefined || now - cached.readAt >= maxAgeMs) {
-      cached = { getKey: createLocalJWKSet(readKeys(world.disk, path)), readAt: now };
-    }
-    return cached.getKey;
+    if (cached !== undefined && now - cached.readAt < maxAgeMs) return cached.keys;
+    const previous = cached;
+    const keys = readKeys(world.disk, path).then(createLocalJWKSet);
+    cached = { keys, readAt: now };
+    return keys.catch((error: unknown) => {
+      if (cached?.keys === keys) cached = previous;
+      throw error;
+    });
   };
   return async (header, token) => {
     try {
-      return await read(refreshMs)(header, token);
+      return await (
+        await read(refreshMs)
+      )(header, token);
     } catch (error) {
       if (codeOf(error) !== 'ERR_JWKS_NO_MATCHING_KEY') throw error;
-      return await read(minReloadIntervalMs)(header, token);
+      return await (
+        await read(minReloadIntervalMs)
+      )(header, token);
     }
   };
 }
 
-function readKeys(disk: Pick<Disk, 'readFile'>, path: string): JSONWebKeySet {
-  return JSON.parse(disk.readFile(path).toString()) as JSONWebKeySet;
+async function readKeys(disk: Pick<Disk, 'readFileAsync'>, path: string): Promise<JSONWebKeySet> {
+  return JSON.parse((await disk.readFileAsync(path)).toString()) as JSONWebKeySet;
 }
 
 function codeOf(error: unknown): string {

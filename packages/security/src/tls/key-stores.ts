@@ -17,7 +17,7 @@ export interface Stores {
   readonly ca?: string[];
 }
 
-export type ReadFile = (path: string) => Buffer;
+export type ReadFile = (path: string) => Buffer | Promise<Buffer>;
 
 const files = {
   keystore: { location: 'ssl.keystore.location', type: 'ssl.keystore.type', password: 'ssl.keystore.password' },
@@ -94,7 +94,7 @@ async function readFileOf(
   const reject = (why: string): never => rejected(ssl, keys.location, `${path} ${why}`);
   let bytes: Buffer;
   try {
-    bytes = readFile(path);
+    bytes = await readFile(path);
   } catch (error) {
     return reject(`cannot be read: ${errorMessage(error)}`);
   }

@@ -19,7 +19,7 @@ export interface CertificatesOptions {
   readonly listenerName: string;
   /** True if this node accepts connections on the listener, rather than only connecting to it. */
   readonly isListening: boolean;
-  readonly disk: Pick<Disk, 'readFile'>;
+  readonly disk: Pick<Disk, 'readFileAsync'>;
 }
 
 /** The `ssl.*` settings that can be updated dynamically for a listener. */
@@ -44,11 +44,12 @@ export class ListenerCertificates {
   #current: Current;
   /** A hash of the settings and files at the last load attempt, whether or not it succeeded. */
   #digest: string;
+  #refreshing: Promise<unknown> = Promise.resolve();
 
-  private constructor(options: CertificatesOptions, ssl: SslSettings, current: Current) {
+  private constructor(options: CertificatesOptions, ssl: SslSettings, current: Current, digest: string) {
     this.#options = options;
     this.#current = current;
-    this.#digest = digestOf(options, ssl);
+    this.#digest = digest;
     if (!options.isListening) return;
     const mapping = principalMapping(ssl.of('ssl.principal.mapping.rules'));
     this.inbound = {
@@ -63,7 +64,9 @@ export class ListenerCertificates {
   /** Loads the certificates. Rejects with a ConfigError if they are missing or invalid. */
   static async read(options: CertificatesOptions): Promise<ListenerCertificates> {
     const ssl = sslSettings(options.texts(), options.listenerName);
-    return new ListenerCertificates(options, ssl, await readCurrent(options, ssl));
+    // Hash the files first, so that the next refresh detects a change between the two reads.
+    const digest = await digestOf(options, ssl);
+    return new ListenerCertificates(options, ssl, await readCurrent(options, ssl), digest);
   }
 
   get outbound(): ConnectionOptions {
@@ -78,16 +81,19 @@ export class ListenerCertificates {
    * Reloads the certificates if the settings or files have changed, and returns whether it did. If the new ones are
    * invalid, it rejects with a ConfigError and keeps the previous ones.
    */
-  async refresh(): Promise<boolean> {
+  refresh(): Promise<boolean> {
+    // Reload one at a time, so that older settings cannot replace newer ones.
+    const result = this.#refreshing.then(() => this.#reload());
+    this.#refreshing = Promise.allSettled([result]);
+    return result;
+  }
+
+  async #reload(): Promise<boolean> {
     const ssl = sslSettings(this.#options.texts(), this.#options.listenerName);
-    const digest = digestOf(this.#options, ssl);
+    const digest = await digestOf(this.#options, ssl);
     if (digest === this.#digest) return false;
     this.#digest = digest;
-    const next = await this.#successor(ssl);
-    // Discard the loaded certificates if a later call has seen newer settings, because that call may already have
-    // applied them.
-    if (digest !== this.#digest) return false;
-    this.#current = next;
+    this.#current = await this.#successor(ssl);
     return true;
   }
 
@@ -107,12 +113,12 @@ export class ListenerCertificates {
  * Hashes the settings and the file contents. The files are small, and modification times are unreliable when symbolic
  * links are swapped, as in Kubernetes.
  */
-function digestOf({ disk }: CertificatesOptions, ssl: SslSettings): string {
+async function digestOf({ disk }: CertificatesOptions, ssl: SslSettings): Promise<string> {
   const hash = createHash('sha256');
   for (const key of changeable) hash.update(`${key}=${ssl.of(key)}\n`);
   for (const path of storeFiles(ssl)) {
     try {
-      hash.update(disk.readFile(path, maxStoreBytes));
+      hash.update(await disk.readFileAsync(path, maxStoreBytes));
     } catch {
       hash.update('missing');
     }
@@ -121,7 +127,7 @@ function digestOf({ disk }: CertificatesOptions, ssl: SslSettings): string {
 }
 
 async function readCurrent({ isListening, disk }: CertificatesOptions, ssl: SslSettings): Promise<Current> {
-  const stores = await readStores(ssl, (path) => disk.readFile(path, maxStoreBytes));
+  const stores = await readStores(ssl, (path) => disk.readFileAsync(path, maxStoreBytes));
   if (isListening && stores.cert === undefined) {
     const key = ssl.nameOf('ssl.keystore.location');
     throw new ConfigError(key, `${key} must be set: a TLS listener requires a private key and its certificate`);
