@@ -154,38 +154,60 @@ interface StallFileOptions {
 class StallFile {
   readonly #options: StallFileOptions;
   readonly #path: string;
+  /** The content that the file must have next, or null if it must be removed. Undefined if no update is due. */
+  #next: Buffer | null | undefined;
+  #isUpdating = false;
 
   constructor(options: StallFileOptions) {
     this.#options = options;
     this.#path = `${options.directory}/backup-stalled-since`;
   }
 
+  /** Blocks the event loop, so call it only at startup. */
   read(): Millis | undefined {
     const { clock, disk } = this.#options.world;
-    const wall = Number(this.#attempt(() => disk.stat(this.#path) && disk.readFile(this.#path).toString()));
-    return Number.isNaN(wall) ? undefined : clock.monotonic() - Math.max(0, clock.wall() - wall);
+    try {
+      const wall = Number(disk.stat(this.#path) && disk.readFile(this.#path).toString());
+      return Number.isNaN(wall) ? undefined : clock.monotonic() - Math.max(0, clock.wall() - wall);
+    } catch (error) {
+      this.#onError(error);
+      return undefined;
+    }
   }
 
-  /** Creates the file. An existing file is not rewritten, because the write blocks the event loop. */
+  /** Creates the file in the background. An existing file is not rewritten. */
   write(since: Millis): void {
-    const { clock, disk } = this.#options.world;
-    const wall = Math.round(clock.wall() - (clock.monotonic() - since));
-    this.#attempt(() => disk.stat(this.#path) ?? disk.replaceFile(this.#path, Buffer.from(`${wall}\n`)));
+    const { clock } = this.#options.world;
+    void this.#update(Buffer.from(`${Math.round(clock.wall() - (clock.monotonic() - since))}\n`));
   }
 
+  /** Removes the file in the background. */
   remove(): void {
+    void this.#update(null);
+  }
+
+  async #update(wanted: Buffer | null): Promise<void> {
     const { disk } = this.#options.world;
-    this.#attempt(() => disk.stat(this.#path) && disk.remove(this.#path));
+    this.#next = wanted;
+    if (this.#isUpdating) return;
+    this.#isUpdating = true;
+    while (this.#next !== undefined) {
+      const content = this.#next;
+      this.#next = undefined;
+      try {
+        const exists = (await disk.statAsync(this.#path)) !== undefined;
+        if (exists && content === null) await disk.removeAsync(this.#path);
+        else if (!exists && content !== null) await disk.replaceFileAsync(this.#path, content);
+      } catch (error) {
+        this.#onError(error);
+      }
+    }
+    this.#isUpdating = false;
   }
 
   /** The file only improves a metric, so a full or failing disk is not an error here. */
-  #attempt<T>(operation: () => T): T | undefined {
-    try {
-      return operation();
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      this.#options.logger.debug({ err: error }, `cannot access ${this.#path}`);
-      return undefined;
-    }
+  #onError(error: unknown): void {
+    if (!(error instanceof DiskError)) throw error;
+    this.#options.logger.debug({ err: error }, `cannot access ${this.#path}`);
   }
 }

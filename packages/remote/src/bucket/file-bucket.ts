@@ -23,6 +23,10 @@ const uploadsDirectory = '.uploads';
 /** An unfinished upload of this age belongs to a process that has crashed. */
 const abandonedAfterMs: Millis = 24 * 60 * 60 * 1000;
 
+function isMissing(error: unknown): boolean {
+  return error instanceof DiskError && error.code === 'ENOENT';
+}
+
 export class FileBucket implements Bucket {
   readonly #world: Pick<World, 'clock' | 'disk' | 'random'>;
   readonly #disk: Disk;
@@ -43,14 +47,14 @@ export class FileBucket implements Bucket {
   async prepare(): Promise<void> {
     const disk = this.#disk;
     try {
-      if (disk.stat(this.#root) === undefined && disk.stat(dirname(this.#root)) !== undefined) {
-        disk.makeDirectory(this.#root);
+      if (!(await this.#exists(this.#root)) && (await this.#exists(dirname(this.#root)))) {
+        await disk.makeDirectoryAsync(this.#root);
         disk.makePrivate(this.#root);
         await disk.syncDirectory(dirname(this.#root));
       }
       const uploads = join(this.#root, uploadsDirectory);
-      for (const name of disk.stat(uploads) === undefined ? [] : disk.list(uploads)) {
-        const modifiedMs = disk.stat(join(uploads, name))?.modifiedMs ?? Infinity;
+      for (const name of (await this.#exists(uploads)) ? await disk.listAsync(uploads) : []) {
+        const modifiedMs = (await disk.statAsync(join(uploads, name)))?.modifiedMs ?? Infinity;
         if (modifiedMs < this.#world.clock.wall() - abandonedAfterMs) await this.#remove(join(uploads, name));
       }
     } catch (error) {
@@ -63,11 +67,11 @@ export class FileBucket implements Bucket {
       const disk = this.#disk;
       const temporary = join(this.#root, uploadsDirectory, this.#world.random.bytes(12).toString('hex'));
       const path = join(this.#root, key);
-      disk.makeDirectory(dirname(temporary));
+      await disk.makeDirectoryAsync(dirname(temporary));
       try {
         await this.#write(temporary, body, signal);
-        disk.makeDirectory(dirname(path));
-        disk.rename(temporary, path);
+        await disk.makeDirectoryAsync(dirname(path));
+        await disk.renameAsync(temporary, path);
       } catch (error) {
         await this.#remove(temporary);
         throw error;
@@ -83,14 +87,15 @@ export class FileBucket implements Bucket {
   get(key: string, { range }: GetOptions = {}): Promise<Buffer> {
     return this.#attempt(key, async () => {
       const path = join(this.#root, key);
-      if (this.#disk.stat(path) === undefined) throw new BucketError('notFound', key, 'the object does not exist');
-      const file = this.#disk.open(path, 'read');
+      const file = await this.#disk.openAsync(path, 'read').catch((error: unknown) => {
+        throw isMissing(error) ? new BucketError('notFound', key, 'the object does not exist') : error;
+      });
       try {
         const { position = 0, length = Infinity } = range ?? {};
         const available = Math.min(length, file.size() - position);
         return available > 0 ? await file.readAsync(position, available) : Buffer.alloc(0);
       } finally {
-        file.close();
+        await file.closeAsync();
       }
     });
   }
@@ -98,7 +103,7 @@ export class FileBucket implements Bucket {
   list(prefix: string, { after = '' }: ListOptions = {}): Promise<ObjectPage> {
     return this.#attempt(prefix, async () => {
       const objects: ListedObject[] = [];
-      for (const object of this.#walk('', prefix, after)) {
+      for await (const object of this.#walk('', prefix, after)) {
         if (objects.length === this.#pageSize) return { objects, hasMore: true };
         objects.push(object);
       }
@@ -111,7 +116,7 @@ export class FileBucket implements Bucket {
   }
 
   async #write(path: string, body: ObjectBody, signal: AbortSignal | undefined): Promise<void> {
-    const file = this.#disk.open(path, 'write');
+    const file = await this.#disk.openAsync(path, 'write');
     try {
       let position = 0;
       for await (const part of partsOf(body)) {
@@ -121,30 +126,32 @@ export class FileBucket implements Bucket {
       }
       await file.sync();
     } finally {
-      file.close();
+      await file.closeAsync();
     }
+  }
+
+  async #exists(path: string): Promise<boolean> {
+    return (await this.#disk.statAsync(path)) !== undefined;
   }
 
   async #remove(path: string): Promise<void> {
     try {
       await this.#disk.removeAsync(path);
     } catch (error) {
-      if (!(error instanceof DiskError && error.code === 'ENOENT')) throw error;
+      if (!isMissing(error)) throw error;
     }
   }
 
   /** Yields the matching objects below a folder in key order, and skips the subfolders that cannot contain any. */
-  *#walk(folder: string, prefix: string, after: string): Generator<ListedObject> {
+  async *#walk(folder: string, prefix: string, after: string): AsyncGenerator<ListedObject> {
     const mayMatch = (key: string): boolean =>
       (key.startsWith(prefix) || prefix.startsWith(`${key}/`)) && (`${key}/` > after || after.startsWith(`${key}/`));
-    const entries = this.#disk
-      .list(join(this.#root, folder))
-      .map((name) => folder + name)
-      .filter((key) => key !== uploadsDirectory && mayMatch(key))
-      .flatMap((key) => {
-        const stat = this.#disk.stat(join(this.#root, key));
-        return stat === undefined ? [] : [{ key: stat.isDirectory ? `${key}/` : key, size: stat.size }];
-      });
+    const keys = (await this.#disk.listAsync(join(this.#root, folder))).map((name) => folder + name);
+    const entries: ListedObject[] = [];
+    for (const key of keys.filter((one) => one !== uploadsDirectory && mayMatch(one))) {
+      const stat = await this.#disk.statAsync(join(this.#root, key));
+      if (stat !== undefined) entries.push({ key: stat.isDirectory ? `${key}/` : key, size: stat.size });
+    }
     for (const entry of entries.sort((a, b) => (a.key < b.key ? -1 : 1))) {
       if (entry.key.endsWith('/')) yield* this.#walk(entry.key, prefix, after);
       else if (entry.key.startsWith(prefix) && entry.key > after) yield entry;
@@ -154,7 +161,7 @@ export class FileBucket implements Bucket {
   /** Checks the directory first, so that an unmounted volume is neither recreated nor taken for an empty bucket. */
   async #attempt<T>(key: string, operation: () => Promise<T>): Promise<T> {
     try {
-      if (this.#disk.stat(this.#root)?.isDirectory === true) return await operation();
+      if ((await this.#disk.statAsync(this.#root))?.isDirectory === true) return await operation();
     } catch (error) {
       throw this.#toBucketError(key, error);
     }
