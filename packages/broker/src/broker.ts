@@ -201,6 +201,7 @@ export class Broker {
   start(start: BrokerStart): void {
     const { world, logger, store, loader, clusterId, settings, controller } = this.#options;
     const identity = { ...start, nodeId: settings.nodeId, clusterId };
+    const metadataLog = store.get('__cluster_metadata', 0);
     this.#lifecycle = new BrokerLifecycle({
       world,
       logger,
@@ -210,6 +211,7 @@ export class Broker {
       offlineLogDirs: () => idsOf(store, ({ offline }) => offline),
       cordonedLogDirs: () => cordonedIdsOf(store),
       progress: () => this.replicas.progress.report,
+      hasMetadataLogFailed: () => metadataLog?.offline !== undefined,
       onChange: (state, detail) => this.#onLifecycle(state, detail),
     });
     this.replicas.tiering?.start();

@@ -10,11 +10,11 @@
  * A listener learns that this node is the leader only after it has received all records up to that epoch's LeaderChange
  * record. Any other leader change is reported immediately.
  */
-import { Scheduler, type Steps, type World } from '@tidelog/core';
+import { DiskError, Scheduler, type Steps, type World } from '@tidelog/core';
 import { batchesOf } from '@tidelog/protocol';
 import type { ReadOutcome } from '@tidelog/log';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
-import type { CommittedBatch, LeaderChange, RaftListener, SnapshotDue } from './raft-listener.ts';
+import type { CommittedBatch, LeaderChange, RaftListener, SnapshotDue, SnapshotReader } from './raft-listener.ts';
 import { committedBatch } from './storage/batch-codec.ts';
 import type { MetadataLog } from './storage/metadata-log.ts';
 import type { SnapshotStore } from './storage/snapshot-store.ts';
@@ -33,7 +33,7 @@ export interface DeliveryOptions {
 interface Subscription {
   readonly listener: RaftListener;
   nextOffset: number;
-  /** True until the first delivery attempt, which checks for a snapshot. */
+  /** True until the listener has received the latest snapshot, or it is known that there is none. */
   isFresh: boolean;
   isReading: boolean;
   isEnded: boolean;
@@ -44,6 +44,11 @@ interface Subscription {
   /** A leader change that has not been reported yet, because earlier batches must be delivered first. */
   pending: (LeaderChange & { readonly epochStartOffset: number }) | undefined;
 }
+
+type Read =
+  | ReadOutcome
+  | { readonly kind: 'snapshot'; readonly reader: SnapshotReader }
+  | { readonly kind: 'snapshotDeleted' };
 
 interface ReadBatches {
   readonly from: number;
@@ -129,10 +134,9 @@ export class Delivery {
           continue;
         }
         subscription.isReading = true;
-        void outcome.then(
-          (read) => this.#onRead(subscription, read),
-          (error: unknown) => this.#options.onError(error),
-        );
+        outcome
+          .then((read) => this.#onRead(subscription, read))
+          .catch((error: unknown) => this.#options.onError(error));
         return;
       }
     } catch (error) {
@@ -147,20 +151,19 @@ export class Delivery {
     this.pump();
   }
 
-  #onRead(subscription: Subscription, outcome: ReadOutcome): void {
+  #onRead(subscription: Subscription, read: Read): void {
     subscription.isReading = false;
     if (subscription.isEnded) return;
-    try {
-      this.#take(subscription, outcome);
-    } catch (error) {
-      this.#options.onError(error);
-      return;
-    }
+    if (read.kind === 'snapshot') {
+      subscription.isFresh = false;
+      subscription.nextOffset = read.reader.offset;
+      subscription.listener.onSnapshot(read.reader);
+    } else if (read.kind !== 'snapshotDeleted') this.#take(subscription, read);
     this.#pump(subscription);
     this.#forgetDelivered();
   }
 
-  #advance(subscription: Subscription): 'done' | 'again' | Promise<ReadOutcome> {
+  #advance(subscription: Subscription): 'done' | 'again' | Promise<Read> {
     const { steps, batches } = subscription;
     if (steps !== undefined) {
       if (steps.next().done === true) subscription.steps = undefined;
@@ -170,14 +173,9 @@ export class Delivery {
     const { highWatermark, logStartOffset } = this.#options.position();
     if (subscription.isFresh || subscription.nextOffset < logStartOffset) {
       const snapshot = this.#options.latestSnapshot();
-      const behind = subscription.nextOffset < logStartOffset;
-      if (snapshot === undefined && behind) return 'done';
+      if (snapshot !== undefined) return this.#readSnapshot(snapshot);
+      if (subscription.nextOffset < logStartOffset) return 'done';
       subscription.isFresh = false;
-      if (snapshot !== undefined) {
-        subscription.nextOffset = snapshot.offset;
-        subscription.listener.onSnapshot(this.#options.snapshots.reader(snapshot));
-        return 'again';
-      }
     }
     if (subscription.nextOffset >= highWatermark) return 'done';
     const own = this.#recent.get(subscription.nextOffset);
@@ -189,6 +187,17 @@ export class Delivery {
     const outcome = this.#options.log.read(range);
     if (outcome instanceof Promise) return outcome;
     return this.#take(subscription, outcome) ? 'again' : 'done';
+  }
+
+  async #readSnapshot(id: OffsetAndEpoch): Promise<Read> {
+    try {
+      return { kind: 'snapshot', reader: await this.#options.snapshots.reader(id) };
+    } catch (error) {
+      // A newer snapshot has replaced this one during the read. The next attempt delivers it.
+      const isReplaced = this.#options.latestSnapshot()?.offset !== id.offset;
+      if (isReplaced && error instanceof DiskError && error.code === 'ENOENT') return { kind: 'snapshotDeleted' };
+      throw error;
+    }
   }
 
   /** Stores the result of a log read. Returns false if there is nothing to deliver. */

@@ -7,67 +7,99 @@
  * The Driver in @tidelog/core queues inputs instead, which does not work here because `append` must return the assigned
  * offsets synchronously.
  *
- * An asynchronous effect, such as a truncation, blocks the effects after it, so that no message is sent before the
- * state that it depends on is persisted. An effect that fails for lack of disk space or file descriptors also blocks
- * the queue and is retried until it succeeds. The node sends nothing in the meantime.
+ * An effect that waits for the disk, such as a `quorum-state` write or a truncation, blocks the effects after it, so
+ * that no message is sent before the state that it depends on is persisted. An effect that fails with a disk error
+ * keeps blocking the queue and is retried until it succeeds. The node sends nothing in the meantime.
  */
-import { DiskError, type Timer, type World } from '@tidelog/core';
+import { DiskError, sleep, type Millis, type Timer, type World } from '@tidelog/core';
 import type { RaftEffect, RaftInput } from './core/events.ts';
 import type { LogBatch } from './core/log-batch.ts';
 import type { RaftCore } from './core/raft-core.ts';
 
-const resourceRetryMs = 500;
+const diskRetryMs = 500;
 
 export interface EffectLoopOptions {
   readonly world: World;
   readonly core: RaftCore;
   readonly perform: (effect: RaftEffect) => Promise<void> | undefined;
-  readonly onResourceExhausted: (error: DiskError) => void;
+  /** Called when an effect fails with a new error. The loop retries the effect unless the callback stops the loop. */
+  readonly onDiskError: (error: DiskError) => void;
   readonly onError: (error: unknown) => void;
 }
 
 export class EffectLoop {
   readonly #options: EffectLoopOptions;
-  readonly #queue: RaftEffect[] = [];
+  #queue: RaftEffect[] = [];
   #scheduled = false;
-  #waiting = false;
-  #isResourceExhausted = false;
-  #hasReportedExhaustion = false;
+  #isWaiting = false;
+  #isSuspended = false;
+  #diskError: DiskError | undefined;
+  #attempt: Promise<void> | undefined;
   #stopped = false;
   #timer: Timer | undefined;
   #timerAt = Infinity;
+  #clockReadAt: Millis = 0;
+  #pausedMs: Millis = 0;
 
   constructor(options: EffectLoopOptions) {
     this.#options = options;
   }
 
-  /** True while effects are blocked by a lack of disk space or file descriptors. Callers should reject requests. */
-  get isResourceExhausted(): boolean {
-    return this.#isResourceExhausted;
+  /** True while effects cannot run, so that the node sends no requests and no responses. */
+  get isBlocked(): boolean {
+    return this.#isWaiting || this.#isSuspended;
+  }
+
+  /** The error of the effect that is being retried, if any. */
+  get diskError(): DiskError | undefined {
+    return this.#diskError;
   }
 
   step(input: RaftInput): void {
-    if (this.#stopped || (this.#isResourceExhausted && input.kind === 'tick')) return;
-    const { core, world } = this.#options;
-    this.#guard(() => core.step(input, world.clock.monotonic(), this.#queue));
+    if (this.#stopped) return;
+    this.#guard(() => this.#options.core.step(input, this.#now(), this.#queue));
     this.#schedule();
   }
 
   propose(proposal: { values: readonly Buffer[]; epoch: number }): LogBatch | undefined {
     if (this.#stopped) return undefined;
-    const { core, world } = this.#options;
     let batch: LogBatch | undefined;
     this.#guard(() => {
-      batch = core.propose(proposal, world.clock.monotonic(), this.#queue);
+      batch = this.#options.core.propose(proposal, this.#now(), this.#queue);
     });
     this.#schedule();
     return batch;
   }
 
+  /** Blocks the effects permanently. To the other members this is a crash, but the core still accepts inputs. */
+  suspend(): void {
+    this.#now();
+    this.#isSuspended = true;
+    this.#schedule();
+  }
+
   stop(): void {
     this.#stopped = true;
-    this.#queue.length = 0;
+    this.#queue = [];
     this.#timer?.cancel();
+  }
+
+  /** Resolves when no effect is using the disk. Call it after `stop`. */
+  async settled(): Promise<void> {
+    await Promise.allSettled([this.#attempt]);
+  }
+
+  /**
+   * Returns the time for the core, which pauses while effects are blocked. A timeout then measures the peers and not
+   * the local disk: a candidate, for example, cannot time out before it has sent its requests. A leader's time never
+   * pauses, because fresh-voter.ts depends on the check-quorum timeout.
+   */
+  #now(): Millis {
+    const { world, core } = this.#options;
+    const now = world.clock.monotonic();
+    if (this.isBlocked && core.role.role !== 'leader') this.#pausedMs += now - this.#clockReadAt;
+    this.#clockReadAt = now;
+    return now - this.#pausedMs;
   }
 
   #schedule(): void {
@@ -76,59 +108,61 @@ export class EffectLoop {
     this.#options.world.timers.endOfTurn(() => {
       this.#scheduled = false;
       this.#drain();
-      this.#arm();
     });
   }
 
   #drain(): void {
-    while (!this.#waiting && !this.#stopped) {
-      const effect = this.#queue[0];
-      if (effect === undefined) return;
-      try {
-        const pending = this.#options.perform(effect);
-        this.#queue.shift();
-        this.#hasReportedExhaustion = false;
-        if (pending !== undefined) this.#wait(pending);
-      } catch (error) {
-        if (error instanceof DiskError && error.isResourceExhausted) this.#waitForResources(error);
-        else this.#fail(error);
+    this.#guard(() => {
+      while (!this.isBlocked && !this.#stopped) {
+        const effect = this.#queue.shift();
+        if (effect === undefined) break;
+        const attempt = this.#options.perform(effect);
+        if (attempt !== undefined) this.#waitFor(effect, attempt).catch((error: unknown) => this.#fail(error));
       }
-    }
-  }
-
-  #waitForResources(error: DiskError): void {
-    this.#waiting = true;
-    this.#isResourceExhausted = true;
-    if (!this.#hasReportedExhaustion) this.#options.onResourceExhausted(error);
-    this.#hasReportedExhaustion = true;
-    this.#options.world.timers.after(resourceRetryMs, () => {
-      this.#waiting = false;
-      this.#isResourceExhausted = false;
-      this.#drain();
-      this.#arm();
+      if (this.isBlocked) this.#announceOtherLeader();
     });
+    this.#arm();
   }
 
-  #wait(pending: Promise<void>): void {
-    this.#waiting = true;
-    void this.#resume(pending);
-  }
-
-  async #resume(pending: Promise<void>): Promise<void> {
-    try {
-      await pending;
-    } catch (error) {
-      this.#fail(error);
-      return;
+  async #waitFor(effect: RaftEffect, firstAttempt: Promise<void>): Promise<void> {
+    const { world, perform, onDiskError } = this.#options;
+    this.#now();
+    this.#isWaiting = true;
+    for (this.#attempt = firstAttempt; ; this.#attempt = perform(effect)) {
+      try {
+        await this.#attempt;
+        break;
+      } catch (error) {
+        if (!(error instanceof DiskError)) throw error;
+        const isNew = error.code !== this.#diskError?.code;
+        this.#diskError = error;
+        if (isNew && !this.#stopped) onDiskError(error);
+      }
+      if (!this.#stopped) await sleep(world, diskRetryMs);
+      if (this.#stopped || this.#isSuspended) return;
     }
-    this.#waiting = false;
+    this.#now();
+    this.#isWaiting = false;
+    this.#diskError = undefined;
     this.#drain();
   }
 
+  /**
+   * Notifies the listeners ahead of the blocked effects that this node is not the leader. That depends on nothing
+   * durable, and a deposed controller must not stay active while its disk hangs.
+   */
+  #announceOtherLeader(): void {
+    const latest = this.#queue.findLast((effect) => effect.kind === 'announceLeader');
+    if (latest === undefined || latest.isLeader) return;
+    this.#queue = this.#queue.filter((effect) => effect.kind !== 'announceLeader');
+    void this.#options.perform(latest);
+  }
+
   #arm(): void {
-    if (this.#stopped || this.#isResourceExhausted) return;
+    if (this.#stopped) return;
     const { core, world } = this.#options;
-    const at = core.nextDeadline();
+    const isPaused = this.isBlocked && core.role.role !== 'leader';
+    const at = isPaused ? Infinity : core.nextDeadline() + this.#pausedMs;
     if (at === this.#timerAt) return;
     this.#timer?.cancel();
     this.#timerAt = at;
@@ -148,7 +182,7 @@ export class EffectLoop {
     }
   }
 
-  /** Stops the loop after an invariant violation or a disk failure. The node sends no further messages. */
+  /** Stops the loop after an invariant violation. The node sends no further messages. */
   #fail(error: unknown): void {
     if (this.#stopped) return;
     this.stop();

@@ -9,6 +9,7 @@ import type { LogBatch } from './core/log-batch.ts';
 import type { OutboundResponse, SentRequest } from './core/messages.ts';
 import type { PeerAddress } from './core/replica-key.ts';
 import type { Delivery } from './delivery.ts';
+import type { DiskMonitor } from './disk-monitor.ts';
 import type { Send } from './history-check.ts';
 import type { SnapshotManager } from './snapshot-manager.ts';
 import type { CommittedOffsetFile } from './storage/committed-offset-file.ts';
@@ -22,10 +23,11 @@ export interface EffectPerformerOptions {
   readonly snapshots: SnapshotStore;
   readonly snapshotManager: SnapshotManager;
   readonly delivery: Delivery;
+  readonly monitor: DiskMonitor;
   readonly committedOffsetFile: CommittedOffsetFile;
   readonly send: Send;
   readonly step: (input: RaftInput) => void;
-  readonly persist: (state: QuorumState) => void;
+  readonly persist: (state: QuorumState) => Promise<void>;
   readonly respond: (token: number, response: OutboundResponse) => void;
   readonly finish: () => void;
   readonly onConflict: (detail: string) => void;
@@ -38,13 +40,12 @@ export class EffectPerformer {
     this.#options = options;
   }
 
-  /** Performs one effect. Returns a promise if the next effect must wait for it. */
+  /** Performs one effect. Returns a promise if the next effect must wait for it. Such an effect is repeatable. */
   perform(effect: RaftEffect): Promise<void> | undefined {
     const { log, snapshots, delivery, logger, persist, respond, finish } = this.#options;
     switch (effect.kind) {
       case 'persistQuorumState':
-        persist(effect.state);
-        return undefined;
+        return persist(effect.state);
       case 'append':
         this.#append(effect.batch);
         return undefined;
@@ -66,17 +67,13 @@ export class EffectPerformer {
         delivery.onLeader(effect);
         return undefined;
       case 'openSnapshotPart':
-        this.#openPart(effect.id);
-        return undefined;
+        return this.#openPart(effect.id);
       case 'writeSnapshotPart':
-        snapshots.writePart(effect.id, effect.position, effect.bytes);
-        return undefined;
+        return snapshots.writePart(effect.id, effect.position, effect.bytes);
       case 'installSnapshot':
-        this.#install(effect.id, effect.size);
-        return undefined;
+        return this.#install(effect.id, effect.size);
       case 'discardSnapshotPart':
-        snapshots.discardPart(effect.id);
-        return undefined;
+        return snapshots.discardPart(effect.id);
       case 'log':
         logger[effect.level](effect.fields, effect.message);
         return undefined;
@@ -94,9 +91,10 @@ export class EffectPerformer {
   }
 
   #append(batch: LogBatch): void {
-    const { log, delivery, snapshotManager } = this.#options;
+    const { log, delivery, snapshotManager, monitor } = this.#options;
     const appended = log.append(batch);
     if (appended === undefined) return;
+    monitor.onAppend();
     snapshotManager.onAppended(appended.sizeInBytes);
     const { payload, baseOffset, lastOffset, epoch } = batch;
     if (payload.kind !== 'values') return;
@@ -109,7 +107,7 @@ export class EffectPerformer {
     const { log, delivery, snapshotManager } = this.#options;
     delivery.forgetFrom(0);
     await log.restartAt(id);
-    snapshotManager.onRestarted(id);
+    await snapshotManager.onRestarted(id);
   }
 
   #commit(highWatermark: number): void {
@@ -132,14 +130,15 @@ export class EffectPerformer {
     );
   }
 
-  #openPart(id: OffsetAndEpoch): void {
+  async #openPart(id: OffsetAndEpoch): Promise<void> {
     const { snapshots, step } = this.#options;
-    step({ kind: 'snapshotPartOpened', id, position: snapshots.openPart(id) });
+    step({ kind: 'snapshotPartOpened', id, position: await snapshots.openPart(id) });
   }
 
-  #install(id: OffsetAndEpoch, size: number): void {
+  /** Later effects must wait, because a new transfer could change the file between its verification and its rename. */
+  #install(id: OffsetAndEpoch, size: number): Promise<void> {
     const { snapshots, step } = this.#options;
-    snapshots.install(id, size).then(
+    return snapshots.install(id, size).then(
       ({ voters, kraftVersion }) => step({ kind: 'snapshotInstalled', id, voters, kraftVersion }),
       (error: unknown) => {
         step({ kind: 'snapshotRejected', id, detail: errorMessage(error) });

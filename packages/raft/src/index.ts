@@ -1,3 +1,4 @@
+export type { DiskFault } from './disk-monitor.ts';
 export type { RaftHandler, RaftHandlers, RaftRequestContext } from './handlers.ts';
 export { BatchTooLargeError, NotLeaderError } from './not-leader-error.ts';
 export { defaultRaftConfig, type RaftConfig } from './raft-config.ts';

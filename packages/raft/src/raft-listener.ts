@@ -61,6 +61,6 @@ export interface SnapshotReader {
   readonly epoch: number;
   readonly lastContainedLogTimestamp: number;
   readonly sizeInBytes: number;
-  /** Iterates over the values of the data records, reading the file one batch at a time. */
+  /** Iterates over the values of the data records. */
   records(): Iterable<Buffer>;
 }

@@ -212,7 +212,7 @@ test.each([
   expect(lines[0]).toContain(advice);
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
   const described = node.handlers.describeQuorum({ topics }, { apiVersion: 2, listenerName: 'CONTROLLER' });
-  await expect(described).rejects.toThrow('out of disk space or file descriptors');
+  await expect(described).rejects.toThrow('cannot write to its metadata disk');
   expect(recorder.leaders).toEqual([]);
   isFull = false;
   await recorder.until(({ leaders }) => leaders.at(-1)?.isLeader === true);
@@ -220,7 +220,7 @@ test.each([
   await fixture.close();
 });
 
-test('a failed fsync stops the node and the unsynced record is not committed', async () => {
+test('a failed fsync stops a sole voter and the unsynced record is not committed', async () => {
   const world = memoryWorld();
   const { node, failures } = await openNode({ world, directory });
   const recorder = new Recorder();
@@ -253,4 +253,38 @@ test('a node syncs the unsynced records of a killed process at startup', async (
   world.disk.crash(new SeededRandom(1));
   const again = await LogStore.open(options);
   expect(again.get(topic, 0)?.logEndOffset).toBe(1);
+});
+
+test('a running node makes no blocking call for its Raft state or its snapshots', async () => {
+  const memory = memoryWorld();
+  const blocking: string[] = [];
+  const disk = new Proxy(memory.disk, {
+    get(target, name: string) {
+      const member: unknown = Reflect.get(target, name);
+      if (typeof member !== 'function') return member;
+      return (path: string, ...rest: unknown[]): unknown => {
+        const result: unknown = member.call(target, path, ...rest);
+        const isOwn = /quorum-state|committed-offset|\.checkpoint/.test(path);
+        if (isOwn && !(result instanceof Promise)) blocking.push(`${name} ${path}`);
+        return result;
+      };
+    },
+  });
+  const fixture = await openNode({ world: { ...memory, disk }, directory, config: { retentionBytes: 0 } });
+  const { node } = fixture;
+  blocking.length = 0;
+  const recorder = new Recorder();
+  node.subscribe(recorder);
+  await recorder.until(({ leaders }) => leaders.length > 0);
+  for (let count = 1; count <= 2; count++) {
+    node.append([Buffer.from('a')], { epoch: 1 });
+    await recorder.until(({ values }) => values.length === count);
+    await node.createSnapshot({ offset: count + 1, epoch: 1 }, []);
+  }
+  const late = new Recorder();
+  node.subscribe(late);
+  await late.until(({ snapshots }) => snapshots.length > 0);
+  await expect.poll(() => node.state().logStartOffset, { timeout: 30_000 }).toBe(3);
+  await fixture.close();
+  expect(blocking).toEqual([]);
 });

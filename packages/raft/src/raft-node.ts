@@ -2,14 +2,19 @@
  * A member of the metadata quorum, either a voter or an observer. It performs the I/O for the RaftCore state machine:
  * it connects RaftCore to the log, the `quorum-state` file, snapshots and the transport, and delivers committed batches
  * to listeners.
+ *
+ * While the node cannot write its state, it is *suspended*: it sends nothing and rejects requests, so the other voters
+ * treat it as crashed. The process keeps running and reports the cause in `state().diskFault`.
  */
-import { assert, noMetrics, toError, type Chunks, type DiskError } from '@tidelog/core';
+import { assert, DiskError, noMetrics, toError, type Chunks } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
+import type { QuorumState } from './core/events.ts';
 import type { OutboundResponse, ReadRange, ServedRequest } from './core/messages.ts';
 import { RaftCore } from './core/raft-core.ts';
 import { staticVoter, VoterSet } from './core/voter-set.ts';
 import { Delivery } from './delivery.ts';
+import { DiskMonitor, type DiskFault } from './disk-monitor.ts';
 import { EffectLoop } from './effect-loop.ts';
 import { EffectPerformer } from './effect-performer.ts';
 import { createHandlers, type RaftHandlers, type ResponseTo, type SnapshotBytes } from './handlers.ts';
@@ -41,6 +46,8 @@ interface Waiting {
   readonly reject: (error: Error) => void;
 }
 
+const suspended = 'the Raft node is suspended because it cannot write to its metadata disk';
+
 const joining =
   'this controller has no voter set and will join the existing quorum at controller.quorum.bootstrap.servers. ' +
   'To create a new quorum instead, stop its first controller, empty its log directories and run: tidelog ' +
@@ -50,25 +57,43 @@ export class RaftNode {
   readonly handlers: RaftHandlers;
   readonly #options: RaftNodeOptions;
   readonly #snapshots: SnapshotStore;
+  readonly #stateFile: QuorumStateFile;
+  readonly #committedOffsetFile: CommittedOffsetFile;
+  readonly #monitor: DiskMonitor;
   readonly #delivery: Delivery;
   readonly #waiting = new Map<number, Waiting>();
   #metrics: RaftMetrics | undefined;
   readonly #started = Promise.withResolvers<void>();
   readonly #stopped = Promise.withResolvers<void>();
   #running: Running | undefined;
+  /** The error that made the log unusable. The node stays suspended until it restarts. */
+  #logFailure: Error | undefined;
+  #isShuttingDown = false;
   #isStopped = false;
   #nextToken = 1;
 
   constructor(options: RaftNodeOptions) {
     this.#options = options;
-    this.#snapshots = new SnapshotStore(options.world, options.metadataDir);
+    const { world, metadataDir, nodeId, config, isHealingEnabled } = options;
+    this.#snapshots = new SnapshotStore(world, metadataDir);
+    this.#stateFile = new QuorumStateFile(world.disk, metadataDir, nodeId);
+    this.#committedOffsetFile = new CommittedOffsetFile(world.disk, metadataDir);
+    this.#monitor = new DiskMonitor({
+      timers: world.timers,
+      intervalMs: config.fetchTimeoutMs / 4,
+      offsets: () => this.#requireRunning().core.log,
+      onStalled: (stalledMs) => {
+        const { loop } = this.#requireRunning();
+        if (isHealingEnabled() && !loop.isBlocked) loop.step({ kind: 'diskStalled', stalledMs });
+      },
+    });
     this.#delivery = new Delivery({
-      world: options.world,
-      log: { read: (range) => this.#requireRunning().log.read(range) },
-      snapshots: this.#snapshots,
+      world,
+      log: { read: (range) => this.#monitor.watch(this.#requireRunning().log.read(range)) },
+      snapshots: { reader: (id) => this.#monitor.watch(this.#snapshots.reader(id)) },
       position: () => this.#requireRunning().core.log.position,
       latestSnapshot: () => this.#requireRunning().core.log.latestSnapshot,
-      onError: (error) => this.#fail(error),
+      onError: (error) => (options.log.offline ? this.#onLogFailed(options.log.offline) : this.#fail(error)),
     });
     this.handlers = createHandlers({
       clusterId: options.clusterId,
@@ -95,12 +120,10 @@ export class RaftNode {
    */
   async start(): Promise<void> {
     assert(this.#running === undefined, 'the Raft node is already started');
-    const { world, metadataDir, nodeId, log, config, clusterId, transport, logger } = this.#options;
+    const { world, metadataDir, log, config, clusterId, transport, logger } = this.#options;
     new ConflictMarker(world.disk, metadataDir).check();
-    const stateFile = new QuorumStateFile(world.disk, metadataDir, nodeId);
-    const committedOffsetFile = new CommittedOffsetFile(world.disk, metadataDir);
-    const { core, bytesSinceSnapshot } = await this.#load(stateFile, committedOffsetFile);
-    const onConflict = (detail: string): void => this.#stopOnConflict(detail);
+    const { core, bytesSinceSnapshot } = await this.#load();
+    const onConflict = (detail: string): void => void this.#stopOnConflict(detail);
     const send = await withHistoryCheck({
       log,
       onConflict,
@@ -114,7 +137,8 @@ export class RaftNode {
       this.#delivery.pump();
     };
     const onLost = (endOffset: number): void => this.#delivery.forgetFrom(endOffset);
-    const metadataLog = new MetadataLog({ world, log, step, onProgress, onLost, onOffline: onError });
+    const onOffline = (error: Error): void => this.#onLogFailed(error);
+    const metadataLog = new MetadataLog({ world, log, step, onProgress, onLost, onOffline });
     const snapshots = this.#snapshots;
     const delivery = this.#delivery;
     const snapshotManager = new SnapshotManager({
@@ -126,6 +150,7 @@ export class RaftNode {
       delivery,
       config,
       step,
+      onError,
       bytesSinceSnapshot,
     });
     const performer = new EffectPerformer({
@@ -138,17 +163,14 @@ export class RaftNode {
       step,
       send,
       onConflict,
-      committedOffsetFile,
-      persist: (state) => {
-        const voterIds = core.log.voters.voters.map(({ id }) => id);
-        stateFile.write(state, { kraftVersion: core.log.kraftVersion, voterIds });
-      },
+      monitor: this.#monitor,
+      committedOffsetFile: this.#committedOffsetFile,
+      persist: (state) => this.#persist(state),
       respond: (token, response) => this.#respond(token, response),
       finish: () => this.#finish(),
     });
-    const onResourceExhausted = (error: DiskError): void => logResourceExhausted(this.#options, error);
-    const perform: EffectPerformer['perform'] = (effect) => performer.perform(effect);
-    const loop = new EffectLoop({ world, core, perform, onResourceExhausted, onError });
+    const perform: EffectPerformer['perform'] = (effect) => this.#monitor.watch(performer.perform(effect));
+    const loop = new EffectLoop({ world, core, perform, onError, onDiskError: (error) => this.#onDiskError(error) });
     this.#running = { core, loop, log: metadataLog, snapshotManager };
     const { metrics = noMetrics } = this.#options;
     this.#metrics = new RaftMetrics(metrics, world.clock, () => this.state());
@@ -161,9 +183,12 @@ export class RaftNode {
   /** Stops the node gracefully. A leader first resigns and sends EndQuorumEpoch to the voters. */
   async shutdown(): Promise<void> {
     if (this.#running === undefined || this.#isStopped) return;
-    this.#running.loop.step({ kind: 'shutdownRequested' });
-    if (this.#running.loop.isResourceExhausted) this.#finish();
+    const { loop, snapshotManager } = this.#running;
+    this.#isShuttingDown = true;
+    loop.step({ kind: 'shutdownRequested' });
+    if (this.#isSuspended) this.#finish();
     await this.#stopped.promise;
+    await Promise.all([loop.settled(), snapshotManager.settled(), this.#committedOffsetFile.settled()]);
   }
 
   state(): RaftNodeState {
@@ -174,8 +199,11 @@ export class RaftNode {
       role: role.role,
       isVoter,
       leaderId: core.leaderId,
-      isLeaderConfirmed: role.role === 'leader' || (role.role === 'follower' && role.hasFetched),
+      isLeaderConfirmed:
+        !this.#isSuspended && (role.role === 'leader' || (role.role === 'follower' && role.hasFetched)),
       leaderEpoch: role.epoch,
+      durableEpoch: this.#stateFile.durableEpoch,
+      diskFault: this.#diskFault(),
       highWatermark: log.highWatermark,
       logStartOffset: log.startOffset,
       logEndOffset: log.endOffset,
@@ -251,16 +279,13 @@ export class RaftNode {
     return this.#requireRunning().snapshotManager.create({ offset: id.offset, epoch: id.epoch }, records);
   }
 
-  async #load(
-    stateFile: QuorumStateFile,
-    committedOffsetFile: CommittedOffsetFile,
-  ): Promise<{ core: RaftCore; bytesSinceSnapshot: number }> {
+  async #load(): Promise<{ core: RaftCore; bytesSinceSnapshot: number }> {
     const { world, log, config, listenerName, nodeId, directoryId, listeners, canBeVoter } = this.#options;
     const { initial, bytesSinceSnapshot } = await loadLog({
       log,
       snapshots: this.#snapshots,
       configuredVoters: votersOf(this.#options),
-      committedOffset: committedOffsetFile.read(),
+      committedOffset: this.#committedOffsetFile.read(),
     });
     // A killed process can leave records that exist only in the page cache. Sync them now, because the core treats the
     // whole initial log as durable and acknowledges it to the leader.
@@ -271,7 +296,7 @@ export class RaftNode {
       endpoints: listeners,
       canBeVoter,
       bootstrapServers: bootstrapServersOf(this.#options),
-      quorumState: stateFile.read(),
+      quorumState: this.#stateFile.read(),
       log: initial,
       config,
       seed: world.random.below(0x1_0000_0000),
@@ -286,11 +311,17 @@ export class RaftNode {
     // Wait until the node has started. Peers send requests as soon as the port is open, which can be seconds before the
     // log is loaded.
     if (this.#running === undefined) return this.#started.promise.then(() => this.#serve(request, listenerName));
-    const { loop } = this.#running;
+    const { core, loop } = this.#running;
     if (this.#isStopped) return Promise.reject(new Error('the Raft node has shut down'));
-    if (loop.isResourceExhausted)
-      return Promise.reject(new Error('the Raft node is suspended: out of disk space or file descriptors'));
     const token = this.#nextToken++;
+    if (this.#isSuspended) {
+      // Track the leader in memory, so that a broker in this process can still send heartbeats to it.
+      const served: ServedRequest = request;
+      if (served.kind === 'beginQuorumEpoch' && served.leaderId !== core.leaderId) {
+        loop.step({ kind: 'requestReceived', token, request });
+      }
+      return Promise.reject(new Error(suspended));
+    }
     return new Promise<ResponseTo<K>>((resolve, reject) => {
       // The cast is safe because the core's response always has the same kind as the request.
       this.#waiting.set(token, { listenerName, resolve: (response) => resolve(response as ResponseTo<K>), reject });
@@ -328,15 +359,74 @@ export class RaftNode {
     }
   }
 
-  #stopOnConflict(detail: string): void {
+  #persist(state: QuorumState): Promise<void> {
+    const { kraftVersion, voters } = this.#requireRunning().core.log;
+    return this.#stateFile.write(state, { kraftVersion, voterIds: voters.voters.map(({ id }) => id) });
+  }
+
+  get #isSuspended(): boolean {
+    const { loop } = this.#requireRunning();
+    const isHung = loop.isBlocked && this.#monitor.stalledMs >= this.#options.config.fetchTimeoutMs;
+    return isHung || loop.diskError !== undefined || this.#logFailure !== undefined;
+  }
+
+  /** True if the node outlives a broken disk. A sole voter does not, because only its restart can help. */
+  get #survivesDiskFailure(): boolean {
+    const { core } = this.#requireRunning();
+    return this.#options.isHealingEnabled() && !(core.isVoter && core.log.voters.size === 1);
+  }
+
+  #diskFault(): DiskFault | undefined {
+    const { loop, log } = this.#requireRunning();
+    const { metadataDir } = this.#options;
+    if (this.#logFailure !== undefined) {
+      const remedy = `repair or replace the disk of ${metadataDir} and restart the node`;
+      return { kind: 'failed', detail: this.#logFailure.message, remedy };
+    }
+    if (loop.diskError !== undefined) return faultOf(loop.diskError, metadataDir);
+    if (log.appendFailure !== undefined) {
+      return { kind: 'full', detail: log.appendFailure, remedy: `free disk space in ${metadataDir}` };
+    }
+    const { stalledMs } = this.#monitor;
+    return stalledMs > 0 ? { kind: 'stalled', stalledMs } : undefined;
+  }
+
+  #onDiskError(error: DiskError): void {
+    if (error.isResourceExhausted || this.#survivesDiskFailure) this.#onSuspended();
+    else this.#fail(error);
+  }
+
+  #onLogFailed(error: Error): void {
+    if (this.#logFailure !== undefined || this.#isStopped) return;
+    if (!this.#survivesDiskFailure) return this.#fail(error);
+    const { core, loop } = this.#requireRunning();
+    this.#logFailure = error;
+    this.resign({ epoch: core.role.epoch, reason: error.message });
+    loop.suspend();
+    this.#monitor.stop();
+    this.#onSuspended();
+  }
+
+  #onSuspended(): void {
+    const fault = this.#diskFault();
+    if (fault !== undefined && fault.kind !== 'stalled') {
+      const message = `cannot write Raft state; this node is suspended from the quorum until you ${fault.remedy}`;
+      this.#options.logger.error({ error: fault.detail }, message);
+    }
+    if (this.#isShuttingDown) this.#finish();
+    else this.#rejectWaiting(suspended);
+  }
+
+  async #stopOnConflict(detail: string): Promise<void> {
     const { world, metadataDir, canBeVoter, logger } = this.#options;
     if (this.#isStopped) return;
+    this.#finish();
     try {
-      if (canBeVoter) new ConflictMarker(world.disk, metadataDir).write(detail);
+      if (canBeVoter) await new ConflictMarker(world.disk, metadataDir).write(detail);
     } catch (error) {
       logger.error({ error: String(error) }, 'failed to record the metadata log conflict');
     }
-    this.#fail(new LogConflictError(metadataDir, detail));
+    this.#reportFatal(new LogConflictError(metadataDir, detail));
   }
 
   #requireRunning(): Running {
@@ -346,28 +436,35 @@ export class RaftNode {
 
   #fail(error: unknown): void {
     if (this.#isStopped) return;
-    const cause = toError(error);
-    this.#options.logger.error(
-      { error: cause.message, stack: cause.stack },
-      'stopping the Raft node after a fatal error',
-    );
     this.#finish();
-    this.#options.onFatal(cause);
+    this.#reportFatal(toError(error));
+  }
+
+  #reportFatal(error: Error): void {
+    const { logger, onFatal } = this.#options;
+    logger.error({ error: error.message, stack: error.stack }, 'stopping the Raft node after a fatal error');
+    onFatal(error);
   }
 
   #finish(): void {
     this.#isStopped = true;
     this.#running?.loop.stop();
+    this.#monitor.stop();
     this.#delivery.stop();
-    for (const { reject } of this.#waiting.values()) reject(new Error('the Raft node has shut down'));
-    this.#waiting.clear();
+    this.#rejectWaiting('the Raft node has shut down');
     this.#stopped.resolve();
+  }
+
+  #rejectWaiting(reason: string): void {
+    for (const { reject } of this.#waiting.values()) reject(new Error(reason));
+    this.#waiting.clear();
   }
 }
 
-function logResourceExhausted({ logger, metadataDir }: RaftNodeOptions, { path, code }: DiskError): void {
-  const remedy = code === 'EMFILE' ? 'raise the open file limit (ulimit -n)' : `free disk space in ${metadataDir}`;
-  logger.error({ path, code }, `cannot write Raft state; this node is suspended from the quorum until you ${remedy}`);
+function faultOf({ code, message: detail }: DiskError, metadataDir: string): DiskFault {
+  if (code === 'ENOSPC') return { kind: 'full', detail, remedy: `free disk space in ${metadataDir}, or inodes` };
+  const remedy = code === 'EMFILE' ? 'raise the open file limit (ulimit -n)' : `make ${metadataDir} writable`;
+  return { kind: 'failed', detail, remedy };
 }
 
 function bootstrapServersOf({ voters, listeners }: RaftNodeOptions): Destination[] {

@@ -3,6 +3,7 @@ import type { Logger, Metrics, Uuid, World } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 import type { Endpoint } from './core/replica-key.ts';
 import type { RoleName } from './core/states.ts';
+import type { DiskFault } from './disk-monitor.ts';
 import type { RaftConfig } from './raft-config.ts';
 import type { Transport } from './transport.ts';
 
@@ -31,7 +32,9 @@ export interface RaftNodeOptions {
   readonly listeners: readonly Endpoint[];
   readonly transport: Transport;
   readonly config: RaftConfig;
-  /** Called after a disk failure or an invariant violation has stopped the node. The process should exit. */
+  /** Returns self.healing.enable. If it is false, the node ignores a slow disk and stops when its disk fails. */
+  readonly isHealingEnabled: () => boolean;
+  /** Called after an error has stopped the node. The process should exit. */
   readonly onFatal: (error: Error) => void;
 }
 
@@ -46,6 +49,8 @@ export interface RaftNodeState {
    */
   readonly isLeaderConfirmed: boolean;
   readonly leaderEpoch: number;
+  /** The epoch in the `quorum-state` file. The node sends no message in a later epoch. */
+  readonly durableEpoch: number;
   /** The node that this node voted for in the current epoch, or -1 if it has not voted. */
   readonly votedId: number;
   /** The offset after the last committed record, or -1 if unknown. */
@@ -53,6 +58,8 @@ export interface RaftNodeState {
   readonly logStartOffset: number;
   readonly logEndOffset: number;
   readonly kraftVersion: number;
+  /** The problem with the metadata disk, or undefined if it works. */
+  readonly diskFault: DiskFault | undefined;
   readonly voters: readonly {
     readonly id: number;
     readonly directoryId: Uuid;

@@ -2,7 +2,7 @@
  * Decides when a snapshot is due, writes it, and enforces `metadata.max.retention.*` by deleting older snapshots and
  * the log that they cover. The latest snapshot and the log after it are never deleted (KIP-630).
  */
-import type { Logger, World } from '@tidelog/core';
+import { DiskError, type Logger, type World } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 import { batchesOf } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
@@ -25,6 +25,7 @@ export interface SnapshotManagerOptions {
   readonly delivery: Delivery;
   readonly config: RaftConfig;
   readonly step: (input: RaftInput) => void;
+  readonly onError: (error: unknown) => void;
   /** The size of the log after the latest snapshot, at startup. */
   readonly bytesSinceSnapshot: number;
 }
@@ -36,6 +37,7 @@ export class SnapshotManager {
   #isRequested = false;
   #isWriting = false;
   #cleanedAt: number;
+  #cleaning = Promise.resolve();
   #notBefore = -Infinity;
 
   constructor(options: SnapshotManagerOptions) {
@@ -50,16 +52,20 @@ export class SnapshotManager {
   }
 
   /** Deletes the older snapshots after the log has restarted at a fetched snapshot. */
-  onRestarted(id: OffsetAndEpoch): void {
-    const { snapshots } = this.#options;
-    for (const other of snapshots.load()) if (other.offset < id.offset) snapshots.remove(other);
+  async onRestarted(id: OffsetAndEpoch): Promise<void> {
+    await this.#options.snapshots.removeBefore(id.offset);
     this.#restartCount();
+  }
+
+  /** Resolves when no snapshot is being deleted. */
+  settled(): Promise<void> {
+    return this.#cleaning;
   }
 
   onCommitted(): void {
     const { config, delivery, world } = this.#options;
     const now = world.clock.monotonic();
-    if (now - this.#cleanedAt >= cleanIntervalMs) this.#clean();
+    if (now - this.#cleanedAt >= cleanIntervalMs) void this.#clean();
     if (this.#isRequested || this.#bytesSinceSnapshot === 0 || now < this.#notBefore) return;
     const bySize = this.#bytesSinceSnapshot >= config.maxBytesBetweenSnapshots;
     const byAge = config.maxSnapshotIntervalMs > 0 && now - this.#snapshotAt >= config.maxSnapshotIntervalMs;
@@ -88,11 +94,12 @@ export class SnapshotManager {
       );
     }
     this.#isWriting = true;
+    let sizeInBytes: number;
     try {
       const voters = log.voterSets.before(id.offset).value;
       const kraftVersion = log.kraftVersions.before(id.offset).value;
       const lastContainedLogTimestamp = await this.#timestampBefore(id.offset);
-      await snapshots.create({ id, lastContainedLogTimestamp, kraftVersion, voters, records });
+      sizeInBytes = await snapshots.create({ id, lastContainedLogTimestamp, kraftVersion, voters, records });
     } catch (error) {
       this.#notBefore = world.clock.monotonic() + retryAfterMs;
       throw error;
@@ -101,9 +108,9 @@ export class SnapshotManager {
       this.#isRequested = false;
     }
     step({ kind: 'snapshotCreated', id });
-    logger.info({ offset: id.offset, epoch: id.epoch, sizeInBytes: snapshots.sizeOf(id) }, 'wrote a metadata snapshot');
+    logger.info({ offset: id.offset, epoch: id.epoch, sizeInBytes }, 'wrote a metadata snapshot');
     this.#restartCount();
-    this.#clean();
+    await this.#clean();
     return true;
   }
 
@@ -121,15 +128,35 @@ export class SnapshotManager {
     return -1;
   }
 
-  /** While a retention limit is exceeded, deletes the oldest snapshot and the log before the next snapshot. */
-  #clean(): void {
-    const { core, log, snapshots, config, world, step, logger } = this.#options;
+  /** Enforces retention after any run that is in progress. Never rejects. */
+  #clean(): Promise<void> {
+    const { world, logger, onError } = this.#options;
     this.#cleanedAt = world.clock.monotonic();
+    this.#cleaning = this.#cleaning
+      .then(() => this.#enforceRetention())
+      .catch((error: unknown) => {
+        if (error instanceof DiskError) logger.warn({ err: error }, 'failed to delete an old metadata snapshot');
+        else onError(error);
+      });
+    return this.#cleaning;
+  }
+
+  /** While a retention limit is exceeded, deletes the oldest snapshot and the log before the next snapshot. */
+  async #enforceRetention(): Promise<void> {
+    const { core, log, snapshots, config, world, step, logger } = this.#options;
     for (;;) {
-      const [oldest, next] = core.log.snapshots;
+      const ids = core.log.snapshots;
+      const [oldest, next] = ids;
       if (oldest === undefined || next === undefined) return;
-      const bytes = log.sizeInBytes + core.log.snapshots.reduce((sum, id) => sum + snapshots.sizeOf(id), 0);
-      const ageMs = world.clock.wall() - snapshots.modifiedMs(oldest);
+      const stats = await Promise.all(ids.map((id) => snapshots.stat(id)));
+      if (core.log.snapshots !== ids) continue;
+      if (next.offset > log.highWatermark) {
+        // The effect that commits this offset in the log is still queued. It will start the next run.
+        this.#cleanedAt = -Infinity;
+        return;
+      }
+      const bytes = stats.reduce((sum, stat) => sum + (stat?.size ?? 0), log.sizeInBytes);
+      const ageMs = world.clock.wall() - (stats[0]?.modifiedMs ?? 0);
       const tooLarge = config.retentionBytes >= 0 && bytes > config.retentionBytes;
       const tooOld = config.retentionMs >= 0 && ageMs > config.retentionMs;
       if (!tooLarge && !tooOld) return;
@@ -139,7 +166,7 @@ export class SnapshotManager {
       // otherwise never end.
       if (core.log.snapshots[0] === oldest) return;
       log.incrementLogStartOffset(next.offset, reason);
-      snapshots.remove(oldest);
+      await snapshots.removeBefore(next.offset);
       logger.info(
         { logStartOffset: next.offset, reason },
         'deleted an old metadata snapshot and advanced the log start offset',

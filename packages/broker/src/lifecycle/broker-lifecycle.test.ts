@@ -37,6 +37,7 @@ function lifecycleWith(deps: Pick<LifecycleDeps, 'world' | 'logger'> & { respond
     offlineLogDirs: () => [],
     cordonedLogDirs: () => [],
     progress: () => emptyProgressReport,
+    hasMetadataLogFailed: () => false,
     onChange: () => undefined,
   });
 }

@@ -46,6 +46,8 @@ export interface LifecycleDeps {
   /** Returns the directories that must not get new replicas, because they are cordoned or nearly full. */
   readonly cordonedLogDirs: () => readonly Uuid[];
   readonly progress: () => ProgressReport;
+  /** Returns true if the broker can no longer receive metadata. It then asks the controller to fence it. */
+  readonly hasMetadataLogFailed: () => boolean;
   readonly onChange: (state: LifecycleState, detail: string) => void;
 }
 
@@ -191,7 +193,7 @@ export class BrokerLifecycle {
           brokerId: identity.nodeId,
           brokerEpoch: this.#core.brokerEpoch,
           currentMetadataOffset: effect.currentMetadataOffset,
-          wantFence: false,
+          wantFence: this.#deps.hasMetadataLogFailed(),
           wantShutDown: effect.wantShutDown,
           offlineLogDirs: [...offlineLogDirs()],
           cordonedLogDirs: [...cordonedLogDirs()],

@@ -124,6 +124,8 @@ export class MemoryQuorum {
       leaderId: this.#leads ? 1 : 2,
       isLeaderConfirmed: true,
       leaderEpoch: this.#epoch,
+      durableEpoch: this.#epoch,
+      diskFault: undefined,
       votedId: -1,
       highWatermark: this.#committed,
       logStartOffset: 0,

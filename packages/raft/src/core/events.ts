@@ -44,6 +44,8 @@ export type RaftInput =
   | { readonly kind: 'appended'; readonly endOffset: number }
   /** Writing failed, and the records from `endOffset` onward are lost. */
   | { readonly kind: 'appendFailed'; readonly endOffset: number; readonly detail: string }
+  /** A disk operation has been pending for `stalledMs`. Repeated regularly, unless self-healing is disabled. */
+  | { readonly kind: 'diskStalled'; readonly stalledMs: number }
   | { readonly kind: 'requestReceived'; readonly token: number; readonly request: ServedRequest }
   | { readonly kind: 'responseReceived'; readonly correlation: number; readonly response: SentResponse }
   /** A request failed. The peer may or may not have processed it. */

@@ -54,7 +54,7 @@ export function pollFollower(member: Member, role: Follower): void {
   member.send(role.leader, fetchRequest(member));
 }
 
-function fetchRequest({ local, log, role, config }: Member): FetchRequest {
+export function fetchRequest({ local, log, role, config }: Member): FetchRequest {
   return {
     kind: 'fetch',
     replica: local,

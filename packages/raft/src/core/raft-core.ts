@@ -8,6 +8,7 @@
  */
 import { assert, unreachable, zeroUuid, type Core } from '@tidelog/core';
 import { handleDescribeQuorum } from './describe.ts';
+import { onDiskStalled } from './disk-stall.ts';
 import { handleVote, onVoteResponse, pollElection } from './election.ts';
 import {
   handleEndQuorumEpoch,
@@ -162,6 +163,8 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
         return;
       case 'appendFailed':
         return this.#onAppendFailed(input.endOffset, input.detail);
+      case 'diskStalled':
+        return onDiskStalled(member, input.stalledMs);
       case 'requestReceived':
         return this.#serve(input.token, input.request);
       case 'responseReceived': {

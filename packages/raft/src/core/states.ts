@@ -91,6 +91,11 @@ export interface Leader {
    * fresh-voter.ts).
    */
   readonly caughtUpVoters: Set<number>;
+  /**
+   * The duration that the current disk stall had when the other voters began to keep up without interruption, or
+   * Infinity if they do not (see disk-stall.ts).
+   */
+  outpacedFromMs: number;
   readonly delayedFetches: DelayedFetch[];
   voterChange: VoterChange | undefined;
   /** The UpdateRaftVoter data of each voter at kraft.version 0, which is kept only in memory. */

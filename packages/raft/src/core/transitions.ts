@@ -8,7 +8,7 @@
  *   Prospective ── rejected, or election timeout ──▶ Follower (if it had a leader) or Unattached
  *   Candidate   ── majority of votes ──────────────▶ Leader
  *   Candidate   ── election timeout ───────────────▶ Prospective
- *   Leader      ── quorum lost, or shutdown ───────▶ Resigned
+ *   Leader      ── quorum lost, disk, or shutdown ─▶ Resigned
  *   Resigned    ── election timeout ───────────────▶ Prospective
  *   any state   ── higher epoch ───────────────────▶ Unattached, or Follower if the leader is known
  *
@@ -120,6 +120,7 @@ export function becomeLeader(member: Member): void {
     fetchedVoters: new Set(),
     checkQuorumDeadline: now + config.fetchTimeoutMs * checkQuorumFactor,
     caughtUpVoters: new Set(),
+    outpacedFromMs: Infinity,
     delayedFetches: [],
     voterChange: undefined,
     voterUpdates: new Map(),

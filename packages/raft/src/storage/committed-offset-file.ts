@@ -2,14 +2,17 @@
  * The `committed-offset` file, which remembers the high watermark across restarts so that a node can recognize a leader
  * that lacks committed records.
  *
- * The file is overwritten in place on every commit and is never synced. Any earlier value is a valid lower bound, so a
- * stale, missing or torn file only weakens the check.
+ * The file is overwritten in place in the background and is never synced. Any earlier value is a valid lower bound, so
+ * a stale, missing or torn file only weakens the check.
  */
 import { crc32c, DiskError, type Disk } from '@tidelog/core';
+import { withFile } from './with-file.ts';
 
 export class CommittedOffsetFile {
   readonly #disk: Disk;
   readonly #path: string;
+  #unwritten: number | undefined;
+  #writing: Promise<void> | undefined;
 
   constructor(disk: Disk, metadataDir: string) {
     this.#disk = disk;
@@ -24,18 +27,29 @@ export class CommittedOffsetFile {
     return Number.isSafeInteger(offset) && content.equals(encode(offset)) ? offset : 0;
   }
 
+  /** Starts a write. If one is in progress, only the latest offset is written after it. */
   write(offset: number): void {
-    try {
-      const file = this.#disk.open(this.#path, 'write');
+    this.#unwritten = offset;
+    this.#writing ??= this.#writeLatest();
+  }
+
+  /** Resolves when no write is in progress. */
+  async settled(): Promise<void> {
+    await this.#writing;
+  }
+
+  async #writeLatest(): Promise<void> {
+    while (this.#unwritten !== undefined) {
+      const content = encode(this.#unwritten);
+      this.#unwritten = undefined;
       try {
-        file.write([encode(offset)], 0);
-      } finally {
-        file.close();
+        await withFile(this.#disk.openAsync(this.#path, 'write'), (file) => file.writeAsync([content], 0));
+      } catch (error) {
+        // The log is on the same disk and reports its failures. The next commit retries this write.
+        if (!(error instanceof DiskError)) throw error;
       }
-    } catch (error) {
-      // The log is on the same disk and reports its failures. The next commit retries this write.
-      if (!(error instanceof DiskError)) throw error;
     }
+    this.#writing = undefined;
   }
 }
 

@@ -36,8 +36,8 @@ export class ConflictMarker {
     throw new LogConflictError(this.#metadataDir, this.#disk.readFile(this.#path).toString().trim());
   }
 
-  write(detail: string): void {
-    this.#disk.replaceFile(this.#path, Buffer.from(`${detail}\n`));
+  write(detail: string): Promise<void> {
+    return this.#disk.replaceFileAsync(this.#path, Buffer.from(`${detail}\n`));
   }
 
   remove(): void {

@@ -18,6 +18,7 @@ export interface MetadataLogOptions {
   readonly onProgress: () => void;
   /** Called when the accepted batches from `endOffset` onward are lost. */
   readonly onLost: (endOffset: number) => void;
+  /** Called when the log's directory has failed. The log is unusable until the node restarts. */
   readonly onOffline: (error: Error) => void;
 }
 
@@ -31,6 +32,7 @@ export class MetadataLog {
   readonly #log: PartitionLog;
   /** The required base offset of the next batch: the end of all accepted batches, including unwritten ones. */
   #acceptedEnd: number;
+  #appendFailure: string | undefined;
 
   constructor(options: MetadataLogOptions) {
     this.#options = options;
@@ -41,6 +43,11 @@ export class MetadataLog {
       onAppended: (endOffset) => this.#onAppended(endOffset),
       onFailed: (error, detail) => this.#onFailed(`${detail} (error ${error})`),
     };
+  }
+
+  /** The reason why the last append failed, or undefined if it succeeded. */
+  get appendFailure(): string | undefined {
+    return this.#appendFailure;
   }
 
   /** Appends a batch. Returns undefined if the log rejects it or an earlier failure has made it obsolete. */
@@ -63,12 +70,12 @@ export class MetadataLog {
 
   async truncate(endOffset: number): Promise<void> {
     this.#acceptedEnd = Math.min(this.#acceptedEnd, endOffset);
-    await this.#log.truncateTo(endOffset);
+    await this.#log.truncateTo(endOffset).finally(() => this.#reportIfOffline());
   }
 
   async restartAt({ offset }: OffsetAndEpoch): Promise<void> {
     this.#acceptedEnd = offset;
-    await this.#log.truncateFullyAndStartAt(offset);
+    await this.#log.truncateFullyAndStartAt(offset).finally(() => this.#reportIfOffline());
   }
 
   commit(highWatermark: number): void {
@@ -85,19 +92,27 @@ export class MetadataLog {
   }
 
   #onAppended(endOffset: number): void {
+    this.#appendFailure = undefined;
     this.#options.step({ kind: 'appended', endOffset });
     this.#options.onProgress();
   }
 
   #onFailed(detail: string): void {
-    const { offline, path, logEndOffset } = this.#log;
-    this.#lose(logEndOffset, offline === undefined ? `${detail}; free disk space in ${path}` : detail);
-    if (offline !== undefined) this.#options.onOffline(offline);
+    const { path, logEndOffset } = this.#log;
+    this.#lose(logEndOffset, detail, `; free disk space in ${path}`);
   }
 
-  #lose(endOffset: number, detail: string): void {
+  #lose(endOffset: number, detail: string, advice = ''): void {
     this.#acceptedEnd = endOffset;
+    if (this.#reportIfOffline()) return;
+    this.#appendFailure = detail;
     this.#options.onLost(endOffset);
-    this.#options.step({ kind: 'appendFailed', endOffset, detail });
+    this.#options.step({ kind: 'appendFailed', endOffset, detail: detail + advice });
+  }
+
+  #reportIfOffline(): boolean {
+    const { offline } = this.#log;
+    if (offline !== undefined) this.#options.onOffline(offline);
+    return offline !== undefined;
   }
 }

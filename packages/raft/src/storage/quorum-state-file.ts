@@ -15,11 +15,17 @@ export class QuorumStateFile {
   readonly #disk: Disk;
   readonly #path: string;
   readonly #nodeId: number;
+  #durableEpoch = 0;
 
   constructor(disk: Disk, metadataDir: string, nodeId: number) {
     this.#nodeId = nodeId;
     this.#disk = disk;
     this.#path = `${metadataDir}/${fileName}`;
+  }
+
+  /** The epoch in the file, as of the last completed read or write. */
+  get durableEpoch(): number {
+    return this.#durableEpoch;
   }
 
   /** Returns the stored state, or undefined if the file does not exist. Throws if the file is corrupt. */
@@ -31,10 +37,16 @@ export class QuorumStateFile {
       if (error instanceof DiskError && error.code === 'ENOENT') return undefined;
       throw error;
     }
-    return parse(text, this.#path, this.#nodeId);
+    const state = parse(text, this.#path, this.#nodeId);
+    this.#durableEpoch = state.leaderEpoch;
+    return state;
   }
 
-  write(state: QuorumState, { kraftVersion, voterIds }: { kraftVersion: number; voterIds: readonly number[] }): void {
+  /** Resolves when the state is durable. Writes must not overlap. */
+  async write(
+    state: QuorumState,
+    { kraftVersion, voterIds }: { kraftVersion: number; voterIds: readonly number[] },
+  ): Promise<void> {
     const { leaderId, leaderEpoch, voted } = state;
     const votedId = voted?.id ?? -1;
     const content =
@@ -49,7 +61,8 @@ export class QuorumStateFile {
             data_version: 0,
           }
         : { leaderId, leaderEpoch, votedId, votedDirectoryId: voted?.directoryId ?? zeroUuid, data_version: 1 };
-    this.#disk.replaceFile(this.#path, Buffer.from(JSON.stringify({ ...content, fresh: state.isFresh })));
+    await this.#disk.replaceFileAsync(this.#path, Buffer.from(JSON.stringify({ ...content, fresh: state.isFresh })));
+    this.#durableEpoch = leaderEpoch;
   }
 }
 

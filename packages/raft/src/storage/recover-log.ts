@@ -67,6 +67,6 @@ export async function recoverMetadataLog(options: RecoverLogOptions): Promise<nu
   if (log.logEndOffset !== endOffset) throw new Error(`failed to write to ${log.path}: check the free disk space`);
   new ConflictMarker(disk, log.path).remove();
   const state = { leaderId: local.id, leaderEpoch: epoch, voted: local, isAuthoritative: voters === undefined };
-  stateFile.write(state, { kraftVersion: voters === undefined ? 0 : 1, voterIds: [local.id] });
+  await stateFile.write(state, { kraftVersion: voters === undefined ? 0 : 1, voterIds: [local.id] });
   return epoch;
 }

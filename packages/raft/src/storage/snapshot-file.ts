@@ -3,14 +3,12 @@
  * whole file is rejected if it is truncated, has an invalid CRC, lacks the header or footer, or has data after the
  * footer.
  */
-import { Chunks, type Disk } from '@tidelog/core';
+import { Chunks } from '@tidelog/core';
 import { batchHeaderLength, readBatchHeader, recordsOf, verifyCrc, type BatchHeader } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { VoterSet } from '../core/voter-set.ts';
 import type { SnapshotReader } from '../raft-listener.ts';
 import { readControls } from './control-codec.ts';
-
-const readAheadBytes = 1 << 20;
 
 /** Thrown for a corrupt or incomplete snapshot. The message gives the file and the cause. */
 export class SnapshotError extends Error {
@@ -30,14 +28,14 @@ interface SnapshotBatch {
   readonly position: number;
 }
 
-/** Reads and verifies the whole file and returns its control data. Throws a SnapshotError if it is corrupt. */
-export function verifySnapshot(disk: Disk, path: string): SnapshotContent {
+/** Verifies the content of a file and returns its control data. Throws a SnapshotError if it is corrupt. */
+export function verifySnapshot(file: Buffer, path: string): SnapshotContent {
   let state: 'start' | 'open' | 'ended' = 'start';
   let voters: VoterSet | undefined;
   let kraftVersion = 0;
   let lastContainedLogTimestamp = -1;
   let sizeInBytes = 0;
-  for (const { header, bytes, position } of snapshotBatches(disk, path)) {
+  for (const { header, bytes, position } of snapshotBatches(file, path)) {
     if (state === 'ended') throw new SnapshotError(`${path} has data after the snapshot footer, at byte ${position}`);
     sizeInBytes = position + header.sizeInBytes;
     if (!header.isControl) {
@@ -62,7 +60,7 @@ export function verifySnapshot(disk: Disk, path: string): SnapshotContent {
 
 /** Creates the reader that is passed to listeners. The file must already be verified. */
 export function snapshotReader(
-  disk: Disk,
+  file: Buffer,
   path: string,
   { offset, epoch }: OffsetAndEpoch,
   { lastContainedLogTimestamp, sizeInBytes }: SnapshotContent,
@@ -73,7 +71,7 @@ export function snapshotReader(
     lastContainedLogTimestamp,
     sizeInBytes,
     *records() {
-      for (const { header, bytes } of snapshotBatches(disk, path)) {
+      for (const { header, bytes } of snapshotBatches(file, path)) {
         if (header.isControl) continue;
         for (const { value } of recordsOf(bytes, header)) if (value !== null) yield value;
       }
@@ -81,35 +79,20 @@ export function snapshotReader(
   };
 }
 
-function* snapshotBatches(disk: Disk, path: string): Generator<SnapshotBatch> {
-  const file = disk.open(path, 'read');
-  try {
-    const size = file.size();
-    let buffer: Buffer = Buffer.alloc(0);
-    let bufferAt = 0;
-    const at = (position: number, length: number): Buffer => {
-      if (position < bufferAt || position + length > bufferAt + buffer.length) {
-        buffer = file.read(position, Math.max(length, Math.min(readAheadBytes, size - position)));
-        bufferAt = position;
-      }
-      return buffer.subarray(position - bufferAt, position - bufferAt + length);
-    };
-    for (let position = 0; position < size;) {
-      const truncated = new SnapshotError(`${path} is truncated in the batch at byte ${position}`);
-      if (size - position < batchHeaderLength) throw truncated;
-      const header = readBatchHeader(Chunks.of(at(position, batchHeaderLength)));
-      if (header === undefined || header.sizeInBytes < batchHeaderLength || header.magic !== 2) {
-        throw new SnapshotError(`${path} has an invalid record batch header at byte ${position}`);
-      }
-      if (header.sizeInBytes > size - position) throw truncated;
-      const bytes = Chunks.of(at(position, header.sizeInBytes));
-      if (bytes.byteLength < header.sizeInBytes) throw truncated;
-      if (!verifyCrc(bytes, 0, header))
-        throw new SnapshotError(`${path} has an invalid CRC in the batch at byte ${position}`);
-      yield { header, bytes, position };
-      position += header.sizeInBytes;
+function* snapshotBatches(file: Buffer, path: string): Generator<SnapshotBatch> {
+  for (let position = 0; position < file.length;) {
+    const rest = file.subarray(position);
+    const truncated = (): Error => new SnapshotError(`${path} is truncated in the batch at byte ${position}`);
+    if (rest.length < batchHeaderLength) throw truncated();
+    const header = readBatchHeader(Chunks.of(rest));
+    if (header === undefined || header.sizeInBytes < batchHeaderLength || header.magic !== 2) {
+      throw new SnapshotError(`${path} has an invalid record batch header at byte ${position}`);
     }
-  } finally {
-    file.close();
+    if (header.sizeInBytes > rest.length) throw truncated();
+    const bytes = Chunks.of(rest.subarray(0, header.sizeInBytes));
+    if (!verifyCrc(bytes, 0, header))
+      throw new SnapshotError(`${path} has an invalid CRC in the batch at byte ${position}`);
+    yield { header, bytes, position };
+    position += header.sizeInBytes;
   }
 }

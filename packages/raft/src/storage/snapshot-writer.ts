@@ -3,12 +3,13 @@
  * batches of limited size, and a footer batch. The data goes to a `.part` file that is synced and then renamed. The
  * writer yields to the event loop between batches, so that a large metadata image does not delay elections.
  */
-import type { World } from '@tidelog/core';
+import type { Disk } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { ControlRecord } from '../core/log-batch.ts';
 import type { VoterSet } from '../core/voter-set.ts';
 import { buildControls } from './control-codec.ts';
+import { withFile } from './with-file.ts';
 
 /** The target size of a batch, which is also the amount written per event loop iteration. */
 const batchBytes = 256 * 1024;
@@ -52,19 +53,16 @@ function* snapshotBytes(input: SnapshotInput): Generator<Buffer> {
   yield buildControls({ baseOffset: offset, epoch: id.epoch, timestamp, controls: footer });
 }
 
-/** Writes a snapshot to `path` and syncs it. The caller renames the file. */
-export async function writeSnapshot(world: World, path: string, input: SnapshotInput): Promise<void> {
-  const file = world.disk.open(path, 'write');
-  try {
-    file.truncate(0);
+/** Writes a snapshot to `path` and syncs it. Returns its size. The caller renames the file. */
+export function writeSnapshot(disk: Disk, path: string, input: SnapshotInput): Promise<number> {
+  return withFile(disk.openAsync(path, 'write'), async (file) => {
+    await file.truncateAsync(0);
     let position = 0;
     for (const bytes of snapshotBytes(input)) {
-      file.write([bytes], position);
+      await file.writeAsync([bytes], position);
       position += bytes.length;
-      await new Promise<void>((resolve) => world.timers.endOfTurn(resolve));
     }
     await file.sync();
-  } finally {
-    file.close();
-  }
+    return position;
+  });
 }

@@ -14,12 +14,12 @@ function emptyDisk(): ReturnType<typeof memoryWorld> {
   return world;
 }
 
-test('quorum-state round-trips through the JSON format of Kafka in versions 0 and 1', () => {
+test('quorum-state round-trips through the JSON format of Kafka in versions 0 and 1', async () => {
   const { disk } = emptyDisk();
   const file = new QuorumStateFile(disk, directory, 1);
   expect(file.read()).toBeUndefined();
   const state = { leaderId: 3, leaderEpoch: 7, voted: voter, isAuthoritative: false };
-  file.write(state, { kraftVersion: 1, voterIds: [1, 3] });
+  await file.write(state, { kraftVersion: 1, voterIds: [1, 3] });
   expect(JSON.parse(disk.readFile('/a/quorum-state').toString())).toEqual({
     leaderId: 3,
     leaderEpoch: 7,
@@ -28,7 +28,7 @@ test('quorum-state round-trips through the JSON format of Kafka in versions 0 an
     data_version: 1,
   });
   expect(file.read()).toEqual(state);
-  file.write(state, { kraftVersion: 0, voterIds: [1, 3] });
+  await file.write(state, { kraftVersion: 0, voterIds: [1, 3] });
   expect(JSON.parse(disk.readFile('/a/quorum-state').toString())).toEqual({
     clusterId: '',
     leaderId: 3,
@@ -63,7 +63,7 @@ async function someSnapshot(): Promise<{ bytes: Buffer; id: { offset: number; ep
   await store.create(input);
   expect(store.load()).toEqual([id]);
   expect(store.content(id)).toMatchObject({ kraftVersion: 1, lastContainedLogTimestamp: 99 });
-  expect([...store.reader(id).records()]).toEqual(records);
+  expect([...(await store.reader(id)).records()]).toEqual(records);
   return { id, bytes: world.disk.readFile('/a/00000000000000000012-0000000003.checkpoint') };
 }
 
@@ -71,12 +71,12 @@ test('a snapshot transfer resumes after a restart and the snapshot is installed'
   const { id, bytes } = await someSnapshot();
   const world = emptyDisk();
   const first = new SnapshotStore(world, directory);
-  expect(first.openPart(id)).toBe(0);
-  first.writePart(id, 0, bytes.subarray(0, 1000));
+  expect(await first.openPart(id)).toBe(0);
+  await first.writePart(id, 0, bytes.subarray(0, 1000));
   const second = new SnapshotStore(world, directory);
   expect(second.load()).toEqual([]);
-  expect(second.openPart(id)).toBe(1000);
-  second.writePart(id, 1000, bytes.subarray(1000));
+  expect(await second.openPart(id)).toBe(1000);
+  await second.writePart(id, 1000, bytes.subarray(1000));
   expect(await second.install(id, bytes.length)).toMatchObject({ sizeInBytes: bytes.length });
   expect(second.load()).toEqual([id]);
 });
@@ -85,9 +85,9 @@ test('a truncated, modified or overlong snapshot is rejected and deleted', async
   const { id, bytes } = await someSnapshot();
   const world = emptyDisk();
   const store = new SnapshotStore(world, directory);
-  const install = (content: Buffer): Promise<unknown> => {
-    store.discardPart(id);
-    store.writePart(id, 0, content);
+  const install = async (content: Buffer): Promise<unknown> => {
+    await store.discardPart(id);
+    await store.writePart(id, 0, content);
     return store.install(id, content.length);
   };
   for (const length of [1, 60, 61, 1000, bytes.length - 80, bytes.length - 1]) {

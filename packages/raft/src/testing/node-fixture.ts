@@ -40,6 +40,7 @@ export interface FixtureOptions {
   readonly transport?: Transport;
   readonly config?: Partial<RaftConfig>;
   readonly logger?: Logger;
+  readonly isHealingEnabled?: boolean;
   readonly beforeStart?: (node: RaftNode) => void;
 }
 
@@ -74,6 +75,7 @@ export async function openNode(options: FixtureOptions): Promise<Fixture> {
     listeners: options.listeners ?? [{ name: 'CONTROLLER', host: 'localhost', port: 9090 + nodeId }],
     transport: options.transport ?? unreachablePeers,
     config: { ...defaultRaftConfig, ...options.config },
+    isHealingEnabled: () => options.isHealingEnabled ?? true,
     onFatal: (error) => failures.push(error),
   });
   options.beforeStart?.(node);

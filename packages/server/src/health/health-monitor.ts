@@ -148,7 +148,7 @@ export class HealthMonitor {
       role === undefined ? noBrokerObservation : await scheduler.run(role.observer.observePartitions(reassignments));
     const remote = await scheduler.run(observeRemoteStorage(this.#parts, role?.broker));
     const limits = await scheduler.run(this.#limits.observe());
-    const { isLeaderConfirmed, leaderId } = raft.state();
+    const { isLeaderConfirmed, leaderId, diskFault } = raft.state();
     return {
       ...observed,
       ...role?.shareObserver.observe(),
@@ -171,6 +171,7 @@ export class HealthMonitor {
         isFull: freeSpace !== 'normal' || (usableBytes >= 0 && usableBytes < minUsableBytes),
         pendingWriteMs: pendingWrites.get(directoryId) ?? 0,
       })),
+      metadataDisk: diskFault && { ...diskFault, path: config.metadataLogDir },
       recentLog: this.#log.entries(),
     };
   }

@@ -53,6 +53,7 @@ export function createQuorumMember(
       traffic,
     }),
     config: raftConfig(config),
+    isHealingEnabled: () => config.settings.current['self.healing.enable'],
   });
 }
 

@@ -8,16 +8,13 @@
  *  - Leader completeness: a leader has all records below the high watermarks of earlier leaders (KIP-101, KIP-966).
  *  - No log start offset passes the boundary that retention and DeleteRecords requests allow.
  */
-import { crc32c, type Millis } from '@tidelog/core';
+import { crc32c } from '@tidelog/core';
 import type { Replica } from '@tidelog/broker';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { shareStateTopic } from '../share/share-settings.ts';
 import { Violation } from '../violation.ts';
 import { partitionKey } from './partition-key.ts';
-
-/** A node that has been running in a quorum epoch for this long must have persisted that epoch. */
-const settledMs: Millis = 1000;
 
 interface Leadership {
   readonly node: number;
@@ -38,8 +35,6 @@ export class ClusterWatch {
   readonly #quorumLeaders = new Map<number, number>();
   /** The last observed epoch of each metadata log replica, keyed by node ID and directory ID. */
   readonly #quorumEpochs = new Map<string, number>();
-  /** Each metadata log replica's current epoch, and the interval in which it was observed running in that epoch. */
-  readonly #settledEpochs = new Map<string, { readonly epoch: number; readonly since: Millis; until: Millis }>();
   readonly #metadata = new Map<number, string>();
   readonly #partitions = new Map<string, PartitionState>();
   polls = 0;
@@ -64,18 +59,18 @@ export class ClusterWatch {
    * Checks that the epoch and vote are on disk at startup. Raft persists them before acting on them (Raft, figure 2).
    */
   onStart(node: SimNode): void {
-    const known = this.#settledEpochs.get(replicaOf(node));
-    if (known === undefined || known.until - known.since < settledMs) return;
+    const known = this.#quorumEpochs.get(replicaOf(node));
+    if (known === undefined) return;
     for (const volume of node.volumes) {
       const { mountPoint, disk } = volume;
       const path = `${mountPoint}/__cluster_metadata-0/quorum-state`;
       if (disk.stat(path) === undefined) continue;
       const text = volume.withoutFaults(() => disk.readFile(path)).toString('utf8');
       const { leaderEpoch } = JSON.parse(text) as { leaderEpoch: number };
-      if (leaderEpoch >= known.epoch) continue;
+      if (leaderEpoch >= known) continue;
       this.#fail(
         'vote forgotten',
-        `node ${node.id} was in epoch ${known.epoch}, but its quorum-state file has epoch ${leaderEpoch}`,
+        `node ${node.id} was in epoch ${known}, but its quorum-state file has epoch ${leaderEpoch}`,
       );
     }
   }
@@ -95,19 +90,14 @@ export class ClusterWatch {
   #checkQuorum(node: SimNode): void {
     const state = node.node?.raft.state();
     if (state === undefined) return;
-    const { leaderEpoch, role } = state;
+    const { leaderEpoch, durableEpoch, role } = state;
     const replica = replicaOf(node);
     const known = this.#quorumEpochs.get(replica) ?? -1;
     if (leaderEpoch < known) {
       this.#fail('epoch forgotten', `node ${node.id} went back from quorum epoch ${known} to ${leaderEpoch}`);
     }
-    // Do not record the epoch of a busy node, because it may not be on disk yet. A node persists a new epoch in its
-    // next event loop iteration, which may be seconds away under CPU starvation.
-    const isBusy = (node.owner?.busyUntil ?? 0) > this.#cluster.scheduler.now;
-    if (!isBusy) this.#quorumEpochs.set(replica, leaderEpoch);
-    // A node with a full disk cannot persist its new epoch, and does not act on that epoch until it has.
-    if (node.hasFullVolume) this.#settledEpochs.delete(replica);
-    else if (node.state === 'up' && !node.isPaused && !isBusy) this.#settle(replica, leaderEpoch);
+    // A node may be in a later epoch while it waits for the disk, but it sends no message in that epoch yet.
+    this.#quorumEpochs.set(replica, durableEpoch);
     if (role !== 'leader') return;
     const leader = this.#quorumLeaders.get(leaderEpoch);
     if (leader !== undefined && leader !== node.id) {
@@ -117,13 +107,6 @@ export class ClusterWatch {
       );
     }
     this.#quorumLeaders.set(leaderEpoch, node.id);
-  }
-
-  #settle(replica: string, epoch: number): void {
-    const { now } = this.#cluster.scheduler;
-    const known = this.#settledEpochs.get(replica);
-    if (known?.epoch === epoch) known.until = now;
-    else this.#settledEpochs.set(replica, { epoch, since: now, until: now });
   }
 
   #onMetadata(node: SimNode, baseOffset: number, content: string): void {

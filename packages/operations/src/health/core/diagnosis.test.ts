@@ -80,6 +80,17 @@ test('a partition between two brokers that both reach the controller names both 
   ]);
 });
 
+test.each([
+  ['disk-full', { kind: 'full', detail: 'ENOSPC: quorum-state', remedy: 'free disk space' }],
+  ['disk-failed', { kind: 'failed', detail: 'EACCES: quorum-state', remedy: 'make it writable' }],
+  ['disk-hung', { kind: 'stalled', stalledMs: 3000 }],
+] as const)('a node that has left the quorum because of its disk is reported as %s', (cause, fault) => {
+  const faulty = report(3, { leaderId: -1, metadataDisk: { ...fault, path: '/metadata' } });
+  expect(problems({ reports: [report(1), report(2), faulty] })).toEqual([
+    expect.stringContaining(`${cause}: The metadata disk of node 3 (/metadata)`),
+  ]);
+});
+
 test('a leader that cannot reach a majority does not count as an active controller', () => {
   const closed = { kind: 'connectionRefused' } as const;
   expect(diagnoseNode(report(1, {}, { 2: closed, 3: closed }))[0]).toMatchObject({ cause: 'no-quorum' });

@@ -1,6 +1,7 @@
 /** Diagnoses the resources of each node: disks, limits, certificates, the clock, and what it recently logged. */
 import type { Finding } from '../../views/health.ts';
 import { finding, type Cause } from './causes.ts';
+import { hasQuorum } from './examination.ts';
 import type { DirectoryReport, LogEntry, NodeReport } from './node-report.ts';
 import { duration, numbered, someOf } from './phrases.ts';
 
@@ -15,7 +16,8 @@ export function hostFindings(reports: readonly NodeReport[]): Finding[] {
   ];
 }
 
-function diskFindings({ nodeId, stallMs, directories, corruptReplicas }: NodeReport): Finding[] {
+function diskFindings(report: NodeReport): Finding[] {
+  const { nodeId, stallMs, directories, metadataDisk, corruptReplicas } = report;
   const check = ({ path, error, isFull, usableBytes, pendingWriteMs }: DirectoryReport): Finding[] => {
     const subject = `The disk of node ${nodeId} (${path})`;
     if (error !== undefined) return [finding('disk-failed', `${subject} has failed: ${error}.`, { nodeId })];
@@ -29,10 +31,26 @@ function diskFindings({ nodeId, stallMs, directories, corruptReplicas }: NodeRep
     return isFull ? [finding('disk-full', problem, { nodeId })] : [];
   };
   const corrupt = `The log of ${someOf(corruptReplicas)} on broker ${nodeId} is corrupt or unreadable.`;
+  const isReported = directories.some((one) => one.path === metadataDisk?.path && check(one).length > 0);
   return [
     ...directories.flatMap(check),
+    ...(isReported ? [] : metadataDiskFindings(report)),
     ...(corruptReplicas.length > 0 ? [finding('corrupt-log', corrupt, { nodeId })] : []),
   ];
+}
+
+function metadataDiskFindings(report: NodeReport): Finding[] {
+  const { nodeId, stallMs, metadataDisk: fault } = report;
+  if (fault === undefined) return [];
+  const subject = `The metadata disk of node ${nodeId} (${fault.path})`;
+  if (fault.kind === 'stalled') {
+    if (fault.stalledMs < stallMs / 3 && hasQuorum(report)) return [];
+    const problem = `${subject} has not completed an operation for ${duration(fault.stalledMs)}.`;
+    return [finding('disk-hung', problem, { nodeId, remedy: 'Check the device or network volume.' })];
+  }
+  const problem = `${subject} rejects writes, so the node cannot replicate metadata: ${fault.detail}.`;
+  const remedy = `On node ${nodeId}, ${fault.remedy}.`;
+  return [finding(fault.kind === 'full' ? 'disk-full' : 'disk-failed', problem, { nodeId, remedy })];
 }
 
 function limitFindings({ nodeId, limits = [] }: NodeReport): Finding[] {
@@ -81,6 +99,7 @@ const loggedCauses: readonly (readonly [RegExp, Cause | undefined])[] = [
     /^the metadata quorum has no|^fenced a broker|^the certificate of|^the disk is (nearly full|not completing)/,
     undefined,
   ],
+  [/^cannot write Raft state|^failed to append to the metadata log/, undefined],
   [/log director(y|ies are) offline|^cannot (back up|check who owns) .*; retrying$/, undefined],
 ];
 

@@ -103,7 +103,9 @@ function nodeFinding(node: Evidence, examination: Examination, isQuorumLost: boo
     [...probes, ...asVoter].some(responds) ||
     (!isQuorumLost && asBroker.some(({ isFenced, outlivedSession }) => !isFenced && outlivedSession === true));
   if (!isRunning) return unreachableFinding(node, [...probes, ...asVoter][0]);
-  if (report !== undefined && !hasQuorum(report) && !isQuorumLost) return isolationFinding(report);
+  // A node that cannot write its Raft state leaves the quorum although the network works. `hostFindings` reports it.
+  const isIsolated = report !== undefined && !hasQuorum(report) && report.metadataDisk === undefined;
+  if (isIsolated && !isQuorumLost) return isolationFinding(report);
   if (broker?.isFenced === true) {
     const state = report?.brokerState === undefined ? '' : ` (state: ${report.brokerState})`;
     return finding('broker-fenced', `Broker ${nodeId} is running${state} but fenced, so it serves no clients.`, {

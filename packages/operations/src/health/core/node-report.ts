@@ -20,6 +20,8 @@ export interface NodeReport {
   readonly brokers: readonly BrokerPeer[];
   readonly metadata: MetadataSummary;
   readonly directories: readonly DirectoryReport[];
+  /** Absent if the node can read and write its metadata log and Raft state. */
+  readonly metadataDisk?: MetadataDiskFault | undefined;
   /** The names of local replicas whose log is corrupt or cannot be opened although its directory is online. */
   readonly corruptReplicas: readonly string[];
   readonly reassignments: readonly ReassignmentReport[];
@@ -117,6 +119,11 @@ export interface DirectoryReport {
   /** The longest time that a write has been pending without progress. */
   readonly pendingWriteMs: number;
 }
+
+type MetadataDiskFault = { readonly path: string } & (
+  | { readonly kind: 'stalled'; readonly stalledMs: number }
+  | { readonly kind: 'full' | 'failed'; readonly detail: string; readonly remedy: string }
+);
 
 export interface LimitReport {
   /** The name of the setting, for example `max.producer.ids` or `acls in max.state.bytes`. */
