@@ -213,6 +213,31 @@ describe('Controller', () => {
     expect(harness.controller.image.cluster.broker(1)?.fenced).toBe(false);
   });
 
+  describe('when two brokers on other nodes stop sending heartbeats', () => {
+    async function afterSilence(harness: ShellHarness): Promise<{ isActive: boolean; fenced: unknown[] }> {
+      harness.quorum.lead();
+      for (const id of [2, 3]) {
+        const broker = harness.controller.image.cluster.broker(id);
+        await (broker === undefined ? harness.bringUp(id) : harness.heartbeat(id, broker.epoch));
+      }
+      harness.world.pass(9000);
+      harness.quorum.commit();
+      const { isActive, image } = harness.controller;
+      return { isActive, fenced: [2, 3].map((id) => image.cluster.broker(id)?.fenced) };
+    }
+
+    it('resigns instead of fencing them, but fences them if it is elected again', async () => {
+      const harness = new ShellHarness();
+      expect(await afterSilence(harness)).toEqual({ isActive: false, fenced: [false, false] });
+      expect(await afterSilence(harness)).toEqual({ isActive: true, fenced: [true, true] });
+    });
+
+    it('fences them if self.healing.enable is false', async () => {
+      const harness = new ShellHarness({ 'self.healing.enable': false });
+      expect(await afterSilence(harness)).toEqual({ isActive: true, fenced: [true, true] });
+    });
+  });
+
   describe('after a broker disconnects', () => {
     async function isFencedEarly(listens: { before: boolean; after: boolean }): Promise<boolean | undefined> {
       const harness = await active();

@@ -51,7 +51,7 @@ import { BrokerSessions } from './core/broker-sessions.ts';
 import { ControllerState } from './core/controller-state.ts';
 import type { Decision, DecisionContext } from './core/decision.ts';
 import { decideBootstrap } from './core/decisions/bootstrap.ts';
-import { decideFenceStaleBroker } from './core/decisions/fence-stale-brokers.ts';
+import { decideFenceStaleBroker, isControllerCutOff } from './core/decisions/fence-stale-brokers.ts';
 import { MetadataBudget } from './core/metadata-limits.ts';
 import { decidePeriodic } from './core/periodic-decisions.ts';
 import { partPauseMs, PeriodicCore, type PeriodicInput, type PeriodicWork } from './core/periodic-work.ts';
@@ -76,6 +76,11 @@ export interface ControllerOptions {
 const recordsPerBatch = 10_000;
 /** The number of records to decode before yielding to the event loop. */
 const recordsPerStep = 256;
+/**
+ * For this many session timeouts after it has resigned because brokers were silent, a controller fences them instead.
+ * Brokers that no controller can reach are therefore fenced after at most one resignation of each controller.
+ */
+const sessionsBetweenResignations = 10;
 
 export class Controller {
   readonly #options: ControllerOptions;
@@ -90,6 +95,7 @@ export class Controller {
   /** The Raft epoch in which this node is the active controller, or undefined on a standby. */
   #activeEpoch: number | undefined;
   #lastAppended = -1;
+  #resignedAt = -Infinity;
   readonly #awaitingActivation: (() => void)[] = [];
 
   constructor(options: ControllerOptions) {
@@ -398,8 +404,23 @@ export class Controller {
     if (unfinished === true) this.#periodic.submit({ kind: 'unfinished', work });
   }
 
+  /** Resigns and returns true if this controller would otherwise fence brokers that are probably healthy. */
+  #resignIfCutOff(): boolean {
+    const { raft, settings, nodeId } = this.#options;
+    const epoch = this.#activeEpoch;
+    if (epoch === undefined || !settings.current['self.healing.enable']) return false;
+    const context = this.#context();
+    const pauseMs = sessionsBetweenResignations * settings.current['broker.session.timeout.ms'];
+    if (context.now - this.#resignedAt < pauseMs || raft.state().voters.length < 2) return false;
+    if (!isControllerCutOff(context, nodeId)) return false;
+    this.#resignedAt = context.now;
+    raft.resign({ epoch, reason: 'it receives no heartbeats from several brokers, so its own network may be faulty' });
+    this.#becomeStandby();
+    return true;
+  }
+
   #fenceStaleBrokers(): void {
-    while (this.isActive) {
+    while (this.isActive && !this.#resignIfCutOff()) {
       const stale = decideFenceStaleBroker(this.#context());
       if (stale === undefined) return;
       const { brokerId, reason, records, unfinished } = stale;

@@ -197,6 +197,18 @@ export class BrokerSessions {
     return [...this.#sessions].filter(([, { expiresAt }]) => expiresAt <= now).map(([brokerId]) => brokerId);
   }
 
+  /**
+   * Returns true if the broker's process may be running, but its heartbeats do not arrive: its connection has closed,
+   * or half of its session has passed.
+   */
+  isSilent(brokerId: number, now: Millis): boolean {
+    const session = this.#sessions.get(brokerId);
+    if (session?.cause === 'connectionLost') return true;
+    if (session?.cause !== 'sessionTimeout') return false;
+    const halfMs = this.#settings.current['broker.session.timeout.ms'] / 2;
+    return session.connectionId === undefined || session.timeoutAt - now < halfMs;
+  }
+
   expiryCause(brokerId: number): ExpiryCause {
     return this.#sessions.get(brokerId)?.cause ?? 'sessionTimeout';
   }

@@ -53,6 +53,20 @@ export function decideFenceStaleBroker(context: DecisionContext): StaleBroker | 
   return undefined;
 }
 
+/**
+ * Returns true if a session has expired and the fault is more likely the controller's than the broker's, because
+ * several brokers on other nodes are silent at once. A successor that has never heard from the same brokers fences
+ * them, unless it hears from no other node either.
+ */
+export function isControllerCutOff({ image, sessions, now }: DecisionContext, nodeId: number): boolean {
+  const expired = sessions.expired(now);
+  if (expired.length === 0) return false;
+  const others = [...image.cluster.brokers.values()].filter(({ id, fenced }) => id !== nodeId && !fenced);
+  const silent = others.map(({ id }) => id).filter((id) => sessions.isSilent(id, now));
+  const suspects = silent.length === others.length ? silent : silent.filter((id) => sessions.metadataOffset(id) >= 0);
+  return suspects.length >= 2 && suspects.some((id) => expired.includes(id));
+}
+
 function fencing({ id, epoch }: BrokerImage): MetadataRecord {
   return { type: 'brokerRegistrationChange', brokerId: id, brokerEpoch: epoch, fenced: true };
 }
