@@ -83,7 +83,7 @@ class FaultyQuorum {
         if (this.lose({ ...link, responseBytes: 0 }) === 'request') return lost;
         const response = await this.#quorum.transport.send(call);
         if (api.name === 'Vote') this.#checkDurable(to.nodeId, response);
-        const responseBytes = api.response.encode(response as never, api.latestStable).byteLength;
+        const responseBytes = api.response.encode(response, api.latestStable).byteLength;
         return this.lose({ ...link, responseBytes }) === 'response' ? lost : response;
       },
     };

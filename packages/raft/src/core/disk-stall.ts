@@ -25,7 +25,8 @@ function resignIfOutpaced(member: Member, role: Leader, stalledMs: number): void
   // Followers that received no records look fast even if they are not. The doubling ends the rotation in that case.
   const count = now - stallResignations.lastAt < repeatWindowMs ? stallResignations.count : 0;
   if (stalledMs - role.outpacedFromMs < (config.fetchTimeoutMs / 2) * 2 ** count) return;
-  member.stallResignations = { count: count + 1, lastAt: now };
+  stallResignations.count = count + 1;
+  stallResignations.lastAt = now;
   becomeResigned(member, `the metadata disk has not completed an operation for ${stalledMs} ms`);
 }
 

@@ -89,7 +89,7 @@ export class Member {
   shutdownDeadline: number | undefined;
   isShutDown = false;
   /** The recent resignations for a stalled disk. See disk-stall.ts. */
-  stallResignations = { count: 0, lastAt: -Infinity };
+  readonly stallResignations = { count: 0, lastAt: -Infinity };
   /** True if the member has become eligible to vote, in this process or according to its `quorum-state` file. */
   hasParticipated: boolean;
   /** True if no other voter can have a committed record that this member lacks. See fresh-voter.ts. */

@@ -91,6 +91,13 @@ test.each([
   ]);
 });
 
+test('a brief disk stall does not hide a network partition', () => {
+  const isolated = report(3, { leaderId: -1, metadataDisk: { kind: 'stalled', stalledMs: 500, path: '/metadata' } });
+  expect(problems({ reports: [report(1), report(2), isolated] })).toEqual([
+    expect.stringContaining('network-partition: Node 3'),
+  ]);
+});
+
 test('a leader that cannot reach a majority does not count as an active controller', () => {
   const closed = { kind: 'connectionRefused' } as const;
   expect(diagnoseNode(report(1, {}, { 2: closed, 3: closed }))[0]).toMatchObject({ cause: 'no-quorum' });

@@ -41,3 +41,12 @@ export function newestReport({ reports }: Examination): NodeReport | undefined {
     (a, b) => Number(hasQuorum(b)) - Number(hasQuorum(a)) || b.metadata.offset - a.metadata.offset,
   )[0];
 }
+
+/** A shorter stall of the metadata disk does not take a node out of the quorum. */
+const minStallMs = 2000;
+
+/** Returns true if the node's metadata disk, rather than the network, explains why it has no active controller. */
+export function isCutOffByDisk(report: NodeReport): boolean {
+  const fault = report.metadataDisk;
+  return fault !== undefined && !hasQuorum(report) && (fault.kind !== 'stalled' || fault.stalledMs >= minStallMs);
+}

@@ -1,7 +1,7 @@
 /** Diagnoses the resources of each node: disks, limits, certificates, the clock, and what it recently logged. */
 import type { Finding } from '../../views/health.ts';
 import { finding, type Cause } from './causes.ts';
-import { hasQuorum } from './examination.ts';
+import { isCutOffByDisk } from './examination.ts';
 import type { DirectoryReport, LogEntry, NodeReport } from './node-report.ts';
 import { duration, numbered, someOf } from './phrases.ts';
 
@@ -44,7 +44,7 @@ function metadataDiskFindings(report: NodeReport): Finding[] {
   if (fault === undefined) return [];
   const subject = `The metadata disk of node ${nodeId} (${fault.path})`;
   if (fault.kind === 'stalled') {
-    if (fault.stalledMs < stallMs / 3 && hasQuorum(report)) return [];
+    if (fault.stalledMs < stallMs / 3 && !isCutOffByDisk(report)) return [];
     const problem = `${subject} has not completed an operation for ${duration(fault.stalledMs)}.`;
     return [finding('disk-hung', problem, { nodeId, remedy: 'Check the device or network volume.' })];
   }

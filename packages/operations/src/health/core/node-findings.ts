@@ -7,7 +7,7 @@ import { addressText } from '@tidelog/core';
 import type { Finding } from '../../views/health.ts';
 import { causes, finding } from './causes.ts';
 import { connectRemedy } from './connection-findings.ts';
-import { hasQuorum, newestReport, type Examination, type ExaminedBroker } from './examination.ts';
+import { hasQuorum, isCutOffByDisk, newestReport, type Examination, type ExaminedBroker } from './examination.ts';
 import type { BrokerPeer, NodeReport, Peer } from './node-report.ts';
 import { joined, numbered } from './phrases.ts';
 import { behavior, isSecurityFailure, type Address, type ProbeResult } from './probe.ts';
@@ -104,7 +104,7 @@ function nodeFinding(node: Evidence, examination: Examination, isQuorumLost: boo
     (!isQuorumLost && asBroker.some(({ isFenced, outlivedSession }) => !isFenced && outlivedSession === true));
   if (!isRunning) return unreachableFinding(node, [...probes, ...asVoter][0]);
   // A node that cannot write its Raft state leaves the quorum although the network works. `hostFindings` reports it.
-  const isIsolated = report !== undefined && !hasQuorum(report) && report.metadataDisk === undefined;
+  const isIsolated = report !== undefined && !hasQuorum(report) && !isCutOffByDisk(report);
   if (isIsolated && !isQuorumLost) return isolationFinding(report);
   if (broker?.isFenced === true) {
     const state = report?.brokerState === undefined ? '' : ` (state: ${report.brokerState})`;
