@@ -56,6 +56,11 @@ test.each([
 ] as const)('a %s leaves a silent leader', async (kind, api) => {
   await using kafka = patientClient(kind);
   const options = await sharedTopic(kafka, kind, { count: 1 });
+  const leader = await leaderOf(kafka, kind);
+  // A dropped response blocks its connection, so the silent broker must not remain the coordinator.
+  await eventually(async () => void (await kafka.cluster.findCoordinator(options.group)));
+  const { nodeId } = await kafka.cluster.findCoordinator(options.group);
+  if (nodeId === leader) await servers.moveCoordinator({ group: options.group });
   await using consumer =
     kind === 'consumer'
       ? kafka.consumer({ ...options, from: 'earliest' })
@@ -63,10 +68,28 @@ test.each([
   const values: string[] = [];
   void consumer.run(({ value }) => void values.push(String(value)));
   await eventually(() => Promise.resolve(expect(values).toContain('0')));
-  await silence(await leaderOf(kafka, kind), kind, api);
+  await silence(leader, kind, api);
   await servers.moveLeader(kind);
   await servers.produce(kind, [{ value: 'moved' }]);
   await eventually(() => Promise.resolve(expect(values).toContain('moved')));
+});
+
+test.each([
+  ['classic', 'Heartbeat'],
+  ['consumer', 'ConsumerGroupHeartbeat'],
+] as const)('a member of a %s group leaves a silent coordinator', async (protocol, api) => {
+  const group = `${protocol}-group`;
+  await createTopic(group);
+  await using kafka = patientClient(group);
+  await using consumer = kafka.consumer({ group, topics: [group], protocol });
+  void consumer.run(() => undefined);
+  await servers.waitForGroup(group);
+  const { nodeId: node } = await kafka.cluster.findCoordinator(group);
+  const dropped = servers.intercept({ node, group, api, dropResponse: true });
+  await eventually(() => Promise.resolve(expect(dropped.requests).not.toHaveLength(0)));
+  const received = servers.intercept({ node: await servers.moveCoordinator({ group }), group, api, delayMs: 1 });
+  await eventually(() => Promise.resolve(expect(received.requests).not.toHaveLength(0)));
+  dropped.remove();
 });
 
 test('a transaction commits at the new coordinator if the old one is silent', async () => {
