@@ -85,7 +85,11 @@ export class BrokerHealth {
       .flatMap((peer) => this.#reportOf(peer, now) ?? [])
       .filter(({ slowBrokers }) => !slowBrokers.some(isPeer));
     if (witnesses.length <= peers.length / 2) return Demotion.NONE;
-    if (this.#reportOf(broker, now)?.diskStalled === true) return Demotion.DISK_STALLED;
+    const own = this.#reportOf(broker, now);
+    if (own?.diskStalled === true) return Demotion.DISK_STALLED;
+    // A busy machine delays processes unevenly, so this cause requires a wider margin.
+    const idle = witnesses.filter(({ eventLoopBusy }) => !eventLoopBusy);
+    if (own?.eventLoopStalled === true && idle.length > peers.length / 2) return Demotion.EVENT_LOOP_STALLED;
     if (this.hasStaleMetadata(broker, peers, now)) return Demotion.METADATA_STALLED;
     const accusers = witnesses.filter((report) => accusedBy(report).includes(broker.id));
     // One accuser is not enough, because the fault could be its own.
@@ -109,7 +113,7 @@ export class BrokerHealth {
     const suspects = new Set<number>();
     for (const [brokerId, report] of this.#reports) {
       for (const accused of accusedBy(report)) suspects.add(accused);
-      if (report.diskStalled || lagsOnMetadata(report)) suspects.add(brokerId);
+      if (report.diskStalled || report.eventLoopStalled || lagsOnMetadata(report)) suspects.add(brokerId);
     }
     return suspects;
   }

@@ -35,7 +35,15 @@ const wallStart = 1_700_000_000_000;
 
 /** Returns the progress report of a broker in a healthy cluster. */
 export function noFaults(): BrokerHeartbeatRequest['progress'] {
-  return { diskStalled: false, unresponsiveLeaders: [], laggingFollowers: [], slowBrokers: [], recoveredBrokers: [] };
+  return {
+    diskStalled: false,
+    eventLoopStalled: false,
+    eventLoopBusy: false,
+    unresponsiveLeaders: [],
+    laggingFollowers: [],
+    slowBrokers: [],
+    recoveredBrokers: [],
+  };
 }
 
 export interface CoreHarnessOptions {

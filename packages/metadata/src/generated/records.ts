@@ -316,8 +316,15 @@ export type LeaderRecoveryState = 0 | 1;
 export const LeaderRecoveryState = { RECOVERED: 0, RECOVERING: 1 } as const;
 
 /** Why the controller has demoted a broker. A demoted broker leads a partition only if no other replica can. */
-export type Demotion = 0 | 1 | 2 | 3 | 4;
-export const Demotion = { NONE: 0, DISK_STALLED: 1, UNREACHABLE: 2, LAGGING: 3, METADATA_STALLED: 4 } as const;
+export type Demotion = 0 | 1 | 2 | 3 | 4 | 5;
+export const Demotion = {
+  NONE: 0,
+  DISK_STALLED: 1,
+  UNREACHABLE: 2,
+  LAGGING: 3,
+  METADATA_STALLED: 4,
+  EVENT_LOOP_STALLED: 5,
+} as const;
 
 /**
  * A cluster writes to the bucket only as OWNER. OUTDATED means that the bucket has newer metadata than the cluster.

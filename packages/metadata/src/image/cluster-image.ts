@@ -25,6 +25,7 @@ export const demotionReasons: Readonly<Record<Demotion, string>> = {
   [Demotion.UNREACHABLE]: 'other brokers get no responses to their replica fetches from it',
   [Demotion.LAGGING]: 'it does not keep up with the partitions of other brokers',
   [Demotion.METADATA_STALLED]: 'it is not applying the metadata log',
+  [Demotion.EVENT_LOOP_STALLED]: 'its event loop keeps stalling, for lack of CPU time or on a slow disk',
 };
 
 export interface ControllerImage {

@@ -21,6 +21,8 @@ export const BrokerHeartbeat = api('BrokerHeartbeat', {
     progress: struct(
       {
         diskStalled: boolean(),
+        eventLoopStalled: boolean(),
+        eventLoopBusy: boolean(),
         unresponsiveLeaders: array(int32()),
         laggingFollowers: array(int32()),
         slowBrokers: array(int32()),
@@ -42,6 +44,10 @@ export const BrokerHeartbeat = api('BrokerHeartbeat', {
 export interface ProgressReport {
   /** True if an append on the sender has waited for its disk for the timeout. */
   readonly diskStalled: boolean;
+  /** True if the sender's event loop keeps stalling, for example because of blocking writes or a lack of CPU time. */
+  readonly eventLoopStalled: boolean;
+  /** True if the sender's event loop has recently been delayed even briefly. */
+  readonly eventLoopBusy: boolean;
   /** The leaders from which the sender has received no successful Fetch response for the timeout. */
   readonly unresponsiveLeaders: readonly number[];
   /** The followers that the sender has removed from an ISR early, and that still lag by the timeout. */

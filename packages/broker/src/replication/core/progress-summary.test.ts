@@ -45,3 +45,17 @@ test('a broker that passes its probe has not recovered while it lags', () => {
     3,
   ]);
 });
+
+test('an event loop is stalled after three long delays in a series, but not after one pause or occasional delays', () => {
+  const stalledAfter = (delaysMs: readonly number[], intervalMs: number): boolean | undefined => {
+    const summary = new ProgressSummary(1);
+    const reports = delaysMs.map((eventLoopDelayMs, check) => {
+      return reportOf(() => undefined, { summary, now: check * intervalMs, eventLoopDelayMs });
+    });
+    return reports.at(-1)?.eventLoopStalled;
+  };
+  expect(stalledAfter([1000, 1000, 1000, 0], 4000)).toBe(true);
+  expect(stalledAfter([1000, 1000, 1000, 0, 0], 4000)).toBe(false);
+  expect(stalledAfter([600_000], 500)).toBe(false);
+  expect(stalledAfter([1000, 1000, 1000, 1000], 8000)).toBe(false);
+});

@@ -8,11 +8,15 @@ import type { ProgressReport } from '@tidelog/protocol';
 
 export const emptyProgressReport: ProgressReport = {
   diskStalled: false,
+  eventLoopStalled: false,
+  eventLoopBusy: false,
   unresponsiveLeaders: [],
   laggingFollowers: [],
   slowBrokers: [],
   recoveredBrokers: [],
 };
+
+const stallsPerFault = 3;
 
 interface FollowerSample {
   readonly lagMs: Millis;
@@ -22,8 +26,12 @@ interface FollowerSample {
 
 export class ProgressSummary {
   readonly #localId: number;
-  /** The latest time at which each broker was slow. Only this field outlasts a check. */
+  /** The latest time at which each broker was slow. */
   readonly #slowAt = new Map<number, Millis>();
+  #busyAt: Millis = -Infinity;
+  /** The current series of event loop stalls, which ends after two timeouts without one. */
+  #stalls = { count: 0, latestAt: -Infinity };
+  // The remaining fields describe only the current check.
   readonly #unresponsive = new Set<number>();
   readonly #lagging = new Set<number>();
   /** The followers that are slow in any partition, including those whose ISR they have left. */
@@ -40,8 +48,11 @@ export class ProgressSummary {
     this.#diskStalled = false;
     for (const set of [this.#unresponsive, this.#lagging, this.#behind]) set.clear();
     for (const [brokerId, at] of this.#slowAt) if (time.now - at >= time.timeoutMs) this.#slowAt.delete(brokerId);
-    // The delay of a timer understates a stall by up to one interval, so it has a lower threshold.
-    if (eventLoopDelayMs >= time.timeoutMs / 4) this.#slowAt.set(this.#localId, time.now);
+    if (eventLoopDelayMs >= time.timeoutMs / 16) this.#busyAt = time.now;
+    // The delay of a timer understates a stall by up to one interval, so it has a lower threshold than other delays.
+    if (eventLoopDelayMs < time.timeoutMs / 4) return;
+    this.#slowAt.set(this.#localId, time.now);
+    this.#stalls = { count: this.#isRecent(this.#stalls.latestAt) ? this.#stalls.count + 1 : 1, latestAt: time.now };
   }
 
   /** Adds a local replica whose oldest pending append has waited for the disk for `delayMs`. */
@@ -66,11 +77,17 @@ export class ProgressSummary {
   end({ passedProbes }: { readonly passedProbes: readonly number[] }): ProgressReport {
     return {
       diskStalled: this.#diskStalled,
+      eventLoopStalled: this.#stalls.count >= stallsPerFault && this.#isRecent(this.#stalls.latestAt),
+      eventLoopBusy: this.#isRecent(this.#busyAt),
       unresponsiveLeaders: [...this.#unresponsive],
       laggingFollowers: [...this.#lagging],
       slowBrokers: [...this.#slowAt.keys()],
       recoveredBrokers: passedProbes.filter((id) => !this.#behind.has(id) && !this.#slowAt.has(id)),
     };
+  }
+
+  #isRecent(at: Millis): boolean {
+    return this.#time.now - at < 2 * this.#time.timeoutMs;
   }
 
   #noteDelay(brokerId: number, delayMs: Millis): void {

@@ -83,6 +83,12 @@ describe('demotion', () => {
     expect(cluster.demotions).toEqual([NONE, DISK_STALLED, NONE]);
   });
 
+  it('applies to a broker whose event loop keeps stalling', () => {
+    const cluster = new Cluster();
+    cluster.run(1, { 2: reporting({ eventLoopStalled: true, slowBrokers: [2] }) });
+    expect(cluster.demotions).toEqual([NONE, Demotion.EVENT_LOOP_STALLED, NONE]);
+  });
+
   it('applies to a broker that lags behind two leaders, whatever it reports about them', () => {
     const cluster = new Cluster();
     const lagging = reporting({ laggingFollowers: [3] });
@@ -136,6 +142,10 @@ describe('healing does no harm', () => {
   it.each<[string, Heartbeats]>([
     ['all disks are stalled', { 1: stalledDisk(1), 2: stalledDisk(2), 3: stalledDisk(3) }],
     ['one disk is stalled and another is slow', { 1: stalledDisk(1), 2: reporting({ slowBrokers: [2] }) }],
+    [
+      'one event loop stalls and another is busy',
+      { 1: reporting({ eventLoopStalled: true }), 2: reporting({ eventLoopBusy: true }) },
+    ],
     ['all links are slow', { 1: everybodyUnresponsive(1), 2: everybodyUnresponsive(2), 3: everybodyUnresponsive(3) }],
     ['an accuser is overloaded', { 2: unreachable(1), 3: unreachable(1, { slowBrokers: [1, 3] }) }],
     ['only the link between two brokers is broken', { 1: unreachable(2), 2: unreachable(1) }],
