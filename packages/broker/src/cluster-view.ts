@@ -19,7 +19,7 @@ export function addressOf(broker: BrokerImage | undefined, listenerName: string)
   return { nodeId: broker.id, host: endpoint.host, port: endpoint.port, rack: broker.rack };
 }
 
-/** Returns a copy of the image in which the broker is fenced, so that clients see it neither as a broker nor as a leader. */
+/** Returns a copy of the image in which the broker is fenced, so that clients do not see it. */
 export function withFenced(image: MetadataImage, brokerId: number): MetadataImage {
   const { brokers, controllers } = image.cluster;
   const broker = brokers.get(brokerId);

@@ -56,18 +56,19 @@ async function startCluster(wrapHandler: (nodeId: number, handler: BoundHandler)
 }
 
 test('a leader that stops responding to fetches hands over, and leads again after the repair', async () => {
-  let repair: PromiseWithResolvers<void> | undefined;
+  const repair = Promise.withResolvers<void>();
+  let isBroken = false;
   const { kafka, stateOfFirst } = await startCluster((nodeId, handler) => ({
     ...handler,
     handle: (request, context) =>
-      repair !== undefined && nodeId === 1 && handler.api.key === Fetch.key
+      isBroken && nodeId === 1 && handler.api.key === Fetch.key
         ? repair.promise.then(() => handler.handle(request, context))
         : handler.handle(request, context),
   }));
   const producer = kafka.producer();
   await producer.send('orders', { value: 'before' });
 
-  repair = Promise.withResolvers();
+  isBroken = true;
   await producer.send('orders', { value: 'in flight' });
   await expect.poll(stateOfFirst, eventually).toEqual({ demotion: Demotion.UNREACHABLE, leads: false });
   expect(await producer.send('orders', { value: 'during' })).toMatchObject({ offset: 2 });

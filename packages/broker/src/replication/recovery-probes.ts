@@ -31,15 +31,15 @@ export class RecoveryProbes {
     return demoted.filter((brokerId) => {
       const target = this.#targets.get(brokerId) ?? { probeAt: now, hasPassed: false };
       this.#targets.set(brokerId, target);
-      if (target.probeAt <= now) {
-        target.probeAt = Infinity;
-        void this.#probe(brokerId, timeoutMs / 2).then((hasPassed) => {
-          target.hasPassed = hasPassed;
-          target.probeAt = now + timeoutMs / 2;
-        });
-      }
+      if (target.probeAt <= now) void this.#update(brokerId, target, { now, timeoutMs });
       return target.hasPassed;
     });
+  }
+
+  async #update(brokerId: number, target: Target, { now, timeoutMs }: SampleTime): Promise<void> {
+    target.probeAt = Infinity;
+    target.hasPassed = await this.#probe(brokerId, timeoutMs / 2);
+    target.probeAt = now + timeoutMs / 2;
   }
 
   /** Opens a new connection and sends a Fetch request on it, as a follower does, before the probe itself. */
@@ -59,7 +59,7 @@ export class RecoveryProbes {
   }
 }
 
-/** Syncs a file in each online log directory. Concurrent probes share one run, so that they cannot pile up on a disk. */
+/** Syncs a file in each online log directory. Concurrent probes share one run, so that they cannot pile up. */
 export class DiskProbe {
   readonly #disk: Disk;
   readonly #store: LogStore;

@@ -40,7 +40,7 @@ export const BrokerHeartbeat = api('BrokerHeartbeat', {
   },
 });
 
-/** A broker's observations for self-healing. The lists contain broker IDs, and the timeout is self.healing.timeout.ms. */
+/** A broker's observations for self-healing. Lists contain broker IDs, and the timeout is self.healing.timeout.ms. */
 export interface ProgressReport {
   /** True if an append on the sender has waited for its disk for the timeout. */
   readonly diskStalled: boolean;

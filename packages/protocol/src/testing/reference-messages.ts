@@ -77,7 +77,7 @@ export function declaredLines(message: Message, version: number): string[] {
   return lines;
 }
 
-/** Drops the tagged fields that Tidelog adds to Kafka's messages, with their nested fields. Their tags start at 10000. */
+/** Drops the tagged fields that Tidelog adds to Kafka's messages, with their nested fields. Tags start at 10000. */
 function withoutTidelogFields(lines: readonly string[]): string[] {
   const names = lines.flatMap((line) => /^(\S+) .* tag \d{5}/.exec(line)?.[1] ?? []);
   return lines.filter((line) => !names.some((name) => line.startsWith(`${name} `) || line.startsWith(`${name}.`)));

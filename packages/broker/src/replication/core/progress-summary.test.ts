@@ -46,7 +46,7 @@ test('a broker that passes its probe has not recovered while it lags', () => {
   ]);
 });
 
-test('an event loop is stalled after three long delays in a series, but not after one pause or occasional delays', () => {
+test('an event loop is stalled after three long delays, but not after one pause or occasional delays', () => {
   const stalledAfter = (delaysMs: readonly number[], intervalMs: number): boolean | undefined => {
     const summary = new ProgressSummary(1);
     const reports = delaysMs.map((eventLoopDelayMs, check) => {

@@ -122,7 +122,7 @@ describe('demotion', () => {
     expect(cluster.leaders).not.toContain(1);
   });
 
-  it('keeps a broker from leading new partitions and from preferred elections, unless no other replica can lead', () => {
+  it('excludes a broker from new partitions and preferred elections, unless no other replica can lead', () => {
     const cluster = new Cluster();
     cluster.run(1, firstUnreachable);
     cluster.createTopic('new', { assignments: [[1, 2]] });
