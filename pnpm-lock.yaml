@@ -918,6 +918,9 @@ importers:
       '@tidelog/config':
         specifier: workspace:*
         version: link:../../packages/config
+      '@tidelog/controller':
+        specifier: workspace:*
+        version: link:../../packages/controller
       '@tidelog/coordinator':
         specifier: workspace:*
         version: link:../../packages/coordinator

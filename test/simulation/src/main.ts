@@ -2,13 +2,14 @@
  * The entry point of `npm run simulate`. On the first failure it prints the seed, the violated invariant and the replay
  * command, and exits with code 1. One seed in 20 runs twice to check determinism. See `--help` for examples.
  */
+import { must } from '@tidelog/core';
 import { readFlags } from '@tidelog/harness';
 import { withAllFeatures, type ClusterSettings } from './cluster/settings.ts';
 import type { LogLine } from './cluster/sim-cluster.ts';
 import type { Fault } from './faults/fault.ts';
 import { allFaults } from './faults/nemesis.ts';
 import { describeAvailability } from './liveness/liveness-check.ts';
-import { directedRun, livenessScenarios, type LivenessScenario } from './liveness/partial-faults.ts';
+import { directedRun, livenessScenarios, permanentFaults, type LivenessScenario } from './liveness/partial-faults.ts';
 import type { Mutation } from './mutating.ts';
 import { updateMutationSeeds } from './mutation-search.ts';
 import { mutations as otherMutations, testedMutations } from './mutations.ts';
@@ -74,8 +75,10 @@ async function main(): Promise<number> {
 
 /** Yields each seed once for every scenario that `--liveness` selects, or once without that option. */
 function* runs(first: number, count: number): Generator<{ seed: number; liveness: LivenessScenario | undefined }> {
-  const scenarios = flags.liveness === undefined ? [undefined] : scenariosOf(flags.liveness);
-  for (let seed = first; seed < first + count; seed++) for (const liveness of scenarios) yield { seed, liveness };
+  for (let seed = first; seed < first + count; seed++) {
+    const scenarios = flags.liveness === undefined ? [undefined] : scenariosOf(flags.liveness, seed);
+    for (const liveness of scenarios) yield { seed, liveness };
+  }
 }
 
 async function run(seed: number, liveness: LivenessScenario | undefined): Promise<RunResult> {
@@ -113,7 +116,8 @@ function faultsOf(names: string | undefined): readonly Fault[] | undefined {
   });
 }
 
-function scenariosOf(text: string): LivenessScenario[] {
+function scenariosOf(text: string, seed: number): LivenessScenario[] {
+  if (text === 'any') return [must(permanentFaults[seed % permanentFaults.length])];
   const found = livenessScenarios.filter(({ name }) => text === 'all' || name.includes(text));
   if (found.length > 0) return found;
   throw new Error(`unknown scenario "${text}"; expected part of: ${livenessScenarios.map((s) => s.name).join('; ')}`);
@@ -178,6 +182,7 @@ function help(): string {
     "npm run simulate -- --mutation 'name'      inject a known bug, which the simulator should detect",
     '  --ordinary                               with the settings and faults of the seed, not those of the mutation',
     "npm run simulate -- --liveness 'name'      require progress during each permanent fault that matches, or 'all'",
+    'npm run simulate -- --liveness any         the same for one permanent fault, which the seed chooses',
     '  --ordinary                               after the faults and with the settings of the seed, not the defaults',
     'npm run simulate -- --update-mutation-seeds',
     '                                           record a detecting seed for each mutation, which speeds up npm test',

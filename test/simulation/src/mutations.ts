@@ -6,6 +6,7 @@ import type { Replica } from '@tidelog/broker';
 import { LogStore } from '@tidelog/log';
 import { failoverMutations } from './failover-mutations.ts';
 import { groupMutations } from './groups/group-mutations.ts';
+import { healingMutations } from './liveness/healing-mutations.ts';
 import { machineMutations } from './machine-mutations.ts';
 import { faultsNamed, onceSeen, redefine, replaceGetter, type Mutation } from './mutating.ts';
 import { retentionMutations } from './retention-mutations.ts';
@@ -172,6 +173,7 @@ export const mutations: readonly Mutation[] = [
   ...retentionMutations,
   ...storageMutations,
   ...shareMutations,
+  ...healingMutations,
 ];
 
 /** The mutations that have a test. */

@@ -55,6 +55,9 @@ export class LivenessCheck {
 
   async run(): Promise<void> {
     const cluster = this.#cluster;
+    // The operator may have raised the minimum so far that a partition needs all its replicas.
+    const value = String(cluster.settings.minInsyncReplicas);
+    this.#workload.admin.configure(loadTopic, { name: 'min.insync.replicas', value });
     await this.#settle('before the permanent fault');
     await this.#makeTargetLeader();
     const probe = this.#workload.probe(this.#redundantPartitions().map(({ partition }) => partition));

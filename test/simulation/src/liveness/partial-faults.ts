@@ -2,7 +2,7 @@
  * Faults that leave a node half working, and the liveness scenarios that apply them. Network faults affect only the
  * links between nodes, so clients still reach the faulty node.
  */
-import type { Millis } from '@tidelog/core';
+import { assert, type Millis } from '@tidelog/core';
 import { AlterPartition, BrokerHeartbeat, Fetch } from '@tidelog/protocol';
 import { brokerPort, controllerPort, withoutOptionalFeatures, type ClusterSettings } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
@@ -198,19 +198,23 @@ const partialFaults: Readonly<Record<string, PartialFault>> = {
 
 const targets = ['broker', 'controller'] as const;
 
-const limits = { maxDowntimeMs: 20_000, maxLeaderChanges: 2 };
+/** A controller failover may fence the former controller, which can get its leaderships back before it is demoted. */
+const limits = {
+  broker: { maxDowntimeMs: 20_000, maxLeaderChanges: 2 },
+  controller: { maxDowntimeMs: 20_000, maxLeaderChanges: 3 },
+};
 
 /** One node is faulty, and the cluster must work around it. */
 export const permanentFaults: readonly LivenessScenario[] = [
   ...Object.entries(partialFaults).flatMap(([name, inject]) => {
-    return targets.map((target) => ({ name: `${name} on the ${target}`, target, inject, ...limits }));
+    return targets.map((target) => ({ name: `${name} on the ${target}`, target, inject, ...limits[target] }));
   }),
   {
     name: 'election of a broker with stale metadata',
     target: 'broker',
     inject: staleMetadata,
     promotes: true,
-    ...limits,
+    ...limits.broker,
   },
 ];
 
@@ -241,6 +245,12 @@ export const livenessScenarios: readonly LivenessScenario[] = [
   ...uniformFaults,
   ...intermittentFaults,
 ];
+
+export function scenarioNamed(name: string): LivenessScenario {
+  const found = livenessScenarios.find((scenario) => scenario.name === name);
+  assert(found !== undefined, `unknown liveness scenario ${name}`);
+  return found;
+}
 
 /**
  * The settings of a run without other faults. The probe is the only client, and all timeouts have their defaults.

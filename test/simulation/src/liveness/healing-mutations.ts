@@ -1,0 +1,104 @@
+/** Injected bugs (mutations) that each disable one self-healing rule. Only the liveness scenarios detect them. */
+import { Controller } from '@tidelog/controller';
+import type { ProgressReport } from '@tidelog/protocol';
+import type { SimCluster } from '../cluster/sim-cluster.ts';
+import { onceSeen, redefine, wrap, type Mutation } from '../mutating.ts';
+import { directedRun, scenarioNamed } from './partial-faults.ts';
+
+const unavailable = ['unavailable during a fault'];
+
+/** Returns the fields of a mutation that runs only the named scenario. */
+function during(scenario: string): Pick<Mutation, 'liveness' | 'faults' | 'faultMs' | 'settings'> {
+  const { settings, ...run } = directedRun(scenarioNamed(scenario));
+  return { ...run, settings: (picked) => ({ ...picked, ...settings }) };
+}
+
+/** Falsifies the progress reports that all brokers send to the controller. */
+function reporting(falsified: Partial<ProgressReport>): Mutation['apply'] {
+  const monitorOf = ({ upNodes }: SimCluster) => upNodes[0]?.node?.broker?.broker.replicas.progress;
+  return (cluster) =>
+    onceSeen(
+      cluster,
+      () => monitorOf(cluster),
+      (monitor) => {
+        const prototype = Object.getPrototypeOf(monitor) as typeof monitor;
+        const original = Object.defineProperties({}, Object.getOwnPropertyDescriptors(prototype));
+        return redefine(prototype, 'report', function report() {
+          return { ...(Reflect.get(original, 'report', this) as ProgressReport), ...falsified };
+        });
+      },
+    );
+}
+
+type Sessions = Parameters<Parameters<Controller['write']>[0]>[0]['sessions'];
+
+/** Changes the broker sessions of each active controller before its decisions. The change ends with the process. */
+function withSessions(change: (sessions: Sessions) => void): Mutation['apply'] {
+  return () =>
+    wrap(Controller.prototype, 'write', (original) => {
+      return function write(this: Controller, decide, reject) {
+        const changed: typeof decide = (context) => {
+          change(context.sessions);
+          return decide(context);
+        };
+        return (original<ReturnType<typeof reject>>).call(this, changed, reject);
+      };
+    });
+}
+
+const blockingFollowerKept: Mutation = {
+  name: 'a follower that blocks commits stays in the ISR',
+  breaks: unavailable,
+  ...during('link to one peer cut on the broker'),
+  apply: (cluster) =>
+    onceSeen(
+      cluster,
+      (replica) => replica.core.leader,
+      (leader) => wrap(Object.getPrototypeOf(leader) as typeof leader, 'checkProgress', () => () => undefined),
+    ),
+};
+
+const unreachableLeaderKept: Mutation = {
+  name: 'a leader that its followers cannot reach is not demoted',
+  breaks: unavailable,
+  ...during('broker listener unreachable on the broker'),
+  apply: reporting({ unresponsiveLeaders: [] }),
+};
+
+const probesIgnored: Mutation = {
+  name: 'a demotion is lifted although the probes fail',
+  breaks: ['leadership flaps'],
+  ...during('broker listener unreachable on the broker'),
+  apply: reporting({ recoveredBrokers: [1, 2, 3] }),
+};
+
+const demotionKept: Mutation = {
+  name: 'a demotion is never lifted',
+  breaks: ['liveness'],
+  ...during('broker listener unreachable on the broker'),
+  long: true,
+  apply: reporting({ recoveredBrokers: [] }),
+};
+
+const staleMetadataIgnored: Mutation = {
+  name: 'a broker whose metadata has stopped advancing is neither demoted nor fenced',
+  breaks: unavailable,
+  ...during('election of a broker with stale metadata'),
+  apply: withSessions(({ health }) => (health.hasStaleMetadata = () => false)),
+};
+
+const silentBrokersFenced: Mutation = {
+  name: 'a controller that receives no heartbeats fences the healthy brokers',
+  breaks: unavailable,
+  ...during('heartbeat requests lost on the controller'),
+  apply: withSessions((sessions) => (sessions.isSilent = () => false)),
+};
+
+export const healingMutations: readonly Mutation[] = [
+  blockingFollowerKept,
+  unreachableLeaderKept,
+  probesIgnored,
+  demotionKept,
+  staleMetadataIgnored,
+  silentBrokersFenced,
+];
