@@ -83,7 +83,7 @@ async function reports(): Promise<string[]> {
   return reported;
 }
 
-/** Flips a bit in flushed data and removes the clean shutdown marker, so that the next start recovers the log. */
+/** Flips a bit in flushed data and removes the files of the clean shutdown, so that recovery reads it. */
 async function corrupt(log: PartitionLog | undefined): Promise<void> {
   log?.append(batchOf(['value']), { origin: 'client', leaderEpoch: 0, wallNow: world.clock.wall() });
   await log?.flush();
@@ -93,6 +93,7 @@ async function corrupt(log: PartitionLog | undefined): Promise<void> {
   content[70] = (content[70] ?? 0) ^ 1;
   await store?.close({ brokerEpoch: 1 });
   world.disk.replaceFile(path, content);
+  world.disk.remove(path.replace(/\.log$/, '.summary'));
   world.disk.remove(`${path.slice(0, path.indexOf('/events-0'))}/.kafka_cleanshutdown`);
 }
 
@@ -140,18 +141,6 @@ test('a corrupt log that was kept is replaced without a restart once other repli
   expect(logs.shouldReplace(assignedPartition({ directories, isr: [2] }))).toBe(true);
   openLog(logs, { directories, isr: [2] });
   expect(logs.shouldReplace(assignedPartition({ directories, isr: [2] }))).toBe(false);
-});
-
-test('the loss of a log is remembered across restarts until the broker has seen it', async () => {
-  const log = openLog(await open(), { directories: [first, second] });
-  log?.append(batchOf(['value']), { origin: 'client', leaderEpoch: 0, wallNow: world.clock.wall() });
-  await store?.close({ brokerEpoch: 1 });
-  rmSync(`${root}/a/events-0`, { recursive: true });
-  for (const expected of [undefined, [{ topic: 'events', partition: 0 }], []]) {
-    await open();
-    if (expected !== undefined) expect(store?.logDirs.takeLostLogs()).toMatchObject(expected);
-    await store?.close({ brokerEpoch: 1 });
-  }
 });
 
 test.each([DirectoryId.LOST, DirectoryId.FULL])(
@@ -262,12 +251,13 @@ async function closeWithStaleCheckpoints(): Promise<void> {
 }
 
 /** Starts as a broker does, and returns the replica's log, or undefined if the replica counts as lost. */
-async function restartAndOpenLog(): Promise<PartitionLog | undefined> {
+async function restartAndOpenLog(assigned: string = DirectoryId.UNASSIGNED): Promise<PartitionLog | undefined> {
   const logs = await open();
   const controller = new TestController();
   controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
+  controller.commit({ type: 'partitionChange', topicId, partitionId: 0, directories: [assigned, gone] });
   logs.findLostLogs(controller.image);
-  return openLog(logs, { directories: [first, gone] });
+  return openLog(logs, { directories: [assigned === DirectoryId.UNASSIGNED ? first : assigned, gone] });
 }
 
 test('a moved log without local records is not lost if its former directory still lists it after a crash', async () => {
@@ -311,4 +301,49 @@ test.each([
   for (const name of readdirSync(path)) if (pattern.test(name)) rmSync(`${path}/${name}`);
   expect(await restartAndOpenLog()).toBeUndefined();
   await expect.poll(() => reported).toEqual([DirectoryId.EMPTY]);
+});
+
+/** Appends one record to the log in the first directory, and shuts down. */
+async function appendAndClose(): Promise<void> {
+  const log = openLog(await open(), { directories: [first, gone] });
+  log?.append(batchOf(['value']), { origin: 'client', leaderEpoch: 0, wallNow: world.clock.wall() });
+  await store?.close({ brokerEpoch: 1 });
+}
+
+test.each([
+  { lost: 'directory', path: 'events-0' },
+  { lost: 'segments', path: 'events-0/00000000000000000000.log' },
+])('the loss of the $lost of a log is remembered until the controller has recorded it', async ({ path }) => {
+  await appendAndClose();
+  rmSync(`${root}/a/${path}`, { recursive: true });
+  for (const isClean of [true, false, true]) {
+    await open();
+    await store?.close({ brokerEpoch: 1 });
+    if (!isClean) rmSync(`${root}/a/.kafka_cleanshutdown`);
+  }
+  for (let restart = 0; restart < 2; restart++) {
+    expect(await restartAndOpenLog(first)).toBeUndefined();
+    await store?.close({ brokerEpoch: 1 });
+  }
+  expect(await restartAndOpenLog(DirectoryId.EMPTY)).toMatchObject({ logEndOffset: 0 });
+  await store?.close({ brokerEpoch: 1 });
+  await open();
+  expect(store?.logDirs.lostLogs()).toEqual([]);
+});
+
+test('an outdated copy in another directory does not replace a lost log', async () => {
+  await appendAndClose();
+  cpSync(`${root}/a/events-0`, `${root}/copy`, { recursive: true });
+  await appendAndClose();
+  rmSync(`${root}/a/events-0`, { recursive: true });
+  renameSync(`${root}/copy`, `${root}/b/events-0`);
+  expect(await restartAndOpenLog(first)).toBeUndefined();
+  await expect.poll(() => reported).toEqual([DirectoryId.EMPTY]);
+  await expect.poll(() => readdirSync(`${root}/b`).some((name) => name.endsWith('-stray'))).toBe(true);
+});
+
+test('a log that an operator has moved to another directory is not lost', async () => {
+  await appendAndClose();
+  renameSync(`${root}/a/events-0`, `${root}/b/events-0`);
+  expect(await restartAndOpenLog(first)).toMatchObject({ directoryId: second, logEndOffset: 1 });
 });

@@ -77,10 +77,14 @@ export class ReplicaLogs {
       assignments.report({ topicId, partition, directoryId: DirectoryId.EMPTY });
       return undefined;
     }
-    this.#lost.delete(`${topicId}:${partition}`);
+    const wasLost = this.#lost.delete(`${topicId}:${partition}`);
+    // A log without its segments starts at its former end offset, so it would never fetch the lost records. It is
+    // deleted only now, because a restart does not count a deleted log as lost.
+    if (wasLost && this.#deps.store.get(topic, partition)?.hasLostSegments === true) this.delete(topic, partition);
     try {
       const log = this.#usableLog(assignedPartition) ?? this.#create(assignedPartition, assigned);
       if (log === undefined) return undefined;
+      this.#deps.store.logDirs.forgetLostLog(log);
       log.reconfigure(settings.log);
       const isLost = this.reportIfLost(assignedPartition);
       if (mayJoin && !isLost && log.directoryId !== assigned) {
@@ -148,14 +152,19 @@ export class ReplicaLogs {
   /** Finds the replicas whose records were lost while this broker was down. Call it before any log is opened. */
   findLostLogs(image: MetadataImage): void {
     const { store, logger, nodeId } = this.#deps;
-    for (const { topic, partition } of store.logDirs.takeLostLogs()) {
+    for (const { topic, partition, offset } of store.logDirs.lostLogs()) {
       const topicId = image.topics.get(topic)?.id ?? zeroUuid;
-      const replicas = image.topics.partition(topicId, partition)?.replicas ?? [];
+      const assignedPartition = image.topics.partition(topicId, partition);
+      const replicas = assignedPartition?.replicas ?? [];
       const log = store.get(topic, partition);
-      // After a crash, a directory's checkpoints can list a log that has moved or was recreated elsewhere. The size of
-      // that log proves nothing: it is 0 if the log is new, or if all its records are in remote storage.
-      const isIntact = log?.topicId === topicId && !log.hasLostSegments;
-      if (!replicas.includes(nodeId) || isIntact) continue;
+      const hasCopy = log?.topicId === topicId && !log.hasLostSegments;
+      const isLost =
+        assignedPartition !== undefined &&
+        replicas.includes(nodeId) &&
+        (!hasCopy || this.#isOutdated(log, offset, assignedPartition));
+      // Remember the loss until the controller has recorded it.
+      if (!isLost || replicas.length === 1) store.logDirs.forgetLostLog({ topic, partition });
+      if (!isLost) continue;
       const effect = replicas.length > 1 ? 'it will be replicated again' : 'the partition has no other replica';
       logger.error(
         { topic, partition },
@@ -163,8 +172,7 @@ export class ReplicaLogs {
       );
       if (replicas.length === 1) continue;
       this.#lost.add(`${topicId}:${partition}`);
-      // A log without its segments starts at its former end offset, so it would never fetch the lost records.
-      if (log?.topicId === topicId) this.delete(topic, partition);
+      if (hasCopy) this.#markStray(log, 'the log is an outdated copy of a lost log');
     }
   }
 
@@ -187,6 +195,16 @@ export class ReplicaLogs {
       const isUnknown = log.topicId === zeroUuid;
       this.#markStray(log, isUnknown ? 'the topic ID is unknown' : 'the partition is not assigned to this broker');
     }
+  }
+
+  /**
+   * Returns true if a log cannot replace the one that another directory has lost at `lostOffset`. After a crash, that
+   * directory's checkpoints can also list a log that has moved or was recreated elsewhere. Such a log has reached the
+   * offset, or the metadata does not place the replica in another directory.
+   */
+  #isOutdated(log: PartitionLog, lostOffset: number, image: PartitionImage): boolean {
+    const assigned = this.#assignedTo(image);
+    return log.logEndOffset < lostOffset && assigned !== log.directoryId && assigned !== DirectoryId.UNASSIGNED;
   }
 
   /** Returns true if the replica has lost its records and the metadata does not show that yet. */

@@ -147,9 +147,8 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
   removeOrphans(state, others, bases);
   if (segments.length === 0) {
     // All segments are lost. Start at the highest checkpointed offset, so that no offset is assigned twice.
-    const first = state.newSegment(Math.max(logStartOffset, recoveryPoint));
-    unlessExhausted(() => first.create());
-    segments.push(first);
+    // The first write creates the file, so that a restart before then notices the loss again.
+    segments.push(state.newSegment(Math.max(logStartOffset, recoveryPoint)));
   }
   state.segments.load(segments);
   // Start with the checkpointed offsets, so that they are preserved if the log turns out to be corrupt.

@@ -60,6 +60,7 @@ export class LogSyncer {
     // After an unclean shutdown, the page cache may hold data that is not on disk.
     const { segments, offsets } = state;
     segments.all.forEach((segment, index) => {
+      if (state.status.hasLostSegments) return;
       const end = segments.all[index + 1]?.baseOffset ?? offsets.end;
       if (end > offsets.recoveryPoint || (unsaved.isRecovered && end === offsets.recoveryPoint))
         this.#dirty.add(segment);

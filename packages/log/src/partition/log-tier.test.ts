@@ -49,7 +49,7 @@ test.each(['restart', 'kill', 'crash'] as const)(
     await fixture.world.run(fixture.store.checkpoint());
     await fixture.world.run(fixture.world.disk.syncDirectory(log.path));
     expect(stateOf(await fixture[how]())).toEqual(afterDeletion);
-    expect([...fixture.store.logDirs.takeLostLogs()]).toEqual([]);
+    expect(fixture.store.logDirs.lostLogs()).toEqual([]);
   },
 );
 

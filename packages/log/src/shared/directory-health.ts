@@ -41,7 +41,7 @@ export class DirectoryHealth {
   readonly staleCheckpointEntries = new Set<string>();
   /**
    * The logs whose records were missing at startup, by name, with the offset that they had reached. They stay in the
-   * high watermark checkpoint until the broker has seen them, so that another restart does not hide the loss.
+   * high watermark checkpoint until the controller knows of them, so that another restart does not hide the loss.
    */
   readonly lostLogs = new Map<string, CheckpointEntry>();
   /** Writes the directory's current checkpoints and resolves when they are durable. Rejects with DiskError. */

@@ -93,14 +93,16 @@ export class Checkpoints {
     const lost = new Map(health.lostLogs);
     for (const state of this.#options.logs()) {
       if (state.directory !== health && state.formerDirectory !== health) continue;
-      lost.delete(state.name);
       const { topic, partition } = state.identity;
       const { recoveryPoint, highWatermark, start } = state.checkpoint.offsets;
       recoveryPoints.push({ topic, partition, offset: recoveryPoint });
-      highWatermarks.push({ topic, partition, offset: highWatermark });
+      // A log that has lost its segments restarts empty at its former end. Its own offsets would hide the loss.
+      const loss = state.status.hasLostSegments ? lost.get(state.name) : undefined;
+      lost.delete(state.name);
+      highWatermarks.push(loss ?? { topic, partition, offset: highWatermark });
       // Write the log start offset even if it equals the first segment's base offset, because deleted segments may
       // reappear after a power failure.
-      if (start > 0) logStarts.push({ topic, partition, offset: start });
+      if (start > 0 && start < (loss?.offset ?? Infinity)) logStarts.push({ topic, partition, offset: start });
     }
     for (const entry of lost.values()) highWatermarks.push(entry);
     return { recoveryPoints, highWatermarks, logStarts, agingTime: this.#options.aging.checkpoint };

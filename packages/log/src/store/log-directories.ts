@@ -3,7 +3,9 @@
  * fewest logs. It does not manage their files.
  */
 import { isSamePath, zeroUuid, type Logger, type TopicPartition, type Uuid } from '@tidelog/core';
+import type { CheckpointEntry } from '../core/checkpoint-text.ts';
 import type { FreeSpaceLevel } from '../core/free-space.ts';
+import { partitionDirectoryName } from '../core/segment-names.ts';
 import { DirectoryHealth, type LogDirectory } from '../shared/directory-health.ts';
 import { FreeSpaceMonitor } from '../shared/free-space-monitor.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
@@ -66,16 +68,19 @@ export class LogDirectories {
   }
 
   /**
-   * Returns the logs whose records were missing from a directory at startup, and forgets them. The caller must act on
-   * the loss, unless the store has the log intact, as it does after a crash during a move.
+   * Returns the logs whose records were missing from a directory at startup, with the offsets that they had reached.
+   * The caller must act on the loss, unless the store has the log intact, as it does after a crash during a move.
    */
-  takeLostLogs(): TopicPartition[] {
-    return this.all.flatMap(({ lostLogs, staleCheckpointEntries }) => {
-      const lost = [...lostLogs.values()];
-      for (const name of lostLogs.keys()) staleCheckpointEntries.add(name);
-      lostLogs.clear();
-      return lost;
-    });
+  lostLogs(): CheckpointEntry[] {
+    return this.all.flatMap(({ lostLogs }) => [...lostLogs.values()]);
+  }
+
+  /** Forgets the loss of a log. Until then, every restart finds the loss again. */
+  forgetLostLog(log: TopicPartition): void {
+    const name = partitionDirectoryName(log);
+    for (const { lostLogs, staleCheckpointEntries } of this.all) {
+      if (lostLogs.delete(name)) staleCheckpointEntries.add(name);
+    }
   }
 
   /** Applies a new value of `log.min.free.space`. */
