@@ -105,6 +105,12 @@ export class AgingTime {
     if (!this.#isTrusted) this.#restart(otherWall, monotonic, this.#jumps);
   }
 
+  /** Adopts a later time that most nodes report. The next reading treats the wall clock as set back. */
+  adoptLater(time: Millis, { monotonic }: Clocks): void {
+    this.#isTrusted = true;
+    this.#restart(time, monotonic, []);
+  }
+
   /** Returns true if two clocks differ by no more than the jump threshold. */
   static agree(one: Millis, other: Millis): boolean {
     return Math.abs(one - other) <= jumpMs;

@@ -333,3 +333,16 @@ test('the protection against a setback ends after seven days', async () => {
   await world.advance(1);
   expect(daysAhead()).toBe(0);
 });
+
+test('a broker that starts with a clock in the past takes its timestamps from most nodes, but not from one', async () => {
+  const { world, store } = await LogFixture.open();
+  const wall = world.clock.wall();
+  const [later, muchLater] = [wall + 30 * dayMs, wall + 900 * dayMs];
+  for (const others of [[later], [later, wall], [later, undefined]]) store.aging.followMajority(others);
+  expect(store.aging.timestampOf(wall)).toBe(wall);
+  store.aging.followMajority([muchLater, later]);
+  store.aging.compareAll([muchLater, later]);
+  expect(store.aging.timestampOf(wall)).toBe(later);
+  world.wallStart += 30 * dayMs;
+  expect([store.aging.timestampOf(later), store.aging.isUnconfirmed]).toEqual([later, false]);
+});

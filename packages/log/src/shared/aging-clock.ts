@@ -120,6 +120,25 @@ export class AgingClock {
     else if (reported.length > 0) this.compare(Math.min(...reported));
   }
 
+  /** Returns true if another node's time is so much later than this broker's timestamps that one of them is wrong. */
+  isBehind(otherWall: Millis): boolean {
+    const time = this.timestampOf(this.#world.clock.wall());
+    return otherWall > time && !AgingTime.agree(otherWall, time);
+  }
+
+  /**
+   * Takes the timestamps from the other nodes if this broker's time is behind that of most nodes in the cluster, itself
+   * included. A checkpoint cannot reveal a clock that was already wrong at startup, because it may be missing or old.
+   */
+  followMajority(otherWalls: readonly (Millis | undefined)[]): void {
+    const latestFirst = otherWalls.filter((wall) => wall !== undefined).sort((a, b) => b - a);
+    const time = latestFirst[Math.floor((otherWalls.length + 1) / 2)];
+    if (time === undefined || !this.isBehind(time)) return;
+    this.#time.adoptLater(time, this.#clocks());
+    // Read the clock, which logs the setback.
+    this.#read();
+  }
+
   /**
    * Uses `time` as the baseline for detecting clock jumps if it is earlier than the wall clock. Does nothing if a
    * checkpoint, another node, an operator or a call to `trust()` has already established the baseline.
@@ -180,8 +199,9 @@ export class AgingClock {
     const { setbackMs } = this.#time;
     this.#logger.warn(
       { setbackMs },
-      `the wall clock is ${Math.round(setbackMs / hourMs)} hours behind its last known value. The broker continues ` +
-        'its timestamps from that value, so that new data does not expire early. If the wall clock is right, ' +
+      `the wall clock is ${Math.round(setbackMs / hourMs)} hours behind its last known value or the clocks of most ` +
+        'nodes. The broker continues its timestamps from the later time, ' +
+        'so that new data does not expire early. If the wall clock is right, ' +
         `confirm it by deleting ${this.#directories[0] ?? ''}/${directoryFiles.agingTime}`,
     );
   }

@@ -1,8 +1,8 @@
 /** Starts the broker role: replicas, coordinators, request handlers, and the client and inter-broker listeners. */
 import { Broker } from '@tidelog/broker';
-import { registerLimit, type Uuid } from '@tidelog/core';
+import { PeriodicTask, registerLimit, type Uuid } from '@tidelog/core';
 import type { MetadataLoader } from '@tidelog/metadata';
-import { bind, Dispatcher, KafkaListener, type BoundHandler, type Endpoint } from '@tidelog/net';
+import { bind, Dispatcher, KafkaListener, type BoundHandler, type Endpoint, type PeerConnections } from '@tidelog/net';
 import { withCertificateChecks, type FirstImage } from '@tidelog/security';
 import { connectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
 import { networkLimits } from '../config/settings.ts';
@@ -15,8 +15,10 @@ import { localHostName } from '../local-host-name.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { restoreBroker } from '../restore/broker-restore.ts';
 import { backUpBroker } from './backup.ts';
-import { checkClock } from './clock-check.ts';
+import { checkClock, checkClockSetback } from './clock-check.ts';
 import { createConnectionLimiter } from './dynamic-limits.ts';
+
+const setbackCheckIntervalMs = 10_000;
 
 export interface RunningBroker {
   readonly broker: Broker;
@@ -60,6 +62,7 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
     peers,
   });
   const firstImage = firstImageOf({ loader, nodeId, incarnationId: parts.incarnationId });
+  startSetbackChecks(parts, { broker, peers }, firstImage);
   health.addBroker(broker);
   const described = { nodeId, clock: world.clock, authorizer: parts.authorizer, report: () => health.report() };
   const served = [...broker.handlers(), bind(describeNode, described)];
@@ -80,6 +83,18 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
   const ready = restored?.then(() => broker.ready) ?? broker.ready;
   ready.catch(() => undefined);
   return { broker, ready, listeners, notReady: () => broker.notReady() };
+}
+
+/** Starts with the first image, which lists all brokers and arrives before the broker is unfenced. */
+function startSetbackChecks(
+  parts: NodeParts,
+  links: { broker: Broker; peers: PeerConnections },
+  first: FirstImage,
+): void {
+  const run = (): Promise<void> => checkClockSetback({ ...parts, ...links, nodeId: parts.config.nodeId });
+  const task = new PeriodicTask(parts.world, { intervalMs: setbackCheckIntervalMs, run });
+  void first.promise.then(() => task.wake());
+  parts.onStop(() => task.stop());
 }
 
 function identityOf(parts: NodeParts, listeners: RunningBroker['listeners']): Parameters<Broker['start']>[0] {

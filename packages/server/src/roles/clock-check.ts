@@ -1,6 +1,7 @@
 /**
  * Checks this broker's wall clock against other nodes before time-based retention runs. The active controller publishes
- * its time in the metadata log. Other brokers are queried only after a clock jump, or if no earlier reading is stored.
+ * its time in the metadata log. Other brokers are queried only after a clock jump, if no earlier reading is stored, or
+ * if the controller's time is much later than this broker's.
  */
 import type { Broker } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
@@ -35,7 +36,7 @@ interface ClockCheckDeps extends ControllerTimeDeps {
 
 /** Compares the clocks and resolves with true if time-based retention may run now. Never rejects. */
 export async function checkClock(deps: ClockCheckDeps): Promise<boolean> {
-  const { nodeId, store, broker, peers } = deps;
+  const { store, broker } = deps;
   const { aging } = store;
   const controller = controllerTime(deps);
   if (controller === undefined) return aging.isTrusted;
@@ -44,15 +45,32 @@ export async function checkClock(deps: ClockCheckDeps): Promise<boolean> {
   const isInDoubt = !aging.isTrusted || aging.isUnconfirmed;
   // Until the broker is running, its metadata may not list all other brokers.
   if (!isInDoubt || broker.state !== 'running') return aging.isTrusted;
+  aging.compareAll(await otherClocks(deps, controller));
+  // Proceed even if no broker reported its time. The brokers may be unreachable or deny the request, and blocking
+  // retention for that reason would fill the disk.
+  return true;
+}
+
+/**
+ * Detects a wall clock that was already far behind at startup. Its timestamps would make offsets and tombstones expire
+ * early on other nodes. The metadata must list all brokers. Never rejects.
+ */
+export async function checkClockSetback(deps: ClockCheckDeps): Promise<void> {
+  const { aging } = deps.store;
+  const controller = controllerTime(deps);
+  if (controller === undefined || !aging.isBehind(controller.time)) return;
+  aging.followMajority(await otherClocks(deps, controller));
+}
+
+/** Returns the times of the other brokers and the active controller. An entry is undefined if its node is unreachable. */
+async function otherClocks(deps: ClockCheckDeps, controller: ControllerTime): Promise<(Millis | undefined)[]> {
+  const { nodeId, broker, peers } = deps;
   const { image } = broker.replicas;
   const brokers = Array.from(image.cluster.brokers.values(), ({ id }) => id).filter((id) => id !== nodeId);
   const clocks = new Map(await Promise.all(brokers.map(async (id) => [id, await clockOf(peers, id)] as const)));
   if (controller.source === 'otherNode')
     clocks.set(controller.nodeId, clocks.get(controller.nodeId) ?? controller.time);
-  aging.compareAll([...clocks.values()]);
-  // Proceed even if no broker reported its time. The brokers may be unreachable or deny the request, and blocking
-  // retention for that reason would fill the disk.
-  return true;
+  return [...clocks.values()];
 }
 
 /**
