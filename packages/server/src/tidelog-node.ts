@@ -106,6 +106,7 @@ export class TidelogNode {
       const parts = await assemble(options, { config, security }, (stop) => hooks.add(stop));
       const reserve = await startDiskReserve(parts);
       await syncMetadataLog(parts);
+      startSegmentCheckpoints(parts);
       const adminToken = loadAdminToken(options.world, logger, config);
       const health = new HealthMonitor(parts, recentLog);
       findings = () => health.findings;
@@ -183,7 +184,6 @@ async function assemble(
   const store = await openLogStore(options, config, { identities, failed });
   let brokerEpoch = (): number => -1;
   onStop(() => store.close({ brokerEpoch: brokerEpoch() }));
-  startSegmentCheckpoints({ ...options, config, store, onStop });
   const toControllers = security.outbound(config.controllerListenerNames[0] ?? '');
   const connectionsFor = (purpose: string, { onLost, traffic }: LinkOptions = {}): Connections => {
     const clientId = `node-${config.nodeId}-${purpose}`;
@@ -266,7 +266,7 @@ async function startDiskReserve({ world, logger, config, onStop }: NodeParts): P
 }
 
 /** Runs on every node, because the metadata log of a controller also needs recovery after a crash. */
-function startSegmentCheckpoints(parts: Pick<NodeParts, 'world' | 'config' | 'store' | 'onStop'>): void {
+function startSegmentCheckpoints(parts: NodeParts): void {
   const intervalMs = parts.config.settings.current['log.flush.offset.checkpoint.interval.ms'];
   const task = new PeriodicTask(parts.world, { intervalMs, run: () => parts.store.checkpointSegments() });
   task.start(intervalMs);

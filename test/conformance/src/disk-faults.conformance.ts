@@ -215,11 +215,12 @@ test('a flipped bit below the recovery point takes the partition offline and is 
     await healthy.produce(`healthy ${i}`);
   }
   // Shut down cleanly to move the recovery point to the log end. Then restart and kill the broker, so that its next
-  // start verifies the log.
+  // start recovers the log. Without the summary, recovery reads the whole segment.
   await node.signal('SIGTERM');
   await restart(node);
   await node.signal('SIGKILL');
   const file = join(node.dataDirectory, 'corrupted-0', '00000000000000000000.log');
+  rmSync(file.replace(/\.log$/, '.summary'));
   flipBit(file, 1000);
   await restart(node);
   const again = new RawClient(node.port);

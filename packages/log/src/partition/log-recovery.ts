@@ -1,8 +1,8 @@
 /**
  * Recovers a log after an unclean shutdown. It reads the batches after the last segment checkpoint below the recovery
- * point (see segment-checkpoint.ts), and rebuilds the indexes, the producer state and the leader epochs. An invalid batch
- * above the recovery point is a torn write, and the log is truncated there. An invalid batch or a log end below the
- * recovery point means that durable data is corrupt: the log goes offline and its segments are not modified.
+ * point (see segment-checkpoint.ts), and rebuilds the indexes, the producer state and the leader epochs. An invalid
+ * batch above the recovery point is a torn write, and the log is truncated there. An invalid batch or a log end below
+ * the recovery point means that durable data is corrupt: the log goes offline and its segments are not modified.
  *
  * Recovery needs no free disk space. Whatever it cannot write stays in memory, and LogSyncer saves it later.
  */
@@ -112,7 +112,7 @@ export class LogRecovery {
     epochs.assign(epoch, noted >= this.#end && noted < baseOffset ? noted : baseOffset);
   }
 
-  /** Scans the batches that the segment's indexes lack, and adds them to the indexes, the leader epochs and the producer state. */
+  /** Adds the batches that the segment's indexes lack to those indexes, the leader epochs and the producer state. */
   #rebuild(segment: Segment, endOffset?: number): Promise<ScanResult> {
     const { state } = this;
     const onBatch = ({ header, bytes }: ScannedBatch): void => {

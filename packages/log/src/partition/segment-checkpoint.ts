@@ -1,9 +1,9 @@
 /**
  * Checkpoints a log's active segment, so that recovery reads only the batches that are written afterward. It saves what
- * a clean shutdown saves: the producer snapshot, the indexes and the summary. The summary then describes a prefix of the
- * growing segment.
+ * a clean shutdown saves: the producer snapshot, the indexes and the summary. The summary then describes a prefix of
+ * the growing segment.
  *
- *   capture the state ─▶ sync the log ─▶ save snapshot and indexes ─▶ checkpoint the recovery point ─▶ write the summary
+ *   capture the state ─▶ sync the log ─▶ save snapshot and indexes ─▶ save the recovery point ─▶ write the summary
  *
  * Recovery uses a summary only if it ends at or below the recovery point, because a truncation invalidates the summary
  * by lowering the recovery point. The summary is written last, so that the previous one stays usable until then.

@@ -334,7 +334,7 @@ test('the protection against a setback ends after seven days', async () => {
   expect(daysAhead()).toBe(0);
 });
 
-test('a broker that starts with a clock in the past takes its timestamps from most nodes, but not from one', async () => {
+test('a broker whose clock starts in the past takes its timestamps from most nodes, but not from one', async () => {
   const { world, store } = await LogFixture.open();
   const wall = world.clock.wall();
   const [later, muchLater] = [wall + 30 * dayMs, wall + 900 * dayMs];

@@ -62,7 +62,7 @@ export async function checkClockSetback(deps: ClockCheckDeps): Promise<void> {
   aging.followMajority(await otherClocks(deps, controller));
 }
 
-/** Returns the times of the other brokers and the active controller. An entry is undefined if its node is unreachable. */
+/** Returns the times of the other brokers and the active controller, or undefined for an unreachable node. */
 async function otherClocks(deps: ClockCheckDeps, controller: ControllerTime): Promise<(Millis | undefined)[]> {
   const { nodeId, broker, peers } = deps;
   const { image } = broker.replicas;

@@ -72,8 +72,8 @@ function metadataLog(store: LogStore, directory: string): ReturnType<LogStore['c
 }
 
 /**
- * Syncs the metadata log, which Raft needs in order to start. A recovered log has files to write, so on a full disk this
- * waits for free space. The log reports each failed attempt.
+ * Syncs the metadata log, which Raft needs in order to start. A recovered log has files to write, so on a full disk
+ * this waits for free space. The log reports each failed attempt.
  */
 export async function syncMetadataLog({ world, store, signal }: NodeParts): Promise<void> {
   for (;;) {
