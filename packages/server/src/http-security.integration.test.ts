@@ -93,6 +93,19 @@ test('with client certificates and no token, the admin API rejects all requests 
   });
 });
 
+test("the console's worker connects with the broker's TLS and SASL credentials", async () => {
+  await using node = await start({
+    ...sasl,
+    'listener.security.protocol.map': 'PLAINTEXT:SASL_SSL,CONTROLLER:PLAINTEXT',
+    'ssl.keystore.type': 'PEM',
+    'ssl.keystore.key': testNode.key,
+    'ssl.keystore.certificate.chain': testNode.cert,
+    'ssl.truststore.type': 'PEM',
+    'ssl.truststore.certificates': testCa,
+  });
+  expect(await send(node.port, 'GET /api/topics', basic('alice:alice:pw'))).toEqual({ status: 200, body: '[]' });
+});
+
 test('admin.token.file is generated once, is private, and its sign-in link is logged once', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-token-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
