@@ -114,6 +114,7 @@ export class ConsumerRuntime {
       purpose: `fetch ${this.#id}`,
       rackId,
       maxBufferedBytes,
+      maxDecompressedBytes: options.maxDecompressedBytes,
       minFetchBytes: options.minFetchBytes,
       maxFetchWaitMs: options.maxFetchWaitMs,
       partitionFetchBytes: options.partitionFetchBytes,

@@ -23,6 +23,7 @@ export interface FetcherOptions {
   readonly isReadCommitted: boolean;
   readonly rackId: string;
   readonly maxBufferedBytes: number;
+  readonly maxDecompressedBytes?: number | undefined;
   readonly minFetchBytes?: number | undefined;
   readonly maxFetchWaitMs?: Millis | undefined;
   readonly partitionFetchBytes?: number | undefined;
@@ -281,9 +282,14 @@ export class Fetcher {
 
   #accept(buffer: PartitionBuffer, fetched: FetchedPartition): void {
     try {
-      const { isReadCommitted, maxBufferedBytes } = this.#options;
+      const { isReadCommitted, maxBufferedBytes, maxDecompressedBytes } = this.#options;
       this.#fetchedBytes += fetched.records?.byteLength ?? 0;
-      buffer.accept(fetched, { isReadCommitted, maxBufferedBytes, fetchedBytes: this.#fetchedBytes });
+      buffer.accept(fetched, {
+        isReadCommitted,
+        maxBufferedBytes,
+        maxDecompressedBytes,
+        fetchedBytes: this.#fetchedBytes,
+      });
       this.#corrupt.delete(buffer);
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;

@@ -138,6 +138,12 @@ export interface ConsumerOptions<Choice = TopicSelector> {
    */
   readonly maxBufferedBytes?: number | undefined;
   /**
+   * The maximum size of a batch after decompression. The consumer fails with `CORRUPT_MESSAGE` at a larger batch,
+   * instead of allocating memory for it.
+   * @defaultValue 134217728 (128 MiB)
+   */
+  readonly maxDecompressedBytes?: number | undefined;
+  /**
    * Called for a message whose bytes are invalid. If the callback succeeds, the message is skipped and counts as
    * processed. Without it, the loop or run rejects with `INVALID_RECORD` and the message stays unprocessed. It is not
    * called for a temporary failure of a deserializer, which is retried; see `Serde.deserialize`.
@@ -176,6 +182,7 @@ const optionNames: OptionNames<ConsumerOptions> = {
   maxFetchWaitMs: true,
   partitionFetchBytes: true,
   maxBufferedBytes: true,
+  maxDecompressedBytes: true,
   onInvalid: true,
   onAssigned: true,
   onRevoked: true,
@@ -190,6 +197,7 @@ export function checkConsumerOptions(options: ConsumerOptions): void {
   checkChoice('commit', options.commit, ['processed', 'manual']);
   checkChoice('protocol', options.protocol, ['auto', 'consumer', 'classic']);
   checkAtLeast('processingTimeoutMs', options.processingTimeoutMs, 1);
+  checkAtLeast('maxDecompressedBytes', options.maxDecompressedBytes, 1);
   checkAtLeast('closeTimeoutMs', options.closeTimeoutMs, 0);
   if (options.from !== undefined && typeof options.from !== 'function') checkPosition('from', options.from);
 }

@@ -13,6 +13,8 @@ import { assert, Chunks, type Millis, type Uuid } from '@tidelog/core';
 import {
   batchesOf,
   BatchRecord,
+  defaultMaxRecordsBytes,
+  ProtocolError,
   recordCursor,
   verifyCrc,
   VisibleBatches,
@@ -61,6 +63,7 @@ export interface AcceptOptions {
   /** The bytes that the consumer has fetched so far, across all partitions. */
   readonly fetchedBytes: number;
   readonly maxBufferedBytes: number;
+  readonly maxDecompressedBytes?: number | undefined;
 }
 
 /** Keep the private fields first, or V8 may switch instances to dictionary mode (docs/design/process.md). */
@@ -76,6 +79,7 @@ export class PartitionBuffer {
   readonly #batches: BufferedBatch[] = [];
   #bufferedBytes = 0;
   #bufferedRecords = 0;
+  #maxDecompressedBytes = defaultMaxRecordsBytes;
   /** The read position in the first buffered batch. */
   #cursor: RecordCursor | undefined;
   /** The offset after the last batch that was fully read or skipped. */
@@ -253,10 +257,11 @@ export class PartitionBuffer {
    */
   accept(
     { records, abortedTransactions }: Pick<FetchedPartition, 'records' | 'abortedTransactions'>,
-    { isReadCommitted, fetchedBytes, maxBufferedBytes }: AcceptOptions,
+    { isReadCommitted, fetchedBytes, maxBufferedBytes, maxDecompressedBytes }: AcceptOptions,
   ): void {
     assert(this.#position !== undefined, 'records were fetched for a partition without a position');
     if (records === null) return;
+    this.#maxDecompressedBytes = maxDecompressedBytes ?? defaultMaxRecordsBytes;
     const [oldest] = this.#batches;
     const isSlow = oldest !== undefined && fetchedBytes - oldest.fetchedAt > maxBufferedBytes;
     const kept = isSlow ? Chunks.of(Buffer.concat(records.pieces)) : records;
@@ -284,13 +289,13 @@ export class PartitionBuffer {
   }
 
   /**
-   * Leases up to `maxRecords` buffered records to a handler. Returns undefined if there are none. Throws, without
-   * skipping it, if the next batch cannot be decompressed or parsed.
+   * Leases up to `maxRecords` buffered records to a handler. Returns undefined if there are none. Throws
+   * CORRUPT_MESSAGE, without skipping it, if the next batch cannot be decompressed or parsed.
    */
   take(maxRecords: number): RecordLease | undefined {
     const progress = this.#progress;
     if (progress === undefined) return undefined;
-    const first = this.#next(progress.next);
+    const first = this.#first(progress.next);
     if (first === undefined) {
       progress.skipTo(this.#readTo);
       this.#bufferedRecords = 0;
@@ -340,7 +345,8 @@ export class PartitionBuffer {
       const [batch] = this.#batches;
       if (batch === undefined) return undefined;
       if (batch.isVisible) {
-        const cursor = this.#cursor ?? recordCursor(batch.bytes, batch.header);
+        const cursor =
+          this.#cursor ?? recordCursor(batch.bytes, batch.header, { maxBytes: this.#maxDecompressedBytes });
         // If the cursor throws, the next call must decode the batch again instead of continuing after the failure.
         this.#cursor = undefined;
         while (cursor.next()) {
@@ -352,6 +358,15 @@ export class PartitionBuffer {
       this.#readTo = batch.header.nextOffset;
       this.#batches.shift();
       this.#bufferedBytes -= batch.heldBytes;
+    }
+  }
+
+  #first(from: number): BatchRecord | undefined {
+    try {
+      return this.#next(from);
+    } catch (cause) {
+      if (!(cause instanceof ProtocolError)) throw cause;
+      throw new KafkaError('CORRUPT_MESSAGE', `Cannot decode a batch of ${this.name}: ${cause.message}`, { cause });
     }
   }
 

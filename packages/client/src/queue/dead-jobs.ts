@@ -57,6 +57,8 @@ interface RedriveProgress {
 /** Each transaction copies at most this much, which bounds memory use and keeps it from holding up the workers. */
 const maxTransactionJobs = 1000;
 const maxTransactionBytes = 8 * 1024 * 1024;
+/** A transaction writes less than 200 KB to the `redriven` topic, so a redrive cannot have written a larger batch. */
+const maxRedrivenBatchBytes = 2 * 1024 * 1024;
 /** The errors with which a transaction fails when another redrive has started. */
 const fencingErrors: ReadonlySet<string> = new Set([
   'PRODUCER_FENCED',
@@ -190,7 +192,8 @@ export class DeadJobs {
     // as missing, and the redriven jobs would then appear dead again.
     const exists = isRedrivenKnown || (await extentOf(this.#admin, redriven, options)) !== undefined;
     const all: OffsetRange[] = exists ? [[0, Infinity]] : [];
-    for await (const { value } of readRanges(this.#cluster, { topic: redriven, partition: 0 }, all, options)) {
+    const source = { topic: redriven, partition: 0, maxDecompressedBytes: maxRedrivenBatchBytes };
+    for await (const { value } of readRanges(this.#cluster, source, all, options)) {
       if (scheduler.mustYield) await scheduler.yield();
       const record = parseRedriven(value);
       if (record === undefined) continue;

@@ -264,6 +264,8 @@ export class Queue<Value = unknown> {
 
 /** The longest backlog that is read to exclude transaction markers and uncommitted records from the count. */
 const maxReadOffsets = 1000;
+/** An exact count is not worth decompressing a larger batch, because the console counts many queues at once. */
+const maxCountedBatchBytes = 2 * 1024 * 1024;
 
 /**
  * Counts the unfinished jobs of a topic from the lag of the share group with the topic's name. A missing topic has
@@ -279,9 +281,16 @@ async function countBacklog({ cluster, admin }: QueueSpec, topic: string, option
     const start = Math.max(startOffset, logStart);
     // Reading the records shows which offsets hold jobs, but not which jobs are finished. It therefore gives an exact
     // count only if no offset in the range is finished.
-    if (lag < end - start || end - start > maxReadOffsets) return Math.min(lag, end - start);
+    const estimate = Math.min(lag, end - start);
+    if (lag < end - start || end - start > maxReadOffsets) return estimate;
+    const source = { topic, partition, maxDecompressedBytes: maxCountedBatchBytes };
     let count = 0;
-    for await (const _ of readRanges(cluster, { topic, partition }, [[start, end]], options)) count++;
+    try {
+      for await (const _ of readRanges(cluster, source, [[start, end]], options)) count++;
+    } catch (error) {
+      if (error instanceof KafkaError && error.code === 'CORRUPT_MESSAGE') return estimate;
+      throw error;
+    }
     return count;
   });
   return (await Promise.all(counts)).reduce((sum, count) => sum + count, 0);

@@ -1,11 +1,12 @@
 /** Looks up and reads offset ranges of a queue's topics, without joining a group. */
-import type { Uuid } from '@tidelog/core';
+import type { TopicPartition, Uuid } from '@tidelog/core';
 import type { Admin } from '../admin/admin.ts';
 import type { AdminOptions } from '../admin/items.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { Consumer } from '../consumer/consumer.ts';
 import type { Message } from '../consumer/message.ts';
+import type { ConsumerOptions } from '../consumer/options.ts';
 import { hasCode } from '../kafka-error.ts';
 import type { OffsetRange } from './core/offset-ranges.ts';
 
@@ -32,7 +33,7 @@ export async function extentOf(admin: Admin, topic: string, options: AdminOption
 /** Yields the committed records of a partition that lie in the given ascending ranges. */
 export async function* readRanges(
   cluster: Cluster,
-  { topic, partition }: { readonly topic: string; readonly partition: number },
+  { topic, partition, maxDecompressedBytes }: TopicPartition & Pick<ConsumerOptions, 'maxDecompressedBytes'>,
   ranges: readonly OffsetRange[],
   { signal, timeoutMs }: AdminOptions,
 ): AsyncGenerator<Message, void, undefined> {
@@ -44,6 +45,7 @@ export async function* readRanges(
     partitions: [partition],
     stopAtEnd: true,
     maxBufferedBytes: 1024 * 1024,
+    maxDecompressedBytes,
     onAssigned,
   };
   const consumer: Consumer = new Consumer(cluster, options, () => undefined);

@@ -123,3 +123,19 @@ test('records that no redrive has written do not break the list of queues', asyn
     await producer.send('hostile.redriven', { value });
   await eventually('/queues').toContainEqual(expect.objectContaining({ name: 'hostile', dead: 0 }));
 });
+
+test('the jobs in a huge batch are counted by their offsets', async () => {
+  const producer = kafka.producer({ compression: 'zstd', maxRequestBytes: 8_000_000 });
+  await producer.send('hostile', { value: ' '.repeat(4_000_000) });
+  await eventually('/queues/hostile').toMatchObject({ pending: 1 });
+});
+
+test('a queue whose redriven topic has a huge batch has unknown counts, and the others are unaffected', async () => {
+  await kafka
+    .producer({ compression: 'zstd', maxRequestBytes: 8_000_000 })
+    .send('hostile.redriven', { value: ' '.repeat(4_000_000) });
+  await eventually('/queues').toEqual([
+    expect.objectContaining({ name: 'emails', dead: 1 }),
+    { name: 'hostile', running: 0, workers: 0 },
+  ]);
+});
