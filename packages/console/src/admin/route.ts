@@ -33,7 +33,7 @@ export interface BrokerState {
   readonly remoteLogsOf: RemoteLogLookup;
 }
 
-export interface ApiCaller {
+interface ApiCaller {
   readonly principal: string;
   /** Brings the ACLs up to date, and returns whether the caller's credentials are still valid. */
   readonly recheck: () => Promise<boolean>;
