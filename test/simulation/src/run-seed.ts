@@ -2,7 +2,8 @@
  * Runs the simulation for one seed and reports any invariant violation. The seed determines every event.
  *
  *   start ─▶ create topics ─▶ load and faults (safety phase) ─▶ heal ─▶ require progress (liveness phase) ─▶
- *   optionally, require progress during a permanent fault of one node ─▶ compare all logs with what the clients observed
+ *   optionally, require progress during a permanent fault of one node ─▶
+ *   compare all logs with what the clients observed
  */
 import { SeededRandom } from '@tidelog/core';
 import { pickSettings, withoutOptionalFeatures, type ClusterSettings } from './cluster/settings.ts';
