@@ -281,6 +281,7 @@ export class RaftNode {
 
   async #load(): Promise<{ core: RaftCore; bytesSinceSnapshot: number }> {
     const { world, log, config, listenerName, nodeId, directoryId, listeners, canBeVoter } = this.#options;
+    await log.filesSettled();
     const { initial, bytesSinceSnapshot } = await loadLog({
       log,
       snapshots: this.#snapshots,

@@ -199,7 +199,7 @@ async function assemble(
   const identity = { identities, realClusterId, directoryIdOf };
   const history = new EventHistory();
   const shared = { ...options, ...identity, ...remote, history, config, security, store, connectionsFor, onStop };
-  const raft = createQuorumMember(shared);
+  const raft = await createQuorumMember(shared);
   onStop(() => raft.shutdown());
   const loader = new MetadataLoader({
     logger,

@@ -115,7 +115,7 @@ const wrongDirectorySynced: Mutation = {
 };
 
 /**
- * Needs a crash between two disk operations. Compaction swaps segments synchronously, so no other fault leaves `.swap`
+ * Needs a crash between two disk operations. The swap takes only a few of them, so other faults rarely leave `.swap`
  * files behind.
  */
 const swapNotCompleted: Mutation = {

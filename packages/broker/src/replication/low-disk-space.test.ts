@@ -24,9 +24,11 @@ async function start(brokers: number): Promise<void> {
 }
 
 /** Sets the free bytes of a 1000-byte disk (100 must stay free) and refreshes the status as a heartbeat would. */
-function setFree({ world, store }: TestBroker, free: number): void {
+async function setFree({ world, store }: TestBroker, free: number): Promise<void> {
+  // Let a measurement in flight finish first.
+  await store.logDirs.refresh();
   world.disk.free = free;
-  store.directories();
+  await store.logDirs.refresh();
 }
 
 const disk = (): string[] => lines.filter((line) => line.includes('disk'));
@@ -35,7 +37,7 @@ test('a nearly full disk rejects produce requests, serves other requests, and re
   await start(1);
   const broker = cluster.broker(1);
   await produce(broker, { topicId, values: ['before'] });
-  setFree(broker, 99);
+  await setFree(broker, 99);
   expect(await produce(broker, { topicId })).toMatchObject({
     errorCode: ErrorCode.KAFKA_STORAGE_ERROR,
     errorMessage:
@@ -46,9 +48,9 @@ test('a nearly full disk rejects produce requests, serves other requests, and re
   const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, offset: 1 }] }];
   const deleted = await broker.request(DeleteRecords, { topics, timeoutMs: 5000 });
   expect(deleted.topics[0]?.partitions[0]).toMatchObject({ errorCode: ErrorCode.NONE, lowWatermark: 1 });
-  setFree(broker, 149);
+  await setFree(broker, 149);
   expect((await produce(broker, { topicId })).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
-  setFree(broker, 150);
+  await setFree(broker, 150);
   expect((await produce(broker, { topicId })).errorCode).toBe(ErrorCode.NONE);
   expect(disk()).toEqual([
     'the disk is nearly full (log.min.free.space); rejecting produce requests until space is freed',
@@ -59,7 +61,7 @@ test('a nearly full disk rejects produce requests, serves other requests, and re
 test('coordinator appends succeed on a nearly full disk', async () => {
   await start(1);
   const broker = cluster.broker(1);
-  setFree(broker, 10);
+  await setFree(broker, 10);
   const append = { topic: 'events', partition: 0, records: batchOf(['x']), timeoutMs: 5000 };
   expect(await broker.replicas.appendAndCommit(append).committed).toBe(ErrorCode.NONE);
 });
@@ -67,7 +69,7 @@ test('coordinator appends succeed on a nearly full disk', async () => {
 test('a burst of writes cannot fill the disk between two periodic free space checks', async () => {
   await start(1);
   const broker = cluster.broker(1);
-  setFree(broker, 500);
+  await setFree(broker, 500);
   const responses: number[] = [];
   for (const freeAfterIt of [330, 160, 90, 90]) {
     broker.world.disk.free = freeAfterIt;
@@ -79,12 +81,12 @@ test('a burst of writes cannot fill the disk between two periodic free space che
 test('a follower stays in the ISR until free space drops below half of log.min.free.space', async () => {
   await start(2);
   const isr = (): readonly number[] => cluster.controller.image.topics.partition(topicId, 0)?.isr ?? [];
-  setFree(cluster.broker(2), 60);
+  await setFree(cluster.broker(2), 60);
   expect((await produce(cluster.broker(1), { topicId })).errorCode).toBe(ErrorCode.NONE);
   expect([isr(), cluster.broker(2).replicas.get('events', 0)?.logEndOffset]).toEqual([[1, 2], 1]);
-  setFree(cluster.broker(2), 49);
+  await setFree(cluster.broker(2), 49);
   expect((await produce(cluster.broker(1), { topicId, timeoutMs: 10_000 })).errorCode).toBe(ErrorCode.NONE);
   expect([isr(), cluster.broker(2).replicas.get('events', 0)?.logEndOffset]).toEqual([[1], 1]);
-  setFree(cluster.broker(2), 75);
+  await setFree(cluster.broker(2), 75);
   await until(() => isr().length === 2, 'the follower to join the ISR');
 });

@@ -74,8 +74,7 @@ function assignedPartition(image: Partial<PartitionImage>): AssignedPartition {
 }
 
 function openLog(logs: ReplicaLogs, image: Partial<PartitionImage> = {}): PartitionLog | undefined {
-  const opened = logs.open(assignedPartition(image), { mayJoin: true });
-  return opened === 'resourceExhausted' ? undefined : opened;
+  return logs.open(assignedPartition(image), { mayJoin: true });
 }
 
 async function reports(): Promise<string[]> {
@@ -121,6 +120,7 @@ test('a corrupt log is renamed to -stray and replaced with an empty one if other
   await corrupt(openLog(await open(), { directories: [first, second] }));
   const log = openLog(await open(), { directories: [first, second], isr: [2] });
   expect([log?.offline, log?.logEndOffset]).toEqual([undefined, 0]);
+  await log?.filesSettled();
   expect(world.disk.list(`${root}/a`).filter((name) => name.endsWith('-stray')).length).toBe(1);
   expect(await reports()).toEqual([]);
 });

@@ -4,13 +4,12 @@
  * empty replica could then be elected leader, which would lose committed records.
  *
  *    directory offline or unreadable         ─▶ no log; the replica stays offline
- *    no disk space or file descriptors       ─▶ no log yet; the caller retries
  *    log corrupt, other replicas in sync     ─▶ marked as stray and replicated again from the leader
  *    log corrupt, no other replica in sync   ─▶ log stays offline; the replica is reported as lost (KIP-858)
  *    log lost while the broker was down      ─▶ no log until the controller has recorded the replica as empty
  */
-import { DiskError, zeroUuid, type Logger } from '@tidelog/core';
-import { LogOfflineError, type LogStore, type PartitionLog } from '@tidelog/log';
+import { zeroUuid, type Logger } from '@tidelog/core';
+import type { LogStore, PartitionLog } from '@tidelog/log';
 import { DirectoryId, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import { isUnhealthyDirectoryId, type DirectoryAssignments } from './directory-assignments.ts';
 import type { TopicSettings } from './replication-deps.ts';
@@ -29,9 +28,6 @@ export interface ReplicaLogsDeps {
   readonly nodeId: number;
   readonly assignments: DirectoryAssignments;
 }
-
-/** The log, 'resourceExhausted' if a retry may succeed, or undefined if the replica must stay offline. */
-export type OpenedLog = PartitionLog | 'resourceExhausted' | undefined;
 
 const reserved: ReadonlySet<string> = new Set(Object.values(DirectoryId));
 const howToRemove = 'its files are kept: inspect them, then delete the directory manually';
@@ -67,7 +63,7 @@ export class ReplicaLogs {
    * assigned one, this method reports the actual directory to the controller, which allows the replica to join the ISR.
    * `mayJoin: false` skips that report.
    */
-  open(assignedPartition: AssignedPartition, { mayJoin }: { readonly mayJoin: boolean }): OpenedLog {
+  open(assignedPartition: AssignedPartition, { mayJoin }: { readonly mayJoin: boolean }): PartitionLog | undefined {
     const { topic, topicId, partition, image, settings } = assignedPartition;
     const { logger, assignments } = this.#deps;
     const assigned = this.#assignedTo(image);
@@ -93,10 +89,6 @@ export class ReplicaLogs {
       return log;
     } catch (cause) {
       const fields = { topic, partition, cause: String(cause) };
-      if (isResourceExhausted(cause)) {
-        logger.debug(fields, 'cannot create the partition log: out of disk space or file descriptors');
-        return 'resourceExhausted';
-      }
       logger.error(fields, 'failed to open the partition log; the replica stays offline');
       return undefined;
     }
@@ -284,13 +276,4 @@ export class ReplicaLogs {
     );
     return undefined;
   }
-}
-
-/**
- * Returns true if the error is a transient lack of disk space or file descriptors, so that a later retry may succeed.
- */
-function isResourceExhausted(error: unknown): boolean {
-  if (error instanceof LogOfflineError && error.isTransient) return true;
-  const cause = error instanceof LogOfflineError ? error.cause : error;
-  return cause instanceof DiskError && cause.isResourceExhausted;
 }

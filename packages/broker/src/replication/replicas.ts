@@ -4,7 +4,7 @@
  * new topic ID and shares no state with its predecessor. All per-partition decisions are made by PartitionCore.
  */
 import type { CommittedAppend, LeadershipListener } from '@tidelog/coordinator';
-import { Deadlines, PeriodicTask, RateLimitedLog, type Deadline, type Millis, type Timer } from '@tidelog/core';
+import { Deadlines, PeriodicTask, RateLimitedLog, type Deadline, type Millis } from '@tidelog/core';
 import type { AppendOutcome } from '@tidelog/log';
 import {
   emptyMetadataImage,
@@ -29,9 +29,6 @@ import { exposeReplicas } from './replica-metrics.ts';
 import { Replica, type ReplicaHost } from './replica.ts';
 import type { ReplicasDeps, TopicSettings } from './replication-deps.ts';
 import { ReplicationQuotas } from './replication-quotas.ts';
-
-/** The delay before retrying to create a log after running out of disk space or file descriptors. */
-const openRetryMs: Millis = 1000;
 
 /** The number of leader replicas that one task processes before the work queue may yield to the event loop. */
 const leadersPerTask = 64;
@@ -59,9 +56,6 @@ export class Replicas {
   #image: MetadataImage = emptyMetadataImage;
   #joined = false;
   readonly #isrChecks: PeriodicTask;
-  /** Replicas whose log could not be created for lack of disk space or file descriptors. */
-  #awaitingLog = new Set<Replica>();
-  #openRetryTimer: Timer | undefined;
   #scrub: PeriodicTask | undefined;
   #closed = false;
 
@@ -263,7 +257,6 @@ export class Replicas {
     this.#closed = true;
     this.#isrChecks.stop();
     this.progress.close();
-    this.#openRetryTimer?.cancel();
     this.#scrub?.stop();
     this.#work.close();
     this.tiering?.close();
@@ -302,11 +295,11 @@ export class Replicas {
     const { settings, brokerEpoch, mayLead = () => true } = this.#deps;
     const { topic, topicId, partition } = assignedPartition;
     const log = this.#logs.open(assignedPartition, { mayJoin: this.degraded.mayJoin(assignedPartition) });
-    const replica = new Replica({
+    return new Replica({
       topic,
       topicId,
       partition,
-      log: log === 'resourceExhausted' ? undefined : log,
+      log,
       host: this.#host,
       core: {
         localId: settings.nodeId,
@@ -315,35 +308,6 @@ export class Replicas {
         brokers: brokersOfPartition(this.#brokers, { image: () => this.#image, topicId, partition }),
         replicaLagTimeMaxMs: settings.current['replica.lag.time.max.ms'],
       },
-    });
-    if (log === 'resourceExhausted') this.#scheduleOpenRetry(replica);
-    return replica;
-  }
-
-  /** Schedules a retry. A Replica without a log stays offline, so the retry replaces it with a new instance. */
-  #scheduleOpenRetry(withoutLog: Replica): void {
-    this.#awaitingLog.add(withoutLog);
-    this.degraded.onDegraded(withoutLog);
-    this.#openRetryTimer ??= this.#deps.world.timers.after(openRetryMs, () => {
-      this.#openRetryTimer = undefined;
-      const waiting = this.#awaitingLog;
-      this.#awaitingLog = new Set();
-      const fields = { partitions: waiting.size };
-      this.#deps.logger.warn(
-        fields,
-        'failed to create partition logs: out of disk space or file descriptors; retrying',
-      );
-      for (const replica of waiting) {
-        const { topicId, topic, partition } = replica;
-        const image = this.#image.topics.partition(topicId, partition);
-        if (image === undefined) continue;
-        this.#work.add(() => {
-          this.#table.delete(replica);
-          replica.close();
-        });
-        this.#applyPartitions({ id: topicId, name: topic }, [[partition, image]]);
-      }
-      this.#work.run();
     });
   }
 

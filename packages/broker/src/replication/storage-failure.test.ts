@@ -275,9 +275,8 @@ test('a corrupt replica that is replaced on a full disk joins the ISR only after
   broker.world.disk.writeFault = 'ENOSPC';
   expect((await fetch(broker, { topicId, offset: 1 })).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
   const replica = (): Replica | undefined => broker.replicas.get('events', 0);
-  await until(() => replica()?.log === undefined, 'the corrupt log to be set aside');
-  broker.world.disk.writeFault = undefined;
   await until(() => replica()?.log?.logEndOffset === 0, 'the new log');
+  broker.world.disk.writeFault = undefined;
   await pause(50);
   const directory = (): string | undefined => cluster.controller.image.topics.partition(topicId, 0)?.directories[0];
   expect(directory()).toBe(DirectoryId.DEGRADED);

@@ -34,7 +34,7 @@ test('the cleaner follows the remote end, and passes it only when the disk fills
   const { store, world } = cluster.nodes.broker(1);
   world.disk.free = 150;
   store.logDirs.setMinFreeSpace(['100']);
-  store.directories();
+  await store.logDirs.refresh();
   await clean();
   expect(await cluster.localRecords(1)).toBe('a=4 b=1');
 });

@@ -139,7 +139,7 @@ test('a filling disk loses uploaded segments regardless of the local retention, 
   const { store, world } = cluster.nodes.broker(1);
   world.disk.free = 150;
   store.logDirs.setMinFreeSpace(['100']);
-  store.directories();
+  await store.logDirs.refresh();
   await until(() => cluster.log(1).localLogStartOffset === 2, 'the local deletion');
   await cluster.runRetention(1);
   expect(await cluster.localRecords(1)).toBe('c=1 d=1');

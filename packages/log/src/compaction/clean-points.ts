@@ -7,6 +7,7 @@ import { DiskError, type Disk } from '@tidelog/core';
 import { encodeOffsets, type CheckpointEntry } from '../core/checkpoint-text.ts';
 import { directoryFiles } from '../core/segment-names.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
+import { Semaphore } from '../shared/semaphore.ts';
 import type { LogState } from '../partition/log-state.ts';
 
 export class CleanPoints {
@@ -14,6 +15,8 @@ export class CleanPoints {
   readonly #logs: () => Iterable<LogState>;
   /** The current content of each directory's file, if known. */
   readonly #written = new Map<DirectoryHealth, string>();
+  /** Serializes the writes of each directory's file. */
+  readonly #writers = new Map<DirectoryHealth, Semaphore>();
 
   constructor(disk: Disk, logs: () => Iterable<LogState>) {
     this.#disk = disk;
@@ -32,7 +35,7 @@ export class CleanPoints {
     }
     if (same && known === offsets.size) return void this.#written.set(directory, this.#text(directory));
     try {
-      this.write(directory);
+      await this.write(directory);
     } catch (error) {
       if (!(error instanceof DiskError) || error.code !== 'ENOSPC') throw error;
       // An entry may be too high. Without the file, the next process cleans every log from its start.
@@ -41,14 +44,17 @@ export class CleanPoints {
     }
   }
 
-  /** Writes the directory's checkpoint if it has changed. Throws DiskError. */
-  write(directory: DirectoryHealth): void {
-    const text = this.#text(directory);
-    const before = this.#written.get(directory);
-    if (text === before) return;
-    this.#written.delete(directory);
-    this.#disk.replaceFile(`${directory.path}/${directoryFiles.cleaner}`, Buffer.from(text));
-    this.#written.set(directory, text);
+  /** Resolves when the directory's current clean points are durable. Rejects with DiskError. */
+  write(directory: DirectoryHealth): Promise<void> {
+    const writer = this.#writers.get(directory) ?? new Semaphore(1);
+    this.#writers.set(directory, writer);
+    return writer.run(async () => {
+      const text = this.#text(directory);
+      if (text === this.#written.get(directory)) return;
+      this.#written.delete(directory);
+      await this.#disk.replaceFileAsync(`${directory.path}/${directoryFiles.cleaner}`, Buffer.from(text));
+      this.#written.set(directory, text);
+    });
   }
 
   #text(directory: DirectoryHealth): string {

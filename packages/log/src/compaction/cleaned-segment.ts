@@ -1,7 +1,6 @@
 /**
  * The cleaner's output segment: `<base>.log.cleaned` and its indexes, which are invisible to readers until the swap.
- * Batches are buffered and written asynchronously. The indexes stay in memory until the end (5 MB for a 1 GiB segment),
- * because index writes are synchronous and could block on the disk.
+ * Batches are buffered and written asynchronously. The indexes stay in memory until the end (5 MB for a 1 GiB segment).
  */
 import { Chunks, must } from '@tidelog/core';
 import { readBatchHeader } from '@tidelog/protocol';
@@ -9,7 +8,7 @@ import type { AbortedEntry } from '../core/transaction-index.ts';
 import { suffixes } from '../core/segment-names.ts';
 import { onCorruptIndex } from '../partition/index-rebuild.ts';
 import type { LogState } from '../partition/log-state.ts';
-import { removeIfExists } from '../partition/segment-files.ts';
+import { removeFiles } from '../partition/segment-files.ts';
 import { Segment } from '../segment/segment.ts';
 
 export interface CleanedBatch {
@@ -42,10 +41,9 @@ export class CleanedSegment {
         suffix: suffixes.cleaned,
         onCorruptIndex: (segment, problem) => onCorruptIndex(state, segment, problem),
       },
-      state.context,
+      state,
     );
     this.discard();
-    this.segment.create();
   }
 
   /** Copies a batch into the buffer. Returns a promise if the buffer must be flushed first. */
@@ -63,21 +61,22 @@ export class CleanedSegment {
   async finish(modifiedAt: number): Promise<void> {
     await this.#flush();
     const { segment } = this;
-    const { handles, world } = this.#state.context;
-    segment.saveIndexes();
+    const state = this.#state;
+    // Syncing the .log file creates it if all batches were removed.
+    await segment.use('write', (file) => file.sync());
+    await segment.saveIndexes();
     segment.modifiedAt = modifiedAt;
-    for (const path of segment.paths()) {
-      if (world.disk.stat(path) === undefined) continue;
-      await handles.useOnce(path, (file) => file.sync());
+    for (const path of segment.paths().slice(1)) {
+      await state.files.useOnce(path, (file) => file.sync(), { ifExists: true });
     }
-    handles.forget(segment.path);
-    await world.disk.syncDirectory(this.#state.path);
+    segment.close();
+    await state.context.world.disk.syncDirectory(state.path);
   }
 
   /** Removes the segment's files. */
   discard(): void {
     this.segment.close();
-    for (const path of this.segment.paths()) removeIfExists(this.#state, path);
+    removeFiles(this.#state, this.segment.paths());
   }
 
   async #addSlowly(batch: CleanedBatch): Promise<void> {

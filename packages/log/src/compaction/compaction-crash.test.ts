@@ -26,12 +26,12 @@ async function filled(fileDeleteDelayMs: number): Promise<{ fixture: LogFixture;
   await fixture.openStore();
   const log = fixture.log();
   const model = new CompactionModel(fixture, random, 12, ['none', 'lz4']);
-  for (let i = 0; i < 25; i++) model.step(log);
+  for (let i = 0; i < 25; i++) await model.step(log);
   await fixture.world.run(log.flush());
   await fixture.world.run(fixture.store.checkpoint());
   await compactAll(fixture);
-  for (let i = 0; i < 25; i++) model.step(log);
-  while (model.endOne(log));
+  for (let i = 0; i < 25; i++) await model.step(log);
+  while (await model.endOne(log));
   await fixture.world.run(log.flush());
   return { fixture, model };
 }
@@ -99,8 +99,7 @@ for (const [index, { death, delay }] of deaths.entries()) {
   );
 }
 
-test('a failed rename during compaction leaves the log intact or offline until the next restart', async () => {
-  let offline = 0;
+test('a rename that fails on a full disk during compaction leaves the log intact and online', async () => {
   for (let n = 0; ; n++) {
     const { fixture, model } = await filled(60_000);
     const { disk } = fixture.world;
@@ -108,16 +107,15 @@ test('a failed rename during compaction leaves the log intact or offline until t
     disk.fault = (operation) => (operation === 'name' && count++ === n ? 'ENOSPC' : undefined);
     await fixture.world.run(fixture.store.cleaner.cleanFilthiest());
     disk.fault = undefined;
-    if (fixture.log().offline === undefined) {
+    expect(fixture.log().offline).toBeUndefined();
+    // In a third of the cases, the process ends before the rename is retried.
+    if (n % 3 > 0) {
       expect(latestOf((await readBack(fixture, fixture.log())).entries)).toEqual(model.latest());
       await compactAll(fixture);
       expect(latestOf((await readBack(fixture, fixture.log())).entries)).toEqual(model.latest());
-    } else {
-      offline++;
     }
     const log = n % 2 === 0 ? await fixture.restart() : await fixture.kill();
     expect(latestOf((await readBack(fixture, log)).entries)).toEqual(model.latest());
     if (count <= n) break;
   }
-  expect(offline).toBeGreaterThan(0);
 });

@@ -33,8 +33,8 @@ async function run(seed: number): Promise<void> {
   let log = fixture.log();
   const model = new CompactionModel(fixture, random, 5 + random.below(40));
   for (let round = 0; round < 4; round++) {
-    for (let i = random.below(80); i >= 0; i--) model.step(log);
-    if (round === 3) while (model.endOne(log));
+    for (let i = random.below(80); i >= 0; i--) await model.step(log);
+    if (round === 3) while (await model.endOne(log));
     const before = await readBack(fixture, log);
     const stable = log.lastStableOffset;
     const active = log.segments().at(-1)?.baseOffset ?? 0;

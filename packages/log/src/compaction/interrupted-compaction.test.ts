@@ -5,7 +5,7 @@ import { LogFixture } from '../testing/log-fixture.ts';
 test('the index of a discarded cleaned segment never replaces the index of the original segment', async () => {
   const fixture = await LogFixture.open();
   const { disk } = fixture.world;
-  fixture.put(fixture.log(), ['a']);
+  await fixture.put(fixture.log(), ['a']);
   await fixture.restart();
   const base = '/data/t-0/00000000000000000000';
   const before = disk.readFile(`${base}.timeindex`);

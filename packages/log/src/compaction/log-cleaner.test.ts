@@ -15,17 +15,17 @@ async function filled(tailBytes = 0): Promise<{ fixture: LogFixture; log: Partit
     store: { tailBytes },
   });
   const log = fixture.log();
-  put(fixture, log, 20);
+  await put(fixture, log, 20);
   return { fixture, log };
 }
 
-function put(fixture: LogFixture, log: PartitionLog, count: number): void {
+async function put(fixture: LogFixture, log: PartitionLog, count: number): Promise<void> {
   for (let i = 0; i < count; i++) {
     const records = [
       { key: Buffer.from(`k${i % 2}`), value: Buffer.from(`v${i}`), timestamp: fixture.world.clock.wall() },
     ];
     fixture.append(log, Chunks.of(buildBatch({ records })));
-    fixture.world.turn();
+    await fixture.write();
   }
   log.updateHighWatermark(log.logEndOffset);
 }
@@ -40,7 +40,7 @@ test('a cleaned log is cleaned again only after enough new records are appended'
   const active = log.segments().at(-1)?.baseOffset;
   expect(checkpointOf(fixture)).toEqual({ 't-0': active });
   expect(await clean(fixture)).toBe(false);
-  put(fixture, log, 20);
+  await put(fixture, log, 20);
   expect(await clean(fixture)).toBe(true);
 });
 
@@ -117,7 +117,7 @@ test('corruption in the clean section is reported instead of being copied into a
   const path = `/data/t-0/${String(baseOffset).padStart(20, '0')}.log`;
   // Corrupt the key of the last record, so that no later record supersedes it.
   fixture.world.disk.flipBit(path, { position: sizeInBytes - 7, bit: 1 });
-  put(fixture, log, 20);
+  await put(fixture, log, 20);
   expect(await clean(fixture)).toBe(false);
   expect(log.corruption).toMatchObject({ path });
 });
@@ -152,7 +152,7 @@ test('a move to another log directory does not wait for a throttled cleaner', as
   });
   const { store, world } = fixture;
   const log = fixture.log();
-  put(fixture, log, 20);
+  await put(fixture, log, 20);
   store.cleaner.reconfigure({ ioMaxBytesPerSecond: 1 });
   const cleaned = store.cleaner.cleanFilthiest();
   await world.settle();
@@ -182,7 +182,7 @@ test('a tombstone keeps its timestamp when delete.retention.ms is unlimited', as
   const timestamp = fixture.world.clock.wall() - 1;
   for (const key of ['a', 'b']) {
     fixture.append(log, Chunks.of(buildBatch({ records: [{ key: Buffer.from(key), value: null, timestamp }] })));
-    fixture.world.turn();
+    await fixture.write();
   }
   log.updateHighWatermark(2);
   expect(await clean(fixture)).toBe(true);

@@ -120,8 +120,8 @@ export class LogCleaner {
     let maxOverdueMs = 0;
     for (const state of this.#options.logs()) {
       if (!isCleanable(state) || this.#failed.has(state)) continue;
+      if (state.config.maxCompactionLagMs !== Infinity && !(await loadFirstTimestamps(state))) continue;
       const plan = planOf(state);
-      if (plan === undefined) continue;
       if (plan.cleanableBytes > 0 && plan.dirtyRatio > maxDirtyRatio) maxDirtyRatio = plan.dirtyRatio;
       if (plan.overdueMs > maxOverdueMs) maxOverdueMs = plan.overdueMs;
       if (isDue(plan, state.config) && (best === undefined || isFilthier(plan, best.plan))) best = { state, plan };
@@ -146,7 +146,7 @@ export class LogCleaner {
       const result = await cleanLog(run, plan);
       if (!run.isIntact) return false;
       state.maintenance.onCleaned(Math.max(plan.firstDirtyOffset, result.cleanPoint));
-      this.points.write(state.directory);
+      await this.points.write(state.directory);
       const tookMs = world.clock.monotonic() - start;
       this.#metrics.onCleaned({ result, tookMs });
       logger.info({ log: state.name, ...result, tookMs: Math.round(tookMs) }, 'log compacted');
@@ -184,8 +184,18 @@ function isCleanable(state: LogState): boolean {
   return config.cleanupPolicy.includes('compact') && isConfigured && status.isOnline;
 }
 
-/** Plans a cleaning. Returns undefined if a file cannot be read; normal reads will report that error. */
-function planOf(state: LogState): CleaningPlan | undefined {
+/** Returns false if a file cannot be read; normal reads will report that error. */
+async function loadFirstTimestamps(state: LogState): Promise<boolean> {
+  try {
+    for (const segment of state.segments.all) await segment.loadFirstTimestamp();
+    return true;
+  } catch (error) {
+    if (error instanceof DiskError) return false;
+    throw error;
+  }
+}
+
+function planOf(state: LogState): CleaningPlan {
   const { offsets, config } = state;
   const { cleanPoint } = state.maintenance;
   const lastStableOffset = Math.min(state.lastStableOffset, cleaningBound(state));
@@ -197,12 +207,7 @@ function planOf(state: LogState): CleaningPlan | undefined {
       clock.ageOf(segment.maxTimestamp < 0 ? segment.modifiedAt : segment.maxTimestamp, segment.modifiedAt),
     firstBatchAgeMs: () => (segment.firstTimestamp < 0 ? 0 : clock.ageOf(segment.firstTimestamp, segment.modifiedAt)),
   }));
-  try {
-    return planCleaning({ segments, logStartOffset: offsets.localStart, lastStableOffset, cleanPoint, config });
-  } catch (error) {
-    if (error instanceof DiskError) return undefined;
-    throw error;
-  }
+  return planCleaning({ segments, logStartOffset: offsets.localStart, lastStableOffset, cleanPoint, config });
 }
 
 function countUncleanable(logs: Iterable<LogState>): [Record<string, string>, number][] {

@@ -84,8 +84,7 @@ async function cleanPart(run: CleaningRun, source: PartSource, buffer: Buffer): 
     await cleaned.finish(segments.at(-1)?.modifiedAt ?? first.modifiedAt);
     run.check(segments);
   } catch (error) {
-    if (state.status.isClosed) cleaned.segment.close();
-    else cleaned.discard();
+    cleaned.discard();
     throw error;
   }
   // Evict the cleaned range from the tail cache, which still contains the removed records.

@@ -46,12 +46,6 @@ test('removeAfter returns the removed segments', () => {
   expect(baseOffsets(segments.removeAfter(segments.first))).toEqual([20, 30]);
 });
 
-test('restoreOldest adds back segments that removeOldest returned', () => {
-  const segments = loaded();
-  segments.restoreOldest(segments.removeOldest(2).slice(1));
-  expect(baseOffsets(segments.all)).toEqual([20, 30]);
-});
-
 test('replaceEmptyActive changes the base offset of an empty active segment', () => {
   const segments = loaded();
   segments.roll(segment(40, 0), 40);
@@ -75,7 +69,6 @@ test.each<[string, (segments: Segments) => unknown]>([
   ['replacing an active segment that has records', (segments) => segments.replaceEmptyActive(segment(40))],
   ['removing after a segment of another log', (segments) => segments.removeAfter(segment(20))],
   ['removing all segments', (segments) => segments.removeOldest(3)],
-  ['restoring a segment out of order', (segments) => segments.restoreOldest([segment(15)])],
   ['compacting no segments', (segments) => segments.replaceCompacted([], segment(10))],
   ['compacting a deleted segment', (segments) => segments.replaceCompacted([segment(10)], segment(10))],
   ['compacting the active segment', (segments) => segments.replaceCompacted([segments.active], segment(30))],

@@ -117,11 +117,6 @@ export class LogSegments<S extends ListedSegment> {
     return removed;
   }
 
-  /** Adds back segments from `removeOldest` whose files could not be deleted. */
-  restoreOldest(segments: readonly S[]): void {
-    this.#set([...segments, ...this.#all]);
-  }
-
   /** Replaces adjacent inactive segments with the segment that compaction built from them. */
   replaceCompacted(originals: readonly S[], cleaned: S): void {
     assert(this.containsRun(originals), 'the compacted segments are not adjacent segments of the log');

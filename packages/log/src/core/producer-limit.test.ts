@@ -11,8 +11,8 @@ async function limited(max: number) {
   fixture.store.producerRules.limit = new ProducerLimit(
     new StateLimit({ max: () => limit.max, measure: () => log.producerCount }),
   );
-  const produce = (producerId: number, baseSequence = 0, isTransactional = false): string => {
-    const outcome = fixture.put(log, ['v'], { producerId, producerEpoch: 0, baseSequence, isTransactional });
+  const produce = async (producerId: number, baseSequence = 0, isTransactional = false): Promise<string> => {
+    const outcome = await fixture.put(log, ['v'], { producerId, producerEpoch: 0, baseSequence, isTransactional });
     return outcome.kind === 'rejected' ? errorName(outcome.error) : outcome.kind;
   };
   const evict = (): number => log.evictIdleProducers({ shouldEvict: true, idleSince: 0 });
@@ -23,14 +23,19 @@ const throttled = errorName(ErrorCode.NOT_ENOUGH_REPLICAS);
 
 test('at the limit, new producers are rejected and known ones keep their idempotence', async () => {
   const { produce } = await limited(1);
-  expect([produce(1), produce(2), produce(1), produce(1, 1)]).toEqual(['accepted', throttled, 'duplicate', 'accepted']);
+  expect([await produce(1), await produce(2), await produce(1), await produce(1, 1)]).toEqual([
+    'accepted',
+    throttled,
+    'duplicate',
+    'accepted',
+  ]);
 });
 
 test('a later batch does not overtake a rejected one when capacity becomes available', async () => {
   const { produce, limit } = await limited(0);
-  expect(produce(1, 0)).toBe(throttled);
+  expect(await produce(1, 0)).toBe(throttled);
   limit.max = 1;
-  expect([produce(1, 1), produce(1, 0), produce(1, 1)]).toEqual([throttled, 'accepted', 'accepted']);
+  expect([await produce(1, 1), await produce(1, 0), await produce(1, 1)]).toEqual([throttled, 'accepted', 'accepted']);
 });
 
 test('a partition with many producers leaves the last tenth of the limit to other partitions', () => {
@@ -44,26 +49,26 @@ test('a partition with many producers leaves the last tenth of the limit to othe
 
 test('eviction keeps producers with a recent batch, an uncommitted batch or an open transaction', async () => {
   const { log, produce, evict } = await limited(10);
-  produce(1);
-  produce(2);
-  produce(3, 0, true);
-  produce(4);
+  await produce(1);
+  await produce(2);
+  await produce(3, 0, true);
+  await produce(4);
   log.updateHighWatermark(3);
   expect(evict()).toBe(0);
-  produce(2, 1);
+  await produce(2, 1);
   log.updateHighWatermark(5);
   expect(evict()).toBe(1);
   expect(log.activeProducers().map(({ producerId }) => producerId)).toEqual([2, 3, 4]);
-  expect(produce(1, 1)).toBe('accepted');
+  expect(await produce(1, 1)).toBe('accepted');
 });
 
 test('recovery does not restore a large number of evicted producers', async () => {
   const { fixture, log, produce, evict } = await limited(2000);
-  for (let producerId = 0; producerId < 1000; producerId++) produce(producerId);
+  for (let producerId = 0; producerId < 1000; producerId++) await produce(producerId);
   await fixture.world.settle();
   log.updateHighWatermark(1000);
   expect([evict(), evict()]).toEqual([0, 1000]);
-  produce(1000);
+  await produce(1000);
   await fixture.world.settle();
   await fixture.world.run(fixture.store.checkpoint());
   expect((await fixture.kill()).producerCount).toBe(1);

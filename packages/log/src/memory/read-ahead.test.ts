@@ -11,7 +11,7 @@ async function filled(partitions = 1, readAheadBytes?: number): Promise<{ fixtur
   const store = { tailBytes: 0, ...(readAheadBytes !== undefined && { readAheadBytes }) };
   const fixture = await LogFixture.open({ store });
   const logs = Array.from({ length: partitions }, (_, partition) => fixture.log(partition));
-  for (const log of logs) for (let i = 0; i < 20; i++) fixture.put(log, [value]);
+  for (const log of logs) for (let i = 0; i < 20; i++) await fixture.put(log, [value]);
   return { fixture, logs };
 }
 
@@ -42,7 +42,7 @@ test('data prefetched before a truncation is not served after it', async () => {
   const log = logs[0] as PartitionLog;
   await read(fixture, log, 0);
   await fixture.world.run(log.truncateTo(batchesInARead));
-  for (let i = 0; i < 20; i++) fixture.put(log, [`changed${value}`]);
+  for (let i = 0; i < 20; i++) await fixture.put(log, [`changed${value}`]);
   expect(await read(fixture, log, batchesInARead)).toBe('4 changed');
 });
 
@@ -80,7 +80,7 @@ test.each([
 ])('a random read in $batches batches reads little more from disk than it returns', async ({ size, given }) => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const log = fixture.log(0);
-  for (let i = 0; i < 10 + given; i++) fixture.put(log, ['x'.repeat(size), 'x'.repeat(size)]);
+  for (let i = 0; i < 10 + given; i++) await fixture.put(log, ['x'.repeat(size), 'x'.repeat(size)]);
   const options = { offset: 10, maxBytes: 310_000, minOneBatch: true, upTo: log.logEndOffset };
   const outcome = await fixture.world.run(Promise.resolve(log.read(options)));
   expect(outcome).toMatchObject({ kind: 'data', firstOffset: 10 });

@@ -5,7 +5,7 @@ import { LogFixture } from '../testing/log-fixture.ts';
 test('a read buffer is reused only after it has been released', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const log = fixture.log();
-  for (let i = 0; i < 40; i++) fixture.put(log, [`${i % 10}`.repeat(100_000)]);
+  for (let i = 0; i < 40; i++) await fixture.put(log, [`${i % 10}`.repeat(100_000)]);
   const read = async (offset: number): Promise<ReadData> => {
     const options = { offset, maxBytes: 450_000, minOneBatch: true, upTo: log.logEndOffset };
     const outcome = await fixture.world.run(Promise.resolve(log.read(options)));

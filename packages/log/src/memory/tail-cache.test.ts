@@ -10,8 +10,8 @@ const recordBytes = 10_000;
 async function filled(count: number) {
   const fixture = await LogFixture.open({ store: { tailBytes: 100_000, tailBytesPerLog: 100_000 } });
   const log = fixture.log();
-  const put = (i: number): void => void fixture.put(log, [`${i % 10}`.repeat(recordBytes)]);
-  for (let i = 0; i < count; i++) put(i);
+  const put = (i: number): Promise<unknown> => fixture.put(log, [`${i % 10}`.repeat(recordBytes)]);
+  for (let i = 0; i < count; i++) await put(i);
   const read = async (offset: number): Promise<ReadData> => {
     const outcome = log.read({ offset, maxBytes: 1, minOneBatch: true, upTo: log.logEndOffset });
     const found = await fixture.world.run(Promise.resolve(outcome));
@@ -28,7 +28,7 @@ test('tail cache memory is reused for later appends', async () => {
   const { put, read } = await filled(5);
   const used = new Set<ArrayBufferLike | undefined>();
   for (let i = 5; i < 60; i++) {
-    put(i);
+    await put(i);
     const newest = await read(i);
     expect(newest).toMatchObject({ fromMemory: true, firstOffset: i });
     used.add(memoryOf(newest));
@@ -44,7 +44,7 @@ test('tail cache memory is not reused until every reader has released it', async
   const again = await read(4);
   again.release?.();
   for (let i = 5; i < 60; i++) {
-    put(i);
+    await put(i);
     (await read(i)).release?.();
   }
   expect((await read(4)).fromMemory).toBe(false);
@@ -54,7 +54,7 @@ test('tail cache memory is not reused until every reader has released it', async
 test('a log without readers is not cached until it is read again', async () => {
   const { put, read } = await filled(20);
   expect((await read(19)).fromMemory).toBe(false);
-  put(20);
+  await put(20);
   expect((await read(20)).fromMemory).toBe(true);
   expect((await read(19)).fromMemory).toBe(false);
 });
@@ -70,7 +70,7 @@ test('large appends are cached without copying', () => {
 test('small appends share a block, and adjacent ones are read as one buffer', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  for (let i = 0; i < 2000; i++) fixture.put(log, [`record ${i}`]);
+  for (let i = 0; i < 2000; i++) await fixture.put(log, [`record ${i}`]);
   const outcome = log.read({ offset: 0, maxBytes: 1_000_000, minOneBatch: true, upTo: 2000 });
   const { records } = (await fixture.world.run(Promise.resolve(outcome))) as ReadData;
   expect(offsetsOf(records)).toEqual(Array.from({ length: 2000 }, (_, i) => i));
@@ -80,7 +80,7 @@ test('small appends share a block, and adjacent ones are read as one buffer', as
 test('truncated records in the tail cache are not overwritten while a reader holds them', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  for (let i = 0; i < 5; i++) fixture.put(log, [`before ${i}`]);
+  for (let i = 0; i < 5; i++) await fixture.put(log, [`before ${i}`]);
   const read = async (offset: number): Promise<ReadData> => {
     const outcome = log.read({ offset, maxBytes: 10_000, minOneBatch: true, upTo: log.logEndOffset });
     return (await fixture.world.run(Promise.resolve(outcome))) as ReadData;
@@ -88,7 +88,7 @@ test('truncated records in the tail cache are not overwritten while a reader hol
   const kept = await read(0);
   const before = Buffer.from(kept.records.toBuffer());
   await fixture.world.run(log.truncateTo(3));
-  for (let i = 3; i < 9; i++) fixture.put(log, [`after ${i}`]);
+  for (let i = 3; i < 9; i++) await fixture.put(log, [`after ${i}`]);
   expect(kept.records.toBuffer().equals(before)).toBe(true);
   expect(offsetsOf((await read(0)).records)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8]);
 });
@@ -96,7 +96,7 @@ test('truncated records in the tail cache are not overwritten while a reader hol
 test('the tail cache keeps at most 4 MiB of large appends per log', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  for (let i = 0; i < 8; i++) fixture.put(log, ['x'.repeat(1_000_000)]);
+  for (let i = 0; i < 8; i++) await fixture.put(log, ['x'.repeat(1_000_000)]);
   const isInMemory = async (offset: number): Promise<boolean> => {
     const outcome = log.read({ offset, maxBytes: 1, minOneBatch: true, upTo: log.logEndOffset });
     const found = await fixture.world.run(Promise.resolve(outcome));

@@ -11,7 +11,7 @@ async function logWith(batches: number): Promise<{ fixture: LogFixture; log: Par
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   fixture.world.disk.isCached = () => true;
   const log = fixture.log();
-  for (let offset = 0; offset < batches; offset++) fixture.put(log, [valueOf(offset)]);
+  for (let offset = 0; offset < batches; offset++) await fixture.put(log, [valueOf(offset)]);
   return { fixture, log };
 }
 

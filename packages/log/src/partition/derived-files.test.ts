@@ -35,17 +35,17 @@ async function written(config: FixtureOptions['config'] = {}): Promise<Scenario>
     store: { tailBytes: 0, transactionVerification: false },
   });
   const model = new CompactionModel(fixture, new SeededRandom(3), 8, ['none']);
-  const write = (count: number): void => {
+  const write = async (count: number): Promise<void> => {
     fixture.leaderEpoch++;
-    for (let i = 0; i < count; i++) model.step(fixture.log());
-    while (model.endOne(fixture.log()));
+    for (let i = 0; i < count; i++) await model.step(fixture.log());
+    while (await model.endOne(fixture.log()));
   };
-  write(50);
-  write(30);
+  await write(50);
+  await write(30);
   await fixture.restart();
   const earlier = contentsOf(fixture.world.disk);
-  write(12);
-  write(40);
+  await write(12);
+  await write(40);
   await fixture.world.run(fixture.log().flush());
   await fixture.world.run(fixture.store.checkpoint());
   return { fixture, model, disk: fixture.world.disk, earlier };
@@ -184,8 +184,8 @@ describe.each(['clean', 'unclean'])('after a shutdown that is %s', (how) => {
     const { fixture, disk, model } = scenario;
     const { sizeInBytes } = fixture.log();
     for (let round = 0; round < 3; round++) {
-      for (let i = 0; i < 25; i++) model.step(fixture.log());
-      while (model.endOne(fixture.log()));
+      for (let i = 0; i < 25; i++) await model.step(fixture.log());
+      while (await model.endOne(fixture.log()));
       await fixture.world.run(fixture.store.cleaner.cleanFilthiest());
       await fixture.world.advance(1000);
     }
@@ -261,7 +261,7 @@ test('an index that is corrupted while the log is open is rebuilt during appends
   const upTo = log.logEndOffset;
   const read = Promise.resolve(log.read({ offset: upTo - 1, maxBytes: 1, minOneBatch: true, upTo }));
   for (let i = 0; i < 30; i++) {
-    model.step(log);
+    await model.step(log);
     await Promise.resolve();
   }
   expect(await fixture.world.run(read)).toMatchObject({ kind: 'data' });

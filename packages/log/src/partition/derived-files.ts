@@ -44,7 +44,7 @@ function loadIndexes({ context }: LogState, segment: Segment): string | undefine
   const { disk } = context.world;
   const path = segment.pathOf(suffixes.summary);
   if (disk.stat(path) === undefined) return `${path} is missing, as in logs written by Kafka or an earlier version`;
-  const summary = decodeSummary(context.handles.once(path, 'read', (file) => file.read(0, file.size())));
+  const summary = decodeSummary(context.handles.readNow(path));
   if (summary?.baseOffset !== segment.baseOffset) return `${path} is corrupt`;
   if (summary.sizeInBytes !== segment.sizeInBytes) {
     return `${path} describes a segment of ${summary.sizeInBytes} bytes, but the segment has ${segment.sizeInBytes}`;
@@ -54,7 +54,9 @@ function loadIndexes({ context }: LogState, segment: Segment): string | undefine
     if (found === size || (found === undefined && size === 0 && suffix === suffixes.txnIndex)) continue;
     return `${segment.pathOf(suffix)} ${found === undefined ? 'is missing' : `has ${found} bytes instead of ${size}`}`;
   }
-  if (!segment.transactions.load(summary.txnIndex)) {
+  const aborted =
+    summary.txnIndex.size === 0 ? Buffer.alloc(0) : context.handles.readNow(segment.pathOf(suffixes.txnIndex));
+  if (!segment.transactions.load(aborted, summary.txnIndex)) {
     return `${segment.pathOf(suffixes.txnIndex)} does not match its checksum`;
   }
   segment.loadSummary(summary);
@@ -65,7 +67,7 @@ function loadIndexes({ context }: LogState, segment: Segment): string | undefine
  * Loads the indexes of the part of a segment that its summary describes, if that part ends at or below `durableEnd`.
  * Otherwise it clears the indexes, so that recovery reads the whole segment. Throws DiskError.
  */
-export function restoreCheckpointedPrefix({ context }: LogState, segment: Segment, durableEnd: number): void {
+export function restoreCheckpointedPrefix({ context, files }: LogState, segment: Segment, durableEnd: number): void {
   const { disk } = context.world;
   const read = (path: string): Buffer => (disk.stat(path) === undefined ? Buffer.alloc(0) : disk.readFile(path));
   segment.resetDerivedState();
@@ -76,9 +78,10 @@ export function restoreCheckpointedPrefix({ context }: LogState, segment: Segmen
     const path = segment.pathOf(suffix);
     const content = read(path);
     if (content.length < size || crc32c(content.subarray(0, size)) !== crc) return;
-    if (content.length > size) context.handles.once(path, 'write', (file) => file.truncate(size));
+    if (content.length > size) files.commit(() => files.writeTail(path, Buffer.alloc(0), size));
   }
-  if (segment.transactions.load(summary.txnIndex)) segment.loadSummary(summary);
+  const aborted = read(segment.pathOf(suffixes.txnIndex)).subarray(0, summary.txnIndex.size);
+  if (segment.transactions.load(aborted, summary.txnIndex)) segment.loadSummary(summary);
 }
 
 /** Rebuilds all three indexes. `producers` is the state at the segment's base offset, and is advanced to its end. */
@@ -101,7 +104,11 @@ async function rebuildIndexes(state: LogState, segment: Segment, producers: Prod
   segment.replaceIndexes(indexes);
   state.context.stats.indexRebuilds++;
   // Do not sync the files, and tolerate a failure to write them, because the next startup can rebuild them again.
-  unlessExhausted(() => segment.saveIndexes());
+  try {
+    await segment.saveIndexes();
+  } catch (error) {
+    if (!(error instanceof DiskError) || !error.isResourceExhausted) throw error;
+  }
 }
 
 /**
@@ -123,20 +130,5 @@ export function restoreEpochs(state: LogState, segments: readonly Segment[]): vo
   const problem = exists ? (entries === undefined ? 'is corrupt' : 'does not match the batches') : 'is missing';
   context.logger.warn({ log: state.name, path: epochFile.path }, `${epochFile.path} ${problem}; rebuilding it`);
   for (const { epoch, firstOffset } of ranges) if (epoch > epochs.latest) epochs.assign(epoch, firstOffset);
-  saveEpochs(state);
-}
-
-/** Writes the leader epochs. On a full disk, the log writes them before its next batch instead. */
-export function saveEpochs({ epochFile }: LogState): void {
-  epochFile.onChange();
-  unlessExhausted(() => epochFile.write());
-}
-
-/** Runs a write that is repeated later if it fails for lack of disk space or file descriptors. */
-export function unlessExhausted(write: () => void): void {
-  try {
-    write();
-  } catch (error) {
-    if (!(error instanceof DiskError) || !error.isResourceExhausted) throw error;
-  }
+  epochFile.write();
 }

@@ -1,10 +1,12 @@
 /**
- * The `leader-epoch-checkpoint` file. It is replaced on every change, but synced only with the log. Recovery restores
- * lost entries from the batches above the recovery point.
+ * The `leader-epoch-checkpoint` file. It is replaced in the background after every change, but synced only with the
+ * log. Recovery restores lost entries from the batches above the recovery point, so appends do not wait for it.
  */
+import { DiskError } from '@tidelog/core';
 import { encodeEpochs } from '../core/checkpoint-text.ts';
 import type { LeaderEpochs } from '../core/leader-epochs.ts';
 import { epochFileName } from '../core/segment-names.ts';
+import type { FileQueue } from '../segment/file-queue.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import type { LogStatus } from './log-status.ts';
 
@@ -12,6 +14,7 @@ import type { LogStatus } from './log-status.ts';
 interface EpochFileOwner {
   readonly path: string;
   readonly context: LogContext;
+  readonly files: FileQueue;
   readonly epochs: LeaderEpochs;
   readonly status: LogStatus;
 }
@@ -20,6 +23,8 @@ export class EpochFile {
   readonly #state: EpochFileOwner;
   #changed = false;
   #unsynced = false;
+  /** The error of the last write, if it failed. */
+  #failure: DiskError | undefined;
 
   constructor(state: EpochFileOwner) {
     this.#state = state;
@@ -29,7 +34,7 @@ export class EpochFile {
     return `${this.#state.path}/${epochFileName}`;
   }
 
-  /** Marks the file as stale. It is written before the next batch, or at the next sync. */
+  /** Marks the file as stale. It is written with the next batch, or at the next sync. */
   onChange(): void {
     this.#changed = true;
   }
@@ -38,30 +43,39 @@ export class EpochFile {
     if (this.#changed) this.write();
   }
 
+  /** Queues a write. If the disk is full, the file stays stale. */
   write(): void {
-    const { context, epochs } = this.#state;
-    const temporary = `${this.path}.tmp`;
+    const { context, epochs, files } = this.#state;
+    const { path } = this;
     const content = Buffer.from(encodeEpochs(epochs.entries));
-    context.handles.once(temporary, 'write', (file) => {
-      file.write([content], 0);
-      file.truncate(content.length);
-    });
-    context.world.disk.rename(temporary, this.path);
     this.#changed = false;
-    this.#unsynced = true;
+    files.attempt(async () => {
+      try {
+        await files.writeTail(`${path}.tmp`, content);
+        await context.world.disk.renameAsync(`${path}.tmp`, path);
+        this.#unsynced = true;
+        this.#failure = undefined;
+      } catch (error) {
+        this.#changed = true;
+        if (error instanceof DiskError) this.#failure = error;
+        throw error;
+      }
+    });
   }
 
   /** Writes and syncs the file if needed. Returns true if the caller must also sync the directory. */
   async sync(): Promise<boolean> {
     // Do nothing once the log is closed, because the path may now belong to another log.
     if (this.#state.status.isClosed) return false;
+    const { files } = this.#state;
     this.writeIfChanged();
+    if (!files.isIdle) await files.settled();
+    if (this.#failure !== undefined) throw this.#failure;
     if (!this.#unsynced) return false;
     // Clear the flag before syncing, so that a write during the sync can set it again.
     this.#unsynced = false;
-    const { handles } = this.#state.context;
     try {
-      await handles.useOnce(this.path, (file) => file.sync());
+      await files.useOnce(this.path, (file) => file.sync());
     } catch (error) {
       this.#unsynced = true;
       throw error;

@@ -14,10 +14,10 @@ async function sealed(): Promise<LogFixture> {
   const log = fixture.log();
   for (let i = 0; i < count; i++) {
     fixture.append(log, batch([`value ${10 + i}`], { timestamp: start + i }));
-    fixture.world.turn();
+    await fixture.write();
   }
   log.reconfigure({ ...fixture.config, segmentBytes: 100 });
-  fixture.put(log, ['active']);
+  await fixture.put(log, ['active']);
   await fixture.world.settle();
   await fixture.restart();
   return fixture;

@@ -43,12 +43,11 @@ async function rebuildOrReport(log: IndexOwner, segment: Segment): Promise<void>
   try {
     // The operation that found the corruption may still be changing the segment.
     await sleep(log.context.world, 0);
-    problem = await rebuild(log, segment);
+    problem = await rebuild(log, segment).finally(() => (segment.isRebuilding = false));
+    if (problem === undefined && isPartOf(log, segment)) await segment.saveIndexes();
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
     problem = error.message;
-  } finally {
-    segment.isRebuilding = false;
   }
   if (problem === undefined || !isPartOf(log, segment)) return;
   log.context.logger.warn({ log: log.name, path: segment.path }, `failed to rebuild the indexes: ${problem}`);
@@ -63,7 +62,6 @@ async function rebuild(log: IndexOwner, segment: Segment): Promise<string | unde
     if (from === segment.writtenBytes) {
       segment.replaceIndexes(indexes);
       segment.isRebuilding = false;
-      segment.saveIndexes();
       log.context.stats.indexRebuilds++;
       break;
     }

@@ -1,8 +1,8 @@
 /**
  * Accepts appends: validates the batches, rolls the segment if necessary, assigns offsets and queues the batches for
- * LogWriter. It is synchronous and normally does no file I/O, except in the first append after startup.
+ * LogWriter. It is synchronous and does no file I/O.
  */
-import { type Chunks, DiskError } from '@tidelog/core';
+import type { Chunks } from '@tidelog/core';
 import { ErrorCode, readBatchHeader, type BatchHeader } from '@tidelog/protocol';
 import {
   assign,
@@ -55,13 +55,8 @@ export class LogAppender {
         'logs are waiting to be written';
       return reject(ErrorCode.KAFKA_STORAGE_ERROR, detail);
     }
-    try {
-      const assigned = options.origin === 'client' || options.origin === 'coordinator';
-      return assigned ? this.#appendAssigned(records, options) : this.#appendReplicated(records, options);
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      return reject(ErrorCode.KAFKA_STORAGE_ERROR, `${error.code} at ${error.path}`);
-    }
+    const assigned = options.origin === 'client' || options.origin === 'coordinator';
+    return assigned ? this.#appendAssigned(records, options) : this.#appendReplicated(records, options);
   }
 
   onProducersEvicted(count: number): void {
@@ -183,9 +178,10 @@ export class LogAppender {
     // If the recovery point is inside the batch, write the batch atomically. Otherwise a crash could leave a log that
     // ends below its recovery point, and recovery would report that as corruption.
     if (state.offsets.recoveryPoint > firstOffset) {
-      state.context.world.disk.replaceFile(fresh.path, records.slice(0, sizeInBytes).toBuffer());
+      const { path } = fresh;
+      const batch = Buffer.from(records.slice(0, sizeInBytes).toBuffer());
+      state.files.commit(() => state.context.world.disk.replaceFileAsync(path, batch));
     }
-    // Replace the segment list last, so that the next append repeats all steps if one of them fails.
     state.segments.resetTo(fresh);
   }
 

@@ -12,7 +12,7 @@ async function corruptedLog(position = 'value'): Promise<{ fixture: LogFixture; 
   const first = fixture.log();
   const ends = [0];
   for (let i = 0; i < 6; i++) {
-    fixture.put(first, [`value ${i}`]);
+    await fixture.put(first, [`value ${i}`]);
     ends.push(first.sizeInBytes);
   }
   await fixture.restart();
@@ -35,7 +35,7 @@ test('reading a corrupt batch reports its position, and the other batches remain
   expect(fixture.events.at(-1)).toBe(`${path} is corrupt at byte ${at}: the batch at offset 3 has an invalid CRC`);
   expect(log.offline).toBeUndefined();
   expect(await read(fixture, log, 4)).toMatchObject({ kind: 'data', firstOffset: 4 });
-  expect(fixture.put(log, ['new']).kind).toBe('accepted');
+  expect((await fixture.put(log, ['new'])).kind).toBe('accepted');
 });
 
 test('a corrupt batch length causes a read error instead of ending the log', async () => {
@@ -52,7 +52,7 @@ test('the background checksum scan finds corruption in data that is never read',
 
 test('the background checksum scan verifies an intact log only once', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
-  fixture.put(fixture.log(), ['value']);
+  await fixture.put(fixture.log(), ['value']);
   const log = await fixture.restart();
   expect(await fixture.world.run(log.scrubNext())).toBe(true);
   expect(await fixture.world.run(log.scrubNext())).toBe(false);

@@ -5,8 +5,8 @@ import { batch, LogFixture, readAll, topicId } from '../testing/log-fixture.ts';
 
 test('a shutdown that cannot write checkpoints is unclean and loses no records', async () => {
   const fixture = await LogFixture.open();
-  fixture.put(fixture.log(), ['a', 'b']);
-  fixture.put(await fixture.restart(), ['c', 'd']);
+  await fixture.put(fixture.log(), ['a', 'b']);
+  await fixture.put(await fixture.restart(), ['c', 'd']);
   const { disk } = fixture.world;
   disk.fault = (_operation, path) => (path.includes('-offset-checkpoint') ? 'ENOSPC' : undefined);
   await fixture.world.run(fixture.store.close({ brokerEpoch: 7 }));
@@ -18,12 +18,12 @@ test('a shutdown that cannot write checkpoints is unclean and loses no records',
 
 test('a stale recovery point after a clean shutdown does not hide records', async () => {
   const fixture = await LogFixture.open();
-  fixture.put(fixture.log(), ['a', 'b']);
+  await fixture.put(fixture.log(), ['a', 'b']);
   const log = await fixture.restart();
   const { disk } = fixture.world;
   const path = '/data/recovery-point-offset-checkpoint';
   const stale = disk.readFile(path);
-  fixture.put(log, ['c', 'd']);
+  await fixture.put(log, ['c', 'd']);
   await fixture.world.run(fixture.store.close({ brokerEpoch: 7 }));
   disk.replaceFile(path, stale);
   await fixture.openStore();
@@ -33,8 +33,8 @@ test('a stale recovery point after a clean shutdown does not hide records', asyn
 test('a segment that ends with a partial batch is recovered even after a clean shutdown', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  fixture.put(log, ['a']);
-  fixture.put(log, ['b']);
+  await fixture.put(log, ['a']);
+  await fixture.put(log, ['b']);
   await fixture.world.run(fixture.store.close({ brokerEpoch: 7 }));
   const { disk } = fixture.world;
   disk.remove('/data/recovery-point-offset-checkpoint');
@@ -42,7 +42,7 @@ test('a segment that ends with a partial batch is recovered even after a clean s
   file.truncate(file.size() - 1);
   file.close();
   await fixture.openStore();
-  fixture.put(fixture.log(), ['c']);
+  await fixture.put(fixture.log(), ['c']);
   expect((await readAll(fixture.world, fixture.log())).next).toBe(2);
 });
 
@@ -53,7 +53,7 @@ test.each([
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
   const { disk } = fixture.world;
   for (let partition = 0; partition < logs; partition++) {
-    for (let i = 0; i < segments; i++) fixture.put(fixture.log(partition), ['v']);
+    for (let i = 0; i < segments; i++) await fixture.put(fixture.log(partition), ['v']);
   }
   await fixture.world.settle();
   disk.killProcess();
@@ -67,7 +67,7 @@ test.each([
 
 test('a startup without file descriptors fails instead of marking the directory offline', async () => {
   const fixture = await LogFixture.open();
-  fixture.put(fixture.log(), ['v']);
+  await fixture.put(fixture.log(), ['v']);
   fixture.world.disk.maxOpenFiles = 0;
   await expect(fixture.kill()).rejects.toThrow('Raise the open file limit');
 });
@@ -75,11 +75,11 @@ test('a startup without file descriptors fails instead of marking the directory 
 test('a directory sync that fails with EMFILE is retried before the data counts as durable', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
   const log = fixture.log();
-  fixture.put(log, ['a']);
+  await fixture.put(log, ['a']);
   await fixture.world.run(log.flush());
   const { disk } = fixture.world;
   disk.fault = (operation) => (operation === 'syncDirectory' ? 'EMFILE' : undefined);
-  fixture.put(log, ['b']);
+  await fixture.put(log, ['b']);
   await expect(fixture.world.run(log.flush())).rejects.toThrow('EMFILE');
   disk.fault = undefined;
   await fixture.world.run(log.flush());
@@ -89,12 +89,12 @@ test('a directory sync that fails with EMFILE is retried before the data counts 
 test('a leader epoch sync that fails with EMFILE is retried by the next flush', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  fixture.put(log, ['a']);
+  await fixture.put(log, ['a']);
   await fixture.world.run(log.flush());
   const { disk } = fixture.world;
   const path = '/data/t-0/leader-epoch-checkpoint';
   log.assignEpoch(5, 1);
-  fixture.put(log, ['b']);
+  await fixture.put(log, ['b']);
   disk.fault = (operation, at) => (operation === 'open' && at === path ? 'EMFILE' : undefined);
   await expect(fixture.world.run(log.flush())).rejects.toThrow('EMFILE');
   disk.fault = undefined;
@@ -108,7 +108,7 @@ test.each([
   ['name', 'ENOSPC'],
 ] as const)('a log deletion that fails (%s, %s) is retried while the directory stays online', async (of, code) => {
   const fixture = await LogFixture.open();
-  fixture.put(fixture.log(0), ['deleted']);
+  await fixture.put(fixture.log(0), ['deleted']);
   const other = fixture.log(1);
   const { disk } = fixture.world;
   disk.fault = (operation) => (operation === of ? code : undefined);
@@ -116,7 +116,7 @@ test.each([
   await fixture.world.settle();
   expect(fixture.store.get('t', 0)).toBeUndefined();
   disk.fault = undefined;
-  expect(fixture.put(other, ['served'])).toMatchObject({ kind: 'accepted' });
+  expect(await fixture.put(other, ['served'])).toMatchObject({ kind: 'accepted' });
   await fixture.world.advance(1000);
   await fixture.world.run(deleted);
   expect(disk.list('/data').filter((name) => name === 't-0')).toEqual([]);
@@ -124,23 +124,25 @@ test.each([
   expect(disk.list('/data').filter((name) => name.startsWith('t-0'))).toEqual([]);
 });
 
-test('a log cannot be recreated until the directory of the deleted log is renamed', async () => {
+test('a recreated log writes nothing until the directory of the deleted log is renamed', async () => {
   const fixture = await LogFixture.open();
-  fixture.put(fixture.log(), ['deleted']);
+  await fixture.put(fixture.log(), ['deleted']);
   const { disk } = fixture.world;
   disk.fault = (operation) => (operation === 'name' ? 'ENOSPC' : undefined);
   const deleted = fixture.store.delete('t', 0);
   await fixture.world.settle();
   disk.fault = undefined;
-  expect(() => fixture.log()).toThrow('has not been renamed yet');
+  await fixture.put(fixture.log(), ['a', 'b']);
+  expect(fixture.log().logEndOffset).toBe(0);
   await fixture.world.advance(1000);
   await fixture.world.run(deleted);
-  expect(fixture.log().logEndOffset).toBe(0);
+  await fixture.write();
+  expect((await fixture.kill()).logEndOffset).toBe(2);
 });
 
 test('the directories of a deleted topic are removed asynchronously, one at a time', async () => {
   const fixture = await LogFixture.open();
-  for (let partition = 0; partition < 5; partition++) fixture.put(fixture.log(partition), ['deleted']);
+  for (let partition = 0; partition < 5; partition++) await fixture.put(fixture.log(partition), ['deleted']);
   for (let partition = 0; partition < 5; partition++) {
     await fixture.world.run(fixture.store.delete('t', partition));
   }
@@ -161,7 +163,7 @@ test('the directories of a deleted topic are removed asynchronously, one at a ti
 test('checkpoints are written asynchronously, and only if they changed', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  fixture.put(log, ['a']);
+  await fixture.put(log, ['a']);
   await fixture.world.run(log.flush());
   const { disk } = fixture.world;
   const replaced: string[] = [];
@@ -181,7 +183,7 @@ test('checkpoints are written asynchronously, and only if they changed', async (
 test('a checkpoint in flight does not overwrite a recovery point lowered by truncation', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  for (const value of ['a', 'b', 'c']) fixture.put(log, [value]);
+  for (const value of ['a', 'b', 'c']) await fixture.put(log, [value]);
   await fixture.world.run(log.flush());
   const checkpoint = fixture.store.checkpoint();
   await log.truncateTo(1);
@@ -190,24 +192,28 @@ test('a checkpoint in flight does not overwrite a recovery point lowered by trun
   expect(fixture.world.disk.readFile('/data/recovery-point-offset-checkpoint').toString()).toContain('t 0 0');
 });
 
-test('recreating a log on a full disk fails transiently while stale checkpoint entries remain', async () => {
+test('a log that is recreated on a full disk fails its appends while stale checkpoint entries remain', async () => {
   const fixture = await LogFixture.open();
   const { disk } = fixture.world;
-  fixture.put(fixture.log(), ['a']);
+  await fixture.put(fixture.log(), ['a']);
   await fixture.restart();
   await fixture.world.run(fixture.store.delete('t', 0));
   disk.capacityBytes = disk.usedBytes();
-  expect(() => fixture.log()).toThrow(expect.objectContaining({ name: 'LogOfflineError', isTransient: true }));
+  await fixture.put(fixture.log(), ['rejected']);
+  expect(fixture.events.at(-1)).toBe(`failed ${ErrorCode.KAFKA_STORAGE_ERROR}`);
+  expect(disk.stat('/data/t-0')).toBeUndefined();
   disk.capacityBytes = Infinity;
-  expect(fixture.log().logEndOffset).toBe(0);
+  await fixture.world.settle();
+  await fixture.put(fixture.log(), ['b', 'c']);
+  expect(fixture.log().logEndOffset).toBe(2);
 });
 
 test('a log that crashed before its first sync keeps its topic ID after a flush and power failure', async () => {
   const fixture = await LogFixture.open();
   const { world } = fixture;
-  fixture.put(fixture.log(), ['a']);
+  await fixture.put(fixture.log(), ['a']);
   const log = await fixture.kill();
-  fixture.put(log, ['b']);
+  await fixture.put(log, ['b']);
   await world.run(log.flush());
   world.disk.crash(world.random, 0);
   world.forgetSchedule();
@@ -220,7 +226,7 @@ test('unwritten bytes are limited across all logs, and deleting a log releases i
   const [first, second, third] = [fixture.log(0), fixture.log(1), fixture.log(2)];
   expect(fixture.append(first, batch(['a'.repeat(100)]))).toMatchObject({ kind: 'accepted' });
   expect(fixture.append(second, batch(['b']))).toMatchObject({ error: ErrorCode.KAFKA_STORAGE_ERROR });
-  fixture.world.turn();
+  await fixture.write();
   expect(fixture.append(second, batch(['b'.repeat(100)]))).toMatchObject({ kind: 'accepted' });
   expect(fixture.append(third, batch(['c']))).toMatchObject({ error: ErrorCode.KAFKA_STORAGE_ERROR });
   await fixture.world.run(fixture.store.delete('t', 1));
@@ -229,7 +235,7 @@ test('unwritten bytes are limited across all logs, and deleting a log releases i
 
 test('a flush after a crash syncs the files and directories that the previous process wrote', async () => {
   const fixture = await LogFixture.open();
-  fixture.put(fixture.log(), ['a', 'b']);
+  await fixture.put(fixture.log(), ['a', 'b']);
   const log = await fixture.kill();
   const { disk } = fixture.world;
   const synced: string[] = [];
@@ -250,7 +256,7 @@ test('retention frees space on a full disk', async () => {
   const log = fixture.log();
   for (let epoch = 0; epoch < 10; epoch++) {
     fixture.append(log, batch([`v${epoch}`.padEnd(100)]), { leaderEpoch: epoch });
-    fixture.world.turn();
+    await fixture.write();
   }
   log.updateHighWatermark(10);
   const { disk } = fixture.world;
@@ -266,12 +272,12 @@ test('a write that fails after its log was deleted does not truncate the recreat
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const { world } = fixture;
   world.disk.fault = () => void (world.now += 100);
-  fixture.put(fixture.log(), ['stalls']);
+  await fixture.put(fixture.log(), ['stalls']);
   world.disk.fault = undefined;
-  world.withDiskLatency(100, () => fixture.put(fixture.log(), ['fails']));
+  world.withDiskLatency(100, () => void fixture.put(fixture.log(), ['fails']));
   await world.run(fixture.store.delete('t', 0));
   const next = fixture.log();
-  for (const value of ['a', 'b', 'c']) fixture.put(next, [value]);
+  for (const value of ['a', 'b', 'c']) await fixture.put(next, [value]);
   await world.settle();
   world.disk.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);
   await world.advance(100);
@@ -281,7 +287,7 @@ test('a write that fails after its log was deleted does not truncate the recreat
 test('a time index that failed to open is not treated as empty afterward', async () => {
   const fixture = await LogFixture.open();
   const { world } = fixture;
-  fixture.put(fixture.log(), ['a']);
+  await fixture.put(fixture.log(), ['a']);
   const log = await fixture.restart();
   world.disk.fault = (operation, path) => (operation === 'open' && path.endsWith('.timeindex') ? 'EMFILE' : undefined);
   await expect(world.run(log.offsetForTimestamp(1, { upTo: 1 }))).rejects.toThrow('EMFILE');

@@ -8,7 +8,7 @@ import { batch, LogFixture, readAll, topicId } from '../testing/log-fixture.ts';
 
 const idempotent = { producerId: 8, producerEpoch: 0 };
 
-function abort(fixture: LogFixture, log: PartitionLog, producerId: number): void {
+async function abort(fixture: LogFixture, log: PartitionLog, producerId: number): Promise<void> {
   const marker = buildEndTxnMarker({
     producerId,
     producerEpoch: 0,
@@ -17,14 +17,14 @@ function abort(fixture: LogFixture, log: PartitionLog, producerId: number): void
     timestamp: fixture.world.clock.wall(),
   });
   fixture.append(log, Chunks.of(marker), { origin: 'coordinator' });
-  fixture.world.turn();
+  await fixture.write();
 }
 
 test('a rolled segment is synced, so that recovery does not scan the whole log', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300 } });
   const log = fixture.log();
   for (let i = 0; i < 20; i++) {
-    fixture.put(log, [`v${i}`]);
+    await fixture.put(log, [`v${i}`]);
     await fixture.world.settle();
   }
   const active = log.segments().at(-1);
@@ -35,7 +35,7 @@ test('a rolled segment is synced, so that recovery does not scan the whole log',
 test('a recreated topic does not inherit the checkpointed offsets of the deleted topic after a crash', async () => {
   const fixture = await LogFixture.open();
   const old = fixture.log();
-  for (let i = 0; i < 20; i++) fixture.put(old, [`old${i}`]);
+  for (let i = 0; i < 20; i++) await fixture.put(old, [`old${i}`]);
   old.updateHighWatermark(20);
   old.incrementLogStartOffset(15, 'DeleteRecords');
   await fixture.world.run(old.flush());
@@ -44,7 +44,7 @@ test('a recreated topic does not inherit the checkpointed offsets of the deleted
   const newId = 'BBBBBBBBBBBBBBBBBBBBBg';
   const recreate = (): PartitionLog =>
     fixture.store.create({ topic: 't', topicId: newId, partition: 0, config: fixture.config });
-  fixture.put(recreate(), ['acknowledged']);
+  await fixture.put(recreate(), ['acknowledged']);
   fixture.world.disk.killProcess();
   fixture.world.forgetSchedule();
   await fixture.openStore();
@@ -54,7 +54,7 @@ test('a recreated topic does not inherit the checkpointed offsets of the deleted
 test('a new topic does not inherit the offsets of a topic deleted before the last restart', async () => {
   const fixture = await LogFixture.open();
   const old = fixture.log();
-  for (let i = 0; i < 20; i++) fixture.put(old, [`old${i}`]);
+  for (let i = 0; i < 20; i++) await fixture.put(old, [`old${i}`]);
   old.updateHighWatermark(20);
   old.incrementLogStartOffset(15, 'DeleteRecords');
   await fixture.world.run(fixture.store.checkpoint());
@@ -62,7 +62,7 @@ test('a new topic does not inherit the offsets of a topic deleted before the las
   fixture.world.disk.killProcess();
   fixture.world.forgetSchedule();
   await fixture.openStore();
-  fixture.put(fixture.log(), ['acknowledged']);
+  await fixture.put(fixture.log(), ['acknowledged']);
   const log = await fixture.kill();
   expect([log.logStartOffset, log.logEndOffset]).toEqual([0, 1]);
 });
@@ -70,7 +70,7 @@ test('a new topic does not inherit the offsets of a topic deleted before the las
 test('producer state survives a restart after retention has deleted every segment', async () => {
   const fixture = await LogFixture.open({ config: { retentionMs: 1000 } });
   const log = fixture.log();
-  fixture.put(log, ['a'], { ...idempotent, baseSequence: 0 });
+  await fixture.put(log, ['a'], { ...idempotent, baseSequence: 0 });
   log.updateHighWatermark(1);
   fixture.world.now += 5000;
   await fixture.world.run(fixture.store.runRetention());
@@ -84,7 +84,7 @@ test('producer state survives a restart after retention has deleted every segmen
 test('producer state survives a crash after retention has deleted every segment', async () => {
   const fixture = await LogFixture.open({ config: { retentionMs: 1000 } });
   const log = fixture.log();
-  fixture.put(log, ['a'], { ...idempotent, baseSequence: 0 });
+  await fixture.put(log, ['a'], { ...idempotent, baseSequence: 0 });
   log.updateHighWatermark(1);
   fixture.world.now += 5000;
   await fixture.world.run(fixture.store.runRetention());
@@ -97,15 +97,15 @@ test('producer state survives a crash after retention has deleted every segment'
 test('an aborted transaction is kept in memory while the disk is too full to write the index', async () => {
   const fixture = await LogFixture.open({ store: { transactionVerification: false } });
   const log = fixture.log();
-  fixture.put(log, ['t'], { producerId: 4, producerEpoch: 0, isTransactional: true, baseSequence: 0 });
+  await fixture.put(log, ['t'], { producerId: 4, producerEpoch: 0, isTransactional: true, baseSequence: 0 });
   fixture.world.disk.fault = (operation, path) =>
     operation === 'write' && path.includes('.txnindex') ? 'ENOSPC' : undefined;
-  abort(fixture, log, 4);
+  await abort(fixture, log, 4);
   log.updateHighWatermark(2);
   const aborted = [{ producerId: 4, firstOffset: 0 }];
   expect(log.abortedTransactions({ from: 0, to: 2 })).toEqual(aborted);
   fixture.world.disk.fault = undefined;
-  fixture.put(log, ['more']);
+  await fixture.put(log, ['more']);
   const restarted = await fixture.restart();
   expect(restarted.abortedTransactions({ from: 0, to: 2 })).toEqual(aborted);
 });
@@ -115,15 +115,15 @@ test('aborted transactions survive a power failure in a log that reuses the name
   const { world, store } = fixture;
   const withAbort = async (): Promise<PartitionLog> => {
     const log = fixture.log();
-    fixture.put(log, ['t'], { producerId: 4, producerEpoch: 0, isTransactional: true, baseSequence: 0 });
-    abort(fixture, log, 4);
+    await fixture.put(log, ['t'], { producerId: 4, producerEpoch: 0, isTransactional: true, baseSequence: 0 });
+    await abort(fixture, log, 4);
     await world.run(log.flush());
     return log;
   };
   await withAbort();
   await world.run(store.delete('t', 0));
   const log = await withAbort();
-  while (log.segmentCount < 2) fixture.put(log, ['more']);
+  while (log.segmentCount < 2) await fixture.put(log, ['more']);
   await world.run(log.flush());
   await world.run(store.checkpoint());
   const found = await fixture.crash(0);
@@ -133,7 +133,7 @@ test('aborted transactions survive a power failure in a log that reuses the name
 test('a truncation during a read does not fail the read or take the log offline', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const log = fixture.log();
-  for (let i = 0; i < 10; i++) fixture.put(log, [`old${i}`]);
+  for (let i = 0; i < 10; i++) await fixture.put(log, [`old${i}`]);
   const reading = log.read({ offset: 2, maxBytes: 1e6, minOneBatch: true, upTo: 10 });
   await log.truncateTo(0);
   const outcome = await fixture.world.run(Promise.resolve(reading));
@@ -144,12 +144,12 @@ test('a truncation during a read does not fail the read or take the log offline'
 test('the tail cache does not return a batch at or above the read limit after an offset gap', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  const replicate = (baseOffset: number): void => {
+  const replicate = async (baseOffset: number): Promise<void> => {
     fixture.append(log, batch(['x'], { baseOffset }), { origin: 'replication' });
-    fixture.world.turn();
+    await fixture.write();
   };
-  replicate(0);
-  replicate(10);
+  await replicate(0);
+  await replicate(10);
   const outcome = log.read({ offset: 5, maxBytes: 1e6, minOneBatch: true, upTo: 8 });
   expect(outcome).toMatchObject({ kind: 'data', records: { byteLength: 0 } });
 });
@@ -159,7 +159,7 @@ test('truncation resets the largest timestamp to that of the remaining records',
   const log = fixture.log();
   const start = fixture.world.clock.wall() - 10_000;
   for (let i = 0; i < 5; i++) fixture.append(log, batch([`v${i}`], { timestamp: start + i }));
-  fixture.world.turn();
+  await fixture.write();
   await fixture.world.run(log.truncateTo(3));
   expect(log.segments()[0]?.largestTimestamp).toBe(start + 2);
   const found = fixture.world.run(log.offsetForTimestamp(start + 1, { upTo: 3 }));
@@ -170,7 +170,7 @@ test('the largest timestamp survives a recovery followed by a clean restart with
   const fixture = await LogFixture.open();
   const start = fixture.world.clock.wall() - 10_000;
   for (let i = 0; i < 5; i++) fixture.append(fixture.log(), batch([`v${i}`], { timestamp: start + i }));
-  fixture.world.turn();
+  await fixture.write();
   await fixture.kill();
   const log = await fixture.restart();
   expect(log.segments()[0]?.largestTimestamp).toBe(start + 4);
@@ -179,13 +179,13 @@ test('the largest timestamp survives a recovery followed by a clean restart with
 test('a log truncated below its log start offset keeps the records appended afterward', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  for (let i = 0; i < 10; i++) fixture.put(log, [`v${i}`]);
+  for (let i = 0; i < 10; i++) await fixture.put(log, [`v${i}`]);
   log.updateHighWatermark(10);
   log.incrementLogStartOffset(8, 'test');
   await fixture.world.run(fixture.store.checkpoint());
   await fixture.world.run(log.truncateTo(5));
   fixture.append(log, batch(['again'], { baseOffset: 5 }), { origin: 'replication' });
-  fixture.world.turn();
+  await fixture.write();
   const killed = await fixture.kill();
   expect([killed.logStartOffset, killed.logEndOffset]).toEqual([5, 6]);
 });
@@ -193,7 +193,8 @@ test('a log truncated below its log start offset keeps the records appended afte
 test('a disk read error is reported to the observer', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const log = fixture.log();
-  fixture.put(log, ['a']);
+  await fixture.put(log, ['a']);
+  await fixture.world.settle();
   fixture.world.disk.fault = (operation) => (operation === 'read' ? 'EIO' : undefined);
   const outcome = fixture.world.run(Promise.resolve(log.read({ offset: 0, maxBytes: 9, minOneBatch: true, upTo: 1 })));
   expect(await outcome).toMatchObject({ kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR });
@@ -202,11 +203,11 @@ test('a disk read error is reported to the observer', async () => {
 
 test('a stray log is removed from the store and its files survive a restart', async () => {
   const fixture = await LogFixture.open();
-  fixture.put(fixture.log(), ['kept']);
+  await fixture.put(fixture.log(), ['kept']);
   const path = await fixture.world.run(fixture.store.markStray('t', 0));
   expect(fixture.store.get('t', 0)).toBeUndefined();
   expect(path).toMatch(/^\/data\/t-0\.[0-9A-Za-z_-]+-stray$/);
-  fixture.put(fixture.log(), ['new']);
+  await fixture.put(fixture.log(), ['new']);
   const restarted = await fixture.restart();
   expect((await readAll(fixture.world, restarted)).next).toBe(1);
   expect(restarted.topicId).toBe(topicId);
@@ -217,7 +218,7 @@ test('retention deletes nothing until the topic config is known', async () => {
   const fixture = await LogFixture.open({ config: { retentionMs: 1000 } });
   const keepForEver = { ...fixture.config, retentionMs: -1 };
   const create = (): PartitionLog => fixture.store.create({ topic: 't', topicId, partition: 0, config: keepForEver });
-  fixture.put(create(), ['kept']);
+  await fixture.put(create(), ['kept']);
   create().updateHighWatermark(1);
   await fixture.world.run(fixture.store.close({ brokerEpoch: 7 }));
   await fixture.openStore();
@@ -231,7 +232,7 @@ test('retention deletes nothing until the topic config is known', async () => {
 
 test('no producer expires until the topic config is known', async () => {
   const fixture = await LogFixture.open();
-  fixture.put(fixture.log(), ['a'], { ...idempotent, baseSequence: 0 });
+  await fixture.put(fixture.log(), ['a'], { ...idempotent, baseSequence: 0 });
   await fixture.world.run(fixture.store.close({ brokerEpoch: 7 }));
   await fixture.openStore();
   const [log] = fixture.store.logs();
@@ -248,28 +249,28 @@ test('a retry of a failed batch is not treated as a duplicate after a later batc
   const fixture = await LogFixture.open();
   const log = fixture.log();
   fixture.world.disk.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);
-  fixture.put(log, ['a'], { ...idempotent, baseSequence: 0 });
+  await fixture.put(log, ['a'], { ...idempotent, baseSequence: 0 });
   fixture.world.disk.fault = undefined;
-  expect(fixture.put(log, ['b'], { ...idempotent, baseSequence: 1 })).toMatchObject({ kind: 'accepted' });
+  expect(await fixture.put(log, ['b'], { ...idempotent, baseSequence: 1 })).toMatchObject({ kind: 'accepted' });
   log.updateHighWatermark(1);
-  const again = fixture.put(log, ['a'], { ...idempotent, baseSequence: 0 });
+  const again = await fixture.put(log, ['a'], { ...idempotent, baseSequence: 0 });
   expect(again).toMatchObject({ error: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER });
 });
 
 test('sequence 0 is accepted after the maximum sequence number', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  fixture.put(log, ['a'], { ...idempotent, baseSequence: 0x7fff_ffff });
+  await fixture.put(log, ['a'], { ...idempotent, baseSequence: 0x7fff_ffff });
   log.updateHighWatermark(1);
-  expect(fixture.put(log, ['b'], { ...idempotent, baseSequence: 0 })).toMatchObject({ kind: 'accepted' });
+  expect(await fixture.put(log, ['b'], { ...idempotent, baseSequence: 0 })).toMatchObject({ kind: 'accepted' });
 });
 
 test('retries of the last five batches are detected as duplicates after a crash', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 200 } });
   const log = fixture.log();
-  for (let i = 0; i < 6; i++) fixture.put(log, ['a'], { ...idempotent, baseSequence: i });
+  for (let i = 0; i < 6; i++) await fixture.put(log, ['a'], { ...idempotent, baseSequence: i });
   const killed = await fixture.kill();
-  const outcomes = [1, 2, 3, 4, 5].map((i) => fixture.put(killed, ['a'], { ...idempotent, baseSequence: i }));
+  const outcomes = [1, 2, 3, 4, 5].map((i) => fixture.append(killed, batch(['a'], { ...idempotent, baseSequence: i })));
   expect(outcomes.map((outcome) => outcome.kind === 'duplicate' && outcome.firstOffset)).toEqual([1, 2, 3, 4, 5]);
 });
 
@@ -280,7 +281,7 @@ test('the producer snapshot at a roll is written incrementally and excludes late
   for (let producerId = 0; producerId <= count; producerId++) {
     fixture.append(log, batch(['v'], { producerId, producerEpoch: 0, baseSequence: 0 }));
   }
-  fixture.world.turn();
+  await fixture.write();
   expect(log.segments().map(({ baseOffset }) => baseOffset)).toEqual([0, count]);
   const path = `${log.path}/${String(count).padStart(20, '0')}.snapshot`;
   expect(fixture.world.disk.stat(path)).toBeUndefined();
@@ -309,7 +310,7 @@ test('timestamp lookups run with limited concurrency and all complete', async ()
     return file;
   };
   const logs = Array.from({ length: 20 }, (_, partition) => fixture.log(partition));
-  for (const log of logs) fixture.put(log, ['a']);
+  for (const log of logs) await fixture.put(log, ['a']);
   const found = Promise.all(logs.map((log) => log.offsetForTimestamp(0, { upTo: 1 })));
   expect((await fixture.world.run(found)).map((one) => one?.offset)).toEqual(logs.map(() => 0));
   expect(most).toBeLessThanOrEqual(8);
@@ -323,11 +324,11 @@ test.each(['immediately', 'after a restart'])(
       const store = { transactionVerification: false };
       const fixture = await LogFixture.open({ config: { segmentBytes: 300 }, store });
       const log = fixture.log();
-      fixture.put(log, ['aborted'], { ...idempotent, baseSequence: 0, isTransactional: true });
-      abort(fixture, log, idempotent.producerId);
+      await fixture.put(log, ['aborted'], { ...idempotent, baseSequence: 0, isTransactional: true });
+      await abort(fixture, log, idempotent.producerId);
       await fixture.world.run(log.flush());
       await fixture.world.run(fixture.store.checkpoint());
-      fixture.put(when === 'immediately' ? log : await fixture.kill(), ['second segment'.padEnd(200)]);
+      await fixture.put(when === 'immediately' ? log : await fixture.kill(), ['second segment'.padEnd(200)]);
       for (let i = 0; i < crash; i++) fixture.world.random.next();
       const found = await fixture.crash(0.1);
       expect(found.abortedTransactions({ from: 0, to: 2 })).toEqual([{ producerId: 8, firstOffset: 0 }]);
@@ -339,9 +340,9 @@ test('a read reports an aborted transaction that starts and ends in other segmen
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 }, store: { transactionVerification: false } });
   const log = fixture.log();
   for (const baseSequence of [0, 1, 2]) {
-    fixture.put(log, ['t'], { producerId: 4, producerEpoch: 0, isTransactional: true, baseSequence });
+    await fixture.put(log, ['t'], { producerId: 4, producerEpoch: 0, isTransactional: true, baseSequence });
   }
-  abort(fixture, log, 4);
+  await abort(fixture, log, 4);
   expect(fixture.world.disk.list('/data/t-0').filter((name) => name.endsWith('.log'))).toHaveLength(4);
   expect(log.abortedTransactions({ from: 1, to: 2 })).toEqual([{ producerId: 4, firstOffset: 0 }]);
 });

@@ -2,17 +2,11 @@
  * Opens a log from its directory. After a clean shutdown no batch is read, unless a derived file must be rebuilt; see
  * derived-files.ts. An unclean shutdown requires recovery; see log-recovery.ts.
  */
-import { must } from '@tidelog/core';
+import { DiskError, must } from '@tidelog/core';
 import { offsetName, parseFileName, parseRemoteMarker, suffixes } from '../core/segment-names.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
-import {
-  restoreCheckpointedPrefix,
-  restoreEpochs,
-  restoreIndexes,
-  saveEpochs,
-  unlessExhausted,
-} from './derived-files.ts';
+import { restoreCheckpointedPrefix, restoreEpochs, restoreIndexes } from './derived-files.ts';
 import { LogRecovery } from './log-recovery.ts';
 import type { LogState } from './log-state.ts';
 import type { UnsavedFiles } from './log-syncer.ts';
@@ -41,7 +35,13 @@ export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<L
   const names = finishInterruptedOperations(state, state.context.world.disk.list(state.path));
   if (!names.some((name) => parseFileName(name)?.suffix === suffixes.log)) state.status.onSegmentsLost();
   try {
-    return await load(state, facts, names);
+    const loaded = await load(state, facts, names);
+    await state.files.settled().catch((error: unknown) => {
+      // On a full disk, the queue retries after the startup.
+      if (!(error instanceof DiskError) || error.code !== 'ENOSPC') throw error;
+    });
+    state.segments.active.loadFirstTimestampNow();
+    return loaded;
   } catch (error) {
     if (!(error instanceof LogOfflineError)) throw error;
     state.status.fail(error);
@@ -236,7 +236,7 @@ function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: reado
 function finishEpochs(state: LogState): void {
   const end = state.epochs.truncateFromEnd(state.offsets.end);
   const start = state.epochs.truncateFromStart(state.offsets.start);
-  if (end || start) saveEpochs(state);
+  if (end || start) state.epochFile.write();
 }
 
 function restartAt(state: LogState, offset: number): void {
@@ -244,7 +244,7 @@ function restartAt(state: LogState, offset: number): void {
   const fresh = state.newSegment(offset);
   state.segments.resetTo(fresh);
   removeSegments(state, segments, 0);
-  unlessExhausted(() => fresh.create());
+  fresh.tryCreate();
   state.epochs.clear();
   // Clear the producer state, or a transaction could stay open forever. Its marker may have been lost, and the
   // coordinator will not resend it.

@@ -3,13 +3,16 @@ import { batch, LogFixture } from '../testing/log-fixture.ts';
 
 test('a timestamp lookup during retention finds the first remaining record', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300, retentionBytes: 300 } });
-  const { world, store } = fixture;
+  const { world } = fixture;
   const log = fixture.log();
-  for (let i = 0; i < 5; i++) fixture.put(log, ['x'.repeat(200)]);
+  for (let i = 0; i < 5; i++) await fixture.put(log, ['x'.repeat(200)]);
   log.updateHighWatermark(5);
   const found = world.withDiskLatency(100, () => log.offsetForTimestamp(1, { upTo: 5 }));
-  await world.run(store.runRetention());
+  const retention = log.runRetention();
+  await world.settle();
+  expect(log.logStartOffset).toBe(3);
   world.now += 100;
+  await world.run(retention);
   expect(await world.run(found)).toMatchObject({ offset: 3 });
 });
 
@@ -17,7 +20,7 @@ test.each([100, 10_000])('maxTimestamp ignores deleted records (segment.bytes %i
   const fixture = await LogFixture.open({ config: { segmentBytes } });
   const log = fixture.log();
   for (const timestamp of [9, 2, 5, 5, 3]) fixture.append(log, batch(['a', 'b'], { timestamp }));
-  fixture.world.turn();
+  await fixture.write();
   log.updateHighWatermark(10);
   const found: (number | undefined)[] = [];
   for (const start of [0, 1, 2, 5, 8, 10]) {

@@ -42,7 +42,7 @@ async function findInSegment(
   segment: Segment,
   timestamp: number,
 ): Promise<TimestampedOffset | undefined> {
-  const before = segment.indexes.times.floor(timestamp - 1);
+  const before = await segment.indexes.times.floor(timestamp - 1);
   const from = before === undefined ? 0 : await verifiedPositionBefore(segment, segment.baseOffset + before.value);
   let found: TimestampedOffset | undefined;
   const visit = ({ header, bytes }: ScannedBatch): boolean => {

@@ -11,8 +11,9 @@ test.each([
   const fixture = await LogFixture.open({ config, store: { tailBytes: 0 } });
   const { world, store } = fixture;
   const log = fixture.log();
-  for (let i = 0; i < 5; i++) fixture.put(log, ['x'.repeat(20_000)]);
+  for (let i = 0; i < 5; i++) await fixture.put(log, ['x'.repeat(20_000)]);
   log.updateHighWatermark(5);
+  await world.settle();
   const read = world.withDiskLatency(
     100,
     async () => await log.read({ offset: 0, maxBytes, minOneBatch: true, upTo: 5 }),
@@ -28,7 +29,7 @@ test('a truncation during a read does not discard the indexes of the segment', a
   const fixture = await LogFixture.open({ config: { indexIntervalBytes: 1 }, store: { tailBytes: 0 } });
   const { world } = fixture;
   const log = fixture.log();
-  for (let i = 0; i < 10; i++) fixture.put(log, ['x']);
+  for (let i = 0; i < 10; i++) await fixture.put(log, ['x']);
   const read = world.withDiskLatency(
     100,
     async () => await log.read({ offset: 8, maxBytes: 100, minOneBatch: true, upTo: 10 }),

@@ -99,7 +99,7 @@ export async function scrubNext(state: LogState): Promise<boolean> {
   const from = segment?.checked.next;
   if (segment === undefined || from === undefined) return false;
   const view = state.view(segment);
-  if (from === 0) segment.indexes.verify();
+  if (from === 0) await segment.indexes.read();
   const until = ({ position }: { readonly position: number }): boolean => position >= from + scrubStepBytes;
   const { end, problem } = await scanSegment(segment, { from, checkCrc: true, until });
   if (view.isStale) return true;
@@ -166,13 +166,16 @@ class SegmentRead {
     const { offset, maxBytes } = this.#options;
     const { cachedReads, readBuffers, stats } = this.#state.context;
     const segment = this.#segment;
-    const { position, isIndexed } = segment.positionBefore(offset);
+    const file = segment.cachedFile('read');
+    const start = segment.cachedPositionBefore(offset);
+    if (file === undefined || start === undefined) return undefined;
+    const { position, isIndexed } = start;
     const length = Math.min(maxBytes + (isIndexed ? slackBytes : 0), segment.writtenBytes - position);
     if (length <= 0 || length >= largeReadBytes || !cachedReads.take(Math.max(length, minReadCostBytes)))
       return undefined;
     const pooled = readBuffers.acquire(length);
     const scan = new BatchScan(pooled.subarray(0, length));
-    const isRead = segment.file('read').readCached?.(position, scan.bytes) === true;
+    const isRead = file.readCached?.(position, scan.bytes) === true;
     if (isRead && (!isIndexed || scan.mayPrecede(offset, segment.baseOffset))) {
       while (scan.readHeader() && scan.lastOffset < offset && scan.isComplete) scan.skip();
       if (scan.readHeader() && scan.isComplete) {
@@ -194,7 +197,7 @@ class SegmentRead {
     this.#ahead = this.#state.context.ahead.take({ segment: this.#segment, offset });
     const { position: start, isIndexed } =
       this.#ahead === undefined
-        ? this.#segment.positionBefore(offset)
+        ? (this.#segment.cachedPositionBefore(offset) ?? (await this.#segment.positionBefore(offset)))
         : { position: this.#ahead.position, isIndexed: false };
     this.#mustPrecede = isIndexed;
     const found = await this.#from(start);

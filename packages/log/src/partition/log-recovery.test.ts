@@ -10,22 +10,22 @@ function replicated(baseOffset: number, count: number, epoch: number): Chunks {
   return Chunks.of(buildBatch({ baseOffset, partitionLeaderEpoch: epoch, records }));
 }
 
-function replicate(fixture: LogFixture, log: PartitionLog, records: Chunks): void {
+async function replicate(fixture: LogFixture, log: PartitionLog, records: Chunks): Promise<void> {
   expect(log.append(records, { origin: 'replication', leaderEpoch: 99, wallNow: 0 }).kind).toBe('accepted');
-  fixture.world.turn();
+  await fixture.write();
 }
 
 test('recovery takes the epochs above the recovery point from the batches, not from a stale file', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  replicate(fixture, log, replicated(0, 100, 3));
-  replicate(fixture, log, replicated(100, 5, 5));
+  await replicate(fixture, log, replicated(0, 100, 3));
+  await replicate(fixture, log, replicated(100, 5, 5));
   await fixture.world.run(log.flush());
   // The new leader has diverged: it has records of epoch 4 from offset 90 on.
   await fixture.world.run(log.truncateTo(0));
-  replicate(fixture, log, replicated(0, 90, 3));
-  replicate(fixture, log, replicated(90, 30, 4));
-  replicate(fixture, log, replicated(120, 5, 6));
+  await replicate(fixture, log, replicated(0, 90, 3));
+  await replicate(fixture, log, replicated(90, 30, 4));
+  await replicate(fixture, log, replicated(120, 5, 6));
   const epochs = [3, 4, 5, 6];
   const before = epochs.map((epoch) => log.endOffsetForEpoch(epoch));
   // The records reach the disk, but the leader epoch checkpoint does not.
@@ -39,8 +39,8 @@ test('recovery takes the epochs above the recovery point from the batches, not f
 test('leader epochs lost in a power failure after a clean shutdown are rebuilt from the batches', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
   const { world } = fixture;
-  replicate(fixture, fixture.log(), replicated(0, 5, 3));
-  replicate(fixture, fixture.log(), replicated(5, 5, 4));
+  await replicate(fixture, fixture.log(), replicated(0, 5, 3));
+  await replicate(fixture, fixture.log(), replicated(5, 5, 4));
   const log = await fixture.restart();
   log.assignEpoch(5, 10);
   await world.run(fixture.store.close({ brokerEpoch: 7 }));
@@ -56,7 +56,7 @@ test('a log that ends below its recovery point is corrupt, even if its last batc
   const path = `${log.path}/00000000000000000000.log`;
   const sizes: number[] = [];
   for (let i = 0; i < 10; i++) {
-    fixture.put(log, [`v${i}`]);
+    await fixture.put(log, [`v${i}`]);
     sizes.push(fixture.world.disk.stat(path)?.size ?? 0);
   }
   await fixture.world.run(log.flush());
@@ -71,7 +71,7 @@ test('a log that ends below its recovery point is corrupt, even if its last batc
 test('recovery truncates a batch whose leader epoch is lower than that of the previous batch', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  replicate(fixture, log, replicated(0, 2, 4));
+  await replicate(fixture, log, replicated(0, 2, 4));
   const { size = 0 } = fixture.world.disk.stat(`${log.path}/00000000000000000000.log`) ?? {};
   const file = fixture.world.disk.open(`${log.path}/00000000000000000000.log`, 'write');
   file.write(replicated(2, 2, 3).pieces, size);
@@ -94,7 +94,7 @@ test('a segment sealed at the recovery point keeps its largest timestamp after a
   for (let crashes = 0; crashes < 2; crashes++) {
     log = await fixture.crash();
     expect(log.segments()[0]?.largestTimestamp).toBe(2000);
-    fixture.put(log, ['c']);
+    await fixture.put(log, ['c']);
     await world.run(log.flush());
     await world.run(fixture.store.checkpoint());
   }
@@ -104,21 +104,21 @@ test('recovery restores a producer whose last batch is below the log start offse
   const fixture = await LogFixture.open({ config: { segmentBytes: 300 } });
   const log = fixture.log();
   const producer = { producerId: 5, producerEpoch: 0, baseSequence: 7 };
-  fixture.put(log, ['once'], producer);
-  for (let i = 0; i < 5; i++) fixture.put(log, ['other']);
+  await fixture.put(log, ['once'], producer);
+  for (let i = 0; i < 5; i++) await fixture.put(log, ['other']);
   log.updateHighWatermark(6);
   log.incrementLogStartOffset(5, 'DeleteRecords');
   await fixture.world.run(log.flush());
   await fixture.world.run(fixture.store.checkpoint());
   const again = await fixture.kill();
   expect(again.logStartOffset).toBe(5);
-  expect(fixture.put(again, ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
+  expect(await fixture.put(again, ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
 });
 
 test('recovery restores the leader epochs when a crash lowers the log start offset', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
   const log = fixture.log();
-  for (const epoch of [0, 1, 2, 3]) replicate(fixture, log, replicated(epoch * 10, 10, epoch));
+  for (const epoch of [0, 1, 2, 3]) await replicate(fixture, log, replicated(epoch * 10, 10, epoch));
   log.updateHighWatermark(40);
   await fixture.world.run(log.flush());
   await fixture.world.run(fixture.store.checkpoint());

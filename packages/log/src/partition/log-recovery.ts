@@ -13,12 +13,11 @@ import { suffixes } from '../core/segment-names.ts';
 import { scanSegment, type ScannedBatch, type ScanResult } from '../segment/segment-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 import { corruptLogError } from '../shared/log-offline-error.ts';
-import { saveEpochs, unlessExhausted } from './derived-files.ts';
 import { asWritten } from './index-rebuild.ts';
 import type { LogState } from './log-state.ts';
 import type { SegmentStart } from './log-writer.ts';
 import { readProducers, replayProducer, saveSnapshot } from './producer-files.ts';
-import { removeIfExists, removeSegments, removeSnapshots } from './segment-files.ts';
+import { removeFiles, removeSegments, removeSnapshots } from './segment-files.ts';
 
 export class LogRecovery {
   readonly state: LogState;
@@ -54,7 +53,7 @@ export class LogRecovery {
     const durableEpochs = state.segments.all.slice(0, first + 1).flatMap(({ indexes }) => indexes.epochs);
     this.#epoch = durableEpochs.reduce((highest, { epoch }) => Math.max(highest, epoch), -1);
     await this.#readFrom(first);
-    saveEpochs(state);
+    state.epochFile.write();
     return this.#end;
   }
 
@@ -76,7 +75,7 @@ export class LogRecovery {
       const next = state.segments.all[index + 1];
       // An unused summary may predate a truncation. It would look valid once the recovery point has passed it again.
       const mayBeStale = segment.writtenBytes === 0 && (next?.baseOffset ?? Infinity) > state.offsets.recoveryPoint;
-      if (mayBeStale) removeIfExists(state, segment.pathOf(suffixes.summary));
+      if (mayBeStale) removeFiles(state, [segment.pathOf(suffixes.summary)]);
       const result = await this.#rebuild(segment, next?.baseOffset);
       const isLast = next === undefined;
       if (this.#end < this.#recoveryPoint && (isLast || result.problem !== undefined)) {
@@ -84,8 +83,8 @@ export class LogRecovery {
         throw corruptLogError(segment.path, result.end, `${problem}, but the recovery point is ${this.#recoveryPoint}`);
       }
       if (result.problem !== undefined) return this.#truncateTornWrite(index, result);
-      if (segment.writtenBytes < segment.sizeInBytes) truncateFile(segment, segment.writtenBytes);
-      unlessExhausted(() => segment.spillIndexes());
+      if (segment.writtenBytes < segment.sizeInBytes) segment.truncateFile(segment.writtenBytes);
+      segment.spillIndexes();
       // Startup must not fill the descriptor table with files that may never be read.
       segment.close();
     }
@@ -140,12 +139,7 @@ export class LogRecovery {
     const fields = { log: state.name, path: segment.path, position, offset: this.#end, reason: problem };
     state.context.logger.warn({ ...fields, segments: lost.length }, 'truncating the log at an incomplete write');
     removeSegments(state, lost, 0);
-    truncateFile(segment, position);
-    unlessExhausted(() => segment.spillIndexes());
+    segment.truncateFile(position);
+    segment.spillIndexes();
   }
-}
-
-function truncateFile(segment: Segment, position: number): void {
-  segment.file('write').truncate(position);
-  segment.sizeInBytes = segment.writtenBytes;
 }

@@ -9,7 +9,7 @@ test('the next retention run deletes a segment whose rename failed, leaving no g
   const fixture = await LogFixture.open({ config });
   const { world } = fixture;
   const log = fixture.log();
-  for (const value of ['a', 'b', 'c']) fixture.put(log, [value]);
+  for (const value of ['a', 'b', 'c']) await fixture.put(log, [value]);
   log.updateHighWatermark(3);
   await world.run(log.flush());
   log.incrementLogStartOffset(1, 'DeleteRecords');
@@ -25,16 +25,19 @@ test('a producer snapshot that failed on a full disk is saved once space is avai
   const fixture = await LogFixture.open({ config });
   const { world } = fixture;
   const log = fixture.log();
-  fixture.put(log, ['once'], producer);
+  await fixture.put(log, ['once'], producer);
   world.disk.fault = (operation, path) => (operation === 'write' && path.endsWith('.snapshot') ? 'ENOSPC' : undefined);
-  fixture.put(log, ['other']);
+  await fixture.put(log, ['other']);
   await world.settle();
   log.updateHighWatermark(2);
   log.incrementLogStartOffset(1, 'DeleteRecords');
   expect(await world.run(log.runRetention())).toBe(1);
   world.disk.fault = undefined;
   await world.advance(1000);
-  expect(fixture.put(await fixture.kill(), ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
+  expect(await fixture.put(await fixture.kill(), ['once'], producer)).toMatchObject({
+    kind: 'duplicate',
+    firstOffset: 0,
+  });
 });
 
 // The second case documents a known limitation: the producer's retry is appended as a duplicate. On a full disk,
@@ -46,9 +49,9 @@ test.each([
   const fixture = await LogFixture.open({ config: { ...config, fileDeleteDelayMs: 60_000 } });
   const { world } = fixture;
   const log = fixture.log();
-  fixture.put(log, ['once'], producer);
+  await fixture.put(log, ['once'], producer);
   await world.settle();
-  fixture.put(log, ['other']);
+  await fixture.put(log, ['other']);
   world.disk.capacityBytes = world.disk.usedBytes();
   await world.settle();
   log.updateHighWatermark(2);
@@ -56,7 +59,7 @@ test.each([
   expect(await world.run(log.runRetention())).toBe(1);
   for (let ms = 0; ms < expected.killedAfterMs; ms += 1000) await world.advance(1000);
   world.disk.capacityBytes = Infinity;
-  expect(fixture.put(await fixture.kill(), ['once'], producer).kind).toBe(expected.repetition);
+  expect((await fixture.put(await fixture.kill(), ['once'], producer)).kind).toBe(expected.repetition);
 });
 
 /** Creates one expired segment per value on a full disk. */
@@ -64,7 +67,7 @@ async function tooOld(values: readonly string[], lastBy?: typeof producer) {
   const fixture = await LogFixture.open({ config: { ...config, retentionMs: 1000 } });
   const { world } = fixture;
   const log = fixture.log();
-  for (const value of values) fixture.put(log, [value], value === values.at(-1) ? lastBy : undefined);
+  for (const value of values) await fixture.put(log, [value], value === values.at(-1) ? lastBy : undefined);
   log.updateHighWatermark(values.length);
   await world.run(log.flush());
   await world.settle();
@@ -80,7 +83,7 @@ test('on a full disk, an expired active segment is deleted once the producer sna
   await world.advance(70_000);
   expect(await retain()).toBe(1);
   world.disk.capacityBytes = Infinity;
-  expect(fixture.put(await fixture.kill(), ['once'], producer).kind).toBe('duplicate');
+  expect((await fixture.put(await fixture.kill(), ['once'], producer)).kind).toBe('duplicate');
 });
 
 test('on a full disk, the only segment is deleted if it has expired and has no producers', async () => {
@@ -90,8 +93,13 @@ test('on a full disk, the only segment is deleted if it has expired and has no p
 
 test('retention deletes the older segments even if it cannot roll the active segment', async () => {
   const { world, retain } = await tooOld(['a', 'b', 'c']);
+  const segments = (): string[] => world.disk.list('/data/t-0').filter((name) => name.endsWith('.log'));
   world.disk.fault = (_, path) => (path.endsWith('00003.log') ? 'ENOSPC' : undefined);
-  expect(await retain()).toBe(2);
+  await retain();
+  expect(segments()).toEqual(['00000000000000000002.log']);
+  world.disk.fault = undefined;
+  await world.advance(1000);
+  expect(segments()).toEqual(['00000000000000000003.log']);
 });
 
 test('a full truncation during retention of all segments leaves an active segment', async () => {
@@ -101,5 +109,5 @@ test('a full truncation during retention of all segments leaves an active segmen
   const deleted = log.runRetention();
   await world.run(Promise.all([deleted, log.truncateFullyAndStartAt(50)]));
   expect(await retain()).toBe(0);
-  expect(fixture.put(log, ['d'])).toMatchObject({ kind: 'accepted', firstOffset: 50 });
+  expect(await fixture.put(log, ['d'])).toMatchObject({ kind: 'accepted', firstOffset: 50 });
 });

@@ -5,7 +5,6 @@
 import { DiskError } from '@tidelog/core';
 import { planLocalRetention } from '../core/remote-log.ts';
 import { planRetention, type RetentionHold } from '../core/retention.ts';
-import type { Segment } from '../segment/segment.ts';
 import type { LogState } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import { saveSnapshot } from './producer-files.ts';
@@ -39,28 +38,32 @@ export async function applyRetention(
     // run.
     if (state.status.isClosed || state.segments.all !== before || state.offsets.next !== logEndOffset) return 0;
     if (tier.remote !== remote || state.checkpoint.pendingTruncation !== undefined) return 0;
-    // The disk is too full to save the producer snapshot or roll a new segment. Delete only the older segments to free
-    // space, and leave the active segment to a later run.
-    if (!isSaved || !rollAtEnd(state, syncer)) {
-      plan = planOf({ ...facts, highWatermark: state.segments.active.baseOffset }, rules);
-    }
+    // The disk is too full to save the producer snapshot. Delete only the older segments to free space, and leave the
+    // active segment to a later run.
+    if (!isSaved) plan = planOf({ ...facts, highWatermark: state.segments.active.baseOffset }, rules);
   }
   if (plan.count === 0) {
     hold?.onStats?.(plan);
     return 0;
   }
-  const expired = state.segments.removeOldest(plan.count);
+  const delayMs = rules.needsSpace ? 0 : config.fileDeleteDelayMs;
+  // Delete the older segments before rolling, because a full disk may have no space for a new file until then.
+  removeSegments(state, state.segments.removeOldest(Math.min(plan.count, segments.length - 1)), delayMs);
+  if (plan.count === segments.length) {
+    rollAtEnd(state, syncer);
+    removeSegments(state, state.segments.removeOldest(1), delayMs);
+  }
   const first = state.segments.first.baseOffset;
   if (isTiered) tier.onLocalSegmentsDeleted(first);
   else state.offsets.startMoved(Math.max(first, state.offsets.start));
   // Defer writing the leader epoch file, because a full disk has no space until the segments are deleted.
   if (state.epochs.truncateFromStart(state.offsets.start)) state.epochFile.onChange();
-  deleteSegmentFiles(state, expired, rules.needsSpace ? 0 : config.fileDeleteDelayMs);
   removeSnapshots(state, (offset) => offset < first);
   hold?.onStats?.(plan);
   const fields = { log: state.name, segments: plan.count, reason: plan.reason };
   if (isTiered) context.logger.info({ ...fields, localLogStartOffset: first }, 'deleted local segments');
   else context.logger.info({ ...fields, logStartOffset: first }, 'deleted expired segments');
+  await state.files.settled();
   return plan.count;
 }
 
@@ -70,42 +73,19 @@ async function saveProducers(state: LogState): Promise<boolean> {
     await saveSnapshot(state, state.offsets.end, state.producers.entries());
     return true;
   } catch (error) {
-    return onDiskFull(state, error);
+    if (!(error instanceof DiskError) || !error.isResourceExhausted) throw error;
+    const fields = { log: state.name, path: error.path, code: error.code };
+    state.context.logger.warn(fields, 'cannot delete the active segment: the disk is full. Free some disk space');
+    return false;
   }
 }
 
-/** Rolls a new active segment at the log end offset. Returns false if the disk is full. */
-export function rollAtEnd(state: LogState, syncer: LogSyncer): boolean {
+/** Rolls a new active segment at the log end offset. */
+export function rollAtEnd(state: LogState, syncer: LogSyncer): void {
   const fresh = state.newSegment(state.offsets.end);
-  try {
-    fresh.create();
-  } catch (error) {
-    return onDiskFull(state, error);
-  }
+  fresh.create();
   state.segments.roll(fresh, state.offsets.next);
   syncer.onStateChanged();
-  return true;
-}
-
-function onDiskFull(state: LogState, error: unknown): false {
-  if (!(error instanceof DiskError) || !error.isResourceExhausted) throw error;
-  const fields = { log: state.name, path: error.path, code: error.code };
-  state.context.logger.warn(fields, 'cannot roll or delete the active segment: the disk is full. Free some disk space');
-  return false;
-}
-
-/**
- * Deletes the segments' files. If a deletion fails, the remaining segments are added back to the log, so that the next
- * run retries them. Otherwise they would reappear after a restart, followed by an offset gap.
- */
-function deleteSegmentFiles(state: LogState, expired: readonly Segment[], delayMs: number): void {
-  try {
-    removeSegments(state, expired, delayMs);
-  } catch (error) {
-    const left = expired.filter(({ path }) => state.context.world.disk.stat(path) !== undefined);
-    state.segments.restoreOldest(left);
-    throw error;
-  }
 }
 
 /** Advances the log start offset. The next retention run deletes the segments below it. */

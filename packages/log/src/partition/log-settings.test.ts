@@ -18,9 +18,13 @@ test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)(
     const fixture = await LogFixture.open({ config: { compressionType: codec } });
     const log = fixture.log();
     const input = { producerId: 3, producerEpoch: 1, baseSequence: 0 };
-    fixture.put(log, ['first']);
-    expect(fixture.put(log, compressible, input)).toMatchObject({ kind: 'accepted', firstOffset: 1, lastOffset: 2 });
-    expect(fixture.put(log, compressible, input)).toMatchObject({ kind: 'duplicate', firstOffset: 1 });
+    await fixture.put(log, ['first']);
+    expect(await fixture.put(log, compressible, input)).toMatchObject({
+      kind: 'accepted',
+      firstOffset: 1,
+      lastOffset: 2,
+    });
+    expect(await fixture.put(log, compressible, input)).toMatchObject({ kind: 'duplicate', firstOffset: 1 });
     const found = [...batchesOf(await stored(fixture, log))];
     const header = found[1]?.header;
     expect(header).toMatchObject({ codec, baseOffset: 1, ...input, recordCount: 2 });
@@ -38,11 +42,11 @@ test('max.message.bytes applies both before and after recompression', async () =
   const config: Partial<LogConfig> = { compressionType: 'uncompressed', maxMessageBytes: 500 };
   const fixture = await LogFixture.open({ config });
   const log = fixture.log();
-  expect(fixture.put(log, compressible)).toMatchObject({ error: ErrorCode.MESSAGE_TOO_LARGE });
+  expect(await fixture.put(log, compressible)).toMatchObject({ error: ErrorCode.MESSAGE_TOO_LARGE });
   const compressed = batch(compressible, { codec: 'gzip' });
   expect(compressed.byteLength).toBeLessThan(500);
   expect(fixture.append(log, compressed)).toMatchObject({ kind: 'rejected', error: ErrorCode.MESSAGE_TOO_LARGE });
-  expect(fixture.put(log, ['small'], { codec: 'gzip' })).toMatchObject({ kind: 'accepted', firstOffset: 0 });
+  expect(await fixture.put(log, ['small'], { codec: 'gzip' })).toMatchObject({ kind: 'accepted', firstOffset: 0 });
   expect(readBatchHeader(await stored(fixture, log), 0)?.codec).toBe('none');
 });
 
@@ -58,7 +62,7 @@ test('a bit flip in the batch header is rejected with the retriable CORRUPT_MESS
 
 test('a batch larger than segment.bytes is rejected', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300 } });
-  expect(fixture.put(fixture.log(), compressible)).toMatchObject({ error: ErrorCode.RECORD_LIST_TOO_LARGE });
+  expect(await fixture.put(fixture.log(), compressible)).toMatchObject({ error: ErrorCode.RECORD_LIST_TOO_LARGE });
 });
 
 test('with LogAppendTime, the broker assigns the record timestamps', async () => {
@@ -69,7 +73,7 @@ test('with LogAppendTime, the broker assigns the record timestamps', async () =>
   const expected = { firstOffset: 0, logAppendTimeMs: now };
   const longAgo = batch(['a', 'b'], { ...input, timestamp: 5 });
   expect(fixture.append(log, longAgo)).toMatchObject({ kind: 'accepted', ...expected });
-  fixture.world.turn();
+  await fixture.write();
   fixture.world.now += 1000;
   const again = batch(['a', 'b'], { ...input, timestamp: 5 });
   expect(fixture.append(log, again)).toMatchObject({ kind: 'duplicate', ...expected });
@@ -101,7 +105,7 @@ test('a replicated append keeps offsets and epochs, and stops at the given leade
   const run = Chunks.of(Buffer.concat([from(0, 1), from(5, 2), from(6, 3)]));
   const outcome = fixture.append(log, run, { origin: 'replication', leaderEpoch: 2 });
   expect(outcome).toMatchObject({ kind: 'accepted', firstOffset: 0, lastOffset: 5 });
-  fixture.world.turn();
+  await fixture.write();
   expect([log.logEndOffset, log.latestEpoch]).toEqual([6, 2]);
   expect(log.endOffsetForEpoch(1)).toEqual({ epoch: 1, endOffset: 5 });
   const repeated = fixture.append(log, Chunks.of(from(3, 2)), { origin: 'replication', leaderEpoch: 2 });
@@ -124,14 +128,14 @@ test('a Raft append with an offset gap is rejected', async () => {
 
 test('flush.messages and flush.ms each trigger a sync', async () => {
   const byCount = await LogFixture.open({ config: { flushMessages: 2 } });
-  byCount.put(byCount.log(), ['a']);
+  await byCount.put(byCount.log(), ['a']);
   await byCount.world.settle();
   expect(byCount.log().recoveryPoint).toBe(0);
-  byCount.put(byCount.log(), ['b']);
+  await byCount.put(byCount.log(), ['b']);
   await byCount.world.settle();
   expect(byCount.log().recoveryPoint).toBe(2);
   const byAge = await LogFixture.open({ config: { flushMs: 1000 } });
-  byAge.put(byAge.log(), ['a']);
+  await byAge.put(byAge.log(), ['a']);
   await byAge.world.advance(999);
   expect(byAge.log().recoveryPoint).toBe(0);
   await byAge.world.advance(1);
@@ -144,20 +148,20 @@ test('segment.ms rolls segments based on record timestamps', async () => {
   const log = fixture.log();
   const start = fixture.world.clock.wall() - 60_000;
   for (const after of [0, 1000, 1001, 1500, 2002]) fixture.append(log, batch(['v'], { timestamp: start + after }));
-  fixture.world.turn();
+  await fixture.write();
   expect(log.segments().map(({ baseOffset }) => baseOffset)).toEqual([0, 2, 4]);
 });
 
 test('retention can delete the active segment, and offsets continue from the log end offset', async () => {
   const fixture = await LogFixture.open({ config: { retentionBytes: 0 } });
   const log = fixture.log();
-  fixture.put(log, ['a']);
+  await fixture.put(log, ['a']);
   log.updateHighWatermark(1);
   await fixture.world.run(fixture.store.runRetention());
   expect([log.logStartOffset, log.logEndOffset, log.sizeInBytes]).toEqual([1, 1, 0]);
   const killed = await fixture.kill();
   expect([killed.logStartOffset, killed.logEndOffset]).toEqual([1, 1]);
-  expect(fixture.put(killed, ['b'])).toMatchObject({ firstOffset: 1 });
+  expect(await fixture.put(killed, ['b'])).toMatchObject({ firstOffset: 1 });
 });
 
 const twoDirectories = { directories: ['/one', '/two'] };
@@ -171,7 +175,7 @@ test('logs are spread across directories, and a failed directory takes only its 
   const offline: string[] = [];
   fixture.store.onDirectoryOffline(({ path }) => offline.push(path));
   disk.fault = (operation, path) => (operation === 'write' && path.startsWith('/one/') ? 'EIO' : undefined);
-  for (const log of logs) fixture.put(log, ['a']);
+  for (const log of logs) await fixture.put(log, ['a']);
   expect(offline).toEqual(['/one']);
   expect(logs.map((log) => log.offline !== undefined)).toEqual(logs.map(inOne));
   expect(logs.filter((log) => !inOne(log)).map(({ logEndOffset }) => logEndOffset)).toEqual([1, 1]);
@@ -191,7 +195,7 @@ test('a metadata-only directory receives only the logs that are explicitly assig
 
 test('a directory that fails at startup is offline while the others are usable', async () => {
   const fixture = await LogFixture.open(twoDirectories);
-  for (const partition of [0, 1]) fixture.put(fixture.log(partition), ['a']);
+  for (const partition of [0, 1]) await fixture.put(fixture.log(partition), ['a']);
   await fixture.world.run(fixture.store.close({ brokerEpoch: 1 }));
   fixture.world.disk.fault = (_, path) => (path.startsWith('/one') ? 'EIO' : undefined);
   await fixture.openStore();
@@ -206,7 +210,7 @@ test('a directory that fails at startup is offline while the others are usable',
 test('startup completes or rolls back an interrupted compaction', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 200 } });
   const log = fixture.log();
-  for (let i = 0; i < 6; i++) fixture.put(log, [`v${i}`]);
+  for (let i = 0; i < 6; i++) await fixture.put(log, [`v${i}`]);
   const [, second] = log.segments();
   const end = second?.baseOffset ?? 0;
   const { disk } = fixture.world;
@@ -227,9 +231,9 @@ test('max.decompressed.message.bytes limits each record of a compressed batch', 
   const fixture = await LogFixture.open({ config: { maxDecompressedMessageBytes: 500 } });
   const log = fixture.log();
   const tooLarge = ['small', 'x'.repeat(500)];
-  expect(fixture.put(log, compressible, { codec: 'zstd' })).toMatchObject({ kind: 'accepted' });
-  expect(fixture.put(log, tooLarge)).toMatchObject({ kind: 'accepted' });
-  expect(fixture.put(log, tooLarge, { codec: 'zstd' })).toMatchObject({
+  expect(await fixture.put(log, compressible, { codec: 'zstd' })).toMatchObject({ kind: 'accepted' });
+  expect(await fixture.put(log, tooLarge)).toMatchObject({ kind: 'accepted' });
+  expect(await fixture.put(log, tooLarge, { codec: 'zstd' })).toMatchObject({
     error: ErrorCode.INVALID_RECORD,
     recordErrors: [{ batchIndex: 1, message: expect.stringContaining('max.decompressed.message.bytes') }],
   });
@@ -237,7 +241,7 @@ test('max.decompressed.message.bytes limits each record of a compressed batch', 
 
 test('max.message.bytes does not raise the limit on the decompressed size of a batch', async () => {
   const fixture = await LogFixture.open({ config: { maxMessageBytes: 2 ** 31 - 1, maxDecompressedBatchBytes: 500 } });
-  expect(fixture.put(fixture.log(), compressible, { codec: 'zstd' })).toMatchObject({
+  expect(await fixture.put(fixture.log(), compressible, { codec: 'zstd' })).toMatchObject({
     error: ErrorCode.INVALID_RECORD,
     detail: expect.stringContaining('max.decompressed.message.bytes'),
   });
@@ -246,6 +250,6 @@ test('max.message.bytes does not raise the limit on the decompressed size of a b
 test("a batch that is too large to recompress keeps the producer's codec", async () => {
   const fixture = await LogFixture.open({ config: { compressionType: 'gzip' } });
   const log = fixture.log();
-  for (const mebibytes of [3, 5]) fixture.put(log, ['x'.repeat(mebibytes << 20)], { codec: 'zstd' });
+  for (const mebibytes of [3, 5]) await fixture.put(log, ['x'.repeat(mebibytes << 20)], { codec: 'zstd' });
   expect(Array.from(batchesOf(await stored(fixture, log)), ({ header }) => header.codec)).toEqual(['gzip', 'zstd']);
 });

@@ -7,9 +7,9 @@ import type { PartitionLog } from './partition-log.ts';
 
 const transactional = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true };
 
-function replicate(fixture: LogFixture, log: PartitionLog, records: Chunks): void {
+async function replicate(fixture: LogFixture, log: PartitionLog, records: Chunks): Promise<void> {
   expect(fixture.append(log, records, { origin: 'replication', leaderEpoch: 9 }).kind).toBe('accepted');
-  fixture.world.turn();
+  await fixture.write();
 }
 
 async function makeDurable({ world, store }: LogFixture, log: PartitionLog): Promise<void> {
@@ -36,7 +36,7 @@ function dieAfter({ world }: LogFixture, operations: number): () => boolean {
 async function restartedFollower(): Promise<{ fixture: LogFixture; appendAcrossStart: () => string }> {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
   const log = fixture.log();
-  replicate(fixture, log, batch(['a', 'b'], { partitionLeaderEpoch: 0 }));
+  await replicate(fixture, log, batch(['a', 'b'], { partitionLeaderEpoch: 0 }));
   await makeDurable(fixture, log);
   await fixture.world.run(log.truncateFullyAndStartAt(2));
   const records = batch(['x', 'y'], { baseOffset: 1, partitionLeaderEpoch: 1 });
@@ -48,10 +48,10 @@ test('a segment that survives an interrupted deletion keeps its transaction inde
   for (let n = 0, died = true; died; n++) {
     const fixture = await LogFixture.open({ config: { segmentBytes: 200, retentionMs: -1 } });
     const log = fixture.log();
-    replicate(fixture, log, batch(['aborted'], { ...transactional, partitionLeaderEpoch: 0 }));
+    await replicate(fixture, log, batch(['aborted'], { ...transactional, partitionLeaderEpoch: 0 }));
     const marker = { ...transactional, baseOffset: 1, coordinatorEpoch: 0, committed: false, timestamp: 1 };
-    replicate(fixture, log, Chunks.of(buildEndTxnMarker({ ...marker, partitionLeaderEpoch: 0 })));
-    replicate(fixture, log, batch(['next'], { baseOffset: 2, partitionLeaderEpoch: 0 }));
+    await replicate(fixture, log, Chunks.of(buildEndTxnMarker({ ...marker, partitionLeaderEpoch: 0 })));
+    await replicate(fixture, log, batch(['next'], { baseOffset: 2, partitionLeaderEpoch: 0 }));
     log.updateHighWatermark(3);
     await makeDurable(fixture, log);
     log.reconfigure({ ...fixture.config, retentionBytes: 1 });
@@ -69,7 +69,7 @@ test('a segment that survives an interrupted deletion keeps its transaction inde
 test('leader epochs are rebuilt for records that reappear after a crash', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
   const log = fixture.log();
-  for (const n of [0, 1, 2]) replicate(fixture, log, batch(['a'], { baseOffset: n, partitionLeaderEpoch: n }));
+  for (const n of [0, 1, 2]) await replicate(fixture, log, batch(['a'], { baseOffset: n, partitionLeaderEpoch: n }));
   log.updateHighWatermark(3);
   await makeDurable(fixture, log);
   // The replica becomes leader, deletes all records, and then follows a leader that does not know that epoch.
@@ -85,7 +85,7 @@ test('leader epochs are rebuilt for records that reappear after a crash', async 
 test('a fully truncated log keeps no old transaction, regardless of when the process crashes', async () => {
   for (let n = 0, died = true; died; n++) {
     const fixture = await LogFixture.open();
-    replicate(fixture, fixture.log(), batch(['never committed'], { ...transactional, partitionLeaderEpoch: 0 }));
+    await replicate(fixture, fixture.log(), batch(['never committed'], { ...transactional, partitionLeaderEpoch: 0 }));
     const log = await fixture.restart();
     const end = dieAfter(fixture, n);
     await fixture.world.run(log.truncateFullyAndStartAt(1));
@@ -100,7 +100,7 @@ test('a log whose start offset is inside a batch is not considered corrupt after
     const { fixture, appendAcrossStart } = await restartedFollower();
     const end = dieAfter(fixture, n);
     appendAcrossStart();
-    fixture.world.turn();
+    await fixture.write();
     died = end();
     expect((await fixture.kill()).offline?.message, `operation ${n}`).toBeUndefined();
     expect((await fixture.crash(0.5)).offline?.message, `operation ${n}`).toBeUndefined();
@@ -111,30 +111,33 @@ test.each([1, 2])('producer state survives truncation and retention (high waterm
   const fixture = await LogFixture.open();
   const log = fixture.log();
   const producer = { producerId: 5, producerEpoch: 0, baseSequence: 0 };
-  fixture.put(log, ['once'], producer);
-  fixture.put(log, ['truncated'], { ...producer, baseSequence: 1 });
+  await fixture.put(log, ['once'], producer);
+  await fixture.put(log, ['truncated'], { ...producer, baseSequence: 1 });
   log.updateHighWatermark(highWatermark);
   await fixture.world.run(log.truncateTo(1));
-  fixture.put(log, ['other']);
+  await fixture.put(log, ['other']);
   await makeDurable(fixture, log);
   log.incrementLogStartOffset(1, 'DeleteRecords');
   expect(await fixture.world.run(log.runRetention())).toBe(1);
-  expect(fixture.put(await fixture.kill(), ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
+  expect(await fixture.put(await fixture.kill(), ['once'], producer)).toMatchObject({
+    kind: 'duplicate',
+    firstOffset: 0,
+  });
 });
 
 test('a log that ends below its start offset after a power failure has no open transaction', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
   const log = fixture.log();
-  replicate(fixture, log, batch(['committed'], { ...transactional, partitionLeaderEpoch: 0 }));
+  await replicate(fixture, log, batch(['committed'], { ...transactional, partitionLeaderEpoch: 0 }));
   await makeDurable(fixture, log);
   const marker = { ...transactional, baseOffset: 1, coordinatorEpoch: 0, committed: true, timestamp: 1 };
-  replicate(fixture, log, Chunks.of(buildEndTxnMarker({ ...marker, partitionLeaderEpoch: 0 })));
+  await replicate(fixture, log, Chunks.of(buildEndTxnMarker({ ...marker, partitionLeaderEpoch: 0 })));
   log.updateHighWatermark(2);
   log.incrementLogStartOffset(2, 'DeleteRecords');
   await fixture.world.run(fixture.store.checkpoint());
   const again = await fixture.crash();
   expect(again.logStartOffset).toBe(2);
-  replicate(fixture, again, batch(['next'], { baseOffset: 2, partitionLeaderEpoch: 0 }));
+  await replicate(fixture, again, batch(['next'], { baseOffset: 2, partitionLeaderEpoch: 0 }));
   again.updateHighWatermark(3);
   expect(again.lastStableOffset).toBe(3);
 });
@@ -145,10 +148,13 @@ test.each(['name', 'write'])(
     for (let n = 0, died = true; died; n++) {
       const { fixture, appendAcrossStart } = await restartedFollower();
       fixture.world.disk.fault = (operation) => (operation === failing ? 'ENOSPC' : undefined);
-      expect(appendAcrossStart()).toBe('rejected');
+      appendAcrossStart();
+      await fixture.write();
+      await fixture.world.settle();
+      expect(fixture.log().nextOffset).toBe(2);
       const end = dieAfter(fixture, n);
       appendAcrossStart();
-      fixture.world.turn();
+      await fixture.write();
       died = end();
       const again = await fixture.kill();
       expect(again.offline?.message, `operation ${n}`).toBeUndefined();
@@ -163,7 +169,7 @@ test('a log is not considered corrupt after a failed write of the batch that spa
     const end = dieAfter(fixture, n);
     appendAcrossStart();
     fixture.world.disk.capacityBytes = 0;
-    fixture.world.turn();
+    await fixture.write();
     died = end();
     fixture.world.disk.capacityBytes = Infinity;
     const again = await fixture.kill();
@@ -178,12 +184,12 @@ test.each(['kill', 'crash'] as const)('retrying the batch that spans the log sta
     const { fixture, appendAcrossStart } = await restartedFollower();
     expect(appendAcrossStart()).toBe('accepted');
     fixture.world.disk.capacityBytes = 0;
-    fixture.world.turn();
+    await fixture.write();
     expect(fixture.log().nextOffset).toBe(2);
     fixture.world.disk.capacityBytes = Infinity;
     const end = dieAfter(fixture, n);
     appendAcrossStart();
-    fixture.world.turn();
+    await fixture.write();
     died = end();
     const again = await (stop === 'kill' ? fixture.kill() : fixture.crash(0.5));
     expect(again.offline?.message, `operation ${n}`).toBeUndefined();
@@ -194,19 +200,19 @@ test.each(['kill', 'crash'] as const)('retrying the batch that spans the log sta
 test('an aborted transaction that was truncated does not reappear after a failed index write', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
   const log = fixture.log();
-  const transaction = (baseOffset: number, producerId: number, committed: boolean): void => {
+  const transaction = async (baseOffset: number, producerId: number, committed: boolean): Promise<void> => {
     const input = { ...transactional, producerId, baseOffset, partitionLeaderEpoch: 0 };
-    replicate(fixture, log, batch(['a'], input));
+    await replicate(fixture, log, batch(['a'], input));
     const marker = { ...input, baseOffset: baseOffset + 1, coordinatorEpoch: 0, committed, timestamp: 1 };
-    replicate(fixture, log, Chunks.of(buildEndTxnMarker(marker)));
+    await replicate(fixture, log, Chunks.of(buildEndTxnMarker(marker)));
   };
-  transaction(0, 6, true);
+  await transaction(0, 6, true);
   fixture.world.disk.fault = (operation, path) =>
     operation === 'write' && path.endsWith('.txnindex') ? 'ENOSPC' : undefined;
-  transaction(2, 7, false);
-  transaction(4, 8, false);
+  await transaction(2, 7, false);
+  await transaction(4, 8, false);
   fixture.world.disk.fault = undefined;
   await fixture.world.run(log.truncateTo(2));
-  transaction(2, 7, true);
+  await transaction(2, 7, true);
   expect((await fixture.restart()).abortedTransactions({ from: 0, to: 4 })).toEqual([]);
 });

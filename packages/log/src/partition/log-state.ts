@@ -13,6 +13,7 @@ import { Producers } from '../core/producers.ts';
 import { partitionDirectoryName, partitionMetadataFileName } from '../core/segment-names.ts';
 import type { AbortedEntry, OffsetRange } from '../core/transaction-index.ts';
 import { TailCache } from '../memory/tail-cache.ts';
+import { FileQueue } from '../segment/file-queue.ts';
 import { Segment } from '../segment/segment.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext } from '../shared/log-context.ts';
@@ -39,6 +40,7 @@ export class LogState {
   readonly offsets: LogOffsets = new LogOffsets();
   readonly segments: LogSegments<Segment> = new LogSegments();
   readonly epochs: LeaderEpochs = new LeaderEpochs();
+  readonly files: FileQueue = new FileQueue(this);
   readonly epochFile: EpochFile = new EpochFile(this);
   readonly status: LogStatus = new LogStatus(this);
   readonly checkpoint: LogCheckpoint = new LogCheckpoint(this);
@@ -48,6 +50,7 @@ export class LogState {
   #identity: LogIdentity;
   #config: LogConfig;
   #isConfigured = false;
+  #hasDirectory = true;
   #directory: DirectoryHealth;
   #formerDirectory: DirectoryHealth | undefined;
   #path: string;
@@ -77,6 +80,11 @@ export class LogState {
   /** True once the owner has supplied the topic config. Retention and compaction do not run before that. */
   get isConfigured(): boolean {
     return this.#isConfigured;
+  }
+
+  /** False until the directory of a new log has been created. The checkpoint files do not list the log before that. */
+  get hasDirectory(): boolean {
+    return this.#hasDirectory;
   }
 
   get directory(): DirectoryHealth {
@@ -138,13 +146,26 @@ export class LogState {
     this.#identity = { ...this.#identity, topicId };
   }
 
-  /** Writes partition.metadata without syncing it. Throws DiskError. */
-  writeMetadata(): void {
-    const metadata = Buffer.from(encodePartitionMetadata(this.#identity.topicId));
-    this.context.handles.once(`${this.#path}/${partitionMetadataFileName}`, 'write', (file) => {
-      file.write([metadata], 0);
-      file.truncate(metadata.length);
+  /** Creates the files of a new log in the background. `freeName` must remove all traces of an earlier log. */
+  create(freeName: () => Promise<void>): void {
+    const path = this.#path;
+    this.#hasDirectory = false;
+    this.files.commit(async () => {
+      await freeName();
+      await this.context.world.disk.makeDirectoryAsync(path);
+      this.#hasDirectory = true;
     });
+    this.writeMetadata();
+    const first = this.newSegment(0);
+    first.create();
+    this.segments.load([first]);
+  }
+
+  /** Writes partition.metadata in the background, without syncing it. */
+  writeMetadata(): void {
+    const path = `${this.#path}/${partitionMetadataFileName}`;
+    const metadata = Buffer.from(encodePartitionMetadata(this.#identity.topicId));
+    this.files.commit(() => this.files.writeTail(path, metadata));
   }
 
   /** Installs a producer state that was rebuilt from the log's files. */
@@ -199,7 +220,7 @@ export class LogState {
         hasTxnIndex,
         onCorruptIndex: (segment, problem) => onCorruptIndex(this, segment, problem),
       },
-      this.context,
+      this,
     );
   }
 }

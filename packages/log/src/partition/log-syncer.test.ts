@@ -5,11 +5,11 @@ test('a log under constant writes is synced once per segment roll, not continuou
   const fixture = await LogFixture.open({ config: { segmentBytes: 2000 } });
   const { disk } = fixture.world;
   const log = fixture.log();
-  while (log.segmentCount < 2) fixture.put(log, ['x'.repeat(100)]);
+  while (log.segmentCount < 2) await fixture.put(log, ['x'.repeat(100)]);
   let syncs = 0;
   disk.fault = (operation, path) => {
     if (operation !== 'sync' || !path.endsWith('.log')) return undefined;
-    if (++syncs < 50) fixture.put(log, ['x']);
+    if (++syncs < 50) void fixture.put(log, ['x']);
     return undefined;
   };
   await fixture.world.settle();
@@ -27,7 +27,7 @@ test('a sync that outlives its deleted log does not overwrite the leader epochs 
   world.withDiskLatency(100, () => old.sync());
   fixture.append(old, batch(['b']), { leaderEpoch: 6 });
   await world.run(fixture.store.delete('t', 0));
-  fixture.put(fixture.log(), ['c']);
+  await fixture.put(fixture.log(), ['c']);
   await world.advance(100);
   expect((await fixture.restart()).epochAt(0)).toBe(0);
 });
@@ -36,10 +36,10 @@ test('a sync that started before a truncation does not cover the records that re
   const fixture = await LogFixture.open();
   const { world } = fixture;
   const log = fixture.log();
-  for (const value of ['a', 'b']) fixture.put(log, [value]);
+  for (const value of ['a', 'b']) await fixture.put(log, [value]);
   world.withDiskLatency(100, () => log.sync());
   await world.run(log.truncateTo(1));
-  fixture.put(log, ['c']);
+  await fixture.put(log, ['c']);
   await world.advance(100);
   const { recoveryPoint } = log;
   expect((await fixture.crash()).logEndOffset).toBeGreaterThanOrEqual(recoveryPoint);
@@ -48,9 +48,9 @@ test('a sync that started before a truncation does not cover the records that re
 test('a sync does not cover records that were written after it started', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  fixture.put(log, ['a']);
+  await fixture.put(log, ['a']);
   fixture.world.withDiskLatency(100, () => log.sync());
-  fixture.put(log, ['b']);
+  await fixture.put(log, ['b']);
   await fixture.world.advance(100);
   expect(log.recoveryPoint).toBe(1);
 });
@@ -58,7 +58,7 @@ test('a sync does not cover records that were written after it started', async (
 test('a sync that fails with ENOSPC is not retried, because the kernel may have dropped the data', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  fixture.put(log, ['a']);
+  await fixture.put(log, ['a']);
   fixture.world.disk.fault = (operation) => (operation === 'sync' ? 'ENOSPC' : undefined);
   await expect(fixture.world.run(log.flush())).rejects.toThrow('ENOSPC');
   fixture.world.disk.fault = undefined;
@@ -70,9 +70,9 @@ test('a segment that could not be opened for a sync is synced by the retry', asy
   const fixture = await LogFixture.open({ store: { maxOpenFiles: 1 } });
   const { world } = fixture;
   const log = fixture.log();
-  fixture.put(log, ['a']);
+  await fixture.put(log, ['a']);
   // Writing to another log closes the first log's file.
-  fixture.put(fixture.log(1), ['other']);
+  await fixture.put(fixture.log(1), ['other']);
   world.disk.fault = (operation, path) => (operation === 'open' && path.endsWith('.log') ? 'EMFILE' : undefined);
   await expect(world.run(log.flush())).rejects.toThrow('EMFILE');
   world.disk.fault = undefined;

@@ -149,6 +149,8 @@ export class LogSyncer {
     this.#dirty = new Set();
     this.#diskFullError = undefined;
     try {
+      // A truncation, for example, must reach the files before they are synced.
+      if (!state.files.isIdle) await state.files.settled();
       for (const segment of dirty) {
         if (isPartOf(this.#state, segment)) await this.#syncSegment(segment);
       }
@@ -164,6 +166,7 @@ export class LogSyncer {
   async #syncLogDirectory(): Promise<void> {
     this.#newFiles = false;
     try {
+      await this.#state.files.settled();
       await this.#syncDirectory(this.#state.path);
     } catch (error) {
       this.#newFiles = true;
@@ -192,7 +195,7 @@ export class LogSyncer {
   }
 
   #syncFile(path: string): Promise<void> {
-    return this.#state.context.handles.useOnce(path, (file) => this.#sync(file));
+    return this.#state.files.useOnce(path, (file) => this.#sync(file), { ifExists: true });
   }
 
   async #sync(file: DiskFile): Promise<void> {
@@ -286,12 +289,13 @@ export class LogSyncer {
 
   /** Saves the snapshot, indexes and leader epochs after the last flush, so that startup need not scan the log. */
   async finish(): Promise<void> {
-    if (!this.#hasUnsavedState) return;
     const state = this.#state;
     const { offsets } = state;
     const { active } = state.segments;
     await this.#saving;
     try {
+      await state.files.settled();
+      if (!this.#hasUnsavedState) return;
       if (!state.producers.isLost) await saveSnapshot(state, offsets.end, state.producers.entries());
       await this.#syncIndexes(active);
       await state.epochFile.sync();
@@ -308,12 +312,8 @@ export class LogSyncer {
    * Writes and syncs the indexes and the summary of a sealed segment, so that they need not be rebuilt after a crash.
    */
   async #syncIndexes(segment: Segment): Promise<void> {
-    const { world } = this.#state.context;
-    segment.saveIndexes();
-    for (const path of segment.paths().slice(1)) {
-      if (world.disk.stat(path) === undefined) continue;
-      await this.#syncFile(path);
-    }
+    await segment.saveIndexes();
+    for (const path of segment.paths().slice(1)) await this.#syncFile(path);
     this.#newFiles = true;
   }
 }

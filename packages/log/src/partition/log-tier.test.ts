@@ -13,7 +13,7 @@ async function open(options: FixtureOptions = {}): Promise<{ fixture: LogFixture
   const log = fixture.log();
   for (let offset = 0; offset < 6; offset++) {
     fixture.leaderEpoch = offset < 2 ? 0 : 1;
-    fixture.put(log, ['x'], { producerId: 7, producerEpoch: 0, baseSequence: offset });
+    await fixture.put(log, ['x'], { producerId: 7, producerEpoch: 0, baseSequence: offset });
   }
   await fixture.world.run(log.flush());
   log.updateHighWatermark(4);
@@ -74,6 +74,7 @@ test('a log whose marker file is lost gets its log start offset back from the re
 test('a discarded remote log moves the log start offset to the local records, permanently', async () => {
   const { fixture, log } = await openWithLocalDeletion();
   log.tier.setRemote({ ...remote, endOffset: 0, incarnation: 1 });
+  await fixture.world.settle();
   expect([log.logStartOffset, (await fixture.kill()).logStartOffset]).toEqual([4, 4]);
 });
 
@@ -106,7 +107,10 @@ test.each([3, 9])('a restart at remote end %i survives a power failure at every 
       .then(() => (hasEnded = true))
       // The operations that the power failure interrupts are rejected.
       .catch(() => undefined);
-    for (let step = 0; step < steps; step++) await Promise.resolve(fixture.world.turn());
+    for (let step = 0; step < steps; step++) {
+      fixture.world.turn();
+      for (let tick = 0; tick < 3; tick++) await Promise.resolve();
+    }
     isDone = hasEnded;
     log.abandon();
     const reopened = await fixture.crash(0.5);

@@ -17,8 +17,6 @@ export interface TierHost {
   readonly writer: LogWriter;
   readonly syncer: LogSyncer;
   readonly truncation: LogTruncation;
-  /** Runs an operation and handles its disk errors. */
-  readonly attempt: (operation: () => void) => void;
 }
 
 /**
@@ -82,21 +80,19 @@ export class LogTier {
     const state = this.#state;
     const { offsets, tier } = state;
     tier.onCommitted(remote);
-    this.#host.attempt(() => {
-      if (tier.marker !== undefined && tier.marker !== remote?.incarnation) {
-        // The remote log was discarded, so only the local records remain.
-        tier.setMarker(undefined);
-        advanceStart(state, offsets.localStart);
-      }
-      if (remote === undefined) return;
-      const { startOffset, endOffset, incarnation } = remote;
-      if (startOffset > offsets.start && startOffset <= offsets.highWatermark) advanceStart(state, startOffset);
-      // A log with `keepsWholeLog` starts at its first local record, even if the bucket still has earlier records.
-      if (state.config.keepsWholeLog) return;
-      if (tier.marker !== undefined || startOffset === endOffset || offsets.localStart > endOffset) return;
-      offsets.remoteAttached(startOffset);
-      tier.setMarker(incarnation);
-    });
+    if (tier.marker !== undefined && tier.marker !== remote?.incarnation) {
+      // The remote log was discarded, so only the local records remain.
+      tier.setMarker(undefined);
+      advanceStart(state, offsets.localStart);
+    }
+    if (remote === undefined) return;
+    const { startOffset, endOffset, incarnation } = remote;
+    if (startOffset > offsets.start && startOffset <= offsets.highWatermark) advanceStart(state, startOffset);
+    // A log with `keepsWholeLog` starts at its first local record, even if the bucket still has earlier records.
+    if (state.config.keepsWholeLog) return;
+    if (tier.marker !== undefined || startOffset === endOffset || offsets.localStart > endOffset) return;
+    offsets.remoteAttached(startOffset);
+    tier.setMarker(incarnation);
   }
 
   /**
@@ -114,10 +110,8 @@ export class LogTier {
     // A segment that was created in the future counts as old, because the wall clock has been set back since.
     if (!isIdle && Math.abs(now - active.createdAt) <= Math.min(maxAgeMs, config.segmentMs)) return;
     if (segments.all.length > 1 && !context.segmentLimit.admit(1, context.world.clock.monotonic())) return;
-    this.#host.attempt(() => {
-      if (!rollAtEnd(state, this.#host.syncer)) return;
-      this.#host.syncer.onSealed(active, { baseOffset: offsets.end, producers: [...state.producers.entries()] });
-    });
+    rollAtEnd(state, this.#host.syncer);
+    this.#host.syncer.onSealed(active, { baseOffset: offsets.end, producers: [...state.producers.entries()] });
   }
 
   /** True if the leader epochs of the remote-only records are missing, or come from a file that may be stale. */

@@ -10,11 +10,11 @@ import type { PartitionLog } from './partition-log.ts';
 import { batch, LogFixture, readAll } from '../testing/log-fixture.ts';
 
 /** Appends one replicated batch of two records. */
-function replicate(fixture: LogFixture, log: PartitionLog, baseOffset: number, epoch: number): void {
+async function replicate(fixture: LogFixture, log: PartitionLog, baseOffset: number, epoch: number): Promise<void> {
   const records = [0, 1].map((i) => ({ key: null, value: Buffer.from(`${epoch}:${baseOffset + i}`), timestamp: 1 }));
   const bytes = Chunks.of(buildBatch({ baseOffset, partitionLeaderEpoch: epoch, records }));
   log.append(bytes, { origin: 'replication', leaderEpoch: epoch, wallNow: 0 });
-  fixture.world.turn();
+  await fixture.write();
 }
 
 interface Shape {
@@ -28,7 +28,7 @@ async function followed({ segmentBytes, syncedTo }: Shape): Promise<{ fixture: L
   const fixture = await LogFixture.open({ config: { flushBeforeAck: syncedTo === 20, segmentBytes } });
   const log = fixture.log();
   for (let offset = 0; offset < 20; offset += 2) {
-    replicate(fixture, log, offset, offset < 10 ? 1 : 2);
+    await replicate(fixture, log, offset, offset < 10 ? 1 : 2);
     if (offset + 2 !== syncedTo) continue;
     await fixture.world.run(log.flush());
     await fixture.world.run(fixture.store.checkpoint());
@@ -41,7 +41,7 @@ async function changeLeader({ fixture, log }: Awaited<ReturnType<typeof followed
   const { world, store } = fixture;
   try {
     await world.run(log.truncateTo(offset));
-    for (let next = offset; next < 16; next += 2) replicate(fixture, log, next, 3);
+    for (let next = offset; next < 16; next += 2) await replicate(fixture, log, next, 3);
     await world.run(log.flush());
     await world.run(store.checkpoint());
     return log.offline === undefined;
@@ -138,8 +138,8 @@ test.each([
   const { fixture, log } = await followed({ ...shape, syncedTo: 10 });
   await fixture.world.run(log.truncateFullyAndStartAt(20));
   await fixture.world.run(fixture.store.checkpoint());
-  replicate(fixture, log, 20, 3);
-  replicate(fixture, log, 22, 4);
+  await replicate(fixture, log, 20, 3);
+  await replicate(fixture, log, 22, 4);
   await fixture.world.run(log.flush());
   if (shape.syncedTo === 24) await fixture.world.run(fixture.store.checkpoint());
   // One flipped bit turns the start offset of epoch 4 from 22 into 02, which is below the first segment.
@@ -164,7 +164,7 @@ test.each(['0\n0\n', '0\n1\n6 10\n'])(
 test('a crash during a restart at an offset that compaction has removed leaves the log online', async () => {
   for (let n = 0; ; n++) {
     const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
-    for (const offset of [0, 2, 4, 6, 8, 10]) replicate(fixture, fixture.log(), offset, 1);
+    for (const offset of [0, 2, 4, 6, 8, 10]) await replicate(fixture, fixture.log(), offset, 1);
     await fixture.world.run(fixture.store.close({ brokerEpoch: 7 }));
     fixture.world.disk.remove('/data/t-0/00000000000000000006.log');
     await fixture.openStore();
@@ -185,10 +185,11 @@ const producer = (baseSequence: number) => ({ producerId: 1, producerEpoch: 0, b
 test('truncation reverts the producer state synchronously, so retries are still deduplicated', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  for (let i = 0; i < 10; i++) fixture.put(log, [`v${i}`], producer(i));
+  for (let i = 0; i < 10; i++) await fixture.put(log, [`v${i}`], producer(i));
   log.updateHighWatermark(8);
-  // Do not await: the follower may be elected leader immediately.
+  // Do not await the files: the follower may be elected leader as soon as its log end offset has changed.
   void log.truncateTo(9);
+  while (log.logEndOffset > 9) await Promise.resolve();
   const repeated = fixture.append(log, batch(['v8'], producer(8)), { leaderEpoch: 1 });
   expect(repeated).toMatchObject({ kind: 'duplicate', firstOffset: 8 });
   const next = fixture.append(log, batch(['v9'], producer(9)), { leaderEpoch: 1 });
@@ -198,9 +199,10 @@ test('truncation reverts the producer state synchronously, so retries are still 
 test('after truncating below the high watermark, appends fail until the producer state is rebuilt', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  for (let i = 0; i < 10; i++) fixture.put(log, [`v${i}`], producer(i));
+  for (let i = 0; i < 10; i++) await fixture.put(log, [`v${i}`], producer(i));
   log.updateHighWatermark(10);
   const truncation = log.truncateTo(5);
+  while (log.logEndOffset > 5) await Promise.resolve();
   const early = fixture.append(log, batch(['v4'], producer(4)), { leaderEpoch: 1 });
   expect([early.kind, log.logEndOffset, log.lastStableOffset]).toEqual(['rejected', 5, 0]);
   await fixture.world.run(truncation);
@@ -211,12 +213,12 @@ test('after truncating below the high watermark, appends fail until the producer
 test('a delayed truncation is skipped if the caller no longer needs it', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
   const log = fixture.log();
-  for (let i = 0; i < 10; i++) fixture.put(log, [`v${i}`]);
+  for (let i = 0; i < 10; i++) await fixture.put(log, [`v${i}`]);
   await fixture.world.run(log.flush());
   let isElected = false;
   const truncation = log.truncateTo(9, { unless: () => isElected });
   isElected = true;
-  fixture.put(log, ['v10'], {});
+  await fixture.put(log, ['v10'], {});
   await fixture.world.run(truncation);
   expect(log.logEndOffset).toBe(11);
 });
@@ -230,7 +232,7 @@ test.each(Object.entries(ends))(
     await world.run(log.truncateFullyAndStartAt(3));
     await world.run(log.flush());
     await world.run(store.checkpoint());
-    replicate(fixture, log, 2, 1);
+    await replicate(fixture, log, 2, 1);
     expect([log.logStartOffset, log.logEndOffset]).toEqual([3, 4]);
     expect(await historyOf(fixture, log)).toBe('1:2 1:3');
     const found = keep === undefined ? await fixture.kill() : await fixture.crash(keep);
@@ -238,7 +240,7 @@ test.each(Object.entries(ends))(
     expect(found.logStartOffset).toBe(3);
     const survived = found.logEndOffset === 4;
     expect(await historyOf(fixture, found)).toBe(survived ? '1:2 1:3' : '');
-    replicate(fixture, found, survived ? 4 : 2, 1);
+    await replicate(fixture, found, survived ? 4 : 2, 1);
     expect(found.logEndOffset).toBe(survived ? 6 : 4);
   },
 );
@@ -248,15 +250,15 @@ test('a producer snapshot queued before a truncation does not mark truncated bat
   const log = fixture.log();
   const large = ['x'.repeat(100)];
   const producer = { producerId: 7, producerEpoch: 0 };
-  for (const baseSequence of [0, 1, 2, 3]) fixture.put(log, large, { ...producer, baseSequence });
+  for (const baseSequence of [0, 1, 2, 3]) await fixture.put(log, large, { ...producer, baseSequence });
   await fixture.world.run(log.truncateTo(1));
   await fixture.world.settle();
-  fixture.put(log, ['a']);
-  fixture.put(log, ['b'], { producerId: 8, producerEpoch: 0, baseSequence: 0 });
+  await fixture.put(log, ['a']);
+  await fixture.put(log, ['b'], { producerId: 8, producerEpoch: 0, baseSequence: 0 });
   // Truncating below the high watermark rebuilds the producer state from the latest snapshot.
   log.updateHighWatermark(3);
   await fixture.world.run(log.truncateTo(2));
-  expect(fixture.put(log, large, { ...producer, baseSequence: 1 }).kind).toBe('accepted');
+  expect((await fixture.put(log, large, { ...producer, baseSequence: 1 })).kind).toBe('accepted');
 });
 
 test.each([
@@ -285,7 +287,7 @@ test('the number of index file operations in a truncation is independent of the 
     // Each batch has an entry in both indexes.
     for (let i = 0; i < batches; i++) {
       fixture.world.now++;
-      fixture.put(log, ['x']);
+      await fixture.put(log, ['x']);
     }
     const restarted = await fixture.restart();
     const operations: string[] = [];
@@ -305,7 +307,7 @@ test('the number of index file operations in a truncation is independent of the 
 test('truncating inside the batch that spans the log start offset leaves an empty log at that offset', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  fixture.put(log, ['a', 'b', 'c', 'd']);
+  await fixture.put(log, ['a', 'b', 'c', 'd']);
   log.updateHighWatermark(4);
   log.incrementLogStartOffset(1, 'DeleteRecords');
   await fixture.world.run(log.flush());

@@ -1,29 +1,30 @@
 /**
  * Truncates a follower's log, either where it diverged from the leader (KIP-101, KIP-595) or fully, to restart at the
- * leader's log start offset. The truncation itself is synchronous, so no other operation sees a partial state.
+ * leader's log start offset. The state in memory changes in one step, so no other operation sees a partial state, and
+ * the log's FileQueue then changes the files.
  *
- *   drain pending writes ─▶ lower the checkpoints ─▶ truncate      (a disk error takes the directory offline)
+ *   drain pending writes ─▶ lower the checkpoints ─▶ find the last batch to keep ─▶ truncate
  *
  * The checkpoints must be lowered first. Otherwise, after a power failure, recovery would treat truncated data that
  * reappears as durable, and missing data as corruption. A segment that may have been sent with sendfile is
  * also copied first; see `unshareSegment`.
  */
-import { DiskError, sleep, type DiskFile } from '@tidelog/core';
+import { DiskError, must, sleep, type DiskFile } from '@tidelog/core';
 import type { EpochStart } from '../core/leader-epochs.ts';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
 import { suffixes } from '../core/segment-names.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
 import type { Segment } from '../segment/segment.ts';
-import { verifiedPositionBeforeSync } from '../segment/verified-position.ts';
+import { verifiedPositionBefore } from '../segment/verified-position.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
 import { corruptLogError, LogOfflineError } from '../shared/log-offline-error.ts';
-import type { PlannedTruncation } from './log-checkpoint.ts';
+import type { LogView, PlannedTruncation } from './log-checkpoint.ts';
 import type { LogState } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import type { LogWriter } from './log-writer.ts';
 import { readProducers, saveSnapshot } from './producer-files.ts';
-import { removeIfExists, removeSegments, removeSnapshots } from './segment-files.ts';
+import { removeAsync, removeSegments, removeSnapshots } from './segment-files.ts';
 
 /** The retry interval while the disk is too full to write the checkpoints or to copy a segment. */
 const retryMs = 1000;
@@ -41,12 +42,27 @@ export interface RemoteEnd {
   readonly producers: readonly ProducerEntry[];
 }
 
+/** The point at which a truncation shortens a segment. */
+interface TruncationPoint {
+  readonly segment: Segment;
+  /** The point is valid while this view is, and while the segment has this size. */
+  readonly view: LogView;
+  readonly writtenBytes: number;
+  /** The offset after the last batch that is kept. */
+  readonly end: number;
+  /** Truncates the segment. Undefined if none of its batches is kept. */
+  readonly truncate: (() => void) | undefined;
+}
+
 const never = (): boolean => false;
 
 class Truncation implements PlannedTruncation {
   readonly offset: number;
   readonly recoveryPoint: number;
   readonly unless: () => boolean;
+  /** True if the records below the offset are kept, which a restart does not do. */
+  keepsPrefix = false;
+  point: TruncationPoint | undefined;
   /** True once the checkpoints on disk have been lowered for this truncation. */
   isSafe = false;
   /** The segment that has been replaced with a copy for this truncation. */
@@ -80,20 +96,22 @@ export class LogTruncation {
     const state = this.#state;
     const offset = requested < state.offsets.localStart ? Math.min(requested, state.offsets.start) : requested;
     const truncation = this.#plan({ offset, recoveryPoint: this.#newLastSegmentBase(offset) }, unless);
+    truncation.keepsPrefix = true;
     while (this.#mustWait(truncation)) await this.#prepare(truncation);
     if (!this.#begin(truncation)) return;
-    if (offset >= state.offsets.end) return this.#attempt(() => dropEmptyEpochs(state));
+    if (offset >= state.offsets.end) return this.#change(() => dropEmptyEpochs(state));
     if (offset <= state.offsets.start) return this.#truncate(() => restartLog(state, truncation));
-    this.#truncate(() => truncateEnd(state, truncation));
+    const truncated = this.#truncate(() => truncateEnd(state, truncation, must(truncation.point)));
     if (state.producers.isLost) await this.#readProducers();
     else this.#saveProducers();
+    await truncated;
   }
 
   /** Deletes all records and restarts the log at the offset. */
   async restartAt(offset: number, { unless = never }: TruncateOptions): Promise<void> {
     const truncation = this.#planRestart(offset, unless);
     while (this.#mustWait(truncation)) await this.#prepare(truncation);
-    if (this.#begin(truncation)) this.#truncate(() => restartLog(this.#state, truncation));
+    if (this.#begin(truncation)) await this.#truncate(() => restartLog(this.#state, truncation));
   }
 
   /**
@@ -110,7 +128,7 @@ export class LogTruncation {
     const truncation = this.#planRestart(offset, unless);
     while (this.#mustWait(truncation)) await this.#prepare(truncation);
     if (!this.#begin(truncation)) return false;
-    this.#truncate(() => restartLog(state, truncation, end));
+    await this.#truncate(() => restartLog(state, truncation, end));
     return state.status.offline === undefined;
   }
 
@@ -147,7 +165,18 @@ export class LogTruncation {
   #mustWait(truncation: Truncation): boolean {
     if (!this.#isWanted(truncation)) return false;
     if (!this.#writer.isIdle || this.#segmentToCopy(truncation) !== undefined) return true;
+    return this.#mustLowerCheckpoints(truncation) || this.#mustFindPoint(truncation);
+  }
+
+  #mustLowerCheckpoints(truncation: Truncation): boolean {
     return !truncation.isSafe && this.#isCoveredByCheckpoints(truncation);
+  }
+
+  #mustFindPoint({ offset, keepsPrefix, point }: Truncation): boolean {
+    const { offsets, segments } = this.#state;
+    if (!keepsPrefix || offset >= offsets.end || offset <= offsets.start) return false;
+    const segment = segments.floor(offset);
+    return point?.segment !== segment || point.view.isStale || point.writtenBytes !== segment.writtenBytes;
   }
 
   #segmentToCopy({ offset, unshared }: Truncation): Segment | undefined {
@@ -167,13 +196,17 @@ export class LogTruncation {
     if (!this.#writer.isIdle) return this.#writer.drain();
     const { directory, context } = this.#state;
     const shared = this.#segmentToCopy(truncation);
+    const isLastStep = shared === undefined && !this.#mustLowerCheckpoints(truncation);
     try {
       if (shared !== undefined) return await this.#unshare(shared, truncation);
+      if (isLastStep) return await this.#findPoint(truncation);
       await directory.saveCheckpoints?.();
       truncation.isSafe = true;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      const activity = shared === undefined ? 'writing the checkpoint' : 'copying a segment';
+      if (this.#state.status.isClosed) return;
+      const reading = isLastStep ? 'reading a segment' : 'copying a segment';
+      const activity = shared === undefined && !isLastStep ? 'writing the checkpoint' : reading;
       if (!error.isResourceExhausted) return directory.takeOffline(toOfflineError(error, activity));
       if (!truncation.isDelayed) {
         const fields = { log: this.#state.name, path: error.path, code: error.code };
@@ -181,6 +214,29 @@ export class LogTruncation {
       }
       truncation.isDelayed = true;
       await sleep(context.world, retryMs);
+    }
+  }
+
+  /** Reads everything that the truncation needs. Corruption takes the log offline. Rejects with DiskError. */
+  async #findPoint(truncation: Truncation): Promise<void> {
+    const state = this.#state;
+    const segment = state.segments.floor(truncation.offset);
+    const { writtenBytes } = segment;
+    const view = state.view(segment);
+    try {
+      const { position, end } = await endBefore(segment, truncation.offset);
+      // The CRC does not cover a batch's base offset, so corruption can produce an end offset outside the segment.
+      if (end >= state.offsets.start && (position > 0 ? end <= segment.baseOffset : end < segment.baseOffset)) {
+        const problem = `a batch has an offset below the base offset ${segment.baseOffset}`;
+        throw corruptLogError(segment.path, position, problem);
+      }
+      const truncate = position > 0 ? await segment.prepareTruncation(position, end) : undefined;
+      truncation.point = { segment, view, writtenBytes, end, truncate };
+    } catch (error) {
+      // If the segment has changed meanwhile, the search is repeated.
+      if (view.isStale || writtenBytes !== segment.writtenBytes) return;
+      if (!(error instanceof LogOfflineError)) throw error;
+      state.status.fail(error);
     }
   }
 
@@ -226,27 +282,23 @@ export class LogTruncation {
       this.#syncer.saveProducers(offsets.end, [...producers.entries()]);
   }
 
-  #truncate(operation: () => void): void {
-    this.#attempt(() => {
-      operation();
-      this.#writer.onTruncated();
-    });
+  /** Truncates the state in memory at once. Resolves when the files have followed, or their queue has failed. */
+  #truncate(operation: () => void): Promise<void> {
+    this.#change(operation);
+    this.#writer.onTruncated();
+    // The queue retries a step that lacks resources, and takes the directory offline after any other error.
+    return Promise.allSettled([this.#state.files.settled()]).then(() => undefined);
   }
 
-  #attempt(operation: () => void): void {
-    const state = this.#state;
+  #change(operation: () => void): void {
     this.#syncer.onStateChanged();
-    try {
-      operation();
-      // Schedule a sync of the last two segments: the truncated one and the new active one.
-      this.#syncer.onWritten(state.segments.all.slice(-2));
-      this.#syncer.onNewFiles();
-    } catch (error) {
-      this.#onFailed(error);
-    }
+    operation();
+    // Schedule a sync of the last two segments: the truncated one and the new active one.
+    this.#syncer.onWritten(this.#state.segments.all.slice(-2));
+    this.#syncer.onNewFiles();
   }
 
-  /** Takes the log or its directory offline, because a partly truncated log is in an unknown state. */
+  /** Takes the log or its directory offline, because the log cannot accept appends without its producer state. */
   #onFailed(error: unknown): void {
     if (error instanceof LogOfflineError) this.#state.status.fail(error);
     else if (error instanceof DiskError) this.#state.directory.takeOffline(toOfflineError(error, 'truncating'));
@@ -258,22 +310,14 @@ export class LogTruncation {
  * Truncates at an offset inside the log and rolls a new segment. New records must not overwrite the truncated ones in
  * the same file, because a power failure could then leave a mix of both.
  */
-function truncateEnd(state: LogState, truncation: PlannedTruncation): void {
-  const segment = state.segments.floor(truncation.offset);
-  const { position, end } = endBefore(segment, truncation.offset);
+function truncateEnd(state: LogState, truncation: PlannedTruncation, { end, truncate }: TruncationPoint): void {
   // The log start offset is inside the removed batch, so the log becomes empty.
   if (end < state.offsets.start) return restartLog(state, { ...truncation, offset: state.offsets.start });
-  // The CRC does not cover a batch's base offset, so corruption can produce an end offset outside the segment.
-  if (position > 0 ? end <= segment.baseOffset : end < segment.baseOffset) {
-    throw corruptLogError(segment.path, position, `a batch has an offset below the base offset ${segment.baseOffset}`);
-  }
   state.checkpoint.onTruncated(truncation);
   const removed = state.segments.all.filter(({ baseOffset }) => baseOffset >= end);
   // Remove the newest first. Otherwise a power failure could leave a log that starts at a later segment.
   removeSegments(state, removed.toReversed(), 0);
-  if (position > 0) {
-    segment.truncateTo(position, end);
-  }
+  truncate?.();
   const fresh = state.newSegment(end);
   fresh.create();
   state.segments.truncateAndRoll(fresh);
@@ -328,11 +372,16 @@ function restartLog(state: LogState, truncation: PlannedTruncation, remoteEnd?: 
 }
 
 /** Returns the end of the last batch that is entirely below the offset. Throws LogOfflineError on corruption. */
-function endBefore(segment: Segment, offset: number): { readonly position: number; readonly end: number } {
-  let position = verifiedPositionBeforeSync(segment, offset - 1);
+async function endBefore(
+  segment: Segment,
+  offset: number,
+): Promise<{ readonly position: number; readonly end: number }> {
+  let position = await verifiedPositionBefore(segment, offset - 1);
   let end = position === 0 ? segment.baseOffset : offset - 1;
   while (position < segment.writtenBytes) {
-    const scan = new BatchScan(segment.file('read').read(position, 64 * 1024));
+    const start = position;
+    const length = Math.min(64 * 1024, segment.writtenBytes - start);
+    const scan = new BatchScan(await segment.use('read', (file) => file.readAsync(start, length)));
     while (scan.readHeader()) {
       if (scan.lastOffset >= offset) return { position: position + scan.at, end: Math.min(end, scan.baseOffset) };
       end = scan.lastOffset + 1;
@@ -371,21 +420,22 @@ async function unshareSegment(state: LogState, segment: Segment, mayReplace: () 
   const { path, writtenBytes } = segment;
   const isCurrent = (): boolean =>
     mayReplace() && state.segments.contains(segment) && segment.path === path && segment.writtenBytes === writtenBytes;
-  if (!isCurrent()) return false;
-  if (world.disk.freeBytes(state.path).usable < writtenBytes) throw new DiskError('ENOSPC', path);
+  if ((await world.disk.freeBytesAsync(state.directory.path)).usable < writtenBytes)
+    throw new DiskError('ENOSPC', path);
   // The suffix makes the next startup remove the copy after a crash.
   const copyPath = `${path}.copy${suffixes.deleted}`;
   try {
-    // The old file stays open during the rename, which would otherwise block while the file's space is freed.
-    return await segment.use('read', async (source) => {
-      await handles.useOnce(copyPath, (target) => copy(source, target, writtenBytes, isCurrent));
-      if (!isCurrent()) return false;
-      handles.forget(path);
-      world.disk.rename(copyPath, path);
-      return true;
-    });
+    if (!isCurrent()) return false;
+    await segment.use('read', (source) =>
+      state.files.useOnce(copyPath, (target) => copy(source, target, writtenBytes, isCurrent)),
+    );
+    if (!isCurrent()) return false;
+    // The next write must reopen the file, so it waits for the rename.
+    handles.forget(path);
+    await state.files.run(() => world.disk.renameAsync(copyPath, path));
+    return true;
   } finally {
-    removeIfExists(state, copyPath);
+    await removeAsync(state, copyPath);
   }
 }
 

@@ -1,12 +1,13 @@
 /**
  * Writes accepted appends to the segment files. All appends of one event loop iteration are written at its end, in one
- * vectored write per segment. Writes are synchronous while the disk is fast. While it is slow they use the thread pool,
- * with one write in flight per log. A failed write rolls back all unwritten appends.
+ * vectored write per segment. Writes are synchronous while the disk is fast, but a segment's file is opened in the
+ * background first. While the disk is slow, writes use the thread pool, with one write in flight per log. A failed
+ * write rolls back all unwritten appends.
  *
  *   accept ─▶ runs ─▶ end of iteration ─▶ write ─▶ visible: logEndOffset, indexes, tail cache, observer
  *                                           └─▶ failed: file truncated, state reverted, observer.onFailed
  */
-import { DiskError, must } from '@tidelog/core';
+import { DiskError, must, type DiskFile } from '@tidelog/core';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import type { EndedTransaction } from '../core/producers.ts';
 import type { Appended } from '../memory/tail-cache.ts';
@@ -14,7 +15,7 @@ import type { Segment } from '../segment/segment.ts';
 import type { DeferredTask } from '../shared/deferred-task-queue.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
 import type { LogState } from './log-state.ts';
-import { removeIfExists } from './segment-files.ts';
+import { removeFiles } from './segment-files.ts';
 
 export interface Accepted extends Appended {
   readonly ended: readonly EndedTransaction[];
@@ -155,12 +156,18 @@ export class LogWriter implements DeferredTask {
     const written: Segment[] = [];
     while (this.#runs.length > 0) {
       const run = must(this.#runs[0]);
+      const file = run.segment.needsTrim ? undefined : run.segment.cachedFile('write');
+      if (file === undefined) {
+        this.#writing = true;
+        this.#inFlight = this.#openAndWrite(run);
+        break;
+      }
       const start = clock.monotonic();
       try {
         this.#prepare(run);
-        run.segment.file('write').write(run.pieces, run.position);
+        file.write(run.pieces, run.position);
       } catch (error) {
-        this.#inFlight = this.#fail(run, error, written);
+        this.#fail(run, error, written);
         return;
       }
       this.#runs.shift();
@@ -171,8 +178,21 @@ export class LogWriter implements DeferredTask {
         break;
       }
     }
-    this.#events.written(written);
+    if (written.length > 0) this.#events.written(written);
     if (this.#runs.length > 0) this.runDeferred();
+  }
+
+  /** Opens the file of the first run, and resumes writing before the file can be evicted. */
+  async #openAndWrite(run: Run): Promise<void> {
+    try {
+      await run.segment.use('write', async (file) => {
+        await trim(run.segment, file);
+        this.#writing = false;
+        this.runDeferred();
+      });
+    } catch (error) {
+      this.#fail(run, error, []);
+    }
   }
 
   async #writeAsync(): Promise<void> {
@@ -184,9 +204,11 @@ export class LogWriter implements DeferredTask {
       const start = clock.monotonic();
       try {
         this.#prepare(run);
-        await run.segment.use('write', (file) => file.writeAsync(run.pieces, run.position));
+        await run.segment.use('write', async (file) => {
+          if (run.segment.needsTrim) await trim(run.segment, file);
+          await file.writeAsync(run.pieces, run.position);
+        });
       } catch (error) {
-        this.#writing = false;
         return this.#fail(run, error, []);
       }
       if (this.#state.status.isClosed) break;
@@ -205,10 +227,6 @@ export class LogWriter implements DeferredTask {
   #prepare(run: Run): void {
     const { segment } = run;
     this.#state.epochFile.writeIfChanged();
-    if (segment.needsTrim) {
-      segment.file('write').truncate(segment.writtenBytes);
-      segment.needsTrim = false;
-    }
     if (run.producers === undefined) return;
     const segments = this.#state.segments.all;
     const previous = segments[segments.indexOf(segment) - 1];
@@ -238,50 +256,67 @@ export class LogWriter implements DeferredTask {
     this.#state.context.pendingBytes -= waiting;
   }
 
-  /** Rolls back all pending appends synchronously. Resolves when the log may write again. */
-  #fail(run: Run, error: unknown, written: readonly Segment[]): Promise<void> {
+  /** Rolls back all pending appends: in memory at once, and in the files before the next write. */
+  #fail(run: Run, error: unknown, written: readonly Segment[]): void {
     if (!(error instanceof DiskError)) throw error;
     const state = this.#state;
     this.#runs = [];
     this.#release(this.#pendingBytes);
     this.#nextProducers = undefined;
-    if (!error.isResourceExhausted) state.directory.takeOffline(toOfflineError(error, 'writing to'));
+    this.#writing = false;
+    if (!error.isResourceExhausted && !state.status.isClosed) {
+      state.directory.takeOffline(toOfflineError(error, 'writing to'));
+    }
     // Do not touch the files of a closed log, because its paths may now belong to another log.
-    if (state.status.isClosed) return Promise.resolve();
-    const truncatedBytes = revertToWritten(state);
-    // Sync the rollback only if it removed at least one whole batch. A partial batch is harmless if it reappears after
-    // a crash, and syncing for it would be costly because every failed write on a full disk leaves a partial batch.
-    const heldABatch = truncatedBytes >= must(run.appends[0]?.batches[0]).sizeInBytes;
-    const synced = heldABatch && state.status.offline === undefined ? this.#syncTrim(run) : Promise.resolve();
+    if (state.status.isClosed) return;
+    revertToWritten(state);
     // The rollback keeps a newly rolled segment. Restore the pending producer state, so that the segment's first
     // successful write still seals the previous segment.
     if (state.segments.active === run.segment) this.#nextProducers = run.producers;
+    if (run.segment.needsTrim && state.segments.contains(run.segment)) {
+      this.#writing = true;
+      this.#inFlight = this.#rollBackFile(run);
+    }
     if (written.length > 0) this.#events.written(written);
     this.#events.failed(error);
-    return synced;
   }
 
-  /** Syncs the rollback before further writes. Otherwise a power failure could restore the rolled-back batches. */
-  async #syncTrim(run: Run): Promise<void> {
-    this.#writing = true;
+  /** Removes the bytes of a failed write from its file. If that fails, the next write tries again. */
+  async #rollBackFile(run: Run): Promise<void> {
+    const { status, directory } = this.#state;
+    let isSyncing = false;
     try {
-      await run.segment.use('write', (file) => file.sync());
+      await run.segment.use('write', async (file) => {
+        const removedBytes = await trim(run.segment, file);
+        // Sync the rollback before further writes, because a power failure could otherwise restore a whole batch. A
+        // partial batch is harmless, and syncing for it would be costly: every failed write on a full disk leaves one.
+        isSyncing = removedBytes >= must(run.appends[0]?.batches[0]).sizeInBytes && status.offline === undefined;
+        if (isSyncing) await file.sync();
+      });
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      this.#writing = false;
-      if (this.#state.status.isClosed) return;
       // Even ENOSPC is fatal here, because the state of the disk is unknown after a failed fsync.
-      this.#state.directory.takeOffline(toOfflineError(error, 'syncing'));
-      return this.#fail(run, error, []);
+      if (isSyncing && !status.isClosed) {
+        directory.takeOffline(toOfflineError(error, 'syncing'));
+        return this.#fail(run, error, []);
+      }
     }
     this.#writing = false;
     this.runDeferred();
   }
 }
 
-/** Reverts the log to its last complete write. Returns the number of bytes truncated from its files. */
-function revertToWritten(state: LogState): number {
-  let truncatedBytes = 0;
+/** Removes the bytes that a failed write may have left in a segment's file, and returns their number. */
+async function trim(segment: Segment, file: DiskFile): Promise<number> {
+  if (!segment.needsTrim) return 0;
+  const extraBytes = file.size() - segment.writtenBytes;
+  if (extraBytes > 0) await file.truncateAsync(segment.writtenBytes);
+  segment.needsTrim = false;
+  return extraBytes;
+}
+
+/** Reverts the state in memory to the last complete write. */
+function revertToWritten(state: LogState): void {
   const { end } = state.offsets;
   const last = state.segments.floor(end);
   for (const segment of state.segments.removeAfter(last)) segment.close();
@@ -290,20 +325,10 @@ function revertToWritten(state: LogState): number {
     if (segment.sizeInBytes === segment.writtenBytes) continue;
     segment.revertToWritten();
     segment.needsTrim = true;
-    try {
-      const file = segment.file('write');
-      const size = file.size();
-      file.truncate(segment.writtenBytes);
-      segment.needsTrim = false;
-      truncatedBytes += size - segment.writtenBytes;
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-    }
   }
   state.producers.revertTo(end);
   if (state.epochs.truncateFromEnd(end + 1)) state.epochFile.onChange();
   state.offsets.lost();
-  return truncatedBytes;
 }
 
 /**
@@ -312,16 +337,9 @@ function revertToWritten(state: LogState): number {
  * segments simply starts at the checkpointed offset.
  */
 function beginAtEnd(state: LogState): void {
-  const { offsets, context } = state;
   const { active } = state.segments;
-  try {
-    active.close();
-    removeIfExists(state, active.path);
-    if (context.world.disk.stat(active.path) !== undefined) return;
-    state.segments.resetTo(state.newSegment(offsets.end));
-    state.segments.active.create();
-  } catch (error) {
-    // Ignore the error, because the next write creates the file.
-    if (!(error instanceof DiskError)) throw error;
-  }
+  active.close();
+  removeFiles(state, [active.path]);
+  state.segments.resetTo(state.newSegment(state.offsets.end));
+  state.segments.active.create();
 }

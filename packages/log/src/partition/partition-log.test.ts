@@ -19,7 +19,7 @@ test('appends get consecutive offsets and become readable at the end of the even
   expect(fixture.append(log, batch(['a', 'b']))).toMatchObject({ kind: 'accepted', firstOffset: 0, lastOffset: 1 });
   expect(fixture.append(log, batch(['c']), { leaderEpoch: 3 })).toMatchObject({ firstOffset: 2, lastOffset: 2 });
   expect(log.logEndOffset).toBe(0);
-  fixture.world.turn();
+  await fixture.write();
   expect(log.logEndOffset).toBe(3);
   expect(fixture.events).toEqual(['appended 3']);
   expect(fixture.store.stats.writes).toBe(1);
@@ -30,7 +30,7 @@ test('appends get consecutive offsets and become readable at the end of the even
 
 test('a restart after a clean shutdown restores the log without scanning it', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300 } });
-  for (let i = 0; i < 20; i++) fixture.put(fixture.log(), [`v${i}`], { partitionLeaderEpoch: 0 });
+  for (let i = 0; i < 20; i++) await fixture.put(fixture.log(), [`v${i}`], { partitionLeaderEpoch: 0 });
   const before = await values(fixture, fixture.log());
   expect(before.length).toBe(20);
   fixture.log().updateHighWatermark(15);
@@ -43,26 +43,27 @@ test('a restart after a clean shutdown restores the log without scanning it', as
   expect(log.segments().length).toBeGreaterThan(4);
   expect(await values(fixture, log)).toEqual(before);
   expect(await values(fixture, log, 13)).toEqual(before.slice(13));
-  expect(fixture.put(log, ['more'])).toMatchObject({ firstOffset: 20 });
+  expect(await fixture.put(log, ['more'])).toMatchObject({ firstOffset: 20 });
 });
 
 test('all written records survive a process crash', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300, indexIntervalBytes: 0 } });
-  for (let i = 0; i < 20; i++) fixture.put(fixture.log(), [`v${i}`]);
+  for (let i = 0; i < 20; i++) await fixture.put(fixture.log(), [`v${i}`]);
   const log = await fixture.kill();
   expect(fixture.store.previousBrokerEpoch).toBe(-1);
   expect((await values(fixture, log)).length).toBe(20);
-  expect(fixture.put(log, ['more'])).toMatchObject({ firstOffset: 20 });
+  expect(await fixture.put(log, ['more'])).toMatchObject({ firstOffset: 20 });
 });
 
 test('with flush.before.ack, an append is acknowledged only after it is synced', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
   const log = fixture.log();
-  fixture.put(log, ['a']);
+  await fixture.put(log, ['a']);
   expect(fixture.events).toEqual(['written 1']);
   await fixture.world.settle();
   expect(fixture.events).toEqual(['written 1', 'appended 1']);
-  fixture.put(log, ['lost'], {});
+  fixture.append(log, batch(['lost']));
+  fixture.world.turn();
   const after = await fixture.crash();
   expect(after.logEndOffset).toBe(1);
 });
@@ -70,7 +71,7 @@ test('with flush.before.ack, an append is acknowledged only after it is synced',
 test('disabling flush.before.ack acknowledges the appends that are waiting for a sync', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
   const log = fixture.log();
-  fixture.put(log, ['a']);
+  await fixture.put(log, ['a']);
   log.reconfigure({ ...fixture.config, flushBeforeAck: false });
   expect(fixture.events).toEqual(['written 1', 'appended 1']);
   await fixture.world.settle();
@@ -80,36 +81,36 @@ test('disabling flush.before.ack acknowledges the appends that are waiting for a
 test('a full disk fails pending appends, and the log resumes when space is available', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  fixture.put(log, ['kept'], { producerId: 5, producerEpoch: 0, baseSequence: 0 });
+  await fixture.put(log, ['kept'], { producerId: 5, producerEpoch: 0, baseSequence: 0 });
   fixture.world.disk.capacityBytes = fixture.world.disk.usedBytes() + 20;
-  fixture.put(log, ['does not fit'], { producerId: 5, producerEpoch: 0, baseSequence: 1 });
+  await fixture.put(log, ['does not fit'], { producerId: 5, producerEpoch: 0, baseSequence: 1 });
   expect(fixture.events).toEqual(['appended 1', `failed ${ErrorCode.KAFKA_STORAGE_ERROR}`]);
   expect(log.logEndOffset).toBe(1);
   fixture.world.disk.capacityBytes = Infinity;
-  const again = fixture.put(log, ['fits'], { producerId: 5, producerEpoch: 0, baseSequence: 1 });
+  const again = await fixture.put(log, ['fits'], { producerId: 5, producerEpoch: 0, baseSequence: 1 });
   expect(again).toMatchObject({ kind: 'accepted', firstOffset: 1 });
   const reopened = await fixture.kill();
   expect(await values(fixture, reopened)).toEqual(['0=kept', '1=fits']);
 });
 
 /** Writes two batches at once to a disk that has space for only the first. */
-function overflow(fixture: LogFixture, log: PartitionLog): void {
+async function overflow(fixture: LogFixture, log: PartitionLog): Promise<void> {
   const { disk } = fixture.world;
   const first = batch(['fitted']);
   disk.capacityBytes = disk.usedBytes() + first.byteLength;
   fixture.append(log, first);
-  fixture.put(log, ['did not']);
+  await fixture.put(log, ['did not']);
   disk.capacityBytes = Infinity;
 }
 
 test('the log goes offline if the rollback of a failed write cannot be synced', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  fixture.put(log, ['kept']);
+  await fixture.put(log, ['kept']);
   await fixture.world.run(log.flush());
   fixture.world.disk.fault = (operation) => (operation === 'sync' ? 'EIO' : undefined);
-  overflow(fixture, log);
-  fixture.put(log, ['later']);
+  await overflow(fixture, log);
+  await fixture.put(log, ['later']);
   await fixture.world.settle();
   expect(log.offline?.message).toContain('EIO');
   expect(log.logEndOffset).toBe(1);
@@ -120,10 +121,10 @@ test('a batch rolled back on a full disk does not replace a later batch after a 
     const fixture = await LogFixture.open({ seed, config: { flushBeforeAck: false } });
     const { world } = fixture;
     const log = fixture.log();
-    fixture.put(log, ['kept']);
+    await fixture.put(log, ['kept']);
     await world.run(log.flush());
-    overflow(fixture, log);
-    fixture.put(log, ['later']);
+    await overflow(fixture, log);
+    await fixture.put(log, ['later']);
     await world.settle();
     expect(log.logEndOffset).toBe(2);
     expect(await values(fixture, await fixture.crash(0.5)), `seed ${seed}`).not.toContain('1=fitted');
@@ -141,7 +142,7 @@ test('a failed fsync takes the directory offline and is not retried', async () =
   };
   const seen: string[] = [];
   fixture.store.onDirectoryOffline(({ path }) => seen.push(path));
-  fixture.put(log, ['a']);
+  await fixture.put(log, ['a']);
   await fixture.world.settle();
   expect(fixture.events).toEqual(['written 1', `failed ${ErrorCode.KAFKA_STORAGE_ERROR}`]);
   expect(seen).toEqual(['/data']);
@@ -153,10 +154,10 @@ test('a failed fsync takes the directory offline and is not retried', async () =
 test('corruption below the recovery point takes the log offline without truncating it', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  for (let i = 0; i < 5; i++) fixture.put(log, [`v${i}`]);
+  for (let i = 0; i < 5; i++) await fixture.put(log, [`v${i}`]);
   await fixture.world.run(log.flush());
   await fixture.world.run(fixture.store.checkpoint());
-  fixture.put(log, ['unsynced']);
+  await fixture.put(log, ['unsynced']);
   const path = `${log.path}/00000000000000000000.log`;
   const size = fixture.world.disk.stat(path)?.size;
   fixture.world.disk.flipBit(path, { position: 150, bit: 3 });
@@ -170,7 +171,7 @@ test('corruption below the recovery point takes the log offline without truncati
 test('recovery truncates a torn write above the recovery point', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  for (let i = 0; i < 5; i++) fixture.put(log, [`v${i}`]);
+  for (let i = 0; i < 5; i++) await fixture.put(log, [`v${i}`]);
   const path = `${log.path}/00000000000000000000.log`;
   const size = fixture.world.disk.stat(path)?.size ?? 0;
   const file = fixture.world.disk.open(path, 'write');
@@ -185,20 +186,20 @@ test('truncating inside a replicated append leaves no gap in the tail cache', as
   const log = fixture.log();
   // The gap would lie between this append, which the truncation does not touch, and the next one.
   fixture.append(log, batch(['a', 'b']), { origin: 'replication' });
-  fixture.world.turn();
+  await fixture.write();
   const sent = [batch(['c'], { baseOffset: 2 }), batch(['d'], { baseOffset: 3 })];
   fixture.append(log, Chunks.from(sent.flatMap((one) => [...one.pieces])), { origin: 'replication' });
-  fixture.world.turn();
+  await fixture.write();
   await log.truncateTo(3);
   fixture.append(log, batch(['e'], { baseOffset: 3 }), { origin: 'replication' });
-  fixture.world.turn();
+  await fixture.write();
   expect(await values(fixture, log, 2)).toEqual(['2=c', '3=e']);
 });
 
 test('truncating to the log end offset removes a leader epoch that has no records', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  fixture.put(log, ['a', 'b'], { partitionLeaderEpoch: 0 });
+  await fixture.put(log, ['a', 'b'], { partitionLeaderEpoch: 0 });
   log.assignEpoch(4, 2);
   expect(log.latestEpoch).toBe(4);
   await log.truncateTo(2);
@@ -211,26 +212,26 @@ test('a duplicate batch returns its original offsets, and a sequence gap is reje
   const log = fixture.log();
   const produce = (baseSequence: number) =>
     fixture.put(log, ['x', 'y'], { producerId: 9, producerEpoch: 1, baseSequence });
-  for (let i = 0; i < 7; i++) expect(produce(i * 2)).toMatchObject({ kind: 'accepted', firstOffset: i * 2 });
-  expect(produce(4)).toMatchObject({ kind: 'duplicate', firstOffset: 4, lastOffset: 5 });
-  expect(produce(2)).toMatchObject({ error: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER });
-  expect(produce(16)).toMatchObject({ error: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER });
+  for (let i = 0; i < 7; i++) expect(await produce(i * 2)).toMatchObject({ kind: 'accepted', firstOffset: i * 2 });
+  expect(await produce(4)).toMatchObject({ kind: 'duplicate', firstOffset: 4, lastOffset: 5 });
+  expect(await produce(2)).toMatchObject({ error: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER });
+  expect(await produce(16)).toMatchObject({ error: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER });
   const restarted = await fixture.restart();
-  const again = fixture.put(restarted, ['x', 'y'], { producerId: 9, producerEpoch: 1, baseSequence: 12 });
+  const again = await fixture.put(restarted, ['x', 'y'], { producerId: 9, producerEpoch: 1, baseSequence: 12 });
   expect(again).toMatchObject({ kind: 'duplicate', firstOffset: 12 });
-  const oldest = fixture.put(restarted, ['x', 'y'], { producerId: 9, producerEpoch: 1, baseSequence: 4 });
+  const oldest = await fixture.put(restarted, ['x', 'y'], { producerId: 9, producerEpoch: 1, baseSequence: 4 });
   expect(oldest).toMatchObject({ kind: 'duplicate', firstOffset: 4 });
-  const old = fixture.put(restarted, ['x'], { producerId: 9, producerEpoch: 0, baseSequence: 0 });
+  const old = await fixture.put(restarted, ['x'], { producerId: 9, producerEpoch: 0, baseSequence: 0 });
   expect(old).toMatchObject({ error: ErrorCode.INVALID_PRODUCER_EPOCH });
 });
 
 test('a transaction limits the last stable offset until its marker is replicated', async () => {
   const fixture = await LogFixture.open({ store: { transactionVerification: false } });
   const log = fixture.log();
-  fixture.put(log, ['plain']);
+  await fixture.put(log, ['plain']);
   const transactional = { producerId: 4, producerEpoch: 0, isTransactional: true };
-  fixture.put(log, ['t'], { ...transactional, baseSequence: 0 });
-  fixture.put(log, ['plain']);
+  await fixture.put(log, ['t'], { ...transactional, baseSequence: 0 });
+  await fixture.put(log, ['plain']);
   log.updateHighWatermark(3);
   expect(log.lastStableOffset).toBe(1);
   const marker = buildEndTxnMarker({
@@ -241,7 +242,7 @@ test('a transaction limits the last stable offset until its marker is replicated
     timestamp: fixture.world.clock.wall(),
   });
   fixture.append(log, Chunks.of(marker), { origin: 'coordinator' });
-  fixture.world.turn();
+  await fixture.write();
   expect(log.lastStableOffset).toBe(1);
   log.updateHighWatermark(4);
   expect(log.lastStableOffset).toBe(4);
@@ -258,13 +259,13 @@ test('truncation reverts records, leader epochs and producer state', async () =>
   for (let i = 0; i < 10; i++) {
     const records = batch([`v${i}`], { producerId: 1, producerEpoch: 0, baseSequence: i });
     fixture.append(log, records, { leaderEpoch: i < 6 ? 1 : 2 });
-    fixture.world.turn();
+    await fixture.write();
   }
   await fixture.world.run(log.truncateTo(4));
   expect(log.logEndOffset).toBe(4);
   expect(log.latestEpoch).toBe(1);
   expect(await values(fixture, log)).toEqual(['0=v0', '1=v1', '2=v2', '3=v3']);
-  const next = fixture.put(log, ['new'], { producerId: 1, producerEpoch: 0, baseSequence: 4 });
+  const next = await fixture.put(log, ['new'], { producerId: 1, producerEpoch: 0, baseSequence: 4 });
   expect(next).toMatchObject({ kind: 'accepted', firstOffset: 4 });
   await fixture.world.run(log.truncateFullyAndStartAt(100));
   expect([log.logStartOffset, log.logEndOffset, log.sizeInBytes]).toEqual([100, 100, 0]);
@@ -277,7 +278,7 @@ test('retention deletes segments by time, size and log start offset, only below 
     config: { segmentBytes: 100, retentionBytes: 250, fileDeleteDelayMs: 1000 },
   });
   const log = fixture.log();
-  for (let i = 0; i < 10; i++) fixture.put(log, [`v${i}`]);
+  for (let i = 0; i < 10; i++) await fixture.put(log, [`v${i}`]);
   await fixture.world.run(fixture.store.runRetention());
   expect(log.logStartOffset).toBe(0);
   log.updateHighWatermark(10);
@@ -295,7 +296,7 @@ test('retention deletes segments by time, size and log start offset, only below 
   await fixture.world.advance(6000);
   await fixture.world.run(fixture.store.runRetention());
   expect(log.logStartOffset).toBe(10);
-  expect(fixture.put(log, ['next'])).toMatchObject({ firstOffset: 10 });
+  expect(await fixture.put(log, ['next'])).toMatchObject({ firstOffset: 10 });
 });
 
 test('records can be looked up by timestamp', async () => {
@@ -303,7 +304,7 @@ test('records can be looked up by timestamp', async () => {
   const log = fixture.log();
   const start = fixture.world.clock.wall();
   for (let i = 0; i < 20; i++) fixture.append(log, batch([`v${i}`], { timestamp: start - 20_000 + i * 1000 }));
-  fixture.world.turn();
+  await fixture.write();
   const find = (timestamp: number) => fixture.world.run(log.offsetForTimestamp(timestamp, { upTo: 20 }));
   expect(await find(start - 20_000)).toMatchObject({ offset: 0 });
   expect(await find(start - 10_500)).toMatchObject({ offset: 10, timestamp: start - 10_000 });
@@ -318,7 +319,7 @@ test('records can be looked up by timestamp', async () => {
 test('a deleted log leaves the store immediately, and its files are removed after the delay', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  fixture.put(log, ['a']);
+  await fixture.put(log, ['a']);
   await fixture.world.run(fixture.store.delete('t', 0));
   expect(fixture.store.get('t', 0)).toBeUndefined();
   expect(fixture.world.disk.list('/data').filter((name) => name.endsWith('-delete')).length).toBe(1);
@@ -329,7 +330,8 @@ test('a deleted log leaves the store immediately, and its files are removed afte
 test('the number of open files stays within maxOpenFiles regardless of the number of logs', async () => {
   const fixture = await LogFixture.open({ store: { maxOpenFiles: 8 } });
   fixture.world.disk.maxOpenFiles = 12;
-  for (let partition = 0; partition < 50; partition++) fixture.put(fixture.log(partition), ['a']);
+  for (let partition = 0; partition < 50; partition++) await fixture.put(fixture.log(partition), ['a']);
+  await fixture.world.settle();
   expect(fixture.world.disk.openFiles).toBeLessThanOrEqual(8);
   expect([...fixture.store.logs()].every((log) => log.logEndOffset === 1)).toBe(true);
 });
@@ -343,17 +345,19 @@ test('a slow disk is written asynchronously until its latency recovers', async (
     if (operation === 'write') world.now += stall;
     return undefined;
   };
-  fixture.put(log, ['slow']);
+  await fixture.put(log, ['slow']);
   stall = 0;
-  fixture.put(log, ['behind']);
+  fixture.append(log, batch(['behind']));
+  world.turn();
   expect(log.logEndOffset).toBe(1);
   await world.settle();
   expect(log.logEndOffset).toBe(2);
   for (let i = 0; i < 20; i++) {
-    fixture.put(log, ['x']);
+    await fixture.put(log, ['x']);
     await world.settle();
   }
-  fixture.put(log, ['quick']);
+  fixture.append(log, batch(['quick']));
+  world.turn();
   expect(log.logEndOffset).toBe(23);
   expect((await values(fixture, await fixture.kill())).length).toBe(23);
 });

@@ -81,7 +81,6 @@ export class PartitionLog {
       writer: this.#writer,
       syncer: this.#syncer,
       truncation: this.#truncation,
-      attempt: (operation) => this.#attempt(operation),
     });
     state.status.listen({
       onFailure: (error) => this.#onFailed(error.message),
@@ -224,7 +223,7 @@ export class PartitionLog {
     }));
   }
 
-  /** Sets the topic ID of a log that lost it in a crash. Only LogStore calls it. Throws DiskError. */
+  /** Sets the topic ID of a log that lost it in a crash. Only LogStore calls it. */
   adoptTopicId(topicId: Uuid): void {
     this.#state.adoptTopicId(topicId);
     this.#state.writeMetadata();
@@ -297,13 +296,12 @@ export class PartitionLog {
   assignEpoch(epoch: number, startOffset: number): void {
     const { epochs, epochFile } = this.#state;
     if (!epochs.assign(epoch, startOffset)) return;
-    epochFile.onChange();
-    this.#attempt(() => epochFile.writeIfChanged());
+    epochFile.write();
   }
 
   /**
-   * Atomically removes every record at or above the offset. This happens synchronously unless pending writes or
-   * checkpoints must complete first. The caller can cancel a delayed truncation with `options.unless`.
+   * Atomically removes every record at or above the offset. Pending writes, checkpoints and reads may have to complete
+   * first. Until then, the caller can cancel the truncation with `options.unless`.
    */
   truncateTo(offset: number, options: TruncateOptions = {}): Promise<void> {
     return this.#truncation.truncateTo(offset, options);
@@ -318,7 +316,7 @@ export class PartitionLog {
   incrementLogStartOffset(offset: number, reason: string): boolean {
     const state = this.#state;
     if (offset <= state.offsets.start || offset > state.offsets.highWatermark) return false;
-    this.#attempt(() => advanceStart(state, offset));
+    advanceStart(state, offset);
     state.context.logger.debug({ log: state.name, logStartOffset: offset, reason }, 'incremented the log start offset');
     return true;
   }
@@ -346,6 +344,14 @@ export class PartitionLog {
   /** Starts a checkpoint of the active segment if one is due. Only LogStore calls it. */
   beginSegmentCheckpoint(): Promise<FinishCheckpoint | undefined> {
     return beginSegmentCheckpoint(this.#state, { writer: this.#writer, syncer: this.#syncer });
+  }
+
+  /**
+   * Resolves when the log's directory reflects its current state. Await it before using `path` of a new log. Rejects
+   * with DiskError.
+   */
+  filesSettled(): Promise<void> {
+    return this.#state.files.settled();
   }
 
   /** Starts syncing the written records in the background. The observer receives the result. */
@@ -420,6 +426,7 @@ export class PartitionLog {
   abandon(): void {
     const state = this.#state;
     state.status.close();
+    state.files.close();
     state.checkpoint.endPlan();
     this.#writer.abandon();
     state.tailCache.clear();
@@ -434,7 +441,7 @@ export class PartitionLog {
     this.#syncer.onWritten(segments);
     this.#syncer.onStateChanged();
     state.producers.onWritten(end);
-    for (const segment of segments) if (segment.wantsSpill) this.#attempt(() => segment.spillIndexes());
+    for (const segment of segments) if (segment.wantsSpill) segment.spillIndexes();
     if (config.flushBeforeAck) {
       this.observer?.onWritten?.(end);
       this.sync();
@@ -461,18 +468,10 @@ export class PartitionLog {
     this.observer?.onFailed(ErrorCode.KAFKA_STORAGE_ERROR, detail);
   }
 
-  #attempt<T>(operation: () => T): T | undefined {
-    try {
-      return operation();
-    } catch (error) {
-      this.#takeOffline(error, 'changing');
-      return undefined;
-    }
-  }
-
   #takeOffline(error: unknown, doing: string): void {
     if (!(error instanceof DiskError)) throw error;
     const state = this.#state;
+    if (state.status.isClosed) return;
     state.context.logger.error(
       { log: state.name, path: error.path, code: error.code },
       `disk error while ${doing} the log`,

@@ -10,7 +10,7 @@ import { scanSegment } from '../segment/segment-scan.ts';
 import { verifiedPositionBefore } from '../segment/verified-position.ts';
 import { corruptLogError } from '../shared/log-offline-error.ts';
 import type { LogState } from './log-state.ts';
-import { removeIfExists, snapshotOffsets } from './segment-files.ts';
+import { listSnapshots, removeAsync } from './segment-files.ts';
 
 export function snapshotPath(state: LogState, offset: number): string {
   return `${state.path}/${offsetName(offset)}${suffixes.snapshot}`;
@@ -35,9 +35,9 @@ export async function saveSnapshot(state: LogState, offset: number, producers: I
   const bytes = await encodeSnapshot(state, producers);
   if (view.isStale) return;
   const path = snapshotPath(state, offset);
-  await state.context.handles.useOnce(path, async (file) => {
+  await state.files.useOnce(path, async (file) => {
     await file.writeAsync([bytes], 0);
-    file.truncate(bytes.length);
+    if (file.size() > bytes.length) await file.truncateAsync(bytes.length);
     await file.sync();
   });
 }
@@ -53,21 +53,24 @@ export interface ProducersAt {
  * snapshot may be below the log start offset. The batches in between are then replayed if they are still on disk,
  * because their producers may still retry them.
  */
-function loadSnapshot(state: LogState, offset: number, fallback: ProducersAt): ProducersAt {
-  for (const snapshot of snapshotOffsets(state)) {
-    if (snapshot.offset > offset || snapshot.offset < fallback.offset) continue;
-    const entries = decodeSnapshot(state.context.world.disk.readFile(snapshot.path));
-    if (entries === undefined) {
-      const fields = { log: state.name, path: snapshot.path };
-      state.context.logger.warn(fields, `${snapshot.path} is corrupt; deleting it and rebuilding the producer state`);
-      removeIfExists(state, snapshot.path);
-      continue;
+function loadSnapshot(state: LogState, offset: number, fallback: ProducersAt): Promise<ProducersAt> {
+  const { context, path: directory } = state;
+  return state.files.run(async () => {
+    for (const snapshot of await listSnapshots(state, directory)) {
+      if (snapshot.offset > offset || snapshot.offset < fallback.offset) continue;
+      const entries = decodeSnapshot(await context.world.disk.readFileAsync(snapshot.path));
+      if (entries === undefined) {
+        const fields = { log: state.name, path: snapshot.path };
+        context.logger.warn(fields, `${snapshot.path} is corrupt; deleting it and rebuilding the producer state`);
+        await removeAsync(state, snapshot.path);
+        continue;
+      }
+      const producers = new Producers();
+      producers.load(entries, snapshot.offset);
+      return { producers, offset: snapshot.offset };
     }
-    const producers = new Producers();
-    producers.load(entries, snapshot.offset);
-    return { producers, offset: snapshot.offset };
-  }
-  return fallback;
+    return fallback;
+  });
 }
 
 /** Updates the producer state for a batch that is already in the log. */
@@ -88,11 +91,13 @@ export async function readProducers(state: LogState, end: number, known?: Produc
   // Avoid listing the directory once per segment when all indexes of a log are rebuilt.
   if (known?.offset === end) return known.producers;
   const empty = { producers: new Producers(), offset: state.segments.first.baseOffset };
-  const { producers, offset: from } = loadSnapshot(state, end, known ?? empty);
+  // Use the segments that belong to the snapshots on disk, even if retention or compaction changes the list meanwhile.
+  const segments = state.segments.all;
+  const { producers, offset: from } = await loadSnapshot(state, end, known ?? empty);
   if (from === end) return producers;
-  for (const segment of state.segments.all) {
+  for (const [index, segment] of segments.entries()) {
     if (segment.writtenBytes === 0 || segment.baseOffset >= end) continue;
-    const next = state.segments.all[state.segments.all.indexOf(segment) + 1];
+    const next = segments[index + 1];
     if (next !== undefined && next.baseOffset <= from) continue;
     const { end: position, problem } = await scanSegment(segment, {
       from: from > segment.baseOffset ? await verifiedPositionBefore(segment, from) : 0,

@@ -12,7 +12,8 @@ const path = '/data/t-0/00000000000000000000.log';
 async function filled(batches = 20, store: FixtureOptions['store'] = { sendfileMinBytes: 1024 }) {
   const fixture = await LogFixture.open({ config: { indexIntervalBytes: 1 }, store: { tailBytes: 0, ...store } });
   const log = fixture.log();
-  for (let i = 0; i < batches; i++) fixture.put(log, [`${i}`, 'v'.repeat(500 + fixture.world.random.below(1000))]);
+  for (let i = 0; i < batches; i++)
+    await fixture.put(log, [`${i}`, 'v'.repeat(500 + fixture.world.random.below(1000))]);
   log.updateHighWatermark(log.logEndOffset);
   await fixture.world.run(fixture.store.checkpoint());
   await fixture.world.settle();
@@ -34,8 +35,13 @@ async function regionOf(...parameters: Parameters<typeof read>): Promise<Segment
 const bytesOf = (region: SegmentRegion): Promise<Buffer> => region.read(0, region.length);
 
 test('a region has the same bytes as a regular read, wherever its ends are in the index file', async () => {
-  const { fixture, log } = await filled(2700);
+  const { fixture, log } = await filled(2100);
   const { random } = fixture.world;
+  // The first read opens the index file. The entries that are written afterward evict its content from memory.
+  await read(fixture, log);
+  for (let i = 0; i < 600; i++) await fixture.put(log, [`${i}`, 'v'.repeat(500 + random.below(1000))]);
+  log.updateHighWatermark(log.logEndOffset);
+  await fixture.world.run(fixture.store.checkpoint());
   const reads = Array.from({ length: 100 }, () => {
     const offset = random.below(log.logEndOffset - 10);
     return { offset, maxBytes: 4000 + random.below(30_000), upTo: offset + 8 + 2 * random.below(30) - (offset % 2) };
@@ -52,14 +58,14 @@ test('a region has the same bytes as a regular read, wherever its ends are in th
 test('a region ends at the high watermark', async () => {
   const { fixture, log } = await filled();
   const { sizeInBytes } = log;
-  fixture.put(log, ['u'.repeat(5000)]);
+  await fixture.put(log, ['u'.repeat(5000)]);
   expect(await regionOf(fixture, log)).toMatchObject({ length: sizeInBytes, endOffset: 40 });
   expect(await regionOf(fixture, log, { offset: 40 })).toBeUndefined();
 });
 
 test('a region contains only records that a crash would leave below the high watermark', async () => {
   const { fixture, log } = await filled();
-  fixture.put(log, ['u'.repeat(5000)]);
+  await fixture.put(log, ['u'.repeat(5000)]);
   log.updateHighWatermark(41);
   expect(await regionOf(fixture, log)).toMatchObject({ endOffset: 40 });
   // This read is copied, but it requests a checkpoint.
@@ -72,7 +78,7 @@ test('a region contains only records that a crash would leave below the high wat
 test('records that replace truncated ones are not shared before the next checkpoint', async () => {
   const { fixture, log } = await filled();
   await fixture.world.run(log.truncateTo(20));
-  fixture.put(log, ['u'.repeat(5000)]);
+  await fixture.put(log, ['u'.repeat(5000)]);
   log.updateHighWatermark(21);
   expect(await regionOf(fixture, log, { offset: 20 })).toBeUndefined();
 });
@@ -152,7 +158,7 @@ test('a truncation below the recovered high watermark leaves the old file intact
 test('a truncation of uncommitted records does not copy the segment', async () => {
   const { fixture, log } = await filled();
   const [old, { sizeInBytes }] = [fixture.world.disk.open(path, 'read'), log];
-  fixture.put(log, ['uncommitted']);
+  await fixture.put(log, ['uncommitted']);
   await fixture.world.run(log.truncateTo(40));
   expect(old.size()).toBe(sizeInBytes);
 });

@@ -99,12 +99,11 @@ export class SealedSegment {
   async #savedSnapshot(): Promise<Buffer | undefined> {
     const state = this.#state;
     const path = snapshotPath(state, this.nextOffset);
-    if (state.context.world.disk.stat(path) === undefined) return undefined;
-    const file = state.context.world.disk.open(path, 'read');
     try {
-      return await file.readAsync(0, file.size());
-    } finally {
-      file.close();
+      return await state.files.run(() => state.context.world.disk.readFileAsync(path));
+    } catch (error) {
+      if (isMissing(error)) return undefined;
+      throw error;
     }
   }
 

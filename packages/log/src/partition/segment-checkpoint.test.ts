@@ -13,8 +13,8 @@ function open(): Promise<LogFixture> {
   return LogFixture.open({ config, store: { transactionVerification: false } });
 }
 
-function fill(fixture: LogFixture, log: PartitionLog, batches = 12, bytes = 1000): void {
-  for (let i = 0; i < batches; i++) fixture.put(log, ['x'.repeat(bytes)]);
+async function fill(fixture: LogFixture, log: PartitionLog, batches = 12, bytes = 1000): Promise<void> {
+  for (let i = 0; i < batches; i++) await fixture.put(log, ['x'.repeat(bytes)]);
 }
 
 const checkpoint = (fixture: LogFixture): Promise<void> => fixture.world.run(fixture.store.checkpointSegments());
@@ -27,14 +27,14 @@ function corruptFirstBatch({ world }: LogFixture, log: PartitionLog): void {
 test.each(['kill', 'crash'] as const)('recovery skips the checkpointed batches after a %s', async (failure) => {
   const fixture = await open();
   const log = fixture.log();
-  fixture.put(log, ['aborted'], { ...producer, baseSequence: 0, isTransactional: true });
+  await fixture.put(log, ['aborted'], { ...producer, baseSequence: 0, isTransactional: true });
   const marker = buildEndTxnMarker({ ...producer, coordinatorEpoch: 0, committed: false, timestamp: 1 });
   fixture.append(log, Chunks.of(marker), { origin: 'coordinator' });
-  fixture.put(log, ['open'], { ...producer, baseSequence: 1, isTransactional: true });
-  fill(fixture, log);
+  await fixture.put(log, ['open'], { ...producer, baseSequence: 1, isTransactional: true });
+  await fill(fixture, log);
   await checkpoint(fixture);
   fixture.leaderEpoch = 1;
-  fill(fixture, log, 2);
+  await fill(fixture, log, 2);
   await fixture.world.run(log.flush());
   corruptFirstBatch(fixture, log);
   const again = await fixture[failure]();
@@ -48,7 +48,7 @@ test.each(['kill', 'crash'] as const)('recovery skips the checkpointed batches a
 
 test.each(['kill', 'restart'] as const)('recovery skips the batches from before an earlier %s', async (stop) => {
   const fixture = await open();
-  fill(fixture, fixture.log(), 100);
+  await fill(fixture, fixture.log(), 100);
   const log = await fixture[stop]();
   for (const { path } of log.segments()) fixture.world.disk.flipBit(path, { position: 64, bit: 0 });
   const again = await fixture.crash();
@@ -59,7 +59,7 @@ test('a checkpoint removes the snapshots of earlier checkpoints, but not those a
   const fixture = await open();
   const log = fixture.log();
   for (let round = 0; round < 3; round++) {
-    fill(fixture, log, 40);
+    await fill(fixture, log, 40);
     await checkpoint(fixture);
   }
   const snapshots = fixture.world.disk.list(log.path).filter((name) => name.endsWith('.snapshot'));
@@ -69,7 +69,7 @@ test('a checkpoint removes the snapshots of earlier checkpoints, but not those a
 test('recovery reads the whole segment if an index does not match the checkpoint', async () => {
   const fixture = await open();
   const log = fixture.log();
-  fill(fixture, log);
+  await fill(fixture, log);
   await checkpoint(fixture);
   fixture.world.disk.flipBit(`${log.path}/00000000000000000000.index`, { position: 7, bit: 0 });
   corruptFirstBatch(fixture, log);
@@ -80,13 +80,13 @@ test('a checkpoint from before a truncation is not used after the segment has gr
   const fixture = await LogFixture.open({ config: { segmentBytes: 80_000, indexIntervalBytes: 80_000 } });
   const { world } = fixture;
   let log = fixture.log();
-  fill(fixture, log);
+  await fill(fixture, log);
   await checkpoint(fixture);
   await world.run(log.truncateTo(2));
   // The truncation reaches the disk, but the new segment does not.
   world.disk.remove(`${log.path}/00000000000000000002.log`);
   log = await fixture.kill();
-  fill(fixture, log, 20, 777);
+  await fill(fixture, log, 20, 777);
   await world.run(log.flush());
   await world.run(fixture.store.checkpoint());
   log = await fixture.kill();
@@ -98,8 +98,8 @@ test.each(['bytes', 'inodes'])('a log recovers and applies retention on a disk w
   const { world } = fixture;
   const { disk } = world;
   let log = fixture.log();
-  fixture.put(log, ['first'], { ...producer, baseSequence: 0 });
-  fill(fixture, log);
+  await fixture.put(log, ['first'], { ...producer, baseSequence: 0 });
+  await fill(fixture, log);
   await world.settle();
   for (const name of disk.list(log.path)) if (/snapshot|index/.test(name)) disk.remove(`${log.path}/${name}`);
   disk.fault = (operation, path) => {
@@ -122,7 +122,7 @@ test.each(['bytes', 'inodes'])('a log recovers and applies retention on a disk w
 test('a full disk does not keep an outdated cleaner checkpoint or take the directory offline', async () => {
   const fixture = await open();
   const { disk } = fixture.world;
-  fill(fixture, fixture.log(), 2);
+  await fill(fixture, fixture.log(), 2);
   disk.replaceFile('/data/cleaner-offset-checkpoint', Buffer.from('0\n1\nt 0 50\n'));
   disk.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);
   const log = await fixture.kill();

@@ -9,7 +9,7 @@
  * by lowering the recovery point. The summary is written last, so that the previous one stays usable until then.
  */
 import { DiskError } from '@tidelog/core';
-import { parseFileName, suffixes } from '../core/segment-names.ts';
+import { suffixes } from '../core/segment-names.ts';
 import { encodeSummary, indexFilesOf } from '../core/segment-summary.ts';
 import { isMissing } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
@@ -17,6 +17,7 @@ import { LogOfflineError } from '../shared/log-offline-error.ts';
 import type { LogState } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import type { LogWriter } from './log-writer.ts';
+import { listSnapshots } from './segment-files.ts';
 
 /** A checkpoint takes several syncs, which is not worthwhile for less data than this. */
 const minBytes = 1024 * 1024;
@@ -57,13 +58,14 @@ async function begin(state: LogState, { writer, syncer }: LogParts): Promise<Fin
   // Without a summary to write, the caller must still checkpoint the new recovery point.
   if (!isCurrent() || summary.sizeInBytes === 0) return () => Promise.resolve();
   syncer.saveProducers(summary.nextOffset, producers);
+  await segment.writeIndexes();
   await syncer.snapshotsSaved;
   for (const [suffix, { size }] of indexFilesOf(summary)) {
-    if (size > 0 && isCurrent()) await context.handles.useOnce(segment.pathOf(suffix), (file) => file.sync());
+    if (size > 0 && isCurrent()) await state.files.useOnce(segment.pathOf(suffix), (file) => file.sync());
   }
   return async () => {
     if (!isCurrent()) return;
-    await context.handles.useOnce(segment.pathOf(suffixes.summary), async (file) => {
+    await state.files.useOnce(segment.pathOf(suffixes.summary), async (file) => {
       if (!isCurrent()) return;
       await file.writeAsync([content], 0);
       await file.sync();
@@ -77,12 +79,12 @@ async function begin(state: LogState, { writer, syncer }: LogParts): Promise<Fin
 
 /** Removes the snapshots of earlier checkpoints. Those at the start of a segment stay, for truncation and retention. */
 async function removeSupersededSnapshots(state: LogState, latest: number, isCurrent: () => boolean): Promise<void> {
-  const { disk } = state.context.world;
-  for (const name of await disk.listAsync(state.path)) {
+  const { context, files, path } = state;
+  for (const snapshot of await files.run(() => listSnapshots(state, path))) {
     if (!isCurrent()) return;
-    const file = parseFileName(name);
-    if (file?.suffix !== suffixes.snapshot || file.offset >= latest) continue;
-    if (state.segments.floor(file.offset).baseOffset < file.offset) await disk.removeAsync(`${state.path}/${name}`);
+    const isInsideSegment = state.segments.floor(snapshot.offset).baseOffset < snapshot.offset;
+    if (snapshot.offset < latest && isInsideSegment)
+      await files.run(() => context.world.disk.removeAsync(snapshot.path));
   }
 }
 

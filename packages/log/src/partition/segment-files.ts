@@ -1,9 +1,11 @@
 /**
- * Deletes segments as Kafka does. The files are renamed to `.deleted` immediately, so that a restart ignores them. They
- * are removed after `delayMs` (file.delete.delay.ms), so that reads in flight can finish.
+ * Deletes segments as Kafka does. The files are renamed to `.deleted` first, so that a restart ignores them. They are
+ * removed after `delayMs` (file.delete.delay.ms), so that reads in flight can finish. The functions that return nothing
+ * commit their changes to the log's FileQueue.
  */
 import { DiskError } from '@tidelog/core';
 import { parseFileName, suffixes } from '../core/segment-names.ts';
+import type { FileQueue } from '../segment/file-queue.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
 import type { LogContext } from '../shared/log-context.ts';
 
@@ -11,19 +13,21 @@ import type { LogContext } from '../shared/log-context.ts';
 export interface LogFiles {
   readonly path: string;
   readonly context: LogContext;
+  readonly files: FileQueue;
 }
 
 export function removeSegments(state: LogFiles, segments: readonly Segment[], delayMs: number): void {
-  const toRemove: string[] = [];
   for (const segment of segments) {
     segment.close();
     // Rename the .log file first. If the process crashes in this loop, startup then only has to remove orphaned
     // indexes. In the opposite order, it would have to rebuild the missing indexes.
     for (const path of segment.paths()) {
-      if (renameIfExists(state, path, `${path}${suffixes.deleted}`)) toRemove.push(`${path}${suffixes.deleted}`);
+      const to = `${path}${suffixes.deleted}`;
+      state.files.commit(async () => {
+        if (await renameIfExists(state, path, to)) removeLater(state, [to], delayMs);
+      });
     }
   }
-  removeLater(state, toRemove, delayMs);
 }
 
 /** Removes `.deleted` files asynchronously after a delay. */
@@ -36,36 +40,51 @@ export function removeLater(state: LogFiles, paths: readonly string[], delayMs: 
   else world.timers.after(delayMs, remove);
 }
 
-/** Changes the suffix of a segment's files. Returns the new paths of the files that exist. */
+/** Changes the suffix of a segment's files. */
 export function renameSegment(
   state: LogFiles,
   segment: Segment,
   { suffix, logFirst }: { readonly suffix: string; readonly logFirst: boolean },
-): string[] {
+): void {
   const before = segment.paths();
   segment.setSuffix(suffix);
   const pairs = segment.paths().map((to, index) => ({ from: before[index] ?? to, to }));
-  const renamed = (logFirst ? pairs : pairs.toReversed()).filter(({ from, to }) => renameIfExists(state, from, to));
-  return renamed.map(({ to }) => to);
+  state.files.commit(async () => {
+    for (const { from, to } of logFirst ? pairs : pairs.toReversed()) await renameIfExists(state, from, to);
+  });
 }
 
-/** Removes the producer snapshots whose offset matches the predicate. */
+/** Removes the producer snapshots whose offset matches the predicate. The predicate is called later. */
 export function removeSnapshots(state: LogFiles, shouldRemove: (offset: number) => boolean): void {
-  for (const offset of snapshotOffsets(state)) {
-    if (shouldRemove(offset.offset)) removeIfExists(state, offset.path);
-  }
+  const directory = state.path;
+  state.files.commit(async () => {
+    for (const { offset, path } of await listSnapshots(state, directory)) {
+      if (shouldRemove(offset)) await removeAsync(state, path);
+    }
+  });
 }
 
-/** Lists the producer snapshots on disk, newest first. */
-export function snapshotOffsets(state: LogFiles): { readonly offset: number; readonly path: string }[] {
+/** Lists the producer snapshots on disk, newest first. It must run in the log's FileQueue. */
+export async function listSnapshots(
+  state: LogFiles,
+  directory: string,
+): Promise<{ readonly offset: number; readonly path: string }[]> {
   const found: { offset: number; path: string }[] = [];
-  for (const name of state.context.world.disk.list(state.path)) {
+  for (const name of await state.context.world.disk.listAsync(directory)) {
     const parsed = parseFileName(name);
-    if (parsed?.suffix === suffixes.snapshot) found.push({ offset: parsed.offset, path: `${state.path}/${name}` });
+    if (parsed?.suffix === suffixes.snapshot) found.push({ offset: parsed.offset, path: `${directory}/${name}` });
   }
   return found.sort((a, b) => b.offset - a.offset);
 }
 
+/** Removes the files that exist. A failure is only logged. */
+export function removeFiles(state: LogFiles, paths: readonly string[]): void {
+  state.files.commit(async () => {
+    for (const path of paths) await removeAsync(state, path);
+  });
+}
+
+/** Blocks the event loop and bypasses the FileQueue, so use it only during startup. A failure is only logged. */
 export function removeIfExists(state: LogFiles, path: string): void {
   try {
     state.context.world.disk.remove(path);
@@ -74,7 +93,8 @@ export function removeIfExists(state: LogFiles, path: string): void {
   }
 }
 
-async function removeAsync(state: LogFiles, path: string): Promise<void> {
+/** Removes a file if it exists. A failure is only logged. */
+export async function removeAsync(state: LogFiles, path: string): Promise<void> {
   try {
     await state.context.world.disk.removeAsync(path);
   } catch (error) {
@@ -88,9 +108,9 @@ function onNotRemoved(state: LogFiles, path: string, error: unknown): void {
   state.context.logger.warn({ path, code: error.code }, 'failed to remove a file');
 }
 
-function renameIfExists(state: LogFiles, from: string, to: string): boolean {
+async function renameIfExists(state: LogFiles, from: string, to: string): Promise<boolean> {
   try {
-    state.context.world.disk.rename(from, to);
+    await state.context.world.disk.renameAsync(from, to);
     return true;
   } catch (error) {
     if (isMissing(error)) return false;

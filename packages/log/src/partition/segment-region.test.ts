@@ -60,6 +60,8 @@ async function sendToStalledPeer(log: PartitionLog): Promise<() => Promise<Buffe
   await once(peer, 'connect');
   const socket = await accepted.promise;
   const options = { offset: 0, maxBytes: 1 << 24, minOneBatch: true, upTo: batchesPerSegment, allowRegion: true };
+  // A regular read loads the index. The search for a region would not wait for its file to open.
+  await log.read({ ...options, maxBytes: 1024, allowRegion: false });
   const outcome = await log.read(options);
   if (outcome.kind !== 'data') throw new Error(`the read failed: ${JSON.stringify(outcome)}`);
   onTestFinished(async () => {

@@ -7,7 +7,7 @@ import { assert } from '@tidelog/core';
 import type { LogOffsets } from '../core/log-offsets.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
 import { remoteMarkerName } from '../core/segment-names.ts';
-import { removeIfExists, type LogFiles } from './segment-files.ts';
+import { removeFiles, type LogFiles } from './segment-files.ts';
 
 /** The parts of the log's state that TierState needs. */
 interface TierStateHost extends LogFiles {
@@ -80,15 +80,14 @@ export class TierState {
 
   /**
    * Creates, replaces or removes the marker file. No sync is needed, because directory changes persist in order: if a
-   * later segment deletion survives a power failure, so does the marker. Throws DiskError.
+   * later segment deletion survives a power failure, so does the marker.
    */
   setMarker(incarnation: number | undefined): void {
     const log = this.#log;
     if (this.#marker === incarnation) return;
-    if (this.#marker !== undefined) removeIfExists(log, `${log.path}/${remoteMarkerName(this.#marker)}`);
-    this.#marker = undefined;
-    if (incarnation === undefined) return;
-    log.context.handles.once(`${log.path}/${remoteMarkerName(incarnation)}`, 'write', () => undefined);
+    if (this.#marker !== undefined) removeFiles(log, [`${log.path}/${remoteMarkerName(this.#marker)}`]);
+    if (incarnation !== undefined)
+      log.files.commit(log.files.creationOf(`${log.path}/${remoteMarkerName(incarnation)}`));
     this.#marker = incarnation;
   }
 }

@@ -5,7 +5,7 @@ import { LogFixture } from '../testing/log-fixture.ts';
 test('every file of a closed log can be dumped, and the indexes match the log', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 2000, indexIntervalBytes: 200 } });
   for (let i = 0; i < 60; i++) {
-    fixture.put(fixture.log(), [`a${i}`, `b${i}`], { producerId: 3, producerEpoch: 0, baseSequence: i * 2 });
+    await fixture.put(fixture.log(), [`a${i}`, `b${i}`], { producerId: 3, producerEpoch: 0, baseSequence: i * 2 });
     fixture.world.now += 10;
   }
   const { path } = await fixture.restart();
@@ -40,7 +40,7 @@ test('every file of a closed log can be dumped, and the indexes match the log', 
 
 test('the dump marks a corrupt batch as invalid and reports a wrong index entry', async () => {
   const fixture = await LogFixture.open({ config: { indexIntervalBytes: 0 } });
-  for (let i = 0; i < 5; i++) fixture.put(fixture.log(), [`a${i}`]);
+  for (let i = 0; i < 5; i++) await fixture.put(fixture.log(), [`a${i}`]);
   const { path } = await fixture.restart();
   const { disk } = fixture.world;
   const file = `${path}/00000000000000000000`;

@@ -1,17 +1,27 @@
 /**
  * An LRU cache of open files for all logs. A file is never closed while an asynchronous operation uses it. If an open
- * fails with EMFILE, half of the cached files are closed and the open is retried once.
+ * fails with EMFILE, half of the cached files are closed and the open is retried once. Logs open their files through
+ * their FileQueue.
  */
-import { DiskError, type Disk, type DiskFile, type OpenMode } from '@tidelog/core';
+import { DiskError, must, type Disk, type DiskFile, type OpenMode } from '@tidelog/core';
 import { LruList, type LruNode } from '../core/lru-list.ts';
 
 interface Handle extends LruNode<Handle> {
   readonly path: string;
-  readonly file: DiskFile;
   readonly mode: OpenMode;
+  /** Undefined while the file is being opened. The handle joins the LRU list afterward. */
+  file: DiskFile | undefined;
+  opened: Promise<DiskFile> | undefined;
   users: number;
   /** If true, the file is closed when its last user finishes. */
   closeWhenIdle: boolean;
+}
+
+export interface HandleRequest {
+  readonly path: string;
+  readonly mode: OpenMode;
+  /** Calls `open` when the file may be opened. It is not used if the file is in the cache. */
+  readonly schedule: (open: () => Promise<DiskFile>) => Promise<DiskFile>;
 }
 
 /** A file that stays open until `unpin` is called, even if it is evicted, renamed or removed. */
@@ -25,118 +35,130 @@ export class FileHandles {
   readonly #disk: Disk;
   readonly #max: number;
   readonly #order = new LruList<Handle>();
-  readonly #open = new Map<string, Handle>();
-  /** The files on which `useOnce` is running an operation. */
-  readonly #busy = new Set<DiskFile>();
-  /** Called with the path of each file that was, or may have been, written through `once` or `useOnce`. */
-  onWritten: ((path: string) => void) | undefined;
+  readonly #handles = new Map<string, Handle>();
+  /** The number of handles in the LRU list. */
+  #openCount = 0;
 
   constructor(disk: Disk, max: number) {
     this.#disk = disk;
     this.#max = Math.max(1, max);
   }
 
-  /** Returns the open file. It may be evicted, so use it only during the current event loop iteration. */
-  get(path: string, mode: OpenMode): DiskFile {
-    return this.#handle(path, mode).file;
+  /** Returns the file if it is open. It may be evicted, so use it only during the current event loop iteration. */
+  cached(path: string, mode: OpenMode): DiskFile | undefined {
+    return this.#find(path, mode)?.file;
   }
 
   /** Runs an asynchronous operation on the file and keeps the file open until it finishes. */
-  async use<T>(path: string, mode: OpenMode, operation: (file: DiskFile) => Promise<T>): Promise<T> {
-    const handle = this.#handle(path, mode);
+  async use<T>(request: HandleRequest, operation: (file: DiskFile) => Promise<T>): Promise<T> {
+    const handle = this.#find(request.path, request.mode) ?? this.#add(request);
     handle.users++;
     try {
-      return await operation(handle.file);
+      return await operation(handle.file ?? (await must(handle.opened)));
     } finally {
       removeUser(handle);
     }
   }
 
-  /** Opens the file for reading and keeps it open. */
+  /** Keeps a file open that `cached` has just returned. */
   pin(path: string): PinnedFile {
-    const handle = this.#handle(path, 'read');
+    const handle = must(this.#find(path, 'read'), 'only a cached file can be pinned');
     handle.users++;
-    return { file: handle.file, unpin: () => unpin(handle) };
+    return { file: must(handle.file), unpin: () => unpin(handle) };
   }
 
-  /** Opens a file outside the cache, runs a synchronous operation on it and closes it. */
-  once<T>(path: string, mode: OpenMode, operation: (file: DiskFile) => T): T {
-    const file = this.#openFile(path, mode);
+  /** Opens a file outside the cache. The caller must close it. */
+  async open(path: string, mode: OpenMode): Promise<DiskFile> {
     try {
-      return operation(file);
-    } finally {
-      if (mode === 'write') this.onWritten?.(path);
-      file.close();
+      return await this.#disk.openAsync(path, mode);
+    } catch (error) {
+      this.#freeDescriptorsOrThrow(error);
+      return this.#disk.openAsync(path, mode);
     }
   }
 
-  /**
-   * Like `once`, for an asynchronous operation. Use it for all files except .log files, because removing a segment
-   * evicts only its .log file from the cache. A cached handle of any other file would go stale, and would sync the
-   * removed file instead of a new file with the same name.
-   */
-  async useOnce(path: string, operation: (file: DiskFile) => Promise<void>): Promise<void> {
-    const file = this.#openFile(path, 'write');
-    this.#busy.add(file);
+  /** Reads the first bytes of a file, or all of them. It blocks the event loop, so use it only during startup. */
+  readNow(path: string, length?: number): Buffer {
+    const file = this.#openNow(path);
     try {
-      await operation(file);
+      return file.read(0, length ?? file.size());
     } finally {
-      this.#busy.delete(file);
-      this.onWritten?.(path);
       file.close();
     }
-  }
-
-  /** Returns true while `useOnce` is running an operation on a file in the directory. */
-  isBusyIn(directory: string): boolean {
-    return [...this.#busy].some(({ path }) => path.startsWith(`${directory}/`));
   }
 
   /** Evicts a file before it is renamed or removed. It is closed now, or when its last user finishes. */
   forget(path: string): void {
-    const handle = this.#open.get(path);
+    const handle = this.#handles.get(path);
     if (handle === undefined) return;
-    this.#open.delete(path);
+    this.#handles.delete(path);
+    handle.closeWhenIdle = true;
+    if (handle.file === undefined) return;
     this.#order.remove(handle);
-    close(handle);
+    this.#openCount--;
+    if (handle.users === 0) handle.file.close();
   }
 
   closeAll(): void {
-    for (const path of this.#open.keys()) this.forget(path);
+    for (const path of this.#handles.keys()) this.forget(path);
   }
 
-  #handle(path: string, mode: OpenMode): Handle {
-    const known = this.#open.get(path);
-    if (known !== undefined) {
-      if (known.mode === 'write' || mode === 'read') {
-        this.#order.touch(known);
-        return known;
-      }
-      this.forget(path);
-    }
-    this.#shrinkTo(this.#max - 1);
-    const file = this.#openFile(path, mode);
-    const handle: Handle = { path, file, mode, users: 0, closeWhenIdle: false, older: undefined, newer: undefined };
-    this.#order.touch(handle);
-    this.#open.set(path, handle);
+  #find(path: string, mode: OpenMode): Handle | undefined {
+    const known = this.#handles.get(path);
+    if (known === undefined || (known.mode === 'read' && mode === 'write')) return undefined;
+    if (known.file !== undefined) this.#order.touch(known);
+    return known;
+  }
+
+  #add({ path, mode, schedule }: HandleRequest): Handle {
+    this.forget(path);
+    const handle: Handle = {
+      path,
+      mode,
+      file: undefined,
+      opened: undefined,
+      users: 0,
+      closeWhenIdle: false,
+      older: undefined,
+      newer: undefined,
+    };
+    this.#handles.set(path, handle);
+    handle.opened = schedule(() => this.#openHandle(handle)).catch((error: unknown) => {
+      if (!handle.closeWhenIdle) this.forget(path);
+      throw error;
+    });
     return handle;
   }
 
-  #openFile(path: string, mode: OpenMode): DiskFile {
+  async #openHandle(handle: Handle): Promise<DiskFile> {
+    this.#shrinkTo(this.#max - 1);
+    const file = await this.open(handle.path, handle.mode);
+    handle.file = file;
+    if (handle.closeWhenIdle) return file;
+    this.#order.touch(handle);
+    this.#openCount++;
+    return file;
+  }
+
+  #openNow(path: string): DiskFile {
     try {
-      return this.#disk.open(path, mode);
+      return this.#disk.open(path, 'read');
     } catch (error) {
-      if (!(error instanceof DiskError) || error.code !== 'EMFILE' || this.#open.size === 0) throw error;
-      this.#shrinkTo(this.#open.size >> 1);
-      return this.#disk.open(path, mode);
+      this.#freeDescriptorsOrThrow(error);
+      return this.#disk.open(path, 'read');
     }
   }
 
+  #freeDescriptorsOrThrow(error: unknown): void {
+    if (!(error instanceof DiskError) || error.code !== 'EMFILE' || this.#openCount === 0) throw error;
+    this.#shrinkTo(this.#openCount >> 1);
+  }
+
   #shrinkTo(size: number): void {
-    if (this.#open.size <= size) return;
+    if (this.#openCount <= size) return;
     for (const { path, users } of this.#order) {
       if (users === 0) this.forget(path);
-      if (this.#open.size <= size) return;
+      if (this.#openCount <= size) return;
     }
   }
 }
@@ -152,10 +174,5 @@ function unpin(handle: Handle): void {
 
 function removeUser(handle: Handle): void {
   handle.users--;
-  if (handle.closeWhenIdle && handle.users === 0) handle.file.close();
-}
-
-function close(handle: Handle): void {
-  if (handle.users === 0) handle.file.close();
-  else handle.closeWhenIdle = true;
+  if (handle.closeWhenIdle && handle.users === 0) handle.file?.close();
 }

@@ -45,6 +45,8 @@ export class IndexFile {
   #isFileStale: boolean;
   #tail: Buffer = noBytes;
   #tailCount = 0;
+  /** Counts the removals of entries, which invalidate a read or a write of the file that is in flight. */
+  #truncations = 0;
 
   /** Without a checksum, the index starts empty and replaces any existing file. */
   constructor(kind: IndexKind, host: IndexHost, checksum?: FileChecksum) {
@@ -61,9 +63,10 @@ export class IndexFile {
     return this.#inFile + this.#tailCount;
   }
 
-  /** The checksum of the entries that have been written to the file. */
+  /** The checksum of all entries, which the file has after the next `spill` call. */
   get checksum(): FileChecksum {
-    return { size: this.#inFile * this.entryBytes, crc: this.#crc };
+    const buffered = this.#tail.subarray(0, this.#tailCount * this.entryBytes);
+    return { size: this.count * this.entryBytes, crc: crc32c(buffered, this.#crc) };
   }
 
   /** True if enough entries are buffered that they should be written. */
@@ -71,7 +74,13 @@ export class IndexFile {
     return this.#tailCount >= spillEntries;
   }
 
+  /** The verified entries of the file, or undefined if they are not in memory. */
+  get cachedContent(): Buffer | undefined {
+    return this.#inFile === 0 ? noBytes : this.#host.cache.get(this);
+  }
+
   clear(): void {
+    this.#truncations++;
     this.#keepInFile(noBytes);
     this.#tail = noBytes;
     this.#tailCount = 0;
@@ -90,35 +99,49 @@ export class IndexFile {
     this.#tailCount++;
   }
 
-  /** Appends the buffered entries to the file. Throws DiskError. */
-  spill(): void {
+  /** Appends the buffered entries to the file. It must run in the log's FileQueue. Rejects with DiskError. */
+  async spill(path: string): Promise<void> {
     if (this.#tailCount === 0 && !this.#isFileStale) return;
-    const added = this.#tail.subarray(0, this.#tailCount * this.entryBytes);
-    const size = this.#inFile * this.entryBytes;
-    this.#host.handles.once(this.#host.path(), 'write', (file) => {
-      if (added.length > 0) file.write([added], size);
-      if (file.size() > size + added.length) file.truncate(size + added.length);
-    });
+    const truncations = this.#truncations;
+    const count = this.#tailCount;
+    const added = this.#tail.subarray(0, count * this.entryBytes);
+    this.#isFileStale = true;
+    await this.#host.files.writeTail(path, added, this.#inFile * this.entryBytes);
+    if (truncations !== this.#truncations) return;
     this.#isFileStale = false;
     this.#crc = crc32c(added, this.#crc);
-    this.#inFile += this.#tailCount;
-    this.#tail = noBytes;
-    this.#tailCount = 0;
+    this.#inFile += count;
+    this.#tail = this.#tailCount === count ? noBytes : this.#tail.subarray(added.length);
+    this.#tailCount -= count;
     this.release();
   }
 
-  /** Returns the last entry whose key is less than or equal to `key`. Throws DiskError. */
-  floor(key: number): IndexEntry | undefined {
-    const isInTail = this.#tailCount > 0 && this.#keyAt(this.#tail, 0) <= key;
-    const bytes = isInTail ? this.#tail : this.read();
-    const count = countWhile(isInTail ? this.#tailCount : this.#inFile, (at) => this.#keyAt(bytes, at) <= key);
+  /** Returns the last entry whose key is less than or equal to `key`. Rejects with DiskError. */
+  async floor(key: number): Promise<IndexEntry | undefined> {
+    return this.findLast((entry) => entry.key <= key, this.canFind(key) ? this.cachedContent : await this.read());
+  }
+
+  /** Returns true if the floor of `key` can be found without reading the file. */
+  canFind(key: number): boolean {
+    return (this.#tailCount > 0 && this.#keyAt(this.#tail, 0) <= key) || this.cachedContent !== undefined;
+  }
+
+  /**
+   * Returns the last entry that matches the predicate, among the buffered entries and `content`, which is a result of
+   * `read`. The matching entries must form a prefix of the index.
+   */
+  findLast(matches: (entry: IndexEntry) => boolean, content: Buffer = noBytes): IndexEntry | undefined {
+    const isInTail = this.#tailCount > 0 && matches(this.#entryAt(this.#tail, 0));
+    const bytes = isInTail ? this.#tail : content;
+    const size = isInTail ? this.#tailCount : Math.min(this.#inFile, content.length / this.entryBytes);
+    const count = countWhile(size, (at) => matches(this.#entryAt(bytes, at)));
     return count === 0 ? undefined : this.#entryAt(bytes, count - 1);
   }
 
   /**
    * Returns the last entry that matches the predicate. The matching entries must form a prefix of the index. Unlike
    * `floor`, it never loads the whole file or waits for the disk. It may therefore return an earlier entry or
-   * undefined, and the caller must verify the entry. Throws DiskError.
+   * undefined, and the caller must verify the entry.
    */
   findLastCached(matches: (entry: IndexEntry) => boolean): IndexEntry | undefined {
     const matchesAt: EntryPredicate = (entries, at) => matches(this.#entryAt(entries, at));
@@ -133,29 +156,22 @@ export class IndexFile {
     return count === 0 ? undefined : this.#entryAt(entries, count - 1);
   }
 
-  /** Removes the entries that match the predicate. They must form a suffix of the index. Throws DiskError. */
-  truncateWhere(isBeyond: (entry: IndexEntry) => boolean): void {
-    const content = this.read();
+  /**
+   * Removes the entries that match the predicate. They must form a suffix of the index. `content` is a result of
+   * `read`. Entries that have reached the file since then are removed too, which only makes the index sparser.
+   */
+  truncateWhere(isBeyond: (entry: IndexEntry) => boolean, content: Buffer): void {
+    this.#truncations++;
     this.#tailCount = countWhile(this.#tailCount, (at) => !isBeyond(this.#entryAt(this.#tail, at)));
-    const kept = countWhile(this.#inFile, (at) => !isBeyond(this.#entryAt(content, at)));
+    const known = Math.min(this.#inFile, content.length / this.entryBytes);
+    const kept = countWhile(known, (at) => !isBeyond(this.#entryAt(content, at)));
     if (kept < this.#inFile) this.#keepInFile(content.subarray(0, kept * this.entryBytes));
   }
 
-  /** Returns the verified entries of the file. Throws DiskError. */
-  read(): Buffer {
-    if (this.#inFile === 0) return noBytes;
-    const { cache, path, onCorrupt } = this.#host;
-    const cached = cache.get(this);
-    if (cached !== undefined) return cached;
-    const { size, crc } = this.checksum;
-    const content = this.#readFile(size);
-    if (content?.length === size && crc32c(content) === crc) {
-      cache.put(this, content);
-      return content;
-    }
-    this.clear();
-    onCorrupt(`${path()} ${content === undefined ? 'is missing' : 'does not match its checksum'}`);
-    return noBytes;
+  /** Returns the verified entries of the file, or none if entries are removed meanwhile. Rejects with DiskError. */
+  async read(): Promise<Buffer> {
+    const path = this.#host.path();
+    return this.cachedContent ?? this.#host.files.run(async () => this.cachedContent ?? this.#load(path));
   }
 
   /** Evicts the file's content from the cache. */
@@ -164,9 +180,23 @@ export class IndexFile {
     this.#window.release();
   }
 
-  #readFile(size: number): Buffer | undefined {
+  async #load(path: string): Promise<Buffer> {
+    const truncations = this.#truncations;
+    const size = this.#inFile * this.entryBytes;
+    const content = await this.#readFile(path, size);
+    if (truncations !== this.#truncations) return noBytes;
+    if (content?.length === size && crc32c(content) === this.#crc) {
+      this.#host.cache.put(this, content);
+      return content;
+    }
+    this.clear();
+    this.#host.onCorrupt(`${path} ${content === undefined ? 'is missing' : 'does not match its checksum'}`);
+    return noBytes;
+  }
+
+  async #readFile(path: string, size: number): Promise<Buffer | undefined> {
     try {
-      return this.#host.handles.once(this.#host.path(), 'read', (file) => file.read(0, size));
+      return await this.#host.files.withFile(path, 'read', (file) => file.readAsync(0, size));
     } catch (error) {
       if (error instanceof DiskError && error.code === 'ENOENT') return undefined;
       throw error;

@@ -1,7 +1,7 @@
 /**
  * Finds the byte range of a fetch in a segment without reading its records. Each end of the range takes one index
- * lookup and a short scan of batch headers. The search is synchronous, so it reads only data that is in the page cache
- * and returns undefined otherwise.
+ * lookup and a short scan of batch headers. The search is synchronous, so it reads only open files whose data is in
+ * the page cache, and returns undefined otherwise.
  */
 import type { ReadOptions } from '../core/outcomes.ts';
 import { BatchScan } from './batch-scan.ts';
@@ -47,10 +47,11 @@ export function findBatchRange(segment: Segment, options: ReadOptions): BatchRan
 /** Finds the first batch that reaches `offset` or extends beyond `maxPosition`. */
 function findBoundary(segment: Segment, offset: number, maxPosition: number): Boundary | undefined {
   const { baseOffset, writtenBytes } = segment;
+  const file = segment.cachedFile('read');
+  if (file === undefined) return undefined;
   const entry = segment.indexes.offsets.findLastCached(
     ({ key, value }) => baseOffset + key < offset && value <= maxPosition,
   );
-  const file = segment.file('read');
   let position = entry?.value ?? 0;
   for (let scans = 0; scans < maxScans && position >= 0 && position < writtenBytes; scans++) {
     const scan = new BatchScan(scanBuffer.subarray(0, writtenBytes - position));

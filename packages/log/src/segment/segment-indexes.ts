@@ -19,6 +19,12 @@ export interface SegmentIndexesHost extends Omit<IndexHost, 'path'> {
   readonly pathOf: (suffix: string) => string;
 }
 
+/** The content of both index files. */
+export interface IndexContents {
+  readonly offsets: Buffer;
+  readonly times: Buffer;
+}
+
 const noTimestamp: TimestampOffset = { timestamp: -1, offset: -1 };
 
 export class SegmentIndexes {
@@ -57,6 +63,17 @@ export class SegmentIndexes {
     return this.#epochs;
   }
 
+  /** Describes the index files as they are once the buffered entries have been written. */
+  get summary(): IndexSummary {
+    return {
+      nextOffset: this.#nextOffset,
+      newest: this.#newest,
+      epochs: this.#epochs,
+      offsetIndex: this.offsets.checksum,
+      timeIndex: this.times.checksum,
+    };
+  }
+
   /** Adds a batch that was written at `position`. It does no I/O. */
   add(batch: WrittenBatch, position: number, indexIntervalBytes: number): void {
     const { firstOffset, lastOffset, leaderEpoch } = batch;
@@ -87,12 +104,12 @@ export class SegmentIndexes {
 
   /**
    * Removes the batches from `position` and `offset` on. The largest timestamp falls back to the last time index entry,
-   * so the caller must pass the batches after that entry to `onTimestamp`. Throws DiskError.
+   * so the caller must pass the batches after that entry to `onTimestamp`. `contents` is a result of `read`.
    */
-  truncate(position: number, offset: number): void {
-    this.offsets.truncateWhere((entry) => entry.value >= position);
-    this.times.truncateWhere((entry) => entry.value + this.#baseOffset >= offset);
-    const last = this.times.floor(Infinity);
+  truncate(position: number, offset: number, contents: IndexContents): void {
+    this.offsets.truncateWhere((entry) => entry.value >= position, contents.offsets);
+    this.times.truncateWhere((entry) => entry.value + this.#baseOffset >= offset, contents.times);
+    const last = this.times.findLast(() => true, contents.times);
     this.#newest = last === undefined ? noTimestamp : { timestamp: last.key, offset: last.value + this.#baseOffset };
     this.#indexedTimestamp = this.#newest.timestamp;
     this.#nextOffset = offset;
@@ -101,23 +118,10 @@ export class SegmentIndexes {
     this.#bytesSinceEntry = 0;
   }
 
-  /** Writes the buffered entries and returns the summary of the files. Throws DiskError. */
-  spill(): IndexSummary {
-    this.offsets.spill();
-    this.times.spill();
-    return {
-      nextOffset: this.#nextOffset,
-      newest: this.#newest,
-      epochs: this.#epochs,
-      offsetIndex: this.offsets.checksum,
-      timeIndex: this.times.checksum,
-    };
-  }
-
-  /** Reads both files, which reports them to the host if they are corrupt. Throws DiskError. */
-  verify(): void {
-    this.offsets.read();
-    this.times.read();
+  /** Reads both files, which reports them to the host if they are corrupt. Rejects with DiskError. */
+  async read(): Promise<IndexContents> {
+    const [offsets, times] = await Promise.all([this.offsets.read(), this.times.read()]);
+    return { offsets, times };
   }
 
   /** Evicts the files' content from the cache. */

@@ -3,14 +3,21 @@
  * separately. A batch is indexed when it is written.
  */
 import { DiskError, type DiskFile, type OpenMode } from '@tidelog/core';
-import { readBatchHeader } from '@tidelog/protocol';
+import { batchHeaderLength, readBatchHeader } from '@tidelog/protocol';
 import { Chunks } from '@tidelog/core';
 import { BatchScan } from './batch-scan.ts';
 import { CheckedBytes } from '../core/checked-bytes.ts';
 import { offsetName, suffixes } from '../core/segment-names.ts';
-import { encodeSummary, type IndexSummary, type SegmentSummary } from '../core/segment-summary.ts';
+import {
+  encodeSummary,
+  type IndexSummary,
+  type SegmentSummary,
+  type TimestampOffset,
+} from '../core/segment-summary.ts';
 import type { FileHandles } from './file-handles.ts';
+import type { FileQueue, FileStep } from './file-queue.ts';
 import type { IndexCache } from './index-cache.ts';
+import type { IndexEntry } from './index-file.ts';
 import { SegmentIndexes, type WrittenBatch } from './segment-indexes.ts';
 import { TransactionIndexFile } from './transaction-index-file.ts';
 
@@ -18,8 +25,8 @@ import { TransactionIndexFile } from './transaction-index-file.ts';
 const scanBytes = 64 * 1024;
 
 export interface SegmentHost {
-  readonly handles: FileHandles;
-  readonly cache: IndexCache;
+  readonly files: FileQueue;
+  readonly context: { readonly handles: FileHandles; readonly cache: IndexCache };
 }
 
 export interface SegmentStart {
@@ -60,12 +67,14 @@ export class Segment {
   #directory: string;
   #suffix: string;
   #path: string;
+  readonly #files: FileQueue;
   readonly #handles: FileHandles;
   readonly #cache: IndexCache;
   readonly #onCorruptIndex: SegmentStart['onCorruptIndex'];
   #indexes: SegmentIndexes;
   #summarizedBytes = 0;
   #firstTimestamp: number | undefined;
+  #isSpillQueued = false;
   /** The end of the last file read. A sequential read starts there without an index lookup. */
   #cursor: { readonly offset: number; readonly position: number } | undefined;
 
@@ -81,10 +90,10 @@ export class Segment {
     this.#directory = start.directory;
     this.#suffix = start.suffix ?? '';
     this.#path = this.pathOf(suffixes.log);
-    this.#handles = host.handles;
-    const transactionsPath = (): string => this.pathOf(suffixes.txnIndex);
-    this.transactions = new TransactionIndexFile(transactionsPath, host.handles, start.hasTxnIndex);
-    this.#cache = host.cache;
+    this.#files = host.files;
+    this.#handles = host.context.handles;
+    this.transactions = new TransactionIndexFile(host.files, start.hasTxnIndex);
+    this.#cache = host.context.cache;
     this.#onCorruptIndex = start.onCorruptIndex;
     this.#indexes = this.newIndexes();
     if (start.sizeInBytes === 0) this.#firstTimestamp = -1;
@@ -102,22 +111,34 @@ export class Segment {
     return `${this.#directory}/${offsetName(this.baseOffset)}${suffix}${this.#suffix}`;
   }
 
-  /** Returns the .log file. The handle is valid only during the current event loop iteration. */
-  file(mode: OpenMode): DiskFile {
-    return this.#handles.get(this.#path, mode);
+  /** Returns the .log file if it is open. The handle is valid only during the current event loop iteration. */
+  cachedFile(mode: OpenMode): DiskFile | undefined {
+    return this.#handles.cached(this.#path, mode);
   }
 
+  /** Runs an operation on the .log file, after opening it if necessary. */
   use<T>(mode: OpenMode, operation: (file: DiskFile) => Promise<T>): Promise<T> {
-    return this.#handles.use(this.#path, mode, operation);
+    return this.#files.use(this.#path, mode, operation);
   }
 
-  /** The largest timestamp of the first batch, from which segment.ms is measured. -1 if there is none. */
+  /**
+   * The largest timestamp of the first batch, from which segment.ms is measured. -1 if there is none, or if the segment
+   * predates this process and the timestamp has not been loaded.
+   */
   get firstTimestamp(): number {
-    if (this.#firstTimestamp === undefined) {
-      const head = this.file('read').read(0, 61);
-      this.#firstTimestamp = readBatchHeader(Chunks.of(head))?.maxTimestamp ?? -1;
-    }
-    return this.#firstTimestamp;
+    return this.#firstTimestamp ?? -1;
+  }
+
+  /** Rejects with DiskError. */
+  async loadFirstTimestamp(): Promise<void> {
+    if (this.#firstTimestamp !== undefined) return;
+    const head = await this.use('read', (file) => file.readAsync(0, batchHeaderLength));
+    this.#firstTimestamp ??= firstTimestampIn(head);
+  }
+
+  /** Blocks the event loop, so use it only during startup. Throws DiskError. */
+  loadFirstTimestampNow(): void {
+    this.#firstTimestamp ??= firstTimestampIn(this.#handles.readNow(this.#path, batchHeaderLength));
   }
 
   /** The largest timestamp in the segment, or -1 if no batch has one. */
@@ -146,13 +167,15 @@ export class Segment {
 
   /** True if enough index entries are buffered that they should be written. */
   get wantsSpill(): boolean {
+    if (this.#isSpillQueued) return false;
     return this.#indexes.offsets.wantsSpill || this.#indexes.times.wantsSpill || this.transactions.wantsSpill;
   }
 
-  /** Writes the buffered index entries. Throws DiskError. */
+  /** Writes the buffered index entries in the background. They stay buffered if the disk is full. */
   spillIndexes(): void {
-    this.#indexes.spill();
-    this.transactions.spill();
+    const spill = this.#spillStep();
+    this.#isSpillQueued = true;
+    this.#files.attempt(() => spill().finally(() => (this.#isSpillQueued = false)));
   }
 
   /** The size of the batches that the summary file does not describe, and that recovery would therefore read. */
@@ -160,11 +183,16 @@ export class Segment {
     return this.writtenBytes - this.#summarizedBytes;
   }
 
-  /** Writes all index entries, and returns the summary of the batches written so far. Throws DiskError. */
+  /** Writes the buffered index entries. Rejects with DiskError. */
+  writeIndexes(): Promise<void> {
+    return this.#files.run(this.#spillStep());
+  }
+
+  /** Returns the summary of the batches written so far. The index files match it after `writeIndexes`. */
   summarize(): SegmentSummary {
     const { baseOffset, writtenBytes: sizeInBytes } = this;
     this.#indexes.indexNewest();
-    return { baseOffset, sizeInBytes, ...this.#indexes.spill(), txnIndex: this.transactions.spill() };
+    return { baseOffset, sizeInBytes, ...this.#indexes.summary, txnIndex: this.transactions.checksum };
   }
 
   /** Records that the summary file describes the first `sizeInBytes` bytes. */
@@ -172,31 +200,41 @@ export class Segment {
     this.#summarizedBytes = sizeInBytes;
   }
 
-  /** Writes all index entries and the summary that lets the next startup verify them. Throws DiskError. */
-  saveIndexes(): void {
+  /** Writes all index entries and the summary that lets the next startup verify them. Rejects with DiskError. */
+  saveIndexes(): Promise<void> {
     const summary = this.summarize();
     const { sizeInBytes } = summary;
     // Skip the summary for an empty segment, which needs none, and during a rebuild, because startup would then accept
     // the incomplete indexes.
-    if (sizeInBytes === 0 || this.isRebuilding) return;
+    if (sizeInBytes === 0 || this.isRebuilding) return this.writeIndexes();
     const content = encodeSummary(summary);
-    this.#handles.once(this.pathOf(suffixes.summary), 'write', (file) => {
-      file.write([content], 0);
-      if (file.size() > content.length) file.truncate(content.length);
+    const path = this.pathOf(suffixes.summary);
+    const spill = this.#spillStep();
+    return this.#files.run(async () => {
+      await spill();
+      await this.#files.writeTail(path, content);
+      // The segment may have been truncated in the meantime.
+      if (sizeInBytes <= this.writtenBytes) this.onSummarized(sizeInBytes);
     });
-    this.onSummarized(sizeInBytes);
   }
 
   /**
    * Returns a position at or before the batch that contains the offset. The caller must verify a position that came
-   * from the index; see verified-position.ts.
+   * from the index; see verified-position.ts. Rejects with DiskError.
    */
-  positionBefore(offset: number): ReadPosition {
+  async positionBefore(offset: number): Promise<ReadPosition> {
+    const cached = this.cachedPositionBefore(offset);
+    return cached ?? this.#positionOf(await this.#indexes.offsets.floor(offset - this.baseOffset));
+  }
+
+  /** Like `positionBefore`, but returns undefined if the index file would have to be read. */
+  cachedPositionBefore(offset: number): ReadPosition | undefined {
     const cursor = this.#cursor;
     if (cursor !== undefined && cursor.offset === offset) return { position: cursor.position, isIndexed: false };
-    const entry = this.#indexes.offsets.floor(offset - this.baseOffset);
-    if (entry === undefined || entry.value >= this.writtenBytes) return { position: 0, isIndexed: false };
-    return { position: entry.value, isIndexed: entry.value > 0 };
+    const { offsets } = this.#indexes;
+    const key = offset - this.baseOffset;
+    if (!offsets.canFind(key)) return undefined;
+    return this.#positionOf(offsets.findLast((entry) => entry.key <= key, offsets.cachedContent));
   }
 
   rememberPosition(offset: number, position: number): void {
@@ -205,20 +243,41 @@ export class Segment {
 
   /** Creates the empty .log file, so that the log's start offset survives a restart. */
   create(): void {
-    this.#handles.once(this.#path, 'write', () => undefined);
+    this.#files.commit(this.#files.creationOf(this.#path));
   }
 
-  /** Truncates the file and the indexes. `position` must be the start of a batch other than the first. */
-  truncateTo(position: number, offset: number): void {
-    this.file('write').truncate(position);
+  /** Like `create`, but on a full disk it leaves the creation to the first write. */
+  tryCreate(): void {
+    this.#files.attempt(this.#files.creationOf(this.#path));
+  }
+
+  /**
+   * Reads what a truncation needs, and returns a function that truncates the file and the indexes without reading.
+   * `position` must be the start of a batch other than the first. Rejects with DiskError.
+   */
+  async prepareTruncation(position: number, offset: number): Promise<() => void> {
+    const contents = await this.#indexes.read();
+    const indexed = this.#indexes.times.findLast(({ value }) => this.baseOffset + value < offset, contents.times);
+    const from = indexed === undefined ? 0 : (await this.positionBefore(this.baseOffset + indexed.value)).position;
+    const newest = await this.#findNewest(from, position);
+    return () => {
+      this.truncateFile(position);
+      this.writtenBytes = position;
+      this.#summarizedBytes = 0;
+      this.checked.truncate(position);
+      this.#cursor = undefined;
+      this.#indexes.truncate(position, offset, contents);
+      this.#indexes.onTimestamp(newest.timestamp, newest.offset);
+      this.transactions.truncate(offset);
+    };
+  }
+
+  /** Truncates only the .log file. The next write waits for that, because it must reopen the file. */
+  truncateFile(position: number): void {
+    const path = this.#path;
+    this.#handles.forget(path);
+    this.#files.commit(() => this.#files.withFile(path, 'write', (file) => file.truncateAsync(position)));
     this.sizeInBytes = position;
-    this.writtenBytes = position;
-    this.#summarizedBytes = 0;
-    this.checked.truncate(position);
-    this.#cursor = undefined;
-    this.#indexes.truncate(position, offset);
-    this.transactions.truncate(offset);
-    this.#findNewest();
   }
 
   /** Clears the indexes and all other state derived from the .log file, before recovery rebuilds them. */
@@ -242,7 +301,7 @@ export class Segment {
   newIndexes(summary?: IndexSummary): SegmentIndexes {
     const host = {
       baseOffset: this.baseOffset,
-      handles: this.#handles,
+      files: this.#files,
       cache: this.#cache,
       pathOf: (suffix: string) => this.pathOf(suffix),
       onCorrupt: (problem: string) => this.#onCorruptIndex(this, problem),
@@ -270,10 +329,11 @@ export class Segment {
 
   close(): void {
     this.#handles.forget(this.#path);
+    this.#handles.forget(this.pathOf(suffixes.index));
     this.#indexes.release();
   }
 
-  /** Updates the paths after the files were renamed to `.swap`, `.deleted` or no suffix. Readers use the new paths. */
+  /** Updates the paths for a rename of the files to `.swap`, `.deleted` or no suffix. Readers use the new paths. */
   setSuffix(suffix: string): void {
     this.close();
     this.#suffix = suffix;
@@ -287,17 +347,42 @@ export class Segment {
     this.#path = this.pathOf(suffixes.log);
   }
 
-  /** Scans the batches after the last time index entry for a larger timestamp. */
-  #findNewest(): void {
-    const { offset } = this.#indexes.newest;
-    let position = offset < 0 ? 0 : this.positionBefore(offset).position;
-    while (position < this.writtenBytes) {
-      const scan = new BatchScan(this.file('read').read(position, scanBytes));
-      for (; scan.readHeader(); scan.skip()) this.#indexes.onTimestamp(scan.maxTimestamp, scan.lastOffset);
-      if (scan.at === 0) return;
+  #positionOf(entry: IndexEntry | undefined): ReadPosition {
+    if (entry === undefined || entry.value >= this.writtenBytes) return { position: 0, isIndexed: false };
+    return { position: entry.value, isIndexed: entry.value > 0 };
+  }
+
+  /** Returns the step that writes the buffered entries of the current indexes to their current paths. */
+  #spillStep(): FileStep {
+    const spills = [
+      { index: this.#indexes.offsets, path: this.pathOf(suffixes.index) },
+      { index: this.#indexes.times, path: this.pathOf(suffixes.timeIndex) },
+      { index: this.transactions, path: this.pathOf(suffixes.txnIndex) },
+    ];
+    return async () => {
+      for (const { index, path } of spills) await index.spill(path);
+    };
+  }
+
+  /** Returns the largest timestamp of the batches between two positions. */
+  async #findNewest(from: number, end: number): Promise<TimestampOffset> {
+    let newest = { timestamp: -1, offset: -1 };
+    for (let position = from; position < end;) {
+      const start = position;
+      const length = Math.min(scanBytes, end - start);
+      const scan = new BatchScan(await this.use('read', (file) => file.readAsync(start, length)));
+      for (; scan.readHeader(); scan.skip()) {
+        if (scan.maxTimestamp > newest.timestamp) newest = { timestamp: scan.maxTimestamp, offset: scan.lastOffset };
+      }
+      if (scan.at === 0) break;
       position += scan.at;
     }
+    return newest;
   }
+}
+
+function firstTimestampIn(head: Buffer): number {
+  return readBatchHeader(Chunks.of(head))?.maxTimestamp ?? -1;
 }
 
 /** Returns true if the error means that a file does not exist. */

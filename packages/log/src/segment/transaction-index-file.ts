@@ -13,14 +13,13 @@ import {
   type AbortedEntry,
   type OffsetRange,
 } from '../core/transaction-index.ts';
-import type { FileHandles } from './file-handles.ts';
+import type { FileQueue } from './file-queue.ts';
 import { spillEntries } from './index-file.ts';
 
 const noBytes = Buffer.alloc(0);
 
 export class TransactionIndexFile {
-  readonly #path: () => string;
-  readonly #handles: FileHandles;
+  readonly #files: FileQueue;
   #bytes: Buffer = noBytes;
   /** The size of all entries, in bytes. */
   #size = 0;
@@ -30,11 +29,12 @@ export class TransactionIndexFile {
   #crc = 0;
   /** True if the file may contain stale entries, which the next `spill` call truncates. */
   #isFileStale: boolean;
+  /** Counts the removals of entries, which invalidate a write that is in flight. */
+  #truncations = 0;
 
   /** The index starts empty. If the file exists, it is replaced unless `load` is called. */
-  constructor(path: () => string, handles: FileHandles, exists: boolean) {
-    this.#path = path;
-    this.#handles = handles;
+  constructor(files: FileQueue, exists: boolean) {
+    this.#files = files;
     this.#isFileStale = exists;
   }
 
@@ -42,9 +42,13 @@ export class TransactionIndexFile {
     return this.#size - this.#inFile >= spillEntries * txnEntryBytes;
   }
 
-  /** Loads the file if it matches the checksum, and returns true if it does. Throws DiskError. */
-  load({ size, crc }: FileChecksum): boolean {
-    const content = size === 0 ? noBytes : this.#handles.once(this.#path(), 'read', (file) => file.read(0, size));
+  /** The checksum of all entries, which the file has after the next `spill` call. */
+  get checksum(): FileChecksum {
+    return { size: this.#size, crc: crc32c(this.#bytes.subarray(this.#inFile, this.#size), this.#crc) };
+  }
+
+  /** Loads the content of the file if it matches the checksum, and returns true if it does. */
+  load(content: Buffer, { size, crc }: FileChecksum): boolean {
     if (content.length !== size || crc32c(content) !== crc) return false;
     this.#bytes = content;
     this.#size = size;
@@ -67,26 +71,24 @@ export class TransactionIndexFile {
     this.#size += txnEntryBytes;
   }
 
-  /** Writes the buffered entries and returns the checksum of the file. Throws DiskError. */
-  spill(): FileChecksum {
-    if (this.#size > this.#inFile || this.#isFileStale) {
-      const added = this.#bytes.subarray(this.#inFile, this.#size);
-      // Mark the file as stale while writing. A failed write may leave entries behind, and they would be wrong if the
-      // log were then truncated.
-      this.#isFileStale = true;
-      this.#handles.once(this.#path(), 'write', (file) => {
-        if (added.length > 0) file.write([added], this.#inFile);
-        if (file.size() > this.#size) file.truncate(this.#size);
-      });
-      this.#isFileStale = false;
-      this.#crc = crc32c(added, this.#crc);
-      this.#inFile = this.#size;
-    }
-    return { size: this.#inFile, crc: this.#crc };
+  /** Appends the buffered entries to the file. It must run in the log's FileQueue. Rejects with DiskError. */
+  async spill(path: string): Promise<void> {
+    if (this.#size === this.#inFile && !this.#isFileStale) return;
+    const truncations = this.#truncations;
+    const added = this.#bytes.subarray(this.#inFile, this.#size);
+    // Mark the file as stale while writing. A failed write may leave entries behind, and they would be wrong if the log
+    // were then truncated.
+    this.#isFileStale = true;
+    await this.#files.writeTail(path, added, this.#inFile);
+    if (truncations !== this.#truncations) return;
+    this.#isFileStale = false;
+    this.#crc = crc32c(added, this.#crc);
+    this.#inFile += added.length;
   }
 
   /** Removes the aborted transactions whose marker is at or above the offset. */
   truncate(offset: number): void {
+    this.#truncations++;
     this.#size = countAbortedBelow(this.#bytes.subarray(0, this.#size), offset) * txnEntryBytes;
     if (this.#size >= this.#inFile) return;
     this.#inFile = this.#size;

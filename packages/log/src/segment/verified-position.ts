@@ -7,26 +7,9 @@ import { BatchScan } from './batch-scan.ts';
 import type { Segment } from './segment.ts';
 
 export async function verifiedPositionBefore(segment: Segment, offset: number): Promise<number> {
-  const { position, isIndexed } = segment.positionBefore(offset);
+  const { position, isIndexed } = await segment.positionBefore(offset);
   if (!isIndexed) return position;
   const head = await segment.use('read', (file) => file.readAsync(position, batchHeaderLength));
-  return checked(segment, { offset, position, head });
-}
-
-/** The synchronous version of `verifiedPositionBefore`. */
-export function verifiedPositionBeforeSync(segment: Segment, offset: number): number {
-  const { position, isIndexed } = segment.positionBefore(offset);
-  if (!isIndexed) return position;
-  return checked(segment, { offset, position, head: segment.file('read').read(position, batchHeaderLength) });
-}
-
-interface IndexProbe {
-  readonly offset: number;
-  readonly position: number;
-  readonly head: Buffer;
-}
-
-function checked(segment: Segment, { offset, position, head }: IndexProbe): number {
   if (new BatchScan(head).mayPrecede(offset, segment.baseOffset)) return position;
   // Discard the indexes as corrupt, unless the segment was truncated during the read.
   if (position < segment.writtenBytes) segment.discardIndex(position);

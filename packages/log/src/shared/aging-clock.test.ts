@@ -15,7 +15,7 @@ const checkpoint = '/data/aging-time-checkpoint';
 async function filled() {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300, fileDeleteDelayMs: 0 } });
   for (let i = 0; i < 100; i++)
-    fixture.put(fixture.log(), [`v${i}`], { producerId: 1, producerEpoch: 0, baseSequence: i });
+    await fixture.put(fixture.log(), [`v${i}`], { producerId: 1, producerEpoch: 0, baseSequence: i });
   const { world } = fixture;
   const expire = async (): Promise<{ records: number; producers: number }> => {
     const log = fixture.log();
@@ -150,7 +150,7 @@ async function afterDowntime(retentionMs: number) {
     world.wallStart += ms;
     await fixture.openStore();
   };
-  fixture.put(fixture.log(), ['before']);
+  await fixture.put(fixture.log(), ['before']);
   await recordsAfter(0);
   await stopFor(dayMs);
   return { fixture, world, recordsAfter, stopFor };
@@ -160,7 +160,7 @@ test('records written after a downtime expire on time, also after further restar
   const { fixture, recordsAfter } = await afterDowntime(2 * hourMs);
   expect(await recordsAfter(0)).toBe(1);
   for (const restart of [() => fixture.kill(), () => fixture.restart()]) {
-    fixture.put(fixture.log(), ['after']);
+    await fixture.put(fixture.log(), ['after']);
     await recordsAfter(0.5 * hourMs);
     await restart();
     expect(await recordsAfter(1.5 * hourMs - 1)).toBeGreaterThan(0);
@@ -206,7 +206,7 @@ test('the protection against a jump of years ends after seven days', async () =>
 test('nightly downtime does not accumulate', async () => {
   const { fixture, recordsAfter, stopFor } = await afterDowntime(dayMs);
   for (let day = 0; day < 30; day++) {
-    fixture.put(fixture.log(), ['daily']);
+    await fixture.put(fixture.log(), ['daily']);
     expect(await recordsAfter(8 * hourMs)).toBeLessThanOrEqual(4);
     await stopFor(16 * hourMs);
   }
@@ -215,7 +215,7 @@ test('nightly downtime does not accumulate', async () => {
 
 test('a wrong jump after a downtime is undone without ending the protection of older records', async () => {
   const { fixture, world, recordsAfter } = await afterDowntime(2 * hourMs);
-  fixture.put(fixture.log(), ['after']);
+  await fixture.put(fixture.log(), ['after']);
   world.wallStart += 30 * dayMs;
   expect(await recordsAfter(0)).toBe(2);
   world.wallStart -= 30 * dayMs;
@@ -227,7 +227,7 @@ test('a producer that starts after a downtime expires on time', async () => {
   const { fixture, world } = await afterDowntime(-1);
   world.wallStart += 10 * dayMs;
   await world.run(fixture.store.checkpoint());
-  fixture.put(fixture.log(), ['v'], { producerId: 1, producerEpoch: 0, baseSequence: 0 });
+  await fixture.put(fixture.log(), ['v'], { producerId: 1, producerEpoch: 0, baseSequence: 0 });
   await world.advance(dayMs);
   for (let i = 0; i < 2; i++) await world.run(fixture.store.expireProducers());
   expect(fixture.log().producerCount).toBe(0);
@@ -239,15 +239,15 @@ async function compacted() {
   const fixture = await LogFixture.open({ config: { ...config, minCleanableDirtyRatio: 0 } });
   const { world } = fixture;
   const log = fixture.log();
-  const put = (key: string, value: Buffer | null): void => {
+  const put = async (key: string, value: Buffer | null): Promise<void> => {
     const records = [{ key: Buffer.from(key), value, timestamp: world.clock.wall() }];
     fixture.append(log, Chunks.of(buildBatch({ records })));
-    world.turn();
+    await fixture.write();
     log.updateHighWatermark(log.logEndOffset);
   };
   const tombstonesAfter = async (ms: number): Promise<string[]> => {
     await world.advance(ms);
-    put('other', Buffer.from('v'));
+    await put('other', Buffer.from('v'));
     await world.run(fixture.store.cleaner.cleanFilthiest());
     return (await readBack(fixture, log)).entries.filter(({ value }) => value === null).map(({ key }) => key);
   };
@@ -256,7 +256,7 @@ async function compacted() {
 
 test('a tombstone does not expire when a clock that was set back is corrected', async () => {
   const { world, put, tombstonesAfter } = await compacted();
-  put('key', null);
+  await put('key', null);
   world.wallStart -= dayMs;
   expect(await tombstonesAfter(0)).toEqual(['key']);
   world.wallStart += dayMs;
@@ -266,10 +266,10 @@ test('a tombstone does not expire when a clock that was set back is corrected', 
 
 test('a tombstone does not age by a later jump, and is not delayed by an earlier one', async () => {
   const { world, put, tombstonesAfter } = await compacted();
-  put('before', null);
+  await put('before', null);
   expect(await tombstonesAfter(0)).toEqual(['before']);
   world.wallStart += dayMs;
-  put('after', null);
+  await put('after', null);
   expect(await tombstonesAfter(0)).toEqual(['before', 'after']);
   expect(await tombstonesAfter(2 * hourMs)).toEqual([]);
 });
@@ -291,7 +291,7 @@ async function setBack() {
 
 test('a record with LogAppendTime does not expire when a clock that was set back is corrected', async () => {
   const { fixture, world } = await setBack();
-  fixture.put(fixture.log(), ['v']);
+  await fixture.put(fixture.log(), ['v']);
   fixture.log().updateHighWatermark(1);
   world.wallStart += 30 * dayMs;
   await world.run(fixture.store.runRetention());

@@ -149,13 +149,12 @@ export class AgingClock {
   }
 
   /** Accepts a clock jump if an operator has confirmed it by deleting the checkpoint file. */
-  checkOperatorConfirmation(): void {
-    if (!this.isUnconfirmed) return;
+  async checkOperatorConfirmation(): Promise<void> {
     const { disk } = this.#world;
     for (const directory of this.#directories) {
       // Skip an inaccessible directory, in which all checkpoint files appear to be missing.
-      if (disk.stat(`${directory}/${directoryFiles.recoveryPoints}`) === undefined) continue;
-      if (disk.stat(`${directory}/${directoryFiles.agingTime}`) !== undefined) this.#seen.add(directory);
+      if ((await disk.statAsync(`${directory}/${directoryFiles.recoveryPoints}`)) === undefined) continue;
+      if ((await disk.statAsync(`${directory}/${directoryFiles.agingTime}`)) !== undefined) this.#seen.add(directory);
       else if (this.#seen.has(directory)) return this.confirm(`${directoryFiles.agingTime} was removed`);
     }
   }

@@ -3,6 +3,7 @@ import type { DiskError, Millis, Uuid } from '@tidelog/core';
 import type { CheckpointEntry } from '../core/checkpoint-text.ts';
 import type { FreeSpaceMonitor } from './free-space-monitor.ts';
 import { LogOfflineError } from './log-offline-error.ts';
+import { Semaphore } from './semaphore.ts';
 
 export interface LogDirectory {
   readonly path: string;
@@ -19,6 +20,7 @@ const quickWritesToRecover = 16;
  * A large write gets extra time in proportion to its size, so that a disk that writes 200 MB/s does not count as slow.
  */
 const slowBytesPerMs = 200_000;
+const maxConcurrentOpens = 16;
 
 /**
  * The health of one log directory: whether it is online, and whether it is slow.
@@ -32,6 +34,8 @@ export class DirectoryHealth {
   readonly explicitOnly: boolean;
   /** Tracks the free space on the directory's disk. */
   readonly freeSpace: FreeSpaceMonitor;
+  /** Limits the files that logs open at once. Otherwise a failover could take one more descriptor for every log. */
+  readonly openFiles: Semaphore = new Semaphore(maxConcurrentOpens);
   onOffline: ((error: LogOfflineError) => void) | undefined;
   /** True if the directory is cordoned and receives no new logs. */
   cordoned = false;
@@ -65,6 +69,11 @@ export class DirectoryHealth {
 
   get slow(): boolean {
     return this.#slow;
+  }
+
+  /** Takes the directory offline because of an error that occurred while `doing` something to a file. */
+  onDiskError(error: DiskError, doing: string): void {
+    this.takeOffline(toOfflineError(error, doing));
   }
 
   takeOffline(error: LogOfflineError): void {

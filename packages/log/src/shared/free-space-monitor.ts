@@ -1,7 +1,7 @@
 /**
- * Monitors the free space on the disk of a log directory. The value is refreshed on every status query, which includes
- * each heartbeat. It is also refreshed when enough bytes were written to reach the next threshold, so a burst of writes
- * cannot fill the disk unnoticed. The owners of the logs decide whether to reject writes.
+ * Monitors the free space on the disk of a log directory. The value is refreshed after every status query, which
+ * includes each heartbeat. It is also refreshed when enough bytes were written to reach the next threshold, so a
+ * burst of writes cannot fill the disk unnoticed. The owners of the logs decide whether to reject writes.
  */
 import { DiskError, type Logger, type World } from '@tidelog/core';
 import { minFreeBytes, bytesUntilNextLevel, nextFreeSpaceLevel, type FreeSpaceLevel } from '../core/free-space.ts';
@@ -24,6 +24,8 @@ export class FreeSpaceMonitor {
   #level: FreeSpaceLevel = 'normal';
   #writable = 0;
   #isFilling = false;
+  #space: DiskSpace = { total: -1, usable: -1 };
+  #query: Promise<void> | undefined;
 
   constructor(options: FreeSpaceMonitorOptions) {
     this.#options = options;
@@ -38,28 +40,39 @@ export class FreeSpaceMonitor {
     return this.#isFilling;
   }
 
-  /** Queries the disk's free space and updates the level. Throws DiskError. */
-  refresh(): DiskSpace {
-    const { world, path, minFreeSpace } = this.#options;
-    const space = world.disk.freeBytes(path);
-    const facts = { free: space.usable, keep: minFreeBytes(minFreeSpace(), space.total) };
-    const before = this.#level;
-    this.#level = nextFreeSpaceLevel(before, facts);
-    this.#isFilling = facts.free < 2 * facts.keep;
-    this.#writable = bytesUntilNextLevel(this.#level, facts);
-    this.#logLevelChange(before, facts);
-    return space;
+  /** The result of the last successful query. Both values are -1 before the first one. */
+  get space(): DiskSpace {
+    return this.#space;
+  }
+
+  /** Queries the disk's free space and updates the level. If a query is in flight, it waits for that one instead. */
+  refresh(): Promise<void> {
+    return (this.#query ??= this.#measure().finally(() => (this.#query = undefined)));
   }
 
   onWritten(bytes: number): void {
     this.#writable -= bytes;
-    if (this.#writable >= 0) return;
+    if (this.#writable < 0) void this.refresh();
+  }
+
+  async #measure(): Promise<void> {
+    const { world, path, minFreeSpace } = this.#options;
+    const writableBefore = this.#writable;
     try {
-      this.refresh();
+      this.#space = await world.disk.freeBytesAsync(path);
     } catch (error) {
       // Ignore the error: if the disk has failed, the next write reports it.
-      if (!(error instanceof DiskError)) throw error;
+      if (error instanceof DiskError) return;
+      throw error;
     }
+    const facts = { free: this.#space.usable, keep: minFreeBytes(minFreeSpace(), this.#space.total) };
+    const before = this.#level;
+    this.#level = nextFreeSpaceLevel(before, facts);
+    this.#isFilling = facts.free < 2 * facts.keep;
+    // The result may not include the bytes that were written during the query.
+    const writtenSince = Number.isFinite(writableBefore) ? writableBefore - this.#writable : 0;
+    this.#writable = bytesUntilNextLevel(this.#level, facts) - writtenSince;
+    this.#logLevelChange(before, facts);
   }
 
   #logLevelChange(before: FreeSpaceLevel, { free, keep }: { readonly free: number; readonly keep: number }): void {

@@ -5,14 +5,11 @@ export class LogOfflineError extends Error {
   readonly path: string;
   /** The byte position of the problem in the file, if known. */
   readonly position: number | undefined;
-  /** True if a retry may succeed. */
-  readonly isTransient: boolean;
 
   constructor(detail: string, where: LogOfflineWhere) {
     super(detail, { cause: where.cause });
     this.path = where.path;
     this.position = where.position;
-    this.isTransient = where.isTransient ?? false;
   }
 }
 
@@ -26,7 +23,6 @@ interface LogOfflineWhere {
   readonly path: string;
   readonly position?: number;
   readonly cause?: unknown;
-  readonly isTransient?: boolean;
 }
 
 /** Data that was valid when it was written is corrupt. Only the operation that found it fails. */

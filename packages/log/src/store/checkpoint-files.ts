@@ -1,10 +1,8 @@
 /**
  * Writes the checkpoint files of one log directory: recovery points, log start offsets, high watermarks and the aging
- * time. Periodic writes are asynchronous. A synchronous write happens at shutdown and when a deleted log's name is
- * reused, and it supersedes an asynchronous write in flight. Unchanged files are skipped, so an idle broker rarely
- * syncs.
+ * time. Unchanged files are skipped, so an idle broker rarely syncs.
  *
- *   asynchronous write   fill <name>.next ─▶ sync ─▶ rename, unless superseded ─▶ sync the directory
+ *   fill <name>.next ─▶ sync ─▶ rename ─▶ sync the directory
  */
 import type { Disk } from '@tidelog/core';
 import type { AgingCheckpoint } from '../core/aging-time.ts';
@@ -29,37 +27,22 @@ export class CheckpointFiles {
   readonly #directory: string;
   /** The durable content of each file, by path. A file that is being written or was never written has no entry. */
   readonly #durable = new Map<string, string>();
-  #writes = 0;
 
   constructor(disk: Disk, directory: string) {
     this.#disk = disk;
     this.#directory = directory;
   }
 
-  /** Writes the checkpoints synchronously. Throws DiskError. */
-  writeNow(checkpoints: DirectoryCheckpoints): void {
-    this.#writes++;
-    for (const { path, text } of this.#changed(checkpoints)) {
-      this.#durable.delete(path);
-      this.#disk.replaceFile(path, Buffer.from(text));
-      this.#durable.set(path, text);
-    }
-  }
-
-  /** Writes the checkpoints asynchronously. Calls must not overlap. Returns false if superseded. Throws DiskError. */
-  async write(checkpoints: DirectoryCheckpoints): Promise<boolean> {
-    const mine = ++this.#writes;
+  /** Writes the checkpoints. Calls must not overlap. Rejects with DiskError. */
+  async write(checkpoints: DirectoryCheckpoints): Promise<void> {
     const changed = this.#changed(checkpoints);
     for (const file of changed) await this.#fill(file);
-    if (mine !== this.#writes) return false;
     for (const { path } of changed) {
       this.#durable.delete(path);
-      this.#disk.rename(nextOf(path), path);
+      await this.#disk.renameAsync(nextOf(path), path);
     }
     if (changed.length > 0) await this.#disk.syncDirectory(this.#directory);
-    if (mine !== this.#writes) return false;
     for (const { path, text } of changed) this.#durable.set(path, text);
-    return true;
   }
 
   #changed({ recoveryPoints, logStarts, highWatermarks, agingTime }: DirectoryCheckpoints): CheckpointFile[] {
@@ -74,13 +57,13 @@ export class CheckpointFiles {
   }
 
   async #fill({ path, text }: CheckpointFile): Promise<void> {
-    const file = this.#disk.open(nextOf(path), 'write');
+    const file = await this.#disk.openAsync(nextOf(path), 'write');
     try {
-      file.truncate(0);
+      if (file.size() > 0) await file.truncateAsync(0);
       await file.writeAsync([Buffer.from(text)], 0);
       await file.sync();
     } finally {
-      file.close();
+      await file.closeAsync();
     }
   }
 }

@@ -3,14 +3,14 @@ import { expect, test } from 'vitest';
 import type { PartitionLog } from '../partition/partition-log.ts';
 import { LogFixture, topicId } from '../testing/log-fixture.ts';
 
-function fillAndEmpty(fixture: LogFixture, log: PartitionLog): void {
-  fixture.put(log, ['a', 'b', 'c']);
+async function fillAndEmpty(fixture: LogFixture, log: PartitionLog): Promise<void> {
+  await fixture.put(log, ['a', 'b', 'c']);
   log.updateHighWatermark(3);
   log.incrementLogStartOffset(3, 'DeleteRecords');
 }
 
 async function offsetsAfterKill(fixture: LogFixture, log: PartitionLog): Promise<number[]> {
-  fixture.put(log, ['d']);
+  await fixture.put(log, ['d']);
   const { logStartOffset, highWatermark, logEndOffset } = await fixture.kill();
   return [logStartOffset, highWatermark, logEndOffset];
 }
@@ -23,7 +23,7 @@ test('a log that returns to a directory after a restart does not inherit its ear
     fixture.store.create({ topic: 't', topicId, partition, config, directory });
   // The additional logs make this directory the last one to finish loading.
   for (let partition = 1; partition < 10; partition++) create(b, partition);
-  fillAndEmpty(fixture, create(b));
+  await fillAndEmpty(fixture, create(b));
   await world.run(fixture.store.checkpoint());
   await world.run(fixture.store.delete('t', 0));
   create(a);
@@ -32,15 +32,14 @@ test('a log that returns to a directory after a restart does not inherit its ear
   expect(await offsetsAfterKill(fixture, create(b))).toEqual([0, 0, 1]);
 });
 
-test('a log that is created and deleted during a checkpoint leaves no offsets for a recreated log', async () => {
+test('a log that is deleted during a checkpoint leaves no offsets for a recreated log', async () => {
   const fixture = await LogFixture.open();
   // After a restart, the first checkpoint rewrites every file.
   await fixture.restart();
   const { world, store } = fixture;
   await world.run(store.delete('t', 0));
+  await fillAndEmpty(fixture, fixture.log());
   const saved = store.checkpoint();
-  await Promise.resolve();
-  fillAndEmpty(fixture, fixture.log());
   const rename = world.disk.rename.bind(world.disk);
   let deleted: Promise<void> | undefined;
   world.disk.rename = (from, to) => {

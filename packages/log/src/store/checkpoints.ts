@@ -13,6 +13,7 @@ export interface CheckpointsOptions {
   readonly points: CleanPoints;
   readonly directories: readonly DirectoryHealth[];
   readonly aging: AgingClock;
+  /** Returns the logs that have a directory under their name. */
   readonly logs: () => Iterable<LogState>;
 }
 
@@ -39,14 +40,8 @@ export class Checkpoints {
 
   /** Writes the checkpoints of all online directories asynchronously. The next call retries a failed write. */
   async write(): Promise<void> {
-    for (const health of this.#directories.keys()) {
-      if (health.offline !== undefined || this.#closed) continue;
-      try {
-        await this.save(health);
-      } catch (error) {
-        this.#onFailed(health, error);
-      }
-    }
+    const online = [...this.#directories.keys()].filter(({ offline }) => offline === undefined);
+    if (!this.#closed) await Promise.all(online.map((health) => this.trySave(health)));
   }
 
   /** Resolves when the directory's current offsets are durable. Rejects with DiskError. */
@@ -54,12 +49,10 @@ export class Checkpoints {
     return this.#directories.get(health)?.saving.request() ?? Promise.resolve();
   }
 
-  /** Writes the directory's checkpoints synchronously. Returns false if any write failed. */
-  writeNow(health: DirectoryHealth): boolean {
+  /** Like `save`, but logs a failure and returns false. */
+  async trySave(health: DirectoryHealth): Promise<boolean> {
     try {
-      this.#directories.get(health)?.files.writeNow(this.#checkpointsOf(health));
-      this.#options.points.write(health);
-      health.staleCheckpointEntries.clear();
+      await this.save(health);
       return true;
     } catch (error) {
       this.#onFailed(health, error);
@@ -67,22 +60,23 @@ export class Checkpoints {
     }
   }
 
-  /** Resolves when no asynchronous write is in flight. */
+  /** Stops the periodic writes, and resolves when no write is in flight. */
   async close(): Promise<void> {
     this.#closed = true;
     for (const { saving } of this.#directories.values()) await saving.idle();
   }
 
   async #save(health: DirectoryHealth, files: CheckpointFiles): Promise<void> {
-    let stale = [...health.staleCheckpointEntries];
-    // A retry writes newer offsets. They are at least as high as these, unless the log was truncated.
-    const saves = [...this.#options.logs()]
-      .filter(({ directory }) => directory === health)
-      .map(({ checkpoint }) => checkpoint.beginSave());
-    // Retry a superseded write, because the synchronous write that superseded it may have failed.
-    while (!(await files.write(this.#checkpointsOf(health)))) stale = [...health.staleCheckpointEntries];
+    const stale = [...health.staleCheckpointEntries];
+    const logs = [...this.#options.logs()].filter(({ directory }) => directory === health);
+    const saves = logs.map(({ checkpoint }) => checkpoint.beginSave());
+    const checkpoints = this.#checkpointsOf(health);
+    // The offsets must not reach the disk before the truncations and deletions that they reflect. A queue that lacks
+    // resources is not awaited, because recovery treats its steps as lost in a power failure.
+    await Promise.allSettled(logs.flatMap((log) => (log.files.isIdle ? [] : [log.files.settled()])));
+    await files.write(checkpoints);
     for (const onSaved of saves) onSaved();
-    this.#options.points.write(health);
+    await this.#options.points.write(health);
     for (const name of stale) health.staleCheckpointEntries.delete(name);
   }
 
@@ -92,7 +86,7 @@ export class Checkpoints {
     const logStarts: CheckpointEntry[] = [];
     const lost = new Map(health.lostLogs);
     for (const state of this.#options.logs()) {
-      if (state.directory !== health && state.formerDirectory !== health) continue;
+      if (state.directory !== health && (state.formerDirectory !== health || state.status.isClosed)) continue;
       const { topic, partition } = state.identity;
       const { recoveryPoint, highWatermark, start } = state.checkpoint.offsets;
       recoveryPoints.push({ topic, partition, offset: recoveryPoint });

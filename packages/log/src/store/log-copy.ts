@@ -37,11 +37,11 @@ export class LogCopy {
   /** The names of the files that were written since they were copied. */
   readonly #written = new Set<string>();
 
-  /** The directory at `path` must exist. Any files in it are treated as outdated. Throws DiskError. */
-  constructor(state: LogState, path: string) {
+  /** The directory at `path` must exist. `existing` names the files in it, which are treated as outdated. */
+  constructor(state: LogState, path: string, existing: readonly string[]) {
     this.#state = state;
     this.#path = path;
-    for (const name of state.context.world.disk.list(path)) {
+    for (const name of existing) {
       this.#files.set(name, { segment: undefined, bytes: 0 });
       this.#written.add(name);
     }
@@ -68,16 +68,25 @@ export class LogCopy {
     return segment.baseOffset + Math.floor((records * this.#copiedBytesOf(segment)) / segment.writtenBytes);
   }
 
-  /** Returns true if the copy equals the log. The result holds only until the caller yields. Throws DiskError. */
-  isComplete(): boolean {
-    const { outdated, obsolete } = this.#differences();
-    return outdated.size === 0 && obsolete.length === 0 && !this.#state.context.handles.isBusyIn(this.#state.path);
+  /** Lists the log's directory. Rejects with DiskError. */
+  listSource(): Promise<string[]> {
+    const { context, files, path } = this.#state;
+    return files.run(() => context.world.disk.listAsync(path));
+  }
+
+  /**
+   * Returns true if the copy equals the log. `listed` is a result of `listSource` that has just arrived, and the result
+   * holds only until the caller yields.
+   */
+  isComplete(listed: readonly string[]): boolean {
+    const { outdated, obsolete } = this.#differences(listed);
+    return outdated.size === 0 && obsolete.length === 0 && !this.#state.files.isBusy;
   }
 
   /** Copies the current differences and syncs them. Rejects with DiskError. */
   async update(onCopied: OnCopied): Promise<void> {
     const { disk } = this.#state.context.world;
-    const { outdated, obsolete } = this.#differences();
+    const { outdated, obsolete } = this.#differences(await this.listSource());
     for (const name of obsolete) {
       await disk.removeAsync(`${this.#path}/${name}`);
       this.#files.delete(name);
@@ -96,12 +105,10 @@ export class LogCopy {
     return file?.segment === segment ? Math.min(file.bytes, segment.writtenBytes) : 0;
   }
 
-  #differences(): Differences {
-    const { segments, context, path } = this.#state;
+  #differences(listed: readonly string[]): Differences {
+    const { segments } = this.#state;
     const segmentsByName = new Map(segments.all.map((segment) => [nameOf(segment), segment]));
-    const names = new Set(
-      context.world.disk.list(path).filter((name) => segmentsByName.has(name) || isCompanionFile(name)),
-    );
+    const names = new Set(listed.filter((name) => segmentsByName.has(name) || isCompanionFile(name)));
     const outdated = new Map<string, Segment | undefined>();
     for (const name of [...names].sort()) {
       const segment = segmentsByName.get(name);
@@ -113,14 +120,18 @@ export class LogCopy {
   }
 
   async #copy(name: string, segment: Segment | undefined, onCopied: OnCopied): Promise<void> {
-    const source = this.#openSource(name);
-    if (source === undefined) return;
+    const wasWritten = this.#written.delete(name);
+    const source = await this.#openSource(name);
+    if (source === undefined) {
+      if (wasWritten) this.#written.add(name);
+      return;
+    }
     try {
       const file = { segment, bytes: segment === undefined ? 0 : this.#copiedBytesOf(segment) };
       const size = segment?.writtenBytes ?? source.size();
       this.#files.set(name, file);
-      this.#written.delete(name);
-      await this.#state.context.handles.useOnce(`${this.#path}/${name}`, async (target) => {
+      const target = await this.#state.context.handles.open(`${this.#path}/${name}`, 'write');
+      try {
         const buffer = Buffer.allocUnsafe(Math.min(chunkBytes, size - file.bytes));
         while (file.bytes < size) {
           const chunk = await source.readAsync(file.bytes, Math.min(buffer.length, size - file.bytes), buffer);
@@ -137,18 +148,21 @@ export class LogCopy {
         ) {
           throw new DiskError('EIO', source.path, 'is shorter than the records that were written to it');
         }
-        if (target.size() > file.bytes) target.truncate(file.bytes);
+        if (target.size() > file.bytes) await target.truncateAsync(file.bytes);
         await target.sync();
-      });
+      } finally {
+        await target.closeAsync();
+      }
     } finally {
-      source.close();
+      await source.closeAsync();
     }
   }
 
   /** Returns undefined if the file has been deleted since the directory was listed. */
-  #openSource(name: string): DiskFile | undefined {
+  async #openSource(name: string): Promise<DiskFile | undefined> {
+    const { context, files, path } = this.#state;
     try {
-      return this.#state.context.world.disk.open(`${this.#state.path}/${name}`, 'read');
+      return await files.run(() => context.handles.open(`${path}/${name}`, 'read'));
     } catch (error) {
       if (isMissing(error)) return undefined;
       throw error;

@@ -45,6 +45,14 @@ export class LogDirectories {
     for (const health of this.all) health.onOffline = (error) => this.#onOffline(health, error);
   }
 
+  /** Measures the free space of all online directories. */
+  async refresh(): Promise<void> {
+    await Promise.all(
+      this.all.flatMap(({ offline, freeSpace }) => (offline === undefined ? [freeSpace.refresh()] : [])),
+    );
+  }
+
+  /** Returns the last measured free space, and starts a new measurement. */
   statuses(): DirectoryStatus[] {
     return [...this.all.map((health) => this.#statusOf(health)), ...this.#unreadable];
   }
@@ -127,7 +135,8 @@ export class LogDirectories {
   #statusOf(health: DirectoryHealth): DirectoryStatus {
     const { path, directoryId, offline, cordoned, freeSpace } = health;
     if (offline !== undefined) return { path, directoryId, cordoned, error: offline.message, ...offlineStatus };
-    const { total, usable } = freeSpace.refresh();
+    void freeSpace.refresh();
+    const { total, usable } = freeSpace.space;
     return {
       path,
       directoryId,

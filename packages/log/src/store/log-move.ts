@@ -68,20 +68,20 @@ export class LogMove {
    */
   async run(onBytes: (bytes: number) => void): Promise<void> {
     const { state } = this.open;
-    const { handles } = state.context;
+    const { disk } = state.context.world;
     using move = await state.maintenance.acquireForMove(this.#stopping.signal);
     if (move === undefined) return;
     try {
       this.#check();
-      const copy = new LogCopy(state, this.futurePath);
+      const copy = new LogCopy(state, this.futurePath, await disk.listAsync(this.futurePath));
       this.#copy = copy;
-      handles.onWritten = (path) => copy.onWritten(path);
-      await state.context.world.disk.syncDirectory(this.destination.path);
+      state.files.watchWrites((path) => copy.onWritten(path));
+      await disk.syncDirectory(this.destination.path);
       while (!(await this.#pass(copy, onBytes)));
     } catch (error) {
       if (!(error instanceof MoveInterrupted) && !state.status.isClosed) throw error;
     } finally {
-      handles.onWritten = undefined;
+      state.files.watchWrites(undefined);
     }
   }
 
@@ -113,8 +113,9 @@ export class LogMove {
     await log.whilePaused(async () => {
       for (let pass = 0; pass < pausedPassesMax; pass++) {
         await copy.update(onCopied);
+        const listed = await copy.listSource();
         this.#check();
-        if (copy.isComplete() && !startsInsidePendingBatch(state)) return this.#switchDirectories();
+        if (copy.isComplete(listed) && !startsInsidePendingBatch(state)) return this.#switchDirectories();
       }
     });
     if (this.movedPath === undefined) await this.#wait();
@@ -163,7 +164,10 @@ export class LogMove {
     state.beginMove(destination, this.futurePath);
     if (!(await this.#complete(source, () => disk.syncDirectory(source.path)))) return;
     if (!(await this.#complete(destination, () => destination.saveCheckpoints?.()))) return;
-    const rename = (): undefined => {
+    const rename = async (): Promise<void> => {
+      // Queued operations use the old paths.
+      while (!state.files.isIdle) await state.files.settled();
+      if (!state.status.isOnline) return;
       const path = `${destination.path}/${state.name}`;
       disk.rename(this.futurePath, path);
       state.relocate(destination, path);

@@ -2,7 +2,7 @@ import type { DiskErrorCode, MemoryDisk } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import type { PartitionLog } from '../partition/partition-log.ts';
-import { LogFixture, readAll, type FixtureOptions } from '../testing/log-fixture.ts';
+import { batch, LogFixture, readAll, type FixtureOptions } from '../testing/log-fixture.ts';
 
 const partition = { topic: 't', partition: 0 };
 
@@ -24,6 +24,7 @@ class Moving {
     for (let i = 0; i < 6; i++) {
       fixture.leaderEpoch = i < 3 ? 0 : 1;
       moving.put();
+      await fixture.write();
     }
     await fixture.world.run(moving.log.flush());
     await fixture.world.run(fixture.world.disk.syncDirectory('/'));
@@ -53,7 +54,9 @@ class Moving {
 
   put(): void {
     const input = { producerId: 7, producerEpoch: 0, baseSequence: this.#sequence };
-    if (this.fixture.put(this.log, [`record ${this.#sequence}`], input).kind === 'accepted') this.#sequence++;
+    const records = batch([`record ${this.#sequence}`], { timestamp: this.fixture.world.clock.wall(), ...input });
+    if (this.fixture.append(this.log, records).kind === 'accepted') this.#sequence++;
+    this.fixture.world.turn();
   }
 
   /** Runs event loop iterations until the condition holds, with a few appends in between. */
@@ -64,7 +67,8 @@ class Moving {
       if (step % appendEvery === 0) this.put();
       if (step % 500 === 0) world.now += 200;
       world.turn();
-      await Promise.resolve();
+      // A disk operation of the log takes about this many microtasks.
+      for (let tick = 0; tick < 6; tick++) await Promise.resolve();
     }
   }
 
@@ -72,6 +76,7 @@ class Moving {
     let hasMoved = false;
     this.moves.onMoved = () => (hasMoved = true);
     await this.until(() => hasMoved, options);
+    await this.fixture.write();
     await this.fixture.world.settle();
   }
 
@@ -107,7 +112,7 @@ test('a log moves while it is written to, and its original is deleted once the n
   const source = moving.log.directoryId;
   expect(moving.moves.request(partition, '/b/')).toBe(ErrorCode.NONE);
   expect(moving.moves.futureLogs()).toMatchObject([{ ...partition, sizeInBytes: 0, offsetLag: 5 }]);
-  await moving.finish({ appendEvery: 25 });
+  await moving.finish({ appendEvery: 10 });
   expect(moving.log.path).toBe('/b/t-0');
   expect(moving.log.logEndOffset).toBeGreaterThan(12);
   await moving.expectRecordsUpTo(moving.log.nextOffset);

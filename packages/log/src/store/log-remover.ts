@@ -1,23 +1,32 @@
 /**
  * Renames the directories of deleted and stray logs, and removes those of deleted logs asynchronously, one at a time. A
- * rename that fails for lack of disk space or file descriptors is retried. Until it succeeds, the log's name cannot be
- * reused, but the other logs in the directory keep working.
+ * rename that fails for lack of disk space or file descriptors is retried. Until it succeeds, a new log with the same
+ * name cannot create its files there, but the other logs in the directory keep working.
  */
 import { DiskError, sleep } from '@tidelog/core';
 import type { CleanPoints } from '../compaction/clean-points.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import { asOffline } from './directory-files.ts';
-import type { LogOfflineError } from '../shared/log-offline-error.ts';
+import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogState } from '../partition/log-state.ts';
 
 /** The retry interval while disk space or file descriptors are exhausted. */
 const retryMs = 1000;
 
+/** A removed log whose directory has not been renamed yet. */
+interface PendingRename {
+  readonly state: LogState;
+  /** Rejects with DiskError. */
+  readonly done: Promise<void>;
+}
+
 export class LogRemover {
   readonly #context: LogContext;
   readonly #points: CleanPoints;
-  /** The names of removed logs whose directories have not been renamed yet. */
-  readonly #unmoved = new Set<string>();
+  /** In the order of the removals. A name can occur several times if logs are recreated and removed quickly. */
+  readonly #pending = new Set<PendingRename>();
+  /** The last pending rename of each name, by the path of its log directory and the name. */
+  readonly #lastByPath = new Map<string, PendingRename>();
   #closed = false;
 
   constructor(context: LogContext, points: CleanPoints) {
@@ -25,27 +34,39 @@ export class LogRemover {
     this.#points = points;
   }
 
-  /** Returns true if a removed log's directory still has this name. */
-  isNameInUse(name: string): boolean {
-    return this.#unmoved.has(name);
+  /** Yields the removed logs that still have their name on disk, and that a restart would therefore open. */
+  *pendingLogs(): Generator<LogState, void, undefined> {
+    for (const { state } of this.#pending) yield state;
   }
 
-  /**
-   * Renames a log's directory, immediately if possible. Resolves when that is durable. Rejects with LogOfflineError.
-   */
+  /** Resolves when no log that has been removed so far has this name in the directory. Rejects with DiskError. */
+  whenNameIsFree(directory: DirectoryHealth, name: string): Promise<void> {
+    return this.#lastByPath.get(`${directory.path}/${name}`)?.done ?? Promise.resolve();
+  }
+
+  /** Renames the directory of a closed log. Resolves when that is durable. Rejects with LogOfflineError. */
   async move(state: LogState, path: string): Promise<void> {
-    this.#unmoved.add(state.name);
+    const { directory, name } = state;
+    const key = `${directory.path}/${name}`;
+    const rename = async (earlier: Promise<void>): Promise<void> => {
+      await earlier;
+      await Promise.allSettled([state.files.settled()]);
+      if (state.hasDirectory) await this.#retry(state, () => this.#context.world.disk.renameAsync(state.path, path));
+      this.#pending.delete(pending);
+      if (this.#lastByPath.get(key) === pending) this.#lastByPath.delete(key);
+      directory.staleCheckpointEntries.add(name);
+    };
+    const pending: PendingRename = { state, done: rename(this.whenNameIsFree(directory, name)) };
+    this.#pending.add(pending);
+    this.#lastByPath.set(key, pending);
     try {
-      for (
-        let failed = await this.#tryMove(state, path);
-        failed !== undefined;
-        failed = await this.#tryMove(state, path)
-      ) {
-        await sleep(this.#context.world, retryMs);
-        if (this.#closed || state.directory.offline !== undefined) throw failed;
-      }
-    } finally {
-      this.#unmoved.delete(state.name);
+      await pending.done;
+      await this.#retry(state, async () => {
+        await this.#points.write(directory);
+        await this.#context.world.disk.syncDirectory(directory.path);
+      });
+    } catch (error) {
+      throw asOffline(error, state.path);
     }
   }
 
@@ -61,29 +82,26 @@ export class LogRemover {
     });
   }
 
-  /** Resolves when all queued removals have finished. */
+  /** Stops retrying, and resolves when all queued renames and removals have finished. */
   async close(): Promise<void> {
     this.#closed = true;
+    await Promise.allSettled([...this.#pending].map(({ done }) => done));
     await this.#context.removals.run(() => Promise.resolve());
   }
 
-  /** Attempts the rename. Returns the error if it is retriable, and throws LogOfflineError for any other failure. */
-  async #tryMove({ name, path: from, directory }: LogState, to: string): Promise<LogOfflineError | undefined> {
+  /** Runs a step, and retries it while resources are exhausted. Any other error takes the directory offline. */
+  async #retry({ path, directory }: LogState, step: () => Promise<void>): Promise<void> {
     const { world, logger } = this.#context;
-    try {
-      if (this.#unmoved.has(name)) world.disk.rename(from, to);
-      this.#unmoved.delete(name);
-      this.#points.write(directory);
-      await world.disk.syncDirectory(directory.path);
-      return undefined;
-    } catch (error) {
-      const offline = asOffline(error, from);
-      if (error instanceof DiskError && error.isResourceExhausted) {
-        logger.warn({ path: from, code: error.code }, 'failed to rename the directory of a removed log; retrying');
-        return offline;
+    for (;;) {
+      try {
+        return await step();
+      } catch (error) {
+        if (!(error instanceof DiskError)) throw error;
+        if (!error.isResourceExhausted) directory.takeOffline(asOffline(error, path));
+        if (this.#closed || directory.offline !== undefined) throw error;
+        logger.warn({ path, code: error.code }, 'failed to rename the directory of a removed log; retrying');
+        await sleep(world, retryMs);
       }
-      directory.takeOffline(offline);
-      throw offline;
     }
   }
 }

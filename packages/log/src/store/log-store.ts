@@ -12,7 +12,6 @@ import type { FinishCheckpoint } from '../partition/segment-checkpoint.ts';
 import { AgingClock } from '../shared/aging-clock.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext, LogStoreStats, ProducerRules } from '../shared/log-context.ts';
-import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { Checkpoints } from './checkpoints.ts';
 import { createContext } from './create-context.ts';
 import {
@@ -87,7 +86,7 @@ export class LogStore {
       logger,
       points: this.cleaner.points,
       directories,
-      logs,
+      logs: () => [...this.#remover.pendingLogs(), ...logs()].filter(({ hasDirectory }) => hasDirectory),
       aging: this.aging,
     });
     for (const health of this.logDirs.all) health.saveCheckpoints = () => this.#checkpoints.save(health);
@@ -106,10 +105,11 @@ export class LogStore {
       // checkpoint a clock jump now, so that after a crash the records written from here on still count as newer than
       // the jump.
       const facts = found[index];
-      if (facts !== undefined && (facts.lacksCheckpoints || hasJumped)) store.#checkpoints.writeNow(health);
+      if (facts !== undefined && (facts.lacksCheckpoints || hasJumped)) await store.#checkpoints.trySave(health);
     }
     // Checkpoint the recovered data, so that another crash does not read it again.
     await store.#checkpointSegments(options.config.recoveryConcurrency ?? 2);
+    await store.logDirs.refresh();
     const known = found.flatMap((facts) => facts?.cleanBrokerEpoch ?? []);
     if (known.length === found.length && known.length > 0) store.#previousBrokerEpoch = Math.min(...known);
     return store;
@@ -132,23 +132,20 @@ export class LogStore {
     return this.#logs.get(partitionDirectoryName({ topic, partition }))?.log;
   }
 
-  /** Creates a log, or returns the existing one. Throws LogOfflineError if no directory can hold it. */
+  /**
+   * Creates a log, or returns the existing one. The log is usable at once, and its writes wait for its files to be
+   * created. Throws LogOfflineError if no directory can hold it.
+   */
   create(options: CreateLog): PartitionLog {
     const { topic, topicId, partition, config } = options;
     if (!isLegalTopicName(topic)) throw new Error(`invalid topic name ${JSON.stringify(topic)}`);
     const known = this.#logs.get(partitionDirectoryName({ topic, partition }));
     if (known !== undefined) return this.#adopt(known, options);
-    this.#checkName(partitionDirectoryName({ topic, partition }));
     const health = this.logDirs.pick(
       options.directory ?? this.moves.takePreferred(partitionDirectoryName({ topic, partition })),
     );
-    this.#removeStaleCheckpointEntries(health, partitionDirectoryName({ topic, partition }));
     const state = new LogState({ topic, topicId, partition }, config, this.#context, health);
-    try {
-      this.#createFiles(state);
-    } catch (error) {
-      throw asOffline(error, state.path);
-    }
+    this.#createFiles(state);
     state.configure(config);
     const log = new PartitionLog(state, { isRecovered: false, hasUnsavedState: false, isMetadataUnsynced: true });
     this.#add({ log, state });
@@ -217,9 +214,9 @@ export class LogStore {
   }
 
   /** Writes the checkpoint files of all directories. Call it every log.flush.offset.checkpoint.interval.ms. */
-  checkpoint(): Promise<void> {
-    this.aging.checkOperatorConfirmation();
-    return this.#checkpoints.write();
+  async checkpoint(): Promise<void> {
+    if (this.aging.isUnconfirmed) await this.aging.checkOperatorConfirmation();
+    await this.#checkpoints.write();
   }
 
   /**
@@ -236,7 +233,7 @@ export class LogStore {
   async close({ brokerEpoch }: { readonly brokerEpoch: number }): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
-    await Promise.all([this.cleaner.stop(), this.moves.close(), this.#checkpointingSegments]);
+    await Promise.all([this.cleaner.stop(), this.moves.close(), this.#remover.close(), this.#checkpointingSegments]);
     await this.#checkpoints.close();
     await Promise.all(this.logDirs.all.map((health) => this.#closeDirectory(health, brokerEpoch)));
     await Promise.all([this.#remover.close(), this.#context.segmentCopies.run(() => Promise.resolve())]);
@@ -306,31 +303,15 @@ export class LogStore {
     return log;
   }
 
-  #checkName(name: string): void {
-    if (!this.#remover.isNameInUse(name)) return;
-    throw new LogOfflineError(`cannot create log ${name}: the directory of the deleted log has not been renamed yet`, {
-      path: name,
-      isTransient: true,
-    });
-  }
-
-  /** Removes the checkpoint entries of a deleted log, so that a new log with the same name does not inherit them. */
-  #removeStaleCheckpointEntries(health: DirectoryHealth, name: string): void {
-    if (health.lostLogs.delete(name)) health.staleCheckpointEntries.add(name);
-    if (health.staleCheckpointEntries.has(name)) this.#checkpoints.writeNow(health);
-    if (!health.staleCheckpointEntries.has(name)) return;
-    throw new LogOfflineError(`cannot create the log: failed to write the checkpoint files in ${health.path}`, {
-      path: health.path,
-      isTransient: true,
-    });
-  }
-
   #createFiles(state: LogState): void {
-    this.#world.disk.makeDirectory(state.path);
-    state.writeMetadata();
-    const first = state.newSegment(0);
-    first.create();
-    state.segments.load([first]);
+    const { directory, name } = state;
+    if (directory.lostLogs.delete(name)) directory.staleCheckpointEntries.add(name);
+    const nameIsFree = this.#remover.whenNameIsFree(directory, name);
+    state.create(async () => {
+      await nameIsFree;
+      // Remove the checkpoint entries of a deleted log, so that the new log does not inherit them.
+      if (directory.staleCheckpointEntries.has(name)) await this.#checkpoints.save(directory);
+    });
   }
 
   #detach(open: OpenLog | undefined, renamed: typeof strayDirectoryName): DetachedLog | undefined {
@@ -341,7 +322,6 @@ export class LogStore {
     if (this.#logs.get(name) === open) this.#logs.delete(name);
     directory.logCount--;
     log.abandon();
-    directory.staleCheckpointEntries.add(name);
     const path = `${directory.path}/${renamed(state.identity, randomUuid(this.#world.random))}`;
     return { state, path, durable: this.#remover.move(state, path) };
   }
@@ -378,7 +358,7 @@ export class LogStore {
     const isUnclean = logs.some((one) => one.state.status.hasFailed || duplicates.includes(one));
     try {
       await forEachConcurrently(logs, 8, ({ log }) => log.close());
-      if (this.#checkpoints.writeNow(health) && !isUnclean)
+      if ((await this.#checkpoints.trySave(health)) && !isUnclean)
         writeCleanMarker(this.#world.disk, health.path, brokerEpoch);
     } catch (error) {
       this.#logger.error({ directory: health.path, error: String(error) }, 'failed to close a log directory cleanly');

@@ -5,15 +5,15 @@ test.each([{ segmentMs: 1 }, { segmentIndexBytes: 4 }, { segmentBytes: 100 }])(
   'a topic with %j stops rolling at max.log.segments, and other logs can still roll once',
   async (config) => {
     const fixture = await LogFixture.open({ config, store: { maxSegments: () => 5 } });
-    const fill = (partition: number) => {
+    const fill = async (partition: number) => {
       const log = fixture.log(partition);
       for (let i = 0; i < 20; i++) {
         fixture.append(log, batch(['v'], { timestamp: fixture.world.clock.wall() + 10 * i }));
-        fixture.world.turn();
+        await fixture.write();
       }
       return log;
     };
-    expect([fill(0).segmentCount, fill(1).segmentCount]).toEqual([5, 2]);
+    expect([(await fill(0)).segmentCount, (await fill(1)).segmentCount]).toEqual([5, 2]);
     expect(fixture.warnings).toEqual([expect.stringContaining('max.log.segments')]);
     expect((await readAll(fixture.world, await fixture.restart())).next).toBe(20);
   },

@@ -55,22 +55,22 @@ export class CompactionModel {
   }
 
   /** Appends one batch or marker. */
-  step(log: PartitionLog): void {
+  async step(log: PartitionLog): Promise<void> {
     const dice = this.#random.below(10);
-    if (dice < 6) this.#append(log, -1, false);
-    else if (dice < 7) this.#append(log, 100 + this.#random.below(3), false);
-    else if (dice < 9) this.#append(log, 200 + this.#random.below(3), true);
-    else this.endOne(log);
+    if (dice < 6) await this.#append(log, -1, false);
+    else if (dice < 7) await this.#append(log, 100 + this.#random.below(3), false);
+    else if (dice < 9) await this.#append(log, 200 + this.#random.below(3), true);
+    else await this.endOne(log);
   }
 
   /** Commits or aborts one open transaction. Returns false if none is open. */
-  endOne(log: PartitionLog): boolean {
+  async endOne(log: PartitionLog): Promise<boolean> {
     const [producerId] = this.#open.keys();
     if (producerId === undefined) return false;
     const committed = this.#random.below(2) === 0;
     const timestamp = this.#fixture.world.clock.wall();
     const marker = buildEndTxnMarker({ producerId, producerEpoch: 0, coordinatorEpoch: 1, committed, timestamp });
-    this.#accept(log, marker, 'coordinator');
+    await this.#accept(log, marker, 'coordinator');
     const positions = new Set(this.#open.get(producerId));
     this.#open.delete(producerId);
     if (committed) return true;
@@ -85,7 +85,7 @@ export class CompactionModel {
     return latestOf(this.written.filter(({ offset }) => offset < upTo));
   }
 
-  #append(log: PartitionLog, producerId: number, isTransactional: boolean): void {
+  async #append(log: PartitionLog, producerId: number, isTransactional: boolean): Promise<void> {
     const random = this.#random;
     const { world } = this.#fixture;
     world.now += random.below(50);
@@ -102,7 +102,7 @@ export class CompactionModel {
       codec: this.#codecs[random.below(this.#codecs.length)] ?? 'none',
       ...(producerId < 0 ? {} : { producerId, producerEpoch: 0, baseSequence, isTransactional }),
     };
-    const firstOffset = this.#accept(log, buildBatch(input), 'coordinator');
+    const firstOffset = await this.#accept(log, buildBatch(input), 'coordinator');
     if (producerId >= 0) this.#sequences.set(producerId, baseSequence + count);
     const offsets: number[] = [];
     for (const [index, { key, value, timestamp }] of records.entries()) {
@@ -119,10 +119,10 @@ export class CompactionModel {
     if (isTransactional) this.#open.set(producerId, [...(this.#open.get(producerId) ?? []), ...offsets]);
   }
 
-  #accept(log: PartitionLog, bytes: Buffer, origin: 'client' | 'coordinator'): number {
+  async #accept(log: PartitionLog, bytes: Buffer, origin: 'client' | 'coordinator'): Promise<number> {
     const outcome = this.#fixture.append(log, Chunks.of(bytes), { origin });
     if (outcome.kind !== 'accepted') throw new Error(JSON.stringify(outcome));
-    this.#fixture.world.turn();
+    await this.#fixture.write();
     log.updateHighWatermark(log.logEndOffset);
     return outcome.firstOffset;
   }

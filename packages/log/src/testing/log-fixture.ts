@@ -83,7 +83,7 @@ export class LogFixture {
   /** Simulates a process crash, which the page cache survives, and reopens the store. */
   async kill(): Promise<PartitionLog> {
     this.world.disk.killProcess();
-    this.world.forgetSchedule();
+    await this.#endProcess();
     await this.openStore();
     return this.log();
   }
@@ -91,9 +91,22 @@ export class LogFixture {
   /** Simulates a power failure and reopens the store. Each unsynced sector survives with the given probability. */
   async crash(keepProbability = 0): Promise<PartitionLog> {
     this.world.disk.crash(this.world.random, keepProbability);
-    this.world.forgetSchedule();
+    await this.#endProcess();
     await this.openStore();
     return this.log();
+  }
+
+  /** Lets the background operations of a crashed store fail, so that they cannot change the files of the next one. */
+  async #endProcess(): Promise<void> {
+    const { world, events, warnings } = this;
+    const { fault } = world.disk;
+    const [eventCount, warningCount] = [events.length, warnings.length];
+    world.disk.fault = () => 'EIO';
+    for (let i = 0; i < 20; i++) await world.flushMicrotasks();
+    world.disk.fault = fault;
+    events.length = eventCount;
+    warnings.length = warningCount;
+    world.forgetSchedule();
   }
 
   append(log: PartitionLog, records: Chunks, options: Partial<AppendOptions> = {}): AppendOutcome {
@@ -105,11 +118,21 @@ export class LogFixture {
     });
   }
 
-  /** Appends one batch with these values and ends the event loop iteration, which writes it. */
-  put(log: PartitionLog, values: readonly string[], input: Partial<BatchInput> = {}): AppendOutcome {
+  /** Appends one batch with these values and waits until it is written. */
+  async put(log: PartitionLog, values: readonly string[], input: Partial<BatchInput> = {}): Promise<AppendOutcome> {
     const outcome = this.append(log, batch(values, { timestamp: this.world.clock.wall(), ...input }));
-    this.world.turn();
+    await this.write();
     return outcome;
+  }
+
+  /**
+   * Ends the event loop iteration, which writes the pending appends. If a log must open a file first, this waits for
+   * that, unless the disk is delayed.
+   */
+  async write(): Promise<void> {
+    this.world.turn();
+    const isPending = (): boolean => [...this.store.logs()].some((log) => log.logEndOffset < log.nextOffset);
+    for (let i = 0; i < 200 && isPending(); i++) await this.world.flushMicrotasks();
   }
 }
 

@@ -36,6 +36,7 @@ export async function recoverMetadataLog(options: RecoverLogOptions): Promise<nu
   const { world, log, local, voters, records, formerEpoch = 0 } = options;
   const { disk } = world;
   const snapshots = new SnapshotStore(world, log.path);
+  await log.filesSettled();
   const { initial } = await loadLog({ log, snapshots, configuredVoters: VoterSet.none, committedOffset: 0 });
   const stateFile = new QuorumStateFile(disk, log.path, local.id);
   const known = Math.max(stateFile.read()?.leaderEpoch ?? 0, log.latestEpoch, initial.baseEpoch, formerEpoch);

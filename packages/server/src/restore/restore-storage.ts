@@ -56,6 +56,7 @@ export async function writeMetadataLog(
   const directoryId = readIdentity(world.disk, config.metadataLogDir)?.directoryId ?? '';
   const topic = { topic: '__cluster_metadata', topicId: metadataTopicId, partition: 0 };
   const log = store.create({ ...topic, config: defaultLogConfig, directory: directoryId });
+  await log.filesSettled();
   world.disk.makePrivate(metadataDirOf(config));
   const local = { id: config.nodeId, directoryId };
   const voter = { ...local, endpoints: controllerEndpoints(config), kraftVersions: supportedKraftVersions };

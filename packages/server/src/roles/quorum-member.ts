@@ -12,14 +12,15 @@ import type { NodeOptions, NodeParts } from '../node-parts.ts';
 const metadataTopic = '__cluster_metadata';
 const diskFullRetryMs = 1000;
 
-export function createQuorumMember(
+export async function createQuorumMember(
   parts: NodeOptions & Pick<NodeParts, 'config' | 'store' | 'directoryIdOf' | 'realClusterId' | 'connectionsFor'>,
-): RaftNode {
+): Promise<RaftNode> {
   const { world, logger, metrics, config, store, onFatal } = parts;
   const directoryId = parts.directoryIdOf(config.metadataLogDir);
   const { quorum } = config;
   const traffic = raftTraffic(metrics);
   const log = metadataLog(store, directoryId);
+  await log.filesSettled();
   const metadataDir = `${config.metadataLogDir}/${metadataTopic}-0`;
   try {
     // Restrict the directory to its owner, because the log and its snapshots contain SCRAM credentials and dynamic
