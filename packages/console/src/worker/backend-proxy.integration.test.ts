@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { Kafka } from '@tidelog/client';
 import { must, silentLogger } from '@tidelog/core';
 import { createCluster } from '@tidelog/testing';
@@ -32,4 +34,14 @@ test('a worker that fails causes an error response and log lines, and the next r
   isBroken = false;
   await kafka.producer().send('orders', { value: 'pizza' });
   expect(await (await fetch(url)).json()).toMatchObject({ records: [{ value: { text: 'pizza' } }] });
+});
+
+test('a request that announces a trailer is served', async () => {
+  await using cluster = await createCluster();
+  const admin = must(await openAdmin(adminOptions(), cluster.bootstrap));
+  onTestFinished(() => admin.close());
+  const socket = connect(admin.port, '127.0.0.1');
+  onTestFinished(() => void socket.destroy());
+  socket.write('GET /api/session HTTP/1.1\r\nHost: localhost\r\nTrailer: Expires\r\n\r\n');
+  expect(String(await once(socket, 'data'))).toMatch(/^HTTP\/1.1 200 /);
 });

@@ -114,7 +114,8 @@ export class BackendProxy {
 
   #send(request: FastifyRequest, reply: FastifyReply, caller: Caller): Promise<IncomingMessage> {
     const { world, logger } = this.#options;
-    const { authorization, 'transfer-encoding': _encoding, expect: _expect, ...headers } = request.headers;
+    // The body is forwarded whole, so omit the headers that describe its transfer.
+    const { authorization, 'transfer-encoding': _encoding, expect: _expect, trailer: _, ...headers } = request.headers;
     const body = (request.body as Buffer | undefined) ?? Buffer.alloc(0);
     const { port1, port2 } = new MessageChannel();
     const stream = new PortStream(port1);
@@ -141,9 +142,15 @@ export class BackendProxy {
       })
       .finally(() => this.#inFlight.delete(id));
     const options = { method: request.method, path: request.url, createConnection: () => stream };
-    httpRequest({ ...options, headers: { ...headers, connection: 'close', 'content-length': body.length } }, resolve)
-      .on('error', close)
-      .end(body);
+    try {
+      httpRequest({ ...options, headers: { ...headers, connection: 'close', 'content-length': body.length } }, resolve)
+        .on('error', close)
+        .end(body);
+    } catch (error) {
+      // Node.js does not send every request that it can receive. Throwing would leave `promise` without a handler.
+      reject(error);
+      close();
+    }
     if (reply.raw.destroyed) close();
     reply.raw.once('close', close);
     return promise;
