@@ -175,7 +175,9 @@ export class PartitionReader {
       return { ...failed(partition, ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE), logStartOffset: log.logStartOffset };
     }
     if (lastFetchedEpoch >= 0) {
-      const end = log.endOffsetForEpoch(lastFetchedEpoch);
+      const end = this.isFollower
+        ? log.provenEndOffsetForEpoch(lastFetchedEpoch)
+        : log.endOffsetForEpoch(lastFetchedEpoch);
       if (end.epoch < 0 || end.endOffset < 0) return outOfRange(partition, replica);
       if (end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset) {
         return { ...empty(partition, replica), divergingEpoch: end };

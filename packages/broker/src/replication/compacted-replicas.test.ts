@@ -238,6 +238,41 @@ test('a returning replica detects a tombstone that the leader never received', a
   expect([await contentOf(3), refetches]).toEqual([[], 1]);
 });
 
+test.each([1, 2])(
+  'a leader that copied across the start of an epoch removes %i diverged records from a follower',
+  async (count) => {
+    await start([3, 1]);
+    // Fill the segment, so that the cleaner does not keep the next batch as the last one of a merged segment.
+    await put(['a=1', 'c=1']);
+    const stopped1 = await cluster.stopBroker(1);
+    for (let i = 0; i < count; i++) {
+      const record = { key: Buffer.from('diverged'), value: Buffer.from('1'), timestamp: Date.now() };
+      const records = Chunks.of(buildBatch({ records: [record] }));
+      cluster.broker(3).replicas.appendAndCommit({ topic: 'table', partition: 0, records, timeoutMs: 20_000 });
+    }
+    await until(() => replicaOn(3).logEndOffset === 2 + count, 'broker 3 to write the uncommitted records');
+    const stopped3 = await cluster.stopBroker(3);
+    cluster.controller.fence(3, true);
+    await cluster.startBroker(1, stopped1);
+    cluster.controller.elect(topicId, 0, { leader: 1, isr: [1] });
+    await until(() => cluster.broker(1).replicas.isSettled && replicaOn(1).leaderId === 1, 'broker 1 to lead');
+    for (const entry of ['b=1', 'b=2']) await put([entry]);
+    // Use distinct keys, because a later offset gap would make broker 3 copy the whole partition.
+    for (const key of ['d', 'e', 'f']) {
+      await put([`${key}=1`]);
+      await cluster.broker(1).store.cleaner.cleanFilthiest();
+    }
+    cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, replicas: [3, 1, 2] });
+    await until(() => partition().isr.includes(2), 'broker 2 to join the ISR');
+    expect([1, 2].map((id) => replicaOn(id).log?.epochAt(2))).toEqual([1, 0]);
+    cluster.controller.elect(topicId, 0, { leader: 2 });
+    await cluster.startBroker(3, stopped3);
+    cluster.controller.fence(3, false);
+    await broker3InSync();
+    expect(await contentOf(3)).toEqual(['a=1', 'c=1', 'b=2', 'd=1', 'e=1', 'f=1']);
+  },
+);
+
 /** Adds broker 3 as a replica, and disconnects it from broker 1 as soon as it has fetched the first batch. */
 async function copyFirstBatchToBroker3(): Promise<void> {
   cluster.beforeRequest = (from, api) => {

@@ -27,6 +27,7 @@ import type {
 import type { EvictionPass, VerificationStart } from '../core/producers.ts';
 import { tombstoneBound } from '../core/remote-log.ts';
 import type { RetentionHold } from '../core/retention.ts';
+import type { EpochRange } from '../core/segment-summary.ts';
 import type { OffsetRange } from '../core/transaction-index.ts';
 import type { Segment } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
@@ -191,6 +192,23 @@ export class PartitionLog {
 
   endOffsetForEpoch(epoch: number): EpochEndOffset {
     return this.#state.epochs.endOffsetFor(epoch, this.#state.offsets.end);
+  }
+
+  /**
+   * Like `endOffsetForEpoch`, but never too high, so that a follower may keep its records below the result. If this log
+   * was copied or rebuilt after a compaction, the next epoch may have started anywhere in the offset gap that precedes
+   * its first remaining batch. The result is then the start of that gap.
+   */
+  provenEndOffsetForEpoch(epoch: number): EpochEndOffset {
+    const { segments, offsets } = this.#state;
+    const end = this.endOffsetForEpoch(epoch);
+    if (end.endOffset >= Math.min(this.resumableFrom, offsets.end) || end.endOffset <= offsets.localStart) return end;
+    const isBefore = ({ firstOffset }: EpochRange): boolean => firstOffset < end.endOffset;
+    const last = segments.all
+      .findLast(({ indexes }) => indexes.epochs.some(isBefore))
+      ?.indexes.epochs.findLast(isBefore);
+    const gapStart = Math.max(offsets.localStart, (last?.lastOffset ?? -1) + 1);
+    return { epoch: end.epoch, endOffset: Math.min(end.endOffset, gapStart) };
   }
 
   /** Returns the leader epoch of an offset, or -1 if it is unknown. */
