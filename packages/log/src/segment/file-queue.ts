@@ -134,7 +134,12 @@ export class FileQueue {
         if (ifExists && (await world.disk.statAsync(path)) === undefined) return undefined;
         return handles.open(path, 'write');
       });
-      if (file !== undefined) await operation(file).finally(() => file.closeAsync());
+      if (file === undefined) return;
+      try {
+        await operation(file);
+      } finally {
+        await file.closeAsync();
+      }
     } finally {
       this.#users--;
       this.#onWritten?.(path);
