@@ -65,6 +65,13 @@ const unreachableLeaderKept: Mutation = {
   apply: reporting({ unresponsiveLeaders: [] }),
 };
 
+const stalledLeaderKept: Mutation = {
+  name: 'a leader with a stalled disk is not demoted',
+  breaks: unavailable,
+  ...during('hung data disk on the broker'),
+  apply: reporting({ diskStalled: false, laggingFollowers: [] }),
+};
+
 const probesIgnored: Mutation = {
   name: 'a demotion is lifted although the probes fail',
   breaks: ['leadership flaps'],
@@ -97,6 +104,7 @@ const silentBrokersFenced: Mutation = {
 export const healingMutations: readonly Mutation[] = [
   blockingFollowerKept,
   unreachableLeaderKept,
+  stalledLeaderKept,
   probesIgnored,
   demotionKept,
   staleMetadataIgnored,

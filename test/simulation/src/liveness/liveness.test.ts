@@ -28,7 +28,7 @@ test('an unreachable leader is replaced with the default durability settings', a
   expect(leaderChanges).toBe(1);
 });
 
-test.each(['all links are slow', 'flapping listener on the broker', 'flapping disks on the controller'])(
+test.each(['all data disks are very slow', 'flapping listener on the broker', 'flapping disks on the controller'])(
   'self-healing does not reduce availability: %s',
   async (name) => {
     const scenario = scenarioNamed(name);
