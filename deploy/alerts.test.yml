@@ -196,3 +196,35 @@ tests:
             exp_annotations:
               summary: Share group g has reached the limit of delayed records in a partition of t
               description: Newer records are not delivered until some of the delayed ones are due. Add partitions to the topic.
+
+  - name: a slow disk raises its own alert, and those for the stalled commits and the demotion
+    interval: 15s
+    input_series:
+      - { series: 'tidelog_health_findings{instance="c",cause="disk-slow"}', values: '0x4 1x40' }
+      - { series: 'tidelog_health_findings{instance="c",cause="commit-stalled"}', values: '0x4 1x8 0x32' }
+      - { series: 'tidelog_health_findings{instance="a",cause="broker-demoted"}', values: '0x12 1x32' }
+      - { series: 'tidelog_health_findings{instance="c",cause="broker-demoted"}', values: '0x12 1x32' }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: TidelogDiskSlow }
+      - eval_time: 2m
+        alertname: TidelogCommitStalled
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: c }
+            exp_annotations:
+              summary: 'c: Partitions do not commit their records, so writes with acks=all time out'
+              description: Check the disks, CPU load and network of the brokers that the partitions wait for.
+      - { eval_time: 10m, alertname: TidelogCommitStalled }
+      - eval_time: 10m
+        alertname: TidelogDiskSlow
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: c }
+            exp_annotations:
+              summary: 'c: A disk takes seconds to complete a write'
+              description: Check the device, its I/O limits and the other processes that use it.
+      - eval_time: 10m
+        alertname: TidelogBrokerDemoted
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: The controller has demoted a broker that makes no progress
+              description: Repair the cause. The controller lifts the demotion once the broker has stayed healthy.

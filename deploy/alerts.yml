@@ -61,6 +61,33 @@ groups:
         annotations:
           summary: '{{ $labels.instance }}: A disk does not complete writes'
           description: Check the device or network volume. If it does not recover, remove it from log.dirs and restart the broker.
+      - alert: TidelogDiskSlow
+        expr: max by (instance) (tidelog_health_findings{cause="disk-slow"}) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }}: A disk takes seconds to complete a write'
+          description: Check the device, its I/O limits and the other processes that use it.
+      - alert: TidelogFileDescriptorsExhausted
+        expr: max by (instance) (tidelog_health_findings{cause="descriptors-exhausted"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }}: A node has run out of file descriptors'
+          description: Raise the open file limit (ulimit -n) and restart the node, or lower max.connections.
+      - alert: TidelogMetadataStale
+        expr: max(tidelog_health_findings{cause="metadata-stale"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: A running node does not receive or apply the cluster metadata
+          description: Check its log, its metadata disk and its connection to the active controller, including the MTU.
+      - alert: TidelogReplicationStalled
+        expr: max(tidelog_health_findings{cause="replication-stalled"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: A follower gets no responses to its replica fetches
+          description: Check the CPU load and the logs of these brokers, and the network between them, including the MTU.
       - alert: TidelogBrokerFenced
         expr: max(tidelog_health_findings{cause="broker-fenced"}) > 0
         for: 5m
@@ -68,6 +95,13 @@ groups:
         annotations:
           summary: A running broker is fenced and serves no clients
           description: A starting broker is unfenced once it has caught up. Otherwise check its log and that its node.id is unique.
+      - alert: TidelogBrokerDemoted
+        expr: max(tidelog_health_findings{cause="broker-demoted"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The controller has demoted a broker that makes no progress
+          description: Repair the cause. The controller lifts the demotion once the broker has stayed healthy.
       - alert: TidelogCertificateExpired
         expr: max by (instance) (tidelog_health_findings{cause="certificate-expired"}) > 0
         labels: { severity: critical }
@@ -88,6 +122,13 @@ groups:
         annotations:
           summary: Partitions are below min.insync.replicas and reject writes with acks=all
           description: Restore the missing replicas. Lowering min.insync.replicas restores writes but risks data loss.
+      - alert: TidelogCommitStalled
+        expr: max by (instance) (tidelog_health_findings{cause="commit-stalled"}) > 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }}: Partitions do not commit their records, so writes with acks=all time out'
+          description: Check the disks, CPU load and network of the brokers that the partitions wait for.
       - alert: TidelogInternalTopicMissing
         expr: max(tidelog_health_findings{cause="internal-topic"}) > 0
         for: 5m

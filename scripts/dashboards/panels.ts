@@ -87,6 +87,29 @@ export const dashboards: readonly Dashboard[] = [
         },
       },
       {
+        title: 'Oldest uncommitted write',
+        unit: 's',
+        description: 'The age of the oldest record that a leader has not committed. Writes with acks=all wait as long.',
+        queries: { '{{instance}}': 'tidelog_oldest_uncommitted_write_seconds' },
+      },
+      {
+        title: 'Demoted brokers',
+        description: 'Brokers whose leaderships the controller has moved because they made no progress.',
+        queries: { brokers: 'max(tidelog_healing_demoted_brokers)' },
+      },
+      {
+        title: 'Disk latency',
+        unit: 'ms',
+        description: 'The p99 duration of asynchronous disk operations, by directory.',
+        queries: { '{{instance}} {{directory}}': 'tidelog_disk_operation_ms{quantile="0.99"}' },
+      },
+      {
+        title: 'Oldest disk operation',
+        unit: 's',
+        description: 'The age of the oldest unfinished operation. It keeps growing for a hung disk.',
+        queries: { '{{instance}} {{directory}}': 'tidelog_disk_oldest_operation_seconds' },
+      },
+      {
         title: 'Free disk space',
         unit: 'percentunit',
         description: 'A broker rejects writes when its free space falls below log.min.free.space.',

@@ -5,7 +5,6 @@ export { Broker, type BrokerOptions, type BrokerStart } from './broker.ts';
 export type { AssignedMember } from './lag/assigned-members.ts';
 export type { GroupLag, PartitionLag } from './lag/group-lag.ts';
 export type { LifecycleState } from './lifecycle/core/lifecycle-core.ts';
-export { waitingOffsetOf } from './replication/progress-monitor.ts';
 export { FetcherCore } from './replication/core/fetcher-core.ts';
 export type { AppendWaiter, LowWatermarkWaiter } from './replication/core/partition-events.ts';
 export type {

@@ -40,19 +40,23 @@ export {
   checkedSettings,
   maxReportedItems,
   type BrokerPeer,
+  type DiskReport,
   type GroupReport,
   type LimitReport,
   type LogEntry,
   type MetadataSummary,
   type NodeReport,
+  type PartitionDelay,
   type Peer,
+  type ProgressDelays,
   type RemoteReport,
   type SharePartitionReport,
   type UnattendedShareGroup,
+  type WriteTestReport,
 } from './health/core/node-report.ts';
 export { summarizePartitions } from './health/core/partition-summary.ts';
 export { probeResultOf, type Address, type ProbeResult } from './health/core/probe.ts';
 export { remoteFindings, remoteStorageOf } from './health/core/remote-storage.ts';
-export { examineCluster, queryBroker, type AddressReport } from './health/examine.ts';
+export { examineCluster, queryBroker, readReport, type AddressReport } from './health/examine.ts';
 export { balancedAssignment, type Assignment } from './reassignment/core/balanced-assignment.ts';
 export type { Finding } from './views/health.ts';

@@ -111,7 +111,7 @@ export class TidelogNode {
       const health = new HealthMonitor(parts, recentLog);
       findings = () => health.findings;
       signal?.throwIfAborted();
-      const controller = config.isController ? await startController(parts) : undefined;
+      const controller = config.isController ? await startController(parts, health) : undefined;
       const broker = config.isBroker ? await startBroker(parts, health) : undefined;
       exposeCluster(parts, broker);
       await parts.raft.start();

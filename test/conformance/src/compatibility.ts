@@ -91,8 +91,8 @@ for applications.
 | Key | API | Listener | Purpose | Permission (on the cluster, unless stated) |
 |--:|---|---|---|---|
 | 1000 | AlterRemotePointers | Controllers | Commits uploads to tiered storage. | \`ClusterAction\` |
-| 1001 | DescribeNode | Brokers | Returns the broker's wall clock. | \`ClusterAction\` |
-| | | | Returns the broker's [health report](monitoring.md#health-model) too. | \`Describe\` and \`DescribeConfigs\` |
+| 1001 | DescribeNode | Both | Returns the node's wall clock and disk state. | \`ClusterAction\` |
+| | | | Returns the node's [health report](monitoring.md#health-model) too. | \`Describe\` and \`DescribeConfigs\` |
 | 1002 | DescribeRecordAges | Brokers | Returns record ages for the lag in seconds. | \`Describe\` on the topic |
 | 1003 | ProbeBroker | Brokers | Tests a [demoted broker](design/replication.md#self-healing). | \`ClusterAction\` |`;
 

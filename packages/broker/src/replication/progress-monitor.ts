@@ -19,7 +19,26 @@ export interface ProgressMonitorDeps extends ReplicasDeps {
   readonly image: () => MetadataImage;
 }
 
+/** The delays that a progress check found, in milliseconds. Each map omits what has no delay. */
+export interface ProgressDelays {
+  /** For each replica, the age of its oldest append that waits for the disk. */
+  readonly writes: ReadonlyMap<Replica, Backlog>;
+  /** For each leader replica, the age of its oldest record at or above the high watermark. */
+  readonly commits: ReadonlyMap<Replica, Backlog>;
+  /** For each leader replica, the time for which an ISR member has not sent its first fetch of the leader epoch. */
+  readonly firstFetches: ReadonlyMap<Replica, Backlog>;
+  /** For each leader, by broker ID, the time by which its Fetch response is overdue. */
+  readonly responses: ReadonlyMap<number, Millis>;
+}
+
 const checksPerTimeout = 8;
+
+const noDelays = () => ({
+  writes: new Map<Replica, Backlog>(),
+  commits: new Map<Replica, Backlog>(),
+  firstFetches: new Map<Replica, Backlog>(),
+  responses: new Map<number, Millis>(),
+});
 
 export class ProgressMonitor {
   readonly #deps: ProgressMonitorDeps;
@@ -32,8 +51,7 @@ export class ProgressMonitor {
   #now: Millis = 0;
   /** The monotonic time at which the next check is due. */
   #dueAt: Millis;
-  /** The replicas whose appends were waiting for the disk at the latest check. */
-  #writes = new Map<Replica, Backlog>();
+  #delays = noDelays();
   #report = emptyProgressReport;
 
   constructor(deps: ProgressMonitorDeps) {
@@ -45,6 +63,13 @@ export class ProgressMonitor {
       name: 'tidelog_healing_follower_removals_total',
       help: 'Followers that this broker removed from an ISR early because they blocked commits.',
     });
+    deps.metrics.gaugeOf(
+      {
+        name: 'tidelog_oldest_uncommitted_write_seconds',
+        help: 'Age of the oldest uncommitted record in the partitions that this broker leads, or 0 if there is none.',
+      },
+      () => [...this.#delays.commits.values()].reduce((oldest, { ageMs }) => Math.max(oldest, ageMs), 0) / 1000,
+    );
     this.#checks = new PeriodicTask(deps.world, {
       intervalMs: this.#intervalMs,
       run: () => {
@@ -61,6 +86,11 @@ export class ProgressMonitor {
     return this.#report;
   }
 
+  /** The measurements of the latest check. They are taken even if self.healing.enable is false. */
+  get delays(): ProgressDelays {
+    return this.#delays;
+  }
+
   check(): void {
     const { world, settings, replicas, fetchers, image, onProgressChanged } = this.#deps;
     const { 'self.healing.enable': isEnabled, 'self.healing.timeout.ms': timeoutMs } = settings.current;
@@ -69,13 +99,20 @@ export class ProgressMonitor {
     const startedAt = world.clock.monotonic();
     this.#summary.begin(check, { eventLoopDelayMs: startedAt - this.#dueAt });
     this.#dueAt = startedAt + this.#intervalMs;
-    const writes = this.#writes;
-    this.#writes = new Map();
+    const previous = this.#delays;
+    this.#delays = noDelays();
     for (const replica of replicas) {
-      this.#checkWrites(replica, writes, check);
+      this.#checkWrites(replica, previous.writes, check);
+      this.#checkCommits(replica, previous, check);
       this.#checkFollowers(replica, check);
     }
-    for (const fetcher of fetchers.all()) this.#summary.addLeader(fetcher.leaderId, fetcher.responseDelayMs(check));
+    const { responses } = this.#delays;
+    for (const fetcher of fetchers.all()) {
+      const { leaderId } = fetcher;
+      const delayMs = fetcher.responseDelayMs(check);
+      this.#summary.addLeader(leaderId, delayMs);
+      if (delayMs > (responses.get(leaderId) ?? 0)) responses.set(leaderId, delayMs);
+    }
     const demoted = [...image().cluster.aliveBrokers()]
       .filter(({ id, demotion }) => demotion !== Demotion.NONE && id !== settings.nodeId)
       .map(({ id }) => id);
@@ -104,9 +141,25 @@ export class ProgressMonitor {
     const stored = replica.role === 'offline' ? undefined : waitingOffsetOf(replica);
     if (stored === undefined) return;
     const backlog = before.get(replica) ?? new Backlog();
-    this.#writes.set(replica, backlog);
+    this.#delays.writes.set(replica, backlog);
     backlog.sample(stored, replica.nextOffset, check);
     this.#summary.addWrite(backlog.ageMs);
+  }
+
+  #checkCommits(replica: Replica, before: ProgressDelays, check: ProgressCheck): void {
+    const { leader } = replica.core;
+    if (leader === undefined) return;
+    if (replica.highWatermark < replica.nextOffset) {
+      const backlog = before.commits.get(replica) ?? new Backlog();
+      this.#delays.commits.set(replica, backlog);
+      backlog.sample(replica.highWatermark, replica.nextOffset, check);
+    }
+    if (leader.inSync.committed.some((id) => leader.followers.get(id)?.logEndOffset === -1)) {
+      const backlog = before.firstFetches.get(replica) ?? new Backlog();
+      this.#delays.firstFetches.set(replica, backlog);
+      // A new leader epoch restarts the measurement.
+      backlog.sample(replica.leaderEpoch, replica.leaderEpoch + 1, check);
+    }
   }
 
   #checkFollowers(replica: Replica, check: ProgressCheck): void {
@@ -130,7 +183,7 @@ export class ProgressMonitor {
     const { logger, settings } = this.#deps;
     if (this.#report.diskStalled && !before.diskStalled) {
       const timeoutMs = settings.current['self.healing.timeout.ms'];
-      const stalled = [...this.#writes].filter(([, { ageMs }]) => ageMs >= timeoutMs);
+      const stalled = [...this.#delays.writes].filter(([, { ageMs }]) => ageMs >= timeoutMs);
       const partitions = stalled.slice(0, 10).map(([{ topic, partition }]) => `${topic}-${partition}`);
       logger.error({ partitions }, 'the disk is not completing writes (self.healing.timeout.ms)');
     }
@@ -142,7 +195,7 @@ export class ProgressMonitor {
 }
 
 /** Returns the first offset whose append is waiting for a write or a required sync, or undefined if none is. */
-export function waitingOffsetOf({ log }: Replica): number | undefined {
+function waitingOffsetOf({ log }: Replica): number | undefined {
   if (log === undefined) return undefined;
   const stored = log.config.flushBeforeAck ? log.recoveryPoint : log.logEndOffset;
   return stored < log.nextOffset ? stored : undefined;

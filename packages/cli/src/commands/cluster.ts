@@ -1,6 +1,7 @@
 /** `tidelog cluster`: prints the cluster ID and brokers, and unregisters nodes, like kafka-cluster. */
 import { KafkaError, type ClusterDescription, type Kafka } from '@tidelog/client';
 import { addressText } from '@tidelog/core';
+import { readReport } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { cordonBrokers } from '../drain/cordon.ts';
 import { noRetry } from '../support/admin.ts';
@@ -40,15 +41,28 @@ export function describeCluster({ admin }: Kafka): Promise<ClusterDescription> {
 
 export async function showBrokers(kafka: Kafka, flags: CommonFlags): Promise<void> {
   const { clusterId, brokers: all } = await describeCluster(kafka);
-  const brokers = all.map(({ nodeId: brokerId, ...broker }) => ({ brokerId, ...broker }));
+  const { report, noReport } = await readReport(kafka.cluster).catch((error: unknown) => {
+    if (!(error instanceof KafkaError)) throw error;
+    return { report: undefined, noReport: error.message };
+  });
+  const brokers = all.map(({ nodeId: brokerId, ...broker }) => {
+    return { brokerId, ...broker, demotion: report?.brokers.find(({ id }) => id === brokerId)?.demotion };
+  });
   if (flags.json === true) return printJson({ clusterId, brokers });
   console.log(`Cluster ${clusterId}`);
   printTable(brokers, [
     { title: 'BROKER', value: ({ brokerId }) => brokerId, right: true },
     { title: 'ADDRESS', value: addressText },
     { title: 'RACK', value: ({ rack }) => rack ?? '' },
-    { title: 'STATE', value: ({ isFenced }) => (isFenced ? 'fenced' : 'serving') },
+    {
+      title: 'STATE',
+      value: ({ isFenced, demotion }) =>
+        isFenced ? 'fenced' : demotion === undefined ? 'serving' : `demoted: ${demotion}`,
+    },
   ]);
+  // Apache Kafka has no health reports and no demotions.
+  if (noReport === undefined || noReport === 'unsupported') return;
+  console.log(`Demotions are unknown, because the request for the health report failed: ${noReport}`);
 }
 
 async function unregister(kafka: Kafka, flags: CommonFlags & { id: string }): Promise<void> {

@@ -23,7 +23,8 @@ The command connects like a client: first to the bootstrap servers, then to ever
 Run it on the machine or in the container where the failing client runs. It also reads each broker's health report,
 which covers the quorum, disks, partitions, transactions, consumer groups, quotas, certificates, clocks and the bucket.
 
-The exit code is 1 if the command finds an error, 2 if it finds none but part of the state is unknown, and otherwise 0.
+The exit code is 0 only if there is evidence that every partition can commit. It is 1 if the command finds an error,
+and 2 if it finds none but part of the state is unknown.
 
 Example:
   tidelog doctor --bootstrap-server kafka:9092`;

@@ -3,8 +3,10 @@ import { readFileSync } from 'node:fs';
 import { causes, diagnose, type Cause, type Finding } from '@tidelog/operations';
 import type { ClusterView } from '@tidelog/operations/views';
 import { expect, test, vi } from 'vitest';
+import { addBrokers } from '../commands/brokers.ts';
 import { adminToken, BreakableCluster } from '../testing/breakable-cluster.ts';
 import { situations, type Expected } from '../testing/failure-situations.ts';
+import { runCommand } from '../testing/formatted-nodes.ts';
 import { examine } from './examine.ts';
 
 vi.setConfig({ maxConcurrency: 12 });
@@ -72,6 +74,48 @@ test.concurrent.for(situations)('$name', async (situation) => {
       { timeout: 90_000, interval: 250 },
     );
   await Promise.all(Object.values(checks).map(untilPasses));
+});
+
+test('a hung disk is named after its broker is demoted, and "brokers list" shows the demotion', async () => {
+  await using cluster = await BreakableCluster.start({
+    nodes: 3,
+    settings: () => ({ 'self.healing.timeout.ms': 2000 }),
+  });
+  const { port, adminPort } = cluster.node(1);
+  const bootstrapServer = `127.0.0.1:${port}`;
+  const findings = async () => diagnose(await examine({ bootstrapServer, timeout: '2500' }));
+  const poll = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: 90_000, interval: 500 });
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[3, 1, 2]], config: { 'flush.before.ack': true } } });
+  const producer = cluster.kafka.producer();
+  await producer.send('orders', { value: 'before' });
+  await poll(async () => (await findings()).filter(({ severity }) => severity !== 'info')).toEqual([]);
+
+  cluster.node(3).faults.disk = 'hung';
+  await producer.send('orders', { value: 'during' });
+  await poll(async () => (await findings()).slice(0, 2)).toMatchObject([
+    { cause: 'disk-hung', nodeId: 3 },
+    { cause: 'broker-demoted', nodeId: 3 },
+  ]);
+  const reason = 'its disk is not completing writes';
+  const headers = { authorization: `Bearer ${adminToken}` };
+  await poll(async () => (await fetch(`http://127.0.0.1:${adminPort}/api/cluster`, { headers })).json()).toMatchObject({
+    brokers: [{ nodeId: 1 }, { nodeId: 2 }, { state: 'degraded', demotion: reason }],
+  });
+  using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  await runCommand(addBrokers, 'brokers', 'list', '--bootstrap-server', bootstrapServer);
+  expect(log.mock.calls.join('\n')).toContain(`demoted: ${reason}`);
+});
+
+test('the reports of the other nodes include the disk state that a controller listener returns', async () => {
+  await using cluster = await BreakableCluster.start({ nodes: 2 });
+  cluster.node(2).faults.createError = 'EACCES';
+  const flags = { bootstrapServer: `127.0.0.1:${cluster.node(1).port}`, timeout: '2500' };
+  await expect
+    .poll(async () => (await examine(flags)).reports[0]?.voters.find(({ id }) => id === 2)?.disks, {
+      timeout: 90_000,
+      interval: 500,
+    })
+    .toMatchObject({ directories: [{ writeTest: { error: { code: 'EACCES' } } }] });
 });
 
 test('every cause that a node can detect, except notes, has an alert with its summary and advice', () => {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
 import { combinedNodeSettings, replicationSettings, toProperties, type NodeSettings } from '@tidelog/config';
-import { DiskError, must, silentLogger, type DiskFile, type World } from '@tidelog/core';
+import { DiskError, must, silentLogger, type DiskErrorCode, type DiskFile, type World } from '@tidelog/core';
 import { MemoryBucket } from '@tidelog/remote';
 import { freePorts } from '@tidelog/testing';
 import { Links, TestNode } from '@tidelog/testing/internal';
@@ -27,6 +27,8 @@ export interface Faults {
   clockLeadMs: number;
   /** The fault of the files of the topic `orders`. */
   disk: 'failed' | 'hung' | undefined;
+  /** The error with which the creation of the write test's file fails. */
+  createError: DiskErrorCode | undefined;
 }
 
 const host = '127.0.0.1';
@@ -63,7 +65,7 @@ export class BreakableCluster implements AsyncDisposable {
         'share.coordinator.state.topic.num.partitions': 1,
         ...settings?.({ ...address, directory }),
       });
-      const faults: Faults = { clockLeadMs: 0, disk: undefined };
+      const faults: Faults = { clockLeadMs: 0, disk: undefined, createError: undefined };
       const wrapWorld = (world: World): World => ({ ...withFaults(world, faults), bucket: this.bucket });
       const process = new TestNode({ nodeId, texts, clusterId, links, wrapWorld, onLog: () => undefined });
       return { ...address, faults, process };
@@ -106,7 +108,15 @@ function withFaults(world: World, faults: Faults): World {
     ...world,
     clock: overriding(clock, { wall: () => clock.wall() + faults.clockLeadMs }),
     disk: overriding(disk, {
+      replaceFileAsync: (path, content, options) =>
+        faults.createError !== undefined && path.endsWith('.write-test')
+          ? Promise.reject(new DiskError(faults.createError, path))
+          : disk.replaceFileAsync(path, content, options),
       open: (path, mode) => (path.includes('/orders-') ? faulty(disk.open(path, mode)) : disk.open(path, mode)),
+      openAsync: async (path, mode) => {
+        const file = await disk.openAsync(path, mode);
+        return path.includes('/orders-') ? faulty(file) : file;
+      },
     }),
   };
 }

@@ -181,6 +181,17 @@ const nodeSituations: readonly Situation[] = [
     expected: [is('disk-hung', /node 1 .* has not completed a write/, /Check the device/)],
   },
   {
+    name: 'an idle disk without free inodes',
+    inflict: (cluster) => void (cluster.node(1).faults.createError = 'ENOSPC'),
+    expected: [is('disk-full', /node 1 .* out of inodes/, /df -i/)],
+    brokerStates: ['degraded'],
+  },
+  {
+    name: 'a node without file descriptors',
+    inflict: (cluster) => void (cluster.node(1).faults.createError = 'EMFILE'),
+    expected: [is('descriptors-exhausted', /Node 1 has run out of file descriptors/, /ulimit -n/)],
+  },
+  {
     name: 'a certificate that is about to expire',
     settings: ({ port, controllerPort, directory }) => {
       writeFileSync(join(directory, 'node.pem'), `${testNode.key}\n${testNode.cert}\n${testCa}`);

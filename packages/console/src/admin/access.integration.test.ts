@@ -383,7 +383,10 @@ test('a user sees only the findings about their groups, without the names of oth
     const viewer = new Viewer({ authorizer: { ...allowAll, authorize }, principal: 'User:eve' }, '::1');
     return visibleFindings(findings, viewer).map(({ problem }) => problem);
   };
-  expect(seen('DESCRIBE mine')).toEqual(['A consumer group is blocked by an open transaction.']);
+  expect(seen('DESCRIBE mine')).toEqual([
+    'The state of the cluster is unknown.',
+    'A consumer group is blocked by an open transaction.',
+  ]);
   expect(seen('DESCRIBE CLUSTER')).toEqual(['Broker 2 is down.']);
   expect(seen('DESCRIBE CLUSTER', 'DESCRIBE_CONFIGS CLUSTER')).toEqual(findings.map(({ problem }) => problem));
 });

@@ -91,7 +91,11 @@ export class ClusterHealth {
 export function visibleFindings(findings: readonly Finding[], viewer: Viewer): Finding[] {
   const seesCluster = viewer.may('DESCRIBE', clusterResource);
   if (seesCluster && viewer.may('DESCRIBE_CONFIGS', clusterResource)) return [...findings];
-  return findings
+  const visible = findings
     .filter(({ group }) => (group === undefined ? seesCluster : viewer.canDescribe('GROUP', group)))
     .map((one) => ({ ...redacted(one), group: one.group }));
+  // Hiding the findings must not make a broken cluster look healthy.
+  if (seesCluster || !findings.some(({ severity }) => severity === 'error' || severity === 'unknown')) return visible;
+  const remedy = 'Its findings require the Describe permission on the cluster.';
+  return [finding('unknown', 'The state of the cluster is unknown.', { remedy }), ...visible];
 }

@@ -47,6 +47,7 @@ export async function readCluster(context: AdminContext, viewer: Viewer): Promis
       rack,
       state,
       since,
+      demotion: newest?.brokers.find(({ id }) => id === nodeId)?.demotion,
       isVoter,
       isDrained,
       leaders: isCurrent ? leaders : undefined,

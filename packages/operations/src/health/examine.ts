@@ -70,7 +70,8 @@ export async function queryBroker(cluster: Cluster): Promise<AddressReport> {
   }
 }
 
-async function readReport(cluster: Cluster): Promise<Pick<AddressReport, 'report' | 'noReport'>> {
+/** Reads the health report of any broker. Rejects with KafkaError if the request fails. */
+export async function readReport(cluster: Cluster): Promise<Pick<AddressReport, 'report' | 'noReport'>> {
   try {
     const { healthReport } = await cluster.requestOnce(routeTo.anyBroker, DescribeNode, { includeHealthReport: true });
     // The broker omits the report only if it denies the request.

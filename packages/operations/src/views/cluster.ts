@@ -18,10 +18,12 @@ const BrokerView = Type.Object({
   port: Type.Integer(),
   rack: orNull(Type.String()),
   state: oneOf(
-    ['up', 'down', 'unresponsive', 'unreachable', 'isolated', 'fenced', 'degraded'],
+    ['up', 'down', 'unresponsive', 'unreachable', 'isolated', 'fenced', 'degraded', 'demoted', 'unknown'],
     'unreachable: running, but not at its advertised address. isolated: running, but cut off from other nodes. ' +
-      'degraded: serving, but with a disk or certificate failure',
+      'degraded: serving, but with a fault such as a failed disk. demoted: leads only partitions that no other ' +
+      'broker can lead. unknown: there is no evidence that its partitions can commit',
   ),
+  demotion: Type.Optional(Type.String({ description: 'Why the controller has demoted the broker, if it has' })),
   since: Type.Optional(time('The time at which the broker last went up or down, if that is within the event history')),
   isVoter: Type.Optional(
     Type.Boolean({ description: 'True if the node is a voter in the controller quorum. Absent if unknown' }),

@@ -2,8 +2,8 @@ import { api } from '../schema/api.ts';
 import { boolean, bytes, int16, int32, int64, string } from '../schema/field.ts';
 
 /**
- * Returns a broker's identity and wall clock, and optionally its health report. This API is specific to Tidelog, so its
- * key is far above Kafka's.
+ * Returns a node's identity and wall clock, and optionally its health report or the state of its disks. This API is
+ * specific to Tidelog, so its key is far above Kafka's.
  */
 export const DescribeNode = api('DescribeNode', {
   key: 1001,
@@ -12,6 +12,7 @@ export const DescribeNode = api('DescribeNode', {
 
   request: {
     includeHealthReport: boolean({ default: false }),
+    includeDiskReport: boolean({ default: false }),
   },
   response: {
     errorCode: int16(),
@@ -21,5 +22,7 @@ export const DescribeNode = api('DescribeNode', {
     wallClockMs: int64({ default: -1 }),
     // A JSON document in UTF-8, or null if it was not requested.
     healthReport: bytes({ nullable: true, default: null }),
+    // The part of the health report that describes the disks, in the same format.
+    diskReport: bytes({ nullable: true, default: null }),
   },
 });

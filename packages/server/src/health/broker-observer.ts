@@ -2,19 +2,24 @@
  * Observes the replicas, transactions and groups of a broker. It remembers the previous observation, so that it can
  * report for how long something has not made progress.
  */
-import { waitingOffsetOf, type Broker, type GroupLag } from '@tidelog/broker';
+import type { Broker, GroupLag } from '@tidelog/broker';
 import type { Clock, Millis, StepsTo, TopicPartition } from '@tidelog/core';
-import { maxReportedItems, rebalanceWindowMs, totalLag, type GroupReport, type NodeReport } from '@tidelog/operations';
+import {
+  maxReportedItems,
+  rebalanceWindowMs,
+  totalLag,
+  type GroupReport,
+  type NodeReport,
+  type PartitionDelay,
+  type ProgressDelays,
+} from '@tidelog/operations';
 import { UnchangedSince } from './core/unchanged-since.ts';
 import type { Reassignment } from './metadata-summary.ts';
 
-export interface BrokerObservation extends Pick<
+export type BrokerObservation = Pick<
   NodeReport,
-  'corruptReplicas' | 'reassignments' | 'transactions' | 'heldPartitions' | 'groups'
-> {
-  /** The longest time that a write has been pending, by directory ID. */
-  readonly pendingWrites: ReadonlyMap<string, Millis>;
-}
+  'corruptReplicas' | 'reassignments' | 'transactions' | 'heldPartitions' | 'groups' | 'progress'
+>;
 
 export const noBrokerObservation: BrokerObservation = {
   corruptReplicas: [],
@@ -22,7 +27,6 @@ export const noBrokerObservation: BrokerObservation = {
   transactions: [],
   heldPartitions: [],
   groups: [],
-  pendingWrites: new Map(),
 };
 
 interface RebalanceHistory {
@@ -77,7 +81,6 @@ export class BrokerObserver {
   /** Call it once after each `observeGroups`. */
   *observePartitions(moving: readonly Reassignment[]): StepsTo<Omit<BrokerObservation, 'groups'>> {
     const { replicas } = this.#broker;
-    const pendingWrites = new Map<string, Millis>();
     const corrupt: string[] = [];
     const held: NodeReport['heldPartitions'][number][] = [];
     let seen = 0;
@@ -86,11 +89,6 @@ export class BrokerObserver {
       const { log, role } = replica;
       if (log === undefined || log.offline !== undefined) continue;
       if (log.corruption !== undefined) corrupt.push(nameOf(replica));
-      const waiting = waitingOffsetOf(replica);
-      if (waiting !== undefined) {
-        const pendingMs = this.#unchangedMs(`write ${nameOf(replica)}`, waiting);
-        pendingWrites.set(log.directoryId, Math.max(pendingMs, pendingWrites.get(log.directoryId) ?? 0));
-      }
       const producerId = role === 'leader' ? log.oldestOpenTransaction?.producerId : undefined;
       const { lastStableOffset } = replica;
       // If the last stable offset equals the high watermark, replication holds it back and not the transaction.
@@ -99,11 +97,43 @@ export class BrokerObserver {
       held.push({ partition: nameOf(replica), producerId, lastStableOffset, heldMs });
     }
     return {
-      pendingWrites,
+      progress: this.#progress(),
       corruptReplicas: corrupt.slice(0, maxReportedItems),
       heldPartitions: longest(held, ({ heldMs }) => heldMs),
       reassignments: moving.slice(0, maxReportedItems).map((one) => this.#reassignmentReport(one)),
       transactions: this.#transactions(),
+    };
+  }
+
+  /** Returns the longest time that an append has waited for the disk, by directory ID. */
+  pendingWrites(): ReadonlyMap<string, Millis> {
+    const pending = new Map<string, Millis>();
+    for (const [{ log }, { ageMs }] of this.#broker.replicas.progress.delays.writes) {
+      if (log !== undefined && ageMs > (pending.get(log.directoryId) ?? 0)) pending.set(log.directoryId, ageMs);
+    }
+    return pending;
+  }
+
+  #progress(): ProgressDelays {
+    const { writes, commits, firstFetches, responses } = this.#broker.replicas.progress.delays;
+    const delaysOf = (backlogs: typeof commits, { isCommit }: { isCommit: boolean }): PartitionDelay[] => {
+      const delayed = [...backlogs].filter(([, { ageMs }]) => ageMs > 0);
+      return longest(delayed, ([, { ageMs }]) => ageMs).map(([replica, { ageMs, mark }]) => {
+        const isBehind = (id: number): boolean =>
+          (replica.core.leader?.followers.get(id)?.logEndOffset ?? Infinity) < (isCommit ? mark : 0);
+        // Followers cannot fetch records that the leader has not written.
+        const waitsForDisk = isCommit && (writes.get(replica)?.ageMs ?? 0) >= ageMs / 2;
+        const awaited = waitsForDisk ? [replica.localId] : replica.inSyncReplicas.filter(isBehind);
+        return { partition: nameOf(replica), delayMs: ageMs, awaited };
+      });
+    };
+    return {
+      commits: delaysOf(commits, { isCommit: true }),
+      firstFetches: delaysOf(firstFetches, { isCommit: false }),
+      responses: longest([...responses], ([, delayMs]) => delayMs).map(([leaderId, delayMs]) => ({
+        leaderId,
+        delayMs,
+      })),
     };
   }
 

@@ -29,7 +29,15 @@ function serveBroker(...operations: readonly string[]): Promise<Address> {
     type === 'CLUSTER' && operations.includes(operation);
   const authorizer = { ...allowAll, allowsAll: false, authorize };
   const clock = { ...world.clock, wall: () => world.clock.wall() + hourMs };
-  return serve(bind(describeNode, { nodeId: 2, clock, authorizer, report: () => Promise.resolve(report) }));
+  return serve(
+    bind(describeNode, {
+      nodeId: 2,
+      clock,
+      authorizer,
+      report: () => Promise.resolve(report),
+      diskReport: () => Promise.resolve({ directories: [] }),
+    }),
+  );
 }
 
 async function query({ host, port }: Address): ReturnType<typeof queryBroker> {

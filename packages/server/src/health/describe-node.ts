@@ -1,10 +1,10 @@
 /**
- * Handles DescribeNode v0. Brokers send it to read each other's clocks, and `tidelog doctor` and the console send it to
- * read the health report.
+ * Handles DescribeNode v0. Brokers send it to read the clocks and disk states of other nodes, and `tidelog doctor` and
+ * the console send it to read the health report.
  */
 import type { Clock } from '@tidelog/core';
 import { handler } from '@tidelog/net';
-import type { NodeReport } from '@tidelog/operations';
+import type { DiskReport, NodeReport } from '@tidelog/operations';
 import { DescribeNode, ErrorCode } from '@tidelog/protocol';
 import { clusterResource, type Authorizer } from '@tidelog/security';
 
@@ -13,11 +13,12 @@ export interface DescribeNodeDeps {
   readonly clock: Clock;
   readonly authorizer: Authorizer;
   readonly report: () => Promise<NodeReport>;
+  readonly diskReport: () => Promise<DiskReport>;
 }
 
 /** The report names topics, groups, principals and settings. As in Kafka, these cluster operations reveal them. */
 const reportOperations = ['DESCRIBE', 'DESCRIBE_CONFIGS'] as const;
-/** Only brokers read the clock alone, so it requires the same permission as other requests between brokers. */
+/** Only nodes omit the health report, so that requires the same permission as other requests between nodes. */
 const clockOperations = ['CLUSTER_ACTION'] as const;
 
 export const describeNode = handler(DescribeNode, [0, 0], async (deps: DescribeNodeDeps, request, context) => {
@@ -28,5 +29,6 @@ export const describeNode = handler(DescribeNode, [0, 0], async (deps: DescribeN
     return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage, nodeId };
   }
   const healthReport = request.includeHealthReport ? Buffer.from(JSON.stringify(await report())) : null;
-  return { errorCode: ErrorCode.NONE, nodeId, wallClockMs: Math.round(clock.wall()), healthReport };
+  const diskReport = request.includeDiskReport ? Buffer.from(JSON.stringify(await deps.diskReport())) : null;
+  return { errorCode: ErrorCode.NONE, nodeId, wallClockMs: Math.round(clock.wall()), healthReport, diskReport };
 });

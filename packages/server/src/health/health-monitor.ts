@@ -4,11 +4,13 @@
  */
 import type { Broker } from '@tidelog/broker';
 import { PeriodicTask, Scheduler, type Millis, type StepsTo } from '@tidelog/core';
-import type { MetadataImage } from '@tidelog/metadata';
+import { Demotion, demotionReasons, type MetadataImage } from '@tidelog/metadata';
+import { bind, type BoundHandler } from '@tidelog/net';
 import {
   causes,
   diagnoseNode,
   type BrokerPeer,
+  type DiskReport,
   type Finding,
   type NodeReport,
   type Peer,
@@ -17,19 +19,26 @@ import {
 import type { OwnershipState } from '@tidelog/remote';
 import type { NodeParts } from '../node-parts.ts';
 import { BrokerObserver, noBrokerObservation } from './broker-observer.ts';
+import { SettledOffset } from './core/settled-offset.ts';
 import { UnchangedSince } from './core/unchanged-since.ts';
+import { describeNode } from './describe-node.ts';
 import { LimitMonitor } from './limit-monitor.ts';
 import { summarizeMetadata, type Summarized } from './metadata-summary.ts';
 import { PeerProbes } from './peer-probes.ts';
 import type { RecentLog } from './recent-log.ts';
 import { ShareGroupLags } from './share-group-lags.ts';
 import { ShareObserver } from './share-observer.ts';
+import { WriteTest, type WriteTestTimes } from './write-test.ts';
 
 /** The time for which a report is reused, which limits the work that requests can cause. */
 const reuseMs: Millis = 200;
 /** A disk with less free space is full even if `log.min.free.space` is 0. */
 const minUsableBytes = 2 ** 20;
 const maxThrottledClients = 20;
+/** A node's own report waits for its disks as long as it waits for its peers. */
+const ownWriteTest: WriteTestTimes = { reuseMs: 1000, waitMs: 1500 };
+/** A peer's probe must not time out because of a disk, and many peers must not multiply the tests. */
+const peerWriteTest: WriteTestTimes = { reuseMs: 5000, waitMs: 250 };
 
 interface BrokerRole {
   readonly broker: Broker;
@@ -45,6 +54,8 @@ export class HealthMonitor {
   readonly #stallMs: Millis;
   readonly #voterProbes: PeerProbes;
   readonly #failing = new UnchangedSince();
+  readonly #settled = new SettledOffset();
+  readonly #writeTests = new Map<string, WriteTest>();
   readonly #limits: LimitMonitor;
   #role: BrokerRole | undefined;
   #summarized: (Summarized & { readonly image: MetadataImage }) | undefined;
@@ -64,6 +75,10 @@ export class HealthMonitor {
       intervalMs: this.#intervalMs,
       run: () => this.#observe(),
       onError: (error) => parts.logger.error({ err: error }, 'failed to build the health report'),
+    });
+    parts.loader.addPublisher({
+      name: 'health',
+      onMetadata: ({ offset }) => this.#settled.onApplied(offset, world.clock.monotonic()),
     });
     const toControllers = security.outbound(config.controllerListenerNames[0] ?? '');
     this.#voterProbes = new PeerProbes({ world, nodeId: config.nodeId, security: toControllers });
@@ -120,6 +135,19 @@ export class HealthMonitor {
       .finally(() => (this.#inFlight = undefined)));
   }
 
+  /** Returns the handler of DescribeNode, which the broker and controller listeners both serve. */
+  handler(): BoundHandler {
+    const { config, world, authorizer } = this.#parts;
+    const reports = { report: () => this.report(), diskReport: () => this.#diskReport() };
+    return bind(describeNode, { nodeId: config.nodeId, clock: world.clock, authorizer, ...reports });
+  }
+
+  /** Returns the state of the disks for another node. It involves no requests to other nodes. */
+  async #diskReport(): Promise<DiskReport> {
+    await this.#testDisks(peerWriteTest);
+    return this.#disks();
+  }
+
   close(): void {
     this.#task.stop();
     this.#voterProbes.close();
@@ -134,7 +162,7 @@ export class HealthMonitor {
   }
 
   async #build(): Promise<NodeReport> {
-    const { world, config, raft, loader, store } = this.#parts;
+    const { world, config, raft, loader } = this.#parts;
     const scheduler = Scheduler.of(world);
     const role = this.#role;
     // These steps can wait for other nodes. The local state is read afterward, so that it is as recent as possible.
@@ -142,37 +170,71 @@ export class HealthMonitor {
       this.#probeVoters(),
       this.#probeBrokers(),
       role === undefined ? [] : scheduler.run(role.observer.observeGroups()),
+      this.#testDisks(ownWriteTest),
     ]);
     const { metadata, reassignments, replicationThrottle } = this.#summarize(loader.image);
-    const { pendingWrites, ...observed } =
+    const observed =
       role === undefined ? noBrokerObservation : await scheduler.run(role.observer.observePartitions(reassignments));
     const remote = await scheduler.run(observeRemoteStorage(this.#parts, role?.broker));
     const limits = await scheduler.run(this.#limits.observe());
-    const { isLeaderConfirmed, leaderId, diskFault } = raft.state();
+    const { isLeaderConfirmed, leaderId } = raft.state();
+    const healingTimeoutMs = config.settings.current['self.healing.timeout.ms'];
+    // The controller allows a broker the same time to apply a metadata record.
+    const settledOffset = this.#settled.before(world.clock.monotonic() - 1.5 * healingTimeoutMs);
     return {
       ...observed,
+      ...this.#disks(),
+      healingTimeoutMs,
       ...role?.shareObserver.observe(),
       ...this.#fromMetrics(),
       groups,
       limits,
       remote,
       voters,
-      brokers: brokers.map((one) => ({ ...one, isFenced: loader.image.cluster.broker(one.id)?.fenced ?? true })),
+      brokers: brokers.map((one) => {
+        const { fenced = true, demotion = Demotion.NONE } = loader.image.cluster.broker(one.id) ?? {};
+        return {
+          ...one,
+          isFenced: fenced,
+          demotion: demotion === Demotion.NONE ? undefined : demotionReasons[demotion],
+        };
+      }),
       replicationThrottle,
       nodeId: config.nodeId,
       stallMs: this.#stallMs,
       brokerState: role?.broker.state,
       leaderId: isLeaderConfirmed ? leaderId : -1,
-      metadata: { ...metadata, offset: loader.image.offset },
+      metadata: { ...metadata, offset: loader.image.offset, settledOffset },
+      recentLog: this.#log.entries(),
+    };
+  }
+
+  async #testDisks(times: WriteTestTimes): Promise<void> {
+    const { world, store } = this.#parts;
+    const online = store.logDirs.all.filter(({ offline }) => offline === undefined);
+    await Promise.all(
+      online.map(({ path }) => {
+        const test = this.#writeTests.get(path) ?? new WriteTest(world, path);
+        this.#writeTests.set(path, test);
+        return test.run(times);
+      }),
+    );
+  }
+
+  #disks(): DiskReport {
+    const { store, raft, config } = this.#parts;
+    const { diskFault } = raft.state();
+    const pendingWrites = this.#role?.observer.pendingWrites();
+    return {
       directories: store.directories().map(({ path, directoryId, offline, error, freeSpace, usableBytes }) => ({
         path,
         usableBytes,
         error: offline ? (error ?? 'it is offline') : undefined,
         isFull: freeSpace !== 'normal' || (usableBytes >= 0 && usableBytes < minUsableBytes),
-        pendingWriteMs: pendingWrites.get(directoryId) ?? 0,
+        pendingWriteMs: pendingWrites?.get(directoryId) ?? 0,
+        writeTest: offline ? undefined : this.#writeTests.get(path)?.report,
       })),
       metadataDisk: diskFault && { ...diskFault, path: config.metadataLogDir },
-      recentLog: this.#log.entries(),
     };
   }
 
@@ -185,7 +247,7 @@ export class HealthMonitor {
     this.#voterProbes.retain(voters.map(({ address }) => address));
     return Promise.all(
       voters.map(async (one) =>
-        one.id === config.nodeId ? one : { ...one, ...(await this.#voterProbes.probe(one.address)) },
+        one.id === config.nodeId ? one : { ...one, ...(await this.#voterProbes.probe(one.address, one.id)) },
       ),
     );
   }

@@ -1,7 +1,7 @@
 /** Probes other nodes over dedicated connections, so that a probe never waits behind another request. */
 import { addressText, silentLogger, type Millis, type World } from '@tidelog/core';
 import { Connection, type ConnectionSecurity } from '@tidelog/net';
-import { probeResultOf, type Address, type BrokerPeer } from '@tidelog/operations';
+import { probeResultOf, type Address, type BrokerPeer, type DiskReport } from '@tidelog/operations';
 import { ApiVersions, DescribeNode, ErrorCode } from '@tidelog/protocol';
 
 export interface PeerProbesOptions {
@@ -10,7 +10,7 @@ export interface PeerProbesOptions {
   readonly security: ConnectionSecurity;
 }
 
-type Outcome = Required<Pick<BrokerPeer, 'probe'>> & Pick<BrokerPeer, 'clockLeadMs'>;
+type Outcome = Required<Pick<BrokerPeer, 'probe'>> & Pick<BrokerPeer, 'clockLeadMs' | 'wasReachable' | 'disks'>;
 
 /** Shorter than the time for which `tidelog doctor` and the console wait for a report. */
 const timeoutMs: Millis = 1500;
@@ -19,6 +19,8 @@ const software = { clientSoftwareName: 'tidelog', clientSoftwareVersion: '1' };
 export class PeerProbes {
   readonly #options: PeerProbesOptions;
   readonly #connections = new Map<string, Connection>();
+  /** The addresses at which a probe has succeeded. */
+  readonly #reached = new Set<string>();
   /** True once a broker has denied DescribeNode. Repeating the request would fill the audit logs. */
   #isDenied = false;
   #isClosed = false;
@@ -27,8 +29,8 @@ export class PeerProbes {
     this.#options = options;
   }
 
-  /** Never rejects. If `brokerId` is given, also checks the peer's identity and reads its clock. */
-  async probe(address: Address, brokerId?: number): Promise<Outcome> {
+  /** Never rejects. If `peerId` is given, also checks the peer's identity and reads its clock and disk state. */
+  async probe(address: Address, peerId?: number): Promise<Outcome> {
     const { world, nodeId, security } = this.#options;
     if (this.#isClosed) return { probe: undefined };
     const key = addressText(address);
@@ -38,21 +40,24 @@ export class PeerProbes {
     this.#connections.set(key, connection);
     try {
       await connection.send(ApiVersions, software, { timeoutMs, maxVersion: 3 });
-      return brokerId === undefined || this.#isDenied
-        ? { probe: { kind: 'ok' } }
-        : await this.#identify(connection, brokerId);
+      const outcome: Outcome =
+        peerId === undefined || this.#isDenied ? { probe: { kind: 'ok' } } : await this.#identify(connection, peerId);
+      if (outcome.probe?.kind === 'ok') this.#reached.add(key);
+      return outcome;
     } catch (error) {
       connection.close();
       this.#connections.delete(key);
       const probe = probeResultOf(error);
       // An old connection can fail although the peer has restarted. Only a new one shows the peer's state.
-      return reused !== undefined && probe.kind === 'failed' ? await this.probe(address, brokerId) : { probe };
+      if (reused !== undefined && probe.kind === 'failed') return await this.probe(address, peerId);
+      return this.#reached.has(key) ? { probe, wasReachable: true } : { probe };
     }
   }
 
   /** Closes the connections to addresses that are no longer probed. */
   retain(addresses: readonly Address[]): void {
     const wanted = new Set(addresses.map(addressText));
+    for (const key of this.#reached) if (!wanted.has(key)) this.#reached.delete(key);
     for (const [key, connection] of this.#connections) {
       if (!wanted.has(key) && this.#connections.delete(key)) connection.close();
     }
@@ -63,16 +68,24 @@ export class PeerProbes {
     this.retain([]);
   }
 
-  async #identify(connection: Connection, brokerId: number): Promise<Outcome> {
+  async #identify(connection: Connection, peerId: number): Promise<Outcome> {
     const { clock } = this.#options.world;
     // The process at this address is not a Tidelog broker.
     if (!(await connection.versions(timeoutMs)).has(DescribeNode.key)) return { probe: { kind: 'otherBroker' } };
     const sentAt = clock.monotonic();
-    const { errorCode, nodeId, wallClockMs } = await connection.send(DescribeNode, {}, { timeoutMs });
+    const { errorCode, nodeId, wallClockMs, diskReport } = await connection.send(
+      DescribeNode,
+      { includeDiskReport: true },
+      { timeoutMs },
+    );
     const roundTripMs = clock.monotonic() - sentAt;
-    if (nodeId !== brokerId) return { probe: { kind: 'otherBroker' } };
+    if (nodeId !== peerId) return { probe: { kind: 'otherBroker' } };
     this.#isDenied ||= errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
     const hasTime = errorCode === ErrorCode.NONE && roundTripMs <= timeoutMs;
-    return { probe: { kind: 'ok' }, clockLeadMs: hasTime ? wallClockMs - clock.wall() + roundTripMs / 2 : undefined };
+    return {
+      probe: { kind: 'ok' },
+      clockLeadMs: hasTime ? wallClockMs - clock.wall() + roundTripMs / 2 : undefined,
+      disks: diskReport === null ? undefined : (JSON.parse(diskReport.toString()) as DiskReport),
+    };
   }
 }

@@ -2,12 +2,11 @@
 import { Broker } from '@tidelog/broker';
 import { PeriodicTask, registerLimit, type Uuid } from '@tidelog/core';
 import type { MetadataLoader } from '@tidelog/metadata';
-import { bind, Dispatcher, KafkaListener, type BoundHandler, type Endpoint, type PeerConnections } from '@tidelog/net';
+import { Dispatcher, KafkaListener, type BoundHandler, type Endpoint, type PeerConnections } from '@tidelog/net';
 import { withCertificateChecks, type FirstImage } from '@tidelog/security';
 import { connectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
 import { networkLimits } from '../config/settings.ts';
 import { advertisedFeatures, featuresOf } from '../features.ts';
-import { describeNode } from '../health/describe-node.ts';
 import type { HealthMonitor } from '../health/health-monitor.ts';
 import { ActiveController } from '../links/active-controller.ts';
 import { startPeers } from '../links/peers.ts';
@@ -64,8 +63,7 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
   const firstImage = firstImageOf({ loader, nodeId, incarnationId: parts.incarnationId });
   startSetbackChecks(parts, { broker, peers }, firstImage);
   health.addBroker(broker);
-  const described = { nodeId, clock: world.clock, authorizer: parts.authorizer, report: () => health.report() };
-  const served = [...broker.handlers(), bind(describeNode, described)];
+  const served = [...broker.handlers(), health.handler()];
   const handlers = withCertificateChecks(served, {
     nodeId,
     authorizer: parts.authorizer,

@@ -7,6 +7,7 @@ import { IncrementalAlterConfigs } from '@tidelog/protocol';
 import { readBootstrapUsers, withCertificateChecks } from '@tidelog/security';
 import { controllerConnectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
 import { networkLimits } from '../config/settings.ts';
+import type { HealthMonitor } from '../health/health-monitor.ts';
 import { advertisedFeatures } from '../features.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { backUpController } from './backup.ts';
@@ -17,7 +18,7 @@ export interface RunningController {
   notReady(): string | undefined;
 }
 
-export async function startController(parts: NodeParts): Promise<RunningController> {
+export async function startController(parts: NodeParts, health: HealthMonitor): Promise<RunningController> {
   const { world, logger, metrics, raft, config, loader, authorizer, quotas, onFatal } = parts;
   const bootstrapRecords = [
     ...readBootstrapUsers(world.disk, config.metadataLogDir),
@@ -44,7 +45,7 @@ export async function startController(parts: NodeParts): Promise<RunningControll
     metrics,
     listenerKind: 'controller',
     maxRequestElements,
-    handlers: [...withOwnConfig(parts, controller.handlers(quorum, maxRequestElements)), ...quorum],
+    handlers: [...withOwnConfig(parts, controller.handlers(quorum, maxRequestElements)), ...quorum, health.handler()],
     features: () => advertisedFeatures(config, loader.image, raft.kraftVersion),
   });
   for (const { listenerName, host, port } of config.controllerListeners) {

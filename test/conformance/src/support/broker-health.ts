@@ -69,6 +69,7 @@ const ownFiles = [
   /^(meta|bootstrap)\.(properties|checkpoint)(\.next)?$/,
   /-checkpoint(\.next)?$/,
   /^\.(lock|lock-journal|reserve|kafka_cleanshutdown)$/,
+  /^\.(probe|write-test)(\.tmp)?$/,
 ];
 const logDirectory = /^[a-zA-Z0-9._-]{1,249}-\d+(\.[a-zA-Z0-9_-]+-(delete|future))?$/;
 

@@ -165,7 +165,7 @@ interface BrokerCardProps {
 }
 
 function BrokerCard({ broker, isController, isStale }: BrokerCardProps): JSX.Element {
-  const { nodeId, rack, isDrained, leaders, replicas, bytes, disk } = broker;
+  const { nodeId, rack, demotion, isDrained, leaders, replicas, bytes, disk } = broker;
   return (
     <article class="card">
       <h2>
@@ -183,6 +183,12 @@ function BrokerCard({ broker, isController, isStale }: BrokerCardProps): JSX.Ele
         <dd>{rolesText(broker, isController)}</dd>
         <dt>Log size</dt>
         <dd>{bytes === undefined ? 'unknown' : bytesText(bytes)}</dd>
+        {demotion !== undefined && (
+          <>
+            <dt>Demoted</dt>
+            <dd>because {demotion}</dd>
+          </>
+        )}
         {isDrained && (
           <>
             <dt>Drain</dt>

@@ -64,11 +64,36 @@ export const causes = {
     advice:
       'Check the device or network volume. If it does not recover, remove it from log.dirs and restart the broker.',
   },
+  'disk-slow': {
+    severity: 'error',
+    summary: 'A disk takes seconds to complete a write',
+    advice: 'Check the device, its I/O limits and the other processes that use it.',
+  },
+  'descriptors-exhausted': {
+    severity: 'error',
+    summary: 'A node has run out of file descriptors',
+    advice: 'Raise the open file limit (ulimit -n) and restart the node, or lower max.connections.',
+  },
+  'metadata-stale': {
+    severity: 'error',
+    summary: 'A running node does not receive or apply the cluster metadata',
+    advice: 'Check its log, its metadata disk and its connection to the active controller, including the MTU.',
+  },
+  'replication-stalled': {
+    severity: 'error',
+    summary: 'A follower gets no responses to its replica fetches',
+    advice: 'Check the CPU load and the logs of these brokers, and the network between them, including the MTU.',
+  },
   'broker-fenced': {
     severity: 'error',
     summary: 'A running broker is fenced and serves no clients',
     advice:
       'A starting broker is unfenced once it has caught up. Otherwise check its log and that its node.id is unique.',
+  },
+  'broker-demoted': {
+    severity: 'error',
+    summary: 'The controller has demoted a broker that makes no progress',
+    advice: 'Repair the cause. The controller lifts the demotion once the broker has stayed healthy.',
   },
   'certificate-expired': {
     severity: 'error',
@@ -87,6 +112,12 @@ export const causes = {
     severity: 'error',
     summary: 'Partitions are below min.insync.replicas and reject writes with acks=all',
     advice: 'Restore the missing replicas. Lowering min.insync.replicas restores writes but risks data loss.',
+    isSensitive: true,
+  },
+  'commit-stalled': {
+    severity: 'error',
+    summary: 'Partitions do not commit their records, so writes with acks=all time out',
+    advice: 'Check the disks, CPU load and network of the brokers that the partitions wait for.',
     isSensitive: true,
   },
   'internal-topic': {

@@ -3,13 +3,14 @@ import { expect, test } from 'vitest';
 import { finding, redacted } from './causes.ts';
 import { abridged, diagnose, diagnoseNode } from './diagnosis.ts';
 import type { Examination, ExaminedBroker } from './examination.ts';
-import type { NodeReport, RemoteReport } from './node-report.ts';
+import type { DirectoryReport, NodeReport, RemoteReport } from './node-report.ts';
 import { summarizePartitions } from './partition-summary.ts';
 import type { ProbeResult } from './probe.ts';
 import { remoteStorageOf } from './remote-storage.ts';
 
 const ids = [1, 2, 3];
 const ok = { kind: 'ok' } as const;
+const timeout = { kind: 'timeout' } as const;
 const addressOf = (id: number) => ({ host: `kafka-${id}`, port: 9092 });
 const settings = { 'offsets.topic.replication.factor': 3, 'min.insync.replicas': 2, 'default.replication.factor': 3 };
 const metadata = {
@@ -19,6 +20,8 @@ const metadata = {
   settings,
   addressProblems: [],
 };
+
+const progress = { commits: [], firstFetches: [], responses: [] };
 
 /** `probes` has the results of the node's probes of the other nodes, which succeed by default. */
 function report(nodeId: number, more: Partial<NodeReport> = {}, probes: Record<number, ProbeResult> = {}): NodeReport {
@@ -30,7 +33,7 @@ function report(nodeId: number, more: Partial<NodeReport> = {}, probes: Record<n
   const lists = { directories: [], corruptReplicas: [], reassignments: [], transactions: [], heldPartitions: [] };
   const others = { groups: [], throttledClients: [], certificates: [], recentLog: [] };
   const brokers = peers.map((peer) => ({ ...peer, isFenced: false }));
-  const state = { nodeId, stallMs: 30_000, brokerState: 'running', leaderId: 1 };
+  const state = { nodeId, stallMs: 30_000, healingTimeoutMs: 4000, progress, brokerState: 'running', leaderId: 1 };
   return { ...state, voters: peers, brokers, metadata, ...lists, ...others, ...more };
 }
 
@@ -73,7 +76,6 @@ test('a broker without the controller role that is unreachable but never fenced 
 });
 
 test('a partition between two brokers that both reach the controller names both directions', () => {
-  const timeout = { kind: 'timeout' } as const;
   expect(problems({ reports: [report(1), report(2, {}, { 3: timeout }), report(3, {}, { 2: timeout })] })).toEqual([
     expect.stringContaining('network-partition: Node 2 is running, but node 3 cannot reach it'),
     expect.stringContaining('network-partition: Node 3 is running, but node 2 cannot reach it'),
@@ -92,7 +94,8 @@ test.each([
 });
 
 test('a brief disk stall does not hide a network partition', () => {
-  const isolated = report(3, { leaderId: -1, metadataDisk: { kind: 'stalled', stalledMs: 500, path: '/metadata' } });
+  const metadataDisk = { kind: 'stalled', stalledMs: 500, path: '/metadata' } as const;
+  const isolated = report(3, { leaderId: -1, metadataDisk }, { 1: timeout, 2: timeout });
   expect(problems({ reports: [report(1), report(2), isolated] })).toEqual([
     expect.stringContaining('network-partition: Node 3'),
   ]);
@@ -148,6 +151,123 @@ test('redaction removes the names of groups, and abridging counts the omitted fi
     'Group secret is stalled.',
     expect.stringContaining('2 more cases'),
   ]);
+});
+
+/** Returns the cause and the node of each finding. The reports in `changed` replace the healthy ones. */
+function blamed(changed: readonly NodeReport[], more: Partial<Examination> = {}): string[] {
+  const reports = ids.map((id) => changed.find(({ nodeId }) => nodeId === id) ?? report(id));
+  const examination = { bootstrap: [], brokers: ids.map((id) => broker(id)), reports, ...more };
+  return diagnose(examination).map(({ cause, nodeId }) => `${cause} ${nodeId}`);
+}
+
+const tested = { latencyMs: 5, pendingMs: 0 };
+const directory = { path: '/data', isFull: false, usableBytes: 2 ** 30, pendingWriteMs: 0, writeTest: tested };
+const failing = (code: string) => ({ writeTest: { ...tested, error: { code, message: code } } });
+
+/** A report whose probes fail only at the broker listeners. */
+const withBrokerProbes = (nodeId: number, probes: Record<number, ProbeResult>): NodeReport =>
+  report(nodeId, { brokers: report(nodeId, {}, probes).brokers });
+
+const diskFaults: [string, Partial<DirectoryReport>, string][] = [
+  ['slow', { writeTest: { latencyMs: 3000, pendingMs: 1500 } }, 'disk-slow'],
+  ['slow under load', { pendingWriteMs: 2500 }, 'disk-slow'],
+  ['hung while idle', { writeTest: { ...tested, pendingMs: 12_000 } }, 'disk-hung'],
+  ['full', { isFull: true }, 'disk-full'],
+  ['out of inodes', failing('ENOSPC'), 'disk-full'],
+  ['read-only', failing('EACCES'), 'disk-failed'],
+  ['unusable without file descriptors', failing('EMFILE'), 'descriptors-exhausted'],
+];
+
+test.each(diskFaults)('a disk that is %s is the only cause if its node has left the quorum', (_, fault, cause) => {
+  expect(blamed([report(3, { leaderId: -1, directories: [{ ...directory, ...fault }] })])).toEqual([`${cause} 3`]);
+});
+
+test.each(diskFaults)('the brokers relay that the disk of a dedicated controller is %s', (_, fault, cause) => {
+  const disks = { directories: [{ ...directory, ...fault }] };
+  const relaying = report(1, { voters: [...report(1).voters, { id: 9, address: addressOf(9), probe: ok, disks }] });
+  expect(blamed([relaying])).toEqual([`${cause} 9`]);
+  // A node's own alerts are labeled with its instance, so they must not include the disks of others.
+  expect(diagnoseNode(relaying)).toEqual([]);
+});
+
+test('a broker that closes new connections for lack of descriptors has no wrong advertised listener', () => {
+  const disks = { directories: [{ ...directory, ...failing('EMFILE') }] };
+  const relaying = report(1, { brokers: report(1).brokers.map((one) => (one.id === 3 ? { ...one, disks } : one)) });
+  const brokers = [broker(1), broker(2), broker(3, { probe: { kind: 'failed', message: 'closed' } })];
+  expect(blamed([], { brokers, reports: [relaying, report(2)] })).toEqual(['descriptors-exhausted 3']);
+});
+
+test('probes that time out because of a slow disk are not a network partition', () => {
+  const slow = report(3, { directories: [{ ...directory, pendingWriteMs: 3000 }] });
+  expect(blamed([report(1, {}, { 3: timeout }), report(2, {}, { 3: timeout }), slow])).toEqual(['disk-slow 3']);
+});
+
+test('a node that cannot reach two brokers is the cause, and not those brokers', () => {
+  expect(blamed([withBrokerProbes(3, { 1: timeout, 2: timeout })])).toEqual(['network-partition 3']);
+});
+
+test('a blocked broker port is a network fault, also if the observer cannot reach it', () => {
+  const reports = [withBrokerProbes(1, { 3: timeout }), withBrokerProbes(2, { 3: timeout })];
+  expect(blamed(reports)).toEqual(['network-partition 3']);
+  const brokers = [broker(1), broker(2), broker(3, { probe: timeout })];
+  expect(blamed([], { brokers, reports })).toEqual(['network-partition 3']);
+});
+
+test('an active controller that two nodes cannot reach is the cause, and not those nodes', () => {
+  expect(blamed([report(2, {}, { 1: timeout }), report(3, {}, { 1: timeout })])).toEqual(['network-partition 1']);
+});
+
+test('a leader that responds to probes but not to fetches is named, even if its partitions are idle', () => {
+  const waiting = (delayMs: number) =>
+    [1, 2].map((id) => report(id, { progress: { ...progress, responses: [{ leaderId: 3, delayMs }] } }));
+  expect(blamed(waiting(500))).toEqual([]);
+  expect(blamed(waiting(2000))).toEqual(['unknown 3', 'unknown 3']);
+  expect(blamed(waiting(4000))).toEqual(['replication-stalled 3']);
+});
+
+test('uncommitted records name the broker that the leader waits for', () => {
+  const waiting = (delayMs: number) =>
+    report(1, { progress: { ...progress, commits: [{ partition: 'orders-0', delayMs, awaited: [2] }] } });
+  expect([blamed([waiting(1000)]), blamed([waiting(4000)])]).toEqual([[], ['commit-stalled 2']]);
+});
+
+test('a demoted broker is reported with the reason after the cluster has healed', () => {
+  const brokers = report(1).brokers.map((one) => (one.id === 3 ? { ...one, demotion: 'it lags' } : one));
+  expect(problems({ reports: [report(1, { brokers }), report(2), report(3)] })).toEqual([
+    expect.stringContaining('broker-demoted: Broker 3 is demoted because it lags.'),
+  ]);
+});
+
+test('metadata is stale only if it lacks an offset that another node applied a while ago', () => {
+  const ahead = (settledOffset: number) => report(1, { metadata: { ...metadata, offset: 12, settledOffset } });
+  const current = report(2, { metadata: { ...metadata, offset: 12 } });
+  expect([blamed([ahead(9), current]), blamed([ahead(10), current])]).toEqual([[], ['metadata-stale 3']]);
+});
+
+test('a node that reaches all controllers but follows no leader has stale metadata, not a network fault', () => {
+  expect(blamed([report(3, { leaderId: -1 })])).toEqual(['metadata-stale 3']);
+});
+
+test.each<[string, NodeReport[], Partial<Examination>?]>([
+  ['a report without progress', [report(3, { progress: undefined })]],
+  ['a broker that is not running', [report(3, { brokerState: 'recovery' })]],
+  ['a pending write test', [report(3, { directories: [{ ...directory, writeTest: { ...tested, pendingMs: 1500 } }] })]],
+  [
+    'an ISR member that has never fetched an idle partition',
+    [report(1, { progress: { ...progress, firstFetches: [{ partition: 'orders-0', delayMs: 4000, awaited: [3] }] } })],
+  ],
+  [
+    'a broker that responds only to ApiVersions',
+    [],
+    { brokers: [broker(1), broker(2), broker(3, { probe: { kind: 'starting' } })], reports: [report(1), report(2)] },
+  ],
+  [
+    'a broker that the bootstrap server omits',
+    [],
+    { brokers: [broker(1), broker(2)], reports: [report(1), report(2)] },
+  ],
+])('the state is unknown with %s', (_, changed, more) => {
+  expect(blamed(changed, more)).toEqual(['unknown 3']);
 });
 
 const remote = {

@@ -7,11 +7,13 @@ import type { Finding } from '../../views/health.ts';
 import { causes, finding, type Cause } from './causes.ts';
 import { clientFindings } from './client-findings.ts';
 import { bootstrapFindings, unknownStateFindings } from './connection-findings.ts';
+import { diskFindings } from './disk-findings.ts';
 import type { Examination } from './examination.ts';
 import { hostFindings } from './host-findings.ts';
 import { nodeFindings } from './node-findings.ts';
 import type { NodeReport } from './node-report.ts';
 import { partitionFindings } from './partition-findings.ts';
+import { progressFindings } from './progress-findings.ts';
 import { remoteFindings } from './remote-storage.ts';
 import { shareFindings } from './share-findings.ts';
 
@@ -20,11 +22,13 @@ const causeOrder = Object.keys(causes);
 
 /** Returns the findings sorted by severity, with root causes first. The list is empty for a healthy cluster. */
 export function diagnose(examination: Examination): Finding[] {
-  const ofNodes = [...nodeFindings(examination), ...hostFindings(examination.reports)];
+  const ofDisks = diskFindings(examination);
+  const ofNodes = [...ofDisks, ...nodeFindings(examination, ofDisks), ...hostFindings(examination.reports)];
   return [
     ...bootstrapFindings(examination),
     ...unknownStateFindings(examination),
     ...ofNodes,
+    ...progressFindings(examination, ofNodes),
     ...partitionFindings(examination, ofNodes),
     ...clientFindings(examination),
     ...remoteFindings(examination.reports),
@@ -48,11 +52,15 @@ const brokerStates: Readonly<Record<string, BrokerView['state']>> = {
   'advertised-listener': 'unreachable',
   'cannot-connect': 'unreachable',
   'broker-fenced': 'fenced',
+  'broker-demoted': 'demoted',
+  unknown: 'unknown',
 } satisfies Partial<Record<Cause, BrokerView['state']>>;
 
 /** Summarizes the findings about a broker in one word. */
 export function brokerState(brokerId: number, findings: readonly Finding[]): BrokerView['state'] {
-  const worst = findings.find(({ nodeId, severity }) => nodeId === brokerId && severity === 'error');
+  const worst = findings.find(
+    ({ nodeId, severity }) => nodeId === brokerId && (severity === 'error' || severity === 'unknown'),
+  );
   return worst === undefined ? 'up' : (brokerStates[worst.cause] ?? 'degraded');
 }
 

@@ -28,6 +28,11 @@ export interface Examination {
   readonly partitions?: PartitionSummary | undefined;
 }
 
+/** Returns true if the observer has queried the brokers, and false if it is a node that has only its own report. */
+export function isClusterWide({ bootstrap, brokers }: Examination): boolean {
+  return bootstrap.length + brokers.length > 0;
+}
+
 /** Returns true if the node is in contact with a quorum leader, or is a leader that can reach a majority. */
 export function hasQuorum({ nodeId, leaderId, voters }: NodeReport): boolean {
   const reachable = voters.filter(({ probe }) => probe === undefined || probe.kind === 'ok');
@@ -40,13 +45,4 @@ export function newestReport({ reports }: Examination): NodeReport | undefined {
   return reports.toSorted(
     (a, b) => Number(hasQuorum(b)) - Number(hasQuorum(a)) || b.metadata.offset - a.metadata.offset,
   )[0];
-}
-
-/** A shorter stall of the metadata disk does not take a node out of the quorum. */
-const minStallMs = 2000;
-
-/** Returns true if the node's metadata disk, rather than the network, explains why it has no active controller. */
-export function isCutOffByDisk(report: NodeReport): boolean {
-  const fault = report.metadataDisk;
-  return fault !== undefined && !hasQuorum(report) && (fault.kind !== 'stalled' || fault.stalledMs >= minStallMs);
 }

@@ -1,8 +1,7 @@
-/** Diagnoses the resources of each node: disks, limits, certificates, the clock, and what it recently logged. */
+/** Diagnoses the resources of each node: logs, limits, certificates, the clock, and what it recently logged. */
 import type { Finding } from '../../views/health.ts';
 import { finding, type Cause } from './causes.ts';
-import { isCutOffByDisk } from './examination.ts';
-import type { DirectoryReport, LogEntry, NodeReport } from './node-report.ts';
+import type { LogEntry, NodeReport } from './node-report.ts';
 import { duration, numbered, someOf } from './phrases.ts';
 
 const certificateWarningMs = 30 * 86_400_000;
@@ -10,47 +9,19 @@ const maxClockSkewMs = 10_000;
 
 export function hostFindings(reports: readonly NodeReport[]): Finding[] {
   return [
-    ...reports.flatMap((report) => [...diskFindings(report), ...limitFindings(report), ...certificateFindings(report)]),
+    ...reports.flatMap((report) => [
+      ...corruptionFindings(report),
+      ...limitFindings(report),
+      ...certificateFindings(report),
+    ]),
     ...clockFindings(reports),
     ...logFindings(reports),
   ];
 }
 
-function diskFindings(report: NodeReport): Finding[] {
-  const { nodeId, stallMs, directories, metadataDisk, corruptReplicas } = report;
-  const check = ({ path, error, isFull, usableBytes, pendingWriteMs }: DirectoryReport): Finding[] => {
-    const subject = `The disk of node ${nodeId} (${path})`;
-    if (error !== undefined) return [finding('disk-failed', `${subject} has failed: ${error}.`, { nodeId })];
-    if (pendingWriteMs >= stallMs / 3) {
-      return [
-        finding('disk-hung', `${subject} has not completed a write for ${duration(pendingWriteMs)}.`, { nodeId }),
-      ];
-    }
-    const free = `${Math.floor(usableBytes / 2 ** 20)} MiB free, see log.min.free.space`;
-    const problem = `${subject} is nearly full (${free}), so the broker rejects produce requests.`;
-    return isFull ? [finding('disk-full', problem, { nodeId })] : [];
-  };
-  const corrupt = `The log of ${someOf(corruptReplicas)} on broker ${nodeId} is corrupt or unreadable.`;
-  const isReported = directories.some((one) => one.path === metadataDisk?.path && check(one).length > 0);
-  return [
-    ...directories.flatMap(check),
-    ...(isReported ? [] : metadataDiskFindings(report)),
-    ...(corruptReplicas.length > 0 ? [finding('corrupt-log', corrupt, { nodeId })] : []),
-  ];
-}
-
-function metadataDiskFindings(report: NodeReport): Finding[] {
-  const { nodeId, stallMs, metadataDisk: fault } = report;
-  if (fault === undefined) return [];
-  const subject = `The metadata disk of node ${nodeId} (${fault.path})`;
-  if (fault.kind === 'stalled') {
-    if (fault.stalledMs < stallMs / 3 && !isCutOffByDisk(report)) return [];
-    const problem = `${subject} has not completed an operation for ${duration(fault.stalledMs)}.`;
-    return [finding('disk-hung', problem, { nodeId, remedy: 'Check the device or network volume.' })];
-  }
-  const problem = `${subject} rejects writes, so the node cannot replicate metadata: ${fault.detail}.`;
-  const remedy = `On node ${nodeId}, ${fault.remedy}.`;
-  return [finding(fault.kind === 'full' ? 'disk-full' : 'disk-failed', problem, { nodeId, remedy })];
+function corruptionFindings({ nodeId, corruptReplicas }: NodeReport): Finding[] {
+  const problem = `The log of ${someOf(corruptReplicas)} on broker ${nodeId} is corrupt or unreadable.`;
+  return corruptReplicas.length > 0 ? [finding('corrupt-log', problem, { nodeId })] : [];
 }
 
 function limitFindings({ nodeId, limits = [] }: NodeReport): Finding[] {

@@ -5,9 +5,10 @@
  */
 import { addressText } from '@tidelog/core';
 import type { Finding } from '../../views/health.ts';
-import { causes, finding } from './causes.ts';
+import { causes, finding, type Cause } from './causes.ts';
 import { connectRemedy } from './connection-findings.ts';
-import { hasQuorum, isCutOffByDisk, newestReport, type Examination, type ExaminedBroker } from './examination.ts';
+import { hasQuorum, newestReport, type Examination, type ExaminedBroker } from './examination.ts';
+import { failedLinks, linkFindings, peersOf, type FailedLink } from './link-findings.ts';
 import type { BrokerPeer, NodeReport, Peer } from './node-report.ts';
 import { joined, numbered } from './phrases.ts';
 import { behavior, isSecurityFailure, type Address, type ProbeResult } from './probe.ts';
@@ -28,25 +29,41 @@ type Sighting<P extends Peer> = P & { readonly probe: ProbeResult; readonly from
 
 const isOk = ({ probe }: { readonly probe: ProbeResult }): boolean => probe.kind === 'ok';
 
-export function nodeFindings(examination: Examination): Finding[] {
+/** What applies to all nodes. */
+interface Context {
+  readonly examination: Examination;
+  readonly isQuorumLost: boolean;
+  readonly links: readonly FailedLink[];
+  /** The nodes with a fault of their own that can also keep them from responding. */
+  readonly stalled: ReadonlySet<number | undefined>;
+}
+
+const stallingCauses: readonly string[] = ['disk-hung', 'disk-slow', 'descriptors-exhausted'] satisfies Cause[];
+
+/** `ofDisks` are the findings about disks, which can explain symptoms that otherwise suggest a network fault. */
+export function nodeFindings(examination: Examination, ofDisks: readonly Finding[]): Finding[] {
   const newest = newestReport(examination);
   const known = [...examination.brokers, ...(newest?.brokers ?? []), ...(newest?.voters ?? [])];
   const ids = [...new Set(known.map(({ id }) => id))].toSorted((a, b) => a - b);
   const nodes = ids.map((id) => evidenceOf(id, examination, newest));
   const isQuorumLost = newest !== undefined && !hasQuorum(newest);
-  const found = nodes.flatMap((node) => nodeFinding(node, examination, isQuorumLost) ?? []);
-  const explained = new Set(found.map(({ nodeId }) => nodeId));
-  return [
-    ...(isQuorumLost ? [quorumFinding(newest, examination)] : []),
-    ...found,
-    ...nodes.flatMap((node) => (explained.has(node.id) ? [] : linkFindings(node, explained))),
-  ];
+  const links = failedLinks(examination.reports);
+  const stalled = new Set(ofDisks.filter(({ cause }) => stallingCauses.includes(cause)).map(({ nodeId }) => nodeId));
+  const context = { examination, isQuorumLost, links, stalled };
+  const hasFaultyDisk = (id: number): boolean => ofDisks.some((one) => one.nodeId === id && one.severity === 'error');
+  const found = nodes.flatMap((node) => nodeFinding(node, context, { hasFaultyDisk: hasFaultyDisk(node.id) }) ?? []);
+  const explained = new Set([...stalled, ...found.map(({ nodeId }) => nodeId)]);
+  const unexplained = links.filter(({ from, to, cause }) => {
+    if (cause === 'replication-stalled' && (hasFaultyDisk(from) || hasFaultyDisk(to))) return false;
+    return !explained.has(from) && !explained.has(to);
+  });
+  return [...(isQuorumLost ? [quorumFinding(newest, examination)] : []), ...found, ...linkFindings(unexplained)];
 }
 
 function evidenceOf(id: number, { brokers, reports }: Examination, newest: NodeReport | undefined): Evidence {
-  const sightings = <P extends Peer>(peersOf: (report: NodeReport) => readonly P[]): Sighting<P>[] =>
+  const sightings = <P extends Peer>(listOf: (report: NodeReport) => readonly P[]): Sighting<P>[] =>
     reports.flatMap((report) =>
-      peersOf(report).flatMap((peer) =>
+      listOf(report).flatMap((peer) =>
         peer.id === id && peer.probe !== undefined ? [{ ...peer, probe: peer.probe, from: report.nodeId }] : [],
       ),
     );
@@ -91,7 +108,12 @@ function quorumFinding(report: NodeReport, { reports }: Examination): Finding {
   });
 }
 
-function nodeFinding(node: Evidence, examination: Examination, isQuorumLost: boolean): Finding | undefined {
+function nodeFinding(
+  node: Evidence,
+  context: Context,
+  { hasFaultyDisk }: { hasFaultyDisk: boolean },
+): Finding | undefined {
+  const { examination, isQuorumLost, links, stalled } = context;
   const { id: nodeId, report, broker, direct, asBroker, asVoter } = node;
   const probes = [...(direct === undefined ? [] : [direct]), ...asBroker];
   const responds = ({ probe }: { readonly probe: ProbeResult }): boolean =>
@@ -103,9 +125,13 @@ function nodeFinding(node: Evidence, examination: Examination, isQuorumLost: boo
     [...probes, ...asVoter].some(responds) ||
     (!isQuorumLost && asBroker.some(({ isFenced, outlivedSession }) => !isFenced && outlivedSession === true));
   if (!isRunning) return unreachableFinding(node, [...probes, ...asVoter][0]);
-  // A node that cannot write its Raft state leaves the quorum although the network works. `hostFindings` reports it.
-  const isIsolated = report !== undefined && !hasQuorum(report) && !isCutOffByDisk(report);
-  if (isIsolated && !isQuorumLost) return isolationFinding(report);
+  // A node that cannot write its Raft state leaves the quorum although the network works.
+  if (report !== undefined && !isQuorumLost && !hasFaultyDisk) {
+    // If several nodes cannot reach the active controller, the fault is the controller's.
+    const isLeaderFaulty = peersOf(report.leaderId, links).length > Math.max(1, peersOf(nodeId, links).length);
+    const found = hasQuorum(report) ? staleFinding(report, examination) : isolationFinding(report);
+    if (found !== undefined && !isLeaderFaulty) return found;
+  }
   if (broker?.isFenced === true) {
     const state = report?.brokerState === undefined ? '' : ` (state: ${report.brokerState})`;
     return finding('broker-fenced', `Broker ${nodeId} is running${state} but fenced, so it serves no clients.`, {
@@ -116,11 +142,12 @@ function nodeFinding(node: Evidence, examination: Examination, isQuorumLost: boo
     const problem = `Broker ${nodeId} at ${addressText(direct.address)} ${behavior(direct.probe)}.`;
     return finding('cannot-connect', problem, { nodeId, remedy: connectRemedy(direct.probe) });
   }
-  // A timeout between nodes suggests a network partition rather than a wrong address. `linkFindings` reports it.
-  const isMisdirected = (one: Sighting<BrokerPeer>): boolean => !responds(one) && one.probe.kind !== 'timeout';
-  const fromPeers = asBroker.every(isMisdirected) ? asBroker[0] : undefined;
-  const isCutOff = direct?.probe.kind === 'timeout' && asBroker.some(isOk) && !asBroker.every(isOk);
-  const failed = direct !== undefined && !responds(direct) && !isCutOff ? direct : fromPeers;
+  if (stalled.has(nodeId)) return undefined;
+  // A timeout between nodes, or the failure of an address that used to work, suggests a network fault rather than a
+  // wrong address. `linkFindings` reports it.
+  if (asBroker.some(({ probe, wasReachable }) => probe.kind === 'timeout' || wasReachable === true)) return undefined;
+  const fromPeers = asBroker.some(responds) ? undefined : asBroker[0];
+  const failed = direct !== undefined && !responds(direct) ? direct : fromPeers;
   return failed && advertisedFinding(nodeId, failed, examination);
 }
 
@@ -153,10 +180,20 @@ function isolationFinding({ nodeId, voters }: NodeReport): Finding {
       ? []
       : [`controller ${id} at ${addressText(address)} ${behavior(probe)}`],
   );
-  const detail = failures.length === 0 ? '' : `: ${joined(failures)}`;
-  return finding('network-partition', `Node ${nodeId} is running but cannot reach the active controller${detail}.`, {
-    nodeId,
-  });
+  if (failures.length === 0) {
+    const problem = `Node ${nodeId} can reach all controllers, but it receives no metadata from the active one.`;
+    return finding('metadata-stale', problem, { nodeId });
+  }
+  const problem = `Node ${nodeId} is running but cannot reach the active controller: ${joined(failures)}.`;
+  return finding('network-partition', problem, { nodeId });
+}
+
+/** The reports are not simultaneous, so only an offset that another node applied a while ago shows a lag. */
+function staleFinding({ nodeId, metadata: { offset } }: NodeReport, { reports }: Examination): Finding | undefined {
+  const settled = Math.max(...reports.map(({ metadata }) => metadata.settledOffset ?? -1));
+  if (offset >= settled) return undefined;
+  const problem = `Node ${nodeId} has stale metadata: it is at offset ${offset}, and others have reached ${settled}.`;
+  return finding('metadata-stale', problem, { nodeId });
 }
 
 /** An advertised address that only the brokers can reach is the most common mistake when they run in containers. */
@@ -176,16 +213,4 @@ function advertisedFinding(
     `Set advertised.listeners of broker ${nodeId} (KAFKA_ADVERTISED_LISTENERS in a container) to ${example}. ` +
     `Clients inside and outside a container network need separate listeners.${firewall}`;
   return finding('advertised-listener', problem, { nodeId, remedy });
-}
-
-/** Reports the nodes that cannot reach an otherwise healthy node, unless their own problem explains it. */
-function linkFindings({ id, asBroker, asVoter }: Evidence, explained: ReadonlySet<number | undefined>): Finding[] {
-  const failed = [...asBroker, ...asVoter].filter((one) => !isOk(one) && !explained.has(one.from));
-  const [first] = failed;
-  if (first === undefined) return [];
-  const from = numbered('node', [...new Set(failed.map((one) => one.from))]);
-  const detail = `${addressText(first.address)} ${behavior(first.probe)}`;
-  return [
-    finding('network-partition', `Node ${id} is running, but ${from} cannot reach it: ${detail}.`, { nodeId: id }),
-  ];
 }

@@ -11,6 +11,10 @@ export interface NodeReport {
   readonly nodeId: number;
   /** The value of `health.stall.ms`. */
   readonly stallMs: number;
+  /** Absent on a node without the broker role. */
+  readonly progress?: ProgressDelays | undefined;
+  /** The value of `self.healing.timeout.ms`. */
+  readonly healingTimeoutMs: number;
   /** The broker's lifecycle state. Absent on a node without the broker role. */
   readonly brokerState?: string | undefined;
   /** The quorum leader that the node follows or is, or -1. */
@@ -46,6 +50,26 @@ export interface NodeReport {
   readonly remote?: RemoteReport | undefined;
 }
 
+/** The part of a report that nodes also send to each other, because clients cannot query every node. */
+export type DiskReport = Pick<NodeReport, 'directories' | 'metadataDisk'>;
+
+/** The replication delays on a broker. Each list starts with the longest delay. */
+export interface ProgressDelays {
+  /** The partitions that the broker leads and that have uncommitted records, with the age of the oldest. */
+  readonly commits: readonly PartitionDelay[];
+  /** The partitions that the broker leads and that an ISR member has not fetched in the current leader epoch. */
+  readonly firstFetches: readonly PartitionDelay[];
+  /** The leaders whose responses to the broker's replica fetches are overdue. */
+  readonly responses: readonly { readonly leaderId: number; readonly delayMs: number }[];
+}
+
+export interface PartitionDelay {
+  readonly partition: string;
+  readonly delayMs: number;
+  /** The ISR members that the partition waits for. This includes the leader if it waits for its own disk. */
+  readonly awaited: readonly number[];
+}
+
 /** The state of the bucket as the node sees it. The other values cover the partitions that the node leads. */
 export interface RemoteReport extends RemoteStorageSummary {
   /** The last error, if the node's requests fail. */
@@ -62,10 +86,16 @@ export interface Peer {
   readonly address: Address;
   /** Absent if the peer is the reporting node or was not probed. */
   readonly probe?: ProbeResult | undefined;
+  /** True if the probe failed although an earlier probe of the same address succeeded. */
+  readonly wasReachable?: boolean | undefined;
+  /** The state of the peer's disks, from its response to the probe. */
+  readonly disks?: DiskReport | undefined;
 }
 
 export interface BrokerPeer extends Peer {
   readonly isFenced: boolean;
+  /** Why the controller has demoted the broker, as a phrase that follows "because". Absent if it has not. */
+  readonly demotion?: string | undefined;
   /** True if the probes have failed for so long that the controller would have fenced a dead broker. */
   readonly outlivedSession?: boolean | undefined;
   /** How far the peer's wall clock is ahead of the reporting node's. Negative if it is behind. */
@@ -93,6 +123,8 @@ export interface PartitionSummary {
 export interface MetadataSummary {
   /** The offset of the last metadata record that the node has applied. */
   readonly offset: number;
+  /** An offset that the node applied so long ago that every healthy node has applied it too, or -1. */
+  readonly settledOffset?: number | undefined;
   readonly partitions: PartitionSummary;
   /** The internal topics that exist, with the number of their offline partitions. */
   readonly internalTopics: Readonly<Record<string, number>>;
@@ -118,12 +150,19 @@ export interface DirectoryReport {
   readonly usableBytes: number;
   /** The longest time that a write has been pending without progress. */
   readonly pendingWriteMs: number;
+  /** Absent if the directory is offline. */
+  readonly writeTest?: WriteTestReport | undefined;
 }
 
-type MetadataDiskFault = { readonly path: string } & (
-  | { readonly kind: 'stalled'; readonly stalledMs: number }
-  | { readonly kind: 'full' | 'failed'; readonly detail: string; readonly remedy: string }
-);
+/** The result of creating and syncing a small file, which shows whether a disk works even if it is idle. */
+export interface WriteTestReport {
+  /** The duration of the latest completed test, or 0 if none has completed. */
+  readonly latencyMs: number;
+  /** The age of the test in progress, or 0. */
+  readonly pendingMs: number;
+  /** The error of the latest completed test. `code` is a `DiskErrorCode`. */
+  readonly error?: { readonly code: string; readonly message: string } | undefined;
+}
 
 export interface LimitReport {
   /** The name of the setting, for example `max.producer.ids` or `acls in max.state.bytes`. */
@@ -132,6 +171,11 @@ export interface LimitReport {
   readonly used: number;
   readonly max: number;
 }
+
+type MetadataDiskFault = { readonly path: string } & (
+  | { readonly kind: 'stalled'; readonly stalledMs: number }
+  | { readonly kind: 'full' | 'failed'; readonly detail: string; readonly remedy: string }
+);
 
 export interface ReassignmentReport {
   readonly partition: string;

@@ -15,6 +15,10 @@ const replicaFailures: Readonly<Record<string, string>> = {
   'disk-failed': 'has a failed disk',
   'disk-full': 'has a full disk',
   'disk-hung': 'has a hung disk',
+  'disk-slow': 'has a slow disk',
+  'descriptors-exhausted': 'has run out of file descriptors',
+  'metadata-stale': 'has stale metadata',
+  'replication-stalled': 'does not replicate',
   'corrupt-log': 'has a corrupt log',
 } satisfies Partial<Record<Cause, string>>;
 

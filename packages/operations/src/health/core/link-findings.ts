@@ -1,0 +1,71 @@
+/**
+ * Diagnoses the links between running nodes. A failed link has two ends, so one failure does not show which node is
+ * faulty. A node is named as the cause if its links with several other nodes fail, in either direction.
+ */
+import { addressText } from '@tidelog/core';
+import type { Finding } from '../../views/health.ts';
+import { finding } from './causes.ts';
+import type { NodeReport } from './node-report.ts';
+import { duration, joined, numbered } from './phrases.ts';
+import { behavior } from './probe.ts';
+
+export interface FailedLink {
+  readonly from: number;
+  readonly to: number;
+  readonly cause: 'network-partition' | 'replication-stalled';
+  readonly detail: string;
+}
+
+/** Returns the failed probes, followed by the replica fetches that get no response although the probes do. */
+export function failedLinks(reports: readonly NodeReport[]): FailedLink[] {
+  const probes = reports.flatMap(({ nodeId: from, brokers, voters }) =>
+    [...brokers, ...voters].flatMap(({ id: to, address, probe }): FailedLink[] => {
+      if (probe === undefined || probe.kind === 'ok') return [];
+      return [{ from, to, cause: 'network-partition', detail: `${addressText(address)} ${behavior(probe)}` }];
+    }),
+  );
+  const fetches = reports.flatMap(({ nodeId: from, progress, healingTimeoutMs }) =>
+    (progress?.responses ?? []).flatMap(({ leaderId: to, delayMs }): FailedLink[] => {
+      if (delayMs < healingTimeoutMs || probes.some((one) => one.from === from && one.to === to)) return [];
+      const detail = `replica fetches have had no response for ${duration(delayMs)}`;
+      return [{ from, to, cause: 'replication-stalled', detail }];
+    }),
+  );
+  return [...probes, ...fetches];
+}
+
+/** Returns the nodes at the other end of a node's failed links. */
+export function peersOf(id: number, links: readonly FailedLink[]): number[] {
+  return [...new Set(links.flatMap(({ from, to }) => (from === id ? [to] : to === id ? [from] : [])))];
+}
+
+export function linkFindings(links: readonly FailedLink[]): Finding[] {
+  const targets = [...new Set(links.map(({ to }) => to))].toSorted((a, b) => a - b);
+  const ends = [...new Set([...targets, ...links.map(({ from }) => from)])];
+  const [worst] = ends.toSorted((a, b) => peersOf(b, links).length - peersOf(a, links).length);
+  if (worst === undefined || peersOf(worst, links).length < 2) {
+    return targets.flatMap((id) =>
+      linkFinding(
+        id,
+        links.filter(({ to }) => to === id),
+      ),
+    );
+  }
+  const isOwn = ({ from, to }: FailedLink): boolean => from === worst || to === worst;
+  return [...linkFinding(worst, links.filter(isOwn)), ...linkFindings(links.filter((one) => !isOwn(one)))];
+}
+
+function linkFinding(nodeId: number, links: readonly FailedLink[]): Finding[] {
+  const [first] = links;
+  if (first === undefined) return [];
+  const verb = first.cause === 'network-partition' ? 'reach' : 'fetch from';
+  const [sources, targets] = [links.map(({ from }) => from), links.map(({ to }) => to)].map((ids) => {
+    const others = [...new Set(ids)].filter((id) => id !== nodeId);
+    return others.length === 0 ? undefined : numbered('node', others);
+  });
+  const failures = [
+    ...(sources === undefined ? [] : [`${sources} cannot ${verb} it`]),
+    ...(targets === undefined ? [] : [`it cannot ${verb} ${targets}`]),
+  ];
+  return [finding(first.cause, `Node ${nodeId} is running, but ${joined(failures)}: ${first.detail}.`, { nodeId })];
+}

@@ -1,0 +1,59 @@
+/**
+ * Tests whether a directory accepts writes by creating and syncing a small file. An idle disk gives no other sign that
+ * it is hung, read-only or out of inodes.
+ */
+import { DiskError, type Millis, type World } from '@tidelog/core';
+import type { WriteTestReport } from '@tidelog/operations';
+
+const content = Buffer.from('Tidelog rewrites this file to test the disk.\n');
+
+export interface WriteTestTimes {
+  /** The age up to which the previous result is reused. */
+  readonly reuseMs: Millis;
+  /** How long to wait for the result. A test that takes longer continues, and is reported as pending. */
+  readonly waitMs: Millis;
+}
+
+export class WriteTest {
+  readonly #world: Pick<World, 'disk' | 'clock' | 'timers'>;
+  readonly #path: string;
+  #latest: Omit<WriteTestReport, 'pendingMs'> = { latencyMs: 0 };
+  #startedAt: Millis = -Infinity;
+  /** At most one test runs at a time, so that tests cannot pile up on a hung disk. */
+  #running: Promise<void> | undefined;
+
+  constructor(world: Pick<World, 'disk' | 'clock' | 'timers'>, directory: string) {
+    this.#world = world;
+    this.#path = `${directory}/.write-test`;
+  }
+
+  get report(): WriteTestReport {
+    return { ...this.#latest, pendingMs: this.#running === undefined ? 0 : this.#ageMs };
+  }
+
+  /** Starts a test if one is due, and resolves when it completes or is `waitMs` old. */
+  async run({ reuseMs, waitMs }: WriteTestTimes): Promise<void> {
+    if (this.#ageMs >= reuseMs) this.#running ??= this.#write().finally(() => (this.#running = undefined));
+    if (this.#running === undefined || this.#ageMs >= waitMs) return;
+    const timeout = Promise.withResolvers<void>();
+    const timer = this.#world.timers.after(waitMs - this.#ageMs, timeout.resolve);
+    await Promise.race([this.#running, timeout.promise]).finally(() => timer.cancel());
+  }
+
+  get #ageMs(): Millis {
+    return Math.round(this.#world.clock.monotonic() - this.#startedAt);
+  }
+
+  async #write(): Promise<void> {
+    this.#startedAt = this.#world.clock.monotonic();
+    try {
+      await this.#world.disk.replaceFileAsync(this.#path, content);
+      this.#latest = { latencyMs: this.#ageMs };
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      // The system's message distinguishes errors that share a code, such as EROFS and EACCES.
+      const { message } = error.cause instanceof Error ? error.cause : error;
+      this.#latest = { latencyMs: this.#ageMs, error: { code: error.code, message } };
+    }
+  }
+}
