@@ -1,12 +1,8 @@
 /** Tests that committed records survive empty voters, and that a node stops if the leader has another history. */
-import { must, silentLogger, type Logger } from '@tidelog/core';
-import { afterEach, expect, test } from 'vitest';
-import { memoryWorld } from './testing/node-fixture.ts';
-import { closeMembers, Quorum, staticVoters, type Member } from './testing/test-quorum.ts';
+import { MemoryDisk, must, silentLogger, type Logger } from '@tidelog/core';
+import { expect, test } from 'vitest';
+import { Quorum, staticVoters, type Member } from './testing/test-quorum.ts';
 
-afterEach(closeMembers);
-
-const poll = { timeout: 20_000 };
 const stateFile = '/a/__cluster_metadata-0/quorum-state';
 const segment = '/a/__cluster_metadata-0/00000000000000000000.log';
 
@@ -31,20 +27,20 @@ test('the former sole voter is elected by empty voters, and is authoritative unt
   const { world } = await formerSoleVoter('a');
   const quorum = new Quorum(staticVoters(1, 2, 3));
   await Promise.all([quorum.open(2), quorum.open(3)]);
-  await quorum.open(1, world);
+  await quorum.open(1, world.disk);
   await quorum.replicatedToAll('a');
-  const listedVoters = (): unknown => JSON.parse(world.disk.readFile(stateFile).toString()).currentVoters;
-  await expect.poll(listedVoters, poll).toHaveLength(3);
+  const listedVoters = (): unknown[] | undefined => JSON.parse(world.disk.readFile(stateFile).toString()).currentVoters;
+  await quorum.until(() => listedVoters()?.length === 3);
 });
 
 test('a new voter stays fresh while it follows a leader that does not count it as a voter', async () => {
   const quorum = new Quorum(staticVoters(1, 2, 3));
-  await quorum.open(1, memoryWorld(), { voters: staticVoters(1) });
+  await quorum.open(1, new MemoryDisk(), { voters: staticVoters(1) });
   const messages: string[] = [];
   const logger: Logger = { ...silentLogger, info: (_, message) => void messages.push(message) };
-  const { world } = await quorum.open(2, memoryWorld(), { logger });
+  const { world } = await quorum.open(2, new MemoryDisk(), { logger });
   await commit(quorum, 'a');
-  await expect.poll(() => messages, poll).toContain('the leader rejected a voter change request from this node');
+  await quorum.until(() => messages.includes('the leader rejected a voter change request from this node'));
   await commit(quorum, 'b');
   expect(JSON.parse(world.disk.readFile(stateFile).toString())).toMatchObject({ leaderEpoch: 1, fresh: true });
 });
@@ -57,7 +53,7 @@ test.each([
   async ({ values, detail }) => {
     const old = new Quorum(staticVoters(1));
     await old.open(1);
-    const observer = await old.open(2, memoryWorld(), { canBeVoter: false });
+    const observer = await old.open(2, new MemoryDisk(), { canBeVoter: false });
     await commit(old, 'a', 'b');
     await old.stop(observer);
     const { world } = observer;
@@ -68,8 +64,9 @@ test.each([
     const quorum = new Quorum(staticVoters(1));
     await quorum.open(1);
     await commit(quorum, ...values);
-    const { fixture, recorder } = await quorum.open(2, world, { canBeVoter: false });
-    await expect.poll(() => fixture.failures[0]?.message, poll).toContain(detail);
+    const { fixture, recorder } = await quorum.open(2, world.disk, { canBeVoter: false });
+    await quorum.until(() => fixture.failures.length > 0);
+    expect(fixture.failures[0]?.message).toContain(detail);
     expect(world.disk.readFile(segment)).toEqual(before);
     expect(recorder.values).not.toContain('z');
   },
@@ -80,8 +77,8 @@ test('a controller that found a conflict does not start again', async () => {
   const quorum = new Quorum(staticVoters(2));
   await quorum.open(2);
   await commit(quorum, 'x', 'y');
-  const member = await quorum.open(1, world);
-  await expect.poll(() => member.fixture.failures.length, poll).toBe(1);
+  const member = await quorum.open(1, world.disk);
+  await quorum.until(() => member.fixture.failures.length === 1);
   await quorum.stop(member);
-  await expect(quorum.open(1, world)).rejects.toThrow(must(member.fixture.failures[0]).message);
+  await expect(quorum.open(1, world.disk)).rejects.toThrow(must(member.fixture.failures[0]).message);
 });

@@ -1,21 +1,20 @@
 /** Three voters with default timeouts, in virtual time. One of them has a faulty disk or faulty links. */
-import { MemoryDisk, must, SeededRandom, type DiskErrorCode } from '@tidelog/core';
-import { VirtualTime } from '@tidelog/core/testing';
+import { MemoryDisk, must, type DiskErrorCode } from '@tidelog/core';
 import { expect, test } from 'vitest';
-import { memoryWorld, type FixtureOptions } from './testing/node-fixture.ts';
+import type { FixtureOptions } from './testing/node-fixture.ts';
 import { Quorum, staticVoters, type Member } from './testing/test-quorum.ts';
 import type { Transport } from './transport.ts';
 
 type Loss = 'request' | 'response' | undefined;
 
 class FaultyQuorum {
-  readonly time = new VirtualTime();
+  readonly #quorum = new Quorum(staticVoters(1, 2, 3), {});
+  readonly time = this.#quorum.time;
   /** The duration of each asynchronous disk operation, by node ID. */
   readonly diskDelayMs = new Map<number, number>();
   lose: (call: { from: number; to: number; api: string; responseBytes: number }) => Loss = () => undefined;
   /** The requests that were sent and the responses that were received before their epoch was on the sender's disk. */
   readonly premature: string[] = [];
-  readonly #quorum = new Quorum(staticVoters(1, 2, 3), {});
   #nextValue = 0;
 
   static async start(options: Partial<FixtureOptions> = {}): Promise<FaultyQuorum> {
@@ -60,16 +59,14 @@ class FaultyQuorum {
   }
 
   #open(id: number, options: Partial<FixtureOptions>): Promise<Member> {
-    const { clock, timers } = this.time;
     const disk = new MemoryDisk({
       defer: (complete) => {
         const delayMs = this.diskDelayMs.get(id);
         if (delayMs === undefined) queueMicrotask(complete);
-        else timers.after(delayMs, complete);
+        else this.time.timers.after(delayMs, complete);
       },
     });
-    const world = { ...memoryWorld(), clock, timers, disk, random: new SeededRandom(id) };
-    return this.#quorum.open(id, world, { ...options, transport: this.#transportOf(id) });
+    return this.#quorum.open(id, disk, { ...options, transport: this.#transportOf(id) });
   }
 
   #transportOf(from: number): Transport {

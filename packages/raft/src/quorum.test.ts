@@ -1,33 +1,22 @@
-import { must } from '@tidelog/core';
-import { afterEach, describe, expect, test } from 'vitest';
+import { MemoryDisk, must } from '@tidelog/core';
+import { describe, expect, test } from 'vitest';
 import { formatMetadataDirectory } from './storage/format.ts';
-import { memoryWorld } from './testing/node-fixture.ts';
-import {
-  closeMembers,
-  dirId,
-  longTimeouts,
-  Quorum,
-  shortTimeouts,
-  staticVoters,
-  type Member,
-} from './testing/test-quorum.ts';
-
-afterEach(closeMembers);
+import { dirId, longTimeouts, Quorum, shortTimeouts, staticVoters, type Member } from './testing/test-quorum.ts';
 
 test('three voters elect a leader, replicate, and fail over without waiting for a timeout', async () => {
   const quorum = new Quorum(staticVoters(1, 2, 3), longTimeouts);
   await Promise.all([quorum.open(1), quorum.open(2), quorum.open(3)]);
-  const observer = await quorum.open(4, memoryWorld(), { canBeVoter: false });
+  const observer = await quorum.open(4, new MemoryDisk(), { canBeVoter: false });
   const first = await quorum.leader();
   first.fixture.node.append([Buffer.from('a')], { epoch: first.epoch });
   await quorum.replicatedToAll('a');
   expect(observer.fixture.node.state()).toMatchObject({ role: 'follower', isVoter: false, leaderId: first.id });
 
-  quorum.kill(must(quorum.members.get(first.id)));
+  await quorum.kill(must(quorum.members.get(first.id)));
   const second = await quorum.leader(first.epoch);
   second.fixture.node.append([Buffer.from('b')], { epoch: second.epoch });
   await quorum.replicatedToAll('b');
-  await quorum.open(first.id, first.world);
+  await quorum.open(first.id, first.world.disk);
   await quorum.replicatedToAll('b');
   expect(quorum.members.get(first.id)?.recorder.values).toEqual(['a', 'b']);
 });
@@ -40,9 +29,9 @@ test('a restarted follower does not confirm its last known leader while that lea
   await quorum.replicatedToAll('a');
   for (const { fixture } of members) expect(fixture.node.state().isLeaderConfirmed).toBe(true);
 
-  for (const member of members) quorum.kill(member);
+  for (const member of members) await quorum.kill(member);
   const { id, world } = must(members.find((member) => member.id !== leader.id));
-  const { fixture } = await quorum.open(id, world);
+  const { fixture } = await quorum.open(id, world.disk);
   expect(fixture.node.state()).toMatchObject({ role: 'follower', leaderId: leader.id, isLeaderConfirmed: false });
 });
 
@@ -52,10 +41,18 @@ test('a leader that shuts down hands over leadership immediately', async () => {
   const first = await quorum.leader();
   first.fixture.node.append([Buffer.from('a')], { epoch: first.epoch });
   await quorum.replicatedToAll('a');
-  quorum.members.delete(first.id);
-  await first.fixture.node.shutdown();
+  await quorum.stop(first);
   const second = await quorum.leader(first.epoch);
   expect(second.epoch).toBe(first.epoch + 1);
+});
+
+test('members that shut down together do not wait for a request timeout', async () => {
+  const quorum = new Quorum(staticVoters(1, 2, 3), longTimeouts);
+  const members = await Promise.all([quorum.open(1), quorum.open(2), quorum.open(3)]);
+  const { fixture, epoch } = await quorum.leader();
+  fixture.node.append([Buffer.from('a')], { epoch });
+  await quorum.resultOf(Promise.all(members.map((member) => member.fixture.close())));
+  expect(members.flatMap((member) => member.fixture.failures)).toEqual([]);
 });
 
 describe.each(['static', 'dynamic'])('while a %s quorum migrates to another controller listener', (kind) => {
@@ -67,7 +64,7 @@ describe.each(['static', 'dynamic'])('while a %s quorum migrates to another cont
 
   /** Opens a member that connects to its peers on `listenerName`. Voters accept connections on both listeners. */
   async function open(quorum: Quorum, id: number, listenerName: string): Promise<Member> {
-    const world = memoryWorld();
+    const world = quorum.worldOf(id);
     const addresses = voters.map((voter) => ({
       id: voter.id,
       host: 'localhost',
@@ -78,7 +75,7 @@ describe.each(['static', 'dynamic'])('while a %s quorum migrates to another cont
       const metadataDir = '/a/__cluster_metadata-0';
       await formatMetadataDirectory({ world, metadataDir, voters, isDynamic: true, records: [] });
     }
-    const member = await quorum.open(id, world, {
+    const member = await quorum.open(id, world.disk, {
       canBeVoter: isVoter,
       listenerName,
       listeners: voters.find((voter) => voter.id === id)?.endpoints ?? [],
@@ -113,16 +110,16 @@ test('a follower with a full disk backs off, then catches up when space is avail
   await quorum.replicatedToAll('a');
   let isFull = true;
   let failedWrites = 0;
-  const world = memoryWorld();
-  world.disk.fault = (operation, path) => {
+  const disk = new MemoryDisk();
+  disk.fault = (operation, path) => {
     if (!isFull || operation !== 'write' || !path.endsWith('.log')) return undefined;
     failedWrites++;
     return 'ENOSPC';
   };
   // The other two voters have already committed the records that this follower fetches.
-  const follower = await quorum.open(3, world);
-  await expect.poll(() => failedWrites, { timeout: 20_000 }).toBeGreaterThan(0);
-  await new Promise((resolve) => setTimeout(resolve, 300));
+  const follower = await quorum.open(3, disk);
+  await quorum.until(() => failedWrites > 0);
+  await quorum.time.advance(300);
   expect(failedWrites).toBeLessThan(5);
   isFull = false;
   await quorum.replicatedToAll('a');
@@ -137,7 +134,7 @@ test('a new voter joins a dynamic quorum from a snapshot, and the original voter
       { host: 'localhost', port: 9092 },
     ],
   });
-  const world = memoryWorld();
+  const world = quorum.worldOf(1);
   const endpoints = [{ name: 'CONTROLLER', host: 'localhost', port: 9091 }];
   const voters = [{ id: 1, directoryId: dirId(1), endpoints }];
   await formatMetadataDirectory({
@@ -147,29 +144,31 @@ test('a new voter joins a dynamic quorum from a snapshot, and the original voter
     isDynamic: true,
     records: [Buffer.from('first')],
   });
-  const one = await quorum.open(1, world);
+  const one = await quorum.open(1, world.disk);
   const { epoch } = await quorum.leader();
   expect(one.recorder.values).toEqual(['first']);
   const { lastOffset } = one.fixture.node.append([Buffer.from('a'), Buffer.from('b')], { epoch });
-  await one.recorder.until(({ values }) => values.length === 3);
+  await quorum.until(() => one.recorder.values.length === 3);
   await one.fixture.node.createSnapshot({ offset: lastOffset + 1, epoch }, [Buffer.from('first a b')]);
   one.fixture.node.append([Buffer.from('c')], { epoch });
 
   const two = await quorum.open(2);
-  await two.recorder.until(({ values }) => values.includes('c'));
+  await quorum.until(() => two.recorder.values.includes('c'));
   expect(two.recorder.values).toEqual(['first a b', 'c']);
   expect(two.fixture.node.state()).toMatchObject({ isVoter: false, kraftVersion: 1 });
   const listeners = [{ name: 'CONTROLLER', host: 'localhost', port: 9092 }];
   const voter = { clusterId: 'test-cluster', voterId: 2, voterDirectoryId: dirId(2) };
   const context = { apiVersion: 1, listenerName: 'CONTROLLER' };
   const add = { ...voter, timeoutMs: 1000, listeners, ackWhenCommitted: true };
-  expect(await one.fixture.node.handlers.addRaftVoter(add, context)).toMatchObject({ errorCode: 0 });
-  expect(await one.fixture.node.handlers.addRaftVoter(add, context)).toMatchObject({ errorCode: 126 });
+  expect(await quorum.resultOf(one.fixture.node.handlers.addRaftVoter(add, context))).toMatchObject({ errorCode: 0 });
+  expect(await quorum.resultOf(one.fixture.node.handlers.addRaftVoter(add, context))).toMatchObject({ errorCode: 126 });
   expect(two.fixture.node.state()).toMatchObject({ isVoter: true });
 
   const leave = { clusterId: 'test-cluster', voterId: 1, voterDirectoryId: dirId(1) };
   expect(
-    await one.fixture.node.handlers.removeRaftVoter(leave, { apiVersion: 0, listenerName: 'CONTROLLER' }),
+    await quorum.resultOf(
+      one.fixture.node.handlers.removeRaftVoter(leave, { apiVersion: 0, listenerName: 'CONTROLLER' }),
+    ),
   ).toMatchObject({ errorCode: 0 });
   const second = await quorum.leader(epoch);
   expect(second.id).toBe(2);
@@ -189,7 +188,7 @@ test('a new voter joins a dynamic quorum from a snapshot, and the original voter
 test('with auto-join, a controller becomes a voter, and rejoins after its disk is replaced', async () => {
   const servers = [{ host: 'localhost', port: 9091 }];
   const quorum = new Quorum({ kind: 'bootstrap', servers }, { ...shortTimeouts, autoJoin: true });
-  const world = memoryWorld();
+  const world = quorum.worldOf(1);
   const endpoints = [{ name: 'CONTROLLER', host: 'localhost', port: 9091 }];
   const voters = [{ id: 1, directoryId: dirId(1), endpoints }];
   await formatMetadataDirectory({
@@ -199,18 +198,17 @@ test('with auto-join, a controller becomes a voter, and rejoins after its disk i
     isDynamic: true,
     records: [],
   });
-  const one = await quorum.open(1, world);
+  const one = await quorum.open(1, world.disk);
   await quorum.leader();
   const votersOf = ({ fixture }: Member): unknown =>
     fixture.node.state().voters.map(({ id, directoryId }) => `${id}:${directoryId}`);
-  const until = async (expected: string[]): Promise<void> => {
-    while (JSON.stringify(votersOf(one)) !== JSON.stringify(expected)) await new Promise((r) => setTimeout(r, 5));
-  };
+  const until = (expected: string[]): Promise<void> =>
+    quorum.until(() => JSON.stringify(votersOf(one)) === JSON.stringify(expected));
   await Promise.all([quorum.open(2), quorum.open(3)]);
   await until([1, 2, 3].map((id) => `${id}:${dirId(id)}`));
   const two = must(quorum.members.get(2));
-  quorum.kill(two);
-  await quorum.open(2, memoryWorld(), { directoryId: dirId(9) });
+  await quorum.kill(two);
+  await quorum.open(2, new MemoryDisk(), { directoryId: dirId(9) });
   await until([`1:${dirId(1)}`, `2:${dirId(9)}`, `3:${dirId(3)}`]);
 });
 
@@ -220,7 +218,7 @@ test('kraft.version can be upgraded once all static voters have reported their d
   const { fixture, epoch } = await quorum.leader();
   while (fixture.node.state().kraftVersion === 0) {
     fixture.node.upgradeKraftVersion({ epoch, version: 1 });
-    await new Promise((resolve) => setTimeout(resolve, 10));
+    await quorum.time.advance(10);
   }
   fixture.node.append([Buffer.from('a')], { epoch });
   await quorum.replicatedToAll('a');
@@ -236,22 +234,24 @@ test('DescribeQuorum reports the new directory ID of a voter that was re-added w
   const { fixture, epoch, id: leaderId } = await quorum.leader();
   while (fixture.node.state().kraftVersion === 0) {
     fixture.node.upgradeKraftVersion({ epoch, version: 1 });
-    await new Promise((resolve) => setTimeout(resolve, 10));
+    await quorum.time.advance(10);
   }
   fixture.node.append([Buffer.from('a')], { epoch });
   await quorum.replicatedToAll('a');
   const id = leaderId === 3 ? 2 : 3;
-  quorum.kill(must(quorum.members.get(id)));
+  await quorum.kill(must(quorum.members.get(id)));
   const voter = { clusterId: 'test-cluster', voterId: id };
   const removed = fixture.node.handlers.removeRaftVoter(
     { ...voter, voterDirectoryId: dirId(id) },
     { apiVersion: 0, listenerName: 'CONTROLLER' },
   );
-  expect(await removed).toMatchObject({ errorCode: 0 });
-  await quorum.open(id, memoryWorld(), { directoryId: dirId(9) });
+  expect(await quorum.resultOf(removed)).toMatchObject({ errorCode: 0 });
+  await quorum.open(id, new MemoryDisk(), { directoryId: dirId(9) });
   const listeners = [{ name: 'CONTROLLER', host: 'localhost', port: 9090 + id }];
   const add = { ...voter, voterDirectoryId: dirId(9), timeoutMs: 5000, listeners, ackWhenCommitted: true };
-  expect(await fixture.node.handlers.addRaftVoter(add, { apiVersion: 1, listenerName: 'CONTROLLER' })).toMatchObject({
+  expect(
+    await quorum.resultOf(fixture.node.handlers.addRaftVoter(add, { apiVersion: 1, listenerName: 'CONTROLLER' })),
+  ).toMatchObject({
     errorCode: 0,
   });
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
