@@ -273,6 +273,68 @@ test.each([1, 2])(
   },
 );
 
+test.each([
+  { removed: 'the first batch of an epoch', isWholeEpoch: false },
+  { removed: 'a whole epoch', isWholeEpoch: true },
+])('a former leader discards uncommitted records if the new leader skipped $removed', async ({ isWholeEpoch }) => {
+  await start([1, 2, 3], 'table', 86_400_000);
+  await put(['kept=1234567890123456']);
+  const stopped3 = await cluster.stopBroker(3);
+  cluster.controller.fence(3, true);
+  const stopped2 = await cluster.stopBroker(2);
+  const record = { key: Buffer.from('uncommitted'), value: Buffer.from('1'), timestamp: Date.now() };
+  const records = Chunks.of(buildBatch({ records: [record] }));
+  cluster.broker(1).replicas.appendAndCommit({ topic: 'table', partition: 0, records, timeoutMs: 20_000 });
+  await until(() => replicaOn(1).logEndOffset === 2, 'broker 1 to write the uncommitted record');
+  const stopped1 = await cluster.stopBroker(1);
+  cluster.controller.fence(1, true);
+  cluster.controller.elect(topicId, 0, { leader: 2, isr: [2] });
+  await cluster.startBroker(2, stopped2);
+  await until(() => cluster.broker(2).replicas.isSettled, 'the log to open');
+  await put(['a=1']);
+  if (isWholeEpoch) cluster.controller.elect(topicId, 0, { leader: 2 });
+  for (const entry of ['a=2', 'b=1', 'c=1', 'd=1']) {
+    await put([entry]);
+    await cluster.broker(2).store.cleaner.cleanFilthiest();
+  }
+  await cluster.startBroker(3, stopped3);
+  cluster.controller.fence(3, false);
+  await broker3InSync();
+  expect([2, 3].map((id) => replicaOn(id).log?.epochAt(1))).toEqual([1, 0]);
+  expect(replicaOn(3).log?.epochAt(2)).toBe(isWholeEpoch ? 2 : 1);
+  cluster.controller.elect(topicId, 0, { leader: 3 });
+  await cluster.startBroker(1, stopped1);
+  cluster.controller.fence(1, false);
+  await until(() => partition().isr.includes(1), 'broker 1 to join the ISR');
+  expect(await contentOf(1)).toEqual(['kept=1234567890123456', 'a=2', 'b=1', 'c=1', 'd=1']);
+});
+
+test('a new replica restarts its copy if it truncates a tombstone that the leader has removed', async () => {
+  await start([1]);
+  await put(['deleted=1', 'kept=1234567890123456']);
+  await put(['deleted']);
+  cluster.controller.elect(topicId, 0, { leader: 1 });
+  await put(['filler=x']);
+  // After a restart, the leader no longer knows that the second epoch started exactly after the tombstone.
+  await cluster.startBroker(1, await cluster.stopBroker(1));
+  await until(() => cluster.broker(1).replicas.isSettled, 'the log to open');
+  // The fetch that follows the tombstone reaches the leader, but its response is lost.
+  let hasTombstone = false;
+  cluster.beforeRequest = (from, api) => {
+    if (from !== 3 || api !== Fetch || replicaOn(3).logEndOffset < 3) return;
+    hasTombstone = true;
+    queueMicrotask(() => cluster.disconnect(3, 1));
+  };
+  cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, replicas: [1, 3] });
+  await until(() => hasTombstone, 'broker 3 to copy the tombstone');
+  await compact(1);
+  expect(await contentOf(1)).toEqual(['kept=1234567890123456']);
+  cluster.beforeRequest = undefined;
+  cluster.reconnect(3, 1);
+  await broker3InSync();
+  expect([await contentOf(3), refetches]).toEqual([['kept=1234567890123456'], 1]);
+});
+
 /** Adds broker 3 as a replica, and disconnects it from broker 1 as soon as it has fetched the first batch. */
 async function copyFirstBatchToBroker3(): Promise<void> {
   cluster.beforeRequest = (from, api) => {

@@ -66,6 +66,8 @@ export function applyFetched(
     return { kind: 'repairing', done: handleOutOfRange(followed, log, sendToLeader) };
   if (data.errorCode !== ErrorCode.NONE) return { kind: 'failed', detail: errorName(data.errorCode) };
   if (data.divergingEpoch.epoch >= 0) {
+    // The truncation may remove a tombstone that the leader no longer keeps, because this follower had fetched it.
+    followed.isFullCopy = false;
     const offset = planTruncation(data.divergingEpoch, log);
     const options = { unless: () => followed.removed };
     // If the truncation offset is the leader's log start offset, the logs may have diverged below it, so discard the

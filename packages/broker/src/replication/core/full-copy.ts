@@ -5,7 +5,7 @@
  * A follower cannot know what an offset gap in the fetched records contained. It therefore accepts a gap only if the
  * response has `hasAllTombstones`, or during a *full copy*, which starts from an empty log and stays within one leader
  * epoch. At any other gap, it discards its log and starts a full copy. The leader keeps all tombstones and markers that
- * a running full copy has not reached yet.
+ * a running full copy has not reached yet. A truncation ends the copy, because it may remove earlier ones.
  *
  * The leader and the follower each apply the same rule to decide whether a full copy is in progress, so no additional
  * message is needed. The follower's view of the high watermark is never newer than the leader's, so the follower is the
