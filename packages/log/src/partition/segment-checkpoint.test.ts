@@ -66,6 +66,36 @@ test('a checkpoint removes the snapshots of earlier checkpoints, but not those a
   expect(snapshots.map((name) => parseInt(name, 10))).toEqual([log.segments()[1]?.baseOffset, 120]);
 });
 
+test('a truncation does not load a snapshot that a checkpoint is removing', async () => {
+  const fixture = await open();
+  const { world } = fixture;
+  const { disk } = world;
+  const log = fixture.log();
+  await fixture.put(log, ['kept'], { ...producer, baseSequence: 0 });
+  await fill(fixture, log);
+  await checkpoint(fixture);
+  await fixture.put(log, ['truncated'], { ...producer, baseSequence: 1 });
+  await fill(fixture, log);
+  log.updateHighWatermark(log.logEndOffset);
+  // The removal is slow, and takes effect at the worst time: when the file has been listed and is about to be read.
+  const snapshot = `${log.path}/00000000000000000013.snapshot`;
+  const removal = Promise.withResolvers<undefined>();
+  const removeAsync = disk.removeAsync.bind(disk);
+  disk.removeAsync = (path) => {
+    if (path !== snapshot) return removeAsync(path);
+    removal.resolve(undefined);
+    return world.withDiskLatency(1000, () => removeAsync(path));
+  };
+  disk.fault = (operation, path) => void (operation === 'read' && path === snapshot && disk.remove(path));
+  const checkpointed = fixture.store.checkpointSegments();
+  await world.run(removal.promise);
+  const truncated = log.truncateTo(13);
+  for (let i = 0; i < 10; i++) await world.advance(200);
+  await world.run(Promise.all([checkpointed, truncated]));
+  expect([log.offline, log.logEndOffset]).toEqual([undefined, 13]);
+  expect(log.activeProducers()).toMatchObject([{ producerId: 5, lastSequence: 0 }]);
+});
+
 test('recovery reads the whole segment if an index does not match the checkpoint', async () => {
   const fixture = await open();
   const log = fixture.log();
