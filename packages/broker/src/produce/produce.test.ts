@@ -1,5 +1,6 @@
-import { Chunks } from '@tidelog/core';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { Chunks, StateLimit } from '@tidelog/core';
+import { ProducerLimit } from '@tidelog/log';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { buildBatch, ErrorCode, InitProducerId, Produce, DeleteRecords } from '@tidelog/protocol';
 import { fetch, listOffset, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
@@ -104,6 +105,19 @@ test('a retried idempotent batch gets its original offset, and a sequence gap is
   expect([again.errorCode, again.baseOffset]).toEqual([ErrorCode.NONE, first.baseOffset]);
   const gap = await produce(broker, { topicId, records: batch(5) });
   expect(gap.errorCode).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+});
+
+test('a rejection by max.producer.ids does not mask the sequence gap of another producer', async () => {
+  const errorOf = async (producerId: number, baseSequence: number): Promise<number> => {
+    const records = batchOf(['i'], { producerId, producerEpoch: 0, baseSequence });
+    return (await produce(broker, { topicId, records })).errorCode;
+  };
+  expect(await errorOf(9001, 0)).toBe(ErrorCode.NONE);
+  const { producerRules } = broker.store;
+  producerRules.limit = new ProducerLimit(new StateLimit({ max: () => 1, measure: () => 1 }));
+  onTestFinished(() => void delete producerRules.limit);
+  expect(await errorOf(9002, 0)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
+  expect(await errorOf(9001, 5)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
 });
 
 test('producer IDs are unique across ID blocks', async () => {

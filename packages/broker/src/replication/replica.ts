@@ -246,7 +246,8 @@ export class Replica implements ReplicaIdentity {
   /** Appends as the leader. The records are accepted or rejected synchronously; the waiter is notified of the acks. */
   append(records: Chunks, options: ReplicaAppend): AppendOutcome {
     const outcome = this.#append(records, options);
-    if (outcome.kind !== 'rejected') return outcome;
+    // The producer limit rejects only new producers, so it does not explain the sequence gaps of the others.
+    if (outcome.kind !== 'rejected' || outcome.isOverProducerLimit === true) return outcome;
     const error = this.#gaps.mapError(outcome.error, this.#host.clock.monotonic());
     return error === outcome.error
       ? outcome

@@ -71,6 +71,8 @@ export interface Rejected {
   readonly error: ErrorCode;
   readonly detail: string;
   readonly recordErrors: readonly RecordError[];
+  /** True if max.producer.ids rejected the batch. The log gives the producer's following batches the same error. */
+  readonly isOverProducerLimit?: boolean;
 }
 
 export type AppendOutcome = Accepted | Duplicate | Rejected;

@@ -38,6 +38,12 @@ test('a later batch does not overtake a rejected one when capacity becomes avail
   expect([await produce(1, 1), await produce(1, 0), await produce(1, 1)]).toEqual([throttled, 'accepted', 'accepted']);
 });
 
+test('the batches after a rejected transactional batch get the same error instead of a sequence error', async () => {
+  const { log, produce } = await limited(0);
+  log.startVerification({ producerId: 1, producerEpoch: 0, baseSequence: 0, supportsEpochBump: true });
+  expect([await produce(1, 0, true), await produce(1, 1, true)]).toEqual([throttled, throttled]);
+});
+
 test('a partition with many producers leaves the last tenth of the limit to other partitions', () => {
   const limit = new ProducerLimit(new StateLimit({ max: () => 1000, measure: () => 900 }));
   const header = must(

@@ -7,7 +7,8 @@
  */
 import type { Millis, StateLimit } from '@tidelog/core';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
-import type { Rejection } from './producer-checks.ts';
+import { reject } from './admission.ts';
+import type { Rejected } from './outcomes.ts';
 
 /** How long after a rejection the producer's later batches may still be in flight. */
 const inFlightWindowMs: Millis = 30_000;
@@ -41,20 +42,31 @@ export class ProducerLimit {
   }
 
   /** Admits the first batch of a producer in the log, or returns a retriable error. */
-  admit(log: LimitedLog, { producerId, producerEpoch, baseSequence }: BatchHeader, now: Millis): Rejection | undefined {
-    const key = `${log.name}/${producerId}/${producerEpoch}`;
-    const first = this.#recent.get(key) ?? this.#older.get(key);
-    const overtakes = first !== undefined && baseSequence > first.baseSequence && now - first.at < inFlightWindowMs;
-    if (!overtakes) {
-      const share = log.producers.size < crowdedProducers ? 1 : crowdedShare;
-      if (this.#limit.admit(1, now, share)) return undefined;
-      if (this.#recent.size >= rememberedMax) [this.#older, this.#recent] = [this.#recent, new Map()];
-      this.#recent.set(key, { baseSequence, at: now });
-    }
-    const detail =
-      `producer ${producerId} is new to this partition, and the broker has reached max.producer.ids. Raise ` +
-      'it, or reuse producer instances instead of creating new ones';
-    // Every producer retries this error, whereas librdkafka fails the batch on THROTTLING_QUOTA_EXCEEDED.
-    return { error: ErrorCode.NOT_ENOUGH_REPLICAS, detail };
+  admit(log: LimitedLog, header: BatchHeader, now: Millis): Rejected | undefined {
+    const share = log.producers.size < crowdedProducers ? 1 : crowdedShare;
+    if (this.#limit.admit(1, now, share)) return undefined;
+    if (this.#recent.size >= rememberedMax) [this.#older, this.#recent] = [this.#recent, new Map()];
+    this.#recent.set(keyOf(log, header), { baseSequence: header.baseSequence, at: now });
+    return overLimit(header);
   }
+
+  /** Returns the same retriable error for a batch that follows one that `admit` rejected. */
+  checkOrder(log: LimitedLog, header: BatchHeader, now: Millis): Rejected | undefined {
+    const key = keyOf(log, header);
+    const first = this.#recent.get(key) ?? this.#older.get(key);
+    if (first === undefined || now - first.at >= inFlightWindowMs) return undefined;
+    return header.baseSequence > first.baseSequence ? overLimit(header) : undefined;
+  }
+}
+
+function keyOf(log: LimitedLog, { producerId, producerEpoch }: BatchHeader): string {
+  return `${log.name}/${producerId}/${producerEpoch}`;
+}
+
+function overLimit({ producerId }: BatchHeader): Rejected {
+  const detail =
+    `producer ${producerId} is new to this partition, and the broker has reached max.producer.ids. Raise ` +
+    'it, or reuse producer instances instead of creating new ones';
+  // Every producer retries this error, whereas librdkafka fails the batch on THROTTLING_QUOTA_EXCEEDED.
+  return { ...reject(ErrorCode.NOT_ENOUGH_REPLICAS, detail), isOverProducerLimit: true };
 }

@@ -107,6 +107,11 @@ export class LogAppender {
       const logAppendTimeMs = config.messageTimestampType === 'LogAppendTime' ? timestamp : -1;
       return { kind: 'duplicate', firstOffset: lastOffset - offsetDelta, lastOffset, logAppendTimeMs };
     }
+    const isNew = options.origin === 'client' && !producers.has(header.producerId);
+    const limit = isNew ? context.producerRules.limit : undefined;
+    // This precedes the sequence check, which would report the gap that the limit has caused.
+    const overtaking = limit?.checkOrder(this.#state, header, context.world.clock.monotonic());
+    if (overtaking !== undefined) return overtaking;
     const wrong = producers.check(header, {
       origin: options.origin,
       verificationGuard: options.verificationGuard,
@@ -115,9 +120,7 @@ export class LogAppender {
       marker,
     });
     if (wrong !== undefined) return reject(wrong.error, wrong.detail);
-    if (options.origin !== 'client' || producers.has(header.producerId)) return undefined;
-    const overLimit = context.producerRules.limit?.admit(this.#state, header, context.world.clock.monotonic());
-    return overLimit && reject(overLimit.error, overLimit.detail);
+    return limit?.admit(this.#state, header, context.world.clock.monotonic());
   }
 
   #appendReplicated(records: Chunks, options: AppendOptions): AppendOutcome {
