@@ -86,17 +86,15 @@ async function listPartition(deps: ListOffsetsDeps, query: OffsetQuery): Promise
   const error = replica.checkEpoch(requested.currentLeaderEpoch, { leaderOnly });
   if (error !== ErrorCode.NONE) return failed(requested, error);
   const { leaderEpoch } = replica;
-  try {
-    const result = await lookUp(deps, replica, query);
-    // Discard the result if the replica was closed or its epoch changed, as the log may have been truncated.
-    const isStale = replica.isClosed || replica.leaderEpoch !== leaderEpoch;
-    return isStale ? failed(requested, ErrorCode.NOT_LEADER_OR_FOLLOWER) : result;
-  } catch (cause) {
+  const result = await lookUp(deps, replica, query).catch((cause: unknown) => {
     // An unreadable batch is a storage error, not a client error.
     if (!(cause instanceof DiskError || cause instanceof ProtocolError)) throw cause;
     const isTimeout = cause.code === ErrorCode.REQUEST_TIMED_OUT;
     return failed(requested, isTimeout ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.KAFKA_STORAGE_ERROR);
-  }
+  });
+  // Discard the result if the replica was closed or its epoch changed, as the log may have been truncated or deleted.
+  const isStale = replica.isClosed || replica.leaderEpoch !== leaderEpoch;
+  return isStale ? failed(requested, ErrorCode.NOT_LEADER_OR_FOLLOWER) : result;
 }
 
 async function lookUp(
