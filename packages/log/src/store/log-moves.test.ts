@@ -112,7 +112,7 @@ test('a log moves while it is written to, and its original is deleted once the n
   const source = moving.log.directoryId;
   expect(moving.moves.request(partition, '/b/')).toBe(ErrorCode.NONE);
   expect(moving.moves.futureLogs()).toMatchObject([{ ...partition, sizeInBytes: 0, offsetLag: 5 }]);
-  await moving.finish({ appendEvery: 10 });
+  await moving.finish({ appendEvery: 8 });
   expect(moving.log.path).toBe('/b/t-0');
   expect(moving.log.logEndOffset).toBeGreaterThan(12);
   await moving.expectRecordsUpTo(moving.log.nextOffset);
