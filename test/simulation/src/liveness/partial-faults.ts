@@ -219,7 +219,7 @@ export const permanentFaults: readonly LivenessScenario[] = [
 ];
 
 /** All nodes are equally slow, so no leader change can help. Writes are slow, and may time out. */
-export const uniformFaults: readonly LivenessScenario[] = Object.entries({
+const uniformFaults: readonly LivenessScenario[] = Object.entries({
   'all data disks are slow': slowDevice('data disk', { deviceMs: 2500 }),
   'all data disks are very slow': slowDevice('data disk', { deviceMs: 6000 }),
   'all metadata disks are slow': slowDevice('metadata disk', { deviceMs: 300 }),
@@ -230,7 +230,7 @@ export const uniformFaults: readonly LivenessScenario[] = Object.entries({
 });
 
 /** A fault comes and goes, and leadership must not follow it. */
-export const intermittentFaults: readonly LivenessScenario[] = Object.entries({
+const intermittentFaults: readonly LivenessScenario[] = Object.entries({
   'briefly flapping listener': intermittent(unreachableListener, { onMs: 1500, offMs: 3000 }),
   'flapping listener': intermittent(unreachableListener, { onMs: 7000, offMs: 7000 }),
   'flapping disks': intermittent(hungDisks, { onMs: 7000, offMs: 7000 }),
@@ -256,7 +256,7 @@ export function scenarioNamed(name: string): LivenessScenario {
  * The settings of a run without other faults. The probe is the only client, and all timeouts have their defaults.
  * Preferred leader elections are frequent, so that leadership would soon return to a node that is still faulty.
  */
-export const directedSettings = {
+const directedSettings = {
   ...withoutOptionalFeatures,
   brokers: 3,
   partitions: 3,
