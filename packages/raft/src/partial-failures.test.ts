@@ -12,6 +12,8 @@ class FaultyQuorum {
   readonly time = this.#quorum.time;
   /** The duration of each asynchronous disk operation, by node ID. */
   readonly diskDelayMs = new Map<number, number>();
+  /** The time that each response spends on the network. */
+  responseDelayMs = 0;
   lose: (call: { from: number; to: number; api: string; responseBytes: number }) => Loss = () => undefined;
   /** The requests that were sent and the responses that were received before their epoch was on the sender's disk. */
   readonly premature: string[] = [];
@@ -80,6 +82,8 @@ class FaultyQuorum {
         if (this.lose({ ...link, responseBytes: 0 }) === 'request') return lost;
         const response = await this.#quorum.transport.send(call);
         if (api.name === 'Vote') this.#checkDurable(to.nodeId, response);
+        if (this.responseDelayMs > 0)
+          await new Promise<void>((resolve) => this.time.timers.after(this.responseDelayMs, resolve));
         const responseBytes = api.response.encode(response, api.latestStable).byteLength;
         return this.lose({ ...link, responseBytes }) === 'response' ? lost : response;
       },
@@ -188,6 +192,42 @@ test('an election on slow disks sends no message before its epoch is durable', a
   await quorum.time.advance(10_000);
   expect(await quorum.commits(2000)).toBe(true);
   expect(quorum.premature).toEqual([]);
+});
+
+test('a candidate that one voter rejects waits for the vote that another voter is persisting', async () => {
+  const quorum = await FaultyQuorum.start();
+  const former = quorum.leader;
+  const epoch = epochOf(former);
+  // Both successors become candidates and reject each other. The former leader has the deciding vote.
+  for (const { id } of quorum.members) quorum.diskDelayMs.set(id, id === former.id ? 150 : 50);
+  former.fixture.node.resign({ epoch, reason: 'test' });
+  await quorum.time.advance(550);
+  expect(quorum.members.map(epochOf)).toEqual([epoch + 1, epoch + 1, epoch + 1]);
+});
+
+test('candidates that split the vote do not wait for a former leader that has stopped responding', async () => {
+  const quorum = await FaultyQuorum.start({ config: { requestTimeoutMs: 10_000 } });
+  const former = quorum.leader;
+  const epoch = epochOf(former);
+  // Both followers fetch this record at the same time, so their fetch timeouts expire together.
+  expect(await quorum.commits(100)).toBe(true);
+  quorum.lose = ({ from, to }) => (from === former.id || to === former.id ? 'request' : undefined);
+  quorum.responseDelayMs = 5;
+  await quorum.time.advance(2800);
+  expect(epochOf(quorum.leader)).toBeGreaterThan(epoch + 1);
+});
+
+test('every voter syncs and applies the log after an election on slow disks', async () => {
+  const quorum = await FaultyQuorum.start();
+  const former = quorum.leader;
+  for (const { id } of quorum.members) quorum.diskDelayMs.set(id, 100 + 50 * id);
+  former.fixture.node.resign({ epoch: epochOf(former), reason: 'test' });
+  await quorum.time.advance(10_000);
+  expect(await quorum.commits(15_000)).toBe(true);
+  for (const { fixture, recorder } of quorum.members) {
+    expect(fixture.node.state().diskFault).toBeUndefined();
+    expect(recorder.values).toEqual(quorum.leader.recorder.values);
+  }
 });
 
 test('a leader with a stalled disk stays if the other voters cannot elect a successor', async () => {

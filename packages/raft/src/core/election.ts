@@ -12,6 +12,7 @@ import { provisionalVoteError, votesNeeded } from './fresh-voter.ts';
 import type { InFlightRequest } from './in-flight-requests.ts';
 import type { Member } from './member.ts';
 import type { LeaderInfo, VoteRequest, VoteResponse } from './messages.ts';
+import { isUnreachable } from './quorum-wait.ts';
 import { mayBeReplica, sameReplica, type Endpoint } from './replica-key.ts';
 import type { Candidate, Prospective } from './states.ts';
 import {
@@ -134,6 +135,11 @@ function decide(member: Member, role: Prospective | Candidate): boolean {
     else becomeLeader(member);
     return true;
   }
+  if (role.role === 'candidate' && !role.isBackingOff && isDefeated(member, role)) {
+    // The vote is split or this candidate's log is behind. Retry after a random backoff instead of the full timeout.
+    role.isBackingOff = true;
+    role.electionDeadline = Math.min(role.electionDeadline, member.electionBackoff(member.lostElections + 1));
+  }
   // End early only after a lost pre-vote. A candidate that has lost a real vote still waits for its deadline, because
   // immediate retries could split the vote indefinitely.
   const lost = role.role === 'prospective' && count(role.votes.rejected) > Math.max(0, voters.size - needed);
@@ -143,6 +149,18 @@ function decide(member: Member, role: Prospective | Candidate): boolean {
   else if (role.leader !== undefined) becomeFollowerAgain(member, role.leader);
   else becomeUnattached(member, { epoch: role.epoch, deadline: member.electionBackoff(member.lostElections) });
   return true;
+}
+
+/**
+ * Returns true if a voter has rejected the candidate and the other reachable voters are too few to elect it. One
+ * rejection is not enough: it needs no disk write, so it can arrive long before a vote that must first be persisted.
+ */
+function isDefeated(member: Member, { votes }: Candidate): boolean {
+  if (votes.rejected.size === 0) return false;
+  const pending = member.peers.filter(
+    (peer) => !votes.granted.has(peer.nodeId) && !votes.rejected.has(peer.nodeId) && !isUnreachable(member, peer),
+  );
+  return votes.granted.size + pending.length < votesNeeded(member);
 }
 
 export function onVoteResponse(member: Member, call: InFlightRequest, response: VoteResponse): void {
@@ -161,10 +179,6 @@ export function onVoteResponse(member: Member, call: InFlightRequest, response: 
   }
   role.votes.rejected.add(peer);
   member.recordRejectedVote({ candidate: member.local.id, voter: peer, reason: inferRejectionReason(response) });
-  if (role.role === 'candidate') {
-    // The vote is split or this candidate's log is behind. Retry after a random backoff instead of the full timeout.
-    role.electionDeadline = Math.min(role.electionDeadline, member.electionBackoff(member.lostElections + 1));
-  }
 }
 
 /** Infers the likely reason for a rejected vote from the response, which has no field for it. */

@@ -13,6 +13,7 @@ import type { InFlightRequest } from './in-flight-requests.ts';
 import { stopIfTruncationConflicts } from './log-conflict.ts';
 import type { Member } from './member.ts';
 import type { FetchRequest, FetchResponse, SentRequest } from './messages.ts';
+import { isUnreachable, onPeerFailed } from './quorum-wait.ts';
 import { beginTransfer, onLeaderSeen, pollTransfer } from './snapshot-fetch.ts';
 import type { Follower, Unattached } from './states.ts';
 import { becomeProspective, becomeUnattached } from './transitions.ts';
@@ -39,6 +40,9 @@ export function pollFollower(member: Member, role: Follower): void {
   // Do not commit past the written records. A pending write can still fail on a full disk.
   member.commitTo(Math.min(role.leaderHighWatermark, member.log.readableOffset));
   if (member.now >= role.fetchDeadline) {
+    // Record the timeout, so that a split vote does not wait for the vote of a leader that has stopped responding.
+    if (!role.isLeaderLost && !isUnreachable(member, role.leader))
+      onPeerFailed(member, role.leader, 'the request timed out');
     if (canRunForElection(member)) becomeProspective(member);
     else becomeUnattached(member, { epoch: role.epoch });
     return;

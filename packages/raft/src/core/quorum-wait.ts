@@ -24,6 +24,11 @@ export function onPeerFailed(member: Member, peer: PeerAddress, detail: string):
   setStatus(member, peer, { kind: 'unreachable', text: `is unreachable (${detail})` });
 }
 
+/** Returns true if the last request to the peer failed or timed out. */
+export function isUnreachable({ peerStatuses }: Member, peer: PeerAddress): boolean {
+  return peerStatuses.get(addressText(peer))?.kind === 'unreachable';
+}
+
 export function onPeerResponded(member: Member, peer: PeerAddress, { kind, error }: SentResponse): void {
   if (kind === 'vote' && error === provisionalVoteError) {
     setStatus(member, peer, { kind: 'fresh', text: 'has a new disk and cannot vote until it has caught up' });

@@ -66,6 +66,8 @@ export interface Candidate {
   readonly epoch: number;
   readonly votes: Votes;
   electionDeadline: number;
+  /** True once the candidate no longer expects to win and has shortened `electionDeadline` to an election backoff. */
+  isBackingOff: boolean;
 }
 
 interface Votes {

@@ -99,6 +99,7 @@ export function becomeCandidate(member: Member): void {
   become(member, {
     role: 'candidate',
     epoch: role.epoch + 1,
+    isBackingOff: false,
     votes: { granted: new Map([[local.id, local]]), rejected: new Set() },
     electionDeadline: member.randomDeadline(member.config.electionTimeoutMs),
   });
