@@ -114,6 +114,10 @@ const differences = `## Deliberate differences
   \`broker.session.timeout.ms\`.
 - **ShareFetch** counts only locked records against \`share.partition.max.record.locks\`, never exceeds that limit, and
   never acquires transaction markers. See [Share groups](design/share-groups.md).
+- **Group IDs, transactional IDs and other names** have [length limits](configuration.md#name-lengths), mostly 1,024
+  bytes.
+- **A share group with a dead-letter topic** requires [\`Write\` on that topic](security.md#dead-letter-topics) from its
+  consumers and from the principal that configures it.
 - **WriteShareGroupState** ignores \`DeliveryCompleteCount\`, which the coordinator derives from the state batches. It
   also fences a state epoch that is higher than the stored one, because that epoch belongs to a deleted group.
 - **A record timestamp more than 270,000 years from 1970** can fail with \`INVALID_TIMESTAMP\`, because JavaScript
