@@ -60,7 +60,8 @@ function fromRoot(path: string): string {
 
 const [suite, ...args] = process.argv.slice(2);
 if (suite === 'test' && args.length === 0) {
-  const tests = ['unit', 'integration'].map((name) => ({ ...project(name), nice: 5 }));
+  // The background steps end soon after the unit tests, so the integration tests can use every core.
+  const tests = [project('unit'), project('integration', '--maxWorkers=100%')].map((step) => ({ ...step, nice: 5 }));
   const results = await runSteps([...conformanceSteps, ...staticSteps([]), ...tests]);
   console.log('\nNot part of this run: the long scenarios and the long mutations (npm run conformance -- --all).');
   finish(results);
