@@ -25,3 +25,12 @@ test('reports recovery only when every partition has a new acknowledgment', () =
   outage.acknowledged(1, 70);
   expect(outage.hasAllSince(50)).toBe(true);
 });
+
+test('adds up repeated stalls, including the current one', () => {
+  const outage = new Outage(1);
+  for (const now of [8000, 8100, 16_100]) outage.acknowledged(0, now);
+  expect(outage.totalMs(20_100)).toBe(20_000);
+  expect(outage.isUnresolved(17_000)).toBe(true);
+  outage.acknowledged(0, 18_000);
+  expect(outage.isUnresolved(20_000)).toBe(false);
+});

@@ -14,6 +14,7 @@ const result: CellResult = {
   faultMs: 60_000,
   outageMs: 9000,
   isUnresolved: false,
+  clientOutageMs: 5000,
   acknowledged: 100,
   anomalies: [],
   doctor: [
@@ -29,7 +30,7 @@ test('the table shows the latest result of each cell, and only findings about th
   recordResult(file, { ...result, system: 'kafka', outageMs: 59_900, isUnresolved: true, doctor: undefined });
   recordResult(file, { ...result, outageMs: 4240 });
   expect(formatTable(readResults(file)).split('\n').slice(2)).toEqual([
-    '| hung disk | broker | 4.2 s | over 59 s | `slow-disk` |',
-    '| hung disk | controller | not measured | not measured | not measured |',
+    '| hung disk | broker | 4.2 s | over 59 s | 5.0 s | `slow-disk` |',
+    '| hung disk | controller | not measured | not measured | not measured | not measured |',
   ]);
 });

@@ -5,6 +5,8 @@ import { repositoryRoot, type Runtime } from '@tidelog/harness';
 
 export const defaultResultsFile: string = join(repositoryRoot, 'test/conformance/partial-fault-results.json');
 
+const maxOutageMs = 20_000;
+
 export const targets = ['broker', 'controller'] as const;
 
 export interface Cell {
@@ -25,10 +27,12 @@ export interface Measurement {
   /** The faulty node. */
   readonly nodeId: number;
   readonly faultMs: number;
-  /** The longest time during the fault in which a partition acknowledged no record. */
+  /** The total time during the fault in which the worst partition acknowledged no record from librdkafka. */
   readonly outageMs: number;
   /** True if that outage had not ended when the fault did. */
   readonly isUnresolved: boolean;
+  /** The outage that `@tidelog/client` had with its default settings. Absent for Apache Kafka. */
+  readonly clientOutageMs?: number;
   readonly acknowledged: number;
   /** The lost, duplicated and reordered records. */
   readonly anomalies: readonly string[];
@@ -54,8 +58,23 @@ export function recordResult(file: string, result: CellResult): void {
   writeFileSync(file, `${JSON.stringify(results, undefined, 2)}\n`);
 }
 
+/** Lists the broken promises. Apache Kafka promises only that it loses no record. */
+export function violationsOf(result: Cell & Measurement): string[] {
+  const { system, anomalies, outageMs, isUnresolved, clientOutageMs = 0, doctor = [], nodeId } = result;
+  const violations = [...anomalies];
+  if (system === 'kafka') return violations;
+  if (outageMs > maxOutageMs || isUnresolved) violations.push(`librdkafka had an outage of ${formatOutage(result)}`);
+  if (clientOutageMs > maxOutageMs) violations.push(`@tidelog/client had an outage of ${seconds(clientOutageMs)}`);
+  if (!doctor.some((finding) => finding.nodeId === nodeId && finding.severity === 'error')) {
+    violations.push(`doctor reports no error for node ${nodeId}`);
+  }
+  return violations;
+}
+
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+
 export function formatOutage({ outageMs, isUnresolved }: Measurement): string {
-  return isUnresolved ? `over ${Math.floor(outageMs / 1000)} s` : `${(outageMs / 1000).toFixed(1)} s`;
+  return isUnresolved ? `over ${Math.floor(outageMs / 1000)} s` : seconds(outageMs);
 }
 
 /** Returns the causes of the findings that name the faulty node. */
@@ -73,12 +92,13 @@ export function formatTable(results: readonly CellResult[]): string {
       const cells = [
         tidelog && formatOutage(tidelog),
         kafka && formatOutage(kafka),
+        tidelog?.clientOutageMs === undefined ? undefined : seconds(tidelog.clientOutageMs),
         tidelog && formatDiagnosis(tidelog),
       ];
       return [fault, target, ...cells.map((cell) => cell ?? 'not measured')];
     });
   });
-  const header = ['Fault', 'Node', 'Tidelog', 'Apache Kafka', '`doctor` reports for the node'];
+  const header = ['Fault', 'Node', 'Tidelog', 'Apache Kafka', 'Tidelog with its own client', '`doctor` reports'];
   return [header, header.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
 }
 

@@ -26,6 +26,7 @@ import { check } from '../history.ts';
 import { nodeIds } from '../links.ts';
 import { Producer, readEverything } from '../load.ts';
 import { NamespaceLinks } from '../namespace-links.ts';
+import { DefaultClient } from './default-client.ts';
 import { LoopVolume } from './loop-volume.ts';
 import { partialFaults, type DiskName } from './partial-faults.ts';
 import {
@@ -33,6 +34,7 @@ import {
   formatOutage,
   recordResult,
   targets,
+  violationsOf,
   type Cell,
   type DoctorFinding,
   type Measurement,
@@ -49,6 +51,7 @@ export interface MatrixOptions {
 }
 
 const topic = 'matrix';
+const clientTopic = 'matrix-client';
 /** Every node leads two partitions, each with a different next replica. */
 const assignment = [
   [1, 2, 3],
@@ -58,9 +61,8 @@ const assignment = [
   [2, 1, 3],
   [3, 2, 1],
 ];
-const maxOutageMs = 20_000;
-/** A healthy partition acknowledges records much more often than this. */
-const minOutageMs = 3000;
+/** The load is light, so Kafka's JVMs are tuned for a fast start. */
+const javaFlags = ['-Xmx512m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
 const warmUpMs = 5000;
 
 /** Short timeouts make the producer measure the cluster and not itself. The header makes every batch a large packet. */
@@ -74,7 +76,7 @@ const producerArgs = [
   .flatMap((setting) => ['-X', setting])
   .concat('-H', `padding=${'x'.repeat(2000)}`);
 
-/** Returns true if every cell ran, no cell had an anomaly and, for Tidelog, no outage exceeded 20 seconds. */
+/** Returns true if every cell ran and none had a violation. */
 export async function runMatrix({ system, only, seconds, file }: MatrixOptions): Promise<boolean> {
   const all = Object.keys(partialFaults).flatMap((fault) => targets.map((target) => ({ system, fault, target })));
   const cells = all.filter((cell) => nameOf(cell).includes(only));
@@ -89,12 +91,13 @@ export async function runMatrix({ system, only, seconds, file }: MatrixOptions):
     try {
       const result = await measure(cell, seconds * 1000, interrupt.signal);
       recordResult(file, { ...cell, version, date: new Date().toISOString(), ...result });
-      const { acknowledged, anomalies, outageMs } = result;
+      const { acknowledged, anomalies } = result;
       const doctor = system === 'kafka' ? '' : `; doctor reports ${formatDiagnosis(result)}`;
       const records = `${acknowledged} records acknowledged, ${anomalies.length} anomalies`;
       console.log(`${nameOf(cell)}: outage ${formatOutage(result)}; ${records}${doctor}`);
-      for (const anomaly of anomalies.slice(0, 10)) console.error(`  ${anomaly}`);
-      if (anomalies.length > 0 || (system === 'tidelog' && outageMs > maxOutageMs)) isPassed = false;
+      const violations = violationsOf({ ...cell, ...result });
+      for (const violation of violations.slice(0, 10)) console.error(`  ${violation}`);
+      if (violations.length > 0) isPassed = false;
     } catch (error) {
       console.error(`${nameOf(cell)}: failed:`, error);
       isPassed = false;
@@ -109,27 +112,38 @@ async function measure(cell: Cell, faultMs: number, signal: AbortSignal): Promis
   const { bootstrap } = cluster;
   await using kafka = new Kafka(bootstrap);
   while ((await kafka.admin.describeCluster()).brokers.length < nodeIds.length) await sleep(200, undefined, { signal });
-  await kafka.admin.createTopics({ [topic]: { assignment } });
+  await kafka.admin.createTopics({ [topic]: { assignment }, [clientTopic]: { assignment } });
   const partitions = assignment.length;
   const producer = new Producer({ bootstrap, topic, partitions, ratePerSecond: 100, args: producerArgs });
   cleanup.defer(() => producer.kill());
+  const clients: DefaultClient[] = [];
+  const addClient = (): void => {
+    if (cell.system === 'kafka') return;
+    clients.push(cleanup.use(new DefaultClient({ bootstrap, topic: clientTopic, partitions })));
+  };
+  addClient();
   await producer.progress();
   await sleep(warmUpMs, undefined, { signal });
   const { leaderId } = await kafka.admin.describeMetadataQuorum();
   const nodeId = cell.target === 'controller' ? leaderId : must(nodeIds.find((id) => id !== leaderId));
   const node = cluster.node(nodeId);
 
-  const { outage } = producer;
-  outage.begin(performance.now());
+  for (const { outage } of [producer, ...clients]) outage.begin(performance.now());
   const repair = must(partialFaults[cell.fault]).inject({ node, links, volumes: volumes.get(nodeId) ?? new Map() });
-  let observed: Pick<Measurement, 'outageMs' | 'isUnresolved' | 'doctor'>;
+  let observed: Pick<Measurement, 'outageMs' | 'isUnresolved' | 'clientOutageMs' | 'doctor'>;
   try {
-    await sleep(faultMs, undefined, { signal });
-    const currentMs = outage.currentMs(performance.now());
+    await sleep(faultMs / 2, undefined, { signal });
+    // Some faults affect only new connections.
+    addClient();
+    await sleep(faultMs / 2, undefined, { signal });
+    const now = performance.now();
     observed = {
-      outageMs: Math.round(Math.max(outage.longestMs, currentMs)),
-      isUnresolved: currentMs > Math.max(outage.longestMs, minOutageMs),
-      doctor: cell.system === 'tidelog' ? await runDoctor(bootstrap) : undefined,
+      outageMs: producer.outage.totalMs(now),
+      isUnresolved: producer.outage.isUnresolved(now),
+      ...(cell.system === 'tidelog' && {
+        clientOutageMs: Math.max(...clients.map(({ outage }) => outage.totalMs(now))),
+        doctor: await runDoctor(bootstrap),
+      }),
     };
   } finally {
     await repair();
@@ -158,7 +172,7 @@ async function startCluster({ system, fault }: Cell, cleanup: AsyncDisposableSta
     await ProcessCluster.prepare({
       brokers: nodeIds.map((id) => links.addressOf(id)),
       settings: replicationSettings(nodeIds.length),
-      runtime: system === 'kafka' ? apacheKafka(['-Xmx512m', '-cp', toolPath('kafka')]) : tidelogSource(),
+      runtime: system === 'kafka' ? apacheKafka([...javaFlags, '-cp', toolPath('kafka')]) : tidelogSource(),
     }),
   );
   for (const node of cluster.nodes) {
