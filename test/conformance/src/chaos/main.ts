@@ -22,11 +22,12 @@ npm run chaos -- --matrix                     measure the outage during each par
 npm run chaos -- --matrix --only 'hung data'  measure only the cells whose names contain this text
 npm run chaos -- --matrix --kafka             measure Apache Kafka
 npm run chaos -- --matrix --seconds 30        set how long each fault lasts (default: 60)
+npm run chaos -- --matrix --logs DIR          keep the nodes' logs in a directory
 npm run chaos -- --table                      print the recorded results as a Markdown table
 
 The matrix also requires root on Linux, nftables, iproute2 and loop devices. It updates the file that --results names
-(default: test/conformance/partial-fault-results.json). It exits with code 1 if a record is lost, or if a partition of
-Tidelog accepts no writes for more than 20 seconds.`;
+(default: test/conformance/partial-fault-results.json). It exits with code 1 if a record is lost, if a partition of
+Tidelog accepts no writes for more than 20 seconds, or if doctor does not name the faulty node.`;
 
 const flags = readFlags(help, {
   minutes: { type: 'string', default: '5' },
@@ -40,6 +41,7 @@ const flags = readFlags(help, {
   kafka: { type: 'boolean', default: false },
   seconds: { type: 'string', default: '60' },
   results: { type: 'string', default: defaultResultsFile },
+  logs: { type: 'string' },
   table: { type: 'boolean', default: false },
 });
 
@@ -51,9 +53,10 @@ if (flags.table) {
 // Fail before the run, because kcat reads the results only at its end.
 toolPath('kcat');
 if (flags.matrix) {
-  const { only, kafka, seconds, results } = flags;
+  const { only, kafka, seconds, results, logs } = flags;
   const isPassed = await runMatrix({
     only,
+    logs,
     system: kafka ? 'kafka' : 'tidelog',
     seconds: Number(seconds),
     file: results,

@@ -5,7 +5,7 @@
  *   start ─▶ produce ─▶ inject ─▶ measure ─▶ run doctor ─▶ repair ─▶ read the topic and check the history
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempDisposableSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -48,6 +48,8 @@ export interface MatrixOptions {
   readonly seconds: number;
   /** The JSON file to update after each cell. */
   readonly file: string;
+  /** The directory in which to keep the nodes' logs. */
+  readonly logs?: string | undefined;
 }
 
 const topic = 'matrix';
@@ -77,7 +79,8 @@ const producerArgs = [
   .concat('-H', `padding=${'x'.repeat(2000)}`);
 
 /** Returns true if every cell ran and none had a violation. */
-export async function runMatrix({ system, only, seconds, file }: MatrixOptions): Promise<boolean> {
+export async function runMatrix(options: MatrixOptions): Promise<boolean> {
+  const { system, only, file } = options;
   const all = Object.keys(partialFaults).flatMap((fault) => targets.map((target) => ({ system, fault, target })));
   const cells = all.filter((cell) => nameOf(cell).includes(only));
   if (cells.length === 0) throw new Error(`unknown cell "${only}"; expected part of: ${all.map(nameOf).join('; ')}`);
@@ -89,7 +92,7 @@ export async function runMatrix({ system, only, seconds, file }: MatrixOptions):
   for (const cell of cells) {
     if (interrupt.signal.aborted) return false;
     try {
-      const result = await measure(cell, seconds * 1000, interrupt.signal);
+      const result = await measure(cell, options, interrupt.signal);
       recordResult(file, { ...cell, version, date: new Date().toISOString(), ...result });
       const { acknowledged, anomalies } = result;
       const doctor = system === 'kafka' ? '' : `; doctor reports ${formatDiagnosis(result)}`;
@@ -106,9 +109,11 @@ export async function runMatrix({ system, only, seconds, file }: MatrixOptions):
   return isPassed;
 }
 
-async function measure(cell: Cell, faultMs: number, signal: AbortSignal): Promise<Measurement> {
+async function measure(cell: Cell, { seconds, logs }: MatrixOptions, signal: AbortSignal): Promise<Measurement> {
+  const faultMs = seconds * 1000;
   await using cleanup = new AsyncDisposableStack();
   const { cluster, links, volumes, directory } = await startCluster(cell, cleanup);
+  if (logs !== undefined) cleanup.defer(() => saveLogs(cluster, join(logs, nameOf(cell).replaceAll(/\W+/g, '-'))));
   const { bootstrap } = cluster;
   await using kafka = new Kafka(bootstrap);
   while ((await kafka.admin.describeCluster()).brokers.length < nodeIds.length) await sleep(200, undefined, { signal });
@@ -152,6 +157,7 @@ async function measure(cell: Cell, faultMs: number, signal: AbortSignal): Promis
   if (!node.isRunning) node.spawn();
   await producer.progress();
   const produced = await producer.finish();
+  await waitForSameLeaders(bootstrap, signal);
   const final = await readEverything({ bootstrap, topic, file: join(directory, 'final') });
   const findings = check({ ...produced, final, during: [], replicas: new Map() });
   const anomalies = findings.map(({ anomaly, detail }) => `${anomaly}: ${detail}`);
@@ -185,10 +191,29 @@ async function startCluster({ system, fault }: Cell, cleanup: AsyncDisposableSta
   return { cluster, links, volumes, directory };
 }
 
+/** A former leader serves its outdated log until it has the current metadata, which would look like lost records. */
+async function waitForSameLeaders(bootstrap: string, signal: AbortSignal): Promise<void> {
+  const leadersAt = async (address: string): Promise<string | undefined> => {
+    const metadata = await runProgram({ program: 'kcat', args: ['-L', '-b', address, '-t', topic], mayFail: true });
+    return metadata.match(/partition \d+, leader \d+/g)?.join();
+  };
+  const deadline = AbortSignal.any([signal, AbortSignal.timeout(90_000)]);
+  for (;;) {
+    const views = new Set(await Promise.all(bootstrap.split(',').map(leadersAt)));
+    if (views.size === 1 && !views.has(undefined)) return;
+    await sleep(500, undefined, { signal: deadline });
+  }
+}
+
 async function runDoctor(bootstrap: string): Promise<DoctorFinding[]> {
   const command = tidelogCommand('doctor', '--json', '--bootstrap-server', bootstrap);
   const { findings } = JSON.parse(await runProgram({ ...command, mayFail: true })) as { findings: DoctorFinding[] };
   return findings;
+}
+
+function saveLogs({ nodes }: ProcessCluster, directory: string): void {
+  mkdirSync(directory, { recursive: true });
+  for (const node of nodes) writeFileSync(join(directory, `${node.nodeId}.log`), node.output());
 }
 
 function nameOf({ fault, target }: Cell): string {
