@@ -44,6 +44,8 @@ export interface ProducerOptions {
   readonly topic: string;
   readonly ratePerSecond: number;
   readonly partitions: number;
+  /** The bytes to append to each value. kcat sends nothing and reports nothing until it has read another KiB. */
+  readonly paddingBytes?: number;
   /** Additional arguments for kcat, which override the defaults. */
   readonly args?: readonly string[];
 }
@@ -58,7 +60,7 @@ export class Producer {
   #undelivered = 0;
   readonly #log: string[] = [];
 
-  constructor({ bootstrap, topic, ratePerSecond, partitions, args: more = [] }: ProducerOptions) {
+  constructor({ bootstrap, topic, ratePerSecond, partitions, paddingBytes = 0, args: more = [] }: ProducerOptions) {
     this.outage = new Outage(partitions);
     const safe = ['-X', 'enable.idempotence=true', '-X', 'acks=all', '-X', `message.timeout.ms=${messageTimeoutMs}`];
     const pace = ['-X', 'linger.ms=5', '-X', 'sticky.partitioning.linger.ms=0', '-X', 'socket.timeout.ms=10000'];
@@ -71,7 +73,8 @@ export class Producer {
     // Ignore write errors if kcat has exited. `finish` detects the failure.
     child.stdin.on('error', () => undefined);
     const batch = Math.max(1, Math.round((ratePerSecond * feedIntervalMs) / 1000));
-    this.#feeding = setInterval(() => this.#feed(batch), feedIntervalMs);
+    const padding = ' '.repeat(paddingBytes);
+    this.#feeding = setInterval(() => this.#feed(batch, padding), feedIntervalMs);
   }
 
   get acknowledged(): number {
@@ -105,12 +108,12 @@ export class Producer {
     this.#child.kill('SIGKILL');
   }
 
-  #feed(count: number): void {
+  #feed(count: number, padding: string): void {
     const { stdin } = this.#child;
     // Send nothing while the pipe to kcat is full, which means that the producer's queue is full.
     if (stdin === null || stdin.writableNeedDrain) return;
     let text = '';
-    for (let i = 0; i < count; i++) text += `${this.#sent++}\n`;
+    for (let i = 0; i < count; i++) text += `${this.#sent++}${padding}\n`;
     stdin.write(text);
   }
 

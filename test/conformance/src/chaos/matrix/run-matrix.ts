@@ -67,16 +67,16 @@ const assignment = [
 const javaFlags = ['-Xmx512m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
 const warmUpMs = 5000;
 
-/** Short timeouts make the producer measure the cluster and not itself. The header makes every batch a large packet. */
+/** Short timeouts make the producer measure the cluster and not itself. */
 const producerArgs = [
   'socket.timeout.ms=4000',
   'request.timeout.ms=3000',
   'socket.connection.setup.timeout.ms=2000',
   'topic.metadata.refresh.interval.ms=1000',
   'metadata.max.age.ms=300000',
-]
-  .flatMap((setting) => ['-X', setting])
-  .concat('-H', `padding=${'x'.repeat(2000)}`);
+].flatMap((setting) => ['-X', setting]);
+/** The padding makes every batch a large packet. */
+const load = { ratePerSecond: 50, paddingBytes: 2000, args: producerArgs };
 
 /** Returns true if every cell ran and none had a violation. */
 export async function runMatrix(options: MatrixOptions): Promise<boolean> {
@@ -119,7 +119,7 @@ async function measure(cell: Cell, { seconds, logs }: MatrixOptions, signal: Abo
   while ((await kafka.admin.describeCluster()).brokers.length < nodeIds.length) await sleep(200, undefined, { signal });
   await kafka.admin.createTopics({ [topic]: { assignment }, [clientTopic]: { assignment } });
   const partitions = assignment.length;
-  const producer = new Producer({ bootstrap, topic, partitions, ratePerSecond: 100, args: producerArgs });
+  const producer = new Producer({ bootstrap, topic, partitions, ...load });
   cleanup.defer(() => producer.kill());
   const clients: DefaultClient[] = [];
   const addClient = (): void => {
