@@ -13,7 +13,6 @@ import { Outage } from './outage.ts';
 
 /** How long the producer retries a record. This is much longer than any fault lasts. */
 const messageTimeoutMs = 300_000;
-const feedIntervalMs = 20;
 /**
  * The time limit for recovering from a fault. Recovery normally takes three seconds. The limit is much higher so that
  * only a permanent stall fails the run, even on an overloaded machine.
@@ -44,6 +43,8 @@ export interface ProducerOptions {
   readonly topic: string;
   readonly ratePerSecond: number;
   readonly partitions: number;
+  /** The time between two bursts of records. Defaults to 20 ms. */
+  readonly feedIntervalMs?: number;
   /** The bytes to append to each value. kcat sends nothing and reports nothing until it has read another KiB. */
   readonly paddingBytes?: number;
   /** Additional arguments for kcat, which override the defaults. */
@@ -57,10 +58,13 @@ export class Producer {
   readonly #feeding: NodeJS.Timeout;
   readonly #ended: Promise<number | null>;
   #sent = 0;
+  #delivered = 0;
   #undelivered = 0;
   readonly #log: string[] = [];
 
-  constructor({ bootstrap, topic, ratePerSecond, partitions, paddingBytes = 0, args: more = [] }: ProducerOptions) {
+  constructor(options: ProducerOptions) {
+    const { bootstrap, topic, ratePerSecond, partitions } = options;
+    const { feedIntervalMs = 20, paddingBytes = 0, args: more = [] } = options;
     this.outage = new Outage(partitions);
     const safe = ['-X', 'enable.idempotence=true', '-X', 'acks=all', '-X', `message.timeout.ms=${messageTimeoutMs}`];
     const pace = ['-X', 'linger.ms=5', '-X', 'sticky.partitioning.linger.ms=0', '-X', 'socket.timeout.ms=10000'];
@@ -99,7 +103,7 @@ export class Producer {
     this.#child.stdin?.end();
     const code = await this.#ended;
     const acknowledged = this.#acknowledged;
-    const allDelivered = code === 0 && this.#undelivered === 0 && acknowledged.length === this.#sent;
+    const allDelivered = code === 0 && this.#undelivered === 0 && this.#delivered === this.#sent;
     return { sent: this.#sent, acknowledged, allDelivered };
   }
 
@@ -118,11 +122,14 @@ export class Producer {
   }
 
   #onLine(line: string): void {
-    const match = /delivered to partition (\d+) \(offset (\d+)\)/.exec(line);
+    const match = /delivered to partition (\d+) \(offset (-?\d+)\)/.exec(line);
     if (match === null) this.#log.push(line);
     else {
       const partition = Number(match[1]);
-      this.#acknowledged.push({ partition, offset: Number(match[2]) });
+      const offset = Number(match[2]);
+      this.#delivered++;
+      // librdkafka does not know the offset of a batch that only the acknowledgment of a later batch confirmed.
+      if (offset >= 0) this.#acknowledged.push({ partition, offset });
       this.outage.acknowledged(partition, performance.now());
     }
     if (/Delivery failed/.test(line)) this.#undelivered++;

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, type Producer } from '@tidelog/client';
 import { Outage } from '../outage.ts';
 
-const sendIntervalMs = 250;
+const sendIntervalMs = 1000;
 
 interface DefaultClientOptions {
   readonly bootstrap: string;
@@ -11,7 +11,7 @@ interface DefaultClientOptions {
   readonly partitions: number;
 }
 
-/** Writes to every partition four times per second, with at most one pending record per partition. */
+/** Writes to every partition every second, with at most one pending record per partition. */
 export class DefaultClient implements AsyncDisposable {
   readonly outage: Outage;
   readonly #kafka: Kafka;
@@ -36,7 +36,8 @@ export class DefaultClient implements AsyncDisposable {
         () => this.outage.acknowledged(partition, performance.now()),
         (error: unknown) => console.error(`  @tidelog/client failed to write to partition ${partition}:`, error),
       );
-      await sleep(sendIntervalMs);
+      // The partitions send at the same time, so that they share requests.
+      await sleep(sendIntervalMs - (performance.now() % sendIntervalMs));
     }
   }
 }

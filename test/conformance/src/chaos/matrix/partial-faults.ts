@@ -111,7 +111,8 @@ function failed(volume: LoopVolume, node: NodeProcess): Repair {
 
 const cpuStarvation: PartialFault = {
   inject: ({ node }) => {
-    return stutter(7900, { stop: () => void node.signal('SIGSTOP'), resume: () => void node.signal('SIGCONT') });
+    const pid = must(node.pid);
+    return stutter(7900, { stop: () => process.kill(pid, 'SIGSTOP'), resume: () => process.kill(pid, 'SIGCONT') });
   },
 };
 

@@ -76,7 +76,7 @@ const producerArgs = [
   'metadata.max.age.ms=300000',
 ].flatMap((setting) => ['-X', setting]);
 /** The padding makes every batch a large packet. */
-const load = { ratePerSecond: 50, paddingBytes: 2000, args: producerArgs };
+const load = { ratePerSecond: 60, feedIntervalMs: 500, paddingBytes: 1500, args: producerArgs };
 
 /** Returns true if every cell ran and none had a violation. */
 export async function runMatrix(options: MatrixOptions): Promise<boolean> {
