@@ -8,6 +8,7 @@ import { Demotion, type MetadataImage } from '@tidelog/metadata';
 import type { ProgressReport } from '@tidelog/protocol';
 import type { FollowerStanding, ProgressCheck } from './core/partition-events.ts';
 import { emptyProgressReport, ProgressSummary } from './core/progress-summary.ts';
+import { DescriptorCheck } from './descriptor-check.ts';
 import { RecoveryProbes } from './recovery-probes.ts';
 import type { ReplicaFetchers } from './replica-fetchers.ts';
 import type { Replica } from './replica.ts';
@@ -44,6 +45,7 @@ export class ProgressMonitor {
   readonly #deps: ProgressMonitorDeps;
   readonly #checks: PeriodicTask;
   readonly #probes: RecoveryProbes;
+  readonly #descriptors: DescriptorCheck;
   readonly #log: RateLimitedLog;
   readonly #removals: Counter;
   readonly #summary: ProgressSummary;
@@ -57,6 +59,7 @@ export class ProgressMonitor {
   constructor(deps: ProgressMonitorDeps) {
     this.#deps = deps;
     this.#probes = new RecoveryProbes(deps.peers);
+    this.#descriptors = new DescriptorCheck(deps.world.disk, deps.store);
     this.#summary = new ProgressSummary(deps.settings.nodeId);
     this.#log = new RateLimitedLog(deps.world, deps.logger);
     this.#removals = deps.metrics.counter({
@@ -99,6 +102,7 @@ export class ProgressMonitor {
     const startedAt = world.clock.monotonic();
     this.#summary.begin(check, { eventLoopDelayMs: startedAt - this.#dueAt });
     this.#dueAt = startedAt + this.#intervalMs;
+    this.#summary.addWrite(this.#descriptors.exhaustedMs(check));
     const previous = this.#delays;
     this.#delays = noDelays();
     for (const replica of replicas) {
@@ -185,7 +189,8 @@ export class ProgressMonitor {
       const timeoutMs = settings.current['self.healing.timeout.ms'];
       const stalled = [...this.#delays.writes].filter(([, { ageMs }]) => ageMs >= timeoutMs);
       const partitions = stalled.slice(0, 10).map(([{ topic, partition }]) => `${topic}-${partition}`);
-      logger.error({ partitions }, 'the disk is not completing writes (self.healing.timeout.ms)');
+      if (stalled.length === 0) logger.error({}, 'out of file descriptors. Raise the open file limit (ulimit -n)');
+      else logger.error({ partitions }, 'the disk is not completing writes (self.healing.timeout.ms)');
     }
     for (const leader of this.#report.unresponsiveLeaders) {
       if (before.unresponsiveLeaders.includes(leader)) continue;

@@ -93,6 +93,15 @@ test('a broker reports a stalled disk while a sync hangs', async () => {
   expect(reportsStalledDisk(1)).toBe(false);
 });
 
+test('an idle broker reports that it has run out of file descriptors', async () => {
+  await start(2);
+  const { disk } = cluster.broker(1).world;
+  disk.openFault = 'EMFILE';
+  await until(() => reportsStalledDisk(1), 'the report');
+  disk.openFault = undefined;
+  await until(() => !reportsStalledDisk(1), 'the recovery');
+});
+
 test('enabling flush.before.ack on an idle partition does not look like a stalled disk', async () => {
   await start(2);
   await produce(cluster.broker(1), { topicId });

@@ -42,7 +42,7 @@ export const BrokerHeartbeat = api('BrokerHeartbeat', {
 
 /** A broker's observations for self-healing. Lists contain broker IDs, and the timeout is self.healing.timeout.ms. */
 export interface ProgressReport {
-  /** True if an append on the sender has waited for its disk for the timeout. */
+  /** True if the sender has been unable to complete an append or to open a file for the timeout. */
   readonly diskStalled: boolean;
   /** True if the sender's event loop keeps stalling, for example because of blocking writes or a lack of CPU time. */
   readonly eventLoopStalled: boolean;

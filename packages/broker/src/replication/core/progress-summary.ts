@@ -55,7 +55,7 @@ export class ProgressSummary {
     this.#stalls = { count: this.#isRecent(this.#stalls.latestAt) ? this.#stalls.count + 1 : 1, latestAt: time.now };
   }
 
-  /** Adds a local replica whose oldest pending append has waited for the disk for `delayMs`. */
+  /** Adds the time for which an append has waited for the disk, or for which no file could be opened. */
   addWrite(delayMs: Millis): void {
     this.#noteDelay(this.#localId, delayMs);
     this.#diskStalled ||= delayMs >= this.#time.timeoutMs;

@@ -70,7 +70,7 @@ const loggedCauses: readonly (readonly [RegExp, Cause | undefined])[] = [
     /^the metadata quorum has no|^fenced a broker|^the certificate of|^the disk is (nearly full|not completing)/,
     undefined,
   ],
-  [/^cannot write Raft state|^failed to append to the metadata log/, undefined],
+  [/^cannot write Raft state|^failed to append to the metadata log|^out of file descriptors/, undefined],
   [/log director(y|ies are) offline|^cannot (back up|check who owns) .*; retrying$/, undefined],
 ];
 
