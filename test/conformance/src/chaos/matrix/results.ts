@@ -20,7 +20,7 @@ export interface DoctorFinding {
   readonly cause: string;
   readonly severity: string;
   readonly problem: string;
-  readonly nodeId?: number;
+  readonly nodeId?: number | undefined;
 }
 
 export interface Measurement {
@@ -36,7 +36,7 @@ export interface Measurement {
   readonly acknowledged: number;
   /** The lost, duplicated and reordered records. */
   readonly anomalies: readonly string[];
-  /** What `tidelog doctor` reported at the end of the fault. Absent for Apache Kafka. */
+  /** The errors that `tidelog doctor` reported at the end of the fault. Absent for Apache Kafka. */
   readonly doctor?: readonly DoctorFinding[] | undefined;
 }
 
@@ -65,7 +65,7 @@ export function violationsOf(result: Cell & Measurement): string[] {
   if (system === 'kafka') return violations;
   if (outageMs > maxOutageMs || isUnresolved) violations.push(`librdkafka had an outage of ${formatOutage(result)}`);
   if (clientOutageMs > maxOutageMs) violations.push(`@tidelog/client had an outage of ${seconds(clientOutageMs)}`);
-  if (!doctor.some((finding) => finding.nodeId === nodeId && finding.severity === 'error')) {
+  if (!doctor.some((finding) => namesNode(finding, nodeId) && finding.severity === 'error')) {
     violations.push(`doctor reports no error for node ${nodeId}`);
   }
   return violations;
@@ -79,7 +79,7 @@ export function formatOutage({ outageMs, isUnresolved }: Measurement): string {
 
 /** Returns the causes of the findings that name the faulty node. */
 export function formatDiagnosis({ doctor = [], nodeId }: Measurement): string {
-  const causes = new Set(doctor.filter((finding) => finding.nodeId === nodeId).map(({ cause }) => `\`${cause}\``));
+  const causes = new Set(doctor.filter((finding) => namesNode(finding, nodeId)).map(({ cause }) => `\`${cause}\``));
   return [...causes].join(', ') || 'nothing';
 }
 
@@ -100,6 +100,12 @@ export function formatTable(results: readonly CellResult[]): string {
   });
   const header = ['Fault', 'Node', 'Tidelog', 'Apache Kafka', 'Tidelog with its own client', '`doctor` reports'];
   return [header, header.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
+}
+
+/** A broken link has two ends, and its finding can belong to the other one. */
+function namesNode(finding: DoctorFinding, nodeId: number): boolean {
+  if (finding.nodeId === nodeId) return true;
+  return finding.cause === 'network-partition' && new RegExp(`(node|controller) ${nodeId}\\b`).test(finding.problem);
 }
 
 function isSameCell(one: Cell, other: Cell): boolean {

@@ -208,7 +208,9 @@ async function waitForSameLeaders(bootstrap: string, signal: AbortSignal): Promi
 async function runDoctor(bootstrap: string): Promise<DoctorFinding[]> {
   const command = tidelogCommand('doctor', '--json', '--bootstrap-server', bootstrap);
   const { findings } = JSON.parse(await runProgram({ ...command, mayFail: true })) as { findings: DoctorFinding[] };
-  return findings;
+  return findings
+    .filter(({ severity }) => severity === 'error')
+    .map(({ cause, severity, problem, nodeId }) => ({ cause, severity, problem, nodeId }));
 }
 
 function saveLogs({ nodes }: ProcessCluster, directory: string): void {
