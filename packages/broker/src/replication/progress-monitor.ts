@@ -28,6 +28,8 @@ export interface ProgressDelays {
   readonly commits: ReadonlyMap<Replica, Backlog>;
   /** For each leader replica, the time for which an ISR member has not sent its first fetch of the leader epoch. */
   readonly firstFetches: ReadonlyMap<Replica, Backlog>;
+  /** For each replica that the metadata names as the leader, the time for which it has not acted as the leader. */
+  readonly inactiveLeaders: ReadonlyMap<Replica, Backlog>;
   /** For each leader, by broker ID, the time by which its Fetch response is overdue. */
   readonly responses: ReadonlyMap<number, Millis>;
 }
@@ -38,6 +40,7 @@ const noDelays = () => ({
   writes: new Map<Replica, Backlog>(),
   commits: new Map<Replica, Backlog>(),
   firstFetches: new Map<Replica, Backlog>(),
+  inactiveLeaders: new Map<Replica, Backlog>(),
   responses: new Map<number, Millis>(),
 });
 
@@ -107,6 +110,7 @@ export class ProgressMonitor {
     this.#delays = noDelays();
     for (const replica of replicas) {
       this.#checkWrites(replica, previous.writes, check);
+      this.#checkRole(replica, previous.inactiveLeaders, check);
       this.#checkCommits(replica, previous, check);
       this.#checkFollowers(replica, check);
     }
@@ -148,6 +152,16 @@ export class ProgressMonitor {
     this.#delays.writes.set(replica, backlog);
     backlog.sample(stored, replica.nextOffset, check);
     this.#summary.addWrite(backlog.ageMs);
+  }
+
+  /** A leader without a usable log rejects all writes, so it never has an uncommitted record that shows the fault. */
+  #checkRole(replica: Replica, before: ReadonlyMap<Replica, Backlog>, check: ProgressCheck): void {
+    const { role, leaderId, localId, topicId, partition } = replica;
+    const isActive = role === 'leader' ? this.#deps.mayLead?.() !== false : role === 'follower' && leaderId >= 0;
+    if (isActive || this.#deps.image().topics.partition(topicId, partition)?.leader !== localId) return;
+    const backlog = before.get(replica) ?? new Backlog();
+    this.#delays.inactiveLeaders.set(replica, backlog);
+    backlog.sample(0, 1, check);
   }
 
   #checkCommits(replica: Replica, before: ProgressDelays, check: ProgressCheck): void {

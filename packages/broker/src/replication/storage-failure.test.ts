@@ -31,6 +31,17 @@ test('a leader with a failed disk returns KAFKA_STORAGE_ERROR and acknowledges n
   expect(broker.replicas.get('events', 0)?.role).toBe('offline');
 });
 
+test('the progress check measures how long an elected leader has been offline', async () => {
+  await start(1);
+  const { world, replicas } = cluster.broker(1);
+  replicas.progress.check();
+  expect(replicas.progress.delays.inactiveLeaders.size).toBe(0);
+  world.disk.writeFault = 'EIO';
+  await produce(cluster.broker(1), { topicId });
+  for (let check = 0; check < 10; check++) replicas.progress.check();
+  expect([...replicas.progress.delays.inactiveLeaders.values()][0]?.ageMs).toBeGreaterThan(4000);
+});
+
 test('a full disk rejects appends, still serves reads, and recovers when space is freed', async () => {
   await start(1);
   const broker = cluster.broker(1);

@@ -115,7 +115,7 @@ export class BrokerObserver {
   }
 
   #progress(): ProgressDelays {
-    const { writes, commits, firstFetches, responses } = this.#broker.replicas.progress.delays;
+    const { writes, commits, firstFetches, inactiveLeaders, responses } = this.#broker.replicas.progress.delays;
     const delaysOf = (backlogs: typeof commits, { isCommit }: { isCommit: boolean }): PartitionDelay[] => {
       const delayed = [...backlogs].filter(([, { ageMs }]) => ageMs > 0);
       return longest(delayed, ([, { ageMs }]) => ageMs).map(([replica, { ageMs, mark }]) => {
@@ -130,6 +130,7 @@ export class BrokerObserver {
     return {
       commits: delaysOf(commits, { isCommit: true }),
       firstFetches: delaysOf(firstFetches, { isCommit: false }),
+      inactiveLeaders: delaysOf(inactiveLeaders, { isCommit: false }),
       responses: longest([...responses], ([, delayMs]) => delayMs).map(([leaderId, delayMs]) => ({
         leaderId,
         delayMs,

@@ -231,6 +231,19 @@ test('uncommitted records name the broker that the leader waits for', () => {
   expect([blamed([waiting(1000)]), blamed([waiting(4000)])]).toEqual([[], ['commit-stalled 2']]);
 });
 
+test('the uncommitted records of a fenced former leader do not blame its followers', () => {
+  const commits = [{ partition: 'orders-0', delayMs: 9000, awaited: [2] }];
+  const brokers = report(1).brokers.map((one) => ({ ...one, isFenced: one.id === 3 }));
+  expect(blamed([report(1, { brokers }), report(3, { progress: { ...progress, commits } })])).toEqual([
+    'broker-fenced 3',
+  ]);
+});
+
+test('an elected leader that rejects all writes is reported', () => {
+  const inactiveLeaders = [{ partition: 'orders-0', delayMs: 4000, awaited: [] }];
+  expect(blamed([report(3, { progress: { ...progress, inactiveLeaders } })])).toEqual(['commit-stalled 3']);
+});
+
 test('a demoted broker is reported with the reason after the cluster has healed', () => {
   const brokers = report(1).brokers.map((one) => (one.id === 3 ? { ...one, demotion: 'it lags' } : one));
   expect(problems({ reports: [report(1, { brokers }), report(2), report(3)] })).toEqual([

@@ -59,6 +59,8 @@ export interface ProgressDelays {
   readonly commits: readonly PartitionDelay[];
   /** The partitions that the broker leads and that an ISR member has not fetched in the current leader epoch. */
   readonly firstFetches: readonly PartitionDelay[];
+  /** The partitions that the broker leads according to the metadata, but whose requests it rejects. */
+  readonly inactiveLeaders?: readonly PartitionDelay[];
   /** The leaders whose responses to the broker's replica fetches are overdue. */
   readonly responses: readonly { readonly leaderId: number; readonly delayMs: number }[];
 }

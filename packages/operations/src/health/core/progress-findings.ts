@@ -12,9 +12,13 @@ import { duration, numbered, someOf } from './phrases.ts';
 /** `ofNodes` are the findings about nodes. A node with an error needs no second finding for its missing evidence. */
 export function progressFindings(examination: Examination, ofNodes: readonly Finding[]): Finding[] {
   const failed = new Set(ofNodes.filter(({ severity }) => severity === 'error').map(({ nodeId }) => nodeId));
+  // A fenced broker leads nothing, even if its own outdated metadata says otherwise.
+  const fenced = newestReport(examination)?.brokers.filter(({ isFenced }) => isFenced) ?? [];
+  const leaders = examination.reports.filter(({ nodeId }) => !fenced.some(({ id }) => id === nodeId));
   return [
     ...demotionFindings(examination),
-    ...examination.reports.flatMap(commitFindings),
+    ...leaders.flatMap(commitFindings),
+    ...leaders.flatMap(inactiveLeaderFindings),
     ...examination.reports.flatMap((report) => (failed.has(report.nodeId) ? [] : fetchFindings(report, failed))),
     ...(isClusterWide(examination) ? missingReportFindings(examination, failed) : []),
   ];
@@ -35,6 +39,15 @@ function commitFindings({ nodeId, progress, healingTimeoutMs }: NodeReport): Fin
   const age = `Records of ${partitions} on broker ${nodeId} have been uncommitted for ${duration(delayMs)}.`;
   const why = awaited.length === 0 ? '' : ` The leader waits for ${numbered('broker', awaited)}.`;
   return [finding('commit-stalled', `${age}${why}`, { nodeId: awaited.length === 1 ? awaited[0] : undefined })];
+}
+
+function inactiveLeaderFindings({ nodeId, progress, healingTimeoutMs }: NodeReport): Finding[] {
+  const inactive = summarize(progress?.inactiveLeaders ?? [], healingTimeoutMs);
+  if (inactive === undefined) return [];
+  const { partitions, delayMs } = inactive;
+  const problem = `Broker ${nodeId} is the leader of ${partitions}, but has rejected writes for ${duration(delayMs)}.`;
+  const remedy = `Check the log of broker ${nodeId} for errors about its log directories, the bucket or the controller.`;
+  return [finding('commit-stalled', problem, { nodeId, remedy })];
 }
 
 /** Reports the replica fetches that are late, but not late enough for an error or not attributable to a link. */
