@@ -13,6 +13,8 @@ export const DescribeNode = api('DescribeNode', {
   request: {
     includeHealthReport: boolean({ default: false }),
     includeDiskReport: boolean({ default: false }),
+    // The response repeats these bytes, which detects a link that carries only small packets.
+    padding: bytes({ nullable: true, default: null, tag: 0 }),
   },
   response: {
     errorCode: int16(),
@@ -24,5 +26,6 @@ export const DescribeNode = api('DescribeNode', {
     healthReport: bytes({ nullable: true, default: null }),
     // The part of the health report that describes the disks, in the same format.
     diskReport: bytes({ nullable: true, default: null }),
+    padding: bytes({ nullable: true, default: null, tag: 0 }),
   },
 });

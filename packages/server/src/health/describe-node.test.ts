@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { connect, createServer, type AddressInfo } from 'node:net';
 import { Kafka } from '@tidelog/client';
 import { silentLogger } from '@tidelog/core';
 import { bind, Connection, handler, type BoundHandler } from '@tidelog/net';
@@ -86,4 +88,16 @@ test("a probe reads the peer's clock only if it is authorized", async () => {
 test("a probe detects another process at the peer's address", async () => {
   expect(await probe(await serveBroker(), 3)).toEqual({ probe: { kind: 'otherBroker' } });
   expect(await probe(await serve(), 3)).toEqual({ probe: { kind: 'otherBroker' } });
+});
+
+test('a probe fails on a link that loses large responses', async () => {
+  const address = await serveBroker('CLUSTER_ACTION');
+  await using link = createServer((client) => {
+    const broker = client.pipe(connect(address));
+    broker.on('data', (packet: Buffer) => packet.length <= 9000 && client.write(packet));
+    for (const socket of [client, broker]) socket.on('error', () => socket.destroy());
+  }).listen(0, address.host);
+  await once(link, 'listening');
+  const { port } = link.address() as AddressInfo;
+  expect(await probe({ ...address, port }, 2)).toMatchObject({ probe: { kind: 'timeout' } });
 });

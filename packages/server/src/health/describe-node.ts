@@ -30,5 +30,6 @@ export const describeNode = handler(DescribeNode, [0, 0], async (deps: DescribeN
   }
   const healthReport = request.includeHealthReport ? Buffer.from(JSON.stringify(await report())) : null;
   const diskReport = request.includeDiskReport ? Buffer.from(JSON.stringify(await deps.diskReport())) : null;
-  return { errorCode: ErrorCode.NONE, nodeId, wallClockMs: Math.round(clock.wall()), healthReport, diskReport };
+  const wallClockMs = Math.round(clock.wall());
+  return { errorCode: ErrorCode.NONE, nodeId, wallClockMs, healthReport, diskReport, padding: request.padding };
 });

@@ -14,6 +14,8 @@ type Outcome = Required<Pick<BrokerPeer, 'probe'>> & Pick<BrokerPeer, 'clockLead
 
 /** Shorter than the time for which `tidelog doctor` and the console wait for a report. */
 const timeoutMs: Millis = 1500;
+/** Larger than a jumbo frame. Idle partitions exchange only small packets, so they show no MTU or bandwidth fault. */
+const padding = Buffer.alloc(12_288);
 const software = { clientSoftwareName: 'tidelog', clientSoftwareVersion: '1' };
 
 export class PeerProbes {
@@ -38,8 +40,10 @@ export class PeerProbes {
     const clientId = `node-${nodeId}-health`;
     const connection = reused ?? new Connection({ ...address, world, logger: silentLogger, clientId, security });
     this.#connections.set(key, connection);
+    let hasResponded = false;
     try {
       await connection.send(ApiVersions, software, { timeoutMs, maxVersion: 3 });
+      hasResponded = true;
       const outcome: Outcome =
         peerId === undefined || this.#isDenied ? { probe: { kind: 'ok' } } : await this.#identify(connection, peerId);
       if (outcome.probe?.kind === 'ok') this.#reached.add(key);
@@ -47,7 +51,8 @@ export class PeerProbes {
     } catch (error) {
       connection.close();
       this.#connections.delete(key);
-      const probe = probeResultOf(error);
+      const result = probeResultOf(error);
+      const probe = result.kind === 'timeout' && hasResponded ? { ...result, isLargeRequest: true } : result;
       // An old connection can fail although the peer has restarted. Only a new one shows the peer's state.
       if (reused !== undefined && probe.kind === 'failed') return await this.probe(address, peerId);
       return this.#reached.has(key) ? { probe, wasReachable: true } : { probe };
@@ -75,7 +80,7 @@ export class PeerProbes {
     const sentAt = clock.monotonic();
     const { errorCode, nodeId, wallClockMs, diskReport } = await connection.send(
       DescribeNode,
-      { includeDiskReport: true },
+      { includeDiskReport: true, padding },
       { timeoutMs },
     );
     const roundTripMs = clock.monotonic() - sentAt;

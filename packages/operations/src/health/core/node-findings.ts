@@ -151,6 +151,11 @@ function nodeFinding(
   return failed && advertisedFinding(nodeId, failed, examination);
 }
 
+/** The kernel accepts connections for a blocked process, which cannot report what it waits for. */
+const blockedAdvice =
+  'Its process is probably blocked. Run "ps -o stat -p PID" on its host: D means a hung disk, T a paused process and ' +
+  'R a lack of CPU time. Otherwise, check the proxies in the network.';
+
 function unreachableFinding(
   { id: nodeId, broker, asBroker, asVoter }: Evidence,
   seen: { readonly address: Address; readonly probe: ProbeResult } | undefined,
@@ -166,7 +171,7 @@ function unreachableFinding(
   const isUnconfirmed = broker?.isFenced === false && asBroker.length + asVoter.length === 0;
   const orAdvertised = isUnconfirmed ? ' If it is running normally, correct its advertised.listeners.' : '';
   if (probe.kind === 'timeout') {
-    const remedy = `${causes['node-unresponsive'].advice}${orAdvertised}`;
+    const remedy = `${probe.isConnected === true ? blockedAdvice : causes['node-unresponsive'].advice}${orAdvertised}`;
     return finding('node-unresponsive', `${name} is unresponsive: ${detail}.`, { nodeId, remedy });
   }
   const unregister = ` If it was decommissioned, run "tidelog cluster unregister --id ${nodeId}".`;

@@ -11,8 +11,11 @@ export type ProbeResult =
   | { readonly kind: 'unknownHost' }
   /** No process listens on the port. */
   | { readonly kind: 'connectionRefused' }
-  /** The connection attempt or the request timed out. `isConnected` is true if the TCP connection was established. */
-  | { readonly kind: 'timeout'; readonly isConnected?: boolean | undefined }
+  /**
+   * The connection attempt or the request timed out. `isConnected` is true if the TCP connection was established, and
+   * `isLargeRequest` is true if a small request succeeded before.
+   */
+  | { readonly kind: 'timeout'; readonly isConnected?: boolean | undefined; readonly isLargeRequest?: boolean }
   /** A broker responds to ApiVersions but not to other requests, because it has not loaded the metadata. */
   | { readonly kind: 'starting' }
   | { readonly kind: 'otherCluster'; readonly clusterId: string }
@@ -58,6 +61,7 @@ export function behavior(probe: ProbeResult): string {
     case 'connectionRefused':
       return 'is not listening (connection refused)';
     case 'timeout':
+      if (probe.isLargeRequest === true) return 'responds only to small requests (check the MTU and the bandwidth)';
       return probe.isConnected === true ? 'accepts connections but does not respond' : 'does not respond';
     case 'starting':
       return 'is running but has not received the cluster metadata from a controller';
