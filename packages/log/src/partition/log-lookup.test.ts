@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { RecordCursor } from '@tidelog/protocol';
+import { expect, test, vi } from 'vitest';
 import { batch, LogFixture } from '../testing/log-fixture.ts';
 
 test('a timestamp lookup during retention finds the first remaining record', async () => {
@@ -28,4 +29,16 @@ test.each([100, 10_000])('maxTimestamp ignores deleted records (segment.bytes %i
     found.push((await fixture.world.run(log.maxTimestamp()))?.offset);
   }
   expect(found).toEqual([0, 1, 4, 5, 8, undefined]);
+});
+
+test('maxTimestamp decompresses only one batch after the newest record was deleted', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  for (const timestamp of [9, 1, 2, 3, 4, 4]) fixture.append(log, batch(['a'], { timestamp, codec: 'gzip' }));
+  await fixture.write();
+  log.updateHighWatermark(6);
+  log.incrementLogStartOffset(1, 'DeleteRecords');
+  using next = vi.spyOn(RecordCursor.prototype, 'next');
+  expect(await fixture.world.run(log.maxTimestamp())).toMatchObject({ offset: 4 });
+  expect(new Set(next.mock.contexts).size).toBe(1);
 });

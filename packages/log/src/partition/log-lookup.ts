@@ -69,8 +69,7 @@ export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffs
   for (const segment of segments.sort((a, b) => b.maxTimestamp - a.maxTimestamp)) {
     if (!isLater({ timestamp: segment.maxTimestamp, offset: segment.baseOffset }, best)) break;
     const { timestamp, offset } = segment.indexes.newest;
-    const visit = ({ header, bytes }: ScannedBatch): boolean => {
-      if (header.maxTimestamp < (best?.timestamp ?? 0)) return false;
+    const inspect = ({ header, bytes }: ScannedBatch): boolean => {
       const record = recordCursor(bytes, header, { maxBytes: maxStoredPayloadBytes(state.config) });
       while (record.next()) {
         if (record.offset < start) continue;
@@ -79,7 +78,17 @@ export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffs
       }
       return false;
     };
+    // Compare whole batches by their headers, because one read can hold gigabytes of compressed records.
+    let newest: ScannedBatch | undefined;
+    const visit = (batch: ScannedBatch): boolean => {
+      const { baseOffset, lastOffset, maxTimestamp, recordCount } = batch.header;
+      if (lastOffset < start || recordCount === 0) return false;
+      if (baseOffset < start) return inspect(batch);
+      if (maxTimestamp > (newest?.header.maxTimestamp ?? -1)) newest = batch;
+      return maxTimestamp >= timestamp;
+    };
     await scanWhole(segment, { from: await verifiedPositionBefore(segment, Math.max(offset, start)), until: visit });
+    if (newest !== undefined) inspect(newest);
   }
   return best;
 }

@@ -1,6 +1,6 @@
 import { BucketError, Deadlines, must } from '@tidelog/core';
 import type { ReadOptions } from '@tidelog/log';
-import { batchesOf } from '@tidelog/protocol';
+import { batchesOf, RecordCursor } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import { TestWorld } from '../../../log/src/testing/test-world.ts';
 import type { RemoteSegment } from '../format/segment-format.ts';
@@ -239,4 +239,16 @@ test('timestamp lookups agree with a scan for every start offset, also if timest
       expect(max).toEqual(scan(Math.max(least, ...timestamps.slice(from))));
     }
   }
+});
+
+test('the search for the largest timestamp in a partly deleted segment decodes only one batch', async () => {
+  const fixture = new Fixture();
+  const batches = [9, 1, 2, 3].map((timestamp, offset) => batchAt(offset, { timestamp }));
+  await fixture.commit(uploadSegment(fixture.bucket, [0, 4], batches));
+  using next = vi.spyOn(RecordCursor.prototype, 'next');
+  const search = { from: 1, upTo: 4, maxPayloadBytes: mebibyte };
+  expect(await fixture.waitFor((context) => fixture.reader.findMaxTimestamp(0, search, context))).toMatchObject({
+    offset: 3,
+  });
+  expect(new Set(next.mock.contexts).size).toBe(1);
 });

@@ -85,9 +85,9 @@ export class RemoteReader {
     context: ReadContext,
   ): TimestampedOffset | Miss | undefined {
     for (const ref of this.#objects.chunks({ ...search, timestamp }, context)) {
-      const records = ref instanceof Miss ? ref : this.#recordsOf(ref, { ...search, timestamp }, context);
-      if (records instanceof Miss) return records;
-      for (const record of records) return record;
+      const bytes = ref instanceof Miss ? ref : this.#bytesOf(ref, context);
+      if (bytes instanceof Miss) return bytes;
+      for (const record of matchingRecords(bytes, { ...search, timestamp })) return record;
     }
     return undefined;
   }
@@ -130,23 +130,18 @@ export class RemoteReader {
         max = Math.max(max, ref.chunk.maxTimestamp);
         continue;
       }
-      const records = this.#recordsOf(ref, { ...search, timestamp: 0 }, context);
-      if (records instanceof Miss) return records;
-      max = -1;
-      for (const { timestamp } of records) max = Math.max(max, timestamp);
+      const bytes = this.#bytesOf(ref, context);
+      if (bytes instanceof Miss) return bytes;
+      max = maxTimestampIn(bytes, search);
     }
     return max ?? -1;
   }
 
-  #recordsOf(
-    ref: ChunkRef,
-    search: TimestampSearch & { readonly timestamp: number },
-    context: ReadContext,
-  ): Iterable<TimestampedOffset> | Miss {
+  #bytesOf(ref: ChunkRef, context: ReadContext): Chunks | Miss {
     const content = this.#objects.content(ref, context);
     if (content instanceof Miss) return content;
     this.#objects.onConsumed(ref);
-    return matchingRecords(content.bytes, search);
+    return Chunks.of(content.bytes);
   }
 
   /**
@@ -182,11 +177,23 @@ function sliceBatches(chunk: Buffer, options: ReadOptions): { readonly bytes: Bu
   return { bytes: chunk.subarray(start, scan.at), nextOffset };
 }
 
+/** Decompresses only a partly deleted batch, because one chunk can hold gigabytes of compressed records. */
+function maxTimestampIn(chunk: Chunks, search: TimestampSearch): number {
+  let max = -1;
+  for (const { header, bytes } of batchesOf(chunk)) {
+    if (header.recordCount === 0 || header.baseOffset >= search.upTo) continue;
+    if (header.baseOffset >= search.from) max = Math.max(max, header.maxTimestamp);
+    else
+      for (const { timestamp } of matchingRecords(bytes, { ...search, timestamp: 0 })) max = Math.max(max, timestamp);
+  }
+  return max;
+}
+
 function* matchingRecords(
-  chunk: Buffer,
+  chunk: Chunks,
   { from, upTo, timestamp, maxPayloadBytes }: TimestampSearch & { readonly timestamp: number },
 ): Generator<TimestampedOffset> {
-  for (const { header, bytes } of batchesOf(Chunks.of(chunk))) {
+  for (const { header, bytes } of batchesOf(chunk)) {
     if (header.maxTimestamp < timestamp || header.lastOffset < from || header.baseOffset >= upTo) continue;
     const record = recordCursor(bytes, header, { maxBytes: maxPayloadBytes });
     while (record.next()) {
