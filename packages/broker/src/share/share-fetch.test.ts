@@ -284,6 +284,16 @@ describe('delayed delivery', () => {
     expect(await wokenBy(parked, () => broker.time.advance(10))).toBe('1-1#1');
   });
 
+  test.each([2, 9])('one read decompresses only one batch of %d MiB', async (mebibytes) => {
+    const queue = await broker.createQueue({ topic: delays });
+    const later = { timestamp: broker.time.wall() + dayMs, value: Buffer.alloc(mebibytes << 20) };
+    for (let batch = 0; batch < 3; batch++) await queue.add([later], { codec: 'zstd' });
+    await queue.add(1);
+    using read = vi.spyOn(queue.replica, 'read');
+    expect(await queue.member('a').fetch()).toBe('3-3#1');
+    expect(read.mock.calls.map(([{ offset }]) => offset)).toEqual([0, 1, 2]);
+  });
+
   test('a step of the wall clock makes records due within a second', async () => {
     const queue = await broker.createQueue({ topic: delays });
     await queue.add([{}, { timestamp: broker.time.wall() + dayMs }]);

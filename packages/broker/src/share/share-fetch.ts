@@ -3,7 +3,7 @@
  * records. The response is sent when the fetch has completed and the acknowledgements are persisted. Requests are
  * pipelined, so that the session's next request can complete a parked fetch instead of waiting for it.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks, Scheduler } from '@tidelog/core';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, SessionEpoch, ShareFetch, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { quotaMaxBytes } from '../fetch/fetch.ts';
@@ -149,6 +149,7 @@ async function fetchRecords(deps: ShareRequestDeps, state: FetchState): Promise<
   const first = session.fetchCount++ % partitions.length;
   const fetch = new DelayedShareFetch({
     deadlines: replicas.deadlines,
+    scheduler: Scheduler.of(deps.world),
     memberId: session.memberId,
     partitions: [...partitions.slice(first), ...partitions.slice(0, first)],
     maxRecords: request.maxRecords,

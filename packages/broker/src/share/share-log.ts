@@ -4,7 +4,8 @@ import {
   batchesOf,
   ErrorCode,
   ProtocolError,
-  recordCursor,
+  RecordCursor,
+  recordsPayload,
   VisibleBatches,
   type BatchHeader,
   type BatchSlice,
@@ -28,6 +29,7 @@ export interface ShareRead {
 const maxInspectedBytes = 8 * 1024 * 1024;
 
 export class ShareBatch implements LogBatch {
+  #inspectedBytes = 0;
   readonly firstOffset: number;
   readonly lastOffset: number;
   readonly isVisible: boolean;
@@ -44,10 +46,16 @@ export class ShareBatch implements LogBatch {
     this.bytes = bytes;
   }
 
+  get inspectedBytes(): number {
+    return this.#inspectedBytes;
+  }
+
   *timestamps(fromOffset: number): Generator<TimestampedRange> {
     let run = { firstOffset: fromOffset, lastOffset: fromOffset - 1, timestamp: -1 };
     try {
-      const cursor = recordCursor(this.bytes, this.header, { maxBytes: maxInspectedBytes });
+      const payload = recordsPayload(this.bytes, this.header, maxInspectedBytes);
+      this.#inspectedBytes += payload.length;
+      const cursor = new RecordCursor(payload, this.header);
       while (cursor.next()) {
         const { offset, timestamp } = cursor;
         if (offset < fromOffset) continue;
@@ -59,6 +67,7 @@ export class ShareBatch implements LogBatch {
       }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
+      this.#inspectedBytes += maxInspectedBytes;
       run = { firstOffset: run.firstOffset, lastOffset: this.lastOffset, timestamp: this.maxTimestamp };
     }
     if (run.lastOffset >= run.firstOffset) yield run;

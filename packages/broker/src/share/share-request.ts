@@ -1,5 +1,6 @@
 /** The parts that ShareFetch and ShareAcknowledge have in common: request checks, acknowledgements and leader hints. */
 import type { Settings } from '@tidelog/config';
+import type { World } from '@tidelog/core';
 import type { RequestContext } from '@tidelog/net';
 import { checkNameLength, ErrorCode, SessionEpoch, type RequestOf, type ShareAcknowledge } from '@tidelog/protocol';
 import { checkDeadLetterAccess, type ClientQuotas } from '@tidelog/security';
@@ -15,6 +16,7 @@ import { notAcquired, type AcknowledgeOutcome } from './share-partition.ts';
 import { keyOf, type ShareMember, type ShareSessions, type TopicIdPartition } from './share-sessions.ts';
 
 export interface ShareRequestDeps extends GroupDeps {
+  readonly world: World;
   readonly replicas: Replicas;
   readonly shares: SharePartitionManager;
   readonly sessions: ShareSessions;

@@ -62,6 +62,7 @@ export class ShareCoreHarness {
       lastOffset: this.endOffset - 1,
       isVisible,
       maxTimestamp: timestamps.reduce((a, b) => Math.max(a, b)),
+      inspectedBytes: 0,
       *timestamps(from) {
         for (let offset = from; offset < firstOffset + timestamps.length; offset++) {
           yield { firstOffset: offset, lastOffset: offset, timestamp: timestamps[offset - firstOffset] ?? -1 };

@@ -18,6 +18,8 @@ export interface LogBatch extends OffsetRange {
   /** False for a control batch, an empty batch and, with read_committed, a batch of an aborted transaction. */
   readonly isVisible: boolean;
   readonly maxTimestamp: Millis;
+  /** The number of bytes that `timestamps` has decompressed or scanned. */
+  readonly inspectedBytes: number;
   /** Returns the records from the offset on, in order. Adjacent records with the same timestamp form one range. */
   timestamps(fromOffset: number): Iterable<TimestampedRange>;
 }
@@ -29,6 +31,8 @@ export type WaitingCapacity = (count: number) => number;
 
 /** The number of delayed ranges that one read may create, so that it does not block the event loop. */
 const maxDelaysPerRead = 1024;
+/** For the same reason, a read inspects no further batch after this many bytes of records. */
+const maxInspectedBytesPerRead = 1024 * 1024;
 
 export class LogScan {
   readonly #ranges: RecordRanges;
@@ -73,6 +77,7 @@ export class LogScan {
   /** Applies the result of a read at `offset`. `batches` must be consecutive in the log. */
   onRead(offset: number, batches: readonly LogBatch[], policy: DeliveryPolicy, wallNow: Millis): void {
     this.#delaysLeft = maxDelaysPerRead;
+    let bytesLeft = maxInspectedBytesPerRead;
     let end = offset;
     let stoppedAt = this.isReadAheadStopped ? offset : Infinity;
     for (const batch of batches) {
@@ -80,7 +85,8 @@ export class LogScan {
       if (batch.firstOffset > end) this.archive(end, batch.firstOffset - 1);
       if (!batch.isVisible) this.archive(batch.firstOffset, batch.lastOffset);
       else if (stoppedAt === Infinity && policy.isEarly(batch.maxTimestamp, wallNow)) {
-        stoppedAt = this.#delayEarlyRecords(batch, policy, wallNow);
+        stoppedAt = bytesLeft > 0 ? this.#delayEarlyRecords(batch, policy, wallNow) : batch.firstOffset;
+        bytesLeft -= batch.inspectedBytes;
       }
       end = batch.lastOffset + 1;
     }
