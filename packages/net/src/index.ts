@@ -29,6 +29,7 @@ export type { ClientMechanism, ServerAddress } from './sasl/mechanism.ts';
 export type { ListenerSasl } from './sasl/server-authenticator.ts';
 export type { ServerExchange, ServerMechanism } from './sasl/mechanism.ts';
 export { BatchSender, type Batch } from './batch-sender.ts';
+export { ByteBudget } from './byte-budget.ts';
 export type {
   ChannelSendOptions,
   ControllerChannel,

@@ -44,6 +44,7 @@ export {
 export { batchesOf, type BatchSlice } from './records/batches-of.ts';
 export {
   buildBatch,
+  buildBatchAsync,
   maxSizeOfRecord,
   type BatchInput,
   type HeaderInput,

@@ -2,6 +2,7 @@
 import {
   batchHeaderLength,
   BatchRecord,
+  buildBatchAsync,
   decompressAsync,
   ErrorCode,
   errorName,
@@ -59,7 +60,8 @@ export async function copyRecords(
     if (!isComplete || batch.header.codec !== 'none') break;
     next = batch.lastOffset + 1;
   }
-  const bytes = letters.build();
+  const { toCompress } = letters;
+  const bytes = letters.build(toCompress && (await buildBatchAsync(toCompress)));
   release?.();
   return bytes;
 }

@@ -147,6 +147,38 @@ test('KAFKA-20771: dead letters are split, compressed or reduced to fit max.mess
   expect(headersOf(letters[3] as LogRecord)['.message']).toContain('max.message.bytes (2000)');
 });
 
+test('a highly compressible record is copied if its compressed form fits', async () => {
+  const { queue } = await queueWith({ ...enabled, 'max.message.bytes': 2000 });
+  await queue.add([{ value: Buffer.alloc(100_000) }], { codec: 'zstd' });
+  await reject(queue, 0);
+  expect((await deadLetters(queue)).map(({ value }) => value?.length)).toEqual([100_000]);
+});
+
+test('no record is copied while large dead letters are in flight', async () => {
+  const { queue: large } = await queueWith({ ...enabled, 'max.message.bytes': 40 << 20 });
+  const { queue: next } = await queueWith(enabled);
+  broker.configure('TOPIC', large.name, { 'max.message.bytes': 40 << 20 });
+  await until(() => large.replica.log?.config.maxMessageBytes === 40 << 20, 'the higher limit');
+  await large.add([{ value: Buffer.alloc(32 << 20) }], { codec: 'zstd', level: 1 });
+  await next.add(1);
+  const request = broker.standalone.request.bind(broker.standalone);
+  const resumed = Promise.withResolvers<void>();
+  let writes = 0;
+  using _ = vi.spyOn(broker.standalone, 'request').mockImplementation(async (api, ...rest) => {
+    if (api.key === Produce.key && ++writes === 1) await resumed.promise;
+    return await request(api, ...rest);
+  });
+  await reject(large, 0);
+  await until(() => writes === 1, 'the first write');
+  using read = vi.spyOn(next.replica, 'read');
+  await reject(next, 0);
+  await broker.time.settle();
+  const reads = read.mock.calls.length;
+  resumed.resolve();
+  expect(reads).toBe(1);
+  expect([(await deadLetters(large)).length, (await deadLetters(next)).length]).toEqual([1, 1]);
+});
+
 test('KAFKA-20723: a batch is decompressed only up to a limit', async () => {
   const { queue } = await queueWith(enabled);
   const value = Buffer.alloc(1_000_000);

@@ -8,7 +8,7 @@ import type { SharePartitionKey } from '@tidelog/coordinator';
 import { backoffMs, Chunks, type Backoff, type Millis } from '@tidelog/core';
 import type { LogConfig } from '@tidelog/log';
 import type { TopicImage } from '@tidelog/metadata';
-import type { PeerConnections } from '@tidelog/net';
+import { ByteBudget, type PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, Produce } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import type { TopicCreation } from '../topics/topic-creation.ts';
@@ -54,11 +54,14 @@ const enableKey = 'errors.deadletterqueue.group.enable';
 const produceTimeoutMs: Millis = 10_000;
 const backoff: Backoff = { baseMs: 100, maxMs: 5000 };
 const firstLoggedFailure = 3;
+/** No records are copied while the dead letters in flight have this total size. */
+const maxInFlightBytes = 32 * 1024 * 1024;
 
 export class DeadLetterWriter {
   readonly #deps: ShareDeps & DeadLetterServices;
   /** Records are copied for one share-partition at a time, which bounds the memory for decompression. */
   #copying: Promise<unknown> = Promise.resolve();
+  readonly #inFlight = new ByteBudget(maxInFlightBytes);
 
   constructor(deps: ShareDeps & DeadLetterServices) {
     this.#deps = deps;
@@ -113,7 +116,9 @@ export class DeadLetterWriter {
     const records = await this.#fill(letters, attempt);
     if (typeof records === 'string') return { detail: records };
     if (source.core !== core) return undefined;
+    this.#inFlight.acquire(records.length);
     const failure = await this.#produce(topic, source.key.partition % topic.partitions.size, records);
+    this.#inFlight.release(records.length);
     if (failure !== undefined) return failure;
     for (const offset of letters.offsets) core.onDeadLettered(offset, offset);
     source.onStateChanged();
@@ -144,10 +149,11 @@ export class DeadLetterWriter {
       addReferences(letters, archiving, {});
       return letters.build();
     }
-    const copied = this.#copying.then(() => {
-      return copyRecords(letters, archiving, { log, replica: source.replica });
+    const copied = this.#copying.then(async () => {
+      if (!this.#inFlight.hasCapacity) await new Promise<void>((resolve) => this.#inFlight.waitForCapacity(resolve));
+      return await copyRecords(letters, archiving, { log, replica: source.replica });
     });
-    this.#copying = copied;
+    this.#copying = copied.then(() => undefined);
     return copied;
   }
 

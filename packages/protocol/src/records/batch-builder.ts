@@ -5,10 +5,10 @@
  * Offsets are consecutive from `baseOffset` by default. Compaction sets explicit record offsets and `lastOffset`, and
  * can build a batch with no records.
  */
-import { assert } from '@tidelog/core';
-import { attributeBits, batchHeaderLength, type TimestampType } from './batch-header.ts';
+import { assert, Chunks, must } from '@tidelog/core';
+import { attributeBits, batchHeaderLength, readBatchHeader, type TimestampType } from './batch-header.ts';
 import { codecId, type Codec } from './codec.ts';
-import { compress } from './compression.ts';
+import { compress, compressAsync } from './compression.ts';
 import { writeBatchHeader } from './write-header.ts';
 import { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './varint.ts';
 
@@ -65,6 +65,15 @@ export function buildBatch(input: BatchInput): Buffer {
     batch.set(compressed, batchHeaderLength);
   }
   writeHeader(batch, input, { baseTimestamp, lastOffset, maxTimestamp: input.maxTimestamp ?? maxTimestampOf(records) });
+  return batch;
+}
+
+/** Like `buildBatch`, but compresses on the thread pool. The batch must have at least one record. */
+export async function buildBatchAsync(input: BatchInput): Promise<Buffer> {
+  const plain = buildBatch({ ...input, codec: 'none' });
+  const payload = await compressAsync(input.codec ?? 'none', plain.subarray(batchHeaderLength), input.level);
+  const batch = Buffer.concat([plain.subarray(0, batchHeaderLength), payload]);
+  writeHeader(batch, input, must(readBatchHeader(Chunks.of(plain), 0)));
   return batch;
 }
 

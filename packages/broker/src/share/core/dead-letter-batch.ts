@@ -4,6 +4,7 @@ import {
   batchHeaderLength,
   buildBatch,
   maxSizeOfRecord,
+  type BatchInput,
   type BatchRecord,
   type Codec,
   type HeaderInput,
@@ -32,8 +33,7 @@ export interface FailedRecord {
 const headerPrefix = '__dlq.errors.';
 /** A batch of several dead letters does not grow beyond this size, even if the topic allows larger batches. */
 const preferredBytes = 256 * 1024;
-/** Limits on a record that is copied, which bound the time and memory that a copy takes. */
-const maxCompressionRatio = 8;
+/** A record with more headers is not copied, because each header becomes an object on the heap. */
 const maxHeaders = 10_000;
 
 export class DeadLetterBatch {
@@ -41,7 +41,7 @@ export class DeadLetterBatch {
   readonly #letters: RecordInput[] = [];
   readonly #offsets: number[] = [];
   #bytes = batchHeaderLength;
-  #codec: Codec = 'none';
+  #oversized: FailedRecord | undefined;
   #omitted = 0;
 
   constructor(options: DeadLetterBatchOptions) {
@@ -58,24 +58,29 @@ export class DeadLetterBatch {
     return this.#omitted;
   }
 
+  /** The batch to pass to `build` in compressed form, if its only dead letter is too large without compression. */
+  get toCompress(): BatchInput | undefined {
+    if (this.#oversized === undefined) return undefined;
+    const { codec = 'none' } = this.#oversized;
+    return { records: this.#letters, codec: codec === 'none' ? 'gzip' : codec };
+  }
+
   /**
    * Returns false if the batch is full. The first dead letter is always added, but without the copy of its record if
    * the copy does not fit.
    */
   add(failed: FailedRecord): boolean {
-    const { maxBytes } = this.#options;
+    const { maxBytes, maxDecompressedBytes } = this.#options;
     const { original } = failed;
-    const isHuge =
-      typeof original === 'object' &&
-      (original.size > maxBytes * maxCompressionRatio || original.headerCount > maxHeaders);
-    if (isHuge) return this.#addWithoutRecord(failed);
+    const isCopy = typeof original === 'object';
+    if (isCopy && original.headerCount > maxHeaders) return this.add(this.#withoutRecord(failed));
     const letter = this.#letterOf(failed);
     const bytes = this.#bytes + maxSizeOfRecord(letter);
     if (this.#letters.length > 0 && bytes > Math.min(maxBytes, preferredBytes)) return false;
-    if (bytes > maxBytes && typeof original === 'object') {
-      const codec = this.#codecThatFits(letter, failed.codec);
-      if (codec === undefined) return this.#addWithoutRecord(failed);
-      this.#codec = codec;
+    // `bytes` is an upper bound, so a dead letter near the limit needs its exact size.
+    if (isCopy && bytes > maxBytes && (bytes > 2 * maxBytes || buildBatch({ records: [letter] }).length > maxBytes)) {
+      if (maxSizeOfRecord(letter) > maxDecompressedBytes) return this.add(this.#withoutRecord(failed));
+      this.#oversized = failed;
     }
     if (typeof original === 'string') this.#omitted++;
     this.#letters.push(letter);
@@ -84,20 +89,20 @@ export class DeadLetterBatch {
     return true;
   }
 
-  build(): Buffer {
-    return buildBatch({ records: this.#letters, codec: this.#codec });
+  /** Returns the batch to write, and can be called only once. `compressed` is the encoded form of `toCompress`. */
+  build(compressed?: Buffer): Buffer {
+    // Release the records, which keep their whole decompressed batch in memory while the write is in flight.
+    const records = this.#letters.splice(0);
+    const oversized = this.#oversized;
+    this.#oversized = undefined;
+    if (oversized === undefined) return buildBatch({ records });
+    if (compressed !== undefined && compressed.length <= this.#options.maxBytes) return compressed;
+    this.#omitted = 1;
+    return buildBatch({ records: [this.#letterOf(this.#withoutRecord(oversized))] });
   }
 
-  #addWithoutRecord(failed: FailedRecord): boolean {
-    const reason = `it exceeds the dead-letter topic's max.message.bytes (${this.#options.maxBytes})`;
-    return this.add({ ...failed, original: reason });
-  }
-
-  #codecThatFits(letter: RecordInput, originalCodec: Codec = 'none'): Codec | undefined {
-    const { maxBytes, maxDecompressedBytes } = this.#options;
-    const mayCompress = maxSizeOfRecord(letter) <= maxDecompressedBytes;
-    const codecs: Codec[] = mayCompress ? ['none', originalCodec === 'none' ? 'gzip' : originalCodec] : ['none'];
-    return codecs.find((codec) => buildBatch({ records: [letter], codec }).length <= maxBytes);
+  #withoutRecord(failed: FailedRecord): FailedRecord {
+    return { ...failed, original: `it exceeds the dead-letter topic's max.message.bytes (${this.#options.maxBytes})` };
   }
 
   #letterOf({ offset, deliveryCount, original }: FailedRecord): RecordInput {
