@@ -16,6 +16,8 @@ export interface BatchSenderOptions<Item, Lane> {
   readonly send: (batch: Batch<Item>, lane: Lane) => Promise<readonly Item[] | void>;
   /** The maximum number of items in a request. Unlimited by default. */
   readonly maxItems?: number;
+  /** How many items an item counts as, 1 by default. The last item of a request may exceed `maxItems`. */
+  readonly weightOf?: (item: Item) => number;
   /** If true, a request does not wait for the response to the previous one, and `send` must not return items. */
   readonly pipelined?: boolean;
   /** An item replaces the queued item with the same key, and the item in flight with that key is not retried. */
@@ -97,16 +99,18 @@ export class BatchSender<Item extends object, Lane = void> {
   }
 
   #takeBatch({ items }: Queue<Item>): Item[] {
-    const { maxItems = Infinity, distinctBy, isObsolete } = this.#options;
+    const { maxItems = Infinity, weightOf, distinctBy, isObsolete } = this.#options;
     const batch: Item[] = [];
     const taken = new Set<unknown>();
+    let weight = 0;
     for (const [key, item] of items) {
-      if (batch.length === maxItems) break;
+      if (weight >= maxItems) break;
       if (distinctBy !== undefined && taken.has(distinctBy(item))) continue;
       items.delete(key);
       if (isObsolete?.(item) === true) continue;
       if (distinctBy !== undefined) taken.add(distinctBy(item));
       batch.push(item);
+      weight += weightOf?.(item) ?? 1;
     }
     return batch;
   }

@@ -68,3 +68,16 @@ test('retries end with COORDINATOR_NOT_AVAILABLE', async () => {
   const { error } = await client.call({ operation: 'read', key: { groupId: 'g', topicId, partition: 0 } }, 10);
   expect(error).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 });
+
+test('writes with many ranges are split into requests that the coordinator accepts', async () => {
+  const { client, requests } = setUp(() => ErrorCode.NONE);
+  const stateBatches = Array.from({ length: 1000 }, (_, i) => ({
+    firstOffset: 2 * i,
+    lastOffset: 2 * i,
+    deliveryState: 0,
+    deliveryCount: 1,
+  }));
+  const keys = Array.from({ length: 60 }, (_, partition) => ({ groupId: 'g', topicId, partition }));
+  await Promise.all(keys.map((key) => client.write(key, { ...write, stateBatches })));
+  expect(requests.map(({ length }) => length)).toEqual(Array.from({ length: 30 }, () => 2));
+});

@@ -46,6 +46,8 @@ const retriable: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 
 const unavailable = emptyResult(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 const callsPerIteration = 250;
+/** Keeps a request well below socket.request.max.elements, at which the coordinator closes the connection. */
+const elementsPerRequest = 2000;
 /** The backoff grows slowly, so that a call succeeds soon after a new coordinator has loaded. */
 const backoff: Backoff = { baseMs: 5, maxMs: 200, factor: 1.25 };
 /** The time to keep retrying, as a multiple of the write timeout. */
@@ -66,7 +68,13 @@ export class ShareStateClient implements ShareStatePersister {
   constructor(deps: ShareStateClientDeps) {
     this.#deps = deps;
     this.#log = new RateLimitedLog(deps.world, deps.logger);
-    this.#sender = new BatchSender({ world: deps.world, pipelined: true, send: (batch) => this.#send(batch) });
+    this.#sender = new BatchSender({
+      world: deps.world,
+      pipelined: true,
+      maxItems: elementsPerRequest,
+      weightOf: ({ call }) => 1 + (call.stateBatches?.length ?? 0),
+      send: (batch) => this.#send(batch),
+    });
   }
 
   read(key: SharePartitionKey, leaderEpoch: number): Promise<ShareStateRead> {
