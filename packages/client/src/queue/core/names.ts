@@ -29,7 +29,8 @@ export function queueTopics(name: string): QueueTopics {
  */
 export function queueNames(topicNames: Iterable<string>): string[] {
   const all = new Set(topicNames);
-  return [...all].filter((name) => all.has(queueTopics(name).delayed) && all.has(queueTopics(name).dead)).sort();
+  const hasTopics = (name: string): boolean => all.has(queueTopics(name).delayed) && all.has(queueTopics(name).dead);
+  return [...all].filter((name) => hasTopics(name) && problemOf(name) === undefined).sort();
 }
 
 /** Throws INVALID_ARGUMENT unless all topics of the queue have legal names that no other queue uses. */
