@@ -91,3 +91,10 @@ test.each([
 ])('the error for the read-only key %s names its dynamic synonym, if it has one', (name, advice) => {
   expect(() => validateDynamicBrokerConfig(texts({ [name]: '1' }), { clusterDefault: false })).toThrow(advice);
 });
+
+test('retention waits for at most 100 groups', () => {
+  const listing = (length: number) =>
+    texts({ 'retention.waits.for.groups': Array.from({ length }, (_, i) => i).join() });
+  expect(validateTopicConfig(listing(100)).size).toBe(1);
+  expect(() => validateTopicConfig(listing(101))).toThrow('the maximum is 100');
+});

@@ -20,6 +20,10 @@ import { budgetKeyError } from './state-limits.ts';
 
 export type ConfigValues = ReadonlyMap<string, ConfigValue>;
 
+/** Every retention check fetches the offsets of each listed group for all partitions of the topic. */
+const maxAwaitedGroups = 100;
+const awaitedGroupsKey = 'retention.waits.for.groups';
+
 /** Validates the configuration overrides of a topic. */
 export function validateTopicConfig(texts: ReadonlyMap<string, string>): ConfigValues {
   const values = parseAll(configDefinitions.topic, texts, 'topic');
@@ -30,6 +34,11 @@ export function validateTopicConfig(texts: ReadonlyMap<string, string>): ConfigV
       'max.compaction.lag.ms',
       `conflict topic config setting min.compaction.lag.ms (${minLag}) > max.compaction.lag.ms (${maxLag})`,
     );
+  }
+  const groups = values.get(awaitedGroupsKey);
+  if (Array.isArray(groups) && groups.length > maxAwaitedGroups) {
+    const detail = `${awaitedGroupsKey} lists ${groups.length} groups; the maximum is ${maxAwaitedGroups}`;
+    throw new ConfigError(awaitedGroupsKey, detail);
   }
   return values;
 }

@@ -44,6 +44,8 @@ interface RetainedData {
 }
 
 const requestTimeoutMs: Millis = 5000;
+/** The owners of topics choose the number of groups, so only this many requests are in flight. */
+const maxConcurrentFetches = 100;
 /** The fraction of retention.waits.max.bytes at which a warning about the lagging group is logged. */
 const warningShare = 0.5;
 /** The newest OffsetFetch version that identifies topics by name. */
@@ -81,9 +83,14 @@ export class GroupRetention {
   }
 
   async run(): Promise<void> {
-    this.#committed = new Map(
-      await Promise.all(Array.from(this.#readers(), (requested) => this.#fetchOffsets(...requested))),
-    );
+    const readers = this.#readers();
+    const remaining = readers.entries();
+    const committed = new Map<string, ReadonlyMap<string, number>>();
+    const fetchNext = async (): Promise<void> => {
+      for (const requested of remaining) committed.set(...(await this.#fetchOffsets(...requested)));
+    };
+    await Promise.all(Array.from({ length: Math.min(readers.size, maxConcurrentFetches) }, fetchNext));
+    this.#committed = committed;
     const waiting = new Map<string, RetainedData>();
     const holdOf = (log: PartitionLog): RetentionHold | undefined => this.#waitOf(log, waiting);
     await this.#deps.store.runRetention(holdOf);
@@ -113,12 +120,11 @@ export class GroupRetention {
    */
   #readers(): Map<string, Map<string, number[]>> {
     const readers = new Map<string, Map<string, number[]>>();
-    for (const { role, topic, partition } of this.#deps.replicas.all()) {
-      if (role !== 'leader') continue;
+    const leaders = [...this.#deps.replicas.all()].filter(({ role }) => role === 'leader');
+    for (const [topic, replicas] of Map.groupBy(leaders, (replica) => replica.topic)) {
+      const partitions = replicas.map(({ partition }) => partition);
       for (const groupId of this.#settingsOf(topic)?.groups ?? []) {
-        const topics = readers.get(groupId) ?? new Map<string, number[]>();
-        readers.set(groupId, topics);
-        topics.set(topic, [...(topics.get(topic) ?? []), partition]);
+        readers.set(groupId, (readers.get(groupId) ?? new Map<string, number[]>()).set(topic, partitions));
       }
     }
     return readers;
