@@ -1,5 +1,6 @@
 import { must, silentLogger } from '@tidelog/core';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { Consumer } from '../consumer/consumer.ts';
 import {
   json,
   Kafka,
@@ -445,4 +446,18 @@ test('rejects invalid names, options and delays', async () => {
     await expect(queue.add('job', options as never)).rejects.toThrow(invalid);
     expect(() => new RetryLater(options as never)).toThrow(invalid);
   }
+});
+
+test('counting the jobs reads only a few partitions at a time', async () => {
+  await using kafka = client();
+  await kafka.admin.createTopics({ wide: { partitions: 6 } });
+  await kafka.producer().send(
+    'wide',
+    Array.from({ length: 6 }, (_, partition) => ({ partition, value: '1' })),
+  );
+  using opened = vi.spyOn(Consumer.prototype, 'batches');
+  using closed = vi.spyOn(Consumer.prototype, 'close');
+  expect(await kafka.queue('wide').counts()).toMatchObject({ pending: 6 });
+  const [firstClose = 0] = closed.mock.invocationCallOrder;
+  expect(opened.mock.invocationCallOrder.filter((order) => order < firstClose)).toHaveLength(4);
 });

@@ -11,6 +11,7 @@ import { topic, type TypedTopic } from '../serde/topic.ts';
 import { dueTimeOf } from './core/due-time.ts';
 import { deadReasonOf, jobHeaders, jobStateOf, type HeaderPairs } from './core/job-headers.ts';
 import { checkQueueName, queueTopics, type QueueTopics } from './core/names.ts';
+import type { OffsetRange } from './core/offset-ranges.ts';
 import type { RetryPolicy } from './core/retry-policy.ts';
 import { DeadJobs, type RedriveOptions } from './dead-jobs.ts';
 import {
@@ -266,6 +267,8 @@ export class Queue<Value = unknown> {
 const maxReadOffsets = 1000;
 /** An exact count is not worth decompressing a larger batch, because the console counts many queues at once. */
 const maxCountedBatchBytes = 2 * 1024 * 1024;
+/** Each read holds at least one batch in memory, and a queue can have thousands of partitions. */
+const maxConcurrentReads = 4;
 
 /**
  * Counts the unfinished jobs of a topic from the lag of the share group with the topic's name. A missing topic has
@@ -274,7 +277,7 @@ const maxCountedBatchBytes = 2 * 1024 * 1024;
 async function countBacklog({ cluster, admin }: QueueSpec, topic: string, options: AdminOptions): Promise<number> {
   const offsets = (await admin.listShareGroupOffsets([topic], options))[topic]?.[topic] ?? {};
   const extent = await extentOf(admin, topic, options);
-  const counts = (extent?.partitions ?? []).map(async ([logStart, end], partition) => {
+  const countOf = async (partition: number, [logStart, end]: OffsetRange): Promise<number> => {
     const { startOffset = logStart, lag = end - startOffset, error } = offsets[partition] ?? {};
     if (error !== undefined)
       throw new KafkaError(error, `Cannot read the lag of partition ${topic}-${partition}: ${error}`);
@@ -292,6 +295,12 @@ async function countBacklog({ cluster, admin }: QueueSpec, topic: string, option
       throw error;
     }
     return count;
+  };
+  const remaining = (extent?.partitions ?? []).entries();
+  const counts = Array.from({ length: maxConcurrentReads }, async () => {
+    let sum = 0;
+    for (const [partition, range] of remaining) sum += await countOf(partition, range);
+    return sum;
   });
   return (await Promise.all(counts)).reduce((sum, count) => sum + count, 0);
 }
