@@ -8,8 +8,6 @@
  */
 import type { Deadline, Deadlines, Millis } from '@tidelog/core';
 
-/** Half of the producer's default request.timeout.ms. */
-const maxWaitMs: Millis = 15_000;
 /** A frame keeps its reservation while it receives `minProgressBytes` in each interval. */
 const progressIntervalMs: Millis = 1000;
 const minProgressBytes = 64 * 1024;
@@ -27,14 +25,16 @@ interface Turn {
 }
 
 export class FrameReservations {
-  readonly #maxBytes: number;
+  readonly #maxBytes: () => number;
+  readonly #maxWaitMs: Millis;
   readonly #deadlines: Deadlines;
   readonly #turns = new Map<FrameReceiver, Turn>();
   /** The turns that have not started, oldest first. */
   readonly #waiting = new Map<FrameReceiver, Turn>();
   #reservedBytes = 0;
 
-  constructor(maxBytes: number, deadlines: Deadlines) {
+  constructor(maxWaitMs: Millis, deadlines: Deadlines, maxBytes: () => number) {
+    this.#maxWaitMs = maxWaitMs;
     this.#maxBytes = maxBytes;
     this.#deadlines = deadlines;
   }
@@ -46,7 +46,7 @@ export class FrameReservations {
   /** Queues the receiver's current frame. Does nothing if that frame was queued before. */
   request(receiver: FrameReceiver): void {
     if (this.#turns.has(receiver)) return;
-    const timer = this.#deadlines.after(maxWaitMs, () => {
+    const timer = this.#deadlines.after(this.#maxWaitMs, () => {
       this.#waiting.delete(receiver);
       this.#startWaiting();
       receiver.resumeReading();
@@ -76,7 +76,7 @@ export class FrameReservations {
   #startWaiting(): void {
     for (const [receiver, turn] of this.#waiting) {
       const { missingBytes } = receiver;
-      if (this.#reservedBytes > 0 && this.#reservedBytes + missingBytes > this.#maxBytes) return;
+      if (this.#reservedBytes > 0 && this.#reservedBytes + missingBytes > this.#maxBytes()) return;
       this.#waiting.delete(receiver);
       this.#reservedBytes += missingBytes;
       turn.reservedBytes = missingBytes;

@@ -65,6 +65,16 @@ test.each([
   expect(frames.bytes).toBe(0);
 });
 
+test('1000 producers that fill the default max.request.size at the same time all complete', async () => {
+  const { time, start } = setUp();
+  const senders = Array.from({ length: 1000 }, () => start(mebibyte, 4));
+  for (let ms = 0; ms < 3000; ms += 2) {
+    for (const sender of senders) sender.receive(64 * 1024);
+    await time.advance(2);
+  }
+  expect(senders.filter(({ missingBytes }) => missingBytes > 0).length).toBe(0);
+});
+
 test('a stalled frame loses its turn, and never delays a small frame', async () => {
   const { time, start } = setUp();
   start(100 * mebibyte, 40 * mebibyte);

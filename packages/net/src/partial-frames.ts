@@ -3,7 +3,8 @@
  * slowly. If the total size exceeds the limit, the connection with the oldest frame is closed. Many connections that
  * each send half a request therefore use a bounded amount of memory.
  *
- * Once a quarter of the limit is in use, large frames take turns, so that honest clients do not reach the limit.
+ * Once a quarter of the limit is in use, large frames take turns, so that honest clients do not reach the limit. From a
+ * third, medium frames do too. They have their own queue, so that they never wait for a large frame.
  *
  * The deadline restarts for a connection that the server itself has paused.
  */
@@ -18,8 +19,13 @@ import {
 } from '@tidelog/core';
 import { FrameReservations, type FrameReceiver } from './frame-reservations.ts';
 
-/** Frames up to this size never wait. It is twice the producer's default max.request.size. */
-const smallFrameBytes = 2 * 1024 * 1024;
+/** Frames up to this size never wait. */
+const smallFrameBytes = 128 * 1024;
+/** Twice the producer's default max.request.size. */
+const mediumFrameBytes = 2 * 1024 * 1024;
+const mediumMaxWaitMs: Millis = 5000;
+/** Half of the producer's default request.timeout.ms. */
+const largeMaxWaitMs: Millis = 15_000;
 
 export interface PartialFrameHolder extends FrameReceiver {
   /** True if the server has paused reading, so the delay is not the peer's fault. */
@@ -51,14 +57,16 @@ export class PartialFrames {
   readonly #deadlines: Deadlines;
   readonly #byBeginning = new DeadlineQueue<PartialFrameHolder>();
   readonly #partials = new Map<PartialFrameHolder, Partial>();
-  readonly #reservations: FrameReservations;
+  readonly #large: FrameReservations;
+  readonly #medium: FrameReservations;
   #bytes = 0;
 
   constructor(limits: PartialFrameLimits, clock: Clock, deadlines: Deadlines) {
     this.#limits = limits;
     this.#clock = clock;
     this.#deadlines = deadlines;
-    this.#reservations = new FrameReservations(limits.partialFramesMaxBytes / 2, deadlines);
+    this.#large = new FrameReservations(largeMaxWaitMs, deadlines, () => this.maxBytes / 2);
+    this.#medium = new FrameReservations(mediumMaxWaitMs, deadlines, () => this.maxBytes / 8);
   }
 
   get bytes(): number {
@@ -82,14 +90,17 @@ export class PartialFrames {
     }
     this.#bytes += bytes - partial.bytes;
     partial.bytes = bytes;
-    if (this.#bytes > this.maxBytes / 4 && bytes + holder.missingBytes > smallFrameBytes)
-      this.#reservations.request(holder);
+    if (this.#bytes > this.maxBytes / 4) {
+      const frameBytes = bytes + holder.missingBytes;
+      if (frameBytes > mediumFrameBytes) this.#large.request(holder);
+      else if (frameBytes > smallFrameBytes && this.#bytes > this.maxBytes / 3) this.#medium.request(holder);
+    }
     while (this.#bytes > this.maxBytes) this.#drop(must(this.#byBeginning.popDue(Infinity)), 'memory');
   }
 
   /** Returns true if the holder must not read more of its frame until its `resumeReading` is called. */
   mustWait(holder: PartialFrameHolder): boolean {
-    return this.#reservations.mustWait(holder);
+    return this.#large.mustWait(holder) || this.#medium.mustWait(holder);
   }
 
   /** Stops tracking the holder and releases its bytes. */
@@ -110,7 +121,8 @@ export class PartialFrames {
 
   #endFrame(holder: PartialFrameHolder, partial: Partial): void {
     if (partial.entry === undefined) return;
-    this.#reservations.end(holder);
+    this.#large.end(holder);
+    this.#medium.end(holder);
     this.#byBeginning.remove(partial.entry);
     this.#bytes -= partial.bytes;
     partial.entry = undefined;
