@@ -39,7 +39,7 @@ export interface DataPathDeps {
 }
 
 export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
-  const { world, metrics, replicas, authorizer, quotas, transactions, verifier } = deps;
+  const { world, metrics, replicas, authorizer, transactions } = deps;
   const sessions = new SessionCache(deps.settings.current['max.incremental.fetch.session.cache.slots'], world.random);
   exposeSessions(metrics, sessions);
   const unsentRegions = new UnsentRegions();
@@ -47,7 +47,7 @@ export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
   const rackAwareReads = deps.settings.current['replica.selector.class'] !== null;
   const followers = new FollowerConnections();
   return [
-    bind(produce, { world, replicas, authorizer, quotas, metrics: topicMetrics, verifier, log: deps.log }),
+    bind(produce, { ...deps, metrics: topicMetrics }),
     bind(fetch, { ...deps, sessions, followers, unsentRegions, rackAwareReads, metrics: topicMetrics }),
     bind(listOffsets, deps),
     bind(describeRecordAges, deps),

@@ -159,10 +159,26 @@ test('the decompressed size is limited per request, and excess batches get a ret
     return responses[0]?.partitionResponses.map(({ errorCode }) => errorCode) ?? [];
   };
   const { KAFKA_STORAGE_ERROR } = ErrorCode;
-  expect(await produceAll([bomb(), bomb(), bomb()])).toEqual([0, KAFKA_STORAGE_ERROR, KAFKA_STORAGE_ERROR]);
+  expect(await produceAll(Array.from({ length: 7 }, bomb))).toEqual([
+    0,
+    0,
+    0,
+    0,
+    0,
+    KAFKA_STORAGE_ERROR,
+    KAFKA_STORAGE_ERROR,
+  ]);
   expect(await produceAll([bomb()])).toEqual([0]);
   const honest = Array.from({ length: 200 }, (_, i) => batchOf([`${i}`.repeat(4000)], { codec: 'zstd' }));
   expect(await produceAll(honest)).toEqual(honest.map(() => 0));
+});
+
+test('a batch above the decompression limit gets the error after which producers split it', async () => {
+  const value = '\0'.repeat(17 << 20);
+  const errorOf = async (values: string[]) =>
+    (await produce(broker, { topicId, records: batchOf(values, { codec: 'zstd' }) })).errorCode;
+  expect(await errorOf([value, value])).toBe(ErrorCode.MESSAGE_TOO_LARGE);
+  expect(await errorOf([value + value])).toBe(ErrorCode.INVALID_RECORD);
 });
 
 test('a batch that follows a failed transaction verification gets the same retriable error', async () => {

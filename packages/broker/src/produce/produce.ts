@@ -8,6 +8,7 @@
  * This module validates the request, for example that a transactional batch has a transactional ID. The log validates
  * the batch, and PartitionCore enforces acks and min.insync.replicas.
  */
+import type { Settings } from '@tidelog/config';
 import type { TransactionVerifier } from '@tidelog/coordinator';
 import type { Chunks, RateLimitedLog, World } from '@tidelog/core';
 import { isLargeBatch, validateLargeBatch } from '@tidelog/log';
@@ -43,6 +44,7 @@ const loggedRejections: ReadonlySet<number> = new Set([
 export interface ProduceDeps {
   readonly world: Pick<World, 'clock'>;
   readonly replicas: Replicas;
+  readonly settings: Settings;
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly metrics: TopicMetrics;
@@ -60,11 +62,10 @@ const topicIdsSince = 13;
 const leaderHintsSince = 10;
 
 /**
- * The batches of one request may decompress to a total of `decompressedBytesMin` plus `decompressedGrowthMax` times the
- * request size. The first batch is exempt from this limit. Typical records compress about 10:1, whereas a decompression
- * bomb reaches about 30,000:1.
+ * The batches of one request may decompress to socket.request.max.bytes, which the producer could send uncompressed,
+ * plus this multiple of the request size. The first batch is exempt from this limit. Typical records compress about
+ * 10:1, whereas a decompression bomb reaches about 30,000:1.
  */
-const decompressedBytesMin = 32 * 1024 * 1024;
 const decompressedGrowthMax = 32;
 
 function handleProduce(
@@ -101,7 +102,8 @@ function* appendAll(
   const rejection = checkRequest(deps, state);
   const admission = rejection === undefined ? admissionOf(deps, state) : undefined;
   if (admission !== undefined) yield admission.done;
-  const decompressed = { bytes: 0, maxBytes: decompressedBytesMin + decompressedGrowthMax * recordsBytesOf(request) };
+  const maxRequestBytes = deps.settings.current['socket.request.max.bytes'];
+  const decompressed = { bytes: 0, maxBytes: maxRequestBytes + decompressedGrowthMax * recordsBytesOf(request) };
   const topics: TopicResponses[] = [];
   for (const topic of state.produced) {
     const name = nameOf(deps, topic, context.apiVersion);

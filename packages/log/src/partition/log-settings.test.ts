@@ -242,7 +242,7 @@ test('max.decompressed.message.bytes limits each record of a compressed batch', 
 test('max.message.bytes does not raise the limit on the decompressed size of a batch', async () => {
   const fixture = await LogFixture.open({ config: { maxMessageBytes: 2 ** 31 - 1, maxDecompressedBatchBytes: 500 } });
   expect(await fixture.put(fixture.log(), compressible, { codec: 'zstd' })).toMatchObject({
-    error: ErrorCode.INVALID_RECORD,
+    error: ErrorCode.MESSAGE_TOO_LARGE,
     detail: expect.stringContaining('max.decompressed.message.bytes'),
   });
 });

@@ -83,13 +83,11 @@ export function validateRecords(batch: Chunks, header: BatchHeader, options: Val
     // Decompression failed, so its output size is unknown. Charge the request's budget with the maximum that this batch
     // was allowed to produce.
     decompressed.bytes += allowed;
-    const isBudgetExhausted = error.code === ErrorCode.INVALID_RECORD && allowed < maxBytes;
-    return isBudgetExhausted
-      ? rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted)
-      : rejected(
-          error.code,
-          error.code === ErrorCode.INVALID_RECORD ? `${error.detail} ${limitSetting}` : error.detail,
-        );
+    if (error.code !== ErrorCode.INVALID_RECORD) return rejected(error.code, error.detail);
+    if (allowed < maxBytes) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted);
+    // The Java producer splits a batch and retries after MESSAGE_TOO_LARGE, but fails its records after INVALID_RECORD.
+    const code = header.recordCount > 1 ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.INVALID_RECORD;
+    return rejected(code, `${error.detail} ${limitSetting}`);
   }
   decompressed.bytes += payload.length;
   if (header.codec === 'lz4' && hasLinkedBlocks(batch, batchHeaderLength)) {
