@@ -170,7 +170,7 @@ export class Broker {
     const { world, logger, metrics, store, clusterId, settings, authorizer, quotas } = this.#options;
     const { controller, forwardingController } = this.#options;
     const timeoutMs = settings.current['request.timeout.ms'];
-    const maxBytes = settings.current['socket.request.max.bytes'];
+    const maxBytes = (): number => settings.current['socket.request.max.bytes'];
     return brokerHandlers({
       world,
       logger,

@@ -62,7 +62,11 @@ const own = new Set([
 ]);
 
 /** The keys that Kafka reads only at startup, but that Tidelog can update dynamically. */
-const dynamicInTidelog = new Set(['group.share.max.share.sessions']);
+const dynamicInTidelog = new Set([
+  'group.share.max.share.sessions',
+  'max.incremental.fetch.session.cache.slots',
+  'socket.request.max.bytes',
+]);
 
 /** The keys that Kafka can update dynamically, but that Tidelog reads only at startup. */
 const readOnlyInTidelog = new Set([

@@ -76,11 +76,16 @@ export function validateDynamicBrokerConfig(
     }
     if (name === overridesKey) limitsByAddress(text);
     out.set(name, enforcedValue(definition, text));
+    if (name === 'socket.request.max.bytes' && Number(text) < minDynamicRequestBytes) {
+      throw new ConfigError(name, `${name} is ${text}, but a dynamic value must be at least ${minDynamicRequestBytes}`);
+    }
   }
   if (texts.has(perAddressKey) || texts.has(overridesKey)) rejectLockOut(new Map([...(options.below ?? []), ...texts]));
   return out;
 }
 
+/** A lower limit could reject the requests between nodes, and the request that reverts the change. */
+const minDynamicRequestBytes = 1024 * 1024;
 const perAddressKey = 'max.connections.per.ip';
 
 /** Rejects limits that would block all connections, including the one needed to revert the change. */

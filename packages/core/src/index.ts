@@ -27,6 +27,7 @@ export { PerClientLog } from './per-client-log.ts';
 export { RateLimitedLog } from './rate-limited-log.ts';
 export { SeededRandom, type Random } from './random.ts';
 export { limitWarningRatio, registeredLimits, registerLimit, type Limit } from './limit-registry.ts';
+export { PeakUsage } from './peak-usage.ts';
 export { monitoredLimit, noStateLimit, StateLimit, textBytes } from './state-limit.ts';
 export { firstStepOf, type Steps, type StepsTo } from './steps.ts';
 export { Scheduler } from './scheduler.ts';

@@ -33,6 +33,14 @@ test('the threads call each other, and a rejected call does not stop the worker'
   expect(errors).toEqual([]);
 });
 
+test('a new memory limit applies to the next thread', async () => {
+  const { worker } = create();
+  await worker.call('describe');
+  worker.setMaxMemoryBytes(100 * 1024 * 1024);
+  await expect(worker.call('fillBuffers')).rejects.toThrow('96 MiB');
+  await expect(worker.call('fillBuffers')).rejects.toThrow('100 MiB');
+});
+
 test.each([
   ['crash', 'crashed (unhandled)'],
   ['exit', 'exited with code 3'],

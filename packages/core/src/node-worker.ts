@@ -123,7 +123,7 @@ const startupFactor = 6;
 
 /** A worker thread that starts with the first call, and again with the first call after a failure. */
 export class BoundedWorker<T extends Functions<T>> {
-  readonly #options: BoundedWorkerOptions;
+  #options: BoundedWorkerOptions;
   #thread: Thread | undefined;
   /** Set while a stopped thread still holds its memory. No other thread starts during that time. */
   #exiting: Promise<unknown> | undefined;
@@ -142,6 +142,11 @@ export class BoundedWorker<T extends Functions<T>> {
     if (this.#isClosed) throw new WorkerError(`the ${this.#options.name} is closed`);
     const { channel } = (this.#thread ??= this.#start());
     return await (channel as unknown as Remote<T>).call(name, ...args);
+  }
+
+  /** Changes the memory limit of the threads that start from now on. */
+  setMaxMemoryBytes(maxMemoryBytes: number): void {
+    this.#options = { ...this.#options, maxMemoryBytes };
   }
 
   /** Stops the thread. The next call starts a new one. */
@@ -164,8 +169,9 @@ export class BoundedWorker<T extends Functions<T>> {
   }
 
   #start(): Thread {
-    const { name, logger, serve } = this.#options;
-    const worker = createWorker(this.#options);
+    const options = this.#options;
+    const { name, logger, serve } = options;
+    const worker = createWorker(options);
     let isStopped = false;
     const stop = (reason: WorkerError): void => {
       isStopped = true;
@@ -181,12 +187,12 @@ export class BoundedWorker<T extends Functions<T>> {
     };
     const onError = (error: unknown): void => {
       const isOutOfMemory = (Object(error) as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY';
-      if (isOutOfMemory) fail(outOfMemory(this.#options));
+      if (isOutOfMemory) fail(outOfMemory(options));
       else fail(`crashed (${errorMessage(error)})`, error);
     };
     const channel = new Channel<Probed>(worker, serve?.() ?? {}, onError);
     worker.on('error', onError).on('exit', (code) => fail(`exited with code ${code}`));
-    const watchdog = watch({ worker, channel, fail }, this.#options);
+    const watchdog = watch({ worker, channel, fail }, options);
     return { channel, stop };
   }
 }

@@ -5,7 +5,7 @@
  *    waiting ─start─▶ running ─respond─▶ done
  *                        └──────throw───▶ failed (the connection closes)
  */
-import { Chunks, type Clock, type Millis, type Scheduler, type StepsTo } from '@tidelog/core';
+import { Chunks, type Clock, type Millis, type PeakUsage, type Scheduler, type StepsTo } from '@tidelog/core';
 import { ErrorCode, ProtocolError, type Decoded } from '@tidelog/protocol';
 import type { ByteBudget } from './byte-budget.ts';
 import { RequestCost, type ClientThrottle } from './client-throttle.ts';
@@ -53,6 +53,9 @@ export interface CallOwner {
   onCallFailed(call: Call, stage: CallStage, error: unknown): void;
 }
 
+/** The usage of socket.request.max.bytes and socket.request.max.elements. */
+export type RequestUsage = Readonly<Record<'bytes' | 'elements', PeakUsage>>;
+
 /** The handler of one API, with its metrics and the services that its calls use. */
 export interface ApiRoute {
   readonly handler: BoundHandler;
@@ -60,6 +63,7 @@ export interface ApiRoute {
   readonly scheduler: Scheduler;
   readonly slowHandlers: SlowHandlerLimiter;
   readonly largeRequests: LargeRequests;
+  readonly usage?: RequestUsage | undefined;
   readonly clock: Clock;
 }
 
@@ -231,10 +235,12 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   }
 
   decodeLarge(): ReturnType<LargeRequest['decodeLarge']> {
+    const { clock, largeRequests, usage } = this.#route;
     let decoded: Decoded<unknown>;
     try {
-      decoded = this.#decode(this.#route.clock.monotonic(), this.#route.largeRequests.maxElements);
+      decoded = this.#decode(clock.monotonic(), largeRequests.maxElements);
     } catch (error) {
+      if (exceedsElementLimit(error)) usage?.elements.record(largeRequests.maxElements, clock.monotonic());
       this.#owner.onCallFailed(this, 'decode', exceedsElementLimit(error) ? tooManyElements(error) : error);
       return undefined;
     }
@@ -256,7 +262,10 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     this.#startedAt = now;
     this.#cost?.begin();
     this.authenticator?.checkSession(api.key, now);
-    return api.request.decodePrefix(this.#frame as Chunks, apiVersion, bodyAt, { maxElements });
+    const decoded = api.request.decodePrefix(this.#frame as Chunks, apiVersion, bodyAt, { maxElements });
+    this.#route.usage?.bytes.record(this.frameBytes, now);
+    this.#route.usage?.elements.record(decoded.elements, now);
+    return decoded;
   }
 
   #handle(request: unknown): void {

@@ -25,7 +25,7 @@ import {
   type Api,
 } from '@tidelog/protocol';
 import { unsupportedApiVersions, withApiVersions, type AdvertisedFeatures, type NodeIdentity } from './api-versions.ts';
-import { Call, type ApiRoute, type CallHeader, type CallOwner } from './call.ts';
+import { Call, type ApiRoute, type CallHeader, type CallOwner, type RequestUsage } from './call.ts';
 import { bind, handler, type BoundHandler, type VersionRange } from './handler.ts';
 import { defaultMaxRequestElements, LargeRequests } from './large-requests.ts';
 import { NetworkMetrics } from './network-metrics.ts';
@@ -44,6 +44,7 @@ export interface DispatcherOptions {
   readonly metrics: Metrics;
   /** socket.request.max.elements, which applies to every API. Defaults to 50,000. */
   readonly maxRequestElements?: (() => number) | undefined;
+  readonly requestUsage?: RequestUsage;
   /**
    * This broker's identity. A client that expects another node must rebootstrap (KIP-1242). If absent, the client's
    * expectation is not checked.
@@ -82,6 +83,7 @@ export class Dispatcher {
       scheduler: Scheduler.of(world),
       slowHandlers,
       largeRequests,
+      usage: options.requestUsage,
       meter: networkMetrics.meterOf(handler.api.name),
       clock: world.clock,
     });

@@ -32,8 +32,6 @@ import { rawTokenMinBytes, toRawTokenResponse } from './sasl/raw-tokens.ts';
 import { SaslServerAuthenticator, type ListenerSasl } from './sasl/server-authenticator.ts';
 import { adviceOn } from './tls/transport-handshake.ts';
 
-/** Every request frame has at least an API key, an API version and a correlation ID. */
-const requestMinBytes = 8;
 /** The number of checks for a slow client's progress per connections.max.idle.ms. */
 const idleChecksPerTimeout = 10;
 
@@ -89,9 +87,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.acceptsFileRegions = socket.acceptsFileRegions === true;
     const { limits, flushScheduler, deadlines, world, sasl, budgets } = shared;
     this.#frames = new FrameReader(
-      sasl === undefined
-        ? { minBytes: requestMinBytes, maxBytes: limits.socketRequestMaxBytes }
-        : { minBytes: rawTokenMinBytes, maxBytes: sasl.maxReceiveBytes },
+      sasl === undefined ? budgets.requestFrames : { minBytes: rawTokenMinBytes, maxBytes: sasl.maxReceiveBytes },
     );
     this.#partialFrames = sasl === undefined ? budgets.partialFrames : budgets.unauthenticatedFrames;
     this.#responseBytes = shared.isForNodes ? budgets.nodeResponseBytes : budgets.responseBytes;
@@ -114,7 +110,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
         onAuthenticated: (user) => {
           budgets.unauthenticatedFrames.forget(this);
           this.#partialFrames = budgets.partialFrames;
-          this.#frames.setLimits({ minBytes: requestMinBytes, maxBytes: limits.socketRequestMaxBytes });
+          this.#frames.setLimits(budgets.requestFrames);
           this.#peer = { ...peer, ...user };
         },
         end: () => this.drain(),

@@ -30,6 +30,7 @@ export type { ListenerSasl } from './sasl/server-authenticator.ts';
 export type { ServerExchange, ServerMechanism } from './sasl/mechanism.ts';
 export { BatchSender, type Batch } from './batch-sender.ts';
 export { ByteBudget } from './byte-budget.ts';
+export type { RequestUsage } from './call.ts';
 export type {
   ChannelSendOptions,
   ControllerChannel,

@@ -1,7 +1,7 @@
 /**
  * The limits of a listener. A field that corresponds to a Kafka setting names its key; the others are specific to
- * Tidelog. Most limits apply per listener. queuedMaxRequestBytes, unreadResponsesMaxBytes and partialFramesMaxBytes
- * apply to all listeners that share a NetworkBudgets.
+ * Tidelog. Most limits apply per listener. socketRequestMaxBytes, queuedMaxRequestBytes, unreadResponsesMaxBytes and
+ * partialFramesMaxBytes apply to all listeners that share a NetworkBudgets.
  */
 import type { Millis } from '@tidelog/core';
 import type { ConnectionLimits } from './connection-limiter.ts';

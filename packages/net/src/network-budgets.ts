@@ -1,11 +1,18 @@
 /** The memory and connection budgets shared by all listeners of a process. */
 import { Deadlines, type Metrics, type World } from '@tidelog/core';
 import { ByteBudget } from './byte-budget.ts';
+import type { FrameLimits } from './frame.ts';
 import { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
 import { PartialFrames } from './partial-frames.ts';
 import { PendingAuthentications } from './sasl/pending-authentications.ts';
 
+/** Every request frame has at least an API key, an API version and a correlation ID. */
+const requestMinBytes = 8;
+
 export class NetworkBudgets {
+  readonly #limits: NetworkLimits;
+  /** The sizes that a request may have. All connections share this object, which `resize` updates. */
+  readonly requestFrames: FrameLimits;
   readonly requestBytes: ByteBudget;
   readonly responseBytes: ByteBudget;
   /** Responses to other nodes, so that clients cannot starve replication or the quorum. */
@@ -17,6 +24,8 @@ export class NetworkBudgets {
 
   constructor(world: World, limits: Partial<NetworkLimits> = {}) {
     const all = { ...defaultNetworkLimits, ...limits };
+    this.#limits = all;
+    this.requestFrames = { minBytes: requestMinBytes, maxBytes: all.socketRequestMaxBytes };
     this.requestBytes = new ByteBudget(all.queuedMaxRequestBytes);
     this.responseBytes = new ByteBudget(all.unreadResponsesMaxBytes);
     this.nodeResponseBytes = new ByteBudget(all.unreadResponsesMaxBytes);
@@ -25,6 +34,12 @@ export class NetworkBudgets {
     const unauthenticatedLimits = { ...all, partialFramesMaxBytes: all.unauthenticatedFramesMaxBytes };
     this.unauthenticatedFrames = new PartialFrames(unauthenticatedLimits, world.clock, deadlines);
     this.pendingAuthentications = new PendingAuthentications(all, deadlines);
+  }
+
+  /** Applies a new socket.request.max.bytes, also to open connections. */
+  resize({ socketRequestMaxBytes, partialFramesMaxBytes }: NetworkLimits): void {
+    Object.assign(this.requestFrames, { maxBytes: socketRequestMaxBytes });
+    Object.assign(this.#limits, { partialFramesMaxBytes });
   }
 
   registerMetrics(metrics: Metrics): void {

@@ -26,7 +26,7 @@ interface HttpOptions {
   readonly listener: HttpListener;
   readonly metrics: MetricsRegistry;
   /** prometheus.max.scrape.bytes */
-  readonly maxScrapeBytes: number;
+  readonly maxScrapeBytes: () => number;
   /** http.metrics.token */
   readonly metricsToken: string | undefined;
   /** connection.failed.authentication.delay.ms */

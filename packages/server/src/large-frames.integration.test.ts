@@ -1,9 +1,10 @@
 import { Kafka } from '@tidelog/client';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { Connection } from '@tidelog/net';
-import { CreateTopics, DeleteTopics, ErrorCode } from '@tidelog/protocol';
+import type { NodeReport } from '@tidelog/operations';
+import { CreateTopics, DeleteTopics, DescribeNode, ErrorCode, Metadata } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 
 test('a request that exceeds the size limit once forwarded does not break the controller connection', async () => {
   const maxBytes = 20_000;
@@ -67,4 +68,38 @@ test('the controller rejects a request for more than 10,000 topics', async () =>
   const errors = [await errorsFor(10_000), await errorsFor(10_001)];
   connection.close();
   expect(errors).toEqual([[ErrorCode.UNKNOWN_TOPIC_OR_PARTITION], [ErrorCode.POLICY_VIOLATION]]);
+});
+
+test('the request limits warn at 80%, and raising them applies to open connections', async () => {
+  const settings = { 'socket.request.max.bytes': 100_000, 'socket.request.max.elements': 1000 };
+  await using cluster = await createCluster({ brokers: 1, settings });
+  await using kafka = new Kafka(cluster.bootstrap);
+  const [host = '', port] = cluster.bootstrap.split(':');
+  const options = { world: createNodeWorld(), logger: silentLogger, clientId: 'c' };
+  const connection = new Connection({ ...options, host, port: Number(port) });
+  onTestFinished(() => connection.close());
+  const describeTopics = (length: number) => {
+    const topics = Array.from({ length }, (_, i) => ({ name: String(i).padEnd(100, 'x') }));
+    return connection.send(Metadata, { topics, allowAutoTopicCreation: false }, { version: 4 });
+  };
+  const nearlyReached = async (): Promise<string[]> => {
+    const { healthReport } = await connection.send(DescribeNode, { includeHealthReport: true });
+    const { limits = [] } = JSON.parse(String(healthReport)) as NodeReport;
+    return limits.map(({ setting }) => setting);
+  };
+  await describeTopics(900);
+  await kafka.admin.createTopics({ large: { partitions: 1 } });
+  await kafka
+    .producer({ compression: 'zstd', maxRequestBytes: 32 << 20 })
+    .send('large', { value: Buffer.alloc(26 << 20) });
+  const raised = {
+    'socket.request.max.bytes': 2 << 20,
+    'socket.request.max.elements': 5000,
+    'max.decompressed.message.bytes': 64 << 20,
+  };
+  await expect.poll(nearlyReached, { timeout: 30_000 }).toEqual(Object.keys(raised));
+  await expect(kafka.admin.alterConfig({ broker: 1 }, { 'socket.request.max.bytes': 100 })).rejects.toThrow('at least');
+  await kafka.admin.alterConfig({ broker: 1 }, raised);
+  await expect.poll(nearlyReached, { timeout: 30_000 }).toEqual([]);
+  expect((await describeTopics(2000)).topics).toHaveLength(2000);
 });

@@ -4,7 +4,7 @@ import type { EventHistory } from '@tidelog/console';
 import type { Millis, Uuid, World } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
 import type { MetadataLoader, MetadataRecord } from '@tidelog/metadata';
-import type { BoundHandler, Connections, NetworkBudgets } from '@tidelog/net';
+import type { BoundHandler, Connections, NetworkBudgets, RequestUsage } from '@tidelog/net';
 import type { RaftNode } from '@tidelog/raft';
 import type { DeadlineBucket, Manifests, NodeBackup, PrefixOwnership } from '@tidelog/remote';
 import type { ClientQuotas, NodeSecurity, Authorizer } from '@tidelog/security';
@@ -68,6 +68,7 @@ export interface NodeParts extends NodeOptions {
   readonly onControllerChange: (listener: () => void) => void;
   /** The memory budgets for requests, shared by all listeners. */
   readonly budgets: NetworkBudgets;
+  readonly requestUsage: RequestUsage;
   readonly security: NodeSecurity;
   /** Authorizes requests for both the broker and the controller role. */
   readonly authorizer: Authorizer;

@@ -11,7 +11,7 @@ import { EventHistory } from '@tidelog/console';
 import { PeriodicTask, randomUuid, type Logger, type Uuid } from '@tidelog/core';
 import { LogStore } from '@tidelog/log';
 import { MetadataLoader, snapshotValues, type MetadataImage } from '@tidelog/metadata';
-import { Connections, NetworkBudgets } from '@tidelog/net';
+import { Connections } from '@tidelog/net';
 import type { Finding } from '@tidelog/operations';
 import type { RaftNode } from '@tidelog/raft';
 import {
@@ -25,7 +25,7 @@ import {
 import { loadAdminToken } from './admin-token.ts';
 import { dynamicConfigWarnings } from './config/dynamic-config-warnings.ts';
 import { nodeConfigOf, type NodeConfig } from './config/node-config.ts';
-import { logStoreConfig, networkLimits, quotaWindows } from './config/settings.ts';
+import { logStoreConfig, quotaWindows } from './config/settings.ts';
 import { isolateDisks } from './disk-isolation.ts';
 import { DiskReserve } from './disk-reserve.ts';
 import { HealthMonitor } from './health/health-monitor.ts';
@@ -47,6 +47,7 @@ import { startBackup } from './roles/backup.ts';
 import { startBroker, type RunningBroker } from './roles/broker-role.ts';
 import { startConsole } from './roles/console.ts';
 import { startController } from './roles/controller-role.ts';
+import { createRequestLimits } from './roles/dynamic-limits.ts';
 import { createQuorumMember, syncMetadataLog } from './roles/quorum-member.ts';
 import { ShutdownHooks } from './shutdown-hooks.ts';
 import { formatStorage, isUnformatted, openStorage, StorageError, type OpenedStorage } from './storage.ts';
@@ -95,7 +96,7 @@ export class TidelogNode {
       const http = createDeferredHttp({
         ...options,
         unreadResponses,
-        maxScrapeBytes: config.settings.current['prometheus.max.scrape.bytes'],
+        maxScrapeBytes: () => config.settings.current['prometheus.max.scrape.bytes'],
         metricsToken: config.settings.current['http.metrics.token'] ?? undefined,
         failedDelayMs: config.settings.current['connection.failed.authentication.delay.ms'],
         listener,
@@ -229,12 +230,11 @@ async function assemble(
     },
   });
   brokerEpoch = () => loader.image.cluster.brokerEpoch(config.nodeId);
-  const budgets = new NetworkBudgets(world, networkLimits(config));
-  budgets.registerMetrics(options.metrics);
+  const limits = createRequestLimits(shared);
   const onControllerChange = (listener: () => void): void => void controllerListeners.push(listener);
   const incarnationId = randomUuid(world.random);
   const backup = startBackup({ ...shared, loader });
-  return { ...shared, ...backup, raft, loader, authorizer, quotas, budgets, onControllerChange, incarnationId };
+  return { ...shared, ...backup, ...limits, raft, loader, authorizer, quotas, onControllerChange, incarnationId };
 }
 
 async function openLogStore(

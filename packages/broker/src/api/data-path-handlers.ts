@@ -1,8 +1,8 @@
 /** Binds the data path handlers (Produce, Fetch, ListOffsets and related APIs) to their dependencies. */
 import type { Settings } from '@tidelog/config';
 import type { ProducerIds, TransactionCoordinator, TransactionVerifier } from '@tidelog/coordinator';
-import type { Metrics, RateLimitedLog, World } from '@tidelog/core';
-import type { LogStore } from '@tidelog/log';
+import { PeakUsage, registerLimit, type Metrics, type RateLimitedLog, type World } from '@tidelog/core';
+import { defaultLogConfig, type LogStore } from '@tidelog/log';
 import { bind, type BoundHandler } from '@tidelog/net';
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
 import { fetch } from '../fetch/fetch.ts';
@@ -39,15 +39,20 @@ export interface DataPathDeps {
 }
 
 export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
-  const { world, metrics, replicas, authorizer, transactions } = deps;
-  const sessions = new SessionCache(deps.settings.current['max.incremental.fetch.session.cache.slots'], world.random);
-  exposeSessions(metrics, sessions);
+  const { world, replicas, authorizer, transactions } = deps;
+  const sessions = createSessionCache(deps);
+  const decompressedUsage = new PeakUsage(deps, {
+    kind: 'decompressed_batch',
+    unit: 'bytes',
+    setting: 'max.decompressed.message.bytes',
+    max: () => defaultLogConfig.maxDecompressedBatchBytes,
+  });
   const unsentRegions = new UnsentRegions();
   const { topicMetrics } = replicas;
   const rackAwareReads = deps.settings.current['replica.selector.class'] !== null;
   const followers = new FollowerConnections();
   return [
-    bind(produce, { ...deps, metrics: topicMetrics }),
+    bind(produce, { ...deps, decompressedUsage, metrics: topicMetrics }),
     bind(fetch, { ...deps, sessions, followers, unsentRegions, rackAwareReads, metrics: topicMetrics }),
     bind(listOffsets, deps),
     bind(describeRecordAges, deps),
@@ -61,7 +66,12 @@ export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
   ];
 }
 
-function exposeSessions(metrics: Metrics, sessions: SessionCache): void {
+function createSessionCache({ world, metrics, settings }: DataPathDeps): SessionCache {
+  const setting = 'max.incremental.fetch.session.cache.slots';
+  const max = (): number => settings.current[setting];
+  const sessions = new SessionCache(max, world.random);
+  const measure = (): number => sessions.countActive(world.clock.monotonic());
+  registerLimit(metrics, { kind: 'fetch_sessions', unit: 'entries', setting, max, measure });
   const gauges: readonly (readonly [name: string, help: string, read: () => number])[] = [
     ['numincrementalfetchsessions', 'Fetch sessions in the cache.', () => sessions.size],
     ['numincrementalfetchpartitionscached', 'Partitions in all fetch sessions.', () => sessions.partitions],
@@ -70,4 +80,5 @@ function exposeSessions(metrics: Metrics, sessions: SessionCache): void {
   for (const [name, help, read] of gauges) {
     metrics.gaugeOf({ name: `kafka_server_fetchsessioncache_${name}`, help }, read);
   }
+  return sessions;
 }

@@ -22,13 +22,13 @@ export interface SessionCacheLimits {
 const defaultLimits: SessionCacheLimits = { perSession: 100_000, total: 500_000 };
 
 export class SessionCache {
-  readonly #slots: number;
+  readonly #slots: () => number;
   readonly #limits: SessionCacheLimits;
   readonly #random: Random;
   readonly #sessions = new Map<number, FetchSession>();
   #evictions = 0;
 
-  constructor(slots: number, random: Random, limits: SessionCacheLimits = defaultLimits) {
+  constructor(slots: () => number, random: Random, limits: SessionCacheLimits = defaultLimits) {
     this.#slots = slots;
     this.#limits = limits;
     this.#random = random;
@@ -49,6 +49,13 @@ export class SessionCache {
     return sum;
   }
 
+  /** Returns the number of sessions in use. An abandoned session stays in the cache until its slot is needed. */
+  countActive(now: Millis): number {
+    let count = 0;
+    for (const { lastUsedMs } of this.#sessions.values()) if (now - lastUsedMs <= sessionEvictionMs) count++;
+    return count;
+  }
+
   get(id: number): FetchSession | undefined {
     return this.#sessions.get(id);
   }
@@ -63,7 +70,7 @@ export class SessionCache {
     const { perSession, total } = this.#limits;
     if (size > perSession) return undefined;
     while (this.partitions + size > total) if (!this.#evictFor(size, options)) return undefined;
-    if (this.#sessions.size >= this.#slots && !this.#evictFor(size, options)) return undefined;
+    if (this.#sessions.size >= this.#slots() && !this.#evictFor(size, options)) return undefined;
     let id = 0;
     while (id === 0 || this.#sessions.has(id)) id = this.#random.below(0x7fffffff);
     const session = new FetchSession({ ...options, id });

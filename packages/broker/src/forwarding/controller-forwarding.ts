@@ -25,7 +25,7 @@ export interface ForwardingDeps {
   /** request.timeout.ms */
   readonly timeoutMs: Millis;
   /** This broker's socket.request.max.bytes. The controller is assumed to have the same limit. */
-  readonly maxBytes: number;
+  readonly maxBytes: () => number;
 }
 
 const retryMs = 50;
@@ -53,7 +53,7 @@ export class ControllerForwarding {
     const bytes = envelope.requestData.length + envelope.requestPrincipal.length + wrappingBytes;
     // Reject an oversized request here. The controller would close the connection on every attempt, and all forwarded
     // requests share that connection.
-    if (bytes > maxBytes) {
+    if (bytes > maxBytes()) {
       const detail = `the forwarded ${api.name} request of ${bytes} bytes exceeds socket.request.max.bytes`;
       throw new RejectedRequestError('size', `${detail}: split it into smaller requests`);
     }

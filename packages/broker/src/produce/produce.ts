@@ -10,7 +10,7 @@
  */
 import type { Settings } from '@tidelog/config';
 import type { TransactionVerifier } from '@tidelog/coordinator';
-import type { Chunks, RateLimitedLog, World } from '@tidelog/core';
+import type { Chunks, PeakUsage, RateLimitedLog, TopicPartition, World } from '@tidelog/core';
 import { isLargeBatch, validateLargeBatch } from '@tidelog/log';
 import { handler, noResponse, RejectedRequestError, type NoResponse, type RequestContext } from '@tidelog/net';
 import {
@@ -48,6 +48,8 @@ export interface ProduceDeps {
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly metrics: TopicMetrics;
+  /** The usage of the limit on a batch's decompressed size. */
+  readonly decompressedUsage: PeakUsage;
   readonly verifier: TransactionVerifier;
   readonly log: RateLimitedLog;
 }
@@ -249,6 +251,7 @@ function append(deps: ProduceDeps, partitionAppend: PartitionAppend): void {
   }
   const acks = request.acks as Acks;
   const waiter = acks === 0 ? undefined : pending.waiterOf(response);
+  const decompressedBefore = decompressed.bytes;
   const outcome = replica.append(records, {
     acks,
     origin: 'client',
@@ -258,6 +261,13 @@ function append(deps: ProduceDeps, partitionAppend: PartitionAppend): void {
     verificationGuard,
     waiter,
   });
+  // A corrupt batch is charged with the whole limit, but a higher limit would not help it.
+  if (
+    decompressed.bytes > decompressedBefore &&
+    !(outcome.kind === 'rejected' && outcome.error === ErrorCode.CORRUPT_MESSAGE)
+  ) {
+    recordDecompressed(deps, replica, decompressed.bytes - decompressedBefore);
+  }
   if (outcome.kind === 'rejected') {
     waiter?.withdraw();
     reject(response, outcome.error, outcome.detail);
@@ -277,6 +287,15 @@ function append(deps: ProduceDeps, partitionAppend: PartitionAppend): void {
   if (outcome.kind === 'duplicate') return;
   counts.messagesIn += outcome.lastOffset - outcome.firstOffset + 1;
   counts.bytesIn += outcome.sizeInBytes;
+}
+
+function recordDecompressed(
+  { world, replicas, decompressedUsage }: ProduceDeps,
+  { topic, partition }: TopicPartition,
+  bytes: number,
+): void {
+  const max = (): number => replicas.get(topic, partition)?.log?.config.maxDecompressedBatchBytes ?? Infinity;
+  decompressedUsage.record(bytes, world.clock.monotonic(), max);
 }
 
 function verificationErrorMessage(error: ErrorCode): string | undefined {

@@ -57,6 +57,7 @@ export const limitConfigs = {
   }),
   'prometheus.max.scrape.bytes': long(134_217_728, {
     min: 1,
+    update: 'cluster-wide',
     doc: 'Size of a /metrics response above which the remaining series are omitted.',
   }),
   'topic.policy.min.replication.factor': int(1, { min: 1, doc: 'Minimum replication factor of a topic.' }),

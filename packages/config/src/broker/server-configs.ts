@@ -62,6 +62,7 @@ export const serverConfigs = {
   }),
   'max.incremental.fetch.session.cache.slots': int(1000, {
     min: 0,
+    update: 'cluster-wide',
     doc: 'Maximum number of cached incremental fetch sessions.',
   }),
   'max.request.partition.size.limit': int(2000, {

@@ -63,6 +63,7 @@ export const socketServerConfigs = {
   'socket.request.max.bytes': int(104_857_600, {
     min: 1,
     importance: 'high',
+    update: 'cluster-wide',
     doc: 'Maximum size of a request.',
   }),
   'socket.send.buffer.bytes': int(102_400, {

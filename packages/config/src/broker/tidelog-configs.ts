@@ -43,6 +43,7 @@ export const tidelogConfigs = {
   }),
   'admin.max.memory.bytes': int(384 * 1024 * 1024, {
     min: 128 * 1024 * 1024,
+    update: 'cluster-wide',
     doc: 'Memory limit of the thread that runs the console and admin API, which restarts if it exceeds it.',
   }),
   'admin.chart.idle.interval.ms': int(30_000, {

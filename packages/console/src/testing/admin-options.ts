@@ -22,7 +22,7 @@ export function adminOptions(): AdminOptions {
     history: new EventHistory(),
     drained: () => new Set(),
     remoteLogsOf: () => new Map(),
-    maxMemoryBytes: 384 * 1024 * 1024,
+    maxMemoryBytes: () => 384 * 1024 * 1024,
     security: {},
   };
 }

@@ -42,7 +42,7 @@ export interface BackendOptions {
   /** The TLS and SASL settings for connecting to the broker. */
   readonly security: ConnectionSecurity;
   /** admin.max.memory.bytes */
-  readonly maxMemoryBytes: number;
+  readonly maxMemoryBytes: () => number;
   /** The registry for decoding Avro, Protobuf and JSON Schema records. */
   readonly schemaRegistry?: SchemaRegistryOptions | undefined;
   /** The interval between chart samples while the console is not in use, in milliseconds. 0 disables them. */
@@ -75,7 +75,7 @@ export class BackendProxy {
       name: 'console worker',
       file: workerFile('console-worker', import.meta.filename),
       logger,
-      maxMemoryBytes,
+      maxMemoryBytes: maxMemoryBytes(),
       maxStallMs,
       data: { bootstrap, saslMechanism, authorizer, schemaRegistry, idleIntervalMs } satisfies WorkerSettings,
       serve: () => ({ ...this.#stateFunctions(), ...this.#requestFunctions() }) satisfies BrokerFunctions,
@@ -122,6 +122,7 @@ export class BackendProxy {
     const closed = new Promise((resolve) => stream.once('close', resolve));
     const id = this.#nextId++;
     this.#inFlight.set(id, { caller, authorization });
+    this.#worker.setMaxMemoryBytes(this.#options.maxMemoryBytes());
     const served = this.#worker.call('serve', port2, {
       id,
       principal: caller.principal,

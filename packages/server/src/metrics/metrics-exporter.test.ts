@@ -101,10 +101,18 @@ test('a scrape omits the series beyond prometheus.max.scrape.bytes', async () =>
   metrics.gaugeOf({ name: 'partitions', help: 'Partitions.' }, () => 3);
   const groups = Array.from({ length: 5000 }, (_, i) => [{ group: `group-${i}` }, 1] as const);
   metrics.gaugeOf({ name: 'lag', help: 'Lag.', labels: ['group'] }, () => groups);
-  const exporter = await MetricsExporter.open(metrics, createNodeWorld(), { maxBytes: 20_000, logger: silentLogger });
+  let maxBytes = 20_000;
+  const exporter = await MetricsExporter.open(metrics, createNodeWorld(), {
+    maxBytes: () => maxBytes,
+    logger: silentLogger,
+  });
   const text = Buffer.concat(await exporter.scrape()).toString();
   expect(text).toContain('partitions 3');
   expect(text).toContain('group-0"');
   expect(text).not.toContain('group-1000"');
   expect(metrics.value('tidelog_truncated_scrapes_total')).toBe(1);
+  maxBytes = 1_000_000;
+  const complete = Buffer.concat(await exporter.scrape()).toString();
+  expect(complete).toContain('group-4999"');
+  expect(complete).toMatch(/^tidelog_state_scrape_size_used_bytes \d{5}$/m);
 });

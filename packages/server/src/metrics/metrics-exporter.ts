@@ -5,7 +5,15 @@
  * partitions. The exporter therefore renders one family at a time and yields to the event loop in between.
  */
 import { hash } from 'node:crypto';
-import { RateLimitedLog, Scheduler, silentLogger, type Counter, type Logger, type World } from '@tidelog/core';
+import {
+  RateLimitedLog,
+  registerLimit,
+  Scheduler,
+  silentLogger,
+  type Counter,
+  type Logger,
+  type World,
+} from '@tidelog/core';
 import type { Metric, Registry } from 'prom-client';
 import type { MetricFamily, MetricsRegistry, Sample } from './metrics-registry.ts';
 
@@ -18,20 +26,21 @@ type Time = Pick<World, 'clock' | 'timers'>;
 
 export interface ScrapeLimit {
   /** prometheus.max.scrape.bytes */
-  readonly maxBytes: number;
+  readonly maxBytes: () => number;
   readonly logger: Logger;
 }
 
-const noScrapeLimit: ScrapeLimit = { maxBytes: Infinity, logger: silentLogger };
+const noScrapeLimit: ScrapeLimit = { maxBytes: () => Infinity, logger: silentLogger };
 
 export class MetricsExporter {
-  readonly #maxBytes: number;
+  readonly #maxBytes: () => number;
   readonly #log: RateLimitedLog;
   readonly #truncated: Counter;
   readonly #metrics: MetricsRegistry;
   readonly #world: Time;
   /** Holds prom-client's default Node.js process metrics, and each of our families while it is being rendered. */
   readonly #registry: Registry;
+  #lastScrapeBytes = 0;
   #inFlight: Promise<readonly Buffer[]> | undefined;
 
   private constructor(metrics: MetricsRegistry, world: Time, registry: Registry, { maxBytes, logger }: ScrapeLimit) {
@@ -40,6 +49,14 @@ export class MetricsExporter {
     this.#truncated = metrics.counter({
       name: 'tidelog_truncated_scrapes_total',
       help: 'Scrapes that omitted series because of prometheus.max.scrape.bytes.',
+    });
+    const setting = 'prometheus.max.scrape.bytes';
+    registerLimit(metrics, {
+      kind: 'scrape_size',
+      unit: 'bytes',
+      setting,
+      max: maxBytes,
+      measure: () => this.#lastScrapeBytes,
     });
     this.#metrics = metrics;
     this.#world = world;
@@ -83,7 +100,8 @@ export class MetricsExporter {
         );
         const chunk = Buffer.from(isFirst ? text : withoutHeader(text));
         bytes += chunk.length;
-        if (bytes > this.#maxBytes) {
+        if (bytes > this.#maxBytes()) {
+          this.#lastScrapeBytes = bytes;
           this.#onTruncated(step.name);
           return chunks;
         }
@@ -92,13 +110,14 @@ export class MetricsExporter {
         if (scheduler.mustYield) await scheduler.yield();
       }
     }
+    this.#lastScrapeBytes = bytes;
     return chunks;
   }
 
   #onTruncated(metric: string): void {
     this.#truncated.add();
     const message =
-      `omitted metrics because the response exceeds prometheus.max.scrape.bytes (${this.#maxBytes}). ` +
+      `omitted metrics because the response exceeds prometheus.max.scrape.bytes (${this.#maxBytes()}). ` +
       'Remove a naming scheme from prometheus.names, or raise the limit';
     this.#log.write('warn', 'truncated', { metric }, message);
   }

@@ -127,6 +127,7 @@ async function startListeners(
     metrics,
     handlers: parts.wrapHandler === undefined ? handlers : handlers.map(parts.wrapHandler),
     listenerKind: 'broker',
+    requestUsage: parts.requestUsage,
     maxRequestElements: () => config.settings.current['socket.request.max.elements'],
     identity: { clusterId: parts.realClusterId, nodeId: config.nodeId },
     features: () => advertisedFeatures(config, loader.image, parts.raft.kraftVersion),

@@ -60,7 +60,7 @@ export function startConsole(
     history,
     drained,
     remoteLogsOf,
-    maxMemoryBytes: settings.current['admin.max.memory.bytes'],
+    maxMemoryBytes: () => settings.current['admin.max.memory.bytes'],
     security,
     schemaRegistry: config.schemaRegistry,
     idleIntervalMs: settings.current['admin.chart.idle.interval.ms'],

@@ -45,6 +45,7 @@ export async function startController(parts: NodeParts, health: HealthMonitor): 
     metrics,
     listenerKind: 'controller',
     maxRequestElements,
+    requestUsage: parts.requestUsage,
     handlers: [...withOwnConfig(parts, controller.handlers(quorum, maxRequestElements)), ...quorum, health.handler()],
     features: () => advertisedFeatures(config, loader.image, raft.kraftVersion),
   });

@@ -1,5 +1,7 @@
-/** Keeps the connection limits of a node's listeners up to date with its dynamic configuration. */
-import { ConnectionLimiter, type ConnectionLimits } from '@tidelog/net';
+/** Keeps the connection and request limits of a node's listeners up to date with its dynamic configuration. */
+import { PeakUsage } from '@tidelog/core';
+import { ConnectionLimiter, NetworkBudgets, type ConnectionLimits } from '@tidelog/net';
+import { networkLimits } from '../config/settings.ts';
 import type { NodeParts } from '../node-parts.ts';
 
 /** Creates a connection limiter that follows dynamic configuration changes. */
@@ -13,4 +15,27 @@ export function createConnectionLimiter(
     limiter.limits = limitsOf();
   });
   return limiter;
+}
+
+/** Creates the request limits that all listeners of a node share. */
+export function createRequestLimits(
+  parts: Pick<NodeParts, 'world' | 'metrics' | 'config'>,
+): Pick<NodeParts, 'budgets' | 'requestUsage'> {
+  const { world, metrics, config } = parts;
+  const budgets = new NetworkBudgets(world, networkLimits(config));
+  budgets.registerMetrics(metrics);
+  config.settings.onChange(() => budgets.resize(networkLimits(config)));
+  const limitOf = (setting: `socket.request.max.${'bytes' | 'elements'}`) => ({
+    setting,
+    max: () => config.settings.current[setting],
+  });
+  const requestUsage = {
+    bytes: new PeakUsage(parts, { kind: 'request_size', unit: 'bytes', ...limitOf('socket.request.max.bytes') }),
+    elements: new PeakUsage(parts, {
+      kind: 'request_elements',
+      unit: 'entries',
+      ...limitOf('socket.request.max.elements'),
+    }),
+  };
+  return { budgets, requestUsage };
 }
