@@ -1,7 +1,7 @@
 import { Chunks, must, StateLimit } from '@tidelog/core';
 import { buildBatch, errorName, ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { LogFixture } from '../testing/log-fixture.ts';
+import { batch, LogFixture } from '../testing/log-fixture.ts';
 import { ProducerLimit } from './producer-limit.ts';
 
 async function limited(max: number) {
@@ -51,6 +51,20 @@ test('a partition with many producers leaves the last tenth of the limit to othe
   );
   const errorAt = (size: number) => limit.admit({ name: `t-${size}`, producers: { size } }, header, 0)?.error;
   expect([errorAt(900), errorAt(0)]).toEqual([ErrorCode.NOT_ENOUGH_REPLICAS, undefined]);
+});
+
+test('no batch overtakes a rejected one when 50 producers are rejected on 500 partitions', () => {
+  const limit = new ProducerLimit(new StateLimit({ max: () => 0, measure: () => 0 }));
+  const logs = Array.from({ length: 500 }, (_, i) => ({ name: `t-${i}`, producers: { size: 0 } }));
+  const headersAt = (baseSequence: number) =>
+    Array.from({ length: 50 }, (_, producerId) =>
+      must(readBatchHeader(batch(['v'], { producerId, producerEpoch: 0, baseSequence }), 0)),
+    );
+  const countInOrder = (baseSequence: number): number =>
+    headersAt(baseSequence).flatMap((header) => logs.filter((log) => limit.checkOrder(log, header, 0) === undefined))
+      .length;
+  for (const header of headersAt(0)) for (const log of logs) limit.admit(log, header, 0);
+  expect([countInOrder(1), countInOrder(0)]).toEqual([0, 25_000]);
 });
 
 test('eviction keeps producers with a recent batch, an uncommitted batch or an open transaction', async () => {

@@ -27,15 +27,31 @@ interface RejectedBatch {
   readonly at: Millis;
 }
 
+/** Recently rejected batches, in two generations of which the older one is dropped. */
+class RejectedBatches {
+  #recent = new Map<string, RejectedBatch>();
+  #older = new Map<string, RejectedBatch>();
+
+  add(key: string, { baseSequence }: BatchHeader, now: Millis): void {
+    if (this.#recent.size >= rememberedMax) [this.#older, this.#recent] = [this.#recent, new Map()];
+    this.#recent.set(key, { baseSequence, at: now });
+  }
+
+  hasEarlier(key: string, { baseSequence }: BatchHeader, now: Millis): boolean {
+    const first = this.#recent.get(key) ?? this.#older.get(key);
+    return first !== undefined && now - first.at < inFlightWindowMs && first.baseSequence < baseSequence;
+  }
+}
+
 export class ProducerLimit {
   readonly #limit: StateLimit;
   /**
-   * The first rejected batch of each producer, in two generations of which the older one is dropped. An unknown
-   * producer may start at any sequence number, so a later batch would overtake the rejected one if capacity became
-   * available between the two.
+   * The first rejected batch of each producer in each partition. An unknown producer may start at any sequence number,
+   * so a later batch would overtake the rejected one if capacity became available between the two.
    */
-  #recent = new Map<string, RejectedBatch>();
-  #older = new Map<string, RejectedBatch>();
+  readonly #byPartition = new RejectedBatches();
+  /** A producer's batches with sequence 0 share an entry, because a new fleet sends one to each of many partitions. */
+  readonly #byProducer = new RejectedBatches();
 
   constructor(limit: StateLimit) {
     this.#limit = limit;
@@ -45,22 +61,28 @@ export class ProducerLimit {
   admit(log: LimitedLog, header: BatchHeader, now: Millis): Rejected | undefined {
     const share = log.producers.size < crowdedProducers ? 1 : crowdedShare;
     if (this.#limit.admit(1, now, share)) return undefined;
-    if (this.#recent.size >= rememberedMax) [this.#older, this.#recent] = [this.#recent, new Map()];
-    this.#recent.set(keyOf(log, header), { baseSequence: header.baseSequence, at: now });
+    if (header.baseSequence === 0) this.#byProducer.add(producerKeyOf(header), header, now);
+    else this.#byPartition.add(keyOf(log, header), header, now);
     return overLimit(header);
   }
 
-  /** Returns the same retriable error for a batch that follows one that `admit` rejected. */
+  /** Returns the same retriable error for a batch that may follow one that `admit` rejected. */
   checkOrder(log: LimitedLog, header: BatchHeader, now: Millis): Rejected | undefined {
     const key = keyOf(log, header);
-    const first = this.#recent.get(key) ?? this.#older.get(key);
-    if (first === undefined || now - first.at >= inFlightWindowMs) return undefined;
-    return header.baseSequence > first.baseSequence ? overLimit(header) : undefined;
+    if (this.#byPartition.hasEarlier(key, header, now)) return overLimit(header);
+    if (!this.#byProducer.hasEarlier(producerKeyOf(header), header, now)) return undefined;
+    // If the producer was evicted from this partition, this is its first rejected batch here.
+    this.#byPartition.add(key, header, now);
+    return overLimit(header);
   }
 }
 
-function keyOf(log: LimitedLog, { producerId, producerEpoch }: BatchHeader): string {
-  return `${log.name}/${producerId}/${producerEpoch}`;
+function producerKeyOf({ producerId, producerEpoch }: BatchHeader): string {
+  return `${producerId}/${producerEpoch}`;
+}
+
+function keyOf(log: LimitedLog, header: BatchHeader): string {
+  return `${log.name}/${producerKeyOf(header)}`;
 }
 
 function overLimit({ producerId }: BatchHeader): Rejected {
