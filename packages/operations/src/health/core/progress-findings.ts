@@ -46,7 +46,7 @@ function inactiveLeaderFindings({ nodeId, progress, healingTimeoutMs }: NodeRepo
   if (inactive === undefined) return [];
   const { partitions, delayMs } = inactive;
   const problem = `Broker ${nodeId} is the leader of ${partitions}, but has rejected writes for ${duration(delayMs)}.`;
-  const remedy = `Check the log of broker ${nodeId} for errors about its log directories, the bucket or the controller.`;
+  const remedy = `Check the log of broker ${nodeId} for errors about its disks, the bucket or the controller.`;
   return [finding('commit-stalled', problem, { nodeId, remedy })];
 }
 
