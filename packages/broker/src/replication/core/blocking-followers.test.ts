@@ -133,4 +133,17 @@ test('the only follower in the ISR leaves early only if it has reported a stalle
   expect(leader.checkProgress(10_000)).toBe('');
   leader.standings.set(3, 'diskStalled');
   expect(leader.checkProgress(500)).toBe('probation 3, alter isr [1]');
+  leader.fetch(3, 0);
+  expect(leader.commitIsr()).toBe('hw 10, NONE');
+});
+
+test('the high watermark stops waiting for a stalled follower that is outside the ISR', () => {
+  const leader = leaderWithRecords();
+  leader.fetch(2, 10);
+  leader.fenced.add(3);
+  expect(leader.assign({ isr: [1, 2], partitionEpoch: 5 })).toBe('hw 10, NONE');
+  leader.fenced.delete(3);
+  leader.append(20);
+  expect(leader.fetch(2, 20)).toBe('');
+  expect(leader.checkProgress(4500)).toBe('probation 3, hw 20, NONE');
 });

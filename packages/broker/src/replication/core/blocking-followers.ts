@@ -1,5 +1,5 @@
 /**
- * Finds the ISR members that block commits and should leave the ISR before replica.lag.time.max.ms has passed.
+ * Finds the followers that block commits and should go on probation before replica.lag.time.max.ms has passed.
  *
  * A follower's lag alone does not show that the follower is at fault: the leader may be unreachable, or all brokers may
  * be overloaded. The leader therefore needs a witness, which is another ISR member that has kept up and has records
@@ -11,14 +11,19 @@ import type { Millis } from '@tidelog/core';
 import type { FollowerProgress } from './follower-progress.ts';
 import type { ProgressCheck } from './partition-events.ts';
 
-/** `members` are the followers in the committed ISR. */
-export function blockingFollowers(members: readonly FollowerProgress[], check: ProgressCheck): FollowerProgress[] {
-  if (members.length === 1) {
-    return members.filter(({ brokerId, backlog }) => {
-      return backlog.ageMs >= check.timeoutMs && check.standingOf(brokerId) === 'diskStalled';
-    });
-  }
-  const lagging = members.filter((one) => one.backlog.ageMs > 0 && one.backlog.ageMs >= allowedLagMs(one, check));
+/** The followers that the high watermark waits for. */
+interface AwaitedFollowers {
+  /** The followers in the committed ISR. */
+  readonly members: readonly FollowerProgress[];
+  /** The followers outside it that were recently caught up, such as a broker that was fenced briefly. */
+  readonly joining: readonly FollowerProgress[];
+}
+
+export function blockingFollowers({ members, joining }: AwaitedFollowers, check: ProgressCheck): FollowerProgress[] {
+  const isStalled = ({ brokerId, backlog }: FollowerProgress): boolean =>
+    backlog.ageMs >= check.timeoutMs && check.standingOf(brokerId) === 'diskStalled';
+  if (members.length === 1 && members.every(isStalled)) return [...members];
+  const lagging = [...members, ...joining].filter((one) => one.backlog.ageMs >= allowedLagMs(one, check));
   return lagging.filter(({ backlog }) =>
     members.some((one) => !lagging.includes(one) && !one.backlog.wasSlow(check) && one.logEndOffset >= backlog.mark),
   );

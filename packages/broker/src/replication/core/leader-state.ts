@@ -233,25 +233,28 @@ export class LeaderState {
   /** Proposes to remove the followers that block commits, and to add those whose probation has ended. */
   checkProgress(check: ProgressCheck, now: Millis, out: PartitionEffect[]): void {
     const members: FollowerProgress[] = [];
+    const joining: FollowerProgress[] = [];
     let hasProbationEnded = false;
     for (const follower of this.followers.values()) {
       const { brokerId, logEndOffset, isOnProbation } = follower;
       const isMember = this.inSync.committed.includes(brokerId);
       if (isMember) members.push(follower);
+      else if (this.#waitsFor(follower, now)) joining.push(follower);
       // An ISR member has all committed records, even before its first fetch in this leader epoch.
       follower.onProgressChecked(Math.max(logEndOffset, isMember ? this.highWatermark : 0), this.logEndOffset, check);
       hasProbationEnded ||= isOnProbation && !follower.isOnProbation;
     }
     if (hasProbationEnded) this.#proposeExpansion(now, out);
     if (!check.isEnabled || this.inSync.pending !== undefined) return;
-    const blocking = blockingFollowers(members, check);
+    const blocking = blockingFollowers({ members, joining }, check);
     const kept = this.inSync.committed.filter((id) => !blocking.some(({ brokerId }) => brokerId === id));
     if (blocking.length === 0 || kept.length < this.effectiveMinInsyncReplicas) return;
     for (const follower of blocking.filter(({ isOnProbation }) => !isOnProbation)) {
       follower.startProbation(check);
       out.push({ type: 'startProbation', brokerId: follower.brokerId });
     }
-    this.#propose(kept, out);
+    if (kept.length < this.inSync.committed.length) this.#propose(kept, out);
+    this.#advance(now, out);
   }
 
   /** Fails all pending appends and DeleteRecords requests with `error`. Called when the leadership ends. */
@@ -286,6 +289,7 @@ export class LeaderState {
 
   #waitsFor(follower: FollowerProgress, now: Millis): boolean {
     if (this.inSync.maximal.includes(follower.brokerId)) return true;
+    if (follower.isOnProbation) return false;
     if (!follower.isCaughtUp(this.logEndOffset, now, this.#options.replicaLagTimeMaxMs)) return false;
     return this.#isEligible(follower);
   }
