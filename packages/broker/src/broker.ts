@@ -31,6 +31,7 @@ import { GroupLags } from './lag/group-lag.ts';
 import { BrokerLifecycle, type BrokerIdentity } from './lifecycle/broker-lifecycle.ts';
 import type { LifecycleState, LifecycleTimings } from './lifecycle/core/lifecycle-core.ts';
 import { laggingReplicas, RestartReadiness, type LaggingReplica } from './lifecycle/core/restart-readiness.ts';
+import { replacedLeaders } from './peers.ts';
 import { ProducerEviction } from './produce/producer-eviction.ts';
 import { Replicas } from './replication/replicas.ts';
 import { GroupRetention, type WaitSettings } from './retention/group-retention.ts';
@@ -326,11 +327,12 @@ export class Broker {
   }
 
   #onMetadata(image: MetadataImage, delta: MetadataDelta): void {
+    const replaced = replacedLeaders({ before: this.replicas.image, image, delta });
     this.replicas.onMetadata(image, delta);
     this.groups.onMetadata(image, delta);
     this.shareState.onMetadata(delta);
     this.shares.onMetadata(image);
-    for (const brokerId of delta.changes.brokers.keys()) this.transactions.onBrokerChanged(brokerId);
+    for (const brokerId of [...delta.changes.brokers.keys(), ...replaced]) this.transactions.onBrokerChanged(brokerId);
     this.#topicCreation.onMetadata(image);
     // Report the metadata offset only after the replicas have applied it, because the controller assumes that a
     // reported offset is fully applied.

@@ -1,5 +1,5 @@
 import { offsetsTopic } from '@tidelog/coordinator';
-import { newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
+import { Demotion, newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
 import type { PeerPurpose, PeerSendOptions } from '@tidelog/net';
 import { Metadata } from '@tidelog/protocol';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -54,6 +54,18 @@ test.each<[string, AnyMetadataRecord]>([
   const failures = [send('lag'), send('replication')];
   controller.commit(record);
   for (const failure of failures) expect(await failure).toContain('closed');
+});
+
+test('the requests in flight fail when a demoted broker loses a leadership, unless they outlast fencing', async () => {
+  const { controller, peers, send } = setUp();
+  const partition = { topicId: 'TTTTTTTTTTTTTTTTTTTTTA', partitionId: 0 };
+  controller.commit({ type: 'topic', name: 't', ...partition }, newPartition({ ...partition, replicas: [2, 3] }));
+  controller.commit({ type: 'brokerRegistrationChange', brokerId: 2, brokerEpoch: 10, demotion: Demotion.UNREACHABLE });
+  const failure = send('transactions');
+  void send('transaction-markers', { outlastsFencing: true });
+  controller.commit({ type: 'partitionChange', ...partition, leader: 3 });
+  expect(peers.events.filter((event) => event === 'close')).toHaveLength(1);
+  expect(await failure).toContain('closed');
 });
 
 test('a change of another broker, or the start of a controlled shutdown, keeps the connection', () => {

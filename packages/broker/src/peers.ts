@@ -3,10 +3,11 @@
  *
  * A crashed host does not reset its connections, so the requests sent to it would wait for their timeouts. `Peers`
  * therefore closes the connections to a broker that is fenced, is unregistered or registers again. The requests in
- * flight fail immediately, and their callers can retry with the broker's successor.
+ * flight fail immediately, and their callers can retry with the broker's successor. The same applies whenever a
+ * demoted broker loses a leadership, because such a broker may be unreachable or hung although it is not fenced.
  */
 import type { Millis } from '@tidelog/core';
-import { emptyMetadataImage, type BrokerImage, type MetadataImage, type MetadataPublisher } from '@tidelog/metadata';
+import { emptyMetadataImage, type BrokerImage, type MetadataDelta, type MetadataImage, type MetadataPublisher } from '@tidelog/metadata';
 import {
   NetworkError,
   type Endpoint,
@@ -56,13 +57,15 @@ export class Peers implements PeerConnections, MetadataPublisher {
   }
 
   /** Must receive each image before the callers of `to` do, so that their requests go to the current addresses. */
-  onMetadata(image: MetadataImage): void {
+  onMetadata(image: MetadataImage, delta: MetadataDelta): void {
     const { cluster } = this.#image;
+    const replaced = replacedLeaders({ before: this.#image, image, delta });
     this.#image = image;
-    if (image.cluster === cluster) return;
+    if (image.cluster === cluster && replaced.size === 0) return;
     for (const [key, open] of this.#open) {
       const broker = image.cluster.broker(open.brokerId);
-      if (broker !== open.registration) this.#onBrokerChanged(key, open, broker);
+      if (replaced.has(open.brokerId) && open.outlasting.size === 0) this.#disconnect(key);
+      else if (broker !== open.registration) this.#onBrokerChanged(key, open, broker);
     }
   }
 
@@ -104,6 +107,24 @@ export class Peers implements PeerConnections, MetadataPublisher {
     this.#open.get(key)?.connection.close();
     this.#open.delete(key);
   }
+}
+
+interface MetadataChange {
+  readonly before: MetadataImage;
+  readonly image: MetadataImage;
+  readonly delta: MetadataDelta;
+}
+
+/** Returns the IDs of the demoted brokers that lose a leadership in this change. */
+export function replacedLeaders({ before, image, delta }: MetadataChange): ReadonlySet<number> {
+  const replaced = new Set<number>();
+  for (const { id, partitionChanges } of delta.changes.topics.changed.values()) {
+    for (const [partition, { leader }] of partitionChanges) {
+      const former = before.topics.partition(id, partition)?.leader ?? leader;
+      if (former !== leader && image.cluster.isDemoted(former)) replaced.add(former);
+    }
+  }
+  return replaced;
 }
 
 function send<A extends Api>(

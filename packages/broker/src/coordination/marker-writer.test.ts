@@ -1,5 +1,6 @@
 import { MarkerWriter, type MarkerJob, type MarkerWriterDeps, type TransactionMarker } from '@tidelog/coordinator';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { Demotion } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode, WriteTxnMarkers, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -146,9 +147,13 @@ test.each([
   expect(done).toEqual([row.does]);
 });
 
-test('markers queued for an unresponsive broker go to the new leader when it is fenced', async () => {
+test.each([
+  ['fenced', { fenced: true }],
+  ['demoted', { demotion: Demotion.UNREACHABLE }],
+])('markers queued for an unresponsive broker go to the new leader when it is %s', async (_, change) => {
   const { controller, writer, done, second } = await withUnresponsiveBroker(0);
-  controller.fence(1, true);
+  const brokerEpoch = controller.image.cluster.brokerEpoch(1);
+  controller.commit({ type: 'brokerRegistrationChange', brokerId: 1, brokerEpoch, ...change });
   controller.elect(topicId, 0, { leader: 2 });
   writer.onBrokerChanged(1);
   await second;

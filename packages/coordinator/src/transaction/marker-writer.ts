@@ -62,10 +62,11 @@ export class MarkerWriter {
     if (this.#decided.length === 1) void this.#writeAfterResponses();
   }
 
-  /** Reroutes the markers that are queued for a fenced broker, because its request in flight may take long to fail. */
+  /** Reroutes the markers that are queued for a fenced or demoted broker, whose requests may take long to fail. */
   onBrokerChanged(brokerId: number): void {
-    const isFenced = this.#deps.image().cluster.broker(brokerId)?.fenced ?? true;
-    if (isFenced) this.#routeLater(this.#sender.withdraw(brokerId));
+    const { cluster } = this.#deps.image();
+    const isFenced = cluster.broker(brokerId)?.fenced ?? true;
+    if (isFenced || cluster.isDemoted(brokerId)) this.#routeLater(this.#sender.withdraw(brokerId));
   }
 
   close(): void {
