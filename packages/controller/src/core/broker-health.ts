@@ -23,7 +23,12 @@ interface Report extends ProgressReport {
   readonly metadataBacklog: Backlog;
   /** The clock of `metadataBacklog`. It skips long gaps between heartbeats, in which this process may have stalled. */
   readonly time: SampleTime;
+  /** For each of `unresponsiveLeaders`, the `time` since which every report has listed it. */
+  readonly unresponsiveSince: ReadonlyMap<number, Millis>;
 }
+
+/** A `recovering` broker stays demoted, unless a faulty broker needs its place. */
+type Recovery = 'faulty' | 'recovering' | 'recovered';
 
 /** How long a broker may take to apply a metadata record, in timeouts. Applying one can mean creating many logs. */
 const metadataTimeouts = 1.5;
@@ -31,11 +36,16 @@ const metadataTimeouts = 1.5;
 /** The first and the longest hold time, and the time after which a demotion is forgotten, in timeouts. */
 const holdTimeouts = { first: 8, longest: 256, forgotten: 512 } as const;
 
+/** How long a demoted broker must have been healthy before it gives its place to a faulty one, in timeouts. */
+const exchangeTimeouts = 2;
+
 export class BrokerHealth {
   readonly #settings: Settings;
   readonly #reports = new Map<number, Report>();
   /** For each demoted broker, the time since which it has been healthy without interruption. */
   readonly #healthySince = new Map<number, Millis>();
+  /** For each demoted broker, the latest time at which a leader did not respond to it. */
+  readonly #disconnectedAt = new Map<number, Millis>();
   readonly #demotions = new Map<number, { readonly count: number; readonly latestAt: Millis }>();
 
   constructor(settings: Settings) {
@@ -53,7 +63,9 @@ export class BrokerHealth {
     const time = { now: clock, timeoutMs: this.#timeoutMs };
     const metadataBacklog = previous?.metadataBacklog ?? new Backlog();
     metadataBacklog.sample(metadataOffset, metadataEndOffset, time);
-    this.#reports.set(id, { ...progress, brokerEpoch: epoch, receivedAt: now, metadataOffset, metadataBacklog, time });
+    const unresponsiveSince = listedSince(progress.unresponsiveLeaders, previous?.unresponsiveSince, clock);
+    const history = { metadataBacklog, time, unresponsiveSince };
+    this.#reports.set(id, { ...progress, ...history, brokerEpoch: epoch, receivedAt: now, metadataOffset });
   }
 
   onDemoted(brokerId: number, now: Millis): void {
@@ -71,6 +83,7 @@ export class BrokerHealth {
   clear(): void {
     this.#reports.clear();
     this.#healthySince.clear();
+    this.#disconnectedAt.clear();
     this.#demotions.clear();
   }
 
@@ -80,10 +93,7 @@ export class BrokerHealth {
    * brokers are slow, moving leaderships between them would not help.
    */
   faultOf(broker: BrokerImage, peers: readonly BrokerImage[], now: Millis): Demotion {
-    const isPeer = (id: number): boolean => peers.some((peer) => peer.id === id);
-    const witnesses = peers
-      .flatMap((peer) => this.#reportOf(peer, now) ?? [])
-      .filter(({ slowBrokers }) => !slowBrokers.some(isPeer));
+    const witnesses = this.#witnessesAmong(peers, now);
     if (witnesses.length <= peers.length / 2) return Demotion.NONE;
     const own = this.#reportOf(broker, now);
     if (own?.diskStalled === true) return Demotion.DISK_STALLED;
@@ -96,6 +106,18 @@ export class BrokerHealth {
     if (accusers.length < 2) return Demotion.NONE;
     const isUnreachable = accusers.some(({ unresponsiveLeaders }) => unresponsiveLeaders.includes(broker.id));
     return isUnreachable ? Demotion.UNREACHABLE : Demotion.LAGGING;
+  }
+
+  /**
+   * Returns true if the broker has accused one of `peers` for a further timeout, and no other broker has trouble with
+   * that leader. Either end of the link may be at fault.
+   */
+  hasBrokenLink(broker: BrokerImage, peers: readonly BrokerImage[], now: Millis): boolean {
+    const own = this.#reportOf(broker, now);
+    if (own === undefined || peers.length < 2) return false;
+    const accusedForMs = (id: number): Millis => own.time.now - (own.unresponsiveSince.get(id) ?? Infinity);
+    if (!peers.some(({ id }) => accusedForMs(id) >= this.#timeoutMs)) return false;
+    return this.#witnessesAmong(peers, now).length === peers.length;
   }
 
   /** Returns true if the broker has long failed to apply a metadata record that most of `peers` applied promptly. */
@@ -119,10 +141,10 @@ export class BrokerHealth {
   }
 
   /**
-   * Updates a demoted broker's hold time and returns the completed fraction of it. `others` are the other active
+   * Updates a demoted broker's hold time and returns the state of its recovery. `others` are the other active
    * brokers. As for a demotion, the doubt of one of them does not count, unless no other confirms the recovery.
    */
-  checkRecovery(broker: BrokerImage, others: readonly BrokerImage[], now: Millis): number {
+  checkRecovery(broker: BrokerImage, others: readonly BrokerImage[], now: Millis): Recovery {
     const { id } = broker;
     const confirming = others.filter((other) => this.#reportOf(other, now)?.recoveredBrokers.includes(id)).length;
     const isConfirmed = others.length === 0 || confirming >= Math.max(1, others.length - 1);
@@ -130,8 +152,20 @@ export class BrokerHealth {
     const isSlow = own === undefined || own.slowBrokers.includes(id) || own.metadataBacklog.wasSlow(own.time);
     if (isSlow || !isConfirmed) this.#healthySince.delete(id);
     else if (!this.#healthySince.has(id)) this.#healthySince.set(id, now);
+    if (own !== undefined && own.unresponsiveLeaders.length > 0) this.#disconnectedAt.set(id, now);
     const hold = { baseMs: holdTimeouts.first * this.#timeoutMs, maxMs: holdTimeouts.longest * this.#timeoutMs };
-    return (now - (this.#healthySince.get(id) ?? now)) / backoffMs(this.#demotions.get(id)?.count ?? 1, hold);
+    const healthySince = this.#healthySince.get(id) ?? now;
+    const heldMs = now - Math.max(healthySince, this.#disconnectedAt.get(id) ?? -Infinity);
+    if (heldMs >= backoffMs(this.#demotions.get(id)?.count ?? 1, hold)) return 'recovered';
+    return now - healthySince >= exchangeTimeouts * this.#timeoutMs ? 'recovering' : 'faulty';
+  }
+
+  /** Returns the current reports of those `peers` that find none of `peers` slow. */
+  #witnessesAmong(peers: readonly BrokerImage[], now: Millis): Report[] {
+    const isPeer = (id: number): boolean => peers.some((peer) => peer.id === id);
+    return peers
+      .flatMap((peer) => this.#reportOf(peer, now) ?? [])
+      .filter(({ slowBrokers }) => !slowBrokers.some(isPeer));
   }
 
   get #timeoutMs(): Millis {
@@ -148,6 +182,11 @@ export class BrokerHealth {
     const report = this.#reports.get(id);
     return report?.brokerEpoch === epoch && now - report.receivedAt <= this.#maxAgeMs ? report : undefined;
   }
+}
+
+/** Returns the time since which each of `ids` has been listed, given those times for the previous list. */
+function listedSince(ids: readonly number[], before: ReadonlyMap<number, Millis> | undefined, now: Millis): ReadonlyMap<number, Millis> {
+  return new Map(ids.map((id) => [id, before?.get(id) ?? now]));
 }
 
 function lagsOnMetadata({ metadataBacklog, time }: Report): boolean {

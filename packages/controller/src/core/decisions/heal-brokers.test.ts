@@ -223,14 +223,44 @@ describe('recovery', () => {
     expect(cluster.demotions[0]).toBe(NONE);
   });
 
-  it('ends early if another broker becomes faulty', () => {
+  it.each([0, 2])('ends early if another broker becomes faulty, after %i earlier demotions', (earlier) => {
     const cluster = new Cluster();
+    for (let round = 0; round < earlier; round++) {
+      cluster.run(1, firstUnreachable);
+      holdTimeOf(cluster);
+    }
     cluster.run(1, firstUnreachable);
     const secondUnreachable = { 1: unreachable(2), 3: unreachable(2, { recoveredBrokers: [1] }) };
     cluster.run(8, secondUnreachable);
     expect(cluster.demotions).toEqual([UNREACHABLE, NONE, NONE]);
     cluster.run(1, secondUnreachable);
     expect([cluster.demotions, cluster.leaders.includes(2)]).toEqual([[NONE, UNREACHABLE, NONE], false]);
+  });
+});
+
+describe('a broken link in a cluster with transactions', () => {
+  function withBrokenLink(): Cluster {
+    const cluster = new Cluster();
+    cluster.createTopic('__transaction_state', { assignments: [[1, 2, 3]] });
+    cluster.run(4, { 1: unreachable(2), 2: unreachable(1) });
+    expect(cluster.notices).toEqual([]);
+    cluster.run(1, { 1: unreachable(2), 2: unreachable(1) });
+    cluster.run(100, { 1: unreachable(2), 3: recovered(1) });
+    return cluster;
+  }
+
+  it('demotes one end until the link has worked for the hold time', () => {
+    const cluster = withBrokenLink();
+    cluster.run(31, firstRecovered);
+    expect([cluster.demotions, cluster.notices.length]).toEqual([[LAGGING, NONE, NONE], 1]);
+    cluster.run(1, firstRecovered);
+    expect(cluster.demotions).toEqual([NONE, NONE, NONE]);
+  });
+
+  it('demotes the other end instead as soon as a second broker accuses it', () => {
+    const cluster = withBrokenLink();
+    cluster.run(1, { 1: unreachable(2), 3: unreachable(2, { recoveredBrokers: [1] }) });
+    expect(cluster.demotions).toEqual([NONE, UNREACHABLE, NONE]);
   });
 });
 

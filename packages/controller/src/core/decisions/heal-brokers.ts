@@ -14,8 +14,8 @@ import { minInSyncReplicas } from '../topic-settings.ts';
 
 /** The maximum number of partition changes per batch, so that a handover does not block the event loop. */
 const changesAtOnce = 500;
-/** The fraction of its hold time after which a recovering broker gives its place to a faulty one. */
-const holdBeforeExchange = 0.25;
+/** The coordinators of these topics exchange requests with partition leaders, so all leaders must reach each other. */
+const interconnectedTopics = ['__transaction_state', '__share_group_state'];
 
 export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
   const { image, settings, sessions, now } = context;
@@ -29,18 +29,20 @@ export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
   const demoted = active.filter(isDemoted);
   let exchangeable: BrokerImage | undefined;
   for (const broker of demoted) {
-    const held = sessions.health.checkRecovery(broker, except(active, broker), now);
-    if (held >= 1) return lift(broker, 'it has recovered');
-    if (held >= holdBeforeExchange) exchangeable = broker;
+    const recovery = sessions.health.checkRecovery(broker, except(active, broker), now);
+    if (recovery === 'recovered') return lift(broker, 'it has recovered');
+    if (recovery === 'recovering') exchangeable = broker;
   }
   const faulty = findFaulty(
     context,
     active.filter((broker) => !isDemoted(broker) || broker === exchangeable),
   );
-  if (faulty !== undefined) {
-    // Demote only a minority, because the other brokers must carry the whole load.
-    if (demoted.length < Math.max(1, Math.floor((active.length - 1) / 2))) return demote(context, faulty);
-    if (exchangeable !== undefined) return lift(exchangeable, `it is healthier than broker ${faulty.broker.id}`);
+  // Demote only a minority, because the other brokers must carry the whole load.
+  if (demoted.length < Math.max(1, Math.floor((active.length - 1) / 2))) {
+    const found = faulty ?? findBrokenLink(context, active);
+    if (found !== undefined) return demote(context, found);
+  } else if (faulty !== undefined && exchangeable !== undefined) {
+    return lift(exchangeable, `it is healthier than broker ${faulty.broker.id}`);
   }
   for (const broker of demoted) {
     const records = planDemotedLeaders(context, { brokerId: broker.id, maxChanges: changesAtOnce });
@@ -66,6 +68,15 @@ function findFaulty({ sessions, now }: DecisionContext, trusted: readonly Broker
     if (demotion !== Demotion.NONE) return { broker, demotion };
   }
   return undefined;
+}
+
+/** Returns one end of a broken link that blocks transactions or share groups. ISR changes suffice for other writes. */
+function findBrokenLink({ image, sessions, now }: DecisionContext, active: readonly BrokerImage[]): Faulty | undefined {
+  if (sessions.health.suspects().size === 0) return undefined;
+  if (interconnectedTopics.every((name) => image.topics.get(name) === undefined)) return undefined;
+  const leading = active.filter((one) => !isDemoted(one));
+  const broker = leading.find((one) => sessions.health.hasBrokenLink(one, except(leading, one), now));
+  return broker && { broker, demotion: Demotion.LAGGING };
 }
 
 /** Returns true if fencing the broker would take a partition offline or below min.insync.replicas. */
