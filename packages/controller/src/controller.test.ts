@@ -238,6 +238,22 @@ describe('Controller', () => {
     });
   });
 
+  it.each([
+    { slow: [1], seconds: 10, isActive: true },
+    { slow: [1], seconds: 11, isActive: false },
+    { slow: [1, 2], seconds: 30, isActive: true },
+    { slow: [3], seconds: 30, isActive: true },
+  ])('resigns only if its own node alone keeps delaying a broker: %j', async ({ slow, seconds, isActive }) => {
+    const harness = new ShellHarness();
+    harness.quorum.lead();
+    const epoch = await harness.bringUp(2);
+    for (let second = 0; second < seconds; second++) {
+      await harness.heartbeat(2, epoch, slow);
+      harness.world.pass(1000);
+    }
+    expect(harness.controller.isActive).toBe(isActive);
+  });
+
   describe('after a broker disconnects', () => {
     async function isFencedEarly(listens: { before: boolean; after: boolean }): Promise<boolean | undefined> {
       const harness = await active();

@@ -52,6 +52,7 @@ import { ControllerState } from './core/controller-state.ts';
 import type { Decision, DecisionContext } from './core/decision.ts';
 import { decideBootstrap } from './core/decisions/bootstrap.ts';
 import { decideFenceStaleBroker, isControllerCutOff } from './core/decisions/fence-stale-brokers.ts';
+import { isOwnBrokerUnhealed } from './core/decisions/heal-brokers.ts';
 import { MetadataBudget } from './core/metadata-limits.ts';
 import { decidePeriodic } from './core/periodic-decisions.ts';
 import { partPauseMs, PeriodicCore, type PeriodicInput, type PeriodicWork } from './core/periodic-work.ts';
@@ -77,7 +78,7 @@ const recordsPerBatch = 10_000;
 /** The number of records to decode before yielding to the event loop. */
 const recordsPerStep = 256;
 /**
- * For this many session timeouts after it has resigned because brokers were silent, a controller fences them instead.
+ * For this many session timeouts after it has resigned because it suspected its node, a controller stays active.
  * Brokers that no controller can reach are therefore fenced after at most one resignation of each controller.
  */
 const sessionsBetweenResignations = 10;
@@ -402,25 +403,27 @@ export class Controller {
     this.#append(records, true);
     if (notice !== undefined) this.#options.logger.warn({}, notice);
     if (unfinished === true) this.#periodic.submit({ kind: 'unfinished', work });
+    else if (work === 'healBrokers') this.#resignIf(isOwnBrokerUnhealed, 'its own node keeps delaying another broker');
   }
 
-  /** Resigns and returns true if this controller would otherwise fence brokers that are probably healthy. */
-  #resignIfCutOff(): boolean {
+  /** Resigns and returns true if this controller suspects its own node, and has not resigned recently. */
+  #resignIf(isSuspect: (context: DecisionContext, nodeId: number) => boolean, reason: string): boolean {
     const { raft, settings, nodeId } = this.#options;
     const epoch = this.#activeEpoch;
     if (epoch === undefined || !settings.current['self.healing.enable']) return false;
     const context = this.#context();
     const pauseMs = sessionsBetweenResignations * settings.current['broker.session.timeout.ms'];
     if (context.now - this.#resignedAt < pauseMs || raft.state().voters.length < 2) return false;
-    if (!isControllerCutOff(context, nodeId)) return false;
+    if (!isSuspect(context, nodeId)) return false;
     this.#resignedAt = context.now;
-    raft.resign({ epoch, reason: 'it receives no heartbeats from several brokers, so its own network may be faulty' });
+    raft.resign({ epoch, reason });
     this.#becomeStandby();
     return true;
   }
 
   #fenceStaleBrokers(): void {
-    while (this.isActive && !this.#resignIfCutOff()) {
+    const suspicion = 'it receives no heartbeats from several brokers, so its own network may be faulty';
+    while (this.isActive && !this.#resignIf(isControllerCutOff, suspicion)) {
       const stale = decideFenceStaleBroker(this.#context());
       if (stale === undefined) return;
       const { brokerId, reason, records, unfinished } = stale;

@@ -25,6 +25,8 @@ interface Report extends ProgressReport {
   readonly time: SampleTime;
   /** For each of `unresponsiveLeaders`, the `time` since which every report has listed it. */
   readonly unresponsiveSince: ReadonlyMap<number, Millis>;
+  /** The monotonic time since which every report has listed the same broker, and no other, in `slowBrokers`. */
+  readonly onlySlowSince: ReadonlyMap<number, Millis>;
 }
 
 /** A `recovering` broker stays demoted, unless a faulty broker needs its place. */
@@ -38,6 +40,9 @@ const holdTimeouts = { first: 8, longest: 256, forgotten: 512 } as const;
 
 /** How long a demoted broker must have been healthy before it gives its place to a faulty one, in timeouts. */
 const exchangeTimeouts = 2;
+
+/** For how many timeouts other brokers can find a faulty broker slow if self-healing works. */
+const healingTimeouts = 2.5;
 
 export class BrokerHealth {
   readonly #settings: Settings;
@@ -64,7 +69,9 @@ export class BrokerHealth {
     const metadataBacklog = previous?.metadataBacklog ?? new Backlog();
     metadataBacklog.sample(metadataOffset, metadataEndOffset, time);
     const unresponsiveSince = listedSince(progress.unresponsiveLeaders, previous?.unresponsiveSince, clock);
-    const history = { metadataBacklog, time, unresponsiveSince };
+    const onlySlow = progress.slowBrokers.length === 1 ? progress.slowBrokers : [];
+    const onlySlowSince = listedSince(onlySlow, previous?.onlySlowSince, now);
+    const history = { metadataBacklog, time, unresponsiveSince, onlySlowSince };
     this.#reports.set(id, { ...progress, ...history, brokerEpoch: epoch, receivedAt: now, metadataOffset });
   }
 
@@ -128,6 +135,15 @@ export class BrokerHealth {
       .flatMap((peer) => this.#reportOf(peer, now) ?? [])
       .filter((one) => one.metadataOffset >= stale.metadataBacklog.mark && !one.metadataBacklog.wasSlow(one.time));
     return witnesses.length > peers.length / 2;
+  }
+
+  /** Returns true if this broker alone has delayed one of `peers` for longer than self-healing should take. */
+  keepsDelaying(brokerId: number, peers: readonly BrokerImage[], now: Millis): boolean {
+    return peers.some((peer) => {
+      const report = this.#reportOf(peer, now);
+      const delayedForMs = (report?.receivedAt ?? 0) - (report?.onlySlowSince.get(brokerId) ?? Infinity);
+      return delayedForMs >= healingTimeouts * this.#timeoutMs;
+    });
   }
 
   /** Returns the IDs of the brokers that any report names as faulty. It is empty in a healthy cluster. */

@@ -108,7 +108,11 @@ export class ShellHarness {
     );
   }
 
-  heartbeat(brokerId: number, brokerEpoch: number): Promise<ResponseInputOf<typeof BrokerHeartbeat>> {
+  heartbeat(
+    brokerId: number,
+    brokerEpoch: number,
+    slowBrokers: number[] = [],
+  ): Promise<ResponseInputOf<typeof BrokerHeartbeat>> {
     const request = {
       brokerId,
       brokerEpoch,
@@ -117,7 +121,7 @@ export class ShellHarness {
       wantShutDown: false,
       offlineLogDirs: [],
       cordonedLogDirs: null,
-      progress: noFaults(),
+      progress: { ...noFaults(), slowBrokers },
     };
     return this.send(BrokerHeartbeat, request, { connectionId: brokerId });
   }

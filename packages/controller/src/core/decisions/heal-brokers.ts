@@ -55,6 +55,15 @@ export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
   return { records: [] };
 }
 
+/**
+ * Returns true if self-healing fails to work around the broker on the active controller's own node. The node's fault may
+ * also keep the other brokers' accusations and ISR changes from reaching this controller.
+ */
+export function isOwnBrokerUnhealed({ image, sessions, now }: DecisionContext, nodeId: number): boolean {
+  const peers = [...image.cluster.aliveBrokers()].filter((broker) => broker.id !== nodeId && !isDemoted(broker));
+  return sessions.health.keepsDelaying(nodeId, peers, now);
+}
+
 interface Faulty {
   readonly broker: BrokerImage;
   readonly demotion: Demotion;
