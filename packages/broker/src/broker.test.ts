@@ -1,7 +1,7 @@
 import { Chunks, createNodeWorld, type World } from '@tidelog/core';
 import { defaultLogConfig, type PartitionLog } from '@tidelog/log';
 import { newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
-import { buildBatch, ErrorCode, Metadata, Produce } from '@tidelog/protocol';
+import { buildBatch, ErrorCode, Fetch, Metadata, Produce } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { pause, until } from './testing/client.ts';
 import { batchOf } from './testing/records.ts';
@@ -162,4 +162,35 @@ test('a broker that a heartbeat response has fenced stops leading before its met
   await until(() => broker.state === 'running', 'the broker to be unfenced');
   // The broker is the leader again. It was registered without listeners.
   expect(await errors()).toEqual([ErrorCode.NONE, ErrorCode.LISTENER_NOT_FOUND]);
+});
+
+test.each([
+  ['is fenced', () => ({ isCaughtUp: false, isFenced: true })],
+  ['reaches neither the controller nor its follower', () => expect.unreachable('the heartbeat is lost')],
+])('a leader that %s fails the requests that are waiting, and resumes afterward', async (_, onHeartbeat) => {
+  const real = createNodeWorld();
+  let skippedMs = 0;
+  const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + skippedMs };
+  standalone = await StandaloneBroker.start({ ...real, clock });
+  const { replicas } = standalone.broker;
+  standalone.commit({ type: 'topic', name: 't', topicId }, newPartition({ topicId, partitionId: 0, replicas: [1, 2] }));
+  await until(() => replicas.get('t', 0)?.role === 'leader', 'the broker to lead');
+  const events: string[] = [];
+  replicas.addLeadershipListener({ onElected: () => events.push('load'), onResigned: () => events.push('unload') });
+  const timeoutMs = 2 ** 30;
+  const topicData = [{ topicId, partitionData: [{ index: 0, records: batchOf(['a']) }] }];
+  const produced = standalone.request(Produce, { acks: -1, timeoutMs, topicData });
+  const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] }];
+  const fetched = standalone.request(Fetch, { maxWaitMs: timeoutMs, minBytes: 1, topics, forgottenTopicsData: [] });
+  await until(() => replicas.get('t', 0)?.logEndOffset === 1, 'the append');
+  standalone.onHeartbeat = () => {
+    // The session timeout is a day. These steps are too short to count as a stall.
+    skippedMs += 4 * 3_600_000;
+    return onHeartbeat();
+  };
+  expect((await produced).responses[0]?.partitionResponses[0]?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  expect((await fetched).responses[0]?.partitions[0]?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  standalone.onHeartbeat = () => ({ isCaughtUp: true, isFenced: false });
+  await until(() => events.length === 2, 'the broker to resume');
+  expect([events, replicas.get('t', 0)?.core.checkAppend(-1)]).toEqual([['unload', 'load'], ErrorCode.NONE]);
 });

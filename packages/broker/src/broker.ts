@@ -31,6 +31,7 @@ import { GroupLags } from './lag/group-lag.ts';
 import { BrokerLifecycle, type BrokerIdentity } from './lifecycle/broker-lifecycle.ts';
 import type { LifecycleState, LifecycleTimings } from './lifecycle/core/lifecycle-core.ts';
 import { laggingReplicas, RestartReadiness, type LaggingReplica } from './lifecycle/core/restart-readiness.ts';
+import { IsolationMonitor } from './lifecycle/isolation-monitor.ts';
 import { replacedLeaders } from './peers.ts';
 import { ProducerEviction } from './produce/producer-eviction.ts';
 import { Replicas } from './replication/replicas.ts';
@@ -95,6 +96,8 @@ export class Broker {
   #onStopped: (() => void) | undefined;
   readonly #readiness = new RestartReadiness();
   #retentionTask: PeriodicTask | undefined;
+  /** True if this broker has lost its leaderships although its metadata may not show that. Clients must go elsewhere. */
+  #isWithdrawn = false;
   #closed = false;
 
   constructor(options: BrokerOptions) {
@@ -203,6 +206,14 @@ export class Broker {
     const { world, logger, store, loader, clusterId, settings, controller } = this.#options;
     const identity = { ...start, nodeId: settings.nodeId, clusterId };
     const metadataLog = store.get('__cluster_metadata', 0);
+    const isolation: IsolationMonitor = new IsolationMonitor({
+      clock: world.clock,
+      peers: this.#options.peers,
+      nodeId: settings.nodeId,
+      sessionTimeoutMs: settings.current['broker.session.timeout.ms'],
+      followers: () => (settings.current['self.healing.enable'] ? this.replicas.inSyncFollowers() : []),
+      onChecked: () => this.#updateWithdrawal(isolation),
+    });
     this.#lifecycle = new BrokerLifecycle({
       world,
       logger,
@@ -214,6 +225,7 @@ export class Broker {
       progress: () => this.replicas.progress.report,
       hasMetadataLogFailed: () => metadataLog?.offline !== undefined,
       onChange: (state, detail) => this.#onLifecycle(state, detail),
+      onHeartbeat: (outcome) => isolation.onHeartbeat(outcome),
     });
     this.replicas.tiering?.start();
     this.#configure();
@@ -290,6 +302,7 @@ export class Broker {
    */
   notReady(): string | undefined {
     if (this.state !== 'running') return `the broker is ${this.state}`;
+    if (this.#isWithdrawn) return 'the broker is isolated from the controller and its followers';
     const { world, logger } = this.#options;
     const readiness = this.#readiness.check(() => this.#laggingReplicas(), world.clock.monotonic());
     if (readiness.kind === 'stalled')
@@ -300,9 +313,13 @@ export class Broker {
     return readiness.kind === 'catchingUp' ? readiness.reason : undefined;
   }
 
-  /** True if the controller has fenced this broker, which must then send its clients to the other brokers. */
-  get #isWithdrawn(): boolean {
-    return this.#lifecycle?.wasFenced === true && this.#options.settings.current['self.healing.enable'];
+  #updateWithdrawal({ isIsolated }: IsolationMonitor): void {
+    const { logger, settings } = this.#options;
+    const isWithdrawn = (isIsolated || this.#lifecycle?.wasFenced === true) && settings.current['self.healing.enable'];
+    if (isWithdrawn === this.#isWithdrawn || this.#closed) return;
+    this.#isWithdrawn = isWithdrawn;
+    if (isIsolated) logger.warn({}, 'neither the controller nor a follower confirms this broker; suspending leadership');
+    this.replicas.onWithdrawalChanged({ isWithdrawn });
   }
 
   #createShares(): SharePartitionManager {

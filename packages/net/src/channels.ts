@@ -31,6 +31,7 @@ export interface PeerSendOptions extends ChannelSendOptions {
 export type PeerPurpose =
   | 'clock'
   | 'dead-letters'
+  | 'isolation'
   | 'lag'
   | 'probe'
   | 'record-ages'

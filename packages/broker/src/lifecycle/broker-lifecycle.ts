@@ -49,6 +49,8 @@ export interface LifecycleDeps {
   /** Returns true if the broker can no longer receive metadata. It then asks the controller to fence it. */
   readonly hasMetadataLogFailed: () => boolean;
   readonly onChange: (state: LifecycleState, detail: string) => void;
+  /** Called after the outcome of each heartbeat has been applied. */
+  readonly onHeartbeat?: (outcome: { readonly hasSucceeded: boolean }) => void;
 }
 
 /** Short enough that registration is retried promptly if the controller fails over during the request. */
@@ -147,7 +149,13 @@ export class BrokerLifecycle {
   #perform(effect: LifecycleEffect): void {
     if (effect.kind === 'changed') return this.#deps.onChange(effect.state, effect.detail);
     const sent = effect.kind === 'sendRegistration' ? this.#register() : this.#heartbeat(effect);
-    void sent.then((input) => this.#driver.submit(input));
+    void sent.then((input) => {
+      this.#driver.submit(input);
+      if (effect.kind !== 'sendHeartbeat') return;
+      // The driver applies the input at the end of this event loop iteration.
+      const { world, onHeartbeat } = this.#deps;
+      world.timers.endOfTurn(() => onHeartbeat?.({ hasSucceeded: input.kind === 'heartbeatCompleted' }));
+    });
   }
 
   async #register(): Promise<LifecycleInput> {

@@ -305,6 +305,12 @@ export class Replica implements ReplicaIdentity {
     this.#step(input);
   }
 
+  /** Fails the pending requests of a leader that may no longer act as one, and wakes its fetch sessions. */
+  onWithdrawn(): void {
+    this.#step({ type: 'withdrawn' });
+    this.#notify('state');
+  }
+
   /** Must be called after retention or DeleteRecords has advanced the log start offset. */
   onLogStartMoved(): void {
     this.#step({ type: 'logStartMoved', logStartOffset: this.logStartOffset });

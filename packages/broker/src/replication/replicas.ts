@@ -190,6 +190,30 @@ export class Replicas {
     return { outcome, committed: waiter.promise };
   }
 
+  /** Returns the IDs of the other ISR members of the partitions that this broker leads. */
+  inSyncFollowers(): ReadonlySet<number> {
+    const ids = new Set([...this.#table].flatMap(({ core }) => core.leader?.inSync.committed ?? []));
+    ids.delete(this.#deps.settings.nodeId);
+    return ids;
+  }
+
+  /**
+   * Makes the clients that are already waiting notice a withdrawal, and unloads or reloads the coordinators. The leader
+   * states are kept, because the broker may resume in the same leader epochs.
+   */
+  onWithdrawalChanged({ isWithdrawn }: { readonly isWithdrawn: boolean }): void {
+    this.#work.addEach([...this.#table], (replica) => {
+      if (replica.role !== 'leader') return;
+      const led = ledBy(replica, replica.leaderEpoch);
+      for (const listener of this.#listeners) {
+        if (isWithdrawn) listener.onResigned(led);
+        else listener.onElected(led);
+      }
+      if (isWithdrawn) replica.onWithdrawn();
+    });
+    this.#work.run();
+  }
+
   addLeadershipListener(listener: LeadershipListener): void {
     this.#listeners.push(listener);
   }

@@ -87,6 +87,8 @@ export class PartitionCore implements Core<PartitionInput, PartitionEffect> {
         return this.#leader?.checkIsr(now, out);
       case 'progressChecked':
         return this.#leader?.checkProgress(input.check, now, out);
+      case 'withdrawn':
+        return this.#leader?.releaseAll(ErrorCode.NOT_LEADER_OR_FOLLOWER, out);
       case 'tick':
         return this.#onTick(now, out);
       default:

@@ -78,6 +78,8 @@ export type PartitionInput =
   | { readonly type: 'configured'; readonly minInsyncReplicas: number }
   /** A broker's registration, fencing state or epoch changed. */
   | { readonly type: 'brokersChanged' }
+  /** The broker has stopped acting as a leader, although its metadata still names it as one. */
+  | { readonly type: 'withdrawn' }
   | { readonly type: 'progressChecked'; readonly check: ProgressCheck }
   | { readonly type: 'tick' };
 

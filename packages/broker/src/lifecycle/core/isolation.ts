@@ -1,0 +1,19 @@
+/**
+ * Decides whether a leader that gets no heartbeat responses has been replaced. The controllers may merely be down, and
+ * the leader must then keep serving, so the decision rests on the metadata of its in-sync followers.
+ */
+
+/**
+ * The result of a Metadata request to one follower.
+ *
+ * - `listed`, `omitted`: the response does or does not contain this broker. Responses omit fenced brokers.
+ * - `closedPort`: the follower's host is reachable, but its process is down.
+ * - `silent`: any other failure.
+ */
+export type FollowerView = 'listed' | 'omitted' | 'closedPort' | 'silent';
+
+export function isIsolated(views: readonly FollowerView[], { hasSessionExpired }: { hasSessionExpired: boolean }): boolean {
+  const count = (wanted: FollowerView): number => views.filter((view) => view === wanted).length;
+  if (count('omitted') > count('listed')) return true;
+  return hasSessionExpired && views.length > 0 && count('silent') === views.length;
+}
