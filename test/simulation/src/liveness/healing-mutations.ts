@@ -1,6 +1,7 @@
 /** Injected bugs (mutations) that each disable one self-healing rule. Only the liveness scenarios detect them. */
 import { Controller } from '@tidelog/controller';
 import type { ProgressReport } from '@tidelog/protocol';
+import { RaftCore } from '@tidelog/raft';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { onceSeen, redefine, wrap, type Mutation } from '../mutating.ts';
 import { directedRun, scenarioNamed } from './partial-faults.ts';
@@ -101,6 +102,30 @@ const silentBrokersFenced: Mutation = {
   apply: withSessions((sessions) => (sessions.isSilent = () => false)),
 };
 
+const stalledControllerKept: Mutation = {
+  name: 'a quorum leader with a stalled disk does not resign',
+  breaks: unavailable,
+  ...during('hung disks on the controller'),
+  apply: () =>
+    wrap(RaftCore.prototype, 'step', (original) => {
+      return function step(this: RaftCore, input, now, out): void {
+        if (input.kind !== 'diskStalled') original.call(this, input, now, out);
+      };
+    }),
+};
+
+const isolatedLeaderKept: Mutation = {
+  name: 'a leader that reaches neither the controller nor its followers keeps serving',
+  breaks: ['former leader keeps its clients'],
+  ...during('outbound links cut on the broker'),
+  apply: (cluster) =>
+    onceSeen(
+      cluster,
+      () => cluster.upNodes[0]?.node?.broker?.broker.replicas,
+      (replicas) => wrap(Object.getPrototypeOf(replicas) as typeof replicas, 'inSyncFollowers', () => () => new Set()),
+    ),
+};
+
 export const healingMutations: readonly Mutation[] = [
   blockingFollowerKept,
   unreachableLeaderKept,
@@ -109,4 +134,6 @@ export const healingMutations: readonly Mutation[] = [
   demotionKept,
   staleMetadataIgnored,
   silentBrokersFenced,
+  stalledControllerKept,
+  isolatedLeaderKept,
 ];

@@ -41,6 +41,8 @@ export class LivenessCheck {
   readonly #scenario: LivenessScenario;
   /** The successive leaders of each partition and of the quorum since the fault began. */
   readonly #leaders = new Map<string, number[]>();
+  /** The latest time at which a node led a partition, by partition and node ID. */
+  readonly #ledAt = new Map<string, Millis>();
   #availability: Availability | undefined;
 
   constructor(cluster: SimCluster, workload: Workload, scenario: LivenessScenario) {
@@ -126,6 +128,18 @@ export class LivenessCheck {
       const found = `${of} had the leaders ${leaders.join(', ')} ${during}`;
       throw new Violation('leadership flaps', `${found}, expected at most ${maxLeaderChanges} changes`);
     }
+    this.#checkFormerLeader(node, during);
+  }
+
+  /** The probe reads the metadata of every broker, but other clients stay with a leader until it returns an error. */
+  #checkFormerLeader({ id, node, isPaused }: SimNode, during: string): void {
+    if (isPaused) return;
+    for (const { partition } of this.#redundantPartitions()) {
+      const isReplaced = this.#cluster.scheduler.now - (this.#ledAt.get(`${partition} ${id}`) ?? 0) > this.#scenario.maxDowntimeMs;
+      if (isReplaced && node?.broker?.broker.replicas.get(loadTopic, partition)?.core.mayServe({ leaderOnly: true }) === true) {
+        throw new Violation('former leader keeps its clients', `${loadTopic}-${partition} has two leaders ${during}`);
+      }
+    }
   }
 
   /** Moves a leadership to the target if it has none, because many faults do not affect a follower. */
@@ -159,7 +173,10 @@ export class LivenessCheck {
       if (leader >= 0 && leader !== leaders.at(-1)) this.#leaders.set(of, [...leaders, leader]);
     };
     record(quorum, this.#activeController()?.id);
-    for (const { partition, leader } of this.#redundantPartitions()) record(`${loadTopic}-${partition}`, leader);
+    for (const { partition, leader } of this.#redundantPartitions()) {
+ record(`${loadTopic}-${partition}`, leader);
+ this.#ledAt.set(`${partition} ${leader}`, this.#cluster.scheduler.now);
+}
   }
 
   /** Returns the partitions of the load topic that are designed to accept writes without one of their replicas. */
