@@ -166,6 +166,7 @@ test('a broker that a heartbeat response has fenced stops leading before its met
 
 test.each([
   ['is fenced', () => ({ isCaughtUp: false, isFenced: true })],
+  ['is superseded', () => ({ isSuperseded: true })],
   ['reaches neither the controller nor its follower', () => expect.unreachable('the heartbeat is lost')],
 ])('a leader that %s fails the requests that are waiting, and resumes afterward', async (_, onHeartbeat) => {
   const real = createNodeWorld();
@@ -193,4 +194,13 @@ test.each([
   standalone.onHeartbeat = () => ({ isCaughtUp: true, isFenced: false });
   await until(() => events.length === 2, 'the broker to resume');
   expect([events, replicas.get('t', 0)?.core.checkAppend(-1)]).toEqual([['unload', 'load'], ErrorCode.NONE]);
+});
+
+test('a superseded broker keeps leading a partition that has no other ISR member', async () => {
+  standalone = await StandaloneBroker.start();
+  const { replicas } = standalone.broker;
+  standalone.commit({ type: 'topic', name: 't', topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
+  standalone.onHeartbeat = () => ({ isSuperseded: true });
+  await until(() => replicas.withdrawal === 'replicated' && replicas.isSettled, 'the withdrawal');
+  expect(replicas.get('t', 0)?.core.checkAppend(-1)).toBe(ErrorCode.NONE);
 });

@@ -34,7 +34,7 @@ import { laggingReplicas, RestartReadiness, type LaggingReplica } from './lifecy
 import { IsolationMonitor } from './lifecycle/isolation-monitor.ts';
 import { replacedLeaders } from './peers.ts';
 import { ProducerEviction } from './produce/producer-eviction.ts';
-import { Replicas } from './replication/replicas.ts';
+import { Replicas, type Withdrawal } from './replication/replicas.ts';
 import { GroupRetention, type WaitSettings } from './retention/group-retention.ts';
 import { SharePartitionManager } from './share/share-partition-manager.ts';
 import { ShareStateService } from './share-state-service.ts';
@@ -96,8 +96,6 @@ export class Broker {
   #onStopped: (() => void) | undefined;
   readonly #readiness = new RestartReadiness();
   #retentionTask: PeriodicTask | undefined;
-  /** True if this broker has lost its leaderships although its metadata may not show that. Clients must go elsewhere. */
-  #isWithdrawn = false;
   #closed = false;
 
   constructor(options: BrokerOptions) {
@@ -117,7 +115,7 @@ export class Broker {
       remoteStorage: options.remote,
       settings,
       brokerEpoch: () => this.#lifecycle?.brokerEpoch ?? -1,
-      mayLead: () => (this.#lifecycle?.mayLead ?? true) && !this.#isWithdrawn,
+      mayLead: () => this.#lifecycle?.mayLead ?? true,
       onProgressChanged: () => this.#lifecycle?.statusChanged(),
       topicSettings: (image, topic) => topicSettingsOf(settings, image, topic),
     });
@@ -184,7 +182,10 @@ export class Broker {
       settings,
       controller,
       replicas: this.replicas,
-      clientImage: () => (this.#isWithdrawn ? withFenced(this.replicas.image, settings.nodeId) : this.replicas.image),
+      clientImage: () => {
+        const { withdrawal, image } = this.replicas;
+        return withdrawal === 'none' ? image : withFenced(image, settings.nodeId);
+      },
       remoteReads: this.remoteReads,
       recordAges: this.#recordAges,
       groups: this.groups,
@@ -302,7 +303,7 @@ export class Broker {
    */
   notReady(): string | undefined {
     if (this.state !== 'running') return `the broker is ${this.state}`;
-    if (this.#isWithdrawn) return 'the broker is isolated from the controller and its followers';
+    if (this.replicas.withdrawal === 'all') return 'the broker is isolated from the controller and its followers';
     const { world, logger } = this.#options;
     const readiness = this.#readiness.check(() => this.#laggingReplicas(), world.clock.monotonic());
     if (readiness.kind === 'stalled')
@@ -315,11 +316,13 @@ export class Broker {
 
   #updateWithdrawal({ isIsolated }: IsolationMonitor): void {
     const { logger, settings } = this.#options;
-    const isWithdrawn = (isIsolated || this.#lifecycle?.wasFenced === true) && settings.current['self.healing.enable'];
-    if (isWithdrawn === this.#isWithdrawn || this.#closed) return;
-    this.#isWithdrawn = isWithdrawn;
-    if (isIsolated) logger.warn({}, 'neither the controller nor a follower confirms this broker; suspending leadership');
-    this.replicas.onWithdrawalChanged({ isWithdrawn });
+    let withdrawal: Withdrawal = this.#lifecycle?.isSuperseded === true ? 'replicated' : 'none';
+    if (isIsolated || this.#lifecycle?.wasFenced === true) withdrawal = 'all';
+    if (!settings.current['self.healing.enable']) withdrawal = 'none';
+    if (withdrawal === this.replicas.withdrawal || this.#closed) return;
+    if (isIsolated)
+      logger.warn({}, 'neither the controller nor a follower confirms this broker; suspending leadership');
+    this.replicas.withdraw(withdrawal);
   }
 
   #createShares(): SharePartitionManager {

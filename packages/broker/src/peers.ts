@@ -7,7 +7,13 @@
  * demoted broker loses a leadership, because such a broker may be unreachable or hung although it is not fenced.
  */
 import type { Millis } from '@tidelog/core';
-import { emptyMetadataImage, type BrokerImage, type MetadataDelta, type MetadataImage, type MetadataPublisher } from '@tidelog/metadata';
+import {
+  emptyMetadataImage,
+  type BrokerImage,
+  type MetadataDelta,
+  type MetadataImage,
+  type MetadataPublisher,
+} from '@tidelog/metadata';
 import {
   NetworkError,
   type Endpoint,

@@ -63,6 +63,7 @@ export class BrokerLifecycle {
   readonly #stallDetector: StallDetector;
   readonly #rateLimitedLog: RateLimitedLog;
   readonly #stallChecks: PeriodicTask;
+  #isSuperseded = false;
 
   constructor(deps: LifecycleDeps) {
     this.#deps = deps;
@@ -100,6 +101,11 @@ export class BrokerLifecycle {
   /** See `LifecycleCore.wasFenced`. */
   get wasFenced(): boolean {
     return this.#core.wasFenced;
+  }
+
+  /** True while the controller reports that this broker is demoted and has stale metadata. */
+  get isSuperseded(): boolean {
+    return this.#isSuperseded;
   }
 
   start(): void {
@@ -212,6 +218,7 @@ export class BrokerLifecycle {
       const { errorCode, isCaughtUp, isFenced, shouldShutDown } = response;
       this.#stallDetector.check(this.#now);
       if (errorCode === ErrorCode.NONE && isCaughtUp && !isFenced) this.#stallDetector.onConfirmed(sentAt);
+      if (errorCode === ErrorCode.NONE) this.#isSuperseded = response.isSuperseded;
       if (errorCode === ErrorCode.NONE) return { kind: 'heartbeatCompleted', isCaughtUp, isFenced, shouldShutDown };
       const error = errorName(errorCode);
       this.#rateLimitedLog.write(

@@ -33,6 +33,12 @@ import { ReplicationQuotas } from './replication-quotas.ts';
 /** The number of leader replicas that one task processes before the work queue may yield to the event loop. */
 const leadersPerTask = 64;
 
+/**
+ * The leaderships that this broker has lost, although its metadata may not show that. `replicated` means the partitions
+ * with another ISR member.
+ */
+export type Withdrawal = 'none' | 'replicated' | 'all';
+
 export class Replicas {
   readonly name = 'replicas';
   readonly deadlines: Deadlines;
@@ -54,6 +60,9 @@ export class Replicas {
   readonly #logs: ReplicaLogs;
   readonly #rateLimitedLog: RateLimitedLog;
   #image: MetadataImage = emptyMetadataImage;
+  #withdrawal: Withdrawal = 'none';
+  /** The leader replicas whose coordinators a withdrawal has unloaded. */
+  readonly #unloaded = new WeakSet<Replica>();
   #joined = false;
   readonly #isrChecks: PeriodicTask;
   #scrub: PeriodicTask | undefined;
@@ -197,21 +206,31 @@ export class Replicas {
     return ids;
   }
 
+  get withdrawal(): Withdrawal {
+    return this.#withdrawal;
+  }
+
   /**
-   * Makes the clients that are already waiting notice a withdrawal, and unloads or reloads the coordinators. The leader
-   * states are kept, because the broker may resume in the same leader epochs.
+   * Starts or ends a withdrawal: fails the requests that are waiting, and unloads or reloads the coordinators. The
+   * leader states are kept, because the broker may resume in the same leader epochs.
    */
-  onWithdrawalChanged({ isWithdrawn }: { readonly isWithdrawn: boolean }): void {
+  withdraw(withdrawal: Withdrawal): void {
+    this.#withdrawal = withdrawal;
     this.#work.addEach([...this.#table], (replica) => {
+      const wasUnloaded = this.#unloaded.delete(replica);
       if (replica.role !== 'leader') return;
       const led = ledBy(replica, replica.leaderEpoch);
-      for (const listener of this.#listeners) {
-        if (isWithdrawn) listener.onResigned(led);
-        else listener.onElected(led);
-      }
-      if (isWithdrawn) replica.onWithdrawn();
+      if (this.#isWithdrawn(replica)) {
+        this.#unloaded.add(replica);
+        for (const listener of this.#listeners) listener.onResigned(led);
+        replica.onWithdrawn();
+      } else if (wasUnloaded) for (const listener of this.#listeners) listener.onElected(led);
     });
     this.#work.run();
+  }
+
+  #isWithdrawn(replica: Replica): boolean {
+    return this.#withdrawal === 'all' || (this.#withdrawal === 'replicated' && replica.inSyncReplicas.length > 1);
   }
 
   addLeadershipListener(listener: LeadershipListener): void {
@@ -319,7 +338,7 @@ export class Replicas {
     const { settings, brokerEpoch, mayLead = () => true } = this.#deps;
     const { topic, topicId, partition } = assignedPartition;
     const log = this.#logs.open(assignedPartition, { mayJoin: this.degraded.mayJoin(assignedPartition) });
-    return new Replica({
+    const replica: Replica = new Replica({
       topic,
       topicId,
       partition,
@@ -328,11 +347,12 @@ export class Replicas {
       core: {
         localId: settings.nodeId,
         localEpoch: brokerEpoch,
-        mayLead,
+        mayLead: () => mayLead() && !this.#isWithdrawn(replica),
         brokers: brokersOfPartition(this.#brokers, { image: () => this.#image, topicId, partition }),
         replicaLagTimeMaxMs: settings.current['replica.lag.time.max.ms'],
       },
     });
+    return replica;
   }
 
   #remove(replica: Replica | undefined): void {

@@ -206,8 +206,13 @@ export class StandaloneBroker {
     if (api.key !== BrokerHeartbeat.key) return { errorCode: 0, directories: [] };
     const heartbeat = request as HeartbeatRequest;
     this.heartbeats.push(heartbeat);
-    const { isCaughtUp = true, isFenced = false, shouldShutDown = false } = this.onHeartbeat(heartbeat);
-    return { errorCode: 0, isCaughtUp, isFenced, shouldShutDown };
+    const {
+      isCaughtUp = true,
+      isFenced = false,
+      shouldShutDown = false,
+      isSuperseded = false,
+    } = this.onHeartbeat(heartbeat);
+    return { errorCode: 0, isCaughtUp, isFenced, shouldShutDown, isSuperseded };
   }
 }
 

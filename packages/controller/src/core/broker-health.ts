@@ -69,7 +69,8 @@ export class BrokerHealth {
     const metadataBacklog = previous?.metadataBacklog ?? new Backlog();
     metadataBacklog.sample(metadataOffset, metadataEndOffset, time);
     const unresponsiveSince = listedSince(progress.unresponsiveLeaders, previous?.unresponsiveSince, clock);
-    const onlySlow = progress.slowBrokers.length === 1 ? progress.slowBrokers : [];
+    // A busy machine delays processes unevenly, so its reports do not single out a node.
+    const onlySlow = progress.slowBrokers.length === 1 && !progress.eventLoopBusy ? progress.slowBrokers : [];
     const onlySlowSince = listedSince(onlySlow, previous?.onlySlowSince, now);
     const history = { metadataBacklog, time, unresponsiveSince, onlySlowSince };
     this.#reports.set(id, { ...progress, ...history, brokerEpoch: epoch, receivedAt: now, metadataOffset });
@@ -137,6 +138,12 @@ export class BrokerHealth {
     return witnesses.length > peers.length / 2;
   }
 
+  /** Returns true if the broker is demoted, and may not have applied the records that moved its leaderships. */
+  isSuperseded(broker: BrokerImage, now: Millis): boolean {
+    const report = this.#reportOf(broker, now);
+    return broker.demotion !== Demotion.NONE && report !== undefined && lagsOnMetadata(report);
+  }
+
   /** Returns true if this broker alone has delayed one of `peers` for longer than self-healing should take. */
   keepsDelaying(brokerId: number, peers: readonly BrokerImage[], now: Millis): boolean {
     return peers.some((peer) => {
@@ -201,7 +208,11 @@ export class BrokerHealth {
 }
 
 /** Returns the time since which each of `ids` has been listed, given those times for the previous list. */
-function listedSince(ids: readonly number[], before: ReadonlyMap<number, Millis> | undefined, now: Millis): ReadonlyMap<number, Millis> {
+function listedSince(
+  ids: readonly number[],
+  before: ReadonlyMap<number, Millis> | undefined,
+  now: Millis,
+): ReadonlyMap<number, Millis> {
   return new Map(ids.map((id) => [id, before?.get(id) ?? now]));
 }
 

@@ -37,6 +37,8 @@ export const BrokerHeartbeat = api('BrokerHeartbeat', {
     isCaughtUp: boolean({ default: false }),
     isFenced: boolean({ default: true }),
     shouldShutDown: boolean(),
+    // True if the broker is demoted, and its metadata is too stale to show that. This field is specific to Tidelog.
+    isSuperseded: boolean({ default: false, tag: 10_000 }),
   },
 });
 

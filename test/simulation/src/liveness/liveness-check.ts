@@ -135,8 +135,12 @@ export class LivenessCheck {
   #checkFormerLeader({ id, node, isPaused }: SimNode, during: string): void {
     if (isPaused) return;
     for (const { partition } of this.#redundantPartitions()) {
-      const isReplaced = this.#cluster.scheduler.now - (this.#ledAt.get(`${partition} ${id}`) ?? 0) > this.#scenario.maxDowntimeMs;
-      if (isReplaced && node?.broker?.broker.replicas.get(loadTopic, partition)?.core.mayServe({ leaderOnly: true }) === true) {
+      const isReplaced =
+        this.#cluster.scheduler.now - (this.#ledAt.get(`${partition} ${id}`) ?? 0) > this.#scenario.maxDowntimeMs;
+      if (
+        isReplaced &&
+        node?.broker?.broker.replicas.get(loadTopic, partition)?.core.mayServe({ leaderOnly: true }) === true
+      ) {
         throw new Violation('former leader keeps its clients', `${loadTopic}-${partition} has two leaders ${during}`);
       }
     }
@@ -174,9 +178,9 @@ export class LivenessCheck {
     };
     record(quorum, this.#activeController()?.id);
     for (const { partition, leader } of this.#redundantPartitions()) {
- record(`${loadTopic}-${partition}`, leader);
- this.#ledAt.set(`${partition} ${leader}`, this.#cluster.scheduler.now);
-}
+      record(`${loadTopic}-${partition}`, leader);
+      this.#ledAt.set(`${partition} ${leader}`, this.#cluster.scheduler.now);
+    }
   }
 
   /** Returns the partitions of the load topic that are designed to accept writes without one of their replicas. */

@@ -12,7 +12,10 @@
  */
 export type FollowerView = 'listed' | 'omitted' | 'closedPort' | 'silent';
 
-export function isIsolated(views: readonly FollowerView[], { hasSessionExpired }: { hasSessionExpired: boolean }): boolean {
+export function isIsolated(
+  views: readonly FollowerView[],
+  { hasSessionExpired }: { hasSessionExpired: boolean },
+): boolean {
   const count = (wanted: FollowerView): number => views.filter((view) => view === wanted).length;
   if (count('omitted') > count('listed')) return true;
   return hasSessionExpired && views.length > 0 && count('silent') === views.length;

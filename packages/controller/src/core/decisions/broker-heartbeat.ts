@@ -76,6 +76,7 @@ export function decideBrokerHeartbeat(
     isCaughtUp: isCaughtUp(context, request, broker),
     isFenced: next === 'FENCED' || next === 'SHUTDOWN_NOW',
     shouldShutDown: next === 'SHUTDOWN_NOW',
+    ...(context.sessions.health.isSuperseded(broker, context.now) && { isSuperseded: true }),
   });
   return {
     records: decided,
@@ -88,7 +89,7 @@ export function decideBrokerHeartbeat(
 
 function responseOf(
   errorCode: ErrorCode,
-  outcome: Pick<BrokerHeartbeatResponse, 'isCaughtUp' | 'isFenced' | 'shouldShutDown'>,
+  outcome: Pick<BrokerHeartbeatResponse, 'isCaughtUp' | 'isFenced' | 'shouldShutDown' | 'isSuperseded'>,
 ): BrokerHeartbeatResponse {
   return { errorCode, ...outcome };
 }

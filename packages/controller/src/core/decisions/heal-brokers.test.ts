@@ -299,8 +299,10 @@ describe('stale metadata', () => {
   it.each([[[1]], [[1, 2]]])('only demotes a broker that a partition with the replicas %j needs', (replicas) => {
     const cluster = new Cluster();
     cluster.createTopic('needy', { assignments: [replicas], configs: { 'min.insync.replicas': `${replicas.length}` } });
-    cluster.run(60, { ...firstRecovered, 1: appendRecord(cluster) });
+    const stale = appendRecord(cluster);
+    cluster.run(60, { ...firstRecovered, 1: stale });
     expect([cluster.demotions[0], isFenced(cluster), cluster.leaders]).toEqual([METADATA_STALLED, false, [2, 2, 3]]);
+    expect([cluster.heartbeat(1, stale).isSuperseded, cluster.heartbeat(1).isSuperseded]).toEqual([true, undefined]);
   });
 
   it('is not a fault if only a minority of the brokers has the record', () => {
