@@ -201,7 +201,7 @@ export class ProgressMonitor {
     const { logger, settings } = this.#deps;
     if (this.#report.diskStalled && !before.diskStalled) {
       const timeoutMs = settings.current['self.healing.timeout.ms'];
-      const stalled = [...this.#delays.writes].filter(([, { ageMs }]) => ageMs >= timeoutMs);
+      const stalled = [...this.#delays.writes].filter(([, { ageMs }]) => ageMs >= timeoutMs / 2);
       const partitions = stalled.slice(0, 10).map(([{ topic, partition }]) => `${topic}-${partition}`);
       if (stalled.length === 0) logger.error({}, 'out of file descriptors. Raise the open file limit (ulimit -n)');
       else logger.error({ partitions }, 'the disk is not completing writes (self.healing.timeout.ms)');

@@ -59,3 +59,11 @@ test('an event loop is stalled after three long delays, but not after one pause 
   expect(stalledAfter([600_000], 500)).toBe(false);
   expect(stalledAfter([1000, 1000, 1000, 1000], 8000)).toBe(false);
 });
+
+test('a write delay just below the timeout is a fault if it recurs', () => {
+  const summary = new ProgressSummary(1);
+  const isStalled = (now: number, delayMs: number): boolean =>
+    reportOf(() => summary.addWrite(delayMs), { summary, now }).diskStalled;
+  expect([isStalled(3000, 3000), isStalled(3500, 3500), isStalled(7000, 2500)]).toEqual([false, false, false]);
+  expect([isStalled(7500, 3000), isStalled(60_000, 3000)]).toEqual([true, false]);
+});

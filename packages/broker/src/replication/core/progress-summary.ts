@@ -17,6 +17,8 @@ export const emptyProgressReport: ProgressReport = {
 };
 
 const stallsPerFault = 3;
+/** The fraction of the timeout from which a write delay is a fault if it recurs. */
+const longWrite = 0.75;
 
 interface FollowerSample {
   readonly lagMs: Millis;
@@ -31,6 +33,8 @@ export class ProgressSummary {
   #busyAt: Millis = -Infinity;
   /** The current series of event loop stalls, which ends after two timeouts without one. */
   #stalls = { count: 0, latestAt: -Infinity };
+  /** The current series of long write delays, which ends in the same way. */
+  #longWrites = { firstAt: -Infinity, latestAt: -Infinity };
   // The remaining fields describe only the current check.
   readonly #unresponsive = new Set<number>();
   readonly #lagging = new Set<number>();
@@ -58,7 +62,12 @@ export class ProgressSummary {
   /** Adds the time for which an append has waited for the disk, or for which no file could be opened. */
   addWrite(delayMs: Millis): void {
     this.#noteDelay(this.#localId, delayMs);
-    this.#diskStalled ||= delayMs >= this.#time.timeoutMs;
+    const { now, timeoutMs } = this.#time;
+    if (delayMs < longWrite * timeoutMs) return;
+    const firstAt = this.#isRecent(this.#longWrites.latestAt) ? this.#longWrites.firstAt : now;
+    this.#longWrites = { firstAt, latestAt: now };
+    const hasRecurred = now - delayMs >= firstAt;
+    this.#diskStalled ||= delayMs >= timeoutMs || hasRecurred;
   }
 
   /** Adds a leader whose Fetch response is overdue by `delayMs`. */
