@@ -3,7 +3,7 @@ import { Controller } from '@tidelog/controller';
 import type { ProgressReport } from '@tidelog/protocol';
 import { RaftCore } from '@tidelog/raft';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
-import { onceSeen, redefine, wrap, type Mutation } from '../mutating.ts';
+import { onceSeen, redefine, together, wrap, type Mutation } from '../mutating.ts';
 import { directedRun, scenarioNamed } from './partial-faults.ts';
 
 const unavailable = ['unavailable during a fault'];
@@ -105,13 +105,17 @@ const silentBrokersFenced: Mutation = {
 const stalledControllerKept: Mutation = {
   name: 'a quorum leader with a stalled disk does not resign',
   breaks: unavailable,
-  ...during('hung disks on the controller'),
-  apply: () =>
-    wrap(RaftCore.prototype, 'step', (original) => {
-      return function step(this: RaftCore, input, now, out): void {
-        if (input.kind !== 'diskStalled') original.call(this, input, now, out);
-      };
-    }),
+  ...during('hung writes on the controller'),
+  apply: (cluster) =>
+    together(
+      // The controller would otherwise resign later, because its node delays the other brokers.
+      withSessions(({ health }) => (health.keepsDelaying = () => false))(cluster),
+      wrap(RaftCore.prototype, 'step', (original) => {
+        return function step(this: RaftCore, input, now, out): void {
+          if (input.kind !== 'diskStalled') original.call(this, input, now, out);
+        };
+      }),
+    ),
 };
 
 const isolatedLeaderKept: Mutation = {

@@ -161,6 +161,13 @@ const unreachableListener = drop('inbound', requests(brokerPort));
 const staleMetadata = drop('both', responses(controllerPort, Fetch));
 const hungDisks = slowDevice('disks', { deviceMs: Infinity });
 
+/** Brief stalls make the node switch to asynchronous writes. These then hang, so appends miss even the page cache. */
+const hungWrites: PartialFault = (cluster, node) => {
+  const hang = slowDevice('disks', { deviceMs: Infinity, blocksWrites: false });
+  cluster.scheduler.after(1500, undefined, 'nemesis', () => void hang(cluster, node));
+  return slowDevice('disks', { deviceMs: 400, blocksWrites: true })(cluster, node);
+};
+
 const partialFaults: Readonly<Record<string, PartialFault>> = {
   'inbound links cut': impair('inbound', (link) => link.cut()),
   'outbound links cut': impair('outbound', (link) => link.cut()),
@@ -186,6 +193,7 @@ const partialFaults: Readonly<Record<string, PartialFault>> = {
   'hung data disk': slowDevice('data disk', { deviceMs: Infinity }),
   'hung metadata disk': slowDevice('metadata disk', { deviceMs: Infinity }),
   'hung disks': hungDisks,
+  'hung writes': hungWrites,
   'blocking appends': slowDevice('data disk', { deviceMs: 2000, blocksWrites: true }),
   'frozen file systems': slowDevice('disks', { deviceMs: Infinity, blocksWrites: true }),
   'full data disk': diskErrors('data disk', fill),
