@@ -1,5 +1,5 @@
 /**
- * Finds the followers that block commits and should go on probation before replica.lag.time.max.ms has passed.
+ * Finds the followers that block commits and need a probation before replica.lag.time.max.ms has passed.
  *
  * A follower's lag alone does not show that the follower is at fault: the leader may be unreachable, or all brokers may
  * be overloaded. The leader therefore needs a witness, which is another ISR member that has kept up and has records

@@ -56,7 +56,7 @@ export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
 }
 
 /**
- * Returns true if self-healing fails to work around the broker on the active controller's own node. The node's fault may
+ * Returns true if self-healing fails to work around the broker on this controller's own node. The node's fault may
  * also keep the other brokers' accusations and ISR changes from reaching this controller.
  */
 export function isOwnBrokerUnhealed({ image, sessions, now }: DecisionContext, nodeId: number): boolean {
