@@ -154,14 +154,15 @@ export class BrokerLifecycle {
 
   #perform(effect: LifecycleEffect): void {
     if (effect.kind === 'changed') return this.#deps.onChange(effect.state, effect.detail);
-    const sent = effect.kind === 'sendRegistration' ? this.#register() : this.#heartbeat(effect);
-    void sent.then((input) => {
-      this.#driver.submit(input);
-      if (effect.kind !== 'sendHeartbeat') return;
-      // The driver applies the input at the end of this event loop iteration.
-      const { world, onHeartbeat } = this.#deps;
-      world.timers.endOfTurn(() => onHeartbeat?.({ hasSucceeded: input.kind === 'heartbeatCompleted' }));
-    });
+    if (effect.kind === 'sendRegistration') void this.#register().then((input) => this.#driver.submit(input));
+    else void this.#heartbeat(effect).then((input) => this.#onHeartbeatEnded(input));
+  }
+
+  #onHeartbeatEnded(input: LifecycleInput): void {
+    const { world, onHeartbeat } = this.#deps;
+    this.#driver.submit(input);
+    // The driver applies the input at the end of this event loop iteration.
+    world.timers.endOfTurn(() => onHeartbeat?.({ hasSucceeded: input.kind === 'heartbeatCompleted' }));
   }
 
   async #register(): Promise<LifecycleInput> {
