@@ -30,14 +30,22 @@ function runInside({ node, links }: Target, command: string, input = ''): void {
   execFileSync(program, args, { input });
 }
 
-/** Silently drops the packets from and to other nodes that match these nftables expressions. */
-function drop(rules: { readonly inbound?: string; readonly outbound?: string; readonly peers?: number }): PartialFault {
+interface FirewallRules {
+  /** An nftables expression that matches packets from other nodes. */
+  readonly inbound?: string;
+  readonly outbound?: string;
+  /** The number of other nodes to which the rules apply. Defaults to all. */
+  readonly peers?: number;
+}
+
+/** Drops the matching packets, silently by default. */
+function drop(rules: FirewallRules, verdict = 'drop'): PartialFault {
   return {
     inject(target) {
       const interfaces = target.links.peerInterfacesOf(target.node.nodeId).slice(0, rules.peers);
       const names = `{ ${interfaces.map((name) => `"${name}"`).join(', ')} }`;
       const chain = (hook: string, selector: string, match: string | undefined): string => {
-        const rule = match === undefined ? '' : `${selector} ${names} ${match} drop;`;
+        const rule = match === undefined ? '' : `${selector} ${names} ${match} ${verdict};`;
         return `chain ${hook}_faults { type filter hook ${hook} priority 0; ${rule} }`;
       };
       const chains = [chain('input', 'iifname', rules.inbound), chain('output', 'oifname', rules.outbound)];
@@ -136,6 +144,7 @@ export const partialFaults: Readonly<Record<string, PartialFault>> = {
   'link to one peer cut': drop({ inbound: everything, outbound: everything, peers: 1 }),
   'inbound connections lost': drop({ inbound: toListeners }),
   'outbound connections lost': drop({ outbound: toListeners }),
+  'all connections rejected': drop({ inbound: toListeners, outbound: toListeners }, 'reject with tcp reset'),
   'broker listener unreachable': drop({ inbound: `tcp dport ${brokerPort}` }),
   'broker listeners of peers unreachable': drop({ outbound: `tcp dport ${brokerPort}` }),
   'broker listener responses lost': drop({ outbound: `tcp sport ${brokerPort} tcp flags & psh == psh` }),
