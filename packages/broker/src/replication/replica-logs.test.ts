@@ -209,7 +209,7 @@ async function moveToSecond(logs: ReplicaLogs): Promise<void> {
   const { moves } = must(store);
   const moved = new Promise<PartitionLog>((resolve) => (moves.onMoved = resolve));
   moves.start();
-  moves.request({ topic: 'events', partition: 0 }, `${root}/b`);
+  await moves.request({ topic: 'events', partition: 0 }, `${root}/b`);
   logs.onMoved(await moved, emptyMetadataImage);
 }
 

@@ -157,7 +157,7 @@ test('a move to another log directory does not wait for a throttled cleaner', as
   const cleaned = store.cleaner.cleanFilthiest();
   await world.settle();
   store.moves.start();
-  store.moves.request({ topic: 't', partition: 0 }, '/b');
+  await store.moves.request({ topic: 't', partition: 0 }, '/b');
   for (let seconds = 0; seconds < 30; seconds++) await world.advance(1000);
   expect(log.path).toBe('/b/t-0');
   expect(await cleaned).toBe(false);

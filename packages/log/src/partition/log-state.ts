@@ -54,6 +54,7 @@ export class LogState {
   #directory: DirectoryHealth;
   #formerDirectory: DirectoryHealth | undefined;
   #path: string;
+  #pathBeforeRename: string | undefined;
   #producers = new Producers();
 
   constructor(identity: LogIdentity, config: LogConfig, context: LogContext, directory: DirectoryHealth) {
@@ -98,6 +99,11 @@ export class LogState {
 
   get path(): string {
     return this.#path;
+  }
+
+  /** Like `path`, but without the effect of a rename that is still queued. */
+  get pathOnDisk(): string {
+    return this.#pathBeforeRename ?? this.#path;
   }
 
   get producers(): Producers {
@@ -179,6 +185,18 @@ export class LogState {
     assert(!this.maintenance.isCleaning, 'cannot switch the directory of a log during a cleaning');
     this.#formerDirectory = this.#directory;
     this.relocate(destination, path);
+  }
+
+  /** Gives the copy of a move the log's name. Operations that are queued from now on run after the rename. */
+  renameCopy(): void {
+    const from = this.#path;
+    const to = `${this.#directory.path}/${this.name}`;
+    this.#pathBeforeRename = from;
+    this.files.commit(async () => {
+      await this.context.world.disk.renameAsync(from, to);
+      this.#pathBeforeRename = undefined;
+    });
+    this.relocate(this.#directory, to);
   }
 
   /** Ends the switch once it is durable. */

@@ -57,7 +57,7 @@ test('a log keeps its remote part when it moves to another directory', async () 
   const { fixture, log } = await openWithLocalDeletion({ directories: ['/a', '/b'] });
   fixture.store.moves.start();
   const moved = new Promise((resolve) => (fixture.store.moves.onMoved = resolve));
-  fixture.store.moves.request(log, '/b');
+  await fixture.store.moves.request(log, '/b');
   await fixture.world.run(moved);
   expect(log.path).toBe('/b/t-0');
   expect(stateOf(await fixture.restart())).toEqual(afterDeletion);

@@ -17,6 +17,7 @@ import type { LogState } from '../partition/log-state.ts';
 import { toOfflineError, type DirectoryHealth } from '../shared/directory-health.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { LogCopy } from './log-copy.ts';
+import type { LogRemover } from './log-remover.ts';
 import type { OpenLog } from './store-loader.ts';
 
 export interface MoveProgress {
@@ -44,9 +45,12 @@ export class LogMove {
   readonly throttler: Throttler;
   readonly #name: Omit<MoveDirectory, 'kind'>;
   readonly #stopping = new AbortController();
+  readonly #remover: LogRemover;
   #copy: LogCopy | undefined;
+  #created: Promise<unknown> | undefined;
 
-  constructor(open: OpenLog, destination: DirectoryHealth, moveId: string) {
+  constructor(open: OpenLog, destination: DirectoryHealth, moveId: string, remover: LogRemover) {
+    this.#remover = remover;
     this.open = open;
     this.destination = destination;
     this.#name = { ...open.state.identity, moveId };
@@ -62,6 +66,27 @@ export class LogMove {
     };
   }
 
+  /** Creates the directory of the copy, from which a restart resumes the move. Rejects with DiskError. */
+  create(): Promise<void> {
+    const created = this.open.state.context.world.disk.makeDirectoryAsync(this.futurePath);
+    this.#created = created.catch(() => this.stop());
+    return created;
+  }
+
+  /** Deletes the copy. It is renamed first, so that a restart during the slow removal does not resume the move. */
+  async discard(): Promise<void> {
+    await this.#created;
+    if (this.destination.offline !== undefined) return;
+    let path = this.futurePath.replace(/future$/, 'delete');
+    try {
+      await this.open.state.context.world.disk.renameAsync(this.futurePath, path);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      path = this.futurePath;
+    }
+    this.#remover.remove(path);
+  }
+
   /**
    * Resolves when the log has left its directory (see `movedPath`) or the move has been stopped. Rejects with
    * DiskError or LogOfflineError if the copy fails, which leaves the log unchanged.
@@ -72,6 +97,8 @@ export class LogMove {
     using move = await state.maintenance.acquireForMove(this.#stopping.signal);
     if (move === undefined) return;
     try {
+      await this.#created;
+      await this.#remover.whenNameIsFree(this.destination, state.name);
       this.#check();
       const copy = new LogCopy(state, this.futurePath, await disk.listAsync(this.futurePath));
       this.#copy = copy;
@@ -159,20 +186,19 @@ export class LogMove {
     const { destination } = this;
     const source = state.directory;
     const movedPath = `${source.path}/${moveDirectoryName({ ...this.#name, kind: 'moved' })}`;
-    disk.rename(state.path, movedPath);
     this.movedPath = movedPath;
+    // The copy is complete only until this method yields, so the log switches before the source is renamed.
     state.beginMove(destination, this.futurePath);
+    try {
+      await this.#remover.vacate(source, state.name, movedPath);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      return this.#fail(source, error, { isRetriable: error.isResourceExhausted });
+    }
     if (!(await this.#complete(source, () => disk.syncDirectory(source.path)))) return;
-    if (!(await this.#complete(destination, () => destination.saveCheckpoints?.()))) return;
-    const rename = async (): Promise<void> => {
-      // Queued operations use the old paths.
-      while (!state.files.isIdle) await state.files.settled();
-      if (!state.status.isOnline) return;
-      const path = `${destination.path}/${state.name}`;
-      disk.rename(this.futurePath, path);
-      state.relocate(destination, path);
-    };
-    if (!(await this.#complete(destination, rename))) return;
+    if (!(await this.#complete(destination, () => destination.saveCheckpoints?.())) || !state.status.isOnline) return;
+    state.renameCopy();
+    if (!(await this.#complete(destination, () => state.files.settled()))) return;
     if (!(await this.#complete(destination, () => disk.syncDirectory(destination.path)))) return;
     state.endMove();
   }
@@ -190,18 +216,19 @@ export class LogMove {
         const isSync = error.path === directory.path;
         const isRetriable = isSync ? error.code === 'EMFILE' : error.isResourceExhausted;
         if (isRetriable && !this.throttler.stopped) await this.#backOff();
-        else this.#fail(directory, toOfflineError(error, 'moving a log at'), { isRetriable });
+        else this.#fail(directory, error, { isRetriable });
       }
     }
     return false;
   }
 
-  #fail(directory: DirectoryHealth, error: LogOfflineError, { isRetriable }: { readonly isRetriable: boolean }): void {
+  #fail(directory: DirectoryHealth, cause: DiskError, { isRetriable }: { readonly isRetriable: boolean }): void {
     const { state } = this.open;
-    if (isRetriable) return state.status.fail(error);
+    const error = toOfflineError(cause, 'moving a log at');
     // The log belongs to the directory that failed. Its files are not used again, so their path does not matter.
     if (!state.status.isClosed) state.relocate(directory, state.path);
-    state.status.failDirectory(directory, error);
+    if (isRetriable) state.status.fail(error);
+    else state.status.failDirectory(directory, error);
   }
 }
 

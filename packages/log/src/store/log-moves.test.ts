@@ -1,4 +1,4 @@
-import type { DiskErrorCode, MemoryDisk } from '@tidelog/core';
+import { DiskError, type DiskErrorCode, type MemoryDisk } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import type { PartitionLog } from '../partition/partition-log.ts';
@@ -110,7 +110,7 @@ class Moving {
 test('a log moves while it is written to, and its original is deleted once the new directory is assigned', async () => {
   const moving = await Moving.open();
   const source = moving.log.directoryId;
-  expect(moving.moves.request(partition, '/b/')).toBe(ErrorCode.NONE);
+  expect(await moving.moves.request(partition, '/b/')).toBe(ErrorCode.NONE);
   expect(moving.moves.futureLogs()).toMatchObject([{ ...partition, sizeInBytes: 0, offsetLag: 5 }]);
   await moving.finish({ appendEvery: 8 });
   expect(moving.log.path).toBe('/b/t-0');
@@ -140,7 +140,7 @@ async function moveUntilFault(
   let hasMoved = false;
   moving.disk.fault = (_, path) => (operations++ >= at ? fail(path) : undefined);
   moving.moves.onMoved = () => (hasMoved = true);
-  moving.moves.request(partition, '/b');
+  await moving.moves.request(partition, '/b');
   await moving.until(() => hasMoved || operations > at, { appendEvery: 40 });
   return operations > at;
 }
@@ -210,7 +210,7 @@ test.each(['ENOSPC', 'EMFILE'] as const)('%s in the destination at any point lea
       const canFail = code === 'EMFILE' ? operation === 'open' : operation === 'write' || operation === 'name';
       return canFail && path.startsWith('/b') && operations++ === at ? code : undefined;
     };
-    moving.moves.request(partition, '/b');
+    await moving.moves.request(partition, '/b');
     await moving.until(() => moving.moves.futureLogs().length === 0);
     moving.put();
     await moving.until(
@@ -233,7 +233,7 @@ test('the copy follows truncation, retention and epoch changes at any point of t
     moving.put();
     moving.put();
     moving.moves.onMoved = () => (hasMoved = true);
-    moving.moves.request(partition, '/b');
+    await moving.moves.request(partition, '/b');
     let steps = 0;
     await moving.until(() => steps++ === delay);
     const wasLate: boolean = hasMoved;
@@ -257,7 +257,7 @@ test('deleting the log at any point of the move leaves nothing behind', async ()
     const { world, store } = moving.fixture;
     const moved = vi.fn<() => void>();
     moving.moves.onMoved = moved;
-    moving.moves.request(partition, '/b');
+    await moving.moves.request(partition, '/b');
     let steps = 0;
     await moving.until(() => steps++ === delay);
     await world.run(store.delete('t', 0));
@@ -277,7 +277,7 @@ test('a throttled move proceeds at the configured rate, restarts after a shutdow
     for (let ms = 0; ms < 3000; ms += 100) await fixture.world.advance(100);
   };
   moving.moves.setRate(100);
-  moving.moves.request(partition, '/b');
+  await moving.moves.request(partition, '/b');
   await startSlowly();
   expect(moving.moves.futureLogs()).toMatchObject([
     { sizeInBytes: moving.log.segments()[0]?.sizeInBytes, offsetLag: 3 },
@@ -285,10 +285,10 @@ test('a throttled move proceeds at the configured rate, restarts after a shutdow
   moving.log = await fixture.restart();
   await startSlowly();
   expect(moving.names('/b')).toEqual(['t-0-future']);
-  expect(moving.moves.request(partition, '/a')).toBe(ErrorCode.NONE);
+  expect(await moving.moves.request(partition, '/a')).toBe(ErrorCode.NONE);
   await fixture.world.settle();
   expect([moving.moves.futureLogs(), moving.names('/b')]).toEqual([[], []]);
-  moving.moves.request(partition, '/b');
+  await moving.moves.request(partition, '/b');
   await startSlowly();
   moving.moves.setRate(Infinity);
   await moving.finish();
@@ -297,18 +297,61 @@ test('a throttled move proceeds at the configured rate, restarts after a shutdow
 
 test('invalid destinations are rejected, and a new log is created in the requested one', async () => {
   const { fixture, moves, log } = await Moving.open({ directories: ['/a', '/b', '/meta'], explicitOnly: ['/meta'] });
-  expect([moves.request(partition, '/c'), moves.request(partition, '/meta')]).toEqual([
+  expect([await moves.request(partition, '/c'), await moves.request(partition, '/meta')]).toEqual([
     ErrorCode.LOG_DIR_NOT_FOUND,
     ErrorCode.LOG_DIR_NOT_FOUND,
   ]);
-  expect(moves.request({ topic: 't', partition: 1 }, '/a')).toBe(ErrorCode.REPLICA_NOT_AVAILABLE);
+  expect(await moves.request({ topic: 't', partition: 1 }, '/a')).toBe(ErrorCode.REPLICA_NOT_AVAILABLE);
   expect(fixture.log(1).path).toBe('/a/t-1');
   const long = { topic: 'x'.repeat(249), partition: 0 };
   fixture.store.create({ ...long, topicId: log.topicId, config: log.config });
-  expect(moves.request(long, '/a')).toBe(ErrorCode.INVALID_TOPIC_EXCEPTION);
+  expect(await moves.request(long, '/a')).toBe(ErrorCode.INVALID_TOPIC_EXCEPTION);
   fixture.store.logDirs.cordon(['*']);
-  expect([moves.request(partition, '/b'), moves.request(partition, '/a')]).toEqual([
+  expect([await moves.request(partition, '/b'), await moves.request(partition, '/a')]).toEqual([
     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
     ErrorCode.NONE,
   ]);
+});
+
+/** Starts a move, and makes the rename of its source or its copy fail with ENOSPC until the result is called. */
+async function moveUntilRename(moving: Moving, suffix: string): Promise<() => Promise<void>> {
+  const { disk, fixture } = moving;
+  const rename = disk.renameAsync.bind(disk);
+  let hasFailed = false;
+  const spy = vi.spyOn(disk, 'renameAsync').mockImplementation((from, to) => {
+    if (!to.endsWith(suffix)) return rename(from, to);
+    hasFailed = true;
+    return Promise.reject(new DiskError('ENOSPC', from));
+  });
+  await moving.moves.request(partition, '/b');
+  await moving.until(() => hasFailed);
+  return async () => {
+    await fixture.world.settle();
+    spy.mockRestore();
+    for (let i = 0; i < 5; i++) await fixture.world.advance(1000);
+  };
+}
+
+test.each(['-moved', '/b/t-0'])('changes during a delayed rename to %s reach the destination', async (suffix) => {
+  const moving = await Moving.open();
+  const resume = await moveUntilRename(moving, suffix);
+  moving.log.assignEpoch(5, 6);
+  moving.fixture.leaderEpoch = 5;
+  moving.put();
+  await resume();
+  moving.log = await moving.fixture.restart();
+  await moving.expectRecordsUpTo(7);
+  expect([moving.log.path, moving.log.epochAt(6)]).toEqual(['/b/t-0', 5]);
+});
+
+test.each(['-moved', '/b/t-0'])('a log recreated during a delayed rename to %s keeps its files', async (suffix) => {
+  const moving = await Moving.open({ config: { fileDeleteDelayMs: 0 } });
+  const { fixture } = moving;
+  const resume = await moveUntilRename(moving, suffix);
+  const deleted = fixture.store.delete('t', 0);
+  fixture.append(fixture.log(), batch(['new']));
+  await resume();
+  await deleted;
+  expect([moving.names('/a'), moving.names('/b'), fixture.store.logDirs.hasOffline]).toEqual([['t-0'], [], false]);
+  expect((await fixture.restart()).logEndOffset).toBe(1);
 });

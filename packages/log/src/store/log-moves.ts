@@ -65,6 +65,7 @@ export class LogMoves {
   readonly #originals = new Map<string, string[]>();
   /** The directories that were requested for logs that do not exist yet. */
   readonly #preferred = new Map<string, DirectoryHealth>();
+  readonly #discards = new Set<Promise<void>>();
   #current: LogMove | undefined;
   #running: Promise<void> = Promise.resolve();
   #bytesPerSecond = Infinity;
@@ -100,8 +101,8 @@ export class LogMoves {
    * that only cancels the earlier request. If the log does not exist, returns REPLICA_NOT_AVAILABLE and remembers the
    * directory for its creation.
    */
-  request(partition: TopicPartition, path: string): ErrorCode {
-    const { directories, logs, context } = this.#options;
+  async request(partition: TopicPartition, path: string): Promise<ErrorCode> {
+    const { directories, logs, context, remover } = this.#options;
     const name = partitionDirectoryName(partition);
     if (!directories.has(path)) return ErrorCode.LOG_DIR_NOT_FOUND;
     const destination = directories.forReplicas.find((one) => isSamePath(one.path, path));
@@ -120,18 +121,20 @@ export class LogMoves {
       this.#preferred.set(name, destination);
       return ErrorCode.REPLICA_NOT_AVAILABLE;
     }
-    const move = new LogMove(open, destination, context.world.random.bytes(16).toString('hex'));
+    const move = new LogMove(open, destination, context.world.random.bytes(16).toString('hex'), remover);
     if (move.futurePath.length - destination.path.length - 1 > maxNameBytes) return ErrorCode.INVALID_TOPIC_EXCEPTION;
-    try {
-      context.world.disk.makeDirectory(move.futurePath);
-    } catch (error) {
-      this.#onFailed(move, error);
-      return ErrorCode.KAFKA_STORAGE_ERROR;
-    }
+    const created = move.create();
     this.#cancel(earlier);
     this.#moves.set(name, move);
     this.#runNext();
-    return ErrorCode.NONE;
+    try {
+      await created;
+      return ErrorCode.NONE;
+    } catch (error) {
+      this.#onFailed(move, error);
+      if (this.#moves.get(name) === move) this.#cancel(move);
+      return ErrorCode.KAFKA_STORAGE_ERROR;
+    }
   }
 
   futureLogs(): FutureLog[] {
@@ -173,7 +176,7 @@ export class LogMoves {
   /** Undoes the half-finished switches that were found at startup, and queues the unfinished moves again. */
   async recover(found: readonly FoundMoveDirectory[]): Promise<void> {
     if (found.length === 0) return;
-    const { directories, context, logs } = this.#options;
+    const { directories, context, logs, remover } = this.#options;
     // The previous process may have died before a rename was durable. Everything below relies on the names it sees.
     for (const health of directories.all) await attempt(health, () => context.world.disk.syncDirectory(health.path));
     const futures = found.filter(({ kind }) => kind === 'future');
@@ -185,8 +188,8 @@ export class LogMoves {
       const name = partitionDirectoryName(future);
       const open = logs.get(name);
       if (open !== undefined && open.state.directory !== future.health && !this.#moves.has(name)) {
-        this.#moves.set(name, new LogMove(open, future.health, future.moveId));
-      } else if (open !== undefined || !directories.hasOffline) this.#options.remover.remove(pathOf(future));
+        this.#moves.set(name, new LogMove(open, future.health, future.moveId, remover));
+      } else if (open !== undefined || !directories.hasOffline) remover.remove(pathOf(future));
     }
   }
 
@@ -195,6 +198,7 @@ export class LogMoves {
     this.#state = 'closed';
     this.#current?.stop();
     await this.#running;
+    await Promise.all(this.#discards);
   }
 
   async #recoverOriginal(original: FoundMoveDirectory, { hasFuture }: { readonly hasFuture: boolean }): Promise<void> {
@@ -235,18 +239,9 @@ export class LogMoves {
     else if (move.movedPath === undefined) move.stop();
   }
 
-  /** Deletes the copy. It is renamed first, so that a restart during the slow removal does not resume the move. */
-  #discard({ futurePath, destination }: LogMove): void {
-    const { context, remover } = this.#options;
-    if (destination.offline !== undefined) return;
-    let path = futurePath.replace(/future$/, 'delete');
-    try {
-      context.world.disk.rename(futurePath, path);
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      path = futurePath;
-    }
-    remover.remove(path);
+  #discard(move: LogMove): void {
+    const discarded = move.discard().finally(() => this.#discards.delete(discarded));
+    this.#discards.add(discarded);
   }
 
   #runNext(): void {

@@ -1,5 +1,5 @@
 /**
- * Renames the directories of deleted and stray logs, and removes those of deleted logs asynchronously, one at a time. A
+ * Renames the directories of deleted, stray and moved logs, and removes directories asynchronously, one at a time. A
  * rename that fails for lack of disk space or file descriptors is retried. Until it succeeds, a new log with the same
  * name cannot create its files there, but the other logs in the directory keep working.
  */
@@ -26,7 +26,7 @@ export class LogRemover {
   /** In the order of the removals. A name can occur several times if logs are recreated and removed quickly. */
   readonly #pending = new Set<PendingRename>();
   /** The last pending rename of each name, by the path of its log directory and the name. */
-  readonly #lastByPath = new Map<string, PendingRename>();
+  readonly #lastByPath = new Map<string, Promise<void>>();
   #closed = false;
 
   constructor(context: LogContext, points: CleanPoints) {
@@ -41,33 +41,37 @@ export class LogRemover {
 
   /** Resolves when no log that has been removed so far has this name in the directory. Rejects with DiskError. */
   whenNameIsFree(directory: DirectoryHealth, name: string): Promise<void> {
-    return this.#lastByPath.get(`${directory.path}/${name}`)?.done ?? Promise.resolve();
+    return this.#lastByPath.get(`${directory.path}/${name}`) ?? Promise.resolve();
   }
 
   /** Renames the directory of a closed log. Resolves when that is durable. Rejects with LogOfflineError. */
   async move(state: LogState, path: string): Promise<void> {
-    const { directory, name } = state;
-    const key = `${directory.path}/${name}`;
-    const rename = async (earlier: Promise<void>): Promise<void> => {
-      await earlier;
-      await Promise.allSettled([state.files.settled()]);
-      if (state.hasDirectory) await this.#retry(state, () => this.#context.world.disk.renameAsync(state.path, path));
+    const { directory, formerDirectory, name } = state;
+    const { disk } = this.#context.world;
+    const vacated = formerDirectory === undefined ? [] : [this.whenNameIsFree(formerDirectory, name)];
+    const rename = async (): Promise<void> => {
+      await Promise.allSettled([state.files.settled(), ...vacated]);
+      if (state.hasDirectory) await this.#retry(directory, () => disk.renameAsync(state.pathOnDisk, path));
       this.#pending.delete(pending);
-      if (this.#lastByPath.get(key) === pending) this.#lastByPath.delete(key);
       directory.staleCheckpointEntries.add(name);
     };
-    const pending: PendingRename = { state, done: rename(this.whenNameIsFree(directory, name)) };
+    const pending: PendingRename = { state, done: this.#freeName(directory, name, rename) };
     this.#pending.add(pending);
-    this.#lastByPath.set(key, pending);
     try {
       await pending.done;
-      await this.#retry(state, async () => {
+      await this.#retry(directory, async () => {
         await this.#points.write(directory);
-        await this.#context.world.disk.syncDirectory(directory.path);
+        await disk.syncDirectory(directory.path);
       });
     } catch (error) {
       throw asOffline(error, state.path);
     }
+  }
+
+  /** Renames the directory that a log leaves behind when it moves, without syncing. Rejects with DiskError. */
+  vacate(directory: DirectoryHealth, name: string, path: string): Promise<void> {
+    const rename = (): Promise<void> => this.#context.world.disk.renameAsync(`${directory.path}/${name}`, path);
+    return this.#freeName(directory, name, () => this.#retry(directory, rename));
   }
 
   /** Removes a deleted log's directory in the background. After a failure, the next startup removes it. */
@@ -89,17 +93,31 @@ export class LogRemover {
     await this.#context.removals.run(() => Promise.resolve());
   }
 
+  /** Runs `rename` after the earlier renames of this name. The name is not free until it has succeeded. */
+  #freeName(directory: DirectoryHealth, name: string, rename: () => Promise<void>): Promise<void> {
+    const key = `${directory.path}/${name}`;
+    const run = async (): Promise<void> => {
+      await this.whenNameIsFree(directory, name);
+      await rename();
+      if (this.#lastByPath.get(key) === done) this.#lastByPath.delete(key);
+    };
+    const done = run();
+    this.#lastByPath.set(key, done);
+    return done;
+  }
+
   /** Runs a step, and retries it while resources are exhausted. Any other error takes the directory offline. */
-  async #retry({ path, directory }: LogState, step: () => Promise<void>): Promise<void> {
+  async #retry(directory: DirectoryHealth, step: () => Promise<void>): Promise<void> {
     const { world, logger } = this.#context;
     for (;;) {
       try {
         return await step();
       } catch (error) {
         if (!(error instanceof DiskError)) throw error;
+        const { path } = error;
         if (!error.isResourceExhausted) directory.takeOffline(asOffline(error, path));
         if (this.#closed || directory.offline !== undefined) throw error;
-        logger.warn({ path, code: error.code }, 'failed to rename the directory of a removed log; retrying');
+        logger.warn({ path, code: error.code }, 'failed to rename the directory of a removed or moved log; retrying');
         await sleep(world, retryMs);
       }
     }

@@ -32,7 +32,7 @@ async function handleAlterReplicaLogDirs(
     }
   }
   const isAuthorized = authorizer.authorize(context, 'ALTER', clusterResource);
-  const move = (topic: string, partition: number, path: string): ErrorCode => {
+  const move = async (topic: string, partition: number, path: string): Promise<ErrorCode> => {
     if (!isAuthorized) return ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
     if (replicas.image.topics.get(topic)?.partitions.has(partition) !== true)
       return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
@@ -44,8 +44,8 @@ async function handleAlterReplicaLogDirs(
   };
   const results = await mapInSteps(context, [...pathsByTopic], async ([topicName, paths]) => ({
     topicName,
-    partitions: await mapInSteps(context, [...paths], ([partitionIndex, path]) => {
-      return Promise.resolve({ partitionIndex, errorCode: move(topicName, partitionIndex, path) });
+    partitions: await mapInSteps(context, [...paths], async ([partitionIndex, path]) => {
+      return { partitionIndex, errorCode: await move(topicName, partitionIndex, path) };
     }),
   }));
   return { results };
