@@ -22,6 +22,7 @@ function onLostIndex(index: 'txnIndex' | 'timeIndex', mutate: (segment: Segment)
   return wrap(LogState.prototype, 'newSegment', (original) => {
     return function newSegment(this: LogState, ...args) {
       const segment = original.apply(this, args);
+      if (segment.sizeInBytes === 0) return segment;
       const { disk } = this.context.world;
       const [summary, lost] = [segment.pathOf('.summary'), segment.pathOf(`.${index.toLowerCase()}`)];
       const isMissing = disk.stat(summary) !== undefined && disk.stat(lost) === undefined;

@@ -89,6 +89,7 @@ export class SimCluster {
       clusterId,
       log: (line) => this.#line(line),
       onFatal: (node, error) => this.#onFatal(node, error),
+      fail: (violation) => this.fail(violation),
       onUp: (node) => {
         this.replication.onUp(node);
         this.onUp(node);

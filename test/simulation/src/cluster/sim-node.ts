@@ -21,6 +21,8 @@ import {
 } from '@tidelog/server';
 import { createOwner, type Owner, type Scheduler } from '../scheduler.ts';
 import type { SimObjectStore } from '../tiering/sim-object-store.ts';
+import { Violation } from '../violation.ts';
+import { watchBlockingCalls } from '../world/blocking-calls.ts';
 import { Volume, type VolumeHost } from '../world/sim-disk.ts';
 import type { SimNetwork } from '../world/sim-network.ts';
 import { epochMs, type WallClock } from '../world/sim-timers.ts';
@@ -38,6 +40,7 @@ export interface NodeHost {
   log(line: { readonly node: number; readonly level: string; readonly message: string; fields: LogFields }): void;
   /** Called when the process exits with a fatal error. */
   onFatal(node: SimNode, error: Error): void;
+  fail(violation: Violation): void;
   onUp(node: SimNode): void;
   /** Called just before a new incarnation of the process starts. */
   onStart(node: SimNode): void;
@@ -206,8 +209,13 @@ export class SimNode {
       await this.beforeStart(world, nodeConfigOf(texts));
       if (!owner.dead) this.beforeStart = undefined;
     }
+    const disk = watchBlockingCalls(world.disk, (method) => {
+      // Startup and shutdown may block.
+      if (this.state !== 'up' || owner.dead) return;
+      host.fail(new Violation('blocking disk call', `node ${this.id}: ${new Error(method).stack}`));
+    });
     return await TidelogNode.start({
-      world,
+      world: { ...world, disk },
       texts,
       logger: this.#logger(owner),
       metrics: new MetricsRegistry(),
