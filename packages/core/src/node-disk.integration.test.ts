@@ -48,7 +48,6 @@ test('every kind of sync reaches the kernel and reports its error', async ({ ski
   const rejected = { name: 'DiskError', cause: { code: 'EINVAL' } };
   const file = disk.open('/dev/null', 'write');
   await expect(file.sync()).rejects.toMatchObject(rejected);
-  expect(() => file.syncNow()).toThrow('/dev/null');
   file.close();
   await expect(disk.syncDirectory('/proc')).rejects.toMatchObject(rejected);
   const path = `${makeRoot()}/checkpoint`;

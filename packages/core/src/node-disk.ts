@@ -209,10 +209,6 @@ export class NodeDisk implements Disk {
     await withDescriptor({ path, flags: 'r' }, (fd) => promised<void>(path, (done) => fs.fsync(fd, done)));
   }
 
-  freeBytes(path: string): VolumeSpace {
-    return volumeSpaceOf(attempt(path, () => fs.statfsSync(path)));
-  }
-
   async freeBytesAsync(path: string): Promise<VolumeSpace> {
     return volumeSpaceOf(await promised<fs.StatsFs>(path, (done) => fs.statfs(path, done)));
   }
@@ -334,10 +330,6 @@ class NodeFile implements DiskFile {
 
   sync(): Promise<void> {
     return promised<void>(this.path, (done) => fs.fdatasync(this.#fd, done));
-  }
-
-  syncNow(): void {
-    attempt(this.path, () => fs.fdatasyncSync(this.#fd));
   }
 
   close(): void {

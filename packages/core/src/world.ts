@@ -101,7 +101,6 @@ export interface Disk {
   replaceFileAsync(path: string, content: Uint8Array, options?: ReplaceOptions): Promise<void>;
   syncDirectory(path: string): Promise<void>;
   /** Returns the total and usable bytes of the volume that contains `path`. */
-  freeBytes(path: string): VolumeSpace;
   freeBytesAsync(path: string): Promise<VolumeSpace>;
   /** Takes an exclusive advisory lock. Returns false if this or another process already holds it. */
   lock(path: string): boolean;
@@ -154,8 +153,6 @@ export interface DiskFile {
   truncateAsync(size: number): Promise<void>;
   /** Runs fdatasync asynchronously. If it fails, no data can be assumed durable and the file must not be used again. */
   sync(): Promise<void>;
-  /** Runs fdatasync and blocks the event loop. Use it only during startup and shutdown. */
-  syncNow(): void;
   close(): void;
   closeAsync(): Promise<void>;
 }

@@ -129,12 +129,8 @@ export class ProcessDisk implements Disk {
     return this.#process.dispatchResult(Promise.resolve());
   }
 
-  freeBytes(path: string): VolumeSpace {
-    return this.#alive(path).freeBytes(path);
-  }
-
-  freeBytesAsync(path: string): Promise<VolumeSpace> {
-    return this.#atOnce(() => this.freeBytes(path));
+  async freeBytesAsync(path: string): Promise<VolumeSpace> {
+    return this.#process.dispatchResult(this.#alive(path).freeBytesAsync(path));
   }
 
   lock(path: string): boolean {
@@ -211,10 +207,6 @@ class ProcessFile implements DiskFile {
 
   sync(): Promise<void> {
     return this.#async(() => Promise.resolve());
-  }
-
-  syncNow(): void {
-    this.#alive();
   }
 
   close(): void {

@@ -117,7 +117,6 @@ export function testDiskContract(name: string, makeDisk: () => { readonly disk: 
     disk.rename(`${root}/c`, `${root}/d`);
     file.write([Buffer.from('two')], 3);
     await file.sync();
-    file.syncNow();
     expect(disk.readFile(`${root}/d`).toString()).toBe('onetwo');
     disk.remove(`${root}/d`);
     expect(file.read(0, 6).toString()).toBe('onetwo');
@@ -130,7 +129,6 @@ export function testDiskContract(name: string, makeDisk: () => { readonly disk: 
     expect(disk.lock(`${root}/.lock`)).toBe(false);
     disk.unlock(`${root}/.lock`);
     expect(disk.lock(`${root}/.lock`)).toBe(true);
-    expect(disk.freeBytes(root).usable).toBeGreaterThan(0);
   });
 }
 

@@ -298,10 +298,6 @@ export class MountedDisk implements Disk {
     return this.#volumeOf(path).disk.syncDirectory(path);
   }
 
-  freeBytes(path: string): VolumeSpace {
-    return this.#volumeOf(path).disk.freeBytes();
-  }
-
   async freeBytesAsync(path: string): Promise<VolumeSpace> {
     return this.#volumeOf(path).disk.freeBytesAsync();
   }
