@@ -62,6 +62,15 @@ export class FrameReader {
     return Math.max(0, this.#remainingBytes);
   }
 
+  /** The length of the next frame: 0 if none of it has arrived, and Infinity if its length prefix is fragmented. */
+  get nextFrameBytes(): number {
+    if (this.#remainingBytes >= 0) return this.#lengthSoFar;
+    const chunk = this.#chunks[0];
+    if (chunk === undefined) return 0;
+    const hasPrefix = this.#lengthBytesSoFar === 0 && chunk.length - this.#at >= lengthBytes;
+    return hasPrefix ? chunk.readInt32BE(this.#at) : Infinity;
+  }
+
   /** True if there are buffered bytes that `next` has not parsed yet. */
   get hasUnread(): boolean {
     return this.#chunks.length > 0;

@@ -292,3 +292,22 @@ test('a response larger than the socket buffer arrives complete', async () => {
   const decoded = Metadata.response.decode(Chunks.of(client.frames[0] ?? Buffer.alloc(0)), 1, 4);
   expect(decoded.brokers.length).toBe(100);
 });
+
+test('clients that exhaust queued.max.request.bytes do not block the requests of other nodes', async () => {
+  const budgets = new NetworkBudgets(world, { queuedMaxRequestBytes: 500 });
+  const broker = await start({ budgets, isPrivileged: true });
+  const { started, contexts } = broker.bench;
+  const large = framed(Buffer.concat([good.subarray(4), Buffer.alloc(70_000)]));
+  const producer = broker.connect();
+  for (const id of [1, 2]) producer.produce(`wait ${id} ${'x'.repeat(500)}`, id);
+  await until(() => started.length === 1);
+  broker.connect().send(large);
+  await serves(await start({ budgets, isForNodes: true }));
+  const follower = broker.connect();
+  follower.send(good);
+  await until(() => follower.frames.length === 1);
+  contexts.at(-1)?.exemptFromQuotas();
+  follower.send(large);
+  await until(() => follower.frames.length === 2);
+  expect(started).toHaveLength(3);
+});

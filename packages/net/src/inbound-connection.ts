@@ -32,6 +32,8 @@ import { rawTokenMinBytes, toRawTokenResponse } from './sasl/raw-tokens.ts';
 import { SaslServerAuthenticator, type ListenerSasl } from './sasl/server-authenticator.ts';
 import { adviceOn } from './tls/transport-handshake.ts';
 
+/** The size of one socket read, which a paused connection may buffer anyway. */
+const smallRequestBytes = 64 * 1024;
 /** The number of checks for a slow client's progress per connections.max.idle.ms. */
 const idleChecksPerTimeout = 10;
 
@@ -324,9 +326,18 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
       if (this.#inFlightBytes >= limits.connectionMaxInFlightBytes) return true;
       if (requestBytes.used >= limits.pipelinedRequestsMaxBytes) return true;
     }
-    if (requestBytes.hasCapacity) return false;
+    if (requestBytes.hasCapacity || this.#mayExceedRequestMemory()) return false;
     requestBytes.waitForCapacity(this.#onRequestCapacity);
     return true;
+  }
+
+  /**
+   * Produce requests hold their memory until the followers have fetched them, so other nodes must never wait for it. A
+   * new connection to the inter-broker listener may be a follower's, which only its first requests can show.
+   */
+  #mayExceedRequestMemory(): boolean {
+    if (this.#responseBytes === this.shared.budgets.nodeResponseBytes) return true;
+    return this.#peer.isPrivileged && this.#pipeline.size === 0 && this.#frames.nextFrameBytes <= smallRequestBytes;
   }
 
   #endWhenDrained(): void {
