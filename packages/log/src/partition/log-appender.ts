@@ -49,7 +49,12 @@ export class LogAppender {
       return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'the producer state is being rebuilt after a truncation');
     }
     const { limits, pendingBytes } = context;
-    if (this.#writer.pendingBytes > limits.pendingBytesMax || pendingBytes > limits.pendingBytesTotalMax) {
+    // The backlog of one slow disk must not stop the other disks or the metadata log.
+    const isOverShare =
+      pendingBytes > limits.pendingBytesTotalMax &&
+      this.#state.directory.pendingBytes > limits.pendingBytesPerDirectory &&
+      options.origin !== 'raft';
+    if (this.#writer.pendingBytes > limits.pendingBytesMax || isOverShare) {
       const detail =
         `the disk is too slow: ${this.#writer.pendingBytes} bytes of this log and ${pendingBytes} bytes of all ` +
         'logs are waiting to be written';

@@ -233,6 +233,16 @@ test('unwritten bytes are limited across all logs, and deleting a log releases i
   expect(fixture.append(third, batch(['c']))).toMatchObject({ kind: 'accepted' });
 });
 
+test('the unwritten bytes of one directory do not stop another directory or the metadata log', async () => {
+  const fixture = await LogFixture.open({ directories: ['/a', '/b'], store: { pendingBytesTotalMax: 100 } });
+  const [slow, healthy, neighbor] = [fixture.log(0), fixture.log(1), fixture.log(2)];
+  fixture.append(slow, batch(['a'.repeat(100)]));
+  expect(fixture.append(neighbor, batch(['b'])).kind).toBe('rejected');
+  expect(fixture.append(neighbor, batch(['b']), { origin: 'raft' }).kind).toBe('accepted');
+  expect(fixture.append(healthy, batch(['c'])).kind).toBe('accepted');
+  expect(fixture.append(healthy, batch(['d'])).kind).toBe('rejected');
+});
+
 test('a flush after a crash syncs the files and directories that the previous process wrote', async () => {
   const fixture = await LogFixture.open();
   await fixture.put(fixture.log(), ['a', 'b']);

@@ -13,7 +13,7 @@ import type { EndedTransaction } from '../core/producers.ts';
 import type { Appended } from '../memory/tail-cache.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { DeferredTask } from '../shared/deferred-task-queue.ts';
-import { toOfflineError } from '../shared/directory-health.ts';
+import { toOfflineError, type DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogState } from './log-state.ts';
 import { removeFiles } from './segment-files.ts';
 
@@ -57,6 +57,8 @@ export class LogWriter implements DeferredTask {
   #writing = false;
   #inFlight: Promise<void> = Promise.resolve();
   #pendingBytes = 0;
+  /** The directory that counts the pending bytes. The log may have moved since. */
+  #chargedDirectory: DirectoryHealth | undefined;
   /** Set while writes are paused. Resolves when they resume. */
   #paused: PromiseWithResolvers<void> | undefined;
 
@@ -118,8 +120,7 @@ export class LogWriter implements DeferredTask {
       // would allocate 17 slots on the first push to an empty array.
       this.#runs.push({ segment, position, pieces: [...pieces], appends: [append], bytes, producers });
     }
-    this.#pendingBytes += bytes;
-    this.#state.context.pendingBytes += bytes;
+    this.#addPendingBytes(bytes);
     if (this.#scheduled) return;
     this.#scheduled = true;
     this.#state.context.deferred.add(this);
@@ -251,9 +252,16 @@ export class LogWriter implements DeferredTask {
 
   /** Subtracts bytes from the pending totals. Bytes of an abandoned log were already subtracted. */
   #release(bytes: number): void {
-    const waiting = Math.min(bytes, this.#pendingBytes);
-    this.#pendingBytes -= waiting;
-    this.#state.context.pendingBytes -= waiting;
+    this.#addPendingBytes(-Math.min(bytes, this.#pendingBytes));
+  }
+
+  #addPendingBytes(change: number): void {
+    const { context, directory } = this.#state;
+    this.#chargedDirectory?.addPendingBytes(-this.#pendingBytes);
+    this.#pendingBytes += change;
+    context.pendingBytes += change;
+    directory.addPendingBytes(this.#pendingBytes);
+    this.#chargedDirectory = directory;
   }
 
   /** Rolls back all pending appends: in memory at once, and in the files before the next write. */

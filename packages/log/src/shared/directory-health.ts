@@ -55,6 +55,7 @@ export class DirectoryHealth {
   #offline: LogOfflineError | undefined;
   #slow = false;
   #quickWrites = 0;
+  #pendingBytes = 0;
 
   constructor({ path, directoryId, explicitOnly = false }: LogDirectory, freeSpace: FreeSpaceMonitor) {
     this.path = path;
@@ -69,6 +70,15 @@ export class DirectoryHealth {
 
   get slow(): boolean {
     return this.#slow;
+  }
+
+  /** The bytes that the logs of this directory have accepted but not yet written. */
+  get pendingBytes(): number {
+    return this.#pendingBytes;
+  }
+
+  addPendingBytes(change: number): void {
+    this.#pendingBytes += change;
   }
 
   /** Takes the directory offline because of an error that occurred while `doing` something to a file. */

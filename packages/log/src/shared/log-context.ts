@@ -70,4 +70,6 @@ interface LogLimits {
   readonly pendingBytesMax: number;
   /** The maximum accepted but unwritten bytes across all logs. */
   readonly pendingBytesTotalMax: number;
+  /** The accepted but unwritten bytes that each directory may have even if the total is exceeded. */
+  readonly pendingBytesPerDirectory: number;
 }

@@ -25,6 +25,7 @@ export function createContext(
   const { world, logger, config } = options;
   const scaled = (mebibytes: number): number => Math.floor(mebibytes * mebibyte * (config.memoryScale ?? 1));
   const total = config.tailBytes ?? scaled(64);
+  const pendingBytesTotalMax = config.pendingBytesTotalMax ?? scaled(512);
   return {
     world,
     logger,
@@ -59,7 +60,8 @@ export function createContext(
     },
     limits: {
       pendingBytesMax: 64 * mebibyte,
-      pendingBytesTotalMax: config.pendingBytesTotalMax ?? scaled(512),
+      pendingBytesTotalMax,
+      pendingBytesPerDirectory: pendingBytesTotalMax / options.logDirs.length,
     },
   };
 }
