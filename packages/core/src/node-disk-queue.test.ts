@@ -20,7 +20,7 @@ test('each hung disk leaves half of the free threads to the others and to the me
   expect(flood('/a/t-0/0.log')).toHaveLength(8);
   expect(flood('/ab')).toHaveLength(4);
   expect(flood('/a/metadata-0/0.log')).toHaveLength(2);
-  expect(flood('/elsewhere')).toHaveLength(100);
+  expect(flood('/elsewhere')).toHaveLength(1);
 });
 
 test.each([4, 16])("low-priority reads leave half of a disk's share of %i threads", (threads) => {

@@ -30,6 +30,8 @@ export class DiskQueues {
   readonly #threads: number;
   /** Longest prefix first, so that a nested directory has its own queue. */
   #queues: Queue[] = [];
+  /** For all other paths, such as a file bucket on a network volume. */
+  readonly #elsewhere = newQueue('', () => undefined);
   #running = 0;
   #nextOrdinal = 0;
 
@@ -39,8 +41,8 @@ export class DiskQueues {
 
   /** See `Disk.isolate`. */
   isolate(directory: string, onCompleted: (latencyMs: Millis) => void): IsolatedDisk {
-    const waiting: Queue['waiting'] = { normal: [], low: [] };
-    const queue: Queue = { prefix: prefixOf(directory), onCompleted, waiting, running: new Set(), runningLow: 0 };
+    const queue = newQueue(prefixOf(directory), onCompleted);
+    const { waiting } = queue;
     this.#queues = [queue, ...this.#queues].toSorted((a, b) => b.prefix.length - a.prefix.length);
     return {
       pendingOperations: () => queue.running.size + waiting.normal.length + waiting.low.length,
@@ -52,11 +54,10 @@ export class DiskQueues {
     };
   }
 
-  /** Starts an operation when its disk may use a thread. A path outside the isolated directories does not wait. */
+  /** Starts an operation when its disk may use a thread. */
   submit(path: string, priority: DiskPriority, start: Start): void {
     const prefix = prefixOf(path);
-    const queue = this.#queues.find((one) => prefix.startsWith(one.prefix));
-    if (queue === undefined) return start(() => undefined);
+    const queue = this.#queues.find((one) => prefix.startsWith(one.prefix)) ?? this.#elsewhere;
     queue.waiting[priority].push({ start, ordinal: this.#nextOrdinal++ });
     this.#startWaiting(queue);
   }
@@ -83,6 +84,10 @@ export class DiskQueues {
       });
     }
   }
+}
+
+function newQueue(prefix: string, onCompleted: Queue['onCompleted']): Queue {
+  return { prefix, onCompleted, waiting: { normal: [], low: [] }, running: new Set(), runningLow: 0 };
 }
 
 function prefixOf(path: string): string {
