@@ -83,7 +83,7 @@ export {
 } from './metrics.ts';
 export { NodeClock, NodeRandom, NodeTimers } from './node-timers.ts';
 export { realTime, type RealTime, type RealTimer } from './node-real-time.ts';
-export { isolateAllLookups } from './node-lookup.ts';
+export { isolateAllLookups, isolatedLookup } from './node-lookup.ts';
 export { NodeNetwork, type OpenStream } from './node-network.ts';
 export { createNodeWorld } from './node-world.ts';
 export { NodeDisk } from './node-disk.ts';

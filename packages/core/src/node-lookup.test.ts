@@ -1,4 +1,5 @@
 import type { LookupAddress } from 'node:dns';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { addressesInHosts, NameResolver, namesToQuery } from './node-lookup.ts';
 
@@ -38,6 +39,15 @@ test('during a stall, the operating system still decides on a name that DNS does
   void resolver.resolve('dead', {});
   expect(await resolver.resolve('printer.local', {})).toEqual(at('10.0.0.1'));
   await expect(resolver.resolve('unknown', {})).rejects.toThrow('ENOTFOUND');
+});
+
+test('a name bypasses a queue of lookups that are slow but not stalled', async () => {
+  const resolver = new NameResolver({
+    system: () => sleep(20, at('10.0.0.1')),
+    direct: () => Promise.resolve(at('10.0.0.2')),
+  });
+  const results = await Promise.all(Array.from({ length: 50 }, (_, i) => resolver.resolve(`broker-${i}`, {})));
+  expect(results.at(-1)).toEqual(at('10.0.0.2'));
 });
 
 test('the hosts file matches names and aliases in any case, and ignores comments', () => {

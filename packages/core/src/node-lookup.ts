@@ -25,7 +25,7 @@ interface SystemLookup extends PromiseWithResolvers<LookupAddress[]> {
   isStarted: boolean;
 }
 
-/** How long the lookup of one name may delay the lookup of another. */
+/** How long the lookups of other names may delay a lookup in total. */
 const otherNameMs: Millis = 200;
 /**
  * How long a caller waits for the running lookup of its own name. The wait is longer because the operating system can
@@ -53,10 +53,12 @@ export class NameResolver {
     };
     this.#pending.set(key, lookup);
     this.#startNext();
+    const calledAt = realTime.monotonic();
     const bypassIfStalled = (): void => {
       if (this.#running === undefined) return;
-      const limitMs = this.#running.lookup === lookup ? sameNameMs : otherNameMs;
-      const waitMs = this.#running.since + limitMs - realTime.monotonic();
+      const { lookup: running, since } = this.#running;
+      const dueAt = running === lookup ? since + sameNameMs : Math.min(since, calledAt) + otherNameMs;
+      const waitMs = dueAt - realTime.monotonic();
       if (waitMs > 0) timer = realTime.after(Math.min(waitMs, otherNameMs), bypassIfStalled);
       else void this.#resolveDirectly(lookup);
     };
@@ -181,8 +183,8 @@ export const isolatedLookup: LookupFunction = (host, options, callback) => {
 };
 
 /**
- * Makes every socket of this process use `isolatedLookup`, including those of `fetch` and the AWS SDK. This is for a
- * dedicated server process, because it replaces `dns.lookup`.
+ * Makes every socket of this thread use `isolatedLookup`, including those of `fetch` and the AWS SDK. This is for a
+ * process or worker thread that Tidelog owns, because it replaces `dns.lookup`.
  */
 export function isolateAllLookups(): void {
   const dns = nodeDns();

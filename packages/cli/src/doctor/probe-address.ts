@@ -2,7 +2,7 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectWithTls } from 'node:tls';
 import { routeTo, type Kafka } from '@tidelog/client';
-import { addressText } from '@tidelog/core';
+import { addressText, isolatedLookup } from '@tidelog/core';
 import { queryBroker, type Address, type AddressReport, type ProbeResult } from '@tidelog/operations';
 import { ApiVersions, SaslHandshake } from '@tidelog/protocol';
 import { createClient } from '../support/admin.ts';
@@ -34,7 +34,7 @@ async function detectStall(address: Address, { tls }: CommonFlags, timeoutMs: nu
 
 /** Returns the reason why a TCP connection fails, or undefined if it succeeds. */
 async function probeTcp(address: Address, timeoutMs: number): Promise<ProbeResult | undefined> {
-  const { error, socket } = await open(() => connect(address), 'connect', timeoutMs);
+  const { error, socket } = await open(() => connect({ ...address, lookup: isolatedLookup }), 'connect', timeoutMs);
   socket.destroy();
   switch (error) {
     case undefined:
@@ -64,7 +64,7 @@ async function detectProtocol(
     .catch(() => ({ mechanisms: [] }));
   if (mechanisms.length > 0) return { kind: 'sasl', mechanisms };
   if (await servesHttp(address, timeoutMs)) return { kind: 'http' };
-  const options = { ...address, rejectUnauthorized: false };
+  const options = { ...address, lookup: isolatedLookup, rejectUnauthorized: false };
   const secure = await open(() => connectWithTls(options), 'secureConnect', timeoutMs);
   secure.socket.destroy();
   // A TLS server that requires a client certificate responds with a TLS alert.
@@ -74,7 +74,7 @@ async function detectProtocol(
 }
 
 async function servesHttp(address: Address, timeoutMs: number): Promise<boolean> {
-  const { error, socket } = await open(() => connect(address), 'connect', timeoutMs);
+  const { error, socket } = await open(() => connect({ ...address, lookup: isolatedLookup }), 'connect', timeoutMs);
   if (error !== undefined) return false;
   socket.on('error', () => undefined).write('HEAD / HTTP/1.0\r\n\r\n');
   const probe = await new Promise<string>((done) => {

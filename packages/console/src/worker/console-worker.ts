@@ -1,6 +1,6 @@
 /** The entry point of the console's worker thread, which runs all routes of the admin API. */
 import { Kafka } from '@tidelog/client';
-import { must, silentLogger } from '@tidelog/core';
+import { isolateAllLookups, must, silentLogger } from '@tidelog/core';
 import { serveParent, type Remote } from '@tidelog/core/worker';
 import library, { type FastifyInstance, type FastifyRequest } from 'fastify';
 import { logWrites } from '../admin/audit-log.ts';
@@ -20,6 +20,9 @@ import {
   type WorkerSettings,
 } from './messages.ts';
 import { PortStream } from './port-stream.ts';
+
+// Requests to the schema registry use the broker's thread pool for their lookups.
+isolateAllLookups();
 
 /** The request that each connection carries. */
 const forwarded = new WeakMap<object, ForwardedRequest>();
