@@ -2,7 +2,14 @@
 export { supportedFeatures } from './features.ts';
 export { formatNode, type InitialVoters } from './initial-voters.ts';
 export { lineOfJson, logText, type LogLine } from './log-text.ts';
-export { createLogger, logLevelOf, nodeIdOf, type LoggingOptions, type ServerLogger } from './logging.ts';
+export {
+  createLogger,
+  logLevelOf,
+  nodeIdOf,
+  type LoggingOptions,
+  type ProcessLogger,
+  type ServerLogger,
+} from './logging.ts';
 export { MetricsRegistry } from './metrics/metrics-registry.ts';
 export { nodeConfigOf, type NodeConfig } from './config/node-config.ts';
 export { readImage, type MetadataFiles } from './read-image.ts';

@@ -9,7 +9,12 @@ import { realTime, type Millis } from '@tidelog/core';
 const maxWaitingBytes = 4 * 1024 * 1024;
 /** The delay before the next write to a full pipe. */
 const retryMs: Millis = 10;
+/** How long each write may wait for a full pipe when the process exits. */
+const exitWaitMs: Millis = 500;
+/** A pipe accepts a write of this size completely or not at all (PIPE_BUF). */
+const atomicBytes = 4096;
 const newline = 0x0a;
+const stderr = 2;
 
 export class LogOutput {
   readonly #fd: number;
@@ -19,6 +24,7 @@ export class LogOutput {
   /** The bytes that a full pipe has not accepted yet. They precede the waiting lines. */
   #rejected: Buffer | undefined;
   #isWriting = false;
+  #inFlightBytes = 0;
   /** True if the output ends in the middle of a line. */
   #isInsideLine = false;
   #dropped = 0;
@@ -60,14 +66,20 @@ export class LogOutput {
     });
   }
 
-  /** Makes one synchronous attempt to write the waiting lines. Call it only when the process exits. */
-  flushAtExit(): void {
-    if (this.#rejected !== undefined) this.#waiting.unshift(this.#rejected);
-    try {
-      if (this.#waiting.length > 0) writeSync(this.#fd, Buffer.concat(this.#waiting));
-    } catch {
-      // The process has no other place to report the failure.
-    }
+  /**
+   * Writes the waiting lines and then `lastLines` synchronously. Call it only when the process exits. The last lines
+   * have their own time limit and fall back to standard error, because they report the cause of the exit.
+   */
+  flushAtExit(lastLines: readonly string[]): void {
+    const waiting = Buffer.concat([this.#rejected ?? Buffer.alloc(0), ...this.#waiting]);
+    const last = Buffer.from(lastLines.map((line) => `${line}\n`).join(''));
+    if (waiting.length + last.length === 0) return;
+    // The result of a write in flight never arrives. Let it finish, and assume that it may have been partial.
+    if (this.#inFlightBytes > 0) sleepSync(retryMs);
+    const mayBeInsideLine = this.#rejected === undefined && (this.#isInsideLine || this.#inFlightBytes > atomicBytes);
+    const terminated = (bytes: Buffer): Buffer => Buffer.concat([Buffer.of(newline), bytes]);
+    const isComplete = writeAtExit(this.#fd, mayBeInsideLine ? terminated(waiting) : waiting);
+    if (last.length > 0 && !writeAtExit(this.#fd, isComplete ? last : terminated(last))) writeAtExit(stderr, last);
   }
 
   #writeWaiting(): void {
@@ -87,7 +99,9 @@ export class LogOutput {
   /** The first `terminatorBytes` of `bytes` end a line that was already counted as dropped. */
   #write(bytes: Buffer, terminatorBytes: number): void {
     this.#rejected = undefined;
+    this.#inFlightBytes = bytes.length;
     write(this.#fd, bytes, (error, written) => {
+      this.#inFlightBytes = 0;
       if (error?.code === 'EAGAIN') {
         this.#rejected = bytes;
         return realTime.after(retryMs, () => this.#write(bytes, terminatorBytes)).unref();
@@ -104,6 +118,24 @@ export class LogOutput {
       if (unreported > 0) this.#onRecovered(unreported);
     });
   }
+}
+
+/** Returns false if the write fails or times out. */
+function writeAtExit(fd: number, bytes: Buffer): boolean {
+  for (let written = 0, waitedMs = 0; written < bytes.length;) {
+    try {
+      written += writeSync(fd, bytes, written);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN' || waitedMs >= exitWaitMs) return false;
+      sleepSync(retryMs);
+      waitedMs += retryMs;
+    }
+  }
+  return true;
+}
+
+function sleepSync(ms: Millis): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
 
 function countLines(bytes: Buffer): number {

@@ -1,4 +1,4 @@
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -66,7 +66,7 @@ function spawnLogger(body: string, stdout: 'pipe' | number): ChildProcess {
     process.disconnect();
   `;
   const args = ['--conditions=source', '--input-type=module', '-e', program];
-  return spawn(process.execPath, args, { stdio: ['ignore', stdout, 'inherit', 'ipc'] });
+  return spawn(process.execPath, args, { stdio: ['ignore', stdout, 'pipe', 'ipc'] });
 }
 
 const logThreeLines = `
@@ -109,4 +109,40 @@ test('a stalled pipe does not block the process, and each line is either complet
 test('waiting lines are written when the process exits abruptly', async () => {
   const child = spawnLogger(`logger.info({}, 'first'); logger.info({}, 'second'); process.exit(1);`, 'pipe');
   expect(await text(must(child.stdout))).toContain('second');
+});
+
+test.each([`await logger.exit(() => logger.error({}, 'the cause'))`, `throw new Error('the cause')`])(
+  'a fatal error is logged although the buffer is full, and no other task runs: %s',
+  async (fail) => {
+    const child = spawnLogger(
+      `while (dropped() === 0) logger.info({}, 'x'.repeat(4000));
+       while (dropped() === 1) logger.info({}, '');
+       setImmediate(() => process.exit(2));
+       ${fail};`,
+      'pipe',
+    );
+    const [stdout, stderr, exit] = await Promise.all([
+      text(must(child.stdout)),
+      text(must(child.stderr)),
+      once(child, 'exit'),
+    ]);
+    expect(stdout.slice(-5000) + stderr).toMatch(/^\{"level":50.*the cause/m);
+    expect(exit).toEqual([1, null]);
+  },
+);
+
+test('a fatal error goes to standard error if standard output fails', async () => {
+  const child = spawnLogger(`await logger.exit(() => logger.error({}, 'the cause'));`, 'pipe');
+  child.stdout?.destroy();
+  expect(await text(must(child.stderr))).toContain('"message":"the cause"');
+});
+
+test('a crash before pino has loaded keeps the earlier lines', () => {
+  const program = `
+    import { createLogger } from ${JSON.stringify(import.meta.resolve('./logging.ts'))};
+    createLogger({ level: 'info', base: {} }).warn({}, 'earlier');
+    throw new Error('crash');
+  `;
+  const args = ['--conditions=source', '--input-type=module', '-e', program];
+  expect(spawnSync(process.execPath, args, { encoding: 'utf8' }).stdout).toMatch(/earlier.*uncaught exception/s);
 });

@@ -27,6 +27,14 @@ export interface ServerLogger extends Logger {
   open(): Promise<void>;
 }
 
+export interface ProcessLogger extends ServerLogger {
+  /**
+   * Exits with code 1 after `report` has logged the cause. Those lines are written even if the buffer is full. Once
+   * pino has loaded, the event loop does not run again, so a failed node serves no request while its output is slow.
+   */
+  exit(report: () => void): Promise<never>;
+}
+
 const ranks: Readonly<Record<LogLevel, number>> = { debug: 0, info: 1, warn: 2, error: 3 };
 
 const flushTimeoutMs = 1000;
@@ -44,17 +52,29 @@ export function nodeIdOf(texts: Properties): number {
   return Number(withImpliedSettings(texts).get('node.id') ?? -1);
 }
 
-export function createLogger({ level: first, base, isText = false, metrics }: LoggingOptions): ServerLogger {
+export function createLogger({ level: first, base, isText = false, metrics }: LoggingOptions): ProcessLogger {
   let level = first;
   let waiting: LogLine[] | undefined = [];
   // Creating `process.stdout` makes a pipe non-blocking, so that a stalled reader holds no thread.
   const output = new LogOutput(process.stdout.fd, (dropped) => {
     log('warn')({ dropped }, 'dropped log lines because standard output was full, closed or too slow');
   });
-  process.once('exit', () => output.flushAtExit());
+  /** Collects the lines that report a fatal error. */
+  let lastLines: string[] | undefined;
+  const write = (line: string): void => (lastLines === undefined ? output.writeLine(line) : void lastLines.push(line));
+  process.once('uncaughtExceptionMonitor', (err) => {
+    lastLines ??= [];
+    log('error')({ err }, 'exiting because of an uncaught exception');
+  });
+  process.once('exit', () => {
+    lastLines ??= [];
+    // It is too late to load pino.
+    for (const line of waiting ?? []) print(line);
+    output.flushAtExit(lastLines);
+  });
   const help = 'Log lines that were dropped because standard output was full, closed or too slow.';
   metrics?.counterOf({ name: 'tidelog_logger_dropped_lines_total', help }, () => output.droppedLines);
-  const print: Sink = (line) => output.writeLine(logText({ ...line, fields: { ...base, ...line.fields } }));
+  const print: Sink = (line) => write(logText({ ...line, fields: { ...base, ...line.fields } }));
   let sink: Sink = isText ? print : (line) => waiting?.push(line);
   const log =
     (at: LogLevel) =>
@@ -68,7 +88,7 @@ export function createLogger({ level: first, base, isText = false, metrics }: Lo
     const { err } = pino.stdSerializers;
     // Let pino accept every level, because `log` already filters the lines by a level that can change at runtime.
     const options = { level: 'debug', base, timestamp: false, messageKey: 'message', serializers: { err } };
-    const logger = pino(options, { write: (line) => output.writeLine(escapeForTerminals(line.trimEnd())) });
+    const logger = pino(options, { write: (line) => write(escapeForTerminals(line.trimEnd())) });
     sink = ({ level: at, time, fields, message }) => logger[at]({ time, ...fields }, message);
     for (const line of waiting ?? []) sink(line);
     waiting = undefined;
@@ -87,6 +107,12 @@ export function createLogger({ level: first, base, isText = false, metrics }: Lo
     open: async () => {
       if (!isText) await (opened ??= open());
       await output.flush(flushTimeoutMs);
+    },
+    exit: async (report) => {
+      if (!isText) await (opened ??= open()).catch(() => undefined);
+      lastLines ??= [];
+      report();
+      process.exit(1);
     },
   };
 }

@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { collectProperties, memoryLimitKey, SettingsError } from '@tidelog/config';
 import { createNodeWorld, isolateAllLookups } from '@tidelog/core';
-import { createLogger, logLevelOf, MetricsRegistry, nodeIdOf, TidelogNode, type ServerLogger } from '@tidelog/server';
+import { createLogger, logLevelOf, MetricsRegistry, nodeIdOf, TidelogNode, type ProcessLogger } from '@tidelog/server';
 import type { Command } from 'commander';
 import { saveCodeCache, saveCodeCacheGradually } from '../loader/script-loader.ts';
 import { collectLessOften, receivedBuffersCollector } from '../support/garbage-collection.ts';
@@ -137,7 +137,7 @@ function notifyParent(message: string): void {
  * Returns a signal that aborts on SIGTERM, SIGINT, or loss of the terminal or the parent's IPC channel. The handlers
  * are installed before startup, because PID 1 in a container ignores unhandled signals.
  */
-function stopSignal(logger: ServerLogger): AbortSignal {
+function stopSignal(logger: ProcessLogger): AbortSignal {
   const stopping = new AbortController();
   const stop = (reason: string): void => {
     if (stopping.signal.aborted) return;
@@ -153,14 +153,14 @@ function stopSignal(logger: ServerLogger): AbortSignal {
   return stopping.signal;
 }
 
-async function die(logger: ServerLogger, error: unknown): Promise<void> {
+function die(logger: ProcessLogger, error: unknown): Promise<never> {
   const reported = explainError(error);
-  if (reported instanceof SettingsError) {
-    for (const { key, message } of reported.errors) logger.error({ key }, message);
-    for (const warning of reported.warnings) logger.warn({}, warning);
-  } else logger.error({ err: reported }, reported.message);
-  await logger.open();
-  process.exit(1);
+  return logger.exit(() => {
+    if (reported instanceof SettingsError) {
+      for (const { key, message } of reported.errors) logger.error({ key }, message);
+      for (const warning of reported.warnings) logger.warn({}, warning);
+    } else logger.error({ err: reported }, reported.message);
+  });
 }
 
 /** Replaces Node's EADDRINUSE error with one that names the process that holds the port, and the fix. */
