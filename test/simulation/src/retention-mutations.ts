@@ -36,6 +36,20 @@ const retriesNotRecognized: Mutation = {
   apply: () => wrap(Producers.prototype, 'duplicateOf', () => () => undefined),
 };
 
+const staleProducerState: Mutation = {
+  name: 'the producer state stops advancing once records are deleted',
+  breaks: ['acknowledged record lost'],
+  despite: ['rewound sequence'],
+  faults: [],
+  settings,
+  apply: ({ deletedRecords }) =>
+    wrap(Producers.prototype, 'onBatch', (original) => {
+      return function onBatch(this: Producers, header, firstOffset): void {
+        if (deletedRecords.endOf('load-0') === 0) original.call(this, header, firstOffset);
+      };
+    }),
+};
+
 const epochsDiscarded: Mutation = {
   name: 'retention discards the leader epochs of the remaining records',
   breaks: ['epoch checkpoint differs from batches'],
@@ -50,4 +64,9 @@ const epochsDiscarded: Mutation = {
     }),
 };
 
-export const retentionMutations: readonly Mutation[] = [retainsTooLittle, retriesNotRecognized, epochsDiscarded];
+export const retentionMutations: readonly Mutation[] = [
+  retainsTooLittle,
+  retriesNotRecognized,
+  staleProducerState,
+  epochsDiscarded,
+];

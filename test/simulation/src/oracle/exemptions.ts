@@ -9,6 +9,9 @@ export const exemptions = [
   // A producer retries a batch that has since been deleted. As in Kafka, a replica that never stored the batch appends
   // it again or rejects it as out of order.
   'retry of a deleted batch',
+  // Such a retry was appended after the producer's later batches, which are deleted too. The partition then expects a
+  // sequence number that the producer has already used.
+  'rewound sequence',
   // A segment that was deleted just before a power loss reappears without its leader epoch entries, as in Kafka.
   'epoch of a deleted record',
   // A replica rebuilds a lost leader epoch checkpoint from its disk, so it lacks the epochs of remote records.

@@ -48,3 +48,13 @@ test.each<Past & { why: string; mayBe: boolean }>([
 ])('a record may be deleted when $why: $mayBe', ({ mayBe, ...past }) => {
   expect(historyOf(past).mayBeDeleted('a.2')).toBe(mayBe);
 });
+
+test.each<Past & { why: string; is: boolean }>([
+  { why: 'an earlier record follows a deleted one', acknowledged: { 'a.1': 7, 'a.0': 9 }, deletedEnd: 8, is: true },
+  { why: 'an earlier record follows a retained one', acknowledged: { 'a.1': 8, 'a.0': 9 }, deletedEnd: 8, is: false },
+  { why: 'the deleted records are in order', acknowledged: { 'a.1': 7, 'a.0': 6 }, deletedEnd: 8, is: false },
+  { why: 'another producer follows a deleted record', acknowledged: { 'a.1': 7, 'b.0': 9 }, deletedEnd: 8, is: false },
+  { why: 'no client has observed the predecessor', acknowledged: { 'a.0': 6 }, deletedEnd: 8, is: false },
+])('a sequence is rewound when $why: $is', ({ is, ...past }) => {
+  expect(historyOf(past).followsRewoundSequence('a.2')).toBe(is);
+});

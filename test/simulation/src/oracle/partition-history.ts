@@ -22,6 +22,8 @@ export class PartitionHistory {
   readonly #acknowledged = new Map<string, number>();
   readonly #seen: (string | undefined)[] = [];
   readonly #offsetOf = new Map<string, number>();
+  /** Each producer's record with the highest offset that a client has observed. */
+  readonly #lastOf = new Map<string, { readonly index: number; readonly offset: number }>();
 
   readonly #cluster: SimCluster;
   readonly #topic: string;
@@ -53,6 +55,20 @@ export class PartitionHistory {
    */
   mayBeDeleted(value: string): boolean {
     return (this.#offsetOf.get(value) ?? this.#firstPossibleOffset(value)) < this.deletedEnd;
+  }
+
+  /**
+   * Returns true if the record's predecessor may have been deleted, and a client has observed that the producer's last
+   * record in the log is an even earlier one. A leader without producer state appended that record as a duplicate.
+   */
+  followsRewoundSequence(value: string): boolean {
+    const { producer, index } = must(this.#sent.get(value));
+    const last = this.#lastOf.get(producer);
+    if (last === undefined || last.index >= index - 1) return false;
+    return [...this.#offsetOf].some(([other, offset]) => {
+      const sent = this.#sent.get(other);
+      return sent?.producer === producer && sent.index === index - 1 && offset < this.deletedEnd;
+    });
   }
 
   /**
@@ -178,9 +194,13 @@ export class PartitionHistory {
   }
 
   #recordOffset(value: string, offset: number): void {
+    const sent = this.#sent.get(value);
+    if (sent !== undefined && offset > (this.#lastOf.get(sent.producer)?.offset ?? -1)) {
+      this.#lastOf.set(sent.producer, { index: sent.index, offset });
+    }
     const known = this.#offsetOf.get(value);
     if (known === undefined) this.#offsetOf.set(value, offset);
-    if (known === undefined || known === offset || this.#sent.get(value)?.idempotent !== true) return;
+    if (known === undefined || known === offset || sent?.idempotent !== true) return;
     // Allow the duplicate if the original was deleted. As in Kafka, a replica that was created after the deletion
     // cannot detect the duplicate (seed 23005589).
     if (Math.min(known, offset) < this.deletedEnd) return this.exempt('retry of a deleted batch');

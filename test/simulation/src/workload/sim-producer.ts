@@ -68,6 +68,8 @@ export class SimProducer {
   #nextSequence = 0;
   #producerId = -1;
   #producerEpoch = -1;
+  /** The `baseSequence` of the batch that is sent with sequence number 0 in the current producer epoch. */
+  #epochStart = 0;
   #inFlight = 0;
   #recovering = false;
   #stopped = false;
@@ -178,7 +180,7 @@ export class SimProducer {
         ...(idempotent && {
           producerId: this.#producerId,
           producerEpoch: this.#producerEpoch,
-          baseSequence: batch.baseSequence,
+          baseSequence: batch.baseSequence - this.#epochStart,
         }),
       }),
     );
@@ -205,6 +207,13 @@ export class SimProducer {
     const { nodeId, topicId } = must(batch.sentTo);
     if (isOutOfOrder && history.isDeposed(nodeId, topicId)) {
       history.exempt('sequence error from a deposed leader');
+      return true;
+    }
+    // Recover as Kafka's producer does (KIP-360): bump the epoch and restart the sequence numbers.
+    if (isOutOfOrder && history.followsRewoundSequence(must(batch.values[0]))) {
+      history.exempt('rewound sequence');
+      this.#producerEpoch++;
+      this.#epochStart = batch.baseSequence;
       return true;
     }
     // Tolerate the error if the batch may have been written and then deleted. As in Kafka, a replica created after the
