@@ -127,3 +127,11 @@ test('a filter stalls only the connections whose packets it matches, until the l
   await pass(1000);
   expect(dropped.received.bytes).toBe('response');
 });
+
+test('a process that listens after it has died does not keep the port from its successor', async () => {
+  const { fabric, pass } = await network();
+  const address = { host: 'c', port: 9 };
+  void fabric.networkOf('c', { ...createOwner(3), dead: true }).listen(address, () => undefined);
+  const listening = fabric.networkOf('c', createOwner(3)).listen(address, () => undefined);
+  await Promise.all([expect(listening).resolves.toMatchObject({ port: 9 }), pass(1)]);
+});

@@ -134,6 +134,8 @@ export class SimNetwork {
     const port = options.port === 0 ? this.#nextPort++ : options.port;
     const key = `${host}:${port}`;
     return new Promise((resolve, reject) => {
+      // A process that dies at a disk operation runs to the end of its event, after its ports were released.
+      if (owner.dead) return;
       const taken = this.#listeners.has(key);
       if (!taken) this.#listeners.set(key, { owner, accept: onConnection });
       this.#scheduler.after(0.05, owner, 'listen', () => {
