@@ -195,6 +195,10 @@ export class SimCluster {
   #line(line: Omit<LogLine, 'time'>): void {
     this.onLine({ ...line, time: this.scheduler.now });
     if (line.message === shardFailureMessage) this.#onBrokenShard(line);
+    if (line.message === 'deleted expired segments') {
+      const node = this.nodes.find(({ id }) => id === line.node);
+      if (node !== undefined) this.deletedRecords.onRetention(node, String(line.fields['log']));
+    }
   }
 
   /**

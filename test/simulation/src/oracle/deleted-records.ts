@@ -27,7 +27,8 @@ export interface SegmentFile {
   readonly ageMs: Millis;
 }
 
-const segmentPath = /^(?<directory>.*\/(?<topic>[^/]+)-(?<partition>\d+))\/\d{20}\.log$/;
+const segmentPath = /^(?<directory>.*)\/\d{20}\.log$/;
+const partitionPath = /\/(?<topic>[^/]+)-(?<partition>\d+)$/;
 
 export class DeletedRecords {
   readonly #run: Run;
@@ -48,9 +49,22 @@ export class DeletedRecords {
   }
 
   /** Called before a node removes or renames a file. If it is a segment, updates the boundary of its partition. */
-  beforeRemoval({ node }: SimNode, volume: Volume, path: string): void {
-    const { directory, topic, partition } = segmentPath.exec(path)?.groups ?? {};
-    if (directory === undefined || topic === undefined) return;
+  beforeRemoval(node: SimNode, volume: Volume, path: string): void {
+    const { directory } = segmentPath.exec(path)?.groups ?? {};
+    if (directory !== undefined) this.#update(node, volume, directory);
+  }
+
+  /** Called when retention advances a log start offset. On a slow disk, the segments are renamed much later. */
+  onRetention(node: SimNode, partition: string): void {
+    for (const volume of node.dataVolumes) {
+      const directory = `${volume.mountPoint}/${partition}`;
+      if (volume.disk.stat(directory) !== undefined) this.#update(node, volume, directory);
+    }
+  }
+
+  #update({ node }: SimNode, volume: Volume, directory: string): void {
+    const { topic, partition } = partitionPath.exec(directory)?.groups ?? {};
+    if (topic === undefined) return;
     const retention = retentionOf(topic, this.#run.settings);
     if (retention.bytes < 0 && retention.ms < 0) return;
     // Cap the boundary at the high watermark, because retention must not delete uncommitted records. No cap applies on
