@@ -60,8 +60,9 @@ function fromRoot(path: string): string {
 
 const [suite, ...args] = process.argv.slice(2);
 if (suite === 'test' && args.length === 0) {
-  // The background steps end soon after the unit tests, so the integration tests can use every core.
-  const tests = [project('unit'), project('integration', '--maxWorkers=100%')].map((step) => ({ ...step, nice: 5 }));
+  // The integration tests often wait, so they run while the simulator can use the idle time. The unit tests are
+  // CPU-bound, and keep every core busy after the background steps have ended.
+  const tests = ['integration', 'unit'].map((name) => ({ ...project(name, '--maxWorkers=100%'), nice: 5 }));
   const results = await runSteps([...conformanceSteps, ...staticSteps([]), ...tests]);
   console.log('\nNot part of this run: the long scenarios and the long mutations (npm run conformance -- --all).');
   finish(results);
