@@ -84,7 +84,10 @@ function againstProcesses(name: 'conformance' | 'long', groupOrder: number): Tes
       include: [`test/conformance/src/**/*.${name}.ts`],
       ...(name === 'long' && { env: { TIDELOG_CONFORMANCE: 'all' } }),
       setupFiles,
-      globalSetup: 'test/conformance/src/support/shared-cluster.ts',
+      globalSetup: [
+        ...(name === 'conformance' ? ['test/conformance/src/support/shared-bundle.ts'] : []),
+        'test/conformance/src/support/shared-cluster.ts',
+      ],
       pool: 'forks',
       isolate: false,
       fileParallelism: false,

@@ -3,6 +3,22 @@ export { readFlags } from './flags.ts';
 export { clusterId, NodeProcess } from './node-process.ts';
 export { ObjectStore, type ObjectStoreName } from './object-store.ts';
 export { ProcessCluster, type ProcessClusterOptions } from './process-cluster.ts';
-export { apacheKafka, repositoryRoot, tidelogBundle, tidelogCommand, tidelogSource, type Runtime } from './runtimes.ts';
-export { findTool, kafkaVersion, missingPrograms, toolNames, toolPath, type ToolName } from './third-party-tools.ts';
+export {
+  apacheKafka,
+  repositoryRoot,
+  tidelogBundle,
+  tidelogCheckout,
+  tidelogCommand,
+  tidelogSource,
+  type Runtime,
+} from './runtimes.ts';
+export {
+  findTool,
+  isDownloadPending,
+  kafkaVersion,
+  missingPrograms,
+  toolNames,
+  toolPath,
+  type ToolName,
+} from './third-party-tools.ts';
 export { connectTo, createTopics, firstAcknowledgedRecord, logEndOffset, WireClient } from './wire-client.ts';

@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { combinedNodeSettings, type NodeAddress, type NodeSettings } from '@tidelog/config';
 import { freePorts } from '@tidelog/testing';
 import { NodeProcess } from './node-process.ts';
-import { tidelogSource, type Runtime } from './runtimes.ts';
+import { tidelogCheckout, type Runtime } from './runtimes.ts';
 
 export interface ProcessClusterOptions {
   /** The number of nodes, which get IDs from 1 and free ports on 127.0.0.1, or an explicit address for each node. */
   readonly brokers: number | readonly Required<NodeAddress>[];
   /** Additional settings for every node. */
   readonly settings?: NodeSettings;
-  /** Defaults to Tidelog from the source of this checkout. */
+  /** Defaults to Tidelog from this checkout. */
   readonly runtime?: Runtime;
   /** The parent of the nodes' `node-<id>` directories. By default, each node gets its own temporary directory. */
   readonly directory?: string;
@@ -29,7 +29,7 @@ export class ProcessCluster implements AsyncDisposable {
 
   /** Allocates ports and writes each node's configuration, without formatting or starting the nodes. */
   static async prepare(options: ProcessClusterOptions): Promise<ProcessCluster> {
-    const { brokers, settings, runtime = tidelogSource(), directory } = options;
+    const { brokers, settings, runtime = tidelogCheckout(), directory } = options;
     const addresses = typeof brokers === 'number' ? await localAddresses(brokers) : brokers;
     const unsupported = runtime.name === 'kafka' ? { 'http.listeners': undefined, 'admin.listeners': undefined } : {};
     const nodes = addresses.map((address) => {

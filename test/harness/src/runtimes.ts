@@ -13,9 +13,20 @@ export interface Runtime {
 
 const sourceEntry = (checkout: string): string[] => ['--conditions=source', join(checkout, 'packages/cli/src/main.ts')];
 
-/** Returns the command that runs the `tidelog` CLI from source with the given arguments. */
+/** The conformance tests build a bundle of this checkout, because a process starts several times faster from it. */
+function currentEntry(): string[] {
+  const bundle = process.env['TIDELOG_TEST_BUNDLE'];
+  return bundle === undefined ? sourceEntry(repositoryRoot) : [join(bundle, 'main.js')];
+}
+
+/** Returns the command that runs this checkout's `tidelog` CLI with the given arguments. */
 export function tidelogCommand(...args: readonly string[]): { readonly program: string; readonly args: string[] } {
-  return { program: process.execPath, args: [...sourceEntry(repositoryRoot), ...args] };
+  return { program: process.execPath, args: [...currentEntry(), ...args] };
+}
+
+/** Runs this checkout, from the test run's bundle if there is one. `nodeFlags` apply to the server only. */
+export function tidelogCheckout(nodeFlags: readonly string[] = []): Runtime {
+  return tidelog(currentEntry(), nodeFlags);
 }
 
 /** Runs Tidelog from the TypeScript source of a checkout. `nodeFlags` apply to the server only. */

@@ -98,10 +98,16 @@ export function toolPath(name: ToolName): string {
   return tool;
 }
 
+/** Returns true if a tool has a download that is not in the cache yet. */
+export function isDownloadPending(name: ToolName): boolean {
+  const { download }: Tool = tools[name];
+  return download !== undefined && !existsSync(join(cache, download.directory));
+}
+
 /** Returns the system programs that a tool needs and that are not installed. */
 export function missingPrograms(name: ToolName): SystemProgram[] {
   const { programs = [], download }: Tool = tools[name];
-  const installers = download === undefined || existsSync(join(cache, download.directory)) ? [] : [download.installer];
+  const installers = download !== undefined && isDownloadPending(name) ? [download.installer] : [];
   return [...programs, ...installers].filter(({ probe: [program, ...args] }) => {
     return spawnSync(program, args, { stdio: 'ignore' }).status !== 0;
   });

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { ProcessCluster, repositoryRoot, tidelogSource, type ProcessClusterOptions } from '@tidelog/harness';
+import { ProcessCluster, tidelogCheckout, type ProcessClusterOptions } from '@tidelog/harness';
 
 interface StartOptions extends ProcessClusterOptions {
   readonly brokers: number;
@@ -9,7 +9,7 @@ interface StartOptions extends ProcessClusterOptions {
   readonly heapMebibytes?: number;
 }
 
-/** Starts Tidelog processes from source, with the default settings of the conformance tests. */
+/** Starts Tidelog processes with the default settings of the conformance tests. */
 export function startCluster({
   probe = false,
   heapMebibytes,
@@ -20,7 +20,7 @@ export function startCluster({
   const nodeFlags = probe ? ['--import', resolve(import.meta.dirname, 'broker-probe.ts')] : [];
   if (heapMebibytes !== undefined) nodeFlags.push(`--max-old-space-size=${heapMebibytes}`);
   return ProcessCluster.start({
-    runtime: tidelogSource(repositoryRoot, nodeFlags),
+    runtime: tidelogCheckout(nodeFlags),
     ...options,
     settings: {
       'offsets.topic.replication.factor': replicas,
