@@ -1,6 +1,7 @@
 /** `npm run setup`: installs the third-party tools that the tests use. No other command installs a system package. */
-import { spawnSync } from 'node:child_process';
-import { findTool, missingPrograms, toolNames, type ToolName } from '@tidelog/harness';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { findTool, isDownloadPending, missingPrograms, toolNames, type ToolName } from '@tidelog/harness';
 
 const help = `Installs the third-party tools that the tests use. Without them, those tests are skipped.
 
@@ -31,7 +32,17 @@ if (args.some((argument) => argument !== '--all')) {
 const wanted = toolNames.filter((name) => args.includes('--all') || !forLongTestsOnly.includes(name));
 
 const hasApt = spawnSync('apt-get', ['--version'], { stdio: 'ignore' }).status === 0;
-if (hasApt && process.getuid?.() === 0) installDebianPackages();
+let hasPackageLists = false;
+
+// Each download starts as soon as its installer is available, and continues while apt-get installs the other packages.
+const pending = wanted.filter(isDownloadPending);
+const blocked = pending.filter((name) => missingPrograms(name).length > 0);
+const downloads = [download(pending.filter((name) => !blocked.includes(name)))];
+installDebianPackages(blocked);
+downloads.push(download(blocked));
+installDebianPackages(wanted);
+await Promise.all(downloads);
+
 const missing = wanted.filter((name) => {
   const isFound = typeof findTool(name) === 'string';
   console.log(`${name}: ${isFound ? 'ready' : 'missing'}`);
@@ -42,20 +53,30 @@ if (missing.length > 0) {
   process.exit(1);
 }
 
-function missingPackages(manager: 'debian' | 'homebrew'): string[] {
-  return [...new Set(wanted.flatMap(missingPrograms).flatMap((program) => program[manager] ?? []))];
+/** Downloads tools in a child process, because `findTool` blocks. The final check retries and reports any failure. */
+async function download(names: readonly ToolName[]): Promise<void> {
+  if (names.length === 0) return;
+  const program = `import { findTool } from '@tidelog/harness'; ${JSON.stringify(names)}.forEach(findTool);`;
+  const flags = [...process.execArgv, '--input-type=module', '--eval', program];
+  await once(spawn(process.execPath, flags, { stdio: 'inherit' }), 'exit');
 }
 
-function installDebianPackages(): void {
+function missingPackages(names: readonly ToolName[], manager: 'debian' | 'homebrew'): string[] {
+  return [...new Set(names.flatMap(missingPrograms).flatMap((program) => program[manager] ?? []))];
+}
+
+function installDebianPackages(names: readonly ToolName[]): void {
+  if (!hasApt || process.getuid?.() !== 0) return;
   const patiently = ['-qq', '-o', 'DPkg::Lock::Timeout=300', '-o', 'Acquire::Retries=3'];
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
   const aptGet = (...command: string[]): void =>
     void spawnSync('apt-get', [...patiently, ...command], { env, stdio: ['ignore', 'ignore', 'inherit'] });
   for (let attempt = 1; attempt <= aptAttempts; attempt++) {
-    const packages = missingPackages('debian');
+    const packages = missingPackages(names, 'debian');
     if (packages.length === 0) return;
     console.log(`Installing ${packages.join(', ')} with apt-get`);
-    aptGet('update');
+    if (!hasPackageLists || attempt > 1) aptGet('update');
+    hasPackageLists = true;
     aptGet('install', '-y', '--no-install-recommends', ...packages);
   }
 }
@@ -67,7 +88,7 @@ function printInstructions(): void {
     return;
   }
   console.log(`\nInstall these programs, and run this command again: ${[...programs].join(', ')}`);
-  const packages = missingPackages(hasApt ? 'debian' : 'homebrew').join(' ');
+  const packages = missingPackages(wanted, hasApt ? 'debian' : 'homebrew').join(' ');
   if (packages === '') return;
   if (hasApt) console.log(`\n  sudo apt-get install ${packages}`);
   else if (process.platform === 'darwin') console.log(`\n  brew install ${packages}`);
