@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeSettings } from '@tidelog/config';
-import { freePorts } from '@tidelog/testing';
+import { freePorts } from '@tidelog/testing/free-ports';
 import { toolPath } from './third-party-tools.ts';
 
 export type ObjectStoreName = 'seaweedfs' | 'rclone';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { combinedNodeSettings, type NodeAddress, type NodeSettings } from '@tidelog/config';
-import { freePorts } from '@tidelog/testing';
+import { freePorts } from '@tidelog/testing/free-ports';
 import { NodeProcess } from './node-process.ts';
 import { tidelogCheckout, type Runtime } from './runtimes.ts';
 
