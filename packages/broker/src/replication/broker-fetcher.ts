@@ -40,7 +40,7 @@ export interface BrokerFetcherDeps {
   readonly onCaughtUp: (replica: Replica) => void;
   /** Called when a follower cannot append fetched records because its disk is nearly full. */
   readonly onDiskFull: (replica: Replica) => void;
-  /** Called when a follower discards its log because the leader has compacted records after `logEndOffset`. */
+  /** Called when a follower discards its log because compaction may have removed records that it needs. */
   readonly onRefetch: (replica: Replica, logEndOffset: number) => void;
 }
 

@@ -384,3 +384,19 @@ test("a new replica finishes copying a compacted log while the leader's high wat
   await broker3InSync();
   expect([replicaOn(1).highWatermark, refetches]).toEqual([0, 0]);
 });
+
+test('a replica restores a record that it compacted if an unclean election loses the newer value', async () => {
+  await start([1, 3]);
+  for (const entry of ['a=1', 'b=1']) await put([entry]);
+  const stopped = await cluster.stopBroker(3);
+  cluster.controller.fence(3, true);
+  cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, isr: [1] });
+  await put(['a=2']);
+  await compact(1);
+  expect(await contentOf(1)).toEqual(['b=1', 'a=2']);
+  cluster.controller.elect(topicId, 0, { leader: 3, isr: [3] });
+  await cluster.startBroker(3, stopped);
+  cluster.controller.fence(3, false);
+  await until(() => partition().isr.includes(1), 'broker 1 to join the ISR');
+  expect(await contentOf(1)).toEqual(['a=1', 'b=1']);
+});

@@ -18,7 +18,7 @@ import { restartAtRemoteEnd } from '../tiering/remote-restart.ts';
 import type { RemoteStorage } from '../tiering/tiering-deps.ts';
 import { planOutOfRange, planTruncation } from './core/truncation.ts';
 import type { FollowedPartition } from './core/followed-partition.ts';
-import { isCopyComplete } from './core/full-copy.ts';
+import { isCopyComplete, truncationNeedsFullCopy } from './core/full-copy.ts';
 import type { Replica } from './replica.ts';
 
 type Followed = FollowedPartition<Replica>;
@@ -31,7 +31,7 @@ export type FetchedResult =
   /** The disk is too full to accept client records. */
   | { readonly kind: 'diskFull' }
   | { readonly kind: 'repairing'; readonly done: Promise<unknown> }
-  /** The leader may have removed a tombstone that this follower never received. The local log is being discarded. */
+  /** Compaction may have removed a record or tombstone that this follower needs. The local log is being discarded. */
   | { readonly kind: 'refetching'; readonly done: Promise<void> };
 
 /** Sends a ListOffsets request to the leader over the fetcher's connection. */
@@ -70,6 +70,8 @@ export function applyFetched(
     followed.isFullCopy = false;
     const offset = planTruncation(data.divergingEpoch, log);
     const options = { unless: () => followed.removed };
+    if (truncationNeedsFullCopy(offset, log))
+      return { kind: 'refetching', done: log.truncateFullyAndStartAt(data.logStartOffset, options) };
     // If the truncation offset is the leader's log start offset, the logs may have diverged below it, so discard the
     // whole log. This applies even if the local high watermark is higher, because that high watermark dates from before
     // an unclean election.
@@ -167,6 +169,7 @@ async function handleOutOfRange(followed: Followed, log: PartitionLog, sendToLea
   // this replica may even be the new leader.
   const unless = (): boolean => followed.removed || followed.replica.log !== log;
   if (unless()) return;
+  if (truncationNeedsFullCopy(logEndOffset, log)) return log.truncateFullyAndStartAt(logStartOffset, { unless });
   const plan = planOutOfRange({ leaderEpoch: followed.leaderEpoch, logStartOffset, logEndOffset }, log);
   if (plan.kind === 'truncate') await log.truncateTo(plan.offset, { unless });
   else if (plan.kind === 'restart') await log.truncateFullyAndStartAt(plan.offset, { unless });

@@ -99,7 +99,7 @@ export class Replicas {
         refetches.add(1);
         logger.info(
           { topic, partition, leader: leaderId, logEndOffset },
-          'the leader has compacted records that this replica lacks, possibly including tombstones; replicating the ' +
+          'the log cleaner has compacted records or tombstones that this replica may need; replicating the ' +
             'partition again from its start',
         );
       },

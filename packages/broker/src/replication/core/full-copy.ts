@@ -29,6 +29,21 @@ export function isCopyComplete(logEndOffset: number, { hasCurrentEpoch, highWate
   return hasCurrentEpoch && logEndOffset >= highWatermark;
 }
 
+export interface CompactedLog {
+  readonly highWatermark: number;
+  readonly cleanPoint: number | undefined;
+  readonly config: { readonly cleanupPolicy: readonly string[] };
+}
+
+/**
+ * Returns true if a follower must start a full copy instead of truncating to the offset. Committed records may have
+ * superseded earlier ones, which the log then lacks. If an unclean election loses the former, the latter are current
+ * again.
+ */
+export function truncationNeedsFullCopy(offset: number, { highWatermark, cleanPoint, config }: CompactedLog): boolean {
+  return offset < (config.cleanupPolicy.includes('compact') ? highWatermark : (cleanPoint ?? 0));
+}
+
 /** Returns the lowest offset that a full copy in progress still has to fetch, or Infinity if there is no such copy. */
 export function fullCopyOffset(followers: Iterable<FollowerProgress>): number {
   let lowest = Infinity;
