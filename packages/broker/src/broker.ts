@@ -242,7 +242,7 @@ export class Broker {
     this.#retentionTask = this.#startTask('check retention', current['log.retention.check.interval.ms'], () =>
       this.#checkRetention(),
     );
-    this.#startTask('write checkpoints', checkpointIntervalMs, () => store.checkpoint());
+    this.#startTask('write checkpoints', checkpointIntervalMs, () => store.runPeriodicCheckpoint());
     this.#startTask('evict producers', current['producer.id.eviction.idle.ms'], () => this.#eviction.run());
     this.#startTask('expire producers', current['producer.id.expiration.check.interval.ms'], () =>
       store.expireProducers(),

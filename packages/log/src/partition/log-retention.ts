@@ -48,11 +48,12 @@ export async function applyRetention(
   }
   const delayMs = rules.needsSpace ? 0 : config.fileDeleteDelayMs;
   // Delete the older segments before rolling, because a full disk may have no space for a new file until then.
-  removeSegments(state, state.segments.removeOldest(Math.min(plan.count, segments.length - 1)), delayMs);
-  if (plan.count === segments.length) {
-    rollAtEnd(state, syncer);
-    removeSegments(state, state.segments.removeOldest(1), delayMs);
-  }
+  removeSegments(state, state.segments.removeOldest(plan.count - 1), delayMs);
+  // One file must remain to record the log end offset. A full disk may have left an empty segment without its file.
+  const { active } = state.segments;
+  if (plan.count === segments.length) rollAtEnd(state, syncer);
+  else if (plan.count === segments.length - 1 && active.writtenBytes === 0) active.create();
+  removeSegments(state, state.segments.removeOldest(1), delayMs);
   const first = state.segments.first.baseOffset;
   if (isTiered) tier.onLocalSegmentsDeleted(first);
   else state.offsets.startMoved(Math.max(first, state.offsets.start));

@@ -50,6 +50,8 @@ export class LogSyncer {
   #diskFullError: DiskError | undefined;
   #isRetryScheduled = false;
   #inFlight: Promise<void> = Promise.resolve();
+  /** Each pending flush ends with the first sync that starts after it, because a busy log never stops syncing. */
+  readonly #flushes: (() => void)[] = [];
   #saving: Promise<void> = Promise.resolve();
 
   constructor(state: LogState, unsaved: UnsavedFiles, events: SyncEvents) {
@@ -98,11 +100,18 @@ export class LogSyncer {
   /** Resolves when all data written before the call is durable. Rejects with LogOfflineError. */
   async flush(): Promise<void> {
     const target = this.#state.offsets.end;
-    do await this.request();
+    do await this.#syncOnce();
     while (this.#mayReach(target));
     const { offline } = this.#state.status;
     if (offline !== undefined) throw offline;
     if (this.#diskFullError !== undefined) throw toOfflineError(this.#diskFullError, 'flushing to');
+  }
+
+  #syncOnce(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#flushes.push(resolve);
+      this.request().then(resolve, reject);
+    });
   }
 
   async #run(): Promise<void> {
@@ -113,6 +122,7 @@ export class LogSyncer {
         this.#isRequested = false;
         const view = state.view();
         const target = state.offsets.end;
+        const covered = this.#flushes.length;
         await this.#syncDirty();
         if (state.status.isClosed) return;
         if (view.isTruncated) {
@@ -121,6 +131,7 @@ export class LogSyncer {
         }
         state.offsets.synced(target);
         this.#events.synced(target);
+        for (const resolve of this.#flushes.splice(0, covered)) resolve();
       }
     } catch (error) {
       if (state.status.isClosed) return;
@@ -140,6 +151,7 @@ export class LogSyncer {
       this.#events.failed(offline);
     } finally {
       this.#running = false;
+      this.#flushes.length = 0;
     }
   }
 

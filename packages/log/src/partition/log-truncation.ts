@@ -271,7 +271,10 @@ export class LogTruncation {
       state.replaceProducers(producers);
       this.#saveProducers();
     } catch (error) {
-      if (!view.isStale) this.#onFailed(error);
+      if (view.isStale) return;
+      if (!(error instanceof DiskError) || !error.isResourceExhausted) return this.#onFailed(error);
+      await sleep(state.context.world, retryMs);
+      if (!view.isStale) await this.#readProducers();
     }
   }
 
@@ -319,7 +322,9 @@ function truncateEnd(state: LogState, truncation: PlannedTruncation, { end, trun
   removeSegments(state, removed.toReversed(), 0);
   truncate?.();
   const fresh = state.newSegment(end);
-  fresh.create();
+  // The remaining segments determine the log end offset, so reads and retention need not wait for the new file.
+  if (removed.length < state.segments.all.length) fresh.tryCreate();
+  else fresh.create();
   state.segments.truncateAndRoll(fresh);
   state.tailCache.truncateTo(end);
   state.offsets.truncatedTo(end);

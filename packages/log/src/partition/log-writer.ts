@@ -61,6 +61,8 @@ export class LogWriter implements DeferredTask {
   #chargedDirectory: DirectoryHealth | undefined;
   /** Set while writes are paused. Resolves when they resume. */
   #paused: PromiseWithResolvers<void> | undefined;
+  /** The caller of `writeAccepted`, and the log end offset that it waits for. */
+  #waiter: { readonly end: number; readonly resolve: (isWritten: boolean) => void } | undefined;
 
   constructor(state: LogState, events: WriterEvents) {
     this.#state = state;
@@ -71,8 +73,9 @@ export class LogWriter implements DeferredTask {
     return this.#pendingBytes;
   }
 
-  /** Discards the pending writes, because the log is closed or deleted. */
+  /** Discards the pending writes, because one has failed or the log is closed. */
   abandon(): void {
+    this.#endWait(false);
     this.#release(this.#pendingBytes);
   }
 
@@ -145,6 +148,24 @@ export class LogWriter implements DeferredTask {
       else this.runDeferred();
       if (!this.#state.status.isOnline) return;
     }
+  }
+
+  /**
+   * Like `drain`, but does not wait for later appends, which can keep a slow disk busy indefinitely. Resolves to false
+   * if the appends were discarded, or if another call has superseded this one.
+   */
+  async writeAccepted(): Promise<boolean> {
+    this.#endWait(false);
+    const { next, end } = this.#state.offsets;
+    const isWritten =
+      next === end || (await new Promise<boolean>((resolve) => (this.#waiter = { end: next, resolve })));
+    await this.#paused?.promise;
+    return isWritten;
+  }
+
+  #endWait(isWritten: boolean): void {
+    this.#waiter?.resolve(isWritten);
+    this.#waiter = undefined;
   }
 
   get isIdle(): boolean {
@@ -243,6 +264,7 @@ export class LogWriter implements DeferredTask {
       tailCache.add(append);
       this.#state.offsets.written(append.lastOffset + 1);
     }
+    if (this.#waiter !== undefined && this.#waiter.end <= this.#state.offsets.end) this.#endWait(true);
     if (run.position === 0) this.#events.created();
     run.segment.modifiedAt = context.aging.timestampOf(context.world.clock.wall());
     this.#release(run.bytes);
@@ -269,7 +291,7 @@ export class LogWriter implements DeferredTask {
     if (!(error instanceof DiskError)) throw error;
     const state = this.#state;
     this.#runs = [];
-    this.#release(this.#pendingBytes);
+    this.abandon();
     this.#nextProducers = undefined;
     this.#writing = false;
     if (!error.isResourceExhausted && !state.status.isClosed) {

@@ -432,6 +432,8 @@ export class PartitionLog {
   /** Writes and syncs all records, the producer snapshot and the indexes, then closes the files. */
   async close(): Promise<void> {
     const state = this.#state;
+    // A truncation after the last sync would leave unsynced changes in a log that counts as cleanly closed.
+    state.checkpoint.endPlan();
     if (state.status.offline === undefined) {
       await this.#writer.drain();
       await this.#syncer.flush();

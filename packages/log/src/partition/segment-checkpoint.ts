@@ -40,15 +40,15 @@ export async function beginSegmentCheckpoint(state: LogState, parts: LogParts): 
 
 async function begin(state: LogState, { writer, syncer }: LogParts): Promise<FinishCheckpoint | undefined> {
   const { context, segments, offsets } = state;
-  // The producer state includes accepted appends, so it matches the segment only while none is pending.
-  await writer.drain();
   const segment = segments.active;
-  if (!state.status.isOnline || offsets.next !== offsets.end) return undefined;
-  if (state.producers.isLost || segment.isRebuilding) return undefined;
+  if (state.producers.isLost) return undefined;
   const view = state.view(segment);
   // A roll saves the complete summary, which must not be overwritten.
   const isCurrent = (): boolean => !view.isStale && state.status.isOnline && segment === segments.active;
+  // The producer state includes the accepted appends. The summary may include later ones, which recovery replays.
   const producers = [...state.producers.entries()];
+  const snapshotOffset = offsets.next;
+  if (!(await writer.writeAccepted()) || !isCurrent() || segment.isRebuilding) return undefined;
   const summary = segment.summarize();
   const content = encodeSummary(summary);
   const unsynced = segments.all.slice(segments.floorIndex(offsets.recoveryPoint));
@@ -57,7 +57,7 @@ async function begin(state: LogState, { writer, syncer }: LogParts): Promise<Fin
   if (!state.isConfigured) for (const synced of unsynced) synced.close();
   // Without a summary to write, the caller must still checkpoint the new recovery point.
   if (!isCurrent() || summary.sizeInBytes === 0) return () => Promise.resolve();
-  syncer.saveProducers(summary.nextOffset, producers);
+  syncer.saveProducers(snapshotOffset, producers);
   await segment.writeIndexes();
   await syncer.snapshotsSaved;
   for (const [suffix, { size }] of indexFilesOf(summary)) {
@@ -73,7 +73,7 @@ async function begin(state: LogState, { writer, syncer }: LogParts): Promise<Fin
     await context.world.disk.syncDirectory(state.path);
     if (!isCurrent()) return;
     segment.onSummarized(summary.sizeInBytes);
-    await removeSupersededSnapshots(state, summary.nextOffset, isCurrent);
+    await removeSupersededSnapshots(state, snapshotOffset, isCurrent);
   };
 }
 

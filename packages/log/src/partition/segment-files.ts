@@ -7,11 +7,13 @@ import { DiskError } from '@tidelog/core';
 import { parseFileName, suffixes } from '../core/segment-names.ts';
 import type { FileQueue } from '../segment/file-queue.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
+import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext } from '../shared/log-context.ts';
 
 /** The parts of the log's state that locate its files. */
 export interface LogFiles {
   readonly path: string;
+  readonly directory: DirectoryHealth;
   readonly context: LogContext;
   readonly files: FileQueue;
 }
@@ -24,7 +26,14 @@ export function removeSegments(state: LogFiles, segments: readonly Segment[], de
     for (const path of segment.paths()) {
       const to = `${path}${suffixes.deleted}`;
       state.files.commit(async () => {
-        if (await renameIfExists(state, path, to)) removeLater(state, [to], delayMs);
+        try {
+          if (await renameIfExists(state, path, to)) removeLater(state, [to], delayMs);
+        } catch (error) {
+          if (!(error instanceof DiskError) || error.code !== 'ENOSPC') throw error;
+          // The longer name needs space in the directory, which only a removal can free.
+          const { disk } = state.context.world;
+          if ((await disk.statAsync(path)) !== undefined) await disk.removeAsync(path);
+        }
       });
     }
   }
@@ -32,7 +41,8 @@ export function removeSegments(state: LogFiles, segments: readonly Segment[], de
 
 /** Removes `.deleted` files asynchronously after a delay. */
 export function removeLater(state: LogFiles, paths: readonly string[], delayMs: number): void {
-  const { removals, world } = state.context;
+  const { world } = state.context;
+  const { removals } = state.directory;
   const remove = (): void => {
     for (const path of paths) void removals.run(() => removeAsync(state, path));
   };

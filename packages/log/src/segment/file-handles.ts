@@ -131,12 +131,13 @@ export class FileHandles {
   }
 
   async #openHandle(handle: Handle): Promise<DiskFile> {
-    this.#shrinkTo(this.#max - 1);
     const file = await this.open(handle.path, handle.mode);
     handle.file = file;
     if (handle.closeWhenIdle) return file;
     this.#order.touch(handle);
     this.#openCount++;
+    // Evict only now. The code that started this open may have been holding a file from `cached`.
+    this.#shrinkTo(this.#max);
     return file;
   }
 

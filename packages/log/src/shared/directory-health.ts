@@ -36,6 +36,8 @@ export class DirectoryHealth {
   readonly freeSpace: FreeSpaceMonitor;
   /** Limits the files that logs open at once. Otherwise a failover could take one more descriptor for every log. */
   readonly openFiles: Semaphore = new Semaphore(maxConcurrentOpens);
+  /** Serializes the removals of segment files, so that they do not take the disk's whole share of threads. */
+  readonly removals: Semaphore = new Semaphore(1);
   onOffline: ((error: LogOfflineError) => void) | undefined;
   /** True if the directory is cordoned and receives no new logs. */
   cordoned = false;

@@ -43,7 +43,7 @@ export interface LogContext {
   readonly aging: AgingClock;
   /** Limits concurrent timestamp lookups. Each reads 1 MiB at a time, and one request may cover every partition. */
   readonly lookups: Semaphore;
-  /** Serializes file removals across all logs, so that they do not exhaust the thread pool. */
+  /** Serializes the removals of deleted logs, so that they do not exhaust the thread pool. */
   readonly removals: Semaphore;
   /** Serializes the copies that precede truncations (see log-truncation.ts), which bounds their disk space. */
   readonly segmentCopies: Semaphore;

@@ -38,9 +38,9 @@ export class Checkpoints {
     );
   }
 
-  /** Writes the checkpoints of all online directories asynchronously. The next call retries a failed write. */
-  async write(): Promise<void> {
-    const online = [...this.#directories.keys()].filter(({ offline }) => offline === undefined);
+  /** Writes the checkpoints of the directories that are online. The next call retries a failed write. */
+  async write(directories = this.#options.directories): Promise<void> {
+    const online = directories.filter(({ offline }) => offline === undefined);
     if (!this.#closed) await Promise.all(online.map((health) => this.trySave(health)));
   }
 
@@ -108,7 +108,7 @@ export class Checkpoints {
 }
 
 /** Runs an operation serially. Requests made during a run, or in the same tick, are coalesced into the next run. */
-class CoalescingRunner {
+export class CoalescingRunner {
   readonly #operation: () => Promise<void>;
   #last: Promise<void> = Promise.resolve();
   #next: Promise<void> | undefined;

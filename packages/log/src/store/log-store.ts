@@ -23,6 +23,7 @@ import {
   writeCleanMarker,
   type DirectoryState,
 } from './directory-files.ts';
+import { DirectoryJob } from './directory-job.ts';
 import { LogDirectories, type DirectoryStatus } from './log-directories.ts';
 import { LogMoves, type FoundMoveDirectory } from './log-moves.ts';
 import { LogRemover } from './log-remover.ts';
@@ -51,13 +52,15 @@ export class LogStore {
   readonly #context: LogContext;
   readonly #remover: LogRemover;
   readonly #checkpoints: Checkpoints;
+  readonly #retentionJob: DirectoryJob;
+  readonly #offsetCheckpointJob: DirectoryJob;
+  readonly #segmentCheckpointJob: DirectoryJob;
   readonly #logs = new Map<string, OpenLog>();
   /** The additional copies of logs that were found in more than one directory. */
   #duplicates: readonly OpenLog[] = [];
   #previousBrokerEpoch = -1;
   /** True once the time of the retention clock is checkpointed, so that the next process can detect a clock jump. */
   #isAgingTimeSaved = false;
-  #checkpointingSegments: Promise<void> = Promise.resolve();
   #closed = false;
 
   private constructor(options: LogStoreOptions) {
@@ -81,6 +84,9 @@ export class LogStore {
       logs: this.#logs,
     });
     const directories = this.logDirs.all;
+    this.#retentionJob = new DirectoryJob(world.timers, directories);
+    this.#offsetCheckpointJob = new DirectoryJob(world.timers, directories);
+    this.#segmentCheckpointJob = new DirectoryJob(world.timers, directories);
     this.#checkpoints = new Checkpoints({
       world,
       logger,
@@ -108,7 +114,8 @@ export class LogStore {
       if (facts !== undefined && (facts.lacksCheckpoints || hasJumped)) await store.#checkpoints.trySave(health);
     }
     // Checkpoint the recovered data, so that another crash does not read it again.
-    await store.#checkpointSegments(options.config.recoveryConcurrency ?? 2);
+    const { recoveryConcurrency = 2 } = options.config;
+    await Promise.all(store.logDirs.all.map((health) => store.#checkpointSegments(health, recoveryConcurrency)));
     await store.logDirs.refresh();
     const known = found.flatMap((facts) => facts?.cleanBrokerEpoch ?? []);
     if (known.length === found.length && known.length > 0) store.#previousBrokerEpoch = Math.min(...known);
@@ -203,9 +210,11 @@ export class LogStore {
    */
   async runRetention(holdOf: (log: PartitionLog) => RetentionHold | undefined = () => undefined): Promise<void> {
     this.aging.trust();
-    if (!this.#isAgingTimeSaved) await this.#checkpoints.write();
+    await this.#retentionJob.run(async (health) => {
+      if (!this.#isAgingTimeSaved) await this.#checkpoints.write([health]);
+      await this.#forEachLog(({ log, state }) => state.directory === health && log.runRetention(holdOf(log)));
+    });
     this.#isAgingTimeSaved = true;
-    await this.#forEachLog(({ log }) => log.runRetention(holdOf(log)));
   }
 
   /** Expires idle producers in all logs. Call it every producer.id.expiration.check.interval.ms. */
@@ -213,30 +222,41 @@ export class LogStore {
     await this.#forEachLog(({ log }) => log.expireProducers(this.aging.read()));
   }
 
-  /** Writes the checkpoint files of all directories. Call it every log.flush.offset.checkpoint.interval.ms. */
+  /** Writes the checkpoint files of all directories. */
   async checkpoint(): Promise<void> {
     if (this.aging.isUnconfirmed) await this.aging.checkOperatorConfirmation();
     await this.#checkpoints.write();
   }
 
+  /** Like `checkpoint`, but does not wait for a hung disk. Call it every log.flush.offset.checkpoint.interval.ms. */
+  async runPeriodicCheckpoint(): Promise<void> {
+    if (this.aging.isUnconfirmed) await this.aging.checkOperatorConfirmation();
+    await this.#offsetCheckpointJob.run((health) => this.#checkpoints.write([health]));
+  }
+
   /**
    * Syncs the logs that have grown and checkpoints their active segments, which limits what recovery has to read. Call
-   * it every log.flush.offset.checkpoint.interval.ms. Calls must not overlap.
+   * it every log.flush.offset.checkpoint.interval.ms.
    */
   checkpointSegments(): Promise<void> {
     // Sync one log at a time, to leave the disk to produce and fetch requests.
-    this.#checkpointingSegments = this.#checkpointSegments(1);
-    return this.#checkpointingSegments;
+    return this.#segmentCheckpointJob.run((health) => this.#checkpointSegments(health, 1));
   }
 
   /** Flushes and closes every log, and writes the clean shutdown marker in each directory that had no failure. */
   async close({ brokerEpoch }: { readonly brokerEpoch: number }): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
-    await Promise.all([this.cleaner.stop(), this.moves.close(), this.#remover.close(), this.#checkpointingSegments]);
+    await Promise.all([
+      this.cleaner.stop(),
+      this.moves.close(),
+      this.#remover.close(),
+      this.#segmentCheckpointJob.settled(),
+    ]);
     await this.#checkpoints.close();
     await Promise.all(this.logDirs.all.map((health) => this.#closeDirectory(health, brokerEpoch)));
     await Promise.all([this.#remover.close(), this.#context.segmentCopies.run(() => Promise.resolve())]);
+    for (const { removals } of this.logDirs.all) await removals.run(() => Promise.resolve());
     this.#context.ahead.close();
     this.#context.readBuffers.close();
     this.#context.handles.closeAll();
@@ -335,17 +355,17 @@ export class LogStore {
     }
   }
 
-  async #checkpointSegments(concurrency: number): Promise<void> {
+  async #checkpointSegments(health: DirectoryHealth, concurrency: number): Promise<void> {
     const begun: FinishCheckpoint[] = [];
     const scheduler = Scheduler.of(this.#world);
-    await forEachConcurrently([...this.logs()], concurrency, async (log) => {
-      if (this.#closed) return;
+    await forEachConcurrently([...this.#logs.values()], concurrency, async ({ log, state }) => {
+      if (this.#closed || state.directory !== health) return;
       const finish = await log.beginSegmentCheckpoint();
       if (finish !== undefined) begun.push(finish);
       if (scheduler.mustYield) await scheduler.yield();
     });
     if (begun.length === 0 || this.#closed) return;
-    await this.#checkpoints.write();
+    await this.#checkpoints.write([health]);
     await forEachConcurrently(begun, concurrency, (finish) => finish());
   }
 
