@@ -157,7 +157,8 @@ async function measure(cell: Cell, { seconds, logs }: MatrixOptions, signal: Abo
   if (!node.isRunning) node.spawn();
   await producer.progress();
   const produced = await producer.finish();
-  await waitForSameLeaders(bootstrap, signal);
+  await waitForSameLeaders(cluster, signal);
+  if (cell.system === 'tidelog' && !node.isRunning) throw new Error(`node ${nodeId} exited after the repair`);
   const final = await readEverything({ bootstrap, topic, file: join(directory, 'final') });
   const findings = check({ ...produced, final, during: [], replicas: new Map() });
   const anomalies = findings.map(({ anomaly, detail }) => `${anomaly}: ${detail}`);
@@ -192,14 +193,15 @@ async function startCluster({ system, fault }: Cell, cleanup: AsyncDisposableSta
 }
 
 /** A former leader serves its outdated log until it has the current metadata, which would look like lost records. */
-async function waitForSameLeaders(bootstrap: string, signal: AbortSignal): Promise<void> {
+async function waitForSameLeaders({ nodes }: ProcessCluster, signal: AbortSignal): Promise<void> {
   const leadersAt = async (address: string): Promise<string | undefined> => {
     const metadata = await runProgram({ program: 'kcat', args: ['-L', '-b', address, '-t', topic], mayFail: true });
     return metadata.match(/partition \d+, leader \d+/g)?.join();
   };
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(90_000)]);
   for (;;) {
-    const views = new Set(await Promise.all(bootstrap.split(',').map(leadersAt)));
+    const running = nodes.filter(({ isRunning }) => isRunning);
+    const views = new Set(await Promise.all(running.map(({ bootstrap }) => leadersAt(bootstrap))));
     if (views.size === 1 && !views.has(undefined)) return;
     await sleep(500, undefined, { signal: deadline });
   }
