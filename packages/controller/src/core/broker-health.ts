@@ -52,6 +52,8 @@ export class BrokerHealth {
   /** For each demoted broker, the latest time at which a leader did not respond to it. */
   readonly #disconnectedAt = new Map<number, Millis>();
   readonly #demotions = new Map<number, { readonly count: number; readonly latestAt: Millis }>();
+  /** The epoch in which each broker was fenced because its session expired. */
+  readonly #expiredEpochs = new Map<number, number>();
 
   constructor(settings: Settings) {
     this.#settings = settings;
@@ -83,6 +85,22 @@ export class BrokerHealth {
     this.#healthySince.delete(brokerId);
   }
 
+  onSessionExpired({ id, epoch }: BrokerImage): void {
+    this.#expiredEpochs.set(id, epoch);
+  }
+
+  /** Returns those of the `active` brokers that are back from an expired session without a restart, each only once. */
+  takeReturned(active: readonly BrokerImage[]): BrokerImage[] {
+    const returned = active.filter(({ id, epoch }) => this.#expiredEpochs.get(id) === epoch);
+    for (const { id } of active) this.#expiredEpochs.delete(id);
+    return returned;
+  }
+
+  /** Returns true if a majority of `peers` find none of them slow. */
+  areHealthy(peers: readonly BrokerImage[], now: Millis): boolean {
+    return this.#witnessesAmong(peers, now).length > peers.length / 2;
+  }
+
   /** Restarts the hold time of a broker that is not active. */
   onInactive(brokerId: number): void {
     this.#healthySince.delete(brokerId);
@@ -93,6 +111,7 @@ export class BrokerHealth {
     this.#healthySince.clear();
     this.#disconnectedAt.clear();
     this.#demotions.clear();
+    this.#expiredEpochs.clear();
   }
 
   /**

@@ -75,7 +75,7 @@ export const converters: wire.RecordConverters = {
 
 const checkLeaderRecoveryState = wire.enumCheck('LeaderRecoveryState', [0, 1]);
 
-const checkDemotion = wire.enumCheck('Demotion', [0, 1, 2, 3, 4, 5]);
+const checkDemotion = wire.enumCheck('Demotion', [0, 1, 2, 3, 4, 5, 6, 7]);
 
 const checkRemoteOwnerState = wire.enumCheck('RemoteOwnerState', [0, 1, 2, 3]);
 

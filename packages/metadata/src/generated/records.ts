@@ -316,7 +316,7 @@ export type LeaderRecoveryState = 0 | 1;
 export const LeaderRecoveryState = { RECOVERED: 0, RECOVERING: 1 } as const;
 
 /** Why the controller has demoted a broker. A demoted broker leads a partition only if no other replica can. */
-export type Demotion = 0 | 1 | 2 | 3 | 4 | 5;
+export type Demotion = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7;
 export const Demotion = {
   NONE: 0,
   DISK_STALLED: 1,
@@ -324,6 +324,8 @@ export const Demotion = {
   LAGGING: 3,
   METADATA_STALLED: 4,
   EVENT_LOOP_STALLED: 5,
+  BROKEN_LINK: 6,
+  MISSED_HEARTBEATS: 7,
 } as const;
 
 /**

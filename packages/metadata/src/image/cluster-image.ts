@@ -26,6 +26,8 @@ export const demotionReasons: Readonly<Record<Demotion, string>> = {
   [Demotion.LAGGING]: 'it does not keep up with the partitions of other brokers',
   [Demotion.METADATA_STALLED]: 'it is not applying the metadata log',
   [Demotion.EVENT_LOOP_STALLED]: 'its event loop keeps stalling, for lack of CPU time or on a slow disk',
+  [Demotion.BROKEN_LINK]: 'its link to another broker is broken, which blocks transactions and share groups',
+  [Demotion.MISSED_HEARTBEATS]: 'it missed its heartbeats while its process was running',
 };
 
 export interface ControllerImage {

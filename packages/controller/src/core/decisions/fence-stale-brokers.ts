@@ -47,7 +47,10 @@ export function decideFenceStaleBroker(context: DecisionContext): StaleBroker | 
     const records = unfinished ? leaving : [...leaving, fencing(broker)];
     context.sessions.leadershipsTaken(brokerId, context.nextOffset + records.length - 1);
     const reason = reasons[context.sessions.expiryCause(brokerId)];
-    if (!unfinished) context.sessions.remove(brokerId);
+    if (!unfinished) {
+      context.sessions.remove(brokerId);
+      context.sessions.health.onSessionExpired(broker);
+    }
     return { brokerId, reason, records, unfinished };
   }
   return undefined;

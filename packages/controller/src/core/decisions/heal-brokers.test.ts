@@ -238,6 +238,31 @@ describe('recovery', () => {
   });
 });
 
+describe('a broker that was fenced for missed heartbeats', () => {
+  it('leads again only after it has passed its probes', () => {
+    const cluster = new Cluster();
+    cluster.run(10, { 1: 'silent' });
+    cluster.run(60);
+    cluster.changePartition({ isr: [1, 2, 3] });
+    expect(decideBalancePreferredLeaders(cluster.context).records).toEqual([]);
+    expect(cluster.demotions).toEqual([Demotion.MISSED_HEARTBEATS, NONE, NONE]);
+    cluster.run(40, firstRecovered);
+    cluster.apply(decideBalancePreferredLeaders(cluster.context).records);
+    expect(cluster.leaders).toEqual([1, 2, 3]);
+  });
+
+  it.each<[string, (cluster: Cluster) => void]>([
+    ['it has restarted', (cluster) => cluster.bringUp([1])],
+    ['another broker is slow too', (cluster) => cluster.run(1, { 2: reporting({ slowBrokers: [2] }) })],
+  ])('is not demoted if %s', (_, unfence) => {
+    const cluster = new Cluster();
+    cluster.run(10, { 1: 'silent' });
+    unfence(cluster);
+    cluster.run(10);
+    expect(cluster.notices).toEqual([]);
+  });
+});
+
 describe('a broken link in a cluster with transactions', () => {
   function withBrokenLink(): Cluster {
     const cluster = new Cluster();
@@ -252,7 +277,7 @@ describe('a broken link in a cluster with transactions', () => {
   it('demotes one end until the link has worked for the hold time', () => {
     const cluster = withBrokenLink();
     cluster.run(31, firstRecovered);
-    expect([cluster.demotions, cluster.notices.length]).toEqual([[LAGGING, NONE, NONE], 1]);
+    expect([cluster.demotions, cluster.notices.length]).toEqual([[Demotion.BROKEN_LINK, NONE, NONE], 1]);
     cluster.run(1, firstRecovered);
     expect(cluster.demotions).toEqual([NONE, NONE, NONE]);
   });

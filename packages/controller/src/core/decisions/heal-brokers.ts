@@ -20,11 +20,12 @@ const interconnectedTopics = ['__transaction_state', '__share_group_state'];
 export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
   const { image, settings, sessions, now } = context;
   const brokers = [...image.cluster.brokers.values()];
+  const active = brokers.filter(({ id }) => image.cluster.isActive(id));
+  const returned = findReturned(context, active);
   if (!settings.current['self.healing.enable']) {
     const demoted = brokers.find(isDemoted);
     return demoted === undefined ? { records: [] } : lift(demoted, 'self.healing.enable is false');
   }
-  const active = brokers.filter(({ id }) => image.cluster.isActive(id));
   for (const { id } of brokers) if (!image.cluster.isActive(id)) sessions.health.onInactive(id);
   const demoted = active.filter(isDemoted);
   let exchangeable: BrokerImage | undefined;
@@ -39,7 +40,7 @@ export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
   );
   // Demote only a minority, because the other brokers must carry the whole load.
   if (demoted.length < Math.max(1, Math.floor((active.length - 1) / 2))) {
-    const found = faulty ?? findBrokenLink(context, active);
+    const found = faulty ?? returned ?? findBrokenLink(context, active);
     if (found !== undefined) return demote(context, found);
   } else if (faulty !== undefined && exchangeable !== undefined) {
     return lift(exchangeable, `it is healthier than broker ${faulty.broker.id}`);
@@ -79,13 +80,22 @@ function findFaulty({ sessions, now }: DecisionContext, trusted: readonly Broker
   return undefined;
 }
 
+/** Returns a broker that has just been unfenced without a restart. One heartbeat does not prove that it is healthy. */
+function findReturned({ sessions, now }: DecisionContext, active: readonly BrokerImage[]): Faulty | undefined {
+  const { health } = sessions;
+  const broker = health
+    .takeReturned(active)
+    .find((one) => !isDemoted(one) && health.areHealthy(except(active, one), now));
+  return broker && { broker, demotion: Demotion.MISSED_HEARTBEATS };
+}
+
 /** Returns one end of a broken link that blocks transactions or share groups. ISR changes suffice for other writes. */
 function findBrokenLink({ image, sessions, now }: DecisionContext, active: readonly BrokerImage[]): Faulty | undefined {
   if (sessions.health.suspects().size === 0) return undefined;
   if (interconnectedTopics.every((name) => image.topics.get(name) === undefined)) return undefined;
   const leading = active.filter((one) => !isDemoted(one));
   const broker = leading.find((one) => sessions.health.hasBrokenLink(one, except(leading, one), now));
-  return broker && { broker, demotion: Demotion.LAGGING };
+  return broker && { broker, demotion: Demotion.BROKEN_LINK };
 }
 
 /** Returns true if fencing the broker would take a partition offline or below min.insync.replicas. */
