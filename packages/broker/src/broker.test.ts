@@ -191,6 +191,8 @@ test.each([
   };
   expect((await produced).responses[0]?.partitionResponses[0]?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   expect((await fetched).responses[0]?.partitions[0]?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  replicas.progress.check();
+  expect(replicas.progress.delays.inactiveLeaders.size).toBe(1);
   standalone.onHeartbeat = () => ({ isCaughtUp: true, isFenced: false });
   await until(() => events.length === 2, 'the broker to resume');
   expect([events, replicas.get('t', 0)?.core.checkAppend(-1)]).toEqual([['unload', 'load'], ErrorCode.NONE]);
@@ -203,4 +205,34 @@ test('a superseded broker keeps leading a partition that has no other ISR member
   standalone.onHeartbeat = () => ({ isSuperseded: true });
   await until(() => replicas.withdrawal === 'replicated' && replicas.isSettled, 'the withdrawal');
   expect(replicas.get('t', 0)?.core.checkAppend(-1)).toBe(ErrorCode.NONE);
+});
+
+test('a leader without a session withdraws only from replicated partitions, once no follower fetches', async () => {
+  const real = createNodeWorld();
+  let skippedMs = 0;
+  const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + skippedMs };
+  const leader = (standalone = await StandaloneBroker.start({ ...real, clock }));
+  const { replicas } = leader.broker;
+  const partitions = [[1, 2], [1]].map((ids, partitionId) => newPartition({ topicId, partitionId, replicas: ids }));
+  leader.register(2);
+  leader.commit({ type: 'topic', name: 't', topicId }, ...partitions);
+  await until(() => replicas.get('t', 1)?.role === 'leader', 'the broker to lead');
+  const topicData = [{ topicId, partitionData: [{ index: 0, records: batchOf(['a']) }] }];
+  const produce = () => leader.request(Produce, { acks: -1, timeoutMs: 1, topicData });
+  expect((await produce()).responses[0]?.partitionResponses[0]?.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT);
+  const fetch = { maxWaitMs: 0, minBytes: 0, topics: [], forgottenTopicsData: [] };
+  let isFetching = true;
+  leader.onHeartbeat = () => {
+    skippedMs += 4 * 3_600_000;
+    if (isFetching) void leader.request(Fetch, { ...fetch, replicaState: { replicaId: 2, replicaEpoch: -1 } });
+    return expect.unreachable('the heartbeat is lost');
+  };
+  await until(() => skippedMs > 28 * 3_600_000, 'the session to expire');
+  const errors = () => [0, 1].map((index) => replicas.get('t', index)?.core.checkAppend(-1));
+  expect(errors()).toEqual([ErrorCode.NONE, ErrorCode.NONE]);
+  // This error closes the connection.
+  await expect(produce()).rejects.toMatchObject({ reason: 'staleLeader' });
+  isFetching = false;
+  await until(() => replicas.withdrawal !== 'none', 'the withdrawal');
+  expect(errors()).toEqual([ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.NONE]);
 });

@@ -31,7 +31,6 @@ import { GroupLags } from './lag/group-lag.ts';
 import { BrokerLifecycle, type BrokerIdentity } from './lifecycle/broker-lifecycle.ts';
 import type { LifecycleState, LifecycleTimings } from './lifecycle/core/lifecycle-core.ts';
 import { laggingReplicas, RestartReadiness, type LaggingReplica } from './lifecycle/core/restart-readiness.ts';
-import { IsolationMonitor } from './lifecycle/isolation-monitor.ts';
 import { replacedLeaders } from './peers.ts';
 import { ProducerEviction } from './produce/producer-eviction.ts';
 import { Replicas, type Withdrawal } from './replication/replicas.ts';
@@ -116,6 +115,7 @@ export class Broker {
       settings,
       brokerEpoch: () => this.#lifecycle?.brokerEpoch ?? -1,
       mayLead: () => this.#lifecycle?.mayLead ?? true,
+      onIsolationChecked: () => this.#updateWithdrawal(),
       onProgressChanged: () => this.#lifecycle?.statusChanged(),
       topicSettings: (image, topic) => topicSettingsOf(settings, image, topic),
     });
@@ -207,14 +207,6 @@ export class Broker {
     const { world, logger, store, loader, clusterId, settings, controller } = this.#options;
     const identity = { ...start, nodeId: settings.nodeId, clusterId };
     const metadataLog = store.get('__cluster_metadata', 0);
-    const isolation: IsolationMonitor = new IsolationMonitor({
-      clock: world.clock,
-      peers: this.#options.peers,
-      nodeId: settings.nodeId,
-      sessionTimeoutMs: settings.current['broker.session.timeout.ms'],
-      followers: () => (settings.current['self.healing.enable'] ? this.replicas.inSyncFollowers() : []),
-      onChecked: () => this.#updateWithdrawal(isolation),
-    });
     this.#lifecycle = new BrokerLifecycle({
       world,
       logger,
@@ -226,7 +218,7 @@ export class Broker {
       progress: () => this.replicas.progress.report,
       hasMetadataLogFailed: () => metadataLog?.offline !== undefined,
       onChange: (state, detail) => this.#onLifecycle(state, detail),
-      onHeartbeat: (outcome) => isolation.onHeartbeat(outcome),
+      onHeartbeat: (outcome) => this.replicas.isolation.onHeartbeat(outcome),
     });
     this.replicas.tiering?.start();
     this.#configure();
@@ -303,7 +295,7 @@ export class Broker {
    */
   notReady(): string | undefined {
     if (this.state !== 'running') return `the broker is ${this.state}`;
-    if (this.replicas.withdrawal === 'all') return 'the broker is isolated from the controller and its followers';
+    if (this.replicas.isolation.isIsolated) return 'the broker is isolated from the controller and its followers';
     const { world, logger } = this.#options;
     const readiness = this.#readiness.check(() => this.#laggingReplicas(), world.clock.monotonic());
     if (readiness.kind === 'stalled')
@@ -314,10 +306,11 @@ export class Broker {
     return readiness.kind === 'catchingUp' ? readiness.reason : undefined;
   }
 
-  #updateWithdrawal({ isIsolated }: IsolationMonitor): void {
+  #updateWithdrawal(): void {
+    const { isIsolated } = this.replicas.isolation;
     const { logger, settings } = this.#options;
-    let withdrawal: Withdrawal = this.#lifecycle?.isSuperseded === true ? 'replicated' : 'none';
-    if (isIsolated || this.#lifecycle?.wasFenced === true) withdrawal = 'all';
+    let withdrawal: Withdrawal = isIsolated || this.#lifecycle?.isSuperseded === true ? 'replicated' : 'none';
+    if (this.#lifecycle?.wasFenced === true) withdrawal = 'all';
     if (!settings.current['self.healing.enable']) withdrawal = 'none';
     if (withdrawal === this.replicas.withdrawal || this.#closed) return;
     if (isIsolated)

@@ -6,6 +6,7 @@ export type RejectionReason =
   | 'size'
   | 'elements'
   | 'acksZeroFailure'
+  | 'staleLeader'
   | 'outdated';
 
 /** Thrown by the network layer or a handler to reject a request by closing its connection and logging a warning. */

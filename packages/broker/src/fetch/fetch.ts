@@ -148,6 +148,7 @@ function admitFollower({ replicas, followers }: FetchDeps, { replicaId }: FetchR
   context.exemptFromQuotas();
   // Track only registered brokers, so that arbitrary replica IDs cannot grow the map.
   if (replicas.image.cluster.broker(replicaId) === undefined) return;
+  replicas.isolation.onFollowerFetch(replicaId);
   followers.admit({ replicaId, connectionId: context.connectionId });
 }
 

@@ -28,6 +28,8 @@ export class IsolationMonitor {
   /** The earliest time of the next poll, or Infinity while one is in flight. */
   #pollAt: Millis = -Infinity;
   #isIsolated = false;
+  /** The time of each follower's latest Fetch request. */
+  readonly #fetchedAt = new Map<number, Millis>();
 
   constructor(deps: IsolationMonitorDeps) {
     this.#deps = deps;
@@ -35,6 +37,15 @@ export class IsolationMonitor {
 
   get isIsolated(): boolean {
     return this.#isIsolated;
+  }
+
+  /** True if no heartbeat has succeeded for so long that a working controller has fenced this broker. */
+  get hasSessionExpired(): boolean {
+    return this.#deps.clock.monotonic() - this.#contactAt >= this.#deps.sessionTimeoutMs;
+  }
+
+  onFollowerFetch(brokerId: number): void {
+    this.#fetchedAt.set(brokerId, this.#deps.clock.monotonic());
   }
 
   onHeartbeat({ hasSucceeded }: { readonly hasSucceeded: boolean }): void {
@@ -55,17 +66,19 @@ export class IsolationMonitor {
     const now = clock.monotonic();
     this.#pollAt = now + sessionTimeoutMs / pollsPerSession;
     if (contactAt !== this.#contactAt) return;
-    this.#isIsolated = isIsolated(views, { hasSessionExpired: now - contactAt >= sessionTimeoutMs });
+    this.#isIsolated = isIsolated(views, { hasSessionExpired: this.hasSessionExpired });
     onChecked();
   }
 
   async #viewOf(brokerId: number): Promise<FollowerView> {
-    const { peers, nodeId, sessionTimeoutMs } = this.#deps;
+    const { clock, peers, nodeId, sessionTimeoutMs } = this.#deps;
+    const timeoutMs = sessionTimeoutMs / 3;
     const connection = peers.to(brokerId, 'isolation');
     try {
-      const { brokers } = await connection.send(Metadata, { topics: [] }, { timeoutMs: sessionTimeoutMs / 3 });
+      const { brokers } = await connection.send(Metadata, { topics: [] }, { timeoutMs });
       return brokers.some((broker) => broker.nodeId === nodeId) ? 'listed' : 'omitted';
     } catch (error) {
+      if (clock.monotonic() - (this.#fetchedAt.get(brokerId) ?? -Infinity) < timeoutMs) return 'fetching';
       return isClosedPort(error) ? 'closedPort' : 'silent';
     } finally {
       // Only a new connection can show a closed port.

@@ -80,7 +80,10 @@ function handleProduce(
     if (request.acks === 0) return closeOnFailure(topics);
     if (pending.isDone) return respond(deps, topics, context);
     const acknowledged = pending.wait(request.acks === -1 ? request.timeoutMs : Infinity);
-    return acknowledged.then(() => respond(deps, topics, context));
+    return acknowledged.then(() => {
+      closeIfStale(deps, topics);
+      return respond(deps, topics, context);
+    });
   };
   // Validating compressed batches can take a long time, so yield to the event loop between partitions when necessary.
   const topics = context.inSteps(appendAll(deps, { pending, request, context, produced: producedTopics(request) }));
@@ -185,6 +188,18 @@ function closeOnFailure(topics: readonly TopicResponses[]): NoResponse {
     throw new RejectedRequestError('acksZeroFailure', detail);
   }
   return noResponse;
+}
+
+/**
+ * Throws if the whole request timed out on a broker that may have been replaced as the leader. Clients retry
+ * REQUEST_TIMED_OUT on the same connection, whereas a closed connection makes them request metadata elsewhere.
+ */
+function closeIfStale({ replicas, settings }: ProduceDeps, topics: readonly TopicResponses[]): void {
+  const hasTimedOut = topics.every(({ partitionResponses }) =>
+    partitionResponses.every(({ errorCode }) => errorCode === ErrorCode.REQUEST_TIMED_OUT),
+  );
+  if (!hasTimedOut || !replicas.isolation.hasSessionExpired || !settings.current['self.healing.enable']) return;
+  throw new RejectedRequestError('staleLeader', 'produce timed out while this broker cannot reach the controller');
 }
 
 /** Returns an error that applies to every partition of the request, or undefined if the request is valid. */

@@ -157,7 +157,7 @@ export class ProgressMonitor {
   /** A leader without a usable log rejects all writes, so it never has an uncommitted record that shows the fault. */
   #checkRole(replica: Replica, before: ReadonlyMap<Replica, Backlog>, check: ProgressCheck): void {
     const { role, leaderId, localId, topicId, partition } = replica;
-    const isActive = role === 'leader' ? this.#deps.mayLead?.() !== false : role === 'follower' && leaderId >= 0;
+    const isActive = replica.core.mayServe({ leaderOnly: true }) || (role === 'follower' && leaderId >= 0);
     if (isActive || this.#deps.image().topics.partition(topicId, partition)?.leader !== localId) return;
     const backlog = before.get(replica) ?? new Backlog();
     this.#delays.inactiveLeaders.set(replica, backlog);

@@ -14,6 +14,7 @@ import {
   type PartitionImage,
 } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
+import { IsolationMonitor } from '../lifecycle/isolation-monitor.ts';
 import { RemoteLogManager } from '../tiering/remote-log-manager.ts';
 import { TopicMetrics } from '../topic-metrics.ts';
 import type { AppendWaiter, BrokerView, PartitionInput } from './core/partition-events.ts';
@@ -54,6 +55,7 @@ export class Replicas {
   readonly #directories: DirectoryAssignments;
   readonly degraded: DegradedReplicas;
   readonly progress: ProgressMonitor;
+  readonly isolation: IsolationMonitor;
   readonly #brokers: BrokerView;
   readonly #host: ReplicaHost;
   readonly #listeners: LeadershipListener[] = [];
@@ -124,6 +126,7 @@ export class Replicas {
       fetchers: this.#fetchers,
       image: () => this.#image,
     });
+    this.isolation = this.#createIsolationMonitor();
     const intervalMs = settings.current['replica.lag.time.max.ms'] / 2;
     this.#isrChecks = new PeriodicTask(world, { intervalMs, run: () => this.#checkIsr() });
     this.#isrChecks.start(intervalMs);
@@ -410,6 +413,18 @@ export class Replicas {
   #checkIsr(): void {
     this.#submitToLeaders({ type: 'tick' });
     this.#work.run();
+  }
+
+  #createIsolationMonitor(): IsolationMonitor {
+    const { world, peers, settings, onIsolationChecked } = this.#deps;
+    return new IsolationMonitor({
+      clock: world.clock,
+      peers,
+      nodeId: settings.nodeId,
+      sessionTimeoutMs: settings.current['broker.session.timeout.ms'],
+      followers: () => (settings.current['self.healing.enable'] ? this.inSyncFollowers() : []),
+      onChecked: () => onIsolationChecked?.(),
+    });
   }
 
   #createHost(): ReplicaHost {

@@ -117,9 +117,16 @@ export class StandaloneBroker {
     const logDirIds = logDirs.map(({ directoryId }) => directoryId);
     const identity = { incarnationId, rack: null, listeners: [], features: [], previousBrokerEpoch: -1 };
     standalone.broker.start({ ...identity, logDirs: logDirIds });
-    standalone.commit({
+    standalone.register(nodeId, logDirIds);
+    await standalone.broker.ready;
+    return standalone;
+  }
+
+  /** Registers an unfenced broker without listeners. */
+  register(brokerId: number, logDirs: string[] = []): void {
+    this.commit({
       type: 'registerBroker',
-      brokerId: nodeId,
+      brokerId,
       incarnationId,
       brokerEpoch,
       endPoints: [],
@@ -127,12 +134,10 @@ export class StandaloneBroker {
       rack: null,
       fenced: false,
       inControlledShutdown: false,
-      logDirs: logDirIds,
+      logDirs,
       cordonedLogDirs: [],
       demotion: 0,
     });
-    await standalone.broker.ready;
-    return standalone;
   }
 
   /** Commits metadata records as one batch and returns the offset of the last one. */

@@ -7,10 +7,11 @@
  * The result of a Metadata request to one follower.
  *
  * - `listed`, `omitted`: the response does or does not contain this broker. Responses omit fenced brokers.
- * - `closedPort`: the follower's host is reachable, but its process is down.
+ * - `fetching`: the request failed, but the follower still fetches from this broker, as it does during a DNS outage.
+ * - `closedPort`: the follower's host is reachable, but its process is down or a firewall rejects the connection.
  * - `silent`: any other failure.
  */
-export type FollowerView = 'listed' | 'omitted' | 'closedPort' | 'silent';
+export type FollowerView = 'listed' | 'omitted' | 'fetching' | 'closedPort' | 'silent';
 
 export function isIsolated(
   views: readonly FollowerView[],
