@@ -3,7 +3,7 @@
  * reading the clock, so that a pause of the whole process does not look like a slow disk. No timer runs while the disk
  * is idle.
  */
-import type { Millis, Timer, Timers } from '@tidelog/core';
+import type { Clock, Millis, Timer, Timers } from '@tidelog/core';
 
 /** The reason why a node cannot use its metadata disk. */
 export type DiskFault =
@@ -11,6 +11,7 @@ export type DiskFault =
   | { readonly kind: 'full' | 'failed'; readonly detail: string; readonly remedy: string };
 
 export interface DiskMonitorOptions {
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly intervalMs: Millis;
   readonly offsets: () => { readonly syncedOffset: number; readonly endOffset: number };
@@ -59,13 +60,16 @@ export class DiskMonitor {
   }
 
   #schedule(): void {
-    if (this.#isStopped) return;
-    this.#timer ??= this.#options.timers.after(this.#options.intervalMs, () => this.#runCheck());
+    if (this.#isStopped || this.#timer !== undefined) return;
+    const { clock, timers, intervalMs } = this.#options;
+    const lateAt = clock.monotonic() + 1.25 * intervalMs;
+    this.#timer = timers.after(intervalMs, () => this.#runCheck({ isLate: clock.monotonic() > lateAt }));
   }
 
-  #runCheck(): void {
+  #runCheck({ isLate }: { readonly isLate: boolean }): void {
     const { syncedOffset, endOffset } = this.#options.offsets();
-    const check = ++this.#check;
+    // An operation takes several event loop iterations, so it is slow on an overloaded node even if the disk is fast.
+    const check = isLate ? this.#check : ++this.#check;
     this.#timer = undefined;
     this.#unsynced = this.#stillUnsynced() ?? (syncedOffset < endOffset ? { endOffset, check } : undefined);
     if (this.#unsynced !== undefined || this.#operations.size > 0) this.#schedule();

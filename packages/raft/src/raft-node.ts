@@ -79,6 +79,7 @@ export class RaftNode {
     this.#stateFile = new QuorumStateFile(world.disk, metadataDir, nodeId);
     this.#committedOffsetFile = new CommittedOffsetFile(world.disk, metadataDir);
     this.#monitor = new DiskMonitor({
+      clock: world.clock,
       timers: world.timers,
       intervalMs: config.fetchTimeoutMs / 4,
       offsets: () => this.#requireRunning().core.log,
