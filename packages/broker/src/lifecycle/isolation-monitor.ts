@@ -15,6 +15,8 @@ export interface IsolationMonitorDeps {
   readonly sessionTimeoutMs: Millis;
   /** Returns the IDs of the other ISR members of the partitions that this broker leads. */
   readonly followers: () => Iterable<number>;
+  /** Returns true if this broker's event loop has recently been delayed. */
+  readonly isBusy: () => boolean;
   /** Called when `isIsolated` may have changed. */
   readonly onChecked: () => void;
 }
@@ -39,9 +41,13 @@ export class IsolationMonitor {
     return this.#isIsolated;
   }
 
-  /** True if no heartbeat has succeeded for so long that a working controller has fenced this broker. */
+  /**
+   * True if no heartbeat has succeeded for so long that a working controller has fenced this broker. An overloaded
+   * broker draws no such conclusion, because its requests time out even if the network works.
+   */
   get hasSessionExpired(): boolean {
-    return this.#deps.clock.monotonic() - this.#contactAt >= this.#deps.sessionTimeoutMs;
+    const { clock, sessionTimeoutMs, isBusy } = this.#deps;
+    return clock.monotonic() - this.#contactAt >= sessionTimeoutMs && !isBusy();
   }
 
   onFollowerFetch(brokerId: number): void {

@@ -423,6 +423,7 @@ export class Replicas {
       nodeId: settings.nodeId,
       sessionTimeoutMs: settings.current['broker.session.timeout.ms'],
       followers: () => (settings.current['self.healing.enable'] ? this.inSyncFollowers() : []),
+      isBusy: () => this.progress.report.eventLoopBusy,
       onChecked: () => onIsolationChecked?.(),
     });
   }
