@@ -44,9 +44,11 @@ async function fetch(clientId: string, replicaId = -1): Promise<number> {
 
 test('a producer above its byte rate quota is throttled, but its records are still appended', async () => {
   quota('writer', 'producer_byte_rate', 5000);
+  const startedAt = performance.now();
   for (const clientId of ['writer', 'writer', 'other']) await produce(clientId);
   expect(waits).toEqual([expect.closeTo(200, -2), expect.any(Number), 0]);
-  expect(waits[1]).toBeGreaterThan(100);
+  // Two requests cost over 400 ms of quota, of which the elapsed time has paid a part.
+  expect(waits[1]).toBeGreaterThan(400 - (performance.now() - startedAt));
   expect(standalone.broker.replicas.get('events', 0)?.logEndOffset).toBe(3);
 });
 

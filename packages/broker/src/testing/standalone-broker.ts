@@ -4,7 +4,7 @@
  */
 import { tmpdir } from 'node:os';
 import { testSettings, type TestSettings } from '@tidelog/config/testing';
-import { Chunks, createNodeWorld, noMetrics, randomUuid, Scheduler, silentLogger, type World } from '@tidelog/core';
+import { Chunks, createNodeWorld, noMetrics, Scheduler, silentLogger, type World } from '@tidelog/core';
 import { defaultLogConfig, LogStore } from '@tidelog/log';
 import { encodeRecord, MetadataLoader, type AnyMetadataRecord } from '@tidelog/metadata';
 import type { BoundHandler, PeerConnection, RequestContext } from '@tidelog/net';
@@ -103,7 +103,8 @@ export class StandaloneBroker {
     world: World = createNodeWorld(),
     authorizer: StandaloneBrokerParts['authorizer'] = allowAll,
   ): Promise<StandaloneBroker> {
-    const directory = `${tmpdir()}/tidelog-broker-${randomUuid(world.random)}`;
+    // The world's random numbers may be seeded, and test files that run in parallel must not share a directory.
+    const directory = `${tmpdir()}/tidelog-broker-${crypto.randomUUID()}`;
     world.disk.makeDirectory(directory);
     const logDirs = [{ path: directory, directoryId: 'EEEEEEEEEEEEEEEEEEEEEQ' }];
     const store = await LogStore.open({
