@@ -2,7 +2,7 @@
 import { PeakUsage } from '@tidelog/core';
 import { ConnectionLimiter, NetworkBudgets, type ConnectionLimits } from '@tidelog/net';
 import { networkLimits } from '../config/settings.ts';
-import type { NodeParts } from '../node-parts.ts';
+import type { NodeOptions, NodeParts } from '../node-parts.ts';
 
 /** Creates a connection limiter that follows dynamic configuration changes. */
 export function createConnectionLimiter(
@@ -19,7 +19,7 @@ export function createConnectionLimiter(
 
 /** Creates the request limits that all listeners of a node share. */
 export function createRequestLimits(
-  parts: Pick<NodeParts, 'world' | 'metrics' | 'config'>,
+  parts: NodeOptions & Pick<NodeParts, 'config'>,
 ): Pick<NodeParts, 'budgets' | 'requestUsage'> {
   const { world, metrics, config } = parts;
   const budgets = new NetworkBudgets(world, networkLimits(config));
