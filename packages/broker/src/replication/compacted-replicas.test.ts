@@ -400,3 +400,21 @@ test('a replica restores a record that it compacted if an unclean election loses
   await until(() => partition().isr.includes(1), 'broker 1 to join the ISR');
   expect(await contentOf(1)).toEqual(['a=1', 'b=1']);
 });
+
+test('a replica with an outdated high watermark also restores a compacted record after an unclean election', async () => {
+  await start([1, 3]);
+  for (const entry of ['a=1', 'b=1']) await put([entry]);
+  const stopped = await cluster.stopBroker(3);
+  cluster.controller.fence(3, true);
+  cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, isr: [1] });
+  await put(['a=2']);
+  await compact(1);
+  const formerLeader = await cluster.stopBroker(1);
+  formerLeader.world.disk.remove(`${formerLeader.directory}/replication-offset-checkpoint`);
+  cluster.controller.elect(topicId, 0, { leader: 3, isr: [3] });
+  await cluster.startBroker(3, stopped);
+  cluster.controller.fence(3, false);
+  await cluster.startBroker(1, formerLeader);
+  await until(() => partition().isr.includes(1), 'broker 1 to join the ISR');
+  expect(await contentOf(1)).toEqual(['a=1', 'b=1']);
+});

@@ -38,10 +38,10 @@ export interface CompactedLog {
 /**
  * Returns true if a follower must start a full copy instead of truncating to the offset. Committed records may have
  * superseded earlier ones, which the log then lacks. If an unclean election loses the former, the latter are current
- * again.
+ * again. After a crash, the high watermark can be below the offset up to which the log is compacted.
  */
 export function truncationNeedsFullCopy(offset: number, { highWatermark, cleanPoint, config }: CompactedLog): boolean {
-  return offset < (config.cleanupPolicy.includes('compact') ? highWatermark : (cleanPoint ?? 0));
+  return offset < Math.max(config.cleanupPolicy.includes('compact') ? highWatermark : 0, cleanPoint ?? 0);
 }
 
 /** Returns the lowest offset that a full copy in progress still has to fetch, or Infinity if there is no such copy. */
