@@ -9,6 +9,7 @@ import type { LogSegments } from '../core/log-segments.ts';
 import type { WrittenBatch } from '../segment/segment-indexes.ts';
 import { scanSegment } from '../segment/segment-scan.ts';
 import type { Segment } from '../segment/segment.ts';
+import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import type { LogView } from './log-checkpoint.ts';
 import type { LogStatus } from './log-status.ts';
@@ -17,6 +18,7 @@ import type { LogStatus } from './log-status.ts';
 interface IndexOwner {
   readonly name: string;
   readonly context: LogContext;
+  readonly directory: DirectoryHealth;
   readonly config: LogConfig;
   readonly segments: LogSegments<Segment>;
   readonly status: LogStatus;
@@ -35,7 +37,7 @@ export function onCorruptIndex(log: IndexOwner, segment: Segment, problem: strin
   if (segment.isRebuilding || !isPartOf(log, segment)) return;
   segment.isRebuilding = true;
   log.context.logger.warn({ log: log.name, path: segment.path }, `${problem}; rebuilding the indexes of the segment`);
-  void log.context.lookups.run(() => rebuildOrReport(log, segment));
+  void log.directory.lookups.run(() => rebuildOrReport(log, segment));
 }
 
 async function rebuildOrReport(log: IndexOwner, segment: Segment): Promise<void> {

@@ -15,7 +15,7 @@ import type { LogState } from './log-state.ts';
 export async function lookUp<T>(state: LogState, search: () => Promise<T>): Promise<T> {
   const segments = state.segments.all;
   try {
-    return await state.context.lookups.run(search);
+    return await state.directory.lookups.run(search);
   } catch (error) {
     if (isMissing(error) && segments !== state.segments.all) return lookUp(state, search);
     throw error;

@@ -145,3 +145,44 @@ test('a hung disk does not stop retention and checkpoints in another directory',
     expect(filesOf(world, log, '.log')).toEqual([`0000000000000000000${round + 1}.log`]);
   }
 });
+
+test.each([
+  { write: 'succeeds', fault: undefined, end: 7 },
+  { write: 'fails', fault: 'ENOSPC' as const, end: 6 },
+])('retention deletes older segments during a write that $write', async ({ fault, end }) => {
+  const fixture = await LogFixture.open({ config });
+  const { world } = fixture;
+  const log = await fill(fixture, fixture.log(), 6);
+  await world.advance(2000);
+  world.disk.fault = (operation) => (operation === 'write' ? fault : undefined);
+  fixture.append(log, batch([value]));
+  expect(await world.run(log.runRetention())).toBe(2);
+  await fixture.write();
+  world.disk.fault = undefined;
+  const again = await fixture.kill();
+  expect([again.logStartOffset, again.logEndOffset]).toEqual([4, end]);
+  expect(again.activeProducers()).toMatchObject([{ lastSequence: 5 }]);
+});
+
+test('a hung disk does not stop the removal of a deleted log in another directory', async () => {
+  const fixture = await LogFixture.open({ config, directories: ['/hung', '/healthy'] });
+  const { world, store } = fixture;
+  const { disk } = world;
+  for (const partition of [0, 1]) await fill(fixture, fixture.log(partition), 1);
+  const remove = disk.removeDirectoryAsync.bind(disk);
+  disk.removeDirectoryAsync = (path) => (path.startsWith('/hung') ? new Promise(() => undefined) : remove(path));
+  for (const partition of [0, 1]) await world.run(store.delete('t', partition));
+  await world.advance(1000);
+  expect(disk.list('/healthy').filter((name) => name.startsWith('t-'))).toEqual([]);
+});
+
+test('a hung disk does not stop timestamp lookups in another directory', async () => {
+  const store = { tailBytes: 0, maxOpenFiles: 1 };
+  const fixture = await LogFixture.open({ config, store, directories: ['/hung', '/healthy'] });
+  const { world } = fixture;
+  const [hung, healthy] = [await fill(fixture, fixture.log(0), 1), await fill(fixture, fixture.log(1), 1)];
+  const open = world.disk.openAsync.bind(world.disk);
+  world.disk.openAsync = (path, mode) => (path.startsWith('/hung') ? new Promise(() => undefined) : open(path, mode));
+  for (let i = 0; i < 20; i++) void hung.offsetForTimestamp(0, { upTo: 1 });
+  expect(await world.run(healthy.offsetForTimestamp(0, { upTo: 1 }))).toMatchObject({ offset: 0 });
+});

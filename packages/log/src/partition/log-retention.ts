@@ -10,11 +10,11 @@ import type { LogSyncer } from './log-syncer.ts';
 import { saveSnapshot } from './producer-files.ts';
 import { removeSegments, removeSnapshots } from './segment-files.ts';
 
-/** Returns the number of deleted segments. The log must have no pending writes. Throws DiskError. */
+/** Returns the number of deleted segments. Throws DiskError. */
 export async function applyRetention(
   state: LogState,
   syncer: LogSyncer,
-  requestedHold?: RetentionHold,
+  { hold: requestedHold, isWriting }: { readonly hold: RetentionHold | undefined; readonly isWriting: boolean },
 ): Promise<number> {
   const { config, context, tier } = state;
   const { remote, uploadedUpTo } = tier;
@@ -26,7 +26,8 @@ export async function applyRetention(
     largestTimestamp: needsTime(state) ? segment.maxTimestamp : -1,
     modifiedAt: segment.modifiedAt,
   }));
-  const { start: logStartOffset, end: logEndOffset, highWatermark } = state.offsets;
+  const { start: logStartOffset, end: logEndOffset } = state.offsets;
+  const highWatermark = deletableEnd(state, { isWriting });
   const facts = { logStartOffset, logEndOffset, highWatermark, segments };
   const rules = { config, clock: context.aging.read(), hold, uploadedUpTo, needsSpace: isTiered && state.needsSpace };
   const planOf = isTiered ? planLocalRetention : planRetention;
@@ -66,6 +67,15 @@ export async function applyRetention(
   else context.logger.info({ ...fields, logStartOffset: first }, 'deleted expired segments');
   await state.files.settled();
   return plan.count;
+}
+
+/** A pending write may extend, seal or roll back to the last written segment, so that segment must remain. */
+function deletableEnd({ offsets, segments }: LogState, { isWriting }: { readonly isWriting: boolean }): number {
+  if (!isWriting) return offsets.highWatermark;
+  return Math.min(
+    offsets.highWatermark,
+    segments.all.findLast(({ writtenBytes }) => writtenBytes > 0)?.baseOffset ?? 0,
+  );
 }
 
 /** Saves the producer state before all batches are deleted. Returns false if the disk is full. */

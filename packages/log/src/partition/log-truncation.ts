@@ -242,7 +242,7 @@ export class LogTruncation {
 
   #unshare(segment: Segment, truncation: Truncation): Promise<void> {
     const mayReplace = (): boolean => this.#isWanted(truncation) && this.#writer.isIdle;
-    return this.#state.context.segmentCopies.run(async () => {
+    return this.#state.directory.segmentCopies.run(async () => {
       if (!(await unshareSegment(this.#state, segment, mayReplace))) return;
       truncation.unshared = segment;
       this.#syncer.onNewFiles();

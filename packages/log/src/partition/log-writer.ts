@@ -168,6 +168,10 @@ export class LogWriter implements DeferredTask {
     this.#waiter = undefined;
   }
 
+  get isPaused(): boolean {
+    return this.#paused !== undefined;
+  }
+
   get isIdle(): boolean {
     return !this.#writing && this.#runs.length === 0 && this.#paused === undefined;
   }

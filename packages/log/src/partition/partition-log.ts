@@ -419,10 +419,10 @@ export class PartitionLog {
   /** Deletes expired segments and returns their number. It deletes nothing until the topic's config has been set. */
   async runRetention(hold?: RetentionHold): Promise<number> {
     const { isConfigured, status, producers } = this.#state;
-    if (!isConfigured || !status.isOnline || producers.isLost || !this.#writer.isIdle) return 0;
+    if (!isConfigured || !status.isOnline || producers.isLost || this.#writer.isPaused) return 0;
     if (this.#state.checkpoint.pendingTruncation !== undefined) return 0;
     try {
-      return await applyRetention(this.#state, this.#syncer, hold);
+      return await applyRetention(this.#state, this.#syncer, { hold, isWriting: !this.#writer.isIdle });
     } catch (error) {
       this.#takeOffline(error, 'deleting segments of');
       return 0;

@@ -21,6 +21,7 @@ const quickWritesToRecover = 16;
  */
 const slowBytesPerMs = 200_000;
 const maxConcurrentOpens = 16;
+const maxConcurrentLookups = 8;
 
 /**
  * The health of one log directory: whether it is online, and whether it is slow.
@@ -36,8 +37,12 @@ export class DirectoryHealth {
   readonly freeSpace: FreeSpaceMonitor;
   /** Limits the files that logs open at once. Otherwise a failover could take one more descriptor for every log. */
   readonly openFiles: Semaphore = new Semaphore(maxConcurrentOpens);
-  /** Serializes the removals of segment files, so that they do not take the disk's whole share of threads. */
+  /** Serializes the removals of segments and logs, so that they do not take the disk's whole share of threads. */
   readonly removals: Semaphore = new Semaphore(1);
+  /** Limits concurrent timestamp lookups. Each reads 1 MiB at a time, and one request may cover every partition. */
+  readonly lookups: Semaphore = new Semaphore(maxConcurrentLookups);
+  /** Serializes the copies that precede truncations (see log-truncation.ts), which bounds their disk space. */
+  readonly segmentCopies: Semaphore = new Semaphore(1);
   onOffline: ((error: LogOfflineError) => void) | undefined;
   /** True if the directory is cordoned and receives no new logs. */
   cordoned = false;

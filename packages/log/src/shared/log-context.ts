@@ -9,7 +9,6 @@ import type { IndexCache } from '../segment/index-cache.ts';
 import type { AgingClock } from './aging-clock.ts';
 import type { DeferredTaskQueue } from './deferred-task-queue.ts';
 import type { IterationBudget } from './iteration-budget.ts';
-import type { Semaphore } from './semaphore.ts';
 
 export interface LogStoreStats {
   fileReads: number;
@@ -41,12 +40,6 @@ export interface LogContext {
   readonly deferred: DeferredTaskQueue;
   /** The clock for all time-based deletion. */
   readonly aging: AgingClock;
-  /** Limits concurrent timestamp lookups. Each reads 1 MiB at a time, and one request may cover every partition. */
-  readonly lookups: Semaphore;
-  /** Serializes the removals of deleted logs, so that they do not exhaust the thread pool. */
-  readonly removals: Semaphore;
-  /** Serializes the copies that precede truncations (see log-truncation.ts), which bounds their disk space. */
-  readonly segmentCopies: Semaphore;
   readonly limits: LogLimits;
   readonly producerRules: ProducerRules;
   /** Enforces max.log.segments. */

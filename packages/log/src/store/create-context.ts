@@ -10,12 +10,9 @@ import type { AgingClock } from '../shared/aging-clock.ts';
 import { DeferredTaskQueue } from '../shared/deferred-task-queue.ts';
 import { IterationBudget } from '../shared/iteration-budget.ts';
 import type { LogContext } from '../shared/log-context.ts';
-import { Semaphore } from '../shared/semaphore.ts';
 import { defaultMaxOpenFiles, type LogStoreOptions } from './store-options.ts';
 
 const mebibyte = 1024 * 1024;
-
-const maxConcurrentLookups = 8;
 
 export function createContext(
   options: LogStoreOptions,
@@ -49,9 +46,6 @@ export function createContext(
     },
     deferred: new DeferredTaskQueue(world),
     aging,
-    lookups: new Semaphore(maxConcurrentLookups),
-    removals: new Semaphore(1),
-    segmentCopies: new Semaphore(1),
     pendingBytes: 0,
     segmentLimit: segmentLimitOf(options, logs),
     producerRules: {

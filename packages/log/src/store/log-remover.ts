@@ -1,9 +1,9 @@
 /**
- * Renames the directories of deleted, stray and moved logs, and removes directories asynchronously, one at a time. A
+ * Renames the directories of deleted, stray and moved logs, and removes directories asynchronously, one per disk. A
  * rename that fails for lack of disk space or file descriptors is retried. Until it succeeds, a new log with the same
  * name cannot create its files there, but the other logs in the directory keep working.
  */
-import { DiskError, sleep } from '@tidelog/core';
+import { DiskError, must, sleep } from '@tidelog/core';
 import type { CleanPoints } from '../compaction/clean-points.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import { asOffline } from './directory-files.ts';
@@ -23,15 +23,17 @@ interface PendingRename {
 export class LogRemover {
   readonly #context: LogContext;
   readonly #points: CleanPoints;
+  readonly #directories: readonly DirectoryHealth[];
   /** In the order of the removals. A name can occur several times if logs are recreated and removed quickly. */
   readonly #pending = new Set<PendingRename>();
   /** The last pending rename of each name, by the path of its log directory and the name. */
   readonly #lastByPath = new Map<string, Promise<void>>();
   #closed = false;
 
-  constructor(context: LogContext, points: CleanPoints) {
+  constructor(context: LogContext, points: CleanPoints, directories: readonly DirectoryHealth[]) {
     this.#context = context;
     this.#points = points;
+    this.#directories = directories;
   }
 
   /** Yields the removed logs that still have their name on disk, and that a restart would therefore open. */
@@ -76,7 +78,9 @@ export class LogRemover {
 
   /** Removes a deleted log's directory in the background. After a failure, the next startup removes it. */
   remove(path: string): void {
-    const { world, logger, removals } = this.#context;
+    const { world, logger } = this.#context;
+    const parent = path.slice(0, path.lastIndexOf('/'));
+    const { removals } = must(this.#directories.find((directory) => directory.path === parent));
     void removals.run(async () => {
       try {
         await world.disk.removeDirectoryAsync(path);
@@ -90,7 +94,7 @@ export class LogRemover {
   async close(): Promise<void> {
     this.#closed = true;
     await Promise.allSettled([...this.#pending].map(({ done }) => done));
-    await this.#context.removals.run(() => Promise.resolve());
+    for (const { removals } of this.#directories) await removals.run(() => Promise.resolve());
   }
 
   /** Runs `rename` after the earlier renames of this name. The name is not free until it has succeeded. */

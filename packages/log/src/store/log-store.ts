@@ -74,8 +74,8 @@ export class LogStore {
     this.stats = this.#context.stats;
     const logs = (): Iterable<LogState> => statesOf(this.#logs.values());
     this.cleaner = new LogCleaner({ world, logger, metrics, config: config.cleaner, logs });
-    this.#remover = new LogRemover(this.#context, this.cleaner.points);
     this.logDirs = new LogDirectories(options);
+    this.#remover = new LogRemover(this.#context, this.cleaner.points, this.logDirs.all);
     this.moves = new LogMoves({
       context: this.#context,
       metrics,
@@ -255,8 +255,8 @@ export class LogStore {
     ]);
     await this.#checkpoints.close();
     await Promise.all(this.logDirs.all.map((health) => this.#closeDirectory(health, brokerEpoch)));
-    await Promise.all([this.#remover.close(), this.#context.segmentCopies.run(() => Promise.resolve())]);
-    for (const { removals } of this.logDirs.all) await removals.run(() => Promise.resolve());
+    for (const { segmentCopies } of this.logDirs.all) await segmentCopies.run(() => Promise.resolve());
+    await this.#remover.close();
     this.#context.ahead.close();
     this.#context.readBuffers.close();
     this.#context.handles.closeAll();
