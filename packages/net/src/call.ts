@@ -38,6 +38,8 @@ export interface CallOwner {
   readonly shared?: SharedByCalls;
   /** Counts unread response bytes, plus reservations for responses being built. If absent, no budget applies. */
   readonly responseBytes?: ByteBudget;
+  /** True if the peer is known to be another node. */
+  readonly isNode?: boolean;
   /** Called when a handler has established that the peer is another node. It may change `responseBytes`. */
   onNodeRequest?(): void;
   /** Mutes the connection: no further call starts for `delayMs`. */
@@ -63,6 +65,8 @@ export interface ApiRoute {
   readonly scheduler: Scheduler;
   readonly slowHandlers: SlowHandlerLimiter;
   readonly largeRequests: LargeRequests;
+  /** The queue for other nodes, so that clients can neither delay nor abort their requests. */
+  readonly largeNodeRequests: LargeRequests;
   readonly usage?: RequestUsage | undefined;
   readonly clock: Clock;
 }
@@ -95,7 +99,8 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   #reservedBytes = 0;
   /** The budget that holds the reservation. */
   #budget: ByteBudget | undefined;
-  #isLarge = false;
+  /** The queue of a large request. Undefined for a small one. */
+  #queue: LargeRequests | undefined;
   #closeCallbacks: (() => void)[] | undefined;
   readonly receivedAt: Millis;
   readonly frameBytes: number;
@@ -199,7 +204,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
 
   inSteps<Result>(steps: StepsTo<Result>): Result | Promise<Result> {
     const timed = this.#cost?.timeSteps(steps) ?? steps;
-    const result = this.#route.scheduler.run(this.#isLarge ? markingBusy(this, timed) : timed);
+    const result = this.#route.scheduler.run(this.#queue === undefined ? timed : markingBusy(this, timed));
     if (!(result instanceof Promise)) return result;
     this.isInOrderedWork = true;
     return result.finally(() => {
@@ -220,7 +225,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   }
 
   start(now: Millis): void {
-    const { largeRequests } = this.#route;
+    const { largeRequests, largeNodeRequests } = this.#route;
     let small: Decoded<unknown> | undefined;
     try {
       if (this.pipelined || this.frameBytes <= smallRequestBytes) {
@@ -230,8 +235,9 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
       if (!exceedsElementLimit(error)) return this.#owner.onCallFailed(this, 'decode', error);
     }
     if (small !== undefined) return this.#handle(small.value);
-    this.#isLarge = this.isInOrderedWork = true;
-    largeRequests.add(this);
+    this.isInOrderedWork = true;
+    this.#queue = this.#owner.isNode === true ? largeNodeRequests : largeRequests;
+    this.#queue.add(this);
   }
 
   decodeLarge(): ReturnType<LargeRequest['decodeLarge']> {
@@ -294,7 +300,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   /** Releases the call's memory after its connection closed early. Returns the `onClose` callbacks to run. */
   abandon(): readonly (() => void)[] {
     this.reserveResponse(0);
-    if (this.#isLarge) this.#route.largeRequests.remove(this);
+    this.#queue?.remove(this);
     const callbacks = this.#closeCallbacks ?? [];
     this.#closeCallbacks = undefined;
     this.#frame = undefined;
@@ -313,7 +319,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     try {
       // The response to a large request is encoded incrementally, unless it has already reserved its memory. In that
       // case it consists mostly of records, which encoding does not copy.
-      const isLarge = large || (this.#isLarge && this.#reservedBytes === 0);
+      const isLarge = large || (this.#queue !== undefined && this.#reservedBytes === 0);
       body = isLarge
         ? this.#route.scheduler.run(markingBusy(this, this.#encodeInSteps(response)))
         : api.response.encode(response, this.#header.apiVersion);
@@ -355,7 +361,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     this.throttle(this.#cost?.charge(this) ?? 0);
     this.#measure(respondedAt);
     this.reserveResponse(0);
-    if (this.#isLarge) this.#route.largeRequests.remove(this);
+    this.#queue?.remove(this);
     this.done = true;
     this.#owner.onCallAdvanced();
   }

@@ -77,12 +77,15 @@ export class Dispatcher {
     });
     const networkMetrics = NetworkMetrics.of(metrics);
     const slowHandlers = new SlowHandlerLimiter(world);
-    const largeRequests = new LargeRequests(world, options.maxRequestElements ?? (() => defaultMaxRequestElements));
+    const maxElements = options.maxRequestElements ?? (() => defaultMaxRequestElements);
+    const largeRequests = new LargeRequests(world, maxElements);
+    const largeNodeRequests = new LargeRequests(world, maxElements);
     const serve = (handler: BoundHandler): ApiRoute => ({
       handler,
       scheduler: Scheduler.of(world),
       slowHandlers,
       largeRequests,
+      largeNodeRequests,
       usage: options.requestUsage,
       meter: networkMetrics.meterOf(handler.api.name),
       clock: world.clock,

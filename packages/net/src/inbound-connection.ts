@@ -91,8 +91,9 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#frames = new FrameReader(
       sasl === undefined ? budgets.requestFrames : { minBytes: rawTokenMinBytes, maxBytes: sasl.maxReceiveBytes },
     );
-    this.#partialFrames = sasl === undefined ? budgets.partialFrames : budgets.unauthenticatedFrames;
     this.#responseBytes = shared.isForNodes ? budgets.nodeResponseBytes : budgets.responseBytes;
+    this.#partialFrames = budgets.unauthenticatedFrames;
+    if (sasl === undefined) this.#chooseFrameBudget();
     this.#pipeline = new Pipeline(this);
     const maxUnreadBytes = limits.connectionMaxUnreadBytes;
     this.#outbox = new Outbox({
@@ -110,8 +111,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
         peer,
         pendingAuthentications: budgets.pendingAuthentications,
         onAuthenticated: (user) => {
-          budgets.unauthenticatedFrames.forget(this);
-          this.#partialFrames = budgets.partialFrames;
+          this.#chooseFrameBudget();
           this.#frames.setLimits(budgets.requestFrames);
           this.#peer = { ...peer, ...user };
         },
@@ -147,11 +147,16 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     return this.#responseBytes;
   }
 
+  get isNode(): boolean {
+    return this.#responseBytes === this.shared.budgets.nodeResponseBytes;
+  }
+
   onNodeRequest(): void {
     const { nodeResponseBytes } = this.shared.budgets;
-    if (this.#responseBytes === nodeResponseBytes) return;
+    if (this.isNode) return;
     this.#responseBytes = nodeResponseBytes;
     this.#outbox.chargeTo(nodeResponseBytes);
+    this.#chooseFrameBudget();
   }
 
   get isPaused(): boolean {
@@ -240,6 +245,14 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#warn(`partial-${reason}`, text, { bytes: this.#frames.partialBytes });
     this.shared.metrics.expiredConnections.add(1, { listener: this.#peer.listenerName });
     this.close();
+  }
+
+  /** Must be called when the peer turns out to be a client or a node. */
+  #chooseFrameBudget(): void {
+    const { nodeFrames, partialFrames } = this.shared.budgets;
+    this.#partialFrames.forget(this);
+    this.#partialFrames = this.isNode ? nodeFrames : partialFrames;
+    this.#partialFrames.update(this, this.#frames.partialBytes, false);
   }
 
   #onData(chunk: Buffer): void {
@@ -336,7 +349,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
    * new connection to the inter-broker listener may be a follower's, which only its first requests can show.
    */
   #mayExceedRequestMemory(): boolean {
-    if (this.#responseBytes === this.shared.budgets.nodeResponseBytes) return true;
+    if (this.isNode) return true;
     return this.#peer.isPrivileged && this.#pipeline.size === 0 && this.#frames.nextFrameBytes <= smallRequestBytes;
   }
 

@@ -18,6 +18,8 @@ export class NetworkBudgets {
   /** Responses to other nodes, so that clients cannot starve replication or the quorum. */
   readonly nodeResponseBytes: ByteBudget;
   readonly partialFrames: PartialFrames;
+  /** Incomplete frames of other nodes, which must not wait for those of clients. */
+  readonly nodeFrames: PartialFrames;
   /** Incomplete frames of unauthenticated connections. */
   readonly unauthenticatedFrames: PartialFrames;
   readonly pendingAuthentications: PendingAuthentications;
@@ -31,6 +33,7 @@ export class NetworkBudgets {
     this.nodeResponseBytes = new ByteBudget(all.unreadResponsesMaxBytes);
     const deadlines = new Deadlines(world);
     this.partialFrames = new PartialFrames(all, world.clock, deadlines);
+    this.nodeFrames = new PartialFrames(all, world.clock, deadlines);
     const unauthenticatedLimits = { ...all, partialFramesMaxBytes: all.unauthenticatedFramesMaxBytes };
     this.unauthenticatedFrames = new PartialFrames(unauthenticatedLimits, world.clock, deadlines);
     this.pendingAuthentications = new PendingAuthentications(all, deadlines);

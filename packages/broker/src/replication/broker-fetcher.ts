@@ -17,7 +17,7 @@ import {
   type World,
 } from '@tidelog/core';
 import type { PeerConnection } from '@tidelog/net';
-import { ErrorCode, errorName, Fetch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
+import { ErrorCode, errorName, Fetch, OffsetForLeaderEpoch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
 import type { RemoteStorage } from '../tiering/tiering-deps.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
 import { FetcherCore } from './core/fetcher-core.ts';
@@ -47,6 +47,9 @@ export interface BrokerFetcherDeps {
 type Input = FetcherInput<Replica, FetchedPartitionData>;
 type Effect = FetcherEffect<Replica, FetchedPartitionData>;
 type FetchTopics = NonNullable<EncodeOf<(typeof Fetch)['request']>['topics']>;
+
+/** A Fetch request with this many partitions is below 64 KiB, so it waits in none of the leader's queues. */
+const smallFetchPartitions = 1000;
 
 export class BrokerFetcher {
   readonly leaderId: number;
@@ -162,12 +165,19 @@ export class BrokerFetcher {
       topics: this.#positionsOf(partitions),
       forgottenTopicsData: topicsOf(forgotten),
     };
-    this.#connection
-      .send(Fetch, request, { timeoutMs: settings.current['replica.fetch.wait.max.ms'] + 30_000, version: 17 })
-      .then(
-        (response) => this.#onResponse(sequence, response),
-        (cause: unknown) => this.submit({ type: 'fetchFailed', sequence, reason: String(cause) }),
-      );
+    const timeoutMs = settings.current['replica.fetch.wait.max.ms'] + 30_000;
+    if (partitions.length + forgotten.length > smallFetchPartitions) this.#identifyAsFollower(timeoutMs);
+    this.#connection.send(Fetch, request, { timeoutMs, version: 17 }).then(
+      (response) => this.#onResponse(sequence, response),
+      (cause: unknown) => this.submit({ type: 'fetchFailed', sequence, reason: String(cause) }),
+    );
+  }
+
+  /** The connection may be new, and the leader treats it as a client's until it has handled a follower's request. */
+  #identifyAsFollower(timeoutMs: Millis): void {
+    const request = { replicaId: this.#deps.settings.nodeId, topics: [] };
+    // The fetch that follows on the same connection reports any failure.
+    this.#connection.send(OffsetForLeaderEpoch, request, { timeoutMs }).catch(() => undefined);
   }
 
   #onResponse(sequence: number, response: ResponseOf<typeof Fetch>): void {
