@@ -67,6 +67,29 @@ test('no batch overtakes a rejected one when 50 producers are rejected on 500 pa
   expect([countInOrder(1), countInOrder(0)]).toEqual([0, 25_000]);
 });
 
+test.each([
+  { producers: 'new', first: 0 },
+  { producers: 'evicted', first: 7 },
+])('30,000 rejected $producers producers keep their order, and their retries succeed', ({ first }) => {
+  let max = 0;
+  const limit = new ProducerLimit(new StateLimit({ max: () => max, measure: () => 0 }));
+  const log = { name: 't-0', producers: { size: 0 } };
+  const header = must(readBatchHeader(batch(['v'], { producerId: 0, producerEpoch: 0, baseSequence: 0 }), 0));
+  const rejectedOf = (ids: number[], baseSequence: number, target = log): number[] =>
+    ids.filter((producerId) => {
+      Object.assign(header, { producerId, baseSequence });
+      return (limit.checkOrder(target, header, 0) ?? limit.admit(target, header, 0)) !== undefined;
+    });
+  const fleet = Array.from({ length: 30_000 }, (_, id) => id);
+  const other = { ...log, name: 'other-0' };
+  rejectedOf(fleet, first);
+  rejectedOf([1], first, other);
+  max = Infinity;
+  expect(rejectedOf(fleet, first + 1).length).toBe(fleet.length);
+  expect(rejectedOf([1, 2], first, other)).toEqual([]);
+  expect(rejectedOf(rejectedOf(fleet, first), first).length).toBe(0);
+});
+
 test('eviction keeps producers with a recent batch, an uncommitted batch or an open transaction', async () => {
   const { log, produce, evict } = await limited(10);
   await produce(1);

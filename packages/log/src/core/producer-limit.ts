@@ -12,7 +12,10 @@ import type { Rejected } from './outcomes.ts';
 
 /** How long after a rejection the producer's later batches may still be in flight. */
 const inFlightWindowMs: Millis = 30_000;
-const rememberedMax = 10_000;
+const expiryIntervalMs: Millis = 1000;
+const rememberedMax = 20_000;
+/** Each log may exceed `rememberedMax` by this many batches, so that a flood on one log cannot block another. */
+const rememberedPerLog = 16;
 /** A partition with at least this many producers may use only `crowdedShare` of the limit. */
 const crowdedProducers = 100;
 const crowdedShare = 0.9;
@@ -22,25 +25,16 @@ interface LimitedLog {
   readonly producers: { readonly size: number };
 }
 
+interface LogRejections {
+  remembered: number;
+  /** The time of the latest rejection that there was no capacity to remember. */
+  overflowedAt: Millis;
+}
+
 interface RejectedBatch {
   readonly baseSequence: number;
   readonly at: Millis;
-}
-
-/** Recently rejected batches, in two generations of which the older one is dropped. */
-class RejectedBatches {
-  #recent = new Map<string, RejectedBatch>();
-  #older = new Map<string, RejectedBatch>();
-
-  add(key: string, { baseSequence }: BatchHeader, now: Millis): void {
-    if (this.#recent.size >= rememberedMax) [this.#older, this.#recent] = [this.#recent, new Map()];
-    this.#recent.set(key, { baseSequence, at: now });
-  }
-
-  hasEarlier(key: string, { baseSequence }: BatchHeader, now: Millis): boolean {
-    const first = this.#recent.get(key) ?? this.#older.get(key);
-    return first !== undefined && now - first.at < inFlightWindowMs && first.baseSequence < baseSequence;
-  }
+  readonly ofLog: LogRejections;
 }
 
 export class ProducerLimit {
@@ -49,9 +43,9 @@ export class ProducerLimit {
    * The first rejected batch of each producer in each partition. An unknown producer may start at any sequence number,
    * so a later batch would overtake the rejected one if capacity became available between the two.
    */
-  readonly #byPartition = new RejectedBatches();
-  /** A producer's batches with sequence 0 share an entry, because a new fleet sends one to each of many partitions. */
-  readonly #byProducer = new RejectedBatches();
+  readonly #rejected = new Map<string, RejectedBatch>();
+  readonly #logs = new WeakMap<LimitedLog, LogRejections>();
+  #expiredAt: Millis = -Infinity;
 
   constructor(limit: StateLimit) {
     this.#limit = limit;
@@ -59,30 +53,52 @@ export class ProducerLimit {
 
   /** Admits the first batch of a producer in the log, or returns a retriable error. */
   admit(log: LimitedLog, header: BatchHeader, now: Millis): Rejected | undefined {
+    this.#forget(keyOf(log, header));
     const share = log.producers.size < crowdedProducers ? 1 : crowdedShare;
-    if (this.#limit.admit(1, now, share)) return undefined;
-    if (header.baseSequence === 0) this.#byProducer.add(producerKeyOf(header), header, now);
-    else this.#byPartition.add(keyOf(log, header), header, now);
-    return overLimit(header);
+    return this.#limit.admit(1, now, share) ? undefined : this.#reject(log, header, now);
   }
 
-  /** Returns the same retriable error for a batch that may follow one that `admit` rejected. */
+  /**
+   * Returns the same retriable error for a batch that may follow one that `admit` rejected. After an overflow, that is
+   * any batch with a sequence above 0, unless it is a retry: a producer retries its earliest batch first.
+   */
   checkOrder(log: LimitedLog, header: BatchHeader, now: Millis): Rejected | undefined {
-    const key = keyOf(log, header);
-    if (this.#byPartition.hasEarlier(key, header, now)) return overLimit(header);
-    if (!this.#byProducer.hasEarlier(producerKeyOf(header), header, now)) return undefined;
-    // If the producer was evicted from this partition, this is its first rejected batch here.
-    this.#byPartition.add(key, header, now);
+    this.#expire(now);
+    const first = this.#rejected.get(keyOf(log, header));
+    if (first !== undefined) return first.baseSequence < header.baseSequence ? overLimit(header) : undefined;
+    const hasOverflowed = now - (this.#logs.get(log)?.overflowedAt ?? -Infinity) < inFlightWindowMs;
+    return hasOverflowed && header.baseSequence > 0 ? this.#reject(log, header, now) : undefined;
+  }
+
+  #reject(log: LimitedLog, header: BatchHeader, now: Millis): Rejected {
+    const ofLog = this.#logs.get(log) ?? { remembered: 0, overflowedAt: -Infinity };
+    this.#logs.set(log, ofLog);
+    if (this.#rejected.size < rememberedMax || ofLog.remembered < rememberedPerLog) {
+      this.#rejected.set(keyOf(log, header), { baseSequence: header.baseSequence, at: now, ofLog });
+      ofLog.remembered++;
+    } else ofLog.overflowedAt = now;
     return overLimit(header);
+  }
+
+  #forget(key: string): void {
+    const batch = this.#rejected.get(key);
+    if (batch === undefined) return;
+    batch.ofLog.remembered--;
+    this.#rejected.delete(key);
+  }
+
+  #expire(now: Millis): void {
+    if (now - this.#expiredAt < expiryIntervalMs) return;
+    this.#expiredAt = now;
+    for (const [key, { at }] of this.#rejected) {
+      if (now - at < inFlightWindowMs) return;
+      this.#forget(key);
+    }
   }
 }
 
-function producerKeyOf({ producerId, producerEpoch }: BatchHeader): string {
-  return `${producerId}/${producerEpoch}`;
-}
-
-function keyOf(log: LimitedLog, header: BatchHeader): string {
-  return `${log.name}/${producerKeyOf(header)}`;
+function keyOf(log: LimitedLog, { producerId, producerEpoch }: BatchHeader): string {
+  return `${log.name}/${producerId}/${producerEpoch}`;
 }
 
 function overLimit({ producerId }: BatchHeader): Rejected {
