@@ -72,6 +72,8 @@ export class BrokerFetcher {
     const { settings, quotas } = deps;
     this.#core = new FetcherCore({
       backoffMaxMs: settings.current['replica.fetch.backoff.ms'],
+      // Each partition can belong to another topic, which is an element too.
+      maxPartitions: () => Math.floor(settings.current['socket.request.max.elements'] / 2),
       isThrottled: ({ topic, partition }) =>
         quotas.isThrottled('follower', topic, partition) && quotas.isExceeded('follower'),
     });

@@ -54,6 +54,7 @@ export class FetcherModel {
   readonly leaderEnds: number[];
   requests = 0;
   now = 0;
+  readonly #maxPartitions: number;
   readonly #random: SeededRandom;
   readonly #core: FetcherCore<ModelFollower, Data>;
   #session: { readonly id: number; epoch: number; readonly partitions: Map<number, CachedPartition> } | undefined;
@@ -64,12 +65,14 @@ export class FetcherModel {
   #isFaultFree = false;
   #repairs: FollowedPartition<ModelFollower>[] = [];
 
-  constructor(seed: number, partitions: number) {
+  constructor(seed: number, partitions: number, maxPartitions: number) {
+    this.#maxPartitions = maxPartitions;
     this.#random = new SeededRandom(seed);
     this.followers = Array.from({ length: partitions }, (_, partition) => new ModelFollower(partition));
     this.leaderEnds = this.followers.map(() => 0);
     this.#core = new FetcherCore({
       backoffMaxMs: 1000,
+      maxPartitions: () => maxPartitions,
       isThrottled: () => !this.#isFaultFree && this.#random.below(20) === 0,
     });
   }
@@ -134,6 +137,7 @@ export class FetcherModel {
   #send(plan: FetchPlan<ModelFollower>): void {
     this.requests++;
     const listed = new Set(plan.partitions.map(({ replica }) => replica.partition));
+    assert(plan.partitions.length + plan.forgotten.length <= this.#maxPartitions, 'the request is too large');
     assert(this.#inFlight.length < 2, 'more than two fetch requests are in flight');
     for (const { replica, sentOffset } of plan.partitions) {
       assert(replica.isFollowed, 'the request lists a partition that is not followed');

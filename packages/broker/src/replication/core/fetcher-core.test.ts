@@ -5,11 +5,12 @@ import { FetcherCore } from './fetcher-core.ts';
 import type { FetchedData, FetcherEffect, FetcherInput } from './fetcher-events.ts';
 import type { FollowedReplica } from './followed-partition.ts';
 
+const options = { backoffMaxMs: 1000, isThrottled: () => false, maxPartitions: () => 2 };
 const seeds = Array.from({ length: 200 }, (_, index) => index + 1);
 
 /** Runs 500 random steps and then lets the model settle. The model asserts its invariants on every request. */
-function play(seed: number): FetcherModel {
-  const model = new FetcherModel(seed, 4);
+function play(seed: number, maxPartitions = Infinity): FetcherModel {
+  const model = new FetcherModel(seed, 4, maxPartitions);
   try {
     for (let step = 0; step < 500; step++) model.step();
     model.settle(60);
@@ -19,9 +20,9 @@ function play(seed: number): FetcherModel {
   return model;
 }
 
-test('every follower catches up once failures stop', () => {
+test.each([Infinity, 2])('every follower catches up once failures stop, with %d partitions per request', (max) => {
   for (const seed of seeds) {
-    const model = play(seed);
+    const model = play(seed, max);
     const ends = model.followers.map(({ logEndOffset }) => logEndOffset);
     expect(ends, `seed ${seed}`).toEqual(model.leaderEnds);
     expect(Math.max(...ends), `seed ${seed}`).toBeGreaterThan(5);
@@ -38,7 +39,7 @@ test('an idle fetcher keeps only one request in flight', () => {
 });
 
 test('a failed fetch session is recreated even if its last response arrives after the backoff', () => {
-  const core = new FetcherCore<FollowedReplica, FetchedData>({ backoffMaxMs: 1000, isThrottled: () => false });
+  const core = new FetcherCore<FollowedReplica, FetchedData>(options);
   const offsets = { logStartOffset: 0, logEndOffset: 0, nextOffset: 0, ackableEndOffset: 0 };
   const replicaOf = (partition: number): FollowedReplica => ({ topicId: 't', partition, leaderEpoch: 0, ...offsets });
   const step = (input: FetcherInput<FollowedReplica, FetchedData>, now: number): string => {
@@ -63,7 +64,7 @@ test('a failed fetch session is recreated even if its last response arrives afte
 });
 
 test('a follower fetches from a new leader only after its pending appends are synced', () => {
-  const core = new FetcherCore<FollowedReplica, FetchedData>({ backoffMaxMs: 1000, isThrottled: () => false });
+  const core = new FetcherCore<FollowedReplica, FetchedData>(options);
   // Offsets 5 to 7 are still on their way to a slow disk. A fetch offset of 8 would acknowledge them.
   const offsets = { logStartOffset: 0, logEndOffset: 5, nextOffset: 8, ackableEndOffset: 5 };
   const replica = { topicId: 't', partition: 0, leaderEpoch: 1, ...offsets };
@@ -77,4 +78,24 @@ test('a follower fetches from a new leader only after its pending appends are sy
   expect(fetchOffsetsAfter({ type: 'followed', replica })).toEqual([]);
   Object.assign(replica, { logEndOffset: 8, ackableEndOffset: 8 });
   expect(fetchOffsetsAfter({ type: 'replicated', replica, logEndOffset: 8 })).toEqual([8]);
+});
+
+test('without a session, successive requests cover the partitions that do not fit in one', () => {
+  const core = new FetcherCore<FollowedReplica, FetchedData>(options);
+  const offsets = { logStartOffset: 0, logEndOffset: 0, nextOffset: 0, ackableEndOffset: 0 };
+  const out: FetcherEffect<FollowedReplica, FetchedData>[] = [];
+  for (const partition of [0, 1, 2]) {
+    core.step({ type: 'followed', replica: { topicId: 't', partition, leaderEpoch: 0, ...offsets } }, 0, out);
+  }
+  const response = { failure: undefined, sessionId: 0, partitions: [] };
+  for (const sequence of [1, 2, 3]) {
+    core.step({ type: 'turnEnded' }, 0, out);
+    core.step({ type: 'fetchCompleted', sequence, response }, 0, out);
+  }
+  const requests = out.flatMap((effect) => (effect.type === 'fetch' ? [effect.plan.partitions] : []));
+  expect(requests.map((listed) => listed.map(({ replica }) => replica.partition).join())).toEqual([
+    '0,1',
+    '2,0',
+    '1,2',
+  ]);
 });

@@ -23,6 +23,8 @@ export interface FetcherOptions<R> {
   readonly backoffMaxMs: Millis;
   /** Returns true if a lagging replica must wait for the follower replication quota. */
   readonly isThrottled: (replica: R) => boolean;
+  /** The number of partitions that one request may list or forget. Later requests add the others to the session. */
+  readonly maxPartitions: () => number;
 }
 
 /** How long the slowest write from one response may delay the next request. */
@@ -200,12 +202,15 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     }
     if (this.#inFlight > 0 && !this.#maySendSecondRequest()) return;
     const isFull = this.#sessionEpoch === 0;
+    const capacity = this.#options.maxPartitions() - (isFull ? 0 : this.#forgotten.size);
+    // Removals cannot wait, because the leader would keep using the fetch offsets of those partitions.
+    if (capacity <= 0) return this.#restartSession('too many partitions have left the session', now, out);
     const sequence = ++this.#requests;
     if (isFull) this.#sessionSize = 0;
     const candidates = isFull ? this.#partitions.values() : this.#changed;
-    const partitions = this.#choose(candidates, { isFull, sequence, now });
-    const forgotten = isFull ? [] : [...this.#forgotten.values()];
     this.#changed = new Set();
+    const partitions = this.#choose(candidates, { isFull, sequence, now, capacity });
+    const forgotten = isFull ? [] : [...this.#forgotten.values()];
     this.#forgotten.clear();
     // The leader responds to an empty request immediately, which would cause a busy loop. Send nothing; the next full
     // fetch closes the old session.
@@ -218,6 +223,13 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     assert(this.#inFlight < (isFull ? 1 : maxInFlight), 'the follower has too many Fetch requests in flight');
     this.#inFlight++;
     out.push({ type: 'fetch', plan: { sequence, sessionId, sessionEpoch, mayWait, partitions, forgotten } });
+    if (this.#changed.size === 0) return;
+    if (!isFull) return this.#awaitTurnEnd(out);
+    // If the leader declines the session, the next full fetch must start with the partitions that did not fit.
+    for (const followed of partitions) {
+      this.#partitions.delete(keyOf(followed.replica));
+      this.#partitions.set(keyOf(followed.replica), followed);
+    }
   }
 
   /** Returns true if a second request may be sent. This requires an established session and a changed partition. */
@@ -228,14 +240,21 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
   /** Selects the partitions to list in a request, and records the offsets that are sent for them. */
   #choose(
     candidates: Iterable<FollowedPartition<R>>,
-    request: { readonly isFull: boolean; readonly sequence: number; readonly now: Millis },
+    request: { readonly isFull: boolean; readonly sequence: number; readonly now: Millis; readonly capacity: number },
   ): FollowedPartition<R>[] {
     const chosen: FollowedPartition<R>[] = [];
+    // A throttled partition counts too, because the request forgets it.
+    let { capacity } = request;
     for (const followed of candidates) {
       const { replica } = followed;
       if (request.isFull) followed.inSession = false;
       if (followed.state !== 'ready' || !followed.needsSending) continue;
+      if (capacity === 0) {
+        this.#changed.add(followed);
+        continue;
+      }
       if (!followed.isCaughtUp && this.#options.isThrottled(replica)) {
+        if (followed.inSession) capacity--;
         this.#retryAfter(followed, this.#options.backoffMaxMs, request.now);
         continue;
       }
@@ -246,6 +265,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
       followed.sentLogStartOffset = replica.logStartOffset;
       followed.sentRequest = request.sequence;
       chosen.push(followed);
+      capacity--;
     }
     return chosen;
   }
