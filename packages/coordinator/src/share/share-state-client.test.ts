@@ -81,3 +81,13 @@ test('writes with many ranges are split into requests that the coordinator accep
   await Promise.all(keys.map((key) => client.write(key, { ...write, stateBatches })));
   expect(requests.map(({ length }) => length)).toEqual(Array.from({ length: 30 }, () => 2));
 });
+
+test('one write with 60,000 ranges is sent in parts, and ends at the first error', async () => {
+  const { client, requests } = setUp((_, attempt) => (attempt === 8 ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.NONE));
+  const stateBatches = Array.from({ length: 60_000 }, (_, i) => {
+    return { firstOffset: 2 * i, lastOffset: 2 * i, deliveryState: 4, deliveryCount: 0 };
+  });
+  const send = () => client.write({ groupId: 'g', topicId, partition: 0 }, { ...write, stateBatches });
+  expect([await send(), requests.length]).toEqual([ErrorCode.NONE, 6]);
+  expect([await send(), requests.length]).toEqual([ErrorCode.FENCED_LEADER_EPOCH, 8]);
+});

@@ -48,6 +48,8 @@ const unavailable = emptyResult(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 const callsPerIteration = 250;
 /** Keeps a request well below socket.request.max.elements, at which the coordinator closes the connection. */
 const elementsPerRequest = 2000;
+/** The maximum of group.share.partition.max.record.locks, so that acknowledgements alone never split a write. */
+const batchesPerWrite = 10_000;
 /** The backoff grows slowly, so that a call succeeds soon after a new coordinator has loaded. */
 const backoff: Backoff = { baseMs: 5, maxMs: 200, factor: 1.25 };
 /** The time to keep retrying, as a multiple of the write timeout. */
@@ -81,8 +83,13 @@ export class ShareStateClient implements ShareStatePersister {
     return this.call({ operation: 'read', key, leaderEpoch });
   }
 
+  /** Sends a large write in parts. After an error, as after a timeout, any of its ranges may have been persisted. */
   async write(key: SharePartitionKey, write: ShareStateWrite): Promise<ErrorCode> {
-    return (await this.call({ ...write, operation: 'write', key })).error;
+    for (let end = batchesPerWrite; ; end += batchesPerWrite) {
+      const stateBatches = write.stateBatches.slice(end - batchesPerWrite, end);
+      const { error } = await this.call({ ...write, stateBatches, operation: 'write', key });
+      if (error !== ErrorCode.NONE || end >= write.stateBatches.length) return error;
+    }
   }
 
   /** Never rejects. Resolves with COORDINATOR_NOT_AVAILABLE if the call still fails after `retryMs`. */
