@@ -12,6 +12,7 @@ import { TestController } from '../testing/test-controller.ts';
 
 const world = createNodeWorld();
 const transactionalId = 'id';
+const maxElements = 1000;
 const oldId = 'TTTTTTTTTTTTTTTTTTTTTA';
 const state = topic('__transaction_state', 'SSSSSSSSSSSSSSSSSSSSSA', 1);
 const created = topic('t', oldId, 2);
@@ -36,6 +37,8 @@ async function start(authorizer: Authorizer = allowAll) {
   const sentApis: string[] = [];
   const send: PeerConnection['send'] = (api, request) => {
     sentApis.push(api.name);
+    // A listener closes the connection if this throws.
+    api.request.decodePrefix(api.request.encode(request, api.versions.max), api.versions.max, 0, { maxElements });
     return coordinator.request(api, request);
   };
   const verifier = new TransactionVerifier({
@@ -46,11 +49,15 @@ async function start(authorizer: Authorizer = allowAll) {
       nodeId: 2,
       coordinator: { admit: () => Promise.reject(new Error('unexpected call to the local coordinator')) },
     },
-    settings: testSettings({ 'add.partitions.to.txn.retry.backoff.max.ms': 0 }),
+    settings: testSettings({
+      'add.partitions.to.txn.retry.backoff.max.ms': 0,
+      'socket.request.max.elements': maxElements,
+    }),
   });
   const { producerId, producerEpoch } = producer;
   const admission = { transactionalId, producerId, producerEpoch, topics: [{ name: 't', partitions: [0] }] };
-  const admit = async (verifyOnly = false) => errorName(await verifier.admit({ ...admission, verifyOnly }));
+  const admit = async (verifyOnly = false, topics = admission.topics) =>
+    errorName(await verifier.admit({ ...admission, topics, verifyOnly }));
   return { leader, sentApis, admit };
 }
 
@@ -82,4 +89,11 @@ test('verification works even if the leader lacks DESCRIBE permission on the top
   expect(await admit()).toBe('NONE');
   leader.commit(deleted, ...createdAgain);
   expect(await admit()).toBe('COORDINATOR_NOT_AVAILABLE');
+});
+
+test('the verification of a Produce request at the element limit stays below that limit', async () => {
+  const { admit } = await start();
+  const topics = Array.from({ length: maxElements / 2 }, () => ({ name: 't', partitions: [0] }));
+  expect(await admit(false, topics)).toBe('NONE');
+  expect(await admit(true, [...topics, { name: 't', partitions: [1] }])).not.toBe('NONE');
 });

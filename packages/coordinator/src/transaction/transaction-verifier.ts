@@ -27,6 +27,9 @@ const retriable: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
 ]);
 
+/** A partition, its topic and a long topic name are three elements. The rest is a margin for the transactional ID. */
+const elementsPerPartition = 8;
+
 export class TransactionVerifier {
   readonly #deps: TransactionVerifierDeps;
   /** For each other broker, the IDs of the topics that are confirmed to be in its metadata. */
@@ -52,10 +55,25 @@ export class TransactionVerifier {
   }
 
   #send(admission: Admission): Promise<ErrorCode> | ErrorCode {
-    const { image, here } = this.#deps;
+    const { image, here, settings } = this.#deps;
     const nodeId = coordinatorOf(image(), transactionTopic, admission.transactionalId);
     if (nodeId === undefined) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
-    return nodeId === here.nodeId ? here.coordinator.admit(admission) : this.#sendToPeer(nodeId, admission);
+    if (nodeId === here.nodeId) return here.coordinator.admit(admission);
+    const max = Math.floor(settings.current['socket.request.max.elements'] / elementsPerPartition);
+    const count = admission.topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
+    return count > max ? this.#sendInParts(nodeId, admission, max) : this.#sendToPeer(nodeId, admission);
+  }
+
+  /** A request above the element limit would close the connection that the verifications of all producers share. */
+  async #sendInParts(nodeId: number, admission: Admission, max: number): Promise<ErrorCode> {
+    const all = admission.topics.flatMap(({ name, partitions }) => partitions.map((index) => ({ name, index })));
+    for (let at = 0; at < all.length; at += max) {
+      const byName = Map.groupBy(all.slice(at, at + max), ({ name }) => name);
+      const topics = Array.from(byName, ([name, same]) => ({ name, partitions: same.map(({ index }) => index) }));
+      const error = await this.#sendToPeer(nodeId, { ...admission, topics });
+      if (error !== ErrorCode.NONE) return error;
+    }
+    return ErrorCode.NONE;
   }
 
   async #sendToPeer(nodeId: number, { topics, ...producer }: Admission): Promise<ErrorCode> {
