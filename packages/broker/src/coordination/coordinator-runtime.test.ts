@@ -19,7 +19,7 @@ import {
 import { must, noMetrics, silentLogger } from '@tidelog/core';
 import { expiryClockAt } from '@tidelog/log';
 import { ErrorCode, errorName } from '@tidelog/protocol';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { until } from '../testing/client.ts';
 import type { TestBroker } from '../testing/test-broker.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
@@ -297,10 +297,13 @@ test('a record that is too large for the log fails without affecting other commi
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
   await eventually(() => commit(coordinator, 1), 'NONE');
+  using warn = vi.spyOn(silentLogger, 'warn');
   const metadata = 'x'.repeat(2000);
   const results = [commit(coordinator, 2), commit(coordinator, 3, { metadata }), commit(coordinator, 4)];
   expect(await Promise.all(results)).toEqual(['NONE', 'UNKNOWN_SERVER_ERROR', 'NONE']);
   expect(await fetch(coordinator)).toBe(4);
+  const advice = /^rejected a request because .* would exceed max.message.bytes \(1000\) of __consumer_offsets/;
+  expect(warn).toHaveBeenCalledWith(expect.anything(), expect.stringMatching(advice));
 });
 
 test('concurrent commits succeed even if their total size exceeds segment.bytes', async () => {

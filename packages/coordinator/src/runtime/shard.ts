@@ -8,8 +8,9 @@
  * Each request is applied on arrival, and the records are appended together at the end of the event loop iteration
  * (shard-writer.ts). If the state machine throws, the request fails and only this shard is reloaded.
  */
-import type { Deadlines, Logger, Millis, Timer, World } from '@tidelog/core';
-import { codecOf, ErrorCode, errorName, type Codec } from '@tidelog/protocol';
+import { RateLimitedLog, type Deadlines, type Logger, type Millis, type Timer, type World } from '@tidelog/core';
+import { defaultLogConfig } from '@tidelog/log';
+import { codecOf, ErrorCode, errorName, maxSizeOfRecord, type Codec } from '@tidelog/protocol';
 import type { EncodedRecord, ShardCore } from './core/shard-core.ts';
 import { StepContext, type Requester, type TransactionalProducer } from './core/step-context.ts';
 import type { LocalReplica } from './local-replicas.ts';
@@ -60,6 +61,7 @@ export class Shard<Input, Rec> {
   readonly leaderEpoch: number;
   readonly #deps: ShardDeps<Input, Rec>;
   readonly #writer: ShardWriter;
+  readonly #log: RateLimitedLog;
   #state: 'loading' | 'active' | 'closed' = 'loading';
   #timer: Timer | undefined;
   #timerAt = Infinity;
@@ -68,6 +70,7 @@ export class Shard<Input, Rec> {
   constructor(deps: ShardDeps<Input, Rec>) {
     const { world, deadlines, replica, leaderEpoch, core, timings, timestamp } = deps;
     this.#deps = deps;
+    this.#log = new RateLimitedLog(world, deps.logger);
     this.core = core;
     this.partition = replica.partition;
     this.leaderEpoch = leaderEpoch;
@@ -191,6 +194,18 @@ export class Shard<Input, Rec> {
     this.core.timeline.revertTo(from);
     this.#run((late) => this.core.reverted(late));
     for (const waiter of waiters) waiter.settle(ErrorCode.MESSAGE_TOO_LARGE);
+    this.#logTooLarge(records);
+  }
+
+  /** As in Kafka, the client receives UNKNOWN_SERVER_ERROR, so only this line explains the failure. */
+  #logTooLarge(records: readonly EncodedRecord[]): void {
+    const { topic, partition, log } = this.#deps.replica;
+    const { maxMessageBytes, segmentBytes } = log?.config ?? defaultLogConfig;
+    const limit =
+      segmentBytes < maxMessageBytes ? `segment.bytes (${segmentBytes})` : `max.message.bytes (${maxMessageBytes})`;
+    const bytes = records.reduce((max, record) => Math.max(max, maxSizeOfRecord(record)), 0);
+    const message = `rejected a request because its record would exceed ${limit} of ${topic}. Raise that topic setting`;
+    this.#log.write('warn', 'too large', { topic, partition, bytes }, message);
   }
 
   /**
