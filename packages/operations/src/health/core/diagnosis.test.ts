@@ -140,8 +140,14 @@ test('a default replication factor below min.insync.replicas is a warning, not a
 
 test('a replica that a reassignment is adding does not make its partition under-replicated', () => {
   const partition = { leader: 1, replicas: [1, 2], isr: [1], addingReplicas: [2] };
-  const summary = summarizePartitions([{ name: 'orders', partitions: [[0, partition]] }], () => 2);
+  const summary = summarizePartitions([{ name: 'orders', partitions: [[0, partition]] }], () => 1);
   expect(summary).toMatchObject({ underMinIsr: { count: 0 }, underReplicated: { count: 0 } });
+});
+
+test('a replica that a reassignment is adding raises the minimum ISR size, as it does on the leader', () => {
+  const partition = { leader: 1, replicas: [1, 2], isr: [1], addingReplicas: [2] };
+  const summary = summarizePartitions([{ name: 'orders', partitions: [[0, partition]] }], () => 2);
+  expect(summary.underMinIsr).toMatchObject({ count: 1, brokers: [2] });
 });
 
 test('redaction removes the names of groups, and abridging counts the omitted findings', () => {
