@@ -11,6 +11,7 @@ import { SignIn } from './app/sign-in.tsx';
 import { Broker } from './brokers/broker.tsx';
 import { Brokers } from './brokers/brokers.tsx';
 import { hasToken, problemOf } from './data/api-client.ts';
+import { queryDefaults } from './data/query-defaults.ts';
 import { takeTokenFromLink } from './data/session.ts';
 import { useResource } from './data/use-resource.ts';
 import { Events } from './events/events.tsx';
@@ -34,9 +35,7 @@ const Security = lazyView('security', async () => (await import('./security/secu
 const sessionPath = '/session';
 
 const queries: QueryClient = new QueryClient({
-  // Do not retry failed requests. The API's errors explain what the user should do, and a retry would only delay
-  // showing them.
-  defaultOptions: { queries: { retry: false, staleTime: 1000 } },
+  defaultOptions: { queries: queryDefaults },
   queryCache: new QueryCache({
     onError: (error, { queryKey: [path] }) => {
       if (problemOf(error).status !== 401) return;

@@ -19,7 +19,7 @@ import { isIncomplete, rolesText, staleVerdict, verdictOn } from './verdict.ts';
 
 export function Overview(): JSX.Element {
   const cluster = useResource<ClusterView>('/cluster', { everyMs: 3000 });
-  const isStale = cluster.problem !== undefined;
+  const isStale = cluster.problem !== undefined || cluster.isOverdue;
   return (
     <Loaded resource={cluster}>
       {(data) => (

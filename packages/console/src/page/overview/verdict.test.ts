@@ -31,6 +31,12 @@ test('an unknown state is never healthy', () => {
   expect(verdictOn({ ...healthy, findings: [finding('unknown', 'Denied.')] }).tone).toBe('quiet');
 });
 
+test('offline or under-replicated partitions are not healthy even without a visible finding', () => {
+  const one = { count: 1, topics: [] };
+  expect(verdictOn({ ...healthy, offline: one }).tone).toBe('bad');
+  expect(verdictOn({ ...healthy, underReplicated: one }).tone).toBe('warn');
+});
+
 test('sums are incomplete if partitions are offline or their state is unknown', () => {
   const clusters = [healthy, { offline: { count: 1, topics: [] } }, {}];
   expect(clusters.map(isIncomplete)).toEqual([false, true, true]);

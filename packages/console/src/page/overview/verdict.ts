@@ -27,7 +27,8 @@ export function verdictOn({
   findings,
   partitions,
   offline,
-}: Pick<ClusterView, 'findings' | 'partitions' | 'offline'>): Verdict {
+  underReplicated,
+}: Pick<ClusterView, 'findings' | 'partitions' | 'offline' | 'underReplicated'>): Verdict {
   const [first, ...others] = findings;
   if (first !== undefined && first.severity !== 'info') {
     const [text = '', ...rest] = first.problem.split(/(?<=\.) (?=[A-Z])/);
@@ -35,6 +36,10 @@ export function verdictOn({
   }
   if (offline === undefined)
     return { tone: 'quiet', text: 'The state of the partitions is unknown.', others: findings };
+  // The findings can be older than the partition states, or hidden from this user.
+  if (offline.count > 0) return { tone: 'bad', text: 'Some partitions are offline.', others: findings };
+  if ((underReplicated?.count ?? 0) > 0)
+    return { tone: 'warn', text: 'Some partitions are under-replicated.', others: findings };
   const inSync = partitions === 1 ? '1 partition is in sync.' : `All ${countText(partitions)} partitions are in sync.`;
   return { tone: 'good', text: partitions === 0 ? 'Ready for the first topic.' : inSync, others: findings };
 }
