@@ -228,3 +228,24 @@ tests:
             exp_annotations:
               summary: The controller has demoted a broker that makes no progress
               description: Repair the cause. The controller lifts the demotion once the broker has stayed healthy.
+
+  - name: missing evidence of health raises an alert
+    interval: 15s
+    input_series:
+      - { series: 'tidelog_health_findings{instance="a",cause="unknown"}', values: '1x60 stale' }
+    alert_rule_test:
+      - { eval_time: 14m, alertname: TidelogHealthMetricsMissing }
+      - eval_time: 14m
+        alertname: TidelogHealthUnknown
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: 'a: The state of the cluster is not fully known'
+              description: Check the /readyz endpoint and the log of each broker.
+      - eval_time: 30m
+        alertname: TidelogHealthMetricsMissing
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: Prometheus receives no health findings, so the health alerts cannot fire
+              description: Check the scrape targets, the relabeling rules and prometheus.max.scrape.bytes.

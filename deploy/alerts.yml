@@ -171,6 +171,13 @@ groups:
         annotations:
           summary: The bucket is unavailable, so uploads and remote reads wait
           description: Check remote.storage.endpoint, the network and the object store. Watch the free disk space until uploads resume.
+      - alert: TidelogHealthUnknown
+        expr: max by (instance) (tidelog_health_findings{cause="unknown"}) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }}: The state of the cluster is not fully known'
+          description: Check the /readyz endpoint and the log of each broker.
       - alert: TidelogCorruptLog
         expr: max by (instance) (tidelog_health_findings{cause="corrupt-log"}) > 0
         for: 5m
@@ -295,6 +302,15 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is not responding'
           description: Check the end of its log and restart it. Until it is back, a second failure can make partitions unavailable.
+      - alert: TidelogHealthMetricsMissing
+        expr: >-
+          absent(tidelog_health_findings)
+          or (up{job="tidelog"} == 1 unless on (instance) tidelog_health_findings)
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: Prometheus receives no health findings, so the health alerts cannot fire
+          description: Check the scrape targets, the relabeling rules and prometheus.max.scrape.bytes.
       - alert: TidelogDiskSpaceLow
         expr: >-
           tidelog_log_directory_free_bytes / tidelog_log_directory_size_bytes < 0.1

@@ -119,7 +119,7 @@ test('the reports of the other nodes include the disk state that a controller li
 });
 
 test('every cause that a node can detect, except notes, has an alert with its summary and advice', () => {
-  const clientSide: readonly string[] = ['cannot-connect', 'unknown'] satisfies Cause[];
+  const clientSide: readonly string[] = ['cannot-connect'] satisfies Cause[];
   for (const [cause, { severity, summary, advice }] of Object.entries(causes)) {
     if (severity === 'info' || clientSide.includes(cause)) continue;
     expect(ruleOf(cause), cause).toContain(summary);

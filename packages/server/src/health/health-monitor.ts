@@ -19,6 +19,7 @@ import {
 import type { OwnershipState } from '@tidelog/remote';
 import type { NodeParts } from '../node-parts.ts';
 import { BrokerObserver, noBrokerObservation } from './broker-observer.ts';
+import { currentFindings } from './core/current-findings.ts';
 import { SettledOffset } from './core/settled-offset.ts';
 import { UnchangedSince } from './core/unchanged-since.ts';
 import { describeNode } from './describe-node.ts';
@@ -61,6 +62,7 @@ export class HealthMonitor {
   #summarized: (Summarized & { readonly image: MetadataImage }) | undefined;
   #inFlight: Promise<NodeReport> | undefined;
   #latest: { readonly report: NodeReport; readonly findings: readonly Finding[]; readonly at: Millis } | undefined;
+  #readyAt: Millis = Infinity;
   readonly #intervalMs: Millis;
   readonly #task: PeriodicTask;
 
@@ -94,7 +96,8 @@ export class HealthMonitor {
 
   /** The findings of the latest report. */
   get findings(): readonly Finding[] {
-    return this.#latest?.findings ?? [];
+    const { findings = [], at = this.#readyAt } = this.#latest ?? {};
+    return currentFindings(findings, this.#parts.world.clock.monotonic() - at);
   }
 
   addBroker(broker: Broker): void {
@@ -121,6 +124,7 @@ export class HealthMonitor {
   onReady(): void {
     this.#log.clear();
     this.#latest = undefined;
+    this.#readyAt = this.#parts.world.clock.monotonic();
   }
 
   report(): Promise<NodeReport> {
