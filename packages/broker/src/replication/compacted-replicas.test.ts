@@ -401,7 +401,7 @@ test('a replica restores a record that it compacted if an unclean election loses
   expect(await contentOf(1)).toEqual(['a=1', 'b=1']);
 });
 
-test('a replica with an outdated high watermark also restores a compacted record after an unclean election', async () => {
+test('a replica with a stale high watermark also restores a compacted record after an unclean election', async () => {
   await start([1, 3]);
   for (const entry of ['a=1', 'b=1']) await put([entry]);
   const stopped = await cluster.stopBroker(3);
