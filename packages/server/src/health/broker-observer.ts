@@ -131,6 +131,7 @@ export class BrokerObserver {
       commits: delaysOf(commits, { isCommit: true }),
       firstFetches: delaysOf(firstFetches, { isCommit: false }),
       inactiveLeaders: delaysOf(inactiveLeaders, { isCommit: false }),
+      eventLoopStalled: this.#broker.replicas.progress.report.eventLoopStalled,
       responses: longest([...responses], ([, delayMs]) => delayMs).map(([leaderId, delayMs]) => ({
         leaderId,
         delayMs,

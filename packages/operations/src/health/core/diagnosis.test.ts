@@ -250,6 +250,22 @@ test('an elected leader that rejects all writes is reported', () => {
   expect(blamed([report(3, { progress: { ...progress, inactiveLeaders } })])).toEqual(['commit-stalled 3']);
 });
 
+test('probes that time out on a stalling event loop are not a network fault', () => {
+  const peers = [withBrokerProbes(1, { 3: timeout }), withBrokerProbes(2, { 3: timeout })];
+  const stalling = report(3, { progress: { ...progress, eventLoopStalled: true } });
+  expect(blamed([...peers, stalling])).toEqual(['node-unresponsive 3']);
+});
+
+test('a partition is below its minimum ISR if any broker with current metadata reports that', () => {
+  const orders = { name: 'orders', partitions: new Map([[0, { leader: 2, replicas: ids, isr: [1, 2] }]]) };
+  const reports = ids.map((id) => {
+    return report(id, {
+      metadata: { ...metadata, partitions: summarizePartitions([orders], () => (id === 2 ? 3 : 1)) },
+    });
+  });
+  expect(problems({ reports })[0]).toMatch(/^under-min-isr/);
+});
+
 test('a demoted broker is reported with the reason after the cluster has healed', () => {
   const brokers = report(1).brokers.map((one) => (one.id === 3 ? { ...one, demotion: 'it lags' } : one));
   expect(problems({ reports: [report(1, { brokers }), report(2), report(3)] })).toEqual([

@@ -125,6 +125,10 @@ function nodeFinding(
     [...probes, ...asVoter].some(responds) ||
     (!isQuorumLost && asBroker.some(({ isFenced, outlivedSession }) => !isFenced && outlivedSession === true));
   if (!isRunning) return unreachableFinding(node, [...probes, ...asVoter][0]);
+  if (report?.progress?.eventLoopStalled === true && !hasFaultyDisk && peersOf(nodeId, links).length > 0) {
+    const problem = `Broker ${nodeId} responds only at times, because its event loop keeps stalling.`;
+    return finding('node-unresponsive', problem, { nodeId, remedy: 'Check its CPU limit, its host and its disks.' });
+  }
   // A node that cannot write its Raft state leaves the quorum although the network works.
   if (report !== undefined && !isQuorumLost && !hasFaultyDisk) {
     // If several nodes cannot reach the active controller, the fault is the controller's.

@@ -61,6 +61,8 @@ export interface ProgressDelays {
   readonly firstFetches: readonly PartitionDelay[];
   /** The partitions that the broker leads according to the metadata, but whose requests it rejects. */
   readonly inactiveLeaders?: readonly PartitionDelay[];
+  /** True if the broker's event loop keeps stalling. */
+  readonly eventLoopStalled?: boolean;
   /** The leaders whose responses to the broker's replica fetches are overdue. */
   readonly responses: readonly { readonly leaderId: number; readonly delayMs: number }[];
 }

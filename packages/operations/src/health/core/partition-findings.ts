@@ -36,9 +36,14 @@ export function partitionFindings(examination: Examination, ofNodes: readonly Fi
     const throttles = reasons.length > 0 ? '' : throttleText(brokers, examination.reports);
     return [finding(cause, `${subject} ${state}${why}. Affected: ${someOf(examples, count)}.${throttles}`)];
   };
+  // Without eligible leader replicas, each broker can have its own min.insync.replicas.
+  const underMinIsr = examination.reports
+    .filter(({ metadata }) => metadata.offset === newest?.metadata.offset)
+    .map(({ metadata }) => metadata.partitions.underMinIsr)
+    .reduce((largest, one) => (one.count > largest.count ? one : largest), partitions.underMinIsr);
   return [
     ...report('offline-partitions', partitions.offline, 'offline'),
-    ...report('under-min-isr', partitions.underMinIsr, 'below min.insync.replicas (writes with acks=all fail)'),
+    ...report('under-min-isr', underMinIsr, 'below min.insync.replicas (writes with acks=all fail)'),
     ...report('under-replicated', partitions.underReplicated, 'under-replicated'),
     ...(newest === undefined ? [] : reassignmentFindings(newest, examination.reports, ofNodes)),
     ...(newest === undefined ? [] : settingFindings(newest, ofNodes)),
