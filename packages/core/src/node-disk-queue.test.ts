@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { DiskQueues } from './node-disk-queue.ts';
 import type { DiskPriority } from './world.ts';
@@ -39,4 +40,11 @@ test.each([1, 4, 16])('with %i threads, every operation runs and is measured, ev
   while (floods.some((started) => started.length > 0)) for (const started of floods) started.shift()?.();
   expect(latencies).toHaveLength(200);
   expect([disks[0]?.pendingOperations(), disks[0]?.oldestOperationMs()]).toEqual([0, 0]);
+});
+
+test('a congested disk runs one low-priority read at a time', async () => {
+  const reads = poolOf(16, ['/a']).flood('/a/old.log', 'low');
+  await sleep(250);
+  for (const finish of reads.splice(0)) finish();
+  expect(reads).toHaveLength(1);
 });

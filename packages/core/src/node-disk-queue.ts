@@ -4,6 +4,9 @@
  * An operation on a hung disk never returns its thread, so each disk has a queue in front of the pool. A disk starts an
  * operation only if it holds fewer threads than are free. The first hung disk therefore takes half of the pool, the
  * second a quarter, and so on. Low-priority operations get half of their disk's share.
+ *
+ * A congested disk runs one low-priority operation at a time. Appends can wait for the file system's journal, and the
+ * journal waits behind every read that is already in the device's queue.
  */
 import { resolve, sep } from 'node:path';
 import { realTime } from './node-real-time.ts';
@@ -11,6 +14,9 @@ import type { DiskPriority, IsolatedDisk, Millis } from './world.ts';
 
 /** Starts an operation in the thread pool. It must call `finish` exactly once and must not throw. */
 type Start = (finish: () => void) => void;
+
+/** An operation that takes `latencyMs` marks its disk as congested for `holdMs`. */
+const congestion = { latencyMs: 200, holdMs: 10_000 } as const;
 
 interface Waiting {
   readonly start: Start;
@@ -24,6 +30,7 @@ interface Queue {
   /** The operations that hold a thread, oldest first. */
   readonly running: Set<{ readonly since: Millis }>;
   runningLow: number;
+  congestedUntil: Millis;
 }
 
 export class DiskQueues {
@@ -66,7 +73,9 @@ export class DiskQueues {
   #startWaiting(queue: Queue): void {
     const { waiting, running } = queue;
     while (running.size < Math.max(1, this.#threads - this.#running)) {
-      const mayStartLow = 3 * queue.runningLow < Math.max(1, this.#threads - this.#running);
+      const mayStartLow =
+        queue.runningLow === 0 ||
+        (3 * queue.runningLow < this.#threads - this.#running && realTime.monotonic() >= queue.congestedUntil);
       const low = mayStartLow ? waiting.low[0] : undefined;
       const isLow = low !== undefined && low.ordinal < (waiting.normal[0]?.ordinal ?? Infinity);
       const next = (isLow ? waiting.low : waiting.normal).shift();
@@ -79,7 +88,9 @@ export class DiskQueues {
         running.delete(operation);
         queue.runningLow -= Number(isLow);
         this.#running--;
-        queue.onCompleted(realTime.monotonic() - operation.since);
+        const now = realTime.monotonic();
+        if (now - operation.since >= congestion.latencyMs) queue.congestedUntil = now + congestion.holdMs;
+        queue.onCompleted(now - operation.since);
         this.#startWaiting(queue);
       });
     }
@@ -87,7 +98,14 @@ export class DiskQueues {
 }
 
 function newQueue(prefix: string, onCompleted: Queue['onCompleted']): Queue {
-  return { prefix, onCompleted, waiting: { normal: [], low: [] }, running: new Set(), runningLow: 0 };
+  return {
+    prefix,
+    onCompleted,
+    waiting: { normal: [], low: [] },
+    running: new Set(),
+    runningLow: 0,
+    congestedUntil: 0,
+  };
 }
 
 function prefixOf(path: string): string {
