@@ -1,8 +1,15 @@
-import { mkdtempDisposableSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { formatTable, readResults, recordResult, type CellResult } from './results.ts';
+import {
+  defaultResultsFile,
+  formatTable,
+  readResults,
+  recordResult,
+  violationsOf,
+  type CellResult,
+} from './results.ts';
 
 const result: CellResult = {
   system: 'tidelog',
@@ -33,4 +40,20 @@ test('the table shows the latest result of each cell, and only findings about th
     '| hung disk | broker | 4.2 s | over 59 s | 5.0 s | `slow-disk` |',
     '| hung disk | controller | not measured | not measured | not measured | not measured |',
   ]);
+});
+
+test.each<Partial<CellResult>>([
+  { outageMs: 20_001 },
+  { clientOutageMs: 20_001 },
+  { isUnresolved: true },
+  { nodeId: 3 },
+])('a result with %o breaks the promise', (change) => {
+  expect(violationsOf(result)).toEqual([]);
+  expect(violationsOf({ ...result, ...change })).toHaveLength(1);
+});
+
+test('the documentation shows the recorded results, which keep the promise', () => {
+  const results = readResults(defaultResultsFile);
+  expect(readFileSync('docs/self-healing.md', 'utf8')).toContain(`${formatTable(results)}\n\n`);
+  expect(results.flatMap(violationsOf)).toEqual([]);
 });

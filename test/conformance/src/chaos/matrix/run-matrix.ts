@@ -147,7 +147,7 @@ async function measure(cell: Cell, { seconds, logs }: MatrixOptions, signal: Abo
       isUnresolved: producer.outage.isUnresolved(now),
       ...(cell.system === 'tidelog' && {
         clientOutageMs: Math.max(...clients.map(({ outage }) => outage.totalMs(now))),
-        doctor: await runDoctor(bootstrap),
+        doctor: await runDoctor(bootstrap, directory),
       }),
     };
   } finally {
@@ -207,9 +207,11 @@ async function waitForSameLeaders({ nodes }: ProcessCluster, signal: AbortSignal
   }
 }
 
-async function runDoctor(bootstrap: string): Promise<DoctorFinding[]> {
+/** Returns the errors, with paths that are relative to the cell's directory. */
+async function runDoctor(bootstrap: string, directory: string): Promise<DoctorFinding[]> {
   const command = tidelogCommand('doctor', '--json', '--bootstrap-server', bootstrap);
-  const { findings } = JSON.parse(await runProgram({ ...command, mayFail: true })) as { findings: DoctorFinding[] };
+  const output = await runProgram({ ...command, mayFail: true });
+  const { findings } = JSON.parse(output.replaceAll(`${directory}/`, '')) as { findings: DoctorFinding[] };
   return findings
     .filter(({ severity }) => severity === 'error')
     .map(({ cause, severity, problem, nodeId }) => ({ cause, severity, problem, nodeId }));
