@@ -1,7 +1,7 @@
 /** Ways to break a cluster, each with the diagnosis that an operator must get. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Kafka, routeTo } from '@tidelog/client';
+import { Kafka, KafkaError, routeTo } from '@tidelog/client';
 import { BucketError, Chunks, metadataTopicId, testCa, testNode } from '@tidelog/core';
 import type { Cause } from '@tidelog/operations';
 import { buildBatch, JoinGroup, Produce, SyncGroup } from '@tidelog/protocol';
@@ -31,8 +31,13 @@ const ignore = (): undefined => undefined;
 const brokerDown = is('node-down', /Broker 3 is down: \S+ is not listening/, /start it/);
 const unresponsive = is('node-unresponsive', /Broker 3 is unresponsive/, /paused.*network/);
 
+/** On a busy machine, the controller can fail over during CreateTopics. The client's retry then finds the topic. */
+function ignoreExisting(error: unknown): void {
+  if (!(error instanceof KafkaError) || error.code !== 'TOPIC_ALREADY_EXISTS') throw error;
+}
+
 async function createOrders({ kafka }: BreakableCluster, replicas = [1], config = {}): Promise<void> {
-  await kafka.admin.createTopics({ orders: { assignment: [replicas], config } });
+  await kafka.admin.createTopics({ orders: { assignment: [replicas], config } }).catch(ignoreExisting);
 }
 
 async function produce({ kafka }: BreakableCluster, count: number): Promise<void> {
@@ -108,7 +113,7 @@ const nodeSituations: readonly Situation[] = [
     nodes: 3,
     inflict: async (cluster) => {
       const { admin } = cluster.kafka;
-      await admin.createTopics({ alone: { assignment: [[3]] }, pair: { assignment: [[1, 3]] } });
+      await admin.createTopics({ alone: { assignment: [[3]] }, pair: { assignment: [[1, 3]] } }).catch(ignoreExisting);
       await createOrders(cluster, [1, 2, 3]);
       await cluster.node(3).process.stop();
     },
