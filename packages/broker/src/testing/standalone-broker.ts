@@ -223,6 +223,8 @@ export class StandaloneBroker {
 }
 
 const standaloneSettings: TestSettings = {
+  // A progress check would take a busy machine, or a test that skips time, for an overloaded broker.
+  'self.healing.timeout.ms': 3_600_000,
   'node.id': nodeId,
   'offsets.topic.num.partitions': 1,
   'offsets.topic.replication.factor': 1,
