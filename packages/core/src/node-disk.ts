@@ -353,7 +353,10 @@ function volumeSpaceOf({ blocks, bavail, bsize }: fs.StatsFs): VolumeSpace {
   return { total: blocks * bsize, usable: bavail * bsize };
 }
 
-/** Opens a file or directory, passes its descriptor to `use` and closes it, all without blocking. */
+/**
+ * Opens a file or directory, passes its descriptor to `use` and closes it, all without blocking. `use` must sync its
+ * writes. The close is not awaited, because each event loop iteration delays a Raft vote on an overloaded node.
+ */
 async function withDescriptor<T>(
   { path, flags, mode }: { readonly path: string; readonly flags: fs.OpenMode; readonly mode?: number },
   use: (fd: number) => Promise<T>,
@@ -362,7 +365,7 @@ async function withDescriptor<T>(
   try {
     return await use(fd);
   } finally {
-    await promised<void>(path, (done) => fs.close(fd, done));
+    promised<void>(path, (done) => fs.close(fd, done)).catch(() => undefined);
   }
 }
 

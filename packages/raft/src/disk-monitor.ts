@@ -15,7 +15,10 @@ export interface DiskMonitorOptions {
   readonly timers: Timers;
   readonly intervalMs: Millis;
   readonly offsets: () => { readonly syncedOffset: number; readonly endOffset: number };
-  /** Called at each check that finds an operation which was already pending at the previous check. */
+  /**
+   * Called at each check that finds an operation which was already pending at the previous check. `stalledMs` is 0 if
+   * the log is unsynced only because the event loop is slow.
+   */
   readonly onStalled: (stalledMs: Millis) => void;
 }
 
@@ -73,7 +76,7 @@ export class DiskMonitor {
     this.#timer = undefined;
     this.#unsynced = this.#stillUnsynced() ?? (syncedOffset < endOffset ? { endOffset, check } : undefined);
     if (this.#unsynced !== undefined || this.#operations.size > 0) this.#schedule();
-    if (this.stalledMs > 0) this.#options.onStalled(this.stalledMs);
+    if (this.stalledMs > 0 || (isLate && this.#unsynced !== undefined)) this.#options.onStalled(this.stalledMs);
   }
 
   #stillUnsynced(): { readonly endOffset: number; readonly check: number } | undefined {

@@ -45,7 +45,12 @@ export class EffectPerformer {
     const { log, snapshots, delivery, logger, persist, respond, finish } = this.#options;
     switch (effect.kind) {
       case 'persistQuorumState':
-        return persist(effect.state);
+        return this.#persist(effect.state);
+      case 'saveLeaderHint':
+        persist(effect.state).catch((error: unknown) => {
+          logger.debug({ error: errorMessage(error) }, 'failed to save the leader in quorum-state');
+        });
+        return undefined;
       case 'append':
         this.#append(effect.batch);
         return undefined;
@@ -88,6 +93,13 @@ export class EffectPerformer {
       default:
         return unreachable(effect);
     }
+  }
+
+  async #persist(state: QuorumState): Promise<void> {
+    const { world, persist, step } = this.#options;
+    const startedAt = world.clock.monotonic();
+    await persist(state);
+    step({ kind: 'quorumStatePersisted', tookMs: world.clock.monotonic() - startedAt });
   }
 
   #append(batch: LogBatch): void {

@@ -194,6 +194,18 @@ test('an election on slow disks sends no message before its epoch is durable', a
   expect(quorum.premature).toEqual([]);
 });
 
+test.each([1000, 2500, 4000])('an election ends if every disk needs %i ms for each operation', async (delayMs) => {
+  const quorum = await FaultyQuorum.start();
+  const former = quorum.leader;
+  const epoch = epochOf(former);
+  for (const { id } of quorum.members) quorum.diskDelayMs.set(id, delayMs + 10 * id);
+  former.fixture.node.resign({ epoch, reason: 'test' });
+  await quorum.time.advance(30 * delayMs);
+  expect(await quorum.commits(10 * delayMs)).toBe(true);
+  expect(epochOf(quorum.leader)).toBe(epoch + 1);
+  expect(quorum.premature).toEqual([]);
+});
+
 test('a candidate that one voter rejects waits for the vote that another voter is persisting', async () => {
   const quorum = await FaultyQuorum.start();
   const former = quorum.leader;

@@ -189,7 +189,8 @@ export class RaftNode {
     loop.step({ kind: 'shutdownRequested' });
     if (this.#isSuspended) this.#finish();
     await this.#stopped.promise;
-    await Promise.all([loop.settled(), snapshotManager.settled(), this.#committedOffsetFile.settled()]);
+    const writers = [loop, snapshotManager, this.#committedOffsetFile, this.#stateFile];
+    await Promise.all(writers.map((writer) => writer.settled()));
   }
 
   state(): RaftNodeState {

@@ -1,9 +1,10 @@
 /**
- * Keeps the quorum working while the local disk is slow. Kafka has neither rule, and safety depends on neither.
+ * Keeps the quorum working while the local disk is slow. Kafka has none of these rules, and safety depends on none.
  *
  * - A leader resigns if the other voters are not slow as well and can elect a successor without it.
  * - A follower keeps fetching, although it has nothing new to acknowledge. The follower and the leader would otherwise
  *   take each other for lost, and slow disks on all voters would cause one election after another.
+ * - An election lasts longer if the local vote was slow to persist, because the other votes are probably slow too.
  */
 import { fetchRequest } from './follower.ts';
 import type { Member } from './member.ts';
@@ -12,10 +13,20 @@ import { becomeResigned } from './transitions.ts';
 
 /** Each resignation within this time of the previous one doubles the stall that the leader tolerates. */
 const repeatWindowMs = 300_000;
+/** The longest extension of an election, in election timeouts. A disk that has hung says nothing about the others. */
+const maxExtensionFactor = 30;
+
+export function onQuorumStatePersisted({ role, config, now }: Member, tookMs: number): void {
+  const hasVoted = role.role === 'candidate' || (role.role === 'unattached' && role.voted !== undefined);
+  if (!hasVoted) return;
+  const extensionMs = Math.min(3 * tookMs, maxExtensionFactor * config.electionTimeoutMs);
+  role.electionDeadline += extensionMs;
+  if (role.role === 'candidate' && extensionMs > config.requestTimeoutMs) role.votesDueAt = now + extensionMs;
+}
 
 export function onDiskStalled(member: Member, stalledMs: number): void {
   const { role } = member;
-  if (role.role === 'leader') resignIfOutpaced(member, role, stalledMs);
+  if (role.role === 'leader' && stalledMs > 0) resignIfOutpaced(member, role, stalledMs);
   else if (role.role === 'follower') keepFetching(member, role);
 }
 

@@ -155,11 +155,11 @@ function decide(member: Member, role: Prospective | Candidate): boolean {
  * Returns true if a voter has rejected the candidate and the other reachable voters are too few to elect it. One
  * rejection is not enough: it needs no disk write, so it can arrive long before a vote that must first be persisted.
  */
-function isDefeated(member: Member, { votes }: Candidate): boolean {
+function isDefeated(member: Member, { votes, votesDueAt }: Candidate): boolean {
   if (votes.rejected.size === 0) return false;
-  const pending = member.peers.filter(
-    (peer) => !votes.granted.has(peer.nodeId) && !votes.rejected.has(peer.nodeId) && !isUnreachable(member, peer),
-  );
+  const pending = member.peers
+    .filter(({ nodeId }) => !votes.granted.has(nodeId) && !votes.rejected.has(nodeId))
+    .filter((peer) => member.now < votesDueAt || !isUnreachable(member, peer));
   return votes.granted.size + pending.length < votesNeeded(member);
 }
 

@@ -46,6 +46,8 @@ export type RaftInput =
   | { readonly kind: 'appendFailed'; readonly endOffset: number; readonly detail: string }
   /** A disk operation has been pending for `stalledMs`. Repeated regularly, unless self-healing is disabled. */
   | { readonly kind: 'diskStalled'; readonly stalledMs: number }
+  /** A `persistQuorumState` effect has completed. */
+  | { readonly kind: 'quorumStatePersisted'; readonly tookMs: number }
   | { readonly kind: 'requestReceived'; readonly token: number; readonly request: ServedRequest }
   | { readonly kind: 'responseReceived'; readonly correlation: number; readonly response: SentResponse }
   /** A request failed. The peer may or may not have processed it. */
@@ -63,6 +65,8 @@ export type RaftInput =
 
 export type RaftEffect =
   | { readonly kind: 'persistQuorumState'; readonly state: QuorumState }
+  /** Saves a state that differs only in the leader. Later effects need not wait for it, and a crash may lose it. */
+  | { readonly kind: 'saveLeaderHint'; readonly state: QuorumState }
   | { readonly kind: 'append'; readonly batch: LogBatch }
   | { readonly kind: 'truncate'; readonly endOffset: number }
   /** Deletes the whole log and restarts it at the snapshot's end offset. */

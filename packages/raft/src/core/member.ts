@@ -251,10 +251,10 @@ export class Member {
     const leaderId = persistedLeader(this);
     const voted = votedIn(this);
     const before = this.#persisted;
-    const isSameRole =
-      before.leaderId === leaderId && before.leaderEpoch === leaderEpoch && sameVote(before.voted, voted);
+    const isSameVote = before.leaderEpoch === leaderEpoch && sameVote(before.voted, voted);
     const hasCaughtUp = before.isFresh === true && !isFreshVoter;
-    if (isSameRole && before.isAuthoritative === isAuthoritative && !hasCaughtUp) return;
+    const isOtherwiseSame = isSameVote && before.isAuthoritative === isAuthoritative && !hasCaughtUp;
+    if (isOtherwiseSame && before.leaderId === leaderId) return;
     const state: QuorumState = {
       leaderId,
       leaderEpoch,
@@ -263,7 +263,10 @@ export class Member {
       ...(isFreshVoter && { isFresh: true }),
     };
     this.#persisted = state;
-    this.#out.push({ kind: 'persistQuorumState', state });
+    // The persisted vote already keeps a restarted member from voting or leading again in this epoch. Waiting for the
+    // disk here, first on the leader and then on a follower, could take the new leader's whole check-quorum timeout.
+    const isHint = isOtherwiseSame && voted !== undefined;
+    this.#out.push({ kind: isHint ? 'saveLeaderHint' : 'persistQuorumState', state });
   }
 
   #announce(): void {

@@ -8,7 +8,7 @@
  */
 import { assert, unreachable, zeroUuid, type Core } from '@tidelog/core';
 import { handleDescribeQuorum } from './describe.ts';
-import { onDiskStalled } from './disk-stall.ts';
+import { onDiskStalled, onQuorumStatePersisted } from './disk-stall.ts';
 import { handleVote, onVoteResponse, pollElection } from './election.ts';
 import {
   handleEndQuorumEpoch,
@@ -163,6 +163,8 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
         return;
       case 'appendFailed':
         return this.#onAppendFailed(input.endOffset, input.detail);
+      case 'quorumStatePersisted':
+        return onQuorumStatePersisted(member, input.tookMs);
       case 'diskStalled':
         return onDiskStalled(member, input.stalledMs);
       case 'requestReceived':

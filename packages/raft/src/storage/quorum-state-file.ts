@@ -16,6 +16,7 @@ export class QuorumStateFile {
   readonly #path: string;
   readonly #nodeId: number;
   #durableEpoch = 0;
+  #lastWrite: Promise<void> = Promise.resolve();
 
   constructor(disk: Disk, metadataDir: string, nodeId: number) {
     this.#nodeId = nodeId;
@@ -42,7 +43,7 @@ export class QuorumStateFile {
     return state;
   }
 
-  /** Resolves when the state is durable. Writes must not overlap. */
+  /** Resolves when the state is durable. Writes take effect in the order of the calls. */
   async write(
     state: QuorumState,
     { kraftVersion, voterIds }: { kraftVersion: number; voterIds: readonly number[] },
@@ -61,8 +62,15 @@ export class QuorumStateFile {
             data_version: 0,
           }
         : { leaderId, leaderEpoch, votedId, votedDirectoryId: voted?.directoryId ?? zeroUuid, data_version: 1 };
-    await this.#disk.replaceFileAsync(this.#path, Buffer.from(JSON.stringify({ ...content, fresh: state.isFresh })));
+    const bytes = Buffer.from(JSON.stringify({ ...content, fresh: state.isFresh }));
+    this.#lastWrite = this.settled().then(() => this.#disk.replaceFileAsync(this.#path, bytes));
+    await this.#lastWrite;
     this.#durableEpoch = leaderEpoch;
+  }
+
+  /** Resolves when the writes so far have succeeded or failed. */
+  async settled(): Promise<void> {
+    await Promise.allSettled([this.#lastWrite]);
   }
 }
 

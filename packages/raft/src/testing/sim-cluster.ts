@@ -230,6 +230,11 @@ export class SimCluster {
       case 'persistQuorumState':
         member.quorumState = this.#options.mutation === 'votesNotPersisted' ? noQuorumState : effect.state;
         return;
+      case 'saveLeaderHint':
+        // The hints of every other epoch are lost, because safety must not depend on them.
+        if (effect.state.leaderEpoch % 2 === 0 || this.#options.mutation === 'votesNotPersisted') return;
+        member.quorumState = effect.state;
+        return;
       case 'append':
         return this.#append(member, effect.batch);
       case 'truncate':

@@ -9,6 +9,8 @@ export function describeEffect(effect: RaftEffect): string {
       const { leaderEpoch, leaderId, voted, isFresh } = effect.state;
       return `persist epoch=${leaderEpoch} leader=${leaderId} voted=${voted?.id ?? '-'}${isFresh ? ' fresh' : ''}`;
     }
+    case 'saveLeaderHint':
+      return `save hint leader=${effect.state.leaderId}`;
     case 'append': {
       const { baseOffset, epoch, controls, payload } = effect.batch;
       const values = payload.kind === 'values' ? payload.values.map(String) : controls.map(({ kind }) => kind);
