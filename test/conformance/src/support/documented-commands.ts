@@ -1,0 +1,51 @@
+/** Runs the shell commands of a documentation page as they are printed, so that a test fails when the page is wrong. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { repositoryRoot } from '@tidelog/harness';
+import { runProgram, type Run } from './run-program.ts';
+
+/**
+ * Returns the code blocks between a heading and the next heading of any level.
+ *
+ * @param page The path of a Markdown file, relative to the repository.
+ * @throws Error if the section does not exist or has no block in that language.
+ */
+export function codeBlocks(page: string, heading: string, language = 'sh'): [string, ...string[]] {
+  const headingOrBlock = /^#+ (.*)$|^( *)```(\w*)\n([\s\S]*?)^\2```$/gm;
+  const text = readFileSync(join(repositoryRoot, page), 'utf8');
+  const blocks: string[] = [];
+  let section: string | undefined;
+  for (const [, title, indent, blockLanguage, code = ''] of text.matchAll(headingOrBlock)) {
+    section = title ?? section;
+    if (section === heading && blockLanguage === language)
+      blocks.push(code.replaceAll(new RegExp(`^${indent}`, 'gm'), ''));
+  }
+  const [first, ...others] = blocks;
+  if (first === undefined) throw new Error(`${page} has no ${language} block under the heading "${heading}"`);
+  return [first, ...others];
+}
+
+export interface ShellOptions extends Pick<Run, 'cwd' | 'environment' | 'timeoutMs'> {
+  /** Values for the placeholders that a reader must replace too, such as `registry.example.com`. */
+  readonly placeholders?: Readonly<Record<string, string>>;
+}
+
+/**
+ * Runs commands in one Bash process, by default in the repository's root, and returns their standard output.
+ *
+ * @throws Error at the first command that fails, even in a pipeline. The message has a trace of the commands.
+ */
+export function runShell(commands: string, { placeholders = {}, ...options }: ShellOptions = {}): Promise<string> {
+  const script = Object.entries(placeholders).reduce((text, [from, to]) => text.replaceAll(from, () => to), commands);
+  return runProgram({ program: 'bash', args: ['-exo', 'pipefail', '-c', script], cwd: repositoryRoot, ...options });
+}
+
+/**
+ * Runs all `sh` blocks of a section with {@link runShell}.
+ *
+ * @example
+ * expect(await runSection('docs/tiered-storage.md', 'Quick start')).toContain('Recovery point');
+ */
+export function runSection(page: string, heading: string, options?: ShellOptions): Promise<string> {
+  return runShell(codeBlocks(page, heading).join(''), options);
+}
