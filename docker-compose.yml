@@ -74,6 +74,7 @@ services:
 
   prometheus:
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}
+    restart: unless-stopped
     ports: ['127.0.0.1:9090:9090']
     volumes:
       - ./deploy/prometheus.yml:/etc/prometheus/prometheus.yml:ro
@@ -82,6 +83,7 @@ services:
 
   grafana:
     image: ${GRAFANA_IMAGE:-grafana/grafana:12.1.0}
+    restart: unless-stopped
     ports: ['127.0.0.1:3000:3000']
     environment:
       # Anonymous read access is acceptable because the port is published only on the loopback address.

@@ -9,6 +9,8 @@ scrape_configs:
   - job_name: tidelog
     static_configs:
       - targets: ['broker-1:8080', 'broker-2:8080', 'broker-3:8080']
+        # The alerts and dashboards distinguish clusters by this label.
+        labels: { kafka_cluster: compose }
     metric_relabel_configs:
       # kafka_exporter dashboards expect one instance per cluster. Merging is safe: only one broker reports each series.
       - source_labels: [__name__]

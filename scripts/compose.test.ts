@@ -1,20 +1,41 @@
-/** Checks the security defaults of docker-compose.yml. `compose-check.sh` tests the running cluster. */
+/** Checks the defaults of the Compose files. `npm run long -- compose` tests the running cluster. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { parse } from 'yaml';
 
-const compose = readFileSync(new URL('../docker-compose.yml', import.meta.url), 'utf8');
+interface Service {
+  readonly image?: string;
+  readonly restart?: string;
+  readonly ports?: readonly string[];
+  readonly environment?: Readonly<Record<string, unknown>>;
+}
+
+function servicesOf(file: string): (Service & { readonly name: string })[] {
+  const text = readFileSync(new URL(`../${file}`, import.meta.url), 'utf8');
+  const { services } = parse(text, { merge: true }) as { services: Record<string, Service> };
+  return Object.entries(services).map(([name, service]) => ({ name, ...service }));
+}
+
+const base = servicesOf('docker-compose.yml');
+const tiered = servicesOf('docker-compose.tiered.yml');
 
 test('all ports are published only on the loopback address', () => {
-  const lists = Array.from(compose.matchAll(/^ +ports:\s*(\[[^\]]*\]|.*)/gm), ([, list = '']) => list);
-  const ports = lists.flatMap((list) => list.replaceAll(/[[\]'\s]/g, '').split(','));
-  expect(ports).toContain('127.0.0.1:9092:9092');
-  expect(ports.filter((port) => !port.startsWith('127.0.0.1:'))).toEqual([]);
+  const published = base.flatMap(({ ports = [] }) => ports);
+  expect(published).toContain('127.0.0.1:8090:8090');
+  expect(published.filter((port) => !port.startsWith('127.0.0.1:'))).toEqual([]);
 });
 
 test('the object store, which has default credentials, publishes no port', () => {
-  expect(readFileSync(new URL('../docker-compose.tiered.yml', import.meta.url), 'utf8')).not.toContain('ports:');
+  expect(tiered.flatMap(({ ports = [] }) => ports)).toEqual([]);
 });
 
 test('the admin token has no fixed default', () => {
-  expect(compose.match(/KAFKA_ADMIN_TOKEN:.*/g)).toEqual(['KAFKA_ADMIN_TOKEN: ${ADMIN_TOKEN:-}']);
+  expect(base.flatMap(({ environment }) => environment?.['KAFKA_ADMIN_TOKEN'] ?? [])).toEqual(['${ADMIN_TOKEN:-}']);
+});
+
+test('every long-running service returns after a restart of the Docker engine', () => {
+  const stopped = [...base, ...tiered].filter(
+    ({ image, restart }) => image !== undefined && restart !== 'unless-stopped',
+  );
+  expect(stopped.map(({ name }) => name)).toEqual(['create-bucket']);
 });

@@ -45,3 +45,10 @@ test('every repository path in a code span exists', () => {
   );
   expect(missing).toEqual([]);
 });
+
+test('every alert links to a troubleshooting section', () => {
+  const page = 'docs/troubleshooting.md';
+  const links = anchorsOf(page).map((anchor) => `runbook_url: ${page}#${anchor}\n`);
+  const [, ...rules] = readFileSync('deploy/alerts.yml', 'utf8').split('- alert: ');
+  expect(rules.filter((rule) => !links.some((link) => rule.includes(link)))).toEqual([]);
+});

@@ -5,7 +5,7 @@ export interface Panel {
   readonly description: string;
   /** Grafana's name for the unit. The default is a plain number. */
   readonly unit?: 'Bps' | 'bytes' | 's' | 'ms' | 'percentunit' | 'cps';
-  /** The PromQL queries, keyed by legend. */
+  /** The PromQL queries, keyed by legend. `grafanaDashboard` restricts each metric to the selected cluster. */
   readonly queries: Readonly<Record<string, string>>;
 }
 
@@ -14,12 +14,14 @@ export interface StatPanel extends Panel {
   readonly redFrom?: number;
   /** The only healthy value. Any other value is shown in red. */
   readonly mustBe?: number;
+  /** True if one node's report proves a healthy value. Otherwise that value is unknown while any node is down. */
+  readonly isClusterWide?: true;
 }
 
 export interface Dashboard {
   readonly name: string;
   readonly title: string;
-  /** The dashboard's variables, as a map from a label to the metric that supplies its values. */
+  /** The variables besides the data source and the cluster. Maps a label to the metric that supplies its values. */
   readonly variables?: Readonly<Record<string, string>>;
   readonly stats: readonly StatPanel[];
   readonly graphs: readonly Panel[];

@@ -10,6 +10,8 @@ const ofTopic = (name: string): string =>
   `sum by (topic) (rate(kafka_server_brokertopicmetrics_${name}_total{${topic}}[$__rate_interval]))`;
 const all = (name: string): string =>
   `sum(rate(kafka_server_brokertopicmetrics_${name}_total{topic=""}[$__rate_interval]))`;
+const ofActiveController = (metric: string): string =>
+  `max(${metric} and kafka_controller_kafkacontroller_activecontrollercount == 1)`;
 const slowest = (phase: string, request: string): string =>
   `max(kafka_network_requestmetrics_${phase}timems{request="${request}",quantile="0.99"})`;
 
@@ -27,19 +29,21 @@ export const dashboards: readonly Dashboard[] = [
       {
         title: 'Brokers',
         description: 'The number of brokers that respond to scrapes.',
-        queries: { brokers: 'count(kafka_server_replicamanager_leadercount)' },
+        queries: { brokers: 'count(kafka_server_replicamanager_leadercount) or 0 * max(up)' },
       },
       {
         title: 'Active controllers',
         description: 'Must be 1. A value of 0 means that the controller quorum has no majority.',
         mustBe: 1,
+        isClusterWide: true,
         queries: { controllers: 'sum(kafka_controller_kafkacontroller_activecontrollercount)' },
       },
       {
         title: 'Offline partitions',
         description: 'Partitions without a leader. They cannot be read or written.',
         redFrom: 1,
-        queries: { partitions: 'max(kafka_controller_kafkacontroller_offlinepartitionscount)' },
+        isClusterWide: true,
+        queries: { partitions: ofActiveController('kafka_controller_kafkacontroller_offlinepartitionscount') },
       },
       {
         title: 'Under min.insync.replicas',
@@ -95,7 +99,7 @@ export const dashboards: readonly Dashboard[] = [
       {
         title: 'Demoted brokers',
         description: 'Brokers whose leaderships the controller has moved because they made no progress.',
-        queries: { brokers: 'max(tidelog_healing_demoted_brokers)' },
+        queries: { brokers: ofActiveController('tidelog_healing_demoted_brokers') },
       },
       {
         title: 'Disk latency',
@@ -254,7 +258,10 @@ export const dashboards: readonly Dashboard[] = [
         title: 'Leader',
         description: 'The number of quorum leaders. Must be 1.',
         mustBe: 1,
-        queries: { leaders: 'count(kafka_server_raftmetrics_current_state{current_state="leader"})' },
+        isClusterWide: true,
+        queries: {
+          leaders: 'count(kafka_server_raftmetrics_current_state{current_state="leader"}) or 0 * max(up == 1)',
+        },
       },
       {
         title: 'Epoch',
@@ -357,7 +364,7 @@ export const dashboards: readonly Dashboard[] = [
         description: 'A high creation rate indicates clients that do not reuse their connections.',
         queries: {
           created: 'sum(rate(kafka_server_socket_server_metrics_connection_creation_total[$__rate_interval]))',
-          rejected: 'sum(rate(kafka_network_acceptor_refusedconnections_total[$__rate_interval])) or vector(0)',
+          rejected: 'sum(rate(kafka_network_acceptor_refusedconnections_total[$__rate_interval])) or 0 * max(up == 1)',
         },
       },
     ],
@@ -370,19 +377,19 @@ export const dashboards: readonly Dashboard[] = [
         title: 'Memory',
         unit: 'bytes',
         description: 'The total resident memory of all nodes.',
-        queries: { bytes: 'sum(process_resident_memory_bytes{job="tidelog"})' },
+        queries: { bytes: 'sum(process_resident_memory_bytes)' },
       },
       {
         title: 'CPU',
         unit: 'percentunit',
         description: 'CPU usage of the busiest node, as a share of one core.',
-        queries: { cores: 'max(rate(process_cpu_seconds_total{job="tidelog"}[$__rate_interval]))' },
+        queries: { cores: 'max(rate(process_cpu_seconds_total[$__rate_interval]))' },
       },
       {
         title: 'Shortest uptime',
         unit: 's',
         description: 'The time since the most recent start of any node.',
-        queries: { seconds: 'time() - max(process_start_time_seconds{job="tidelog"})' },
+        queries: { seconds: 'time() - max(process_start_time_seconds)' },
       },
     ],
     graphs: [
@@ -390,13 +397,13 @@ export const dashboards: readonly Dashboard[] = [
         title: 'CPU',
         unit: 'percentunit',
         description: 'A node can use slightly more than one core.',
-        queries: { '{{instance}}': 'rate(process_cpu_seconds_total{job="tidelog"}[$__rate_interval])' },
+        queries: { '{{instance}}': 'rate(process_cpu_seconds_total[$__rate_interval])' },
       },
       {
         title: 'Memory',
         unit: 'bytes',
         description: 'Resident memory of each node.',
-        queries: { '{{instance}}': 'process_resident_memory_bytes{job="tidelog"}' },
+        queries: { '{{instance}}': 'process_resident_memory_bytes' },
       },
       {
         title: 'Event loop lag (p99)',
@@ -408,7 +415,7 @@ export const dashboards: readonly Dashboard[] = [
         title: 'Open files',
         unit: 'percentunit',
         description: 'Open file descriptors as a share of the process limit.',
-        queries: { '{{instance}}': 'process_open_fds{job="tidelog"} / process_max_fds{job="tidelog"}' },
+        queries: { '{{instance}}': 'process_open_fds / process_max_fds' },
       },
       {
         title: 'Disk',

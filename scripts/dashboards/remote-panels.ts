@@ -80,7 +80,7 @@ export const remoteDashboard: Dashboard = {
       queries: {
         uploads: total('copyerrors'),
         fetches: total('fetcherrors'),
-        backup: 'sum(rate(tidelog_remote_backup_errors_total[$__rate_interval])) or vector(0)',
+        backup: 'sum(rate(tidelog_remote_backup_errors_total[$__rate_interval])) or 0 * max(up == 1)',
       },
     },
   ],

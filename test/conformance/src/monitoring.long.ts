@@ -19,6 +19,7 @@ const dashboards = join(import.meta.dirname, '../../../deploy/grafana/dashboards
 const bucket = mkdtempDisposableSync(join(tmpdir(), 'tidelog-bucket-'));
 
 interface Panel {
+  readonly type: string;
   readonly title: string;
   readonly targets: readonly { readonly expr: string }[];
 }
@@ -83,6 +84,7 @@ function withValues(query: string): string {
   const values: Readonly<Record<string, string>> = {
     __rate_interval: '15s',
     kubernetes_namespace: 'kafka',
+    cluster: 'tide',
     namespace: 'kafka',
     strimzi_cluster_name: 'tide',
     kafka_broker: '.*',
@@ -108,14 +110,28 @@ async function panelsWithoutData(queries: readonly PublicQuery[], must: 'some' |
   return empty;
 }
 
+/** Returns the queries of one type of panel in Tidelog's dashboards. */
+function queriesOf(panelType: string): PublicQuery[] {
+  return readdirSync(dashboards).flatMap((file) => {
+    const { panels } = JSON.parse(readFileSync(join(dashboards, file), 'utf8')) as { readonly panels: Panel[] };
+    return panels
+      .filter(({ type }) => type === panelType)
+      .flatMap(({ title, targets }) => targets.map(({ expr }) => ({ dashboard: file, panel: title, query: expr })));
+  });
+}
+
+/** Returns the value of each tile that has one, by title. */
+async function tiles(): Promise<Record<string, number>> {
+  const values: Record<string, number> = {};
+  for (const { panel, query } of queriesOf('stat')) {
+    for (const { value } of await watcher.query(withValues(query))) values[panel] = Number(value[1]);
+  }
+  return values;
+}
+
 describe('Prometheus', requireTools('prometheus'), () => {
   test("has data for every panel of Tidelog's dashboards", async () => {
-    const queries = readdirSync(dashboards).flatMap((file) => {
-      const { panels } = JSON.parse(readFileSync(join(dashboards, file), 'utf8')) as { readonly panels: Panel[] };
-      return panels.flatMap(({ title, targets }) =>
-        targets.map(({ expr }) => ({ dashboard: file, panel: title, query: expr })),
-      );
-    });
+    const queries = [...queriesOf('stat'), ...queriesOf('timeseries')];
     expect(queries.length).toBeGreaterThan(50);
     expect(await panelsWithoutData(queries, 'every')).toEqual([]);
   });
@@ -141,14 +157,37 @@ describe('Prometheus', requireTools('prometheus'), () => {
     expect(unexplained).toEqual([]);
   });
 
-  test('fires no alert on a healthy cluster, and only TidelogBrokerDown when a broker stops', async () => {
-    expect(await watcher.firing()).toEqual([]);
+  test("alerts only on the queue's first dead letter, and adds only TidelogBrokerDown when a broker stops", async () => {
+    expect(await watcher.firing()).toEqual(['TidelogDeadLettersWritten']);
     await cluster.node(3).signal('SIGTERM');
     const seen = new Set<string>();
     for (let i = 0; i < 40; i++) {
       for (const alert of await watcher.firing()) seen.add(alert);
       await sleep(500);
     }
-    expect([...seen]).toEqual(['TidelogBrokerDown']);
+    expect(seen).toEqual(new Set(['TidelogDeadLettersWritten', 'TidelogBrokerDown']));
   }, 60_000);
+
+  test('shows no healthy value that a stopped broker could contradict', async () => {
+    const values = await tiles();
+    expect(values).toMatchObject({ Brokers: 2, Leader: 1, 'Offline partitions': 0 });
+    expect(values['Under-replicated partitions']).toBeGreaterThan(0);
+    expect(values).not.toHaveProperty('Offline log directories');
+  });
+
+  test('shows that the quorum has lost its leader', async () => {
+    end.abort();
+    await traffic;
+    await kafka[Symbol.asyncDispose]();
+    await cluster.node(2).signal('SIGKILL');
+    await expect.poll(tiles, { interval: 1000 }).toMatchObject({ Leader: 0, 'Active controllers': 0 });
+    expect(await tiles()).not.toHaveProperty('Offline partitions');
+    await expect.poll(() => watcher.firing()).toContain('TidelogNoActiveController');
+  });
+
+  test('fires TidelogClusterDown and keeps no old value when the last broker stops', async () => {
+    await cluster.node(1).signal('SIGKILL');
+    await expect.poll(() => watcher.firing()).toContain('TidelogClusterDown');
+    await expect.poll(tiles, { interval: 1000 }).toEqual({ Brokers: 0 });
+  });
 });

@@ -12,7 +12,7 @@ import { examine } from './examine.ts';
 vi.setConfig({ maxConcurrency: 12 });
 
 const rules = readFileSync(new URL('../../../../deploy/alerts.yml', import.meta.url), 'utf8').split('- alert: ');
-const ruleOf = (cause: string): string | undefined => rules.find((rule) => rule.includes(`{cause="${cause}"}) > 0`));
+const ruleOf = (cause: string): string | undefined => rules.find((rule) => rule.includes(`,cause="${cause}"}) > 0`));
 
 function checkFindings(findings: readonly Finding[], expected: readonly Expected[]): void {
   for (const { cause, problem, remedy } of expected) {

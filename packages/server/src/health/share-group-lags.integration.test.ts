@@ -20,6 +20,6 @@ test("a queue's lag and workers are exported, and so is every other metric of it
   await metrics().toContain('tidelog_share_group_lag{group="emails",topic="emails"} 0');
   await metrics().toContain('tidelog_share_group_members{group="emails"} 1');
   const text = await scrape();
-  const names = readFileSync(dashboard, 'utf8').match(/\b(tidelog|kafka)_\w+/g) ?? [];
+  const names = readFileSync(dashboard, 'utf8').match(/\b(tidelog|kafka)_\w+(?=\{)/g) ?? [];
   expect(names.filter((name) => !text.includes(`\n${name}{`))).toEqual([]);
 });

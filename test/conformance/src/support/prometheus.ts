@@ -36,10 +36,11 @@ export class Prometheus implements AsyncDisposable {
     // Shorten the alerts' `for` durations to 5 s. Leave the ten-minute alerts unchanged, because with a short duration
     // they would fire merely because the machine is loaded.
     writeFileSync(join(directory, 'alerts.yml'), rules.replaceAll(/^( +for:) (30s|1m|5m)$/gm, '$1 5s'));
-    // The labels that the Strimzi operator adds to its scrape targets.
+    // Tidelog's cluster label, and the labels that the Strimzi operator adds to its scrape targets.
     const targets = cluster.nodes.map(({ nodeId, httpPort }) => ({
       targets: [`127.0.0.1:${httpPort}`],
       labels: {
+        kafka_cluster: 'tide',
         namespace: 'kafka',
         strimzi_io_cluster: 'tide',
         strimzi_io_name: 'tide-kafka',

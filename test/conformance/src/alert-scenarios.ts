@@ -1,0 +1,217 @@
+/** The scenarios of alerts.conformance.ts, which adds two of its own for each cause of the health model. */
+export interface ExpectedAlert {
+  readonly alert: string;
+  /** The labels besides `severity` and `kafka_cluster`. */
+  readonly labels?: Readonly<Record<string, string>>;
+  /** The text of `$value` in the summary. */
+  readonly value?: string;
+  /** The first minute in which the alert fires. */
+  readonly from: number;
+  /** The minute in which the alert resolves. By default, it keeps firing. */
+  readonly until?: number;
+}
+
+/** An hour in a cluster with the nodes `a` and `b`, which are up and healthy unless `series` overrides that. */
+export interface Scenario {
+  readonly name: string;
+  /** One sample per minute in promtool's notation: `1x9` is ten samples, `_x9` omits nine, and `stale` ends a series. */
+  readonly series: Readonly<Record<string, string>>;
+  readonly alerts: readonly ExpectedAlert[];
+}
+
+export function finding(cause: string, instance = 'a'): string {
+  return `tidelog_health_findings{instance="${instance}",cause="${cause}"}`;
+}
+
+const nodeA = { job: 'tidelog', instance: 'a' };
+const nodeB = { job: 'tidelog', instance: 'b' };
+const group = { group: 'g', topic: 't' };
+const lagSeconds = (instance: string): string =>
+  `tidelog_group_lag_seconds{instance="${instance}",group="g",topic="t"}`;
+const endOffset = (instance: string, topic: string): string =>
+  `kafka_log_log_logendoffset{instance="${instance}",topic="${topic}",partition="0"}`;
+
+/** Returns the scenarios of an alert that fires for `minutes` after a counter has grown. */
+function eventScenarios(counter: string, minutes: number, alert: Omit<ExpectedAlert, 'from'>): Scenario[] {
+  const scenario = (name: string, values: string, ...events: number[]): Scenario => ({
+    name: `${alert.alert}: ${name}`,
+    series: { [counter]: values },
+    alerts: events.map((from) => ({ ...alert, from, until: from + minutes })),
+  });
+  return [
+    scenario('two events', '0x4 1x29 2x25', 5, 35),
+    scenario('a new series without an event', '_x5 0x55'),
+    scenario('an event before the first scrape', '_x5 1x55', 5),
+    scenario('an event just before the series vanishes', '0x4 1 stale', 5),
+    scenario('an event during a gap', '0x4 stale _x29 1x25', 35),
+    scenario('a gap after an old event', '0x4 1x19 stale _x9 1x25', 5),
+    scenario('a reset after an old event', '0x4 1x29 0x25', 5),
+    scenario('an event just after a reset', '0x4 7x29 1x25', 5, 35),
+  ];
+}
+
+export const alertScenarios: readonly Scenario[] = [
+  { name: 'a healthy cluster', series: { [lagSeconds('a')]: '3x60', [endOffset('a', 't')]: '0+100x60' }, alerts: [] },
+  {
+    name: 'a stopped broker raises no alerts for its consequences',
+    series: {
+      'up{instance="b"}': '1x4 0x55',
+      [finding('node-down')]: '0x4 1x55',
+      [finding('node-unresponsive')]: '0x4 1x55',
+      [finding('under-replicated')]: '0x4 1x55',
+    },
+    alerts: [{ alert: 'TidelogBrokerDown', labels: nodeB, from: 6 }],
+  },
+  {
+    name: 'all nodes stop, and one returns',
+    series: { 'up{instance="a"}': '1x4 0x24 1x30', 'up{instance="b"}': '1x4 0x55' },
+    alerts: [
+      { alert: 'TidelogClusterDown', from: 6, until: 30 },
+      { alert: 'TidelogBrokerDown', labels: nodeA, from: 6, until: 30 },
+      { alert: 'TidelogBrokerDown', labels: nodeB, from: 6 },
+    ],
+  },
+  {
+    name: 'service discovery drops all nodes',
+    series: { 'up{instance="a"}': '1x4 stale', 'up{instance="b"}': '1x4 stale' },
+    alerts: [{ alert: 'TidelogClusterDown', from: 6 }],
+  },
+  {
+    name: 'service discovery drops a running broker',
+    series: {
+      'up{instance="b"}': '1x4 stale',
+      'kafka_controller_kafkacontroller_activebrokercount{instance="a"}': '2x60',
+      'kafka_server_replicamanager_leadercount{instance="a"}': '5x60',
+      'kafka_server_replicamanager_leadercount{instance="b"}': '5x4 stale',
+    },
+    alerts: [{ alert: 'TidelogBrokerNotScraped', from: 15 }],
+  },
+  {
+    name: 'only dedicated controllers are running, and the standby has old metadata',
+    series: {
+      'kafka_controller_kafkacontroller_activecontrollercount{instance="a"}': '1x60',
+      'kafka_controller_kafkacontroller_activecontrollercount{instance="b"}': '0x60',
+      'kafka_controller_kafkacontroller_offlinepartitionscount{instance="a"}': '0x4 9x24 0x30',
+      'kafka_controller_kafkacontroller_offlinepartitionscount{instance="b"}': '0x4 9x55',
+    },
+    alerts: [{ alert: 'TidelogOfflinePartitions', from: 6, until: 30 }],
+  },
+  {
+    name: 'a node keeps restarting between scrapes',
+    series: {
+      'process_start_time_seconds{instance="a"}': '0+60x60',
+      'process_start_time_seconds{instance="b"}': '0x4 300x55',
+    },
+    alerts: [{ alert: 'TidelogNodeRestarting', labels: nodeA, from: 5 }],
+  },
+  {
+    name: 'the health findings vanish from one node, and never appear on the other',
+    series: { [finding('unknown', 'a')]: '0x4 stale', [finding('unknown', 'b')]: '_x60' },
+    alerts: [
+      { alert: 'TidelogHealthMetricsMissing', labels: nodeA, from: 15 },
+      { alert: 'TidelogHealthMetricsMissing', labels: nodeB, from: 10 },
+    ],
+  },
+  {
+    name: 'a disk fills',
+    series: {
+      'tidelog_log_directory_size_bytes{instance="a",path="/data"}': '100x60',
+      'tidelog_log_directory_free_bytes{instance="a",path="/data"}': '50x4 5x24 0x30',
+      'tidelog_log_directory_nearly_full{instance="a",path="/data"}': '0x29 1x30',
+      [finding('disk-full')]: '0x29 1x30',
+      [finding('under-replicated')]: '0x29 1x30',
+    },
+    alerts: [
+      { alert: 'TidelogDiskSpaceLow', labels: { ...nodeA, path: '/data' }, value: '5%', from: 10, until: 30 },
+      { alert: 'TidelogDiskFull', labels: { instance: 'a' }, from: 30 },
+    ],
+  },
+  {
+    name: 'a slow disk stalls commits until its broker is demoted',
+    series: {
+      [finding('disk-slow')]: '0x4 1x55',
+      [finding('commit-stalled')]: '0x4 1x2 0x52',
+      [finding('broker-demoted', 'a')]: '0x7 1x52',
+      [finding('broker-demoted', 'b')]: '0x7 1x52',
+    },
+    alerts: [
+      { alert: 'TidelogCommitStalled', labels: { instance: 'a' }, from: 6, until: 8 },
+      { alert: 'TidelogDiskSlow', labels: { instance: 'a' }, from: 7 },
+      { alert: 'TidelogBrokerDemoted', from: 9 },
+    ],
+  },
+  {
+    name: 'a broker is overloaded',
+    series: {
+      'kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{instance="a"}': '0.5x4 0.05x24 0.5x30',
+      'process_open_fds{instance="a"}': '10x4 90x24 10x30',
+      'process_max_fds{instance="a"}': '100x60',
+    },
+    alerts: [
+      { alert: 'TidelogBrokerBusy', labels: nodeA, from: 15, until: 30 },
+      { alert: 'TidelogFileDescriptorsLow', labels: nodeA, value: '90%', from: 10, until: 30 },
+    ],
+  },
+  {
+    name: 'a transaction exceeds the maximum timeout',
+    series: { 'kafka_server_replicamanager_partitionswithlatetransactionscount{instance="a"}': '0x4 1x24 0x30' },
+    alerts: [{ alert: 'TidelogHangingTransaction', from: 10, until: 30 }],
+  },
+  {
+    name: 'a lagging group moves to another coordinator and catches up',
+    series: { [lagSeconds('a')]: '_x5 900x14 stale', [lagSeconds('b')]: '_x22 900x7 0x30' },
+    alerts: [{ alert: 'TidelogConsumerLagHigh', labels: group, value: '15m 0s', from: 10, until: 30 }],
+  },
+  {
+    name: 'the lag in seconds vanishes',
+    series: { 'tidelog_group_lag{instance="a",group="g",topic="t"}': '7x60', [lagSeconds('a')]: '3x4 stale _x24 3x30' },
+    alerts: [{ alert: 'TidelogConsumerLagUnknown', labels: group, from: 10, until: 30 }],
+  },
+  {
+    name: 'the queue alerts ignore conditions that last only a few minutes',
+    series: {
+      [finding('queue-without-workers')]: '1x3 0 1x55',
+      [finding('dead-letters-failing')]: '1x3 0 1x55',
+      'tidelog_share_partition_read_ahead_stopped{group="g",topic="t",partition="0"}': '1x3 0 1x55',
+    },
+    alerts: [
+      { alert: 'TidelogQueueWithoutWorkers', from: 15 },
+      { alert: 'TidelogDeadLettersFailing', from: 10 },
+      { alert: 'TidelogTooManyWaitingRecords', labels: group, from: 10 },
+    ],
+  },
+  {
+    name: 'a new replica catches up with old dead letters',
+    series: { [endOffset('a', 'dlq.t')]: '0x4 7x55', [endOffset('b', 'dlq.t')]: '_x25 0+1x7 7x27' },
+    alerts: [{ alert: 'TidelogDeadLettersWritten', labels: { topic: 'dlq.t' }, from: 5, until: 20 }],
+  },
+  {
+    name: 'a bucket outage raises no alerts for its consequences',
+    series: {
+      [finding('bucket-unavailable')]: '1x60',
+      'kafka_server_brokertopicmetrics_remotecopylagbytes{instance="a",topic="t"}': '2e9+1e8x60',
+      'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="a",topic="t"}': '0+1x60',
+    },
+    alerts: [{ alert: 'TidelogBucketUnavailable', from: 5 }],
+  },
+  {
+    name: 'uploads are slow and an object is missing, although the bucket is available',
+    series: {
+      'kafka_server_brokertopicmetrics_remotecopylagbytes{instance="a",topic="t"}': '_x5 2147483648x24 0x30',
+      'kafka_server_brokertopicmetrics_remotecopylagbytes{instance="b",topic="t"}': '0x4 4e9x14 0x40',
+      'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="a",topic="t"}': '_x5 1+1x55',
+    },
+    alerts: [
+      { alert: 'TidelogUploadLagHigh', labels: { instance: 'a' }, value: '2Gi', from: 15, until: 30 },
+      { alert: 'TidelogRemoteFetchErrors', labels: { topic: 't' }, from: 16 },
+    ],
+  },
+  ...eventScenarios(endOffset('a', 'dlq.t'), 15, { alert: 'TidelogDeadLettersWritten', labels: { topic: 'dlq.t' } }),
+  ...eventScenarios('tidelog_retention_unread_bytes_total{instance="a"}', 15, {
+    alert: 'TidelogUnreadRecordsDeleted',
+    labels: { instance: 'a' },
+  }),
+  ...eventScenarios('kafka_controller_controllerstats_uncleanleaderelections_total{instance="a"}', 10, {
+    alert: 'TidelogUncleanElection',
+  }),
+];
