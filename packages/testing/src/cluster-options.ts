@@ -12,6 +12,21 @@ export interface ClusterOptions {
    */
   readonly brokers?: number;
   /**
+   * The port of broker 1. Each further broker uses the next port. With `advertisedHost`, these are the ports of the
+   * advertised listener. Clusters with the same ports cannot run at the same time.
+   *
+   * @defaultValue free ports
+   */
+  readonly port?: number | undefined;
+  /**
+   * The host name or IPv4 address by which an application in a container reaches this machine, such as
+   * `host.docker.internal`. Each broker then opens a second listener on all network interfaces. Pass
+   * `cluster.advertisedBootstrap` to the application. `cluster.bootstrap` stays on 127.0.0.1.
+   *
+   * @defaultValue The brokers listen only on 127.0.0.1.
+   */
+  readonly advertisedHost?: string | undefined;
+  /**
    * The topics that the cluster starts with, by name. Other topics are created automatically on first use, unless
    * `auto.create.topics.enable` is false.
    *

@@ -9,11 +9,12 @@ import {
   toProperties,
   type NodeSettings,
 } from '@tidelog/config';
-import { NodeRandom, randomUuid, silentLogger, type Timers } from '@tidelog/core';
+import { must, NodeRandom, randomUuid, silentLogger, type Timers } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { BoundHandler, RequestContext } from '@tidelog/net';
 import type { Produce, RequestOf } from '@tidelog/protocol';
 import { Activity } from './activity.ts';
+import { withAdvertisedListener } from './advertised-listener.ts';
 import { topicOf } from './client-request.ts';
 import type { BrokerAddress, ClusterOptions } from './cluster-options.ts';
 import { diskStorage, memoryStorage, type ClusterStorage } from './cluster-storage.ts';
@@ -60,6 +61,7 @@ function tieredSettings({ directory }: ClusterStorage): NodeSettings {
 
 export class ClusterRuntime {
   readonly addresses: readonly BrokerAddress[];
+  readonly advertisedAddresses: readonly BrokerAddress[];
   readonly clusterId = randomUuid(new NodeRandom());
   readonly nodes: readonly TestNode[];
   readonly links: Links;
@@ -74,21 +76,24 @@ export class ClusterRuntime {
   #generation = 0;
   #closing: Promise<void> | undefined;
 
-  /** `reservation` has two ports for each node. */
+  /** `reservation` has the ports of the advertised listeners, if any, then those of the brokers and controllers. */
   constructor(options: ClusterOptions, reservation: PortReservation) {
     this.options = options;
     this.#reservation = reservation;
     this.storage = options.storage === 'disk' ? diskStorage() : memoryStorage(this.time);
     const { ports } = reservation;
-    const count = ports.length / 2;
+    const { brokers: count = 1, advertisedHost } = options;
     const voters = ports
-      .slice(0, count)
-      .map((port, i) => ({ nodeId: i + 1, host, port, controllerPort: ports[count + i] ?? 0 }));
+      .slice(-2 * count, -count)
+      .map((port, i) => ({ nodeId: i + 1, host, port, controllerPort: must(ports.at(i - count)) }));
     this.addresses = voters.map(({ nodeId: id, port }) => ({ id, host, port }));
+    this.advertisedAddresses = ports
+      .slice(0, count)
+      .map((port, i) => ({ id: i + 1, host: advertisedHost ?? host, port }));
     this.links = new Links(new Map(ports.map((port, i) => [port, (i % count) + 1])));
-    this.nodes = voters.map((voter) => {
+    this.nodes = voters.map((voter, i) => {
       const { nodeId } = voter;
-      const texts = toProperties({
+      const settings = {
         ...combinedNodeSettings(voter, voters, `${this.storage.directory}/node-${nodeId}`),
         ...replicationSettings(count),
         ...testSettings,
@@ -97,7 +102,12 @@ export class ClusterRuntime {
         'share.coordinator.state.topic.num.partitions': count,
         ...(options.tieredStorage === true && tieredSettings(this.storage)),
         ...options.settings,
-      });
+      };
+      const texts = toProperties(
+        advertisedHost === undefined
+          ? settings
+          : withAdvertisedListener(settings, must(this.addresses[i]), must(this.advertisedAddresses[i])),
+      );
       return new TestNode({
         nodeId,
         texts,

@@ -21,11 +21,13 @@ export interface PortReservation {
   release(): void;
 }
 
-export async function reservePorts(count: number): Promise<PortReservation> {
+/** Returns `count` ports: the `fixed` ones, which are not checked, followed by free ones. */
+export async function reservePorts(count: number, fixed: readonly number[] = []): Promise<PortReservation> {
   const sockets = new Map<number, Socket>();
   const release = (): void => sockets.forEach((socket) => socket.close());
-  for (let failures = 0; sockets.size < count;) {
+  for (let failures = 0; sockets.size < count - fixed.length;) {
     const port = randomInt(lowest, highest);
+    if (fixed.includes(port)) continue;
     try {
       sockets.set(port, await reserve(port));
     } catch (cause) {
@@ -34,7 +36,7 @@ export async function reservePorts(count: number): Promise<PortReservation> {
       throw new Error(`cannot find a free port on ${host}: ${String(cause)}`, { cause });
     }
   }
-  return { ports: [...sockets.keys()], release };
+  return { ports: [...fixed, ...sockets.keys()], release };
 }
 
 /**

@@ -19,15 +19,21 @@ Usage:
 
 Options:
   --brokers <n>          Number of brokers (default: 1)
+  --port <n>             Port of broker 1; each further broker uses the next port (default: free ports)
+  --advertised-host <h>  Also listen on all interfaces for containers, which reach this machine as <h>. The command
+                         receives those addresses in KAFKA_ADVERTISED_BOOTSTRAP_SERVERS
   --env <name>           Also pass the bootstrap servers in this variable, besides KAFKA_BOOTSTRAP_SERVERS (repeatable)
   --setting <key=value>  Broker configuration for every node (repeatable)
 
 Examples:
   npx @tidelog/testing -- pytest
+  npx @tidelog/testing --port 19092 --advertised-host host.docker.internal -- docker compose run tests
   npx @tidelog/testing --brokers 3 --env SPRING_KAFKA_BOOTSTRAP_SERVERS -- ./gradlew test`;
 
 export interface RunOptions {
   readonly brokers: number;
+  readonly port?: number | undefined;
+  readonly advertisedHost?: string | undefined;
   /** Names of the environment variables that receive the bootstrap servers. */
   readonly variables: readonly string[];
   readonly settings: Readonly<Record<string, string>>;
@@ -38,6 +44,8 @@ export interface RunOptions {
 export function readArguments(args: readonly string[]): RunOptions | 'help' {
   const options = {
     brokers: { type: 'string', default: '1' },
+    port: { type: 'string' },
+    'advertised-host': { type: 'string' },
     env: { type: 'string', multiple: true },
     setting: { type: 'string', multiple: true },
     help: { type: 'boolean', short: 'h', default: false },
@@ -59,16 +67,29 @@ export function readArguments(args: readonly string[]): RunOptions | 'help' {
     return [text.slice(0, at), text.slice(at + 1)];
   });
   const variables = ['KAFKA_BOOTSTRAP_SERVERS', ...(values.env ?? [])];
-  return { brokers, variables, settings: Object.fromEntries(settings) as Record<string, string>, command };
+  const port = values.port === undefined ? undefined : Number(values.port);
+  if (Number.isNaN(port)) throw new Error(`invalid --port "${values.port}": expected a number`);
+  return {
+    brokers,
+    port,
+    advertisedHost: values['advertised-host'],
+    variables,
+    settings: Object.fromEntries(settings) as Record<string, string>,
+    command,
+  };
 }
 
 /**
  * Starts a cluster, runs the command, and returns the command's exit code (128 plus the signal number if it was
  * killed).
  */
-export async function runWithCluster({ brokers, variables, settings, command }: RunOptions): Promise<number> {
-  await using cluster = await createCluster({ brokers, settings });
-  const environment = { ...process.env, ...Object.fromEntries(variables.map((name) => [name, cluster.bootstrap])) };
+export async function runWithCluster({ variables, command, ...options }: RunOptions): Promise<number> {
+  await using cluster = await createCluster(options);
+  const environment = {
+    ...process.env,
+    KAFKA_ADVERTISED_BOOTSTRAP_SERVERS: cluster.advertisedBootstrap,
+    ...Object.fromEntries(variables.map((name) => [name, cluster.bootstrap])),
+  };
   const [program = '', ...args] = command;
   // On Windows most commands are batch scripts, which require a shell.
   const child = spawn(program, args, { stdio: 'inherit', env: environment, shell: process.platform === 'win32' });

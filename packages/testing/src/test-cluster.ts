@@ -1,4 +1,5 @@
 /** The main class of the test kit: a real cluster that runs inside the test process. */
+import { fixedPorts } from './advertised-listener.ts';
 import type { BrokerAddress, ClusterOptions } from './cluster-options.ts';
 import { ClusterRuntime } from './cluster-runtime.ts';
 import { reservePorts } from './free-ports.ts';
@@ -33,11 +34,22 @@ export interface MoveOptions {
   readonly to?: number;
 }
 
-const optionNames = ['brokers', 'topics', 'settings', 'storage', 'tieredStorage', 'waitTimeoutMs', 'sasl', 'onLog'];
+const optionNames = [
+  'brokers',
+  'port',
+  'advertisedHost',
+  'topics',
+  'settings',
+  'storage',
+  'tieredStorage',
+  'waitTimeoutMs',
+  'sasl',
+  'onLog',
+];
 
 /**
- * Starts a cluster in the current process, on free ports of 127.0.0.1. Resolves when every broker is ready and the
- * `topics` exist with their records. Close the cluster with `await using` or {@link TestCluster.close}.
+ * Starts a cluster in the current process, by default on free ports of 127.0.0.1. Resolves when every broker is ready
+ * and the `topics` exist with their records. Close the cluster with `await using` or {@link TestCluster.close}.
  *
  * @throws {Error} If an option is unknown or invalid, or if a node fails to start, for example because of an invalid
  *   setting.
@@ -53,7 +65,8 @@ export async function createCluster(options: ClusterOptions = {}): Promise<TestC
   checkChoice('storage', options.storage, ['memory', 'disk']);
   if (!Number.isInteger(count) || count < 1)
     throw new Error(`invalid brokers option ${count}: expected a positive integer`);
-  const runtime = new ClusterRuntime(options, await reservePorts(count * 2));
+  const listeners = options.advertisedHost === undefined ? 2 : 3;
+  const runtime = new ClusterRuntime(options, await reservePorts(count * listeners, fixedPorts(options)));
   try {
     await start(runtime);
   } catch (error) {
@@ -111,6 +124,14 @@ export class TestCluster implements AsyncDisposable {
   /** Comma-separated broker addresses for `bootstrap.servers`, for example `127.0.0.1:17234,127.0.0.1:29001`. */
   get bootstrap(): string {
     return this.#runtime.bootstrap;
+  }
+
+  /**
+   * The `bootstrap.servers` for an application in a container, for example `host.docker.internal:19092`. Without the
+   * `advertisedHost` option, it equals {@link bootstrap}.
+   */
+  get advertisedBootstrap(): string {
+    return this.#runtime.advertisedAddresses.map(({ host, port }) => `${host}:${port}`).join(',');
   }
 
   /** Broker addresses as an array of `host:port` strings, the form that kafkajs and other Node.js clients accept. */

@@ -42,6 +42,7 @@ export function createGlobalSetup(options: ClusterOptions = {}): () => Promise<(
     const cluster = await createCluster(options);
     globals[sharedCluster] = cluster;
     process.env['KAFKA_BOOTSTRAP_SERVERS'] = cluster.bootstrap;
+    process.env['KAFKA_ADVERTISED_BOOTSTRAP_SERVERS'] = cluster.advertisedBootstrap;
     return globalTeardown;
   };
 }
