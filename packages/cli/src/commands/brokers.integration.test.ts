@@ -1,10 +1,13 @@
 import { Kafka } from '@tidelog/client';
-import { readOffsets } from '@tidelog/operations';
+import { readClusterSnapshot, readOffsets } from '@tidelog/operations';
+import { createCluster } from '@tidelog/testing';
 import { afterEach, beforeEach, expect, test, vi, type Mock } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 import { addBrokers } from './brokers.ts';
 import { addCluster } from './cluster.ts';
 import { addConfigs } from './configs.ts';
+import { addDoctor } from './doctor.ts';
+import { addReassign } from './reassign.ts';
 import { addTopics } from './topics.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -79,6 +82,71 @@ test('drain fails without changes if too few brokers remain or the broker is unk
   await expect(run(addBrokers, 'brokers', 'drain', '7', ...at)).rejects.toThrow(
     'unknown broker "7". Registered brokers: 1, 2',
   );
+});
+
+test('a cluster grows from one broker to three with topics alter and brokers rebalance', async () => {
+  await using nodes = await FormattedNodes.create(3, {
+    'offsets.topic.replication.factor': 1,
+    'offsets.topic.num.partitions': 3,
+  });
+  await startAll(nodes, 1);
+  const at = ['--bootstrap-server', nodes.brokerAddress(1)];
+  await using kafka = new Kafka(nodes.brokerAddress(1));
+  await kafka.admin.createTopics({ orders: { partitions: 6 } });
+  await kafka.producer().send(
+    'orders',
+    Array.from({ length: 60 }, (_, i) => ({ key: String(i), value: 'order' })),
+  );
+  await kafka.admin.alterConsumerGroupOffsets('billing', { orders: 'earliest' });
+  const eventually = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: 60_000 });
+  const doctor = () => run(addDoctor, 'doctor', '--json', ...at);
+  const addBroker = async (id: number): Promise<void> => {
+    await nodes.format(id, '--no-initial-controllers');
+    await nodes.start(id);
+    await eventually(doctor).toContain(`Broker ${id} has no replicas`);
+  };
+  const loads = async (): Promise<string[]> => {
+    const { partitions } = await readClusterSnapshot(kafka);
+    return [1, 2, 3].map((id) => {
+      const own = partitions.filter(({ replicas }) => replicas.includes(id));
+      return `leads ${own.filter(({ leaderId }) => leaderId === id).length} of ${own.length}`;
+    });
+  };
+
+  await addBroker(2);
+  expect(await run(addTopics, 'topics', 'alter', '--all', '-r', '2', ...at)).toBe(
+    '2 topics now have replication factor 2.',
+  );
+  await addBroker(3);
+  expect(await run(addBrokers, 'brokers', 'rebalance', '--dry-run', ...at)).toContain('copy 6 replicas');
+  expect(await loads()).toEqual(['leads 9 of 9', 'leads 0 of 9', 'leads 0 of 0']);
+  await run(addBrokers, 'brokers', 'rebalance', '--throttle', '10MB', ...at);
+  await eventually(loads).toEqual(['leads 3 of 6', 'leads 3 of 6', 'leads 3 of 6']);
+  await eventually(doctor).not.toContain('empty-broker');
+  expect(await run(addBrokers, 'brokers', 'rebalance', ...at)).toContain('; 0 partitions reassigned');
+
+  await run(addTopics, 'topics', 'alter', '--all', '-r', '1', '--throttle', '10MB', ...at);
+  await eventually(loads).toEqual(['leads 3 of 3', 'leads 3 of 3', 'leads 3 of 3']);
+  await eventually(() => run(addConfigs, 'configs', 'describe', '--topic', 'orders', ...at)).not.toContain('throttled');
+  await eventually(() => run(addConfigs, 'configs', 'describe', '--broker', '1', ...at)).not.toContain('throttled');
+  const ends = await readOffsets(kafka.admin, partitionsOf('orders'), 'latest');
+  expect([...ends.values()].reduce((all, end) => all + end, 0)).toBe(60);
+  await expect(run(addTopics, 'topics', 'alter', 'odrers', '-r', '2', ...at)).rejects.toThrow('odrers does not exist');
+  await expect(run(addTopics, 'topics', 'alter', 'orders', '-r', '0', ...at)).rejects.toThrow('expected at least 1');
+});
+
+test('reassign cancel --all cancels every reassignment and keeps only wildcard throttles', async () => {
+  await using cluster = await createCluster({ brokers: 3 });
+  await cluster.stop(3);
+  await using kafka = new Kafka(cluster.bootstrap);
+  const key = 'follower.replication.throttled.replicas';
+  const topicWith = (throttled: string) => ({ assignment: [[1]], config: { [key]: throttled } });
+  await kafka.admin.createTopics({ orders: topicWith('0:3'), logs: topicWith('*') });
+  await kafka.admin.alterPartitionReassignments({ orders: { 0: [3] } });
+  const output = await run(addReassign, 'reassign', 'cancel', '--all', '--bootstrap-server', cluster.bootstrap);
+  expect(output).toBe('orders-0: reassignment canceled.');
+  const throttleOf = async (topic: string) => (await kafka.admin.describeConfig({ topic }))[key]?.value;
+  await expect.poll(() => Promise.all(['orders', 'logs'].map(throttleOf)), { timeout: 60_000 }).toEqual(['', '*']);
 });
 
 /** Starts one broker whose ACLs allow every cluster operation except `operation`. */

@@ -1,57 +1,57 @@
-/** `tidelog brokers`: lists brokers, and drains them before they are decommissioned. */
-import { partitionName, type Kafka } from '@tidelog/client';
+/** `tidelog brokers`: lists brokers, rebalances their replicas, and drains them before they are decommissioned. */
+import type { Kafka } from '@tidelog/client';
 import { counted } from '@tidelog/core';
-import {
-  unplaceableReason,
-  readClusterSnapshot,
-  planDrain,
-  type DrainPlan,
-  type ClusterSnapshot,
-} from '@tidelog/operations';
+import { drainGoal, readClusterSnapshot, rebalanceGoal, unplaceableReason } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { cordonBrokers, cordonedKey } from '../drain/cordon.ts';
-import { BrokerDrain, type DrainOutcome } from '../drain/drain-brokers.ts';
-import { bytesText } from '../support/bytes-text.ts';
-import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
-import { printJson, printTable } from '../support/output.ts';
-import { StatusLine } from '../support/status-line.ts';
-import { onStopSignal } from '../support/stop-signal.ts';
+import { previewGoal, printOutcome, runGoal, withGoalOptions, type GoalFlags } from '../reassign/run-goal.ts';
+import { withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { describeCluster, showBrokers } from './cluster.ts';
-import { byteCount } from '../support/units.ts';
 
-interface DrainFlags extends CommonFlags {
-  readonly dryRun?: boolean;
-  readonly throttle?: string;
-  readonly stallTimeout: string;
-}
+const rebalanceExamples = `
+  tidelog brokers rebalance --dry-run          show the planned reassignments
+  tidelog brokers rebalance --throttle 50MB    throttle replication to 50 MB/s per broker`;
 
-const examples = `
-Examples:
-  tidelog brokers drain 3 --dry-run                show the planned reassignments
-  tidelog brokers drain 3 --throttle 50000000      throttle replication to 50 MB/s per broker
-
-If the command is interrupted, reassignments in progress continue. Run it again to resume the drain.`;
+const drainExamples = `
+  tidelog brokers drain 3 --dry-run            show the planned reassignments
+  tidelog brokers drain 3 --throttle 50MB      throttle replication to 50 MB/s per broker`;
 
 export function addBrokers(program: Command): void {
-  const brokers = program.command('brokers').description('list brokers and drain them for decommissioning');
+  const brokers = program.command('brokers').description('list, rebalance and drain brokers');
   withCommonOptions(brokers.command('list').description('list all registered brokers, including fenced ones')).action(
     (flags: CommonFlags) => withClient(flags, (kafka) => showBrokers(kafka, flags)),
   );
-  withCommonOptions(brokers.command('drain <id...>').description('move all leadership and replicas to other brokers'))
-    .option('--dry-run', 'print the planned reassignments without executing them')
-    .option('--throttle <bytes>', 'replication throttle per broker, in bytes per second, such as 50MB', byteCount)
-    .option('--stall-timeout <seconds>', 'abort if there is no progress for this long', wholeNumber, '300')
-    .addHelpText('after', examples)
-    .action((ids: string[], flags: DrainFlags) => withClient(flags, (kafka) => drain(kafka, ids, flags)));
+  withGoalOptions(withCommonOptions(brokers.command('rebalance')), rebalanceExamples)
+    .description('spread replicas and leadership evenly over the brokers and racks')
+    .action((flags: GoalFlags) => withClient(flags, (kafka) => rebalance(kafka, flags)));
+  withGoalOptions(withCommonOptions(brokers.command('drain <id...>')), drainExamples)
+    .description('move all leadership and replicas to other brokers')
+    .action((ids: string[], flags: GoalFlags) => withClient(flags, (kafka) => drain(kafka, ids, flags)));
 }
 
-async function drain(kafka: Kafka, texts: readonly string[], flags: DrainFlags): Promise<void> {
+async function rebalance(kafka: Kafka, flags: GoalFlags): Promise<void> {
+  const snapshot = await readClusterSnapshot(kafka);
+  const goal = rebalanceGoal(snapshot);
+  for (const { id } of snapshot.brokers.filter(({ isCordoned }) => isCordoned)) {
+    console.error(
+      `Warning: broker ${id} is cordoned and gets no replicas. Free disk space on it, or if it was drained, run: ` +
+        `tidelog configs alter --broker ${id} --delete-config ${cordonedKey}`,
+    );
+  }
+  await previewGoal(kafka, goal, snapshot, flags);
+  if (flags.dryRun === true) return;
+  const outcome = await runGoal(kafka, goal, flags);
+  printOutcome(outcome, `The brokers are balanced; ${counted(outcome.moved, 'partition')} reassigned.`, flags);
+}
+
+async function drain(kafka: Kafka, texts: readonly string[], flags: GoalFlags): Promise<void> {
   const drained = await knownBrokers(kafka, texts);
-  const look = await readClusterSnapshot(kafka);
-  const plan = planDrain({ ...look, drained, redirect: true });
-  const [unplaceable] = plan.unplaceable;
+  const snapshot = await readClusterSnapshot(kafka);
+  const goal = drainGoal(drained);
+  const [unplaceable] = goal.plan(snapshot, { isFirstRound: true }).unplaceable;
   if (unplaceable !== undefined) throw new Error(`no partitions were reassigned: ${unplaceableReason(unplaceable)}`);
-  if (flags.dryRun === true) return showPlan(plan, look, flags);
+  await previewGoal(kafka, goal, snapshot, flags);
+  if (flags.dryRun === true) return;
   // Cordon the brokers first, so that they get no new replicas during the drain. Continue if that fails, because not
   // every cluster supports cordoning.
   const isCordoned = await cordonBrokers(kafka.admin, drained, true).then(
@@ -61,11 +61,10 @@ async function drain(kafka: Kafka, texts: readonly string[], flags: DrainFlags):
       return false;
     },
   );
-  const outcome = await run(kafka, drained, flags);
+  const outcome = await runGoal(kafka, goal, flags);
   const next = outcome.left === 0 ? await nextSteps(kafka, drained, { isCordoned }) : [];
-  if (flags.json === true) printJson({ brokers: [...drained], ...outcome, next });
-  else for (const line of outcome.left === 0 ? next : unfinishedSummary(outcome)) console.log(line);
-  if (outcome.left > 0) process.exitCode = 1;
+  const result = { brokers: [...drained], ...outcome, next };
+  printOutcome(result, next.join('\n'), flags);
 }
 
 async function knownBrokers(kafka: Kafka, texts: readonly string[]): Promise<Set<number>> {
@@ -80,58 +79,6 @@ async function knownBrokers(kafka: Kafka, texts: readonly string[]): Promise<Set
       );
     });
   return new Set(ids);
-}
-
-async function run(kafka: Kafka, drained: ReadonlySet<number>, flags: DrainFlags): Promise<DrainOutcome> {
-  const status = new StatusLine();
-  const stopping = new AbortController();
-  using _ = onStopSignal(() => stopping.abort());
-  let lastReasons = '';
-  const outcome = await new BrokerDrain(kafka, {
-    drained,
-    throttle: flags.throttle === undefined ? undefined : Number(flags.throttle),
-    stallTimeoutMs: Number(flags.stallTimeout) * 1000,
-    signal: stopping.signal,
-    onProgress: (line) => status.show(line),
-    onStuck: (reasons) => {
-      // Ignore the elapsed seconds when comparing, so that unchanged reasons are printed only once.
-      const text = reasons.join('\n').replaceAll(/\d+ s:/g, '');
-      if (text !== lastReasons && reasons.length > 0) status.printAbove(`No progress:\n  ${reasons.join('\n  ')}`);
-      lastReasons = text;
-    },
-  }).run();
-  status.clear();
-  return outcome;
-}
-
-function unfinishedSummary({ moved, left, reasons }: DrainOutcome): string[] {
-  const what = `${counted(left, 'partition')} remaining, ${moved} reassigned.`;
-  const why =
-    reasons.length === 0 ? [] : ['Aborted because there was no progress:', ...reasons.map((reason) => `  ${reason}`)];
-  return [...why, what, 'Reassignments in progress will continue. Run the same command again to resume the drain.'];
-}
-
-function showPlan({ leaderTransfers, moves, inProgress }: DrainPlan, look: ClusterSnapshot, flags: CommonFlags): void {
-  const before = new Map(look.partitions.map((partition) => [partitionName(partition), partition.replicas]));
-  const rows = moves.map((move) => {
-    const { topic, partition, replicas: to } = move;
-    return { topic, partition, from: before.get(partitionName(move)) ?? [], to, bytes: look.sizeOf(move) };
-  });
-  if (flags.json === true)
-    return printJson({ leaderships: leaderTransfers.length, inProgress: inProgress.length, moves: rows });
-  if (rows.length === 0)
-    return console.log(`Nothing to reassign; ${counted(inProgress.length, 'reassignment')} in progress.`);
-  printTable(rows, [
-    { title: 'PARTITION', value: partitionName },
-    { title: 'REPLICAS', value: ({ from }) => from.join(',') },
-    { title: 'NEW REPLICAS', value: ({ to }) => to.join(',') },
-    { title: 'SIZE', value: ({ bytes }) => bytesText(bytes), right: true },
-  ]);
-  const bytes = bytesText(rows.reduce((total, row) => total + row.bytes, 0));
-  console.log(
-    `\nWould reassign ${counted(rows.length, 'partition')} (${bytes}), after ` +
-      `${counted(leaderTransfers.length, 'leader change')}.`,
-  );
 }
 
 /** Returns the instructions for finishing the decommissioning. */

@@ -2,11 +2,11 @@
  * `tidelog reassign`: the equivalent of kafka-reassign-partitions, with the same file format. `execute` prints the
  * previous assignment in that format, so that it can be used to roll back.
  */
-import { partitionName, settle, type Kafka, type KafkaError } from '@tidelog/client';
-import { balancedAssignment } from '@tidelog/operations';
-import type { Command } from 'commander';
+import { flattenPartitions, partitionName, settle, type Kafka, type KafkaError } from '@tidelog/client';
+import type { TopicPartition } from '@tidelog/core';
+import { alterReplicas, balancedAssignment, listReassignments, removeThrottles } from '@tidelog/operations';
+import { Option, type Command } from 'commander';
 import { cancelMoves, startMoves, unfinishedMoves, withLogDirs } from '../reassign/log-dirs.ts';
-import { alterReplicas, listReassignments } from '../reassign/reassignments.ts';
 import { noRetry } from '../support/admin.ts';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
@@ -14,6 +14,11 @@ import { byTopic, readPartitionsFile, readTopicsFile, type PartitionEntry } from
 
 interface FileFlags extends CommonFlags {
   readonly reassignmentJsonFile: string;
+}
+
+interface CancelFlags extends CommonFlags {
+  readonly reassignmentJsonFile?: string;
+  readonly all?: boolean;
 }
 
 interface GenerateFlags extends CommonFlags {
@@ -48,19 +53,21 @@ export function addReassign(program: Command): void {
   withFile(
     reassign.command('verify').description('check the reassignments in a file; exits with 1 if any is incomplete'),
   ).action((flags: FileFlags) => withClient(flags, (kafka) => verify(kafka, flags)));
-  withFile(reassign.command('cancel').description('cancel the reassignments in a file')).action((flags: FileFlags) =>
-    withClient(flags, (kafka) => cancel(kafka, flags)),
-  );
+  withCommonOptions(reassign.command('cancel').description('cancel the reassignments in a file, or all of them'))
+    .addOption(fileOption().conflicts('all'))
+    .option('--all', 'cancel all reassignments between brokers, and remove their throttles')
+    .action((flags: CancelFlags) =>
+      withClient(flags, (kafka) => (flags.all === true ? cancelAll : cancel)(kafka, flags)),
+    );
   withCommonOptions(reassign.command('list').description('list the reassignments in progress')).action(
     (flags: CommonFlags) => withClient(flags, (kafka) => list(kafka, flags)),
   );
 }
 
+const fileOption = (): Option => new Option('--reassignment-json-file <path>', "reassignment file, in Kafka's format");
+
 function withFile(command: Command): Command {
-  return withCommonOptions(command).requiredOption(
-    '--reassignment-json-file <path>',
-    "reassignment file, in Kafka's format",
-  );
+  return withCommonOptions(command).addOption(fileOption().makeOptionMandatory());
 }
 
 /**
@@ -72,8 +79,8 @@ async function generate(kafka: Kafka, flags: GenerateFlags): Promise<void> {
   const topics = [...topic.flatMap((names) => names.split(',')), ...(file === undefined ? [] : readTopicsFile(file))];
   if (topics.length === 0) throw new Error('specify topics with --topic or --topics-to-move-json-file');
   const { brokers } = await kafka.admin.describeCluster(noRetry);
-  const chosen = flags.brokerList.split(',').map((id) => {
-    const broker = brokers.find(({ nodeId }) => String(nodeId) === id.trim());
+  const chosen = [...new Set(flags.brokerList.split(',').map((id) => id.trim()))].map((id) => {
+    const broker = brokers.find(({ nodeId }) => String(nodeId) === id);
     if (broker === undefined) throw new Error(`--broker-list: broker ${id} is unknown or offline`);
     return { id: broker.nodeId, rack: flags.disableRackAware === true ? null : broker.rack };
   });
@@ -110,7 +117,20 @@ async function execute(kafka: Kafka, flags: ExecuteFlags): Promise<void> {
   report(flags, 'reassignment started', { entries, rejected: { ...rejected, ...unmoved }, before });
 }
 
-async function cancel(kafka: Kafka, flags: FileFlags): Promise<void> {
+async function cancelAll({ admin }: Kafka, flags: CommonFlags): Promise<void> {
+  const entries = flattenPartitions(await admin.listPartitionReassignments()).map((one) => ({
+    ...one,
+    replicas: null,
+  }));
+  const rejected = await alterReplicas(admin, entries, { mayResize: true });
+  if (entries.length === 0 && flags.json !== true) console.log('No reassignments are in progress.');
+  report(flags, 'reassignment canceled', { entries, rejected });
+  const moving = flattenPartitions(await admin.listPartitionReassignments());
+  await removeThrottles(admin, await admin.listTopics({ internal: true }), () => true, moving);
+}
+
+async function cancel(kafka: Kafka, flags: CancelFlags): Promise<void> {
+  if (flags.reassignmentJsonFile === undefined) throw new Error('specify --reassignment-json-file or --all');
   const entries = readPartitionsFile(flags.reassignmentJsonFile, { replicas: false });
   const none = entries.map((entry) => ({ ...entry, replicas: null }));
   const canceled = await cancelMoves(kafka.admin, entries);
@@ -122,7 +142,7 @@ async function cancel(kafka: Kafka, flags: FileFlags): Promise<void> {
 }
 
 interface Outcome {
-  readonly entries: readonly PartitionEntry[];
+  readonly entries: readonly TopicPartition[];
   readonly rejected: Readonly<Record<string, KafkaError>>;
   readonly before?: readonly PartitionEntry[];
 }

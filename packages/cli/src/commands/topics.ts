@@ -1,7 +1,9 @@
 /** `tidelog topics`: creates, lists, describes, alters and deletes topics, like kafka-topics. */
 import { KafkaError, settle, type Admin, type Kafka, type TopicDescription } from '@tidelog/client';
-import { isOffline, isUnderReplicated } from '@tidelog/operations';
+import { counted } from '@tidelog/core';
+import { isOffline, isUnderReplicated, readClusterSnapshot, replicationFactorGoal } from '@tidelog/operations';
 import { Option, type Command } from 'commander';
+import { previewGoal, printOutcome, runGoal, withGoalOptions, type GoalFlags } from '../reassign/run-goal.ts';
 import { noRetry } from '../support/admin.ts';
 import {
   collect,
@@ -27,6 +29,12 @@ interface CreateFlags extends TopicFlags {
   readonly replicaAssignment?: number[][];
   readonly config: string[];
   readonly ifNotExists?: boolean;
+}
+
+interface AlterFlags extends TopicFlags, GoalFlags {
+  readonly partitions?: string;
+  readonly replicationFactor?: string;
+  readonly all?: boolean;
 }
 
 interface ListFlags extends TopicFlags {
@@ -84,18 +92,38 @@ export function addTopics(program: Command): void {
       const topic = isOne ? oneName('--topic', name, flags.topic) : undefined;
       return withClient(flags, (kafka) => describe(kafka, topic, flags));
     });
-  withTopic(topics.command('alter').description('add partitions to a topic'))
-    .requiredOption('-p, --partitions <n>', 'new total number of partitions', wholeNumber)
-    .action((name: string | undefined, flags: TopicFlags & { partitions: string }) => {
-      const topic = oneName('--topic', name, flags.topic);
-      return withClient(flags, (kafka) => addPartitions(kafka, topic, flags));
-    });
+  addAlter(topics);
   withTopic(topics.command('delete').description('delete a topic and all its data')).action(
     (name: string | undefined, flags: TopicFlags) => {
       const topic = oneName('--topic', name, flags.topic);
       return withClient(flags, (kafka) => remove(kafka, topic, flags));
     },
   );
+}
+
+const alterExamples = `
+  tidelog topics alter orders --partitions 24
+  tidelog topics alter orders --replication-factor 3 --dry-run
+  tidelog topics alter --all --replication-factor 3 --throttle 50MB`;
+
+function addAlter(topics: Command): void {
+  const alter = withTopic(topics.command('alter').description('add partitions or change the replication factor'))
+    .addOption(
+      new Option('-p, --partitions <n>', 'new total number of partitions')
+        .argParser(wholeNumber)
+        .conflicts(['replicationFactor', 'all', 'dryRun', 'throttle', 'stallTimeout']),
+    )
+    .option('-r, --replication-factor <n>', 'new number of replicas per partition', wholeNumber)
+    .option('--all', 'change the replication factor of all topics, including internal ones');
+  withGoalOptions(alter, alterExamples).action((name: string | undefined, flags: AlterFlags) => {
+    if (flags.partitions === undefined && flags.replicationFactor === undefined) {
+      throw new Error('specify --partitions or --replication-factor');
+    }
+    if (flags.all === true && (name ?? flags.topic) !== undefined) throw new Error('specify either a topic or --all');
+    const topic = flags.all === true ? '.*' : oneName('--topic', name, flags.topic);
+    const change = flags.partitions === undefined ? changeReplicationFactor : addPartitions;
+    return withClient(flags, (kafka) => change(kafka, topic, flags));
+  });
 }
 
 function withTopic(command: Command): Command {
@@ -235,11 +263,7 @@ async function configsOf(
   );
 }
 
-async function addPartitions(
-  { admin }: Kafka,
-  text: string,
-  flags: TopicFlags & { partitions: string },
-): Promise<void> {
+async function addPartitions({ admin }: Kafka, text: string, flags: AlterFlags): Promise<void> {
   const count = Number(flags.partitions);
   const names = await namesOf(admin, text, { internal: false });
   const changed = await changedTopics(
@@ -247,6 +271,21 @@ async function addPartitions(
     admin.createPartitions(Object.fromEntries(names.map((name) => [name, count]))),
   );
   printDone(changed.map((name) => `Topic ${name} now has ${count} partitions.`).join('\n'), flags);
+}
+
+async function changeReplicationFactor(kafka: Kafka, text: string, flags: AlterFlags): Promise<void> {
+  const factor = Number(flags.replicationFactor);
+  if (factor < 1) throw new Error(`invalid --replication-factor ${factor}: expected at least 1`);
+  const { admin } = kafka;
+  const names = await (flags.all === true
+    ? admin.listTopics({ internal: true })
+    : namesOf(admin, text, { internal: false }));
+  const snapshot = await readClusterSnapshot(kafka);
+  const goal = replicationFactorGoal(snapshot, new Set(names), factor);
+  await previewGoal(kafka, goal, snapshot, flags);
+  if (flags.dryRun === true) return;
+  const subject = names.length === 1 ? `Topic ${names[0]} now has` : `${counted(names.length, 'topic')} now have`;
+  printOutcome(await runGoal(kafka, goal, flags), `${subject} replication factor ${factor}.`, flags);
 }
 
 async function remove({ admin }: Kafka, text: string, flags: TopicFlags): Promise<void> {

@@ -61,6 +61,10 @@ const table: readonly Route[] = [
     body: { entity: { user: 'bob' }, quotas: { producer_byte_rate: 1000 } },
     needs: ['ALTER_CONFIGS', 'CLUSTER'],
   },
+  { route: 'GET /rebalance', url: '/rebalance', needs: ['DESCRIBE', 'CLUSTER'] },
+  { route: 'GET /rebalance/plan', url: '/rebalance/plan', needs: ['DESCRIBE', 'CLUSTER'] },
+  { route: 'POST /rebalance', url: '/rebalance', body: {}, needs: alterCluster },
+  { route: 'DELETE /rebalance', url: '/rebalance', method: 'DELETE', needs: alterCluster },
   { route: 'GET /reassignments', url: '/reassignments', needs: ['DESCRIBE', 'CLUSTER'] },
   {
     route: 'POST /reassignments',

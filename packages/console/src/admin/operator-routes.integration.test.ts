@@ -105,10 +105,21 @@ test('open and hanging transactions are listed, and each kind is aborted only by
   await eventually('/transactions').toMatchObject({ open: [], areCoordinatorsAvailable: true });
 });
 
+test('a rebalance is previewed and runs until nothing is left to move', async () => {
+  const assignment = Array.from({ length: 9 }, () => [1]);
+  await kafka.admin.createTopics({ skewed: { assignment } });
+  const warnings = expect.arrayContaining([{ topic: 'skewed', message: expect.stringContaining('acks=all fail') }]);
+  await eventually('/rebalance/plan').toMatchObject({ warnings });
+  expect(await send('POST', '/rebalance', { throttle: 50_000_000 })).toBe(200);
+  await eventually('/rebalance').toMatchObject({ state: 'completed', left: 0 });
+  await eventually('/rebalance/plan').toMatchObject({ partitions: 0, inProgress: 0 });
+});
+
 test('while a broker is down, transactions are not reported as hanging, and a reassignment names it', async () => {
   await hang('unsure');
   await cluster.stop(3);
   await eventually('/transactions').toMatchObject({ open: [{ state: 'Unknown' }], areCoordinatorsAvailable: false });
+  expect(await send('POST', '/rebalance', {})).toBe(400);
   const partition = { topic: 'unsure', partition: 0 };
   expect(await send('POST', '/hanging-transactions/abort', { ...partition, firstOffset: 0 })).toBe(409);
 

@@ -28,6 +28,7 @@ import { addGroupRoutes } from './group-routes.ts';
 import { sendProblem } from './replies.ts';
 import { addQueueRoutes } from './queue-routes.ts';
 import { addReassignmentRoutes } from './reassignment-routes.ts';
+import { addRebalanceRoutes } from './rebalance-routes.ts';
 import { addRecordRoutes } from './record-routes.ts';
 import { describe, type AdminContext } from './route.ts';
 import { addSecurityRoutes } from './security-routes.ts';
@@ -92,6 +93,7 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   addQueueRoutes(app, context);
   addTransactionRoutes(app, context);
   addReassignmentRoutes(app, context);
+  addRebalanceRoutes(app, context);
   addSecurityRoutes(app, context);
 }
 

@@ -5,9 +5,9 @@
 import type { Kafka } from '@tidelog/client';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { DrainView } from '../views/cluster.ts';
-import { readClusterSnapshot } from './cluster-snapshot.ts';
+import { readClusterSnapshot } from '../reassignment/cluster-snapshot.ts';
 import { planDrain } from './core/drain-plan.ts';
-import { DrainProgress, stallThresholdMs, type DrainStatus } from './core/drain-progress.ts';
+import { PlanProgress, stallThresholdMs, type PlanStatus } from '../reassignment/core/plan-progress.ts';
 
 /** Returns the brokers whose log directories are all cordoned, which is the first step of a drain. */
 export function drainedBrokers({ cluster, configs }: MetadataImage): ReadonlySet<number> {
@@ -18,14 +18,14 @@ export function drainedBrokers({ cluster, configs }: MetadataImage): ReadonlySet
 export class Drains {
   readonly #kafka: Kafka;
   /** The progress of each drained broker since this console first observed it. */
-  #progress = new Map<number, DrainProgress>();
+  #progress = new Map<number, PlanProgress>();
 
   constructor(kafka: Kafka) {
     this.#kafka = kafka;
   }
 
   async read(drained: ReadonlySet<number>): Promise<DrainView[]> {
-    this.#progress = new Map(Array.from(drained, (id) => [id, this.#progress.get(id) ?? new DrainProgress()]));
+    this.#progress = new Map(Array.from(drained, (id) => [id, this.#progress.get(id) ?? new PlanProgress()]));
     if (drained.size === 0) return [];
     const snapshot = await readClusterSnapshot(this.#kafka);
     return Array.from(this.#progress, ([nodeId, progress]) => {
@@ -39,7 +39,7 @@ export class Drains {
   }
 }
 
-function reasonsOf(nodeId: number, { left, inProgress, stalledMs, reasons }: DrainStatus): string[] {
+function reasonsOf(nodeId: number, { left, inProgress, stalledMs, reasons }: PlanStatus): string[] {
   const isIdle = reasons.length === 0 && left > 0 && inProgress === 0 && stalledMs >= stallThresholdMs;
   return isIdle
     ? [`no reassignment is in progress: run "tidelog brokers drain ${nodeId}" to start or resume the drain`]

@@ -1,8 +1,8 @@
 /** Reports the progress of the partition reassignments, and what blocks them. */
 import type { Kafka } from '@tidelog/client';
 import type { Visibility } from '../cluster/visibility.ts';
-import { readClusterSnapshot, type ClusterSnapshot } from '../drain/cluster-snapshot.ts';
-import type { PartitionState } from '../drain/core/drain-plan.ts';
+import { readClusterSnapshot, type ClusterSnapshot } from './cluster-snapshot.ts';
+import type { PartitionState } from './core/reassignment-plan.ts';
 import type { ReassignmentView } from '../views/reassignments.ts';
 
 /** Returns the reassignments of the visible topics, blocked ones first. */

@@ -32,5 +32,12 @@ export {
   TopicView,
   type PartitionView,
 } from './topics.ts';
-export { NewReassignment, ReassignedPartition, ReassignmentView } from './reassignments.ts';
+export {
+  NewReassignment,
+  NewRebalance,
+  PlanPreview,
+  ReassignedPartition,
+  ReassignmentView,
+  RebalanceView,
+} from './reassignments.ts';
 export { TransactionsView, type OpenTransaction } from './transactions.ts';

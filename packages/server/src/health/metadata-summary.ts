@@ -2,7 +2,7 @@
 import { overrideOf, type BrokerSettings } from '@tidelog/config';
 import { offsetsTopic, shareStateTopic, transactionTopic } from '@tidelog/coordinator';
 import { addressFindings, type AdvertisedAddress, type ClusterImage, type MetadataImage } from '@tidelog/metadata';
-import { checkedSettings, summarizePartitions, type MetadataSummary } from '@tidelog/operations';
+import { checkedSettings, drainedBrokers, summarizePartitions, type MetadataSummary } from '@tidelog/operations';
 
 export interface SummaryOptions {
   readonly settings: BrokerSettings;
@@ -22,7 +22,8 @@ export interface Summarized {
   readonly replicationThrottle: number | undefined;
 }
 
-export function summarizeMetadata({ topics, configs, cluster }: MetadataImage, options: SummaryOptions): Summarized {
+export function summarizeMetadata(image: MetadataImage, options: SummaryOptions): Summarized {
+  const { topics, configs, cluster } = image;
   const { settings } = options;
   const minIsrOf = (topic: string): number =>
     overrideOf('topic', configs.topic(topic), 'min.insync.replicas') ?? settings['min.insync.replicas'];
@@ -49,6 +50,7 @@ export function summarizeMetadata({ topics, configs, cluster }: MetadataImage, o
   return {
     metadata: {
       internalTopics,
+      emptyBrokers: emptyBrokers(image),
       partitions: summarizePartitions(topics, minIsrOf),
       settings: Object.fromEntries(checkedSettings.map((key) => [key, settings[key]])),
       addressProblems: addressProblems(cluster, options.interBrokerListenerName),
@@ -56,6 +58,25 @@ export function summarizeMetadata({ topics, configs, cluster }: MetadataImage, o
     reassignments,
     replicationThrottle: throttle < Number.MAX_SAFE_INTEGER ? throttle : undefined,
   };
+}
+
+function emptyBrokers(image: MetadataImage): number[] {
+  const empty = new Set(Array.from(image.cluster.aliveBrokers(), ({ id }) => id));
+  for (const id of drainedBrokers(image)) empty.delete(id);
+  const used = new Set<number>();
+  let replicaCount = 0;
+  for (const { partitions } of image.topics) {
+    for (const [, { replicas }] of partitions) {
+      replicaCount += replicas.length;
+      for (const id of replicas) {
+        used.add(id);
+        empty.delete(id);
+      }
+      if (empty.size === 0) return [];
+    }
+  }
+  // If no broker has more than one replica, a rebalance would not change anything.
+  return replicaCount > used.size ? [...empty] : [];
 }
 
 export function addressProblems(

@@ -11,6 +11,7 @@ import { State } from '../components/state.tsx';
 import { pathOf } from '../data/api-client.ts';
 import { useResource } from '../data/use-resource.ts';
 import { BrokerTabs } from './broker-tabs.tsx';
+import { RebalanceProgress, StartRebalance } from './rebalance.tsx';
 
 const shownRows = 200;
 
@@ -20,9 +21,13 @@ export function Reassignments(): JSX.Element {
     <>
       <header class="bar spread">
         <h1>Brokers</h1>
-        <NewReassignment />
+        <div class="fields">
+          <StartRebalance />
+          <NewReassignment />
+        </div>
       </header>
       <BrokerTabs current="reassignments" />
+      <RebalanceProgress />
       <Loaded resource={reassignments}>
         {(data) => (data.length === 0 ? <Empty title="No partition is being reassigned." /> : <Progress all={data} />)}
       </Loaded>

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { planDrain, type DrainState, type PartitionState } from './drain-plan.ts';
+import type { PartitionState } from '../../reassignment/core/reassignment-plan.ts';
+import { planDrain, type DrainState } from './drain-plan.ts';
 
 function partition(at: number, replicas: number[], rest: Partial<PartitionState> = {}): PartitionState {
   const usual = { leaderId: replicas[0] ?? -1, inSyncReplicas: replicas, adding: [], leaving: [] };

@@ -7,31 +7,15 @@
  * A new replica goes to a broker that does not have the partition. The plan prefers a rack without a replica of the
  * partition, and then the broker with the fewest replicas.
  */
-export interface PartitionState {
-  readonly topic: string;
-  readonly partition: number;
-  readonly replicas: readonly number[];
-  /** The leader's broker ID, or -1 if there is no leader. */
-  readonly leaderId: number;
-  readonly inSyncReplicas: readonly number[];
-  /**
-   * The replicas that a reassignment in progress is adding. `replicas` includes them, and excludes those being removed.
-   */
-  readonly adding: readonly number[];
-  readonly leaving: readonly number[];
-}
+import type {
+  BrokerState,
+  ClusterState,
+  PartitionState,
+  ReassignmentGoal,
+  ReassignmentPlan,
+} from '../../reassignment/core/reassignment-plan.ts';
 
-export interface DrainBroker {
-  readonly id: number;
-  readonly rack: string | null;
-  /** True if the broker accepts no new replicas because its disks are full or it was drained. */
-  readonly isCordoned: boolean;
-}
-
-export interface DrainState {
-  readonly partitions: readonly PartitionState[];
-  /** The unfenced brokers. */
-  readonly brokers: readonly DrainBroker[];
+export interface DrainState extends ClusterState {
   readonly drained: ReadonlySet<number>;
   /**
    * If true, picks a new target for any reassignment in progress whose target broker is unavailable. Set this only at
@@ -40,17 +24,7 @@ export interface DrainState {
   readonly redirect: boolean;
 }
 
-export interface DrainPlan {
-  /** Leadership transfers. Only the order of the replicas changes, so that the new leader comes first. */
-  readonly leaderTransfers: readonly PartitionState[];
-  /** The reassignments to start, with their target replicas. */
-  readonly moves: readonly PartitionState[];
-  readonly inProgress: readonly PartitionState[];
-  /** Partitions that cannot be moved because too few other brokers accept replicas. */
-  readonly unplaceable: readonly PartitionState[];
-}
-
-interface Load extends DrainBroker {
+interface Load extends BrokerState {
   /** The number of partitions for which the broker is the preferred leader. */
   leaders: number;
   replicas: number;
@@ -58,12 +32,21 @@ interface Load extends DrainBroker {
 
 type Loads = ReadonlyMap<number, Load>;
 
-export function planDrain({ partitions, brokers, drained, redirect }: DrainState): DrainPlan {
+export function drainGoal(drained: ReadonlySet<number>): ReassignmentGoal {
+  return {
+    plan: (state, { isFirstRound }) => planDrain({ ...state, drained, redirect: isFirstRound }),
+    mayResize: false,
+    electsAllLeaders: false,
+    ownsThrottle: (_, brokerId) => drained.has(brokerId),
+  };
+}
+
+export function planDrain({ partitions, brokers, drained, redirect }: DrainState): ReassignmentPlan {
   const loads = loadsOf(
     partitions,
     brokers.filter(({ id }) => !drained.has(id)),
   );
-  const plan: Record<keyof DrainPlan, PartitionState[]> = {
+  const plan: Record<keyof ReassignmentPlan, PartitionState[]> = {
     leaderTransfers: [],
     moves: [],
     inProgress: [],
@@ -79,7 +62,8 @@ export function planDrain({ partitions, brokers, drained, redirect }: DrainState
     }
     const added = chooseNewReplicas(kept, replicas.length - kept.length, loads);
     if (added === undefined) plan.unplaceable.push(partition);
-    else plan.moves.push({ ...partition, replicas: leaderFirst(kept, added, loads) });
+    else
+      plan.moves.push({ ...partition, replicas: leaderFirst(kept, added, loads), adding: added.map(({ id }) => id) });
     const successor = drained.has(partition.leaderId) ? successorOf(partition, kept, loads) : undefined;
     if (successor === undefined) continue;
     plan.leaderTransfers.push({ ...partition, replicas: [successor, ...replicas.filter((id) => id !== successor)] });
@@ -87,7 +71,7 @@ export function planDrain({ partitions, brokers, drained, redirect }: DrainState
   return plan;
 }
 
-function loadsOf(partitions: readonly PartitionState[], brokers: readonly DrainBroker[]): Loads {
+function loadsOf(partitions: readonly PartitionState[], brokers: readonly BrokerState[]): Loads {
   const loads = new Map(brokers.map((broker): [number, Load] => [broker.id, { ...broker, leaders: 0, replicas: 0 }]));
   for (const { replicas } of partitions) {
     for (const [at, id] of replicas.entries()) {
@@ -120,7 +104,7 @@ function chooseNewReplicas(kept: readonly number[], count: number, loads: Loads)
 }
 
 /** Treats a broker without a rack as its own rack. */
-const rackOf = ({ id, rack }: Pick<DrainBroker, 'id' | 'rack'>): string | number => rack ?? id;
+const rackOf = ({ id, rack }: Pick<BrokerState, 'id' | 'rack'>): string | number => rack ?? id;
 
 /**
  * Returns the replica list with the preferred leader first. To balance leadership, a new replica becomes the preferred

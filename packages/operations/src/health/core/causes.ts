@@ -278,6 +278,11 @@ export const causes = {
     advice: 'If the client needs the permission, grant it with "tidelog acls create".',
     isSensitive: true,
   },
+  'empty-broker': {
+    severity: 'info',
+    summary: 'A broker has no replicas',
+    advice: 'Existing partitions do not move to a new broker automatically. Run "tidelog brokers rebalance".',
+  },
   'logged-warning': {
     severity: 'info',
     summary: 'A node recently logged a warning',

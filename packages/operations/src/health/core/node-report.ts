@@ -132,6 +132,8 @@ export interface MetadataSummary {
   readonly partitions: PartitionSummary;
   /** The internal topics that exist, with the number of their offline partitions. */
   readonly internalTopics: Readonly<Record<string, number>>;
+  /** The unfenced brokers without replicas that a rebalance could use. Drained brokers are omitted. */
+  readonly emptyBrokers?: readonly number[] | undefined;
   /** The values of `checkedSettings`. */
   readonly settings: Readonly<Record<string, number>>;
   /** Problems with the advertised addresses of the listeners for clients. */

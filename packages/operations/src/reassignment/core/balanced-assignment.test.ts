@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { balancedAssignment, type Assignment, type Broker } from './balanced-assignment.ts';
+import { balancedAssignment } from './balanced-assignment.ts';
+import type { Broker } from './placement.ts';
+import type { Assignment } from './reassignment-plan.ts';
 
 const topic = 'orders';
 const brokers = (...racks: readonly (string | null)[]): Broker[] => racks.map((rack, i) => ({ id: i + 1, rack }));

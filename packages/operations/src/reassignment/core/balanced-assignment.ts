@@ -1,66 +1,90 @@
+/** Computes the target assignments of a rebalance and of a replication factor change. */
+import { counted, must } from '@tidelog/core';
+import { place, type Broker, type Demand } from './placement.ts';
+import type { Assignment, BrokerState, PartitionState } from './reassignment-plan.ts';
+
 /**
- * Proposes an assignment for `reassign generate`. It spreads replicas evenly over the given brokers and keeps each
- * partition's replication factor.
+ * Spreads the replicas evenly over the racks and brokers with the fewest possible moves, and then the preferred leaders
+ * over those replicas. Replicas on unlisted brokers are moved. A cordoned broker gets no new replicas.
  *
- * Each leader is placed on the broker with the fewest leaders. For each follower, the algorithm prefers a rack that the
- * partition does not use yet, and among those brokers picks the one with the fewest replicas. Ties keep the current
- * placement, which minimizes data movement.
+ * @throws {Error} If a partition has more replicas than there are brokers for it.
  */
-
-export interface Broker {
-  readonly id: number;
-  readonly rack: string | null;
-}
-
-export interface Assignment {
-  readonly topic: string;
-  readonly partition: number;
-  readonly replicas: readonly number[];
-}
-
-interface Load extends Broker {
-  leaders: number;
-  replicas: number;
-}
-
-export function balancedAssignment(current: readonly Assignment[], brokers: readonly Broker[]): Assignment[] {
-  const loads = brokers.map((broker) => ({ ...broker, leaders: 0, replicas: 0 }));
-  return current.map(({ topic, partition, replicas }) => {
-    if (replicas.length > brokers.length) {
-      throw new Error(
-        `cannot place the ${replicas.length} replicas of ${topic}-${partition} on ${brokers.length} brokers`,
-      );
-    }
-    const chosen: Load[] = [];
-    while (chosen.length < replicas.length) {
-      const racks = new Set(chosen.map(rackOf));
-      const best = loads
-        .filter((load) => !chosen.includes(load))
-        .map((load) => ({ load, rank: rankOf(load, { isLeader: chosen.length === 0, racks, replicas }) }))
-        .reduce((a, b) => (isBefore(b.rank, a.rank) ? b : a));
-      if (chosen.length === 0) best.load.leaders++;
-      best.load.replicas++;
-      chosen.push(best.load);
-    }
-    return { topic, partition, replicas: chosen.map(({ id }) => id) };
+export function balancedAssignment(
+  current: readonly Assignment[],
+  brokers: readonly (Broker & Partial<BrokerState>)[],
+): Assignment[] {
+  const cordoned = new Set(brokers.filter(({ isCordoned }) => isCordoned).map(({ id }) => id));
+  const replicaDemands = current.map((one) => demandFor(one, one.replicas.length, { brokers, cordoned }));
+  const placed = place(replicaDemands, brokers);
+  const leaderDemands = current.map(({ topic, replicas }, at): Demand => {
+    // The controller elects a cordoned broker only as a last resort.
+    const uncordoned = must(placed[at]).filter((id) => !cordoned.has(id));
+    const candidates = uncordoned.length > 0 ? uncordoned : must(placed[at]);
+    return { topic, count: 1, current: replicas.slice(0, 1), allows: (id) => candidates.includes(id) };
   });
+  const leaders = place(leaderDemands, brokers);
+  return current.map((one, at) => withReplicas(one, must(placed[at]), leaders[at]));
 }
 
-/** Treats a broker without a rack as its own rack. */
-const rackOf = ({ id, rack }: Broker): string | number => rack ?? id;
-
-interface Slot {
-  readonly isLeader: boolean;
-  readonly racks: ReadonlySet<string | number>;
-  readonly replicas: readonly number[];
+/**
+ * Gives the partitions of `topics` the replication factor, by only adding or only removing replicas. The leader is never
+ * removed, and out-of-sync replicas are removed first. The other topics count toward the brokers' loads.
+ *
+ * @throws {Error} If too few brokers accept replicas, or if fewer replicas are in sync than would remain.
+ */
+export function resizedAssignment(
+  partitions: readonly PartitionState[],
+  brokers: readonly BrokerState[],
+  { topics, replicationFactor }: { readonly topics: ReadonlySet<string>; readonly replicationFactor: number },
+): Assignment[] {
+  const down = unavailableBrokers(partitions, brokers).map((id) => ({ id, rack: null, isCordoned: true }));
+  const all = [...brokers, ...down];
+  const cordoned = new Set(all.filter(({ isCordoned }) => isCordoned).map(({ id }) => id));
+  const demands = partitions.map((partition): Demand => {
+    const { topic, replicas, leaderId, inSyncReplicas } = partition;
+    const count = topics.has(topic) ? replicationFactor : replicas.length;
+    const demand = demandFor(partition, count, { brokers: all, cordoned });
+    if (count >= replicas.length) return { ...demand, required: replicas };
+    const inSync = replicas.filter((id) => inSyncReplicas.includes(id));
+    if (inSync.length >= count) {
+      return { ...demand, required: inSync.filter((id) => id === leaderId), allows: (id) => inSync.includes(id) };
+    }
+    throw new Error(
+      `cannot reduce ${topic}-${partition.partition} to ${counted(count, 'replica')} while it has ` +
+        `${counted(inSync.length, 'in-sync replica')}: run "tidelog doctor" to find the cause`,
+    );
+  });
+  const placed = place(demands, all);
+  return partitions.flatMap((one, at) => (topics.has(one.topic) ? [withReplicas(one, must(placed[at]))] : []));
 }
 
-function rankOf(load: Load, { isLeader, racks, replicas }: Slot): readonly number[] {
-  if (isLeader) return [load.leaders, Number(replicas[0] !== load.id), load.replicas, load.id];
-  return [Number(racks.has(rackOf(load))), load.replicas, Number(!replicas.includes(load.id)), load.id];
+/** Returns the IDs of the brokers that have replicas of the partitions but are not among `brokers`. */
+export function unavailableBrokers(partitions: readonly Assignment[], brokers: readonly Broker[]): number[] {
+  const ids = new Set(partitions.flatMap(({ replicas }) => replicas));
+  for (const { id } of brokers) ids.delete(id);
+  return [...ids];
 }
 
-function isBefore(a: readonly number[], b: readonly number[]): boolean {
-  const at = a.findIndex((value, i) => value !== b[i]);
-  return at >= 0 && (a[at] ?? 0) < (b[at] ?? 0);
+function demandFor(
+  { topic, partition, replicas }: Assignment,
+  count: number,
+  { brokers, cordoned }: { readonly brokers: readonly Broker[]; readonly cordoned: ReadonlySet<number> },
+): Demand {
+  const allows = (id: number): boolean => !cordoned.has(id) || replicas.includes(id);
+  const available = brokers.filter(({ id }) => allows(id)).length;
+  if (count <= available) return { topic, count, current: replicas, allows };
+  throw new Error(
+    `cannot place the ${count} replicas of ${topic}-${partition} on ${counted(available, 'broker')}: each replica ` +
+      'needs its own broker, which must be running and not cordoned',
+  );
+}
+
+/** Orders the chosen replicas: `first`, then the existing ones in their current order, then the new ones. */
+function withReplicas(
+  { topic, partition, replicas }: Assignment,
+  chosen: readonly number[],
+  first: readonly number[] = [],
+): Assignment {
+  const kept = replicas.filter((id) => chosen.includes(id));
+  return { topic, partition, replicas: [...new Set([...first, ...kept, ...chosen])] };
 }

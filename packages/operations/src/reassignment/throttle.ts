@@ -1,14 +1,13 @@
 /**
- * Throttles the replication traffic of a drain (KIP-73). Like Kafka's reassignment tool, it sets a cluster-wide rate
+ * Throttles the replication traffic of reassignments (KIP-73). Like Kafka's tool, it sets a cluster-wide rate
  * and lists the throttled replicas in each topic's configuration. In-sync replicas are never throttled.
  *
- * For each throttled partition, the lists also include the drained broker. This lets a later run recognize and remove
+ * For each throttled partition, the lists also include the old replicas. This lets a later run recognize and remove
  * the entries that an interrupted drain left behind.
  */
 import { partitionName, settle, type Admin, type ConfigUpdate } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
-import type { Assignment, PartitionState } from '@tidelog/operations';
-import { byTopic } from '../support/partitions-file.ts';
+import { must, type TopicPartition } from '@tidelog/core';
+import type { Assignment, PartitionState, ReassignmentGoal } from './core/reassignment-plan.ts';
 
 const leaderReplicasKey = 'leader.replication.throttled.replicas';
 const followerReplicasKey = 'follower.replication.throttled.replicas';
@@ -34,9 +33,14 @@ export async function throttleReassignments(
   moves: readonly Assignment[],
   current: ReadonlyMap<string, PartitionState>,
 ): Promise<void> {
-  const entriesOf = (partition: number, replicas: readonly number[] = []) => replicas.map((id) => `${partition}:${id}`);
-  const updates = Array.from(byTopic(moves), ([topic, partitions]): ConfigUpdate => {
-    const sources = partitions.flatMap((one) => entriesOf(one.partition, current.get(partitionName(one))?.replicas));
+  const entriesOf = (partition: number, replicas: readonly number[]) => replicas.map((id) => `${partition}:${id}`);
+  const sourcesOf = (move: Assignment): number[] => {
+    const { replicas, adding, leaving } = must(current.get(partitionName(move)));
+    return [...replicas.filter((id) => !adding.includes(id)), ...leaving];
+  };
+  const byTopic = Map.groupBy(moves, ({ topic }) => topic);
+  const updates = Array.from(byTopic, ([topic, partitions]): ConfigUpdate => {
+    const sources = partitions.flatMap((one) => entriesOf(one.partition, sourcesOf(one)));
     const targets = partitions.flatMap(({ partition, replicas }) => entriesOf(partition, replicas));
     const added = targets.filter((replica) => !sources.includes(replica));
     const configs = { [leaderReplicasKey]: { append: sources }, [followerReplicasKey]: { append: added } };
@@ -46,13 +50,13 @@ export async function throttleReassignments(
 }
 
 /**
- * Removes the throttles that were set for draining these brokers. Partitions in `moving` stay throttled, because
- * another drain is still reassigning them. The cluster-wide rate is removed only when no throttled replicas remain.
+ * Removes the throttles of the partitions that a goal owns. Partitions in `moving` stay throttled, because
+ * another run is still reassigning them. The cluster-wide rate is removed only when no throttled replicas remain.
  */
 export async function removeThrottles(
   admin: Admin,
   topics: readonly string[],
-  drained: ReadonlySet<number>,
+  owns: ReassignmentGoal['ownsThrottle'],
   moving: readonly TopicPartition[],
 ): Promise<void> {
   const resources = topics.map((topic) => ({ topic }));
@@ -64,9 +68,9 @@ export async function removeThrottles(
   for (const { resource, entries } of results) {
     const lists = keys.map((key) => ({ key, replicas: entries[key]?.value?.split(',').filter(Boolean) ?? [] }));
     const all = lists.flatMap(({ replicas }) => replicas);
-    const done = new Set(all.filter((replica) => drained.has(brokerOf(replica))).map(partitionOf));
-    for (const { topic, partition } of moving)
-      if ('topic' in resource && topic === resource.topic) done.delete(partition);
+    const topic = 'topic' in resource ? resource.topic : '';
+    const done = new Set(all.filter((replica) => replica !== '*' && owns(topic, brokerOf(replica))).map(partitionOf));
+    for (const one of moving) if (one.topic === topic) done.delete(one.partition);
     const isDone = (replica: string): boolean => done.has(partitionOf(replica));
     isRateInUse ||= !all.every(isDone);
     if (done.size === 0) continue;

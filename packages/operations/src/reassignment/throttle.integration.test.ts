@@ -19,8 +19,8 @@ test("removeThrottles keeps another drain's throttles and removes the rate when 
     return [...lists, ofBrokers['leader.replication.throttled.rate']?.value];
   };
   await expect.poll(limits).toEqual(['0:3,1:4,2:3,2:4', '0:1,1:1,2:1', '1000']);
-  await removeThrottles(kafka.admin, ['orders'], new Set([3]), [{ topic: 'orders', partition: 2 }]);
+  await removeThrottles(kafka.admin, ['orders'], (_, id) => id === 3, [{ topic: 'orders', partition: 2 }]);
   await expect.poll(limits).toEqual(['1:4,2:3,2:4', '1:1,2:1', '1000']);
-  await removeThrottles(kafka.admin, ['orders'], new Set([4]), []);
+  await removeThrottles(kafka.admin, ['orders'], (_, id) => id === 4, []);
   await expect.poll(limits).toEqual(['', '', undefined]);
 });

@@ -1,4 +1,4 @@
-/** Starts, cancels and lists partition reassignments for the `reassign` and `brokers drain` commands. */
+/** Starts, cancels and lists partition reassignments. */
 import {
   flattenPartitions,
   nestPartitions,

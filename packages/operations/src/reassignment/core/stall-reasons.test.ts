@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PartitionState } from './drain-plan.ts';
+import type { PartitionState } from './reassignment-plan.ts';
 import { stallReasons, type StallContext } from './stall-reasons.ts';
 
 const going: PartitionState = {

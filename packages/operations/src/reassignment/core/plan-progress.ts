@@ -1,12 +1,12 @@
 /**
- * Tracks the progress of a drain across snapshots of the cluster, and explains stalls. The caller supplies the time.
+ * Tracks the progress of a plan across snapshots of the cluster, and explains stalls. The caller supplies the time.
  */
 import type { Millis } from '@tidelog/core';
-import type { DrainPlan, PartitionState } from './drain-plan.ts';
+import type { ReassignmentPlan, PartitionState } from './reassignment-plan.ts';
 import { stallReasons, type StallContext } from './stall-reasons.ts';
 
-export interface DrainStatus {
-  /** The number of partitions that have been moved off the brokers since the first snapshot. */
+export interface PlanStatus {
+  /** The number of partitions that have been reassigned since the first snapshot. */
   readonly moved: number;
   readonly left: number;
   /** The number of remaining partitions whose reassignment is in progress. */
@@ -15,7 +15,7 @@ export interface DrainStatus {
   readonly bytes: number;
   /** The time since the last progress, in milliseconds. */
   readonly stalledMs: Millis;
-  /** The reasons for a stall. Empty while the drain makes progress. */
+  /** The reasons for a stall. Empty while the plan makes progress. */
   readonly reasons: readonly string[];
 }
 
@@ -24,11 +24,11 @@ export interface ReplicationState extends Omit<StallContext, 'stalledSeconds'> {
   readonly missingOn: (partition: PartitionState, brokerId: number) => number;
 }
 
-/** The time without progress after which a drain counts as stalled. */
+/** The time without progress after which a plan counts as stalled. */
 export const stallThresholdMs: Millis = 10_000;
 
-export class DrainProgress {
-  /** The names of all partitions that the drain has had to move. */
+export class PlanProgress {
+  /** The names of all partitions that the plan has had to move. */
   readonly #seen = new Set<string>();
   #movedAt: Millis | undefined;
   #fingerprint = '';
@@ -37,12 +37,13 @@ export class DrainProgress {
     return this.#seen.has(`${topic}-${partition}`);
   }
 
-  observe({ moves, inProgress, unplaceable }: DrainPlan, state: ReplicationState, now: Millis): DrainStatus {
+  observe({ moves, inProgress, unplaceable }: ReassignmentPlan, state: ReplicationState, now: Millis): PlanStatus {
     const all = [...moves, ...inProgress, ...unplaceable];
     for (const { topic, partition } of all) this.#seen.add(`${topic}-${partition}`);
     const left = all.length;
     const bytes =
-      sum(inProgress, (one) => sum(one.adding, (id) => state.missingOn(one, id))) + sum(moves, state.sizeOf);
+      sum(inProgress, (one) => sum(one.adding, (id) => state.missingOn(one, id))) +
+      sum(moves, (one) => one.adding.length * state.sizeOf(one));
     const fingerprint = `${left} ${bytes}`;
     if (fingerprint !== this.#fingerprint || this.#movedAt === undefined) this.#movedAt = now;
     this.#fingerprint = fingerprint;
@@ -63,7 +64,7 @@ export function unplaceableReason({ topic, partition, replicas }: PartitionState
   const count = replicas.length === 1 ? '1 replica' : `${replicas.length} replicas`;
   return (
     `${topic}-${partition} has ${count}, but too few other brokers accept replicas: add a broker, or lower the ` +
-    'replication factor with "tidelog reassign execute"'
+    `replication factor with "tidelog topics alter ${topic} --replication-factor <n>"`
   );
 }
 

@@ -1,5 +1,5 @@
 /** Explains why reassignments are stalled and what the operator can do about it. */
-import type { PartitionState } from './drain-plan.ts';
+import type { PartitionState } from './reassignment-plan.ts';
 
 interface Disk {
   readonly usableBytes: number;
@@ -33,8 +33,8 @@ function reasonOf(partition: PartitionState, { disks, serving, sizeOf, stalledSe
   const missing = adding.find((id) => !serving.has(id));
   if (missing !== undefined) {
     return (
-      `${name} is being moved to broker ${missing}, which is down: start it, or rerun the drain to choose another ` +
-      'broker'
+      `${name} is being moved to broker ${missing}, which is down: start it, or run ` +
+      `"tidelog brokers drain ${missing}" to choose another broker`
     );
   }
   const down = partition.replicas.find((id) => !serving.has(id));

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import type { DrainPlan, PartitionState } from './drain-plan.ts';
-import { DrainProgress } from './drain-progress.ts';
+import type { ReassignmentPlan, PartitionState } from './reassignment-plan.ts';
+import { PlanProgress } from './plan-progress.ts';
 
 const orders = (partition: number): PartitionState => {
   return { topic: 'orders', partition, replicas: [1, 2], leaderId: 1, inSyncReplicas: [1], adding: [2], leaving: [3] };
 };
-const nothing: DrainPlan = { leaderTransfers: [], moves: [], inProgress: [], unplaceable: [] };
+const nothing: ReassignmentPlan = { leaderTransfers: [], moves: [], inProgress: [], unplaceable: [] };
 
-test('DrainProgress counts moved partitions and explains a stall after 10 seconds without progress', () => {
-  const progress = new DrainProgress();
+test('PlanProgress counts moved partitions and explains a stall after 10 seconds without progress', () => {
+  const progress = new PlanProgress();
   let missing = 50;
   const around = { disks: new Map(), serving: new Set([1, 2]), sizeOf: () => 100, missingOn: () => missing };
   const first = { ...nothing, moves: [orders(0)], inProgress: [orders(1)] };

@@ -1,13 +1,10 @@
-/** Reads the cluster state that a drain needs: replica assignments, reassignments in progress and log sizes. */
+/** Reads the cluster state that a plan needs: replica assignments, reassignments in progress and log sizes. */
 import { partitionName, type Kafka } from '@tidelog/client';
 import { readLogDirs } from '../cluster/log-dirs.ts';
-import type { DrainBroker, PartitionState } from './core/drain-plan.ts';
-import type { ReplicationState } from './core/drain-progress.ts';
+import type { ClusterState, PartitionState } from './core/reassignment-plan.ts';
+import type { ReplicationState } from './core/plan-progress.ts';
 
-export interface ClusterSnapshot extends ReplicationState {
-  readonly partitions: readonly PartitionState[];
-  readonly brokers: readonly DrainBroker[];
-}
+export type ClusterSnapshot = ClusterState & ReplicationState;
 
 export async function readClusterSnapshot({ admin, cluster }: Kafka): Promise<ClusterSnapshot> {
   // Read the reassignments before the metadata. If a reassignment completes between the two reads, it then appears to
@@ -16,7 +13,9 @@ export async function readClusterSnapshot({ admin, cluster }: Kafka): Promise<Cl
   await cluster.metadata.refreshAll();
   const { image } = cluster.metadata;
   const directories = await readLogDirs(admin);
-  const partitions = [...image.topics.values()].flatMap((topic) =>
+  // Sort the topics and brokers, so that the same state gives the same plan whichever broker responded.
+  const topics = [...image.topics.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const partitions = topics.flatMap((topic) =>
     topic.partitions.map(({ partition, leaderId, inSyncReplicas, replicas }): PartitionState => {
       const id = { topic: topic.name, partition };
       const move = moves[topic.name]?.[partition];
@@ -34,7 +33,7 @@ export async function readClusterSnapshot({ admin, cluster }: Kafka): Promise<Cl
     partitions,
     brokers: Array.from(image.brokers.values(), ({ nodeId: id, rack }) => {
       return { id, rack, isCordoned: directories.get(id)?.isCordoned === true };
-    }),
+    }).toSorted((a, b) => a.id - b.id),
     serving: new Set(image.brokers.keys()),
     disks: new Map(Array.from(directories, ([id, { disk }]) => [id, disk])),
     sizeOf,
