@@ -74,8 +74,12 @@ export class BrokerFetcher {
       backoffMaxMs: settings.current['replica.fetch.backoff.ms'],
       // Each partition can belong to another topic, which is an element too.
       maxPartitions: () => Math.floor(settings.current['socket.request.max.elements'] / 2),
-      isThrottled: ({ topic, partition }) =>
-        quotas.isThrottled('follower', topic, partition) && quotas.isExceeded('follower'),
+      // After a leader epoch change, even a follower in the ISR does not know yet that it has caught up. Throttling it
+      // would block every write with acks=all.
+      isThrottled: (replica) =>
+        quotas.isThrottled('follower', replica.topic, replica.partition) &&
+        !replica.inSyncReplicas.includes(replica.localId) &&
+        quotas.isExceeded('follower'),
     });
   }
 

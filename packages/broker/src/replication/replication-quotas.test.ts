@@ -64,6 +64,8 @@ test.each(['leader', 'follower'] as const)('an in-sync replica is not throttled 
   );
   configure(2, 'events', `${side}.replication.throttled.replicas`, '*');
   for (let n = 0; n < 3; n++) {
+    // A completed reassignment starts a new leader epoch, in which the follower does not know the high watermark yet.
+    if (n === 2) cluster.controller.elect(topicId, 0, { leader: 1, isr: [1, 2] });
     const response = await produce(cluster.broker(1), { topicId, timeoutMs: 10_000 });
     expect(response.errorCode).toBe(ErrorCode.NONE);
   }
