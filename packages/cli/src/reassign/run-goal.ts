@@ -22,6 +22,9 @@ export interface GoalFlags extends CommonFlags {
   readonly stallTimeout: string;
 }
 
+/** The interval between progress lines if standard error is not a terminal. */
+const logIntervalMs = 10_000;
+
 export function withGoalOptions(command: Command, examples: string): Command {
   const resuming = 'If the command is interrupted, reassignments in progress continue. Run it again to resume.';
   return command
@@ -74,13 +77,19 @@ export async function runGoal(kafka: Kafka, goal: ReassignmentGoal, flags: GoalF
   const stopping = new AbortController();
   using _ = onStopSignal(() => stopping.abort());
   let lastReasons = '';
+  let loggedAt = -Infinity;
   const loop = new ReassignmentLoop(kafka, {
     goal,
     throttle: flags.throttle === undefined ? undefined : Number(flags.throttle),
     stallTimeoutMs: Number(flags.stallTimeout) * 1000,
     signal: stopping.signal,
     onProgress: ({ moved, left, bytes, reasons }) => {
-      status.show(`${moved} of ${counted(moved + left, 'partition')} moved, ${bytesText(bytes)} remaining`);
+      const line = `${moved} of ${counted(moved + left, 'partition')} moved, ${bytesText(bytes)} remaining`;
+      status.show(line);
+      if (!process.stderr.isTTY && performance.now() - loggedAt >= logIntervalMs) {
+        loggedAt = performance.now();
+        console.error(line);
+      }
       // Ignore the elapsed seconds when comparing, so that unchanged reasons are printed only once.
       const text = reasons.join('\n').replaceAll(/\d+ s:/g, '');
       if (text !== lastReasons && reasons.length > 0) status.printAbove(`No progress:\n  ${reasons.join('\n  ')}`);

@@ -81,7 +81,7 @@ export function RebalanceProgress(): JSX.Element | null {
   return (
     <section class="drains">
       <article>
-        <p>
+        <p class="summary">
           <State tone={reasons.length > 0 ? 'warn' : tones[state]}>
             Rebalance {state}: {countText(moved)} of {countOf(moved + left, 'partition')} reassigned.
             {(state === 'stopped' || state === 'failed') && ' Start it again to resume.'}

@@ -51,6 +51,6 @@ function reasonOf(partition: PartitionState, { disks, serving, sizeOf, stalledSe
   const to = adding.length === 0 ? 'the other replicas' : `broker ${adding.join(' and ')}`;
   return (
     `${name}: no data replicated from broker ${leaderId} to ${to} for ${stalledSeconds} s: check the logs of these ` +
-    'brokers'
+    'brokers, or raise the throttle'
   );
 }
