@@ -34,7 +34,8 @@ function Plan(): JSX.Element {
           <p>
             {partitions === 0
               ? 'No further partition needs to move.'
-              : `Reassigns ${countOf(partitions, 'partition')} and copies ${countOf(newReplicas, 'replica')} (${bytesText(bytes)}).`}
+              : `Reassigns ${countOf(partitions, 'partition')} and ` +
+                `copies ${countOf(newReplicas, 'replica')} (${bytesText(bytes)}).`}
             {inProgress > 0 && ` ${countOf(inProgress, 'reassignment')} in progress.`}
           </p>
           <table>

@@ -27,8 +27,8 @@ export function balancedAssignment(
 }
 
 /**
- * Gives the partitions of `topics` the replication factor, by only adding or only removing replicas. The leader is never
- * removed, and out-of-sync replicas are removed first. The other topics count toward the brokers' loads.
+ * Gives the partitions of `topics` the replication factor, by only adding or only removing replicas. The leader is
+ * never removed, and out-of-sync replicas are removed first. The other topics count toward the brokers' loads.
  *
  * @throws {Error} If too few brokers accept replicas, or if fewer replicas are in sync than would remain.
  */

@@ -26,7 +26,8 @@ test('PlanProgress counts moved partitions and explains a stall after 10 seconds
   expect(progress.observe(second, around, 25_000)).toMatchObject({ bytes: 40, stalledMs: 0 });
   expect(progress.observe(second, around, 34_999).reasons).toEqual([]);
   expect(progress.observe(second, around, 35_000).reasons).toEqual([
-    'orders-0: no data replicated from broker 1 to broker 2 for 10 s: check the logs of these brokers, or raise the throttle',
+    'orders-0: no data replicated from broker 1 to broker 2 for 10 s: check the logs of these brokers, ' +
+      'or raise the throttle',
   ]);
   expect(progress.observe({ ...nothing, unplaceable: [orders(0)] }, around, 50_000).reasons).toEqual([]);
   expect(progress.observe({ ...nothing, unplaceable: [orders(0)] }, around, 60_000).reasons[0]).toContain(
