@@ -229,6 +229,19 @@ test('candidates that split the vote do not wait for a former leader that has st
   expect(epochOf(quorum.leader)).toBeGreaterThan(epoch + 1);
 });
 
+test('candidates that split the vote during a disk stall do not wait for a lost leader afterward', async () => {
+  const quorum = await FaultyQuorum.start();
+  const former = quorum.leader;
+  expect(await quorum.commits(100)).toBe(true);
+  quorum.lose = ({ from, to }) => (from === former.id || to === former.id ? 'request' : undefined);
+  quorum.responseDelayMs = 5;
+  for (const { id } of quorum.members) quorum.diskDelayMs.set(id, 8000);
+  await quorum.time.advance(4000);
+  quorum.diskDelayMs.clear();
+  await quorum.time.advance(8000);
+  await quorum.expectStableSuccessorOf(former);
+});
+
 test('every voter syncs and applies the log after an election on slow disks', async () => {
   const quorum = await FaultyQuorum.start();
   const former = quorum.leader;

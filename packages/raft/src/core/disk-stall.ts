@@ -8,6 +8,7 @@
  */
 import { fetchRequest } from './follower.ts';
 import type { Member } from './member.ts';
+import { isUnreachable } from './quorum-wait.ts';
 import type { Follower, Leader } from './states.ts';
 import { becomeResigned } from './transitions.ts';
 
@@ -16,12 +17,16 @@ const repeatWindowMs = 300_000;
 /** The longest extension of an election, in election timeouts. A disk that has hung says nothing about the others. */
 const maxExtensionFactor = 30;
 
-export function onQuorumStatePersisted({ role, config, now }: Member, tookMs: number): void {
+export function onQuorumStatePersisted(member: Member, tookMs: number): void {
+  const { role, config, now } = member;
   const hasVoted = role.role === 'candidate' || (role.role === 'unattached' && role.voted !== undefined);
   if (!hasVoted) return;
   const extensionMs = Math.min(3 * tookMs, maxExtensionFactor * config.electionTimeoutMs);
   role.electionDeadline += extensionMs;
-  if (role.role === 'candidate' && extensionMs > config.requestTimeoutMs) role.votesDueAt = now + extensionMs;
+  if (role.role !== 'candidate' || extensionMs <= config.requestTimeoutMs) return;
+  // The Vote requests have not been sent yet, so a voter that is already unreachable is not persisting a vote.
+  for (const peer of member.peers)
+    if (!isUnreachable(member, peer)) role.votesDueAt.set(peer.nodeId, now + extensionMs);
 }
 
 export function onDiskStalled(member: Member, stalledMs: number): void {

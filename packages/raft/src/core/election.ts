@@ -159,7 +159,7 @@ function isDefeated(member: Member, { votes, votesDueAt }: Candidate): boolean {
   if (votes.rejected.size === 0) return false;
   const pending = member.peers
     .filter(({ nodeId }) => !votes.granted.has(nodeId) && !votes.rejected.has(nodeId))
-    .filter((peer) => member.now < votesDueAt || !isUnreachable(member, peer));
+    .filter((peer) => member.now < (votesDueAt.get(peer.nodeId) ?? 0) || !isUnreachable(member, peer));
   return votes.granted.size + pending.length < votesNeeded(member);
 }
 

@@ -68,8 +68,8 @@ export interface Candidate {
   electionDeadline: number;
   /** True once the candidate no longer expects to win and has shortened `electionDeadline` to an election backoff. */
   isBackingOff: boolean;
-  /** Until this time, a voter whose requests fail may only be busy persisting its vote. */
-  votesDueAt: number;
+  /** By voter ID, the time until which a voter whose requests fail may only be busy persisting its vote. */
+  readonly votesDueAt: Map<number, number>;
 }
 
 interface Votes {

@@ -93,14 +93,14 @@ export function becomeProspective(member: Member): void {
 }
 
 export function becomeCandidate(member: Member): void {
-  const { role, local, now } = member;
+  const { role, local } = member;
   assert(role.role === 'prospective', () => `${member.describe()} cannot become a candidate: it is not prospective`);
   member.hasParticipated = true;
   become(member, {
     role: 'candidate',
     epoch: role.epoch + 1,
     isBackingOff: false,
-    votesDueAt: now,
+    votesDueAt: new Map(),
     votes: { granted: new Map([[local.id, local]]), rejected: new Set() },
     electionDeadline: member.randomDeadline(member.config.electionTimeoutMs),
   });
