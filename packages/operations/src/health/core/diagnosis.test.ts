@@ -256,14 +256,33 @@ test('probes that time out on a stalling event loop are not a network fault', ()
   expect(blamed([...peers, stalling])).toEqual(['node-unresponsive 3']);
 });
 
-test('a partition is below its minimum ISR if any broker with current metadata reports that', () => {
+test.each<ProbeResult>([timeout, { kind: 'connectionRefused' }])(
+  'a stalling event loop is not blamed for the link to a lost node: %o',
+  (probe) => {
+    const stalling = report(2, { progress: { ...progress, eventLoopStalled: true } }, { 3: probe });
+    const brokers = [broker(1), broker(2), broker(3, { probe })];
+    const reports = [report(1, {}, { 3: probe }), stalling];
+    expect(blamed([], { brokers, reports })).toEqual([expect.stringMatching(/ 3$/)]);
+  },
+);
+
+test('a stalling event loop does not hide an address that cannot be resolved', () => {
+  const peers = [1, 2].map((id) => withBrokerProbes(id, { 3: { kind: 'unknownHost' } }));
+  const stalling = report(3, { progress: { ...progress, eventLoopStalled: true } });
+  expect(blamed([...peers, stalling])).toEqual(blamed(peers));
+});
+
+test.each([
+  ['the leader', 'under-min-isr', 2],
+  ['a follower', 'under-replicated', 3],
+])('a partition that is below the minimum ISR of only %s is %s', (_, cause, strictId) => {
   const orders = { name: 'orders', partitions: new Map([[0, { leader: 2, replicas: ids, isr: [1, 2] }]]) };
   const reports = ids.map((id) => {
     return report(id, {
-      metadata: { ...metadata, partitions: summarizePartitions([orders], () => (id === 2 ? 3 : 1)) },
+      metadata: { ...metadata, partitions: summarizePartitions([orders], () => (id === strictId ? 3 : 1)) },
     });
   });
-  expect(problems({ reports })[0]).toMatch(/^under-min-isr/);
+  expect(problems({ reports })).toEqual([expect.stringContaining(`${cause}: 1 of 1`)]);
 });
 
 test('a demoted broker is reported with the reason after the cluster has healed', () => {

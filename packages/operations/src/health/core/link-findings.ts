@@ -14,6 +14,7 @@ export interface FailedLink {
   readonly to: number;
   readonly cause: 'network-partition' | 'replication-stalled';
   readonly detail: string;
+  readonly isTimeout: boolean;
 }
 
 /** Returns the failed probes, followed by the replica fetches that get no response although the probes do. */
@@ -21,14 +22,15 @@ export function failedLinks(reports: readonly NodeReport[]): FailedLink[] {
   const probes = reports.flatMap(({ nodeId: from, brokers, voters }) =>
     [...brokers, ...voters].flatMap(({ id: to, address, probe }): FailedLink[] => {
       if (probe === undefined || probe.kind === 'ok') return [];
-      return [{ from, to, cause: 'network-partition', detail: `${addressText(address)} ${behavior(probe)}` }];
+      const detail = `${addressText(address)} ${behavior(probe)}`;
+      return [{ from, to, cause: 'network-partition', detail, isTimeout: probe.kind === 'timeout' }];
     }),
   );
   const fetches = reports.flatMap(({ nodeId: from, progress, healingTimeoutMs }) =>
     (progress?.responses ?? []).flatMap(({ leaderId: to, delayMs }): FailedLink[] => {
       if (delayMs < healingTimeoutMs || probes.some((one) => one.from === from && one.to === to)) return [];
       const detail = `replica fetches have had no response for ${duration(delayMs)}`;
-      return [{ from, to, cause: 'replication-stalled', detail }];
+      return [{ from, to, cause: 'replication-stalled', detail, isTimeout: true }];
     }),
   );
   return [...probes, ...fetches];

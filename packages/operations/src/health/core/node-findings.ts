@@ -125,7 +125,11 @@ function nodeFinding(
     [...probes, ...asVoter].some(responds) ||
     (!isQuorumLost && asBroker.some(({ isFenced, outlivedSession }) => !isFenced && outlivedSession === true));
   if (!isRunning) return unreachableFinding(node, [...probes, ...asVoter][0]);
-  if (report?.progress?.eventLoopStalled === true && !hasFaultyDisk && peersOf(nodeId, links).length > 0) {
+  // A stalling event loop explains only timeouts between running nodes.
+  const timeouts = links.filter(
+    ({ to, isTimeout }) => isTimeout && examination.reports.some((one) => one.nodeId === to),
+  );
+  if (report?.progress?.eventLoopStalled === true && !hasFaultyDisk && peersOf(nodeId, timeouts).length > 0) {
     const problem = `Broker ${nodeId} responds only at times, because its event loop keeps stalling.`;
     return finding('node-unresponsive', problem, { nodeId, remedy: 'Check its CPU limit, its host and its disks.' });
   }

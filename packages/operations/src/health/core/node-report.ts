@@ -120,6 +120,8 @@ export interface PartitionSummary {
   readonly offline: PartitionSet;
   /** Excludes offline partitions. */
   readonly underMinIsr: PartitionSet;
+  /** The brokers that lead the partitions in `underMinIsr`. */
+  readonly underMinIsrLeaders?: readonly number[];
   /** Excludes the other two sets, and ignores replicas that a reassignment is adding. */
   readonly underReplicated: PartitionSet;
 }

@@ -36,15 +36,16 @@ export function partitionFindings(examination: Examination, ofNodes: readonly Fi
     const throttles = reasons.length > 0 ? '' : throttleText(brokers, examination.reports);
     return [finding(cause, `${subject} ${state}${why}. Affected: ${someOf(examples, count)}.${throttles}`)];
   };
-  // Without eligible leader replicas, each broker can have its own min.insync.replicas.
-  const underMinIsr = examination.reports
+  // Without eligible leader replicas, each broker can have its own min.insync.replicas. The leader's applies.
+  const { underMinIsr, underReplicated } = examination.reports
     .filter(({ metadata }) => metadata.offset === newest?.metadata.offset)
-    .map(({ metadata }) => metadata.partitions.underMinIsr)
-    .reduce((largest, one) => (one.count > largest.count ? one : largest), partitions.underMinIsr);
+    .filter(({ nodeId, metadata }) => metadata.partitions.underMinIsrLeaders?.includes(nodeId) === true)
+    .map(({ metadata }) => metadata.partitions)
+    .reduce((largest, one) => (one.underMinIsr.count > largest.underMinIsr.count ? one : largest), partitions);
   return [
     ...report('offline-partitions', partitions.offline, 'offline'),
     ...report('under-min-isr', underMinIsr, 'below min.insync.replicas (writes with acks=all fail)'),
-    ...report('under-replicated', partitions.underReplicated, 'under-replicated'),
+    ...report('under-replicated', underReplicated, 'under-replicated'),
     ...(newest === undefined ? [] : reassignmentFindings(newest, examination.reports, ofNodes)),
     ...(newest === undefined ? [] : settingFindings(newest, ofNodes)),
     ...(newest?.metadata.emptyBrokers ?? []).map((nodeId) =>

@@ -20,6 +20,7 @@ export function summarizePartitions(
   minIsrOf: (topic: string) => number,
 ): PartitionSummary {
   const [offline, underMinIsr, underReplicated] = [new Collector(), new Collector(), new Collector()];
+  const underMinIsrLeaders = new Set<number>();
   let all = 0;
   for (const { name, partitions } of topics) {
     for (const [index, { leader, replicas, isr, addingReplicas = [] }] of partitions) {
@@ -30,14 +31,17 @@ export function summarizePartitions(
       // The leader caps the minimum at the number of all replicas, including those that are being added.
       const minIsr = Math.min(minIsrOf(name), replicas.length);
       if (leader < 0) offline.add(name, index, expected);
-      else if (isr.length < minIsr) underMinIsr.add(name, index, missing.length > 0 ? missing : addingReplicas);
-      else if (missing.length > 0) underReplicated.add(name, index, missing);
+      else if (isr.length < minIsr) {
+        underMinIsr.add(name, index, missing.length > 0 ? missing : addingReplicas);
+        underMinIsrLeaders.add(leader);
+      } else if (missing.length > 0) underReplicated.add(name, index, missing);
     }
   }
   return {
     all,
     offline: offline.result(),
     underMinIsr: underMinIsr.result(),
+    underMinIsrLeaders: [...underMinIsrLeaders],
     underReplicated: underReplicated.result(),
   };
 }
