@@ -42,8 +42,11 @@ test.each([1, 4, 16])('with %i threads, every operation runs and is measured, ev
   expect([disks[0]?.pendingOperations(), disks[0]?.oldestOperationMs()]).toEqual([0, 0]);
 });
 
-test('a congested disk runs one low-priority read at a time', async () => {
+test('a congested disk runs one low-priority read at a time, but one pause is not congestion', async () => {
   const reads = poolOf(16, ['/a']).flood('/a/old.log', 'low');
+  await sleep(250);
+  for (const finish of reads.splice(0)) finish();
+  expect(reads).toHaveLength(4);
   await sleep(250);
   for (const finish of reads.splice(0)) finish();
   expect(reads).toHaveLength(1);

@@ -15,7 +15,7 @@ import type { DiskPriority, IsolatedDisk, Millis } from './world.ts';
 /** Starts an operation in the thread pool. It must call `finish` exactly once and must not throw. */
 type Start = (finish: () => void) => void;
 
-/** An operation that takes `latencyMs` marks its disk as congested for `holdMs`. */
+/** An operation that takes `latencyMs` is slow. Two within `holdMs` mark their disk as congested for `holdMs`. */
 const congestion = { latencyMs: 200, holdMs: 10_000 } as const;
 
 interface Waiting {
@@ -30,6 +30,7 @@ interface Queue {
   /** The operations that hold a thread, oldest first. */
   readonly running: Set<{ readonly since: Millis }>;
   runningLow: number;
+  slowAt: Millis;
   congestedUntil: Millis;
 }
 
@@ -89,12 +90,19 @@ export class DiskQueues {
         queue.runningLow -= Number(isLow);
         this.#running--;
         const now = realTime.monotonic();
-        if (now - operation.since >= congestion.latencyMs) queue.congestedUntil = now + congestion.holdMs;
+        if (now - operation.since >= congestion.latencyMs) onSlowOperation(queue, operation.since, now);
         queue.onCompleted(now - operation.since);
         this.#startWaiting(queue);
       });
     }
   }
+}
+
+/** Overlapping operations count as one, because a pause of the event loop delays all of them on a healthy disk. */
+function onSlowOperation(queue: Queue, since: Millis, now: Millis): void {
+  if (since < queue.slowAt) return;
+  if (since - queue.slowAt < congestion.holdMs) queue.congestedUntil = now + congestion.holdMs;
+  queue.slowAt = now;
 }
 
 function newQueue(prefix: string, onCompleted: Queue['onCompleted']): Queue {
@@ -104,6 +112,7 @@ function newQueue(prefix: string, onCompleted: Queue['onCompleted']): Queue {
     waiting: { normal: [], low: [] },
     running: new Set(),
     runningLow: 0,
+    slowAt: -Infinity,
     congestedUntil: 0,
   };
 }
