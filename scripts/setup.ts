@@ -14,6 +14,7 @@ Other downloads are kept in ~/.cache/tidelog.`;
 const forLongTestsOnly: readonly ToolName[] = [
   'helm',
   'kafka-connect',
+  'kafka-mirror-maker',
   'kafka-streams',
   'kubernetes-schemas',
   'librdkafka',

@@ -58,6 +58,10 @@ const tools = {
   /** The class path of Apache Kafka and its tools. */
   kafka: { programs: [java], download: fromMaven('kafka', ['kafka_2.13', 'kafka-tools']) },
   'kafka-connect': { programs: [javac], download: fromMaven('kafka-connect', ['connect-runtime']) },
+  'kafka-mirror-maker': {
+    programs: [java],
+    download: fromMaven('kafka-mirror-maker', ['connect-mirror', 'connect-mirror-client', 'connect-runtime'], '4.3.2'),
+  },
   'kafka-streams': { programs: [javac], download: fromMaven('kafka-streams', ['kafka-streams']) },
   /** The PYTHONPATH of `confluent_kafka`, which bundles librdkafka. */
   librdkafka: { programs: [python], download: fromPypi('confluent-kafka', '2.16.1') },
@@ -161,24 +165,24 @@ function fromPypi(name: string, version: string): Download {
 }
 
 /** Downloads the given Apache Kafka artifacts and their dependencies. The tool's path is their class path. */
-function fromMaven(name: string, artifacts: readonly string[]): Download {
+function fromMaven(name: string, artifacts: readonly string[], version = kafkaVersion): Download {
   return {
-    directory: `${name}-${kafkaVersion}`,
+    directory: `${name}-${version}`,
     installer: { probe: ['mvn', '-version'], debian: 'maven', homebrew: 'maven' },
     args(target, work) {
       const pom = join(work, 'pom.xml');
-      writeFileSync(pom, mavenProject(artifacts));
+      writeFileSync(pom, mavenProject(artifacts, version));
       return ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', `-DoutputDirectory=${target}`];
     },
     path: '*',
   };
 }
 
-function mavenProject(artifacts: readonly string[]): string {
+function mavenProject(artifacts: readonly string[], version: string): string {
   const dependencies = artifacts.map(
     (artifact) =>
       `<dependency><groupId>org.apache.kafka</groupId><artifactId>${artifact}</artifactId>` +
-      `<version>${kafkaVersion}</version></dependency>`,
+      `<version>${version}</version></dependency>`,
   );
   return `<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion>
 <groupId>dev.tidelog</groupId><artifactId>kafka-tools</artifactId><version>1</version>
