@@ -1,7 +1,7 @@
 # Adds tiered storage and continuous backup to docker-compose.yml, with SeaweedFS as the S3-compatible object store.
 #
 #   export COMPOSE_FILE=docker-compose.yml:docker-compose.tiered.yml
-#   docker compose up -d --build
+#   docker compose up --build --wait
 #   docker compose exec broker-1 tidelog remote status
 #
 # The store is on the same machine as the brokers, so it does not protect against the loss of that machine.

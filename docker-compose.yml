@@ -1,9 +1,9 @@
 # A three-node cluster on one machine, with Prometheus and Grafana. Each node is both a broker and a controller.
 #
-#   docker compose up -d --build
+#   docker compose up --build --wait
 #   kcat -b localhost:9092 -L
 #
-# Clients on the host connect to localhost:9092, 9094 or 9096. Other containers connect to broker-1:19092 and so on.
+# Clients on the host connect to localhost:9092, 9094 or 9096. Other containers connect to broker-1:9092 and so on.
 # The listeners have no authentication, so all ports are published only on the loopback address.
 # Console: http://localhost:8090. Unless you set ADMIN_TOKEN, broker-1 generates a token at its first start:
 #
@@ -14,16 +14,14 @@
 
 x-broker: &broker
   image: ${TIDELOG_IMAGE:-tidelog:local}
-  build:
-    context: .
-    dockerfile: deploy/Dockerfile
   restart: unless-stopped
   stop_grace_period: 35s
 
 x-settings: &settings
   CLUSTER_ID: ${CLUSTER_ID:-dGlkZWxvZy1jb21wb3NlLQ}
   KAFKA_PROCESS_ROLES: broker,controller
-  KAFKA_LISTENERS: PLAINTEXT://0.0.0.0:19092,EXTERNAL://0.0.0.0:9092,CONTROLLER://0.0.0.0:9093
+  # Tools in a container default to localhost:9092, so that port must advertise addresses that containers can reach.
+  KAFKA_LISTENERS: PLAINTEXT://0.0.0.0:9092,EXTERNAL://0.0.0.0:29092,CONTROLLER://0.0.0.0:9093
   KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT
   KAFKA_INTER_BROKER_LISTENER_NAME: PLAINTEXT
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
@@ -39,9 +37,13 @@ x-settings: &settings
 services:
   broker-1:
     <<: *broker
+    # Only this service builds or pulls the image. Otherwise Compose would build it three times.
+    build:
+      context: .
+      dockerfile: deploy/Dockerfile
     hostname: broker-1
     # Only this broker publishes the console port, because any broker's console shows the whole cluster.
-    ports: ['127.0.0.1:9092:9092', '127.0.0.1:8080:8080', '127.0.0.1:8090:8090']
+    ports: ['127.0.0.1:9092:29092', '127.0.0.1:8080:8080', '127.0.0.1:8090:8090']
     volumes: ['broker-1:/var/lib/kafka/data']
     environment:
       <<: *settings
@@ -50,27 +52,29 @@ services:
       KAFKA_ADMIN_LISTENERS: http://0.0.0.0:8090
       KAFKA_ADMIN_TOKEN: ${ADMIN_TOKEN:-}
       KAFKA_ADMIN_TOKEN_FILE: /var/lib/kafka/data/admin.token
-      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker-1:19092,EXTERNAL://localhost:9092
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker-1:9092,EXTERNAL://localhost:9092
 
   broker-2:
     <<: *broker
+    pull_policy: never
     hostname: broker-2
-    ports: ['127.0.0.1:9094:9092', '127.0.0.1:8081:8080']
+    ports: ['127.0.0.1:9094:29092', '127.0.0.1:8081:8080']
     volumes: ['broker-2:/var/lib/kafka/data']
     environment:
       <<: *settings
       KAFKA_NODE_ID: 2
-      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker-2:19092,EXTERNAL://localhost:9094
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker-2:9092,EXTERNAL://localhost:9094
 
   broker-3:
     <<: *broker
+    pull_policy: never
     hostname: broker-3
-    ports: ['127.0.0.1:9096:9092', '127.0.0.1:8082:8080']
+    ports: ['127.0.0.1:9096:29092', '127.0.0.1:8082:8080']
     volumes: ['broker-3:/var/lib/kafka/data']
     environment:
       <<: *settings
       KAFKA_NODE_ID: 3
-      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker-3:19092,EXTERNAL://localhost:9096
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker-3:9092,EXTERNAL://localhost:9096
 
   prometheus:
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}

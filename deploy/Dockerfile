@@ -54,6 +54,7 @@ ENV NODE_ENV=production
 EXPOSE 9092 9093 8080
 VOLUME /var/lib/kafka/data
 STOPSIGNAL SIGTERM
-HEALTHCHECK --interval=2s --timeout=2s --start-period=20s --retries=5 CMD ["/etc/kafka/docker/health"]
+# The start period allows for log recovery or a restore, because `docker compose up --wait` fails at "unhealthy".
+HEALTHCHECK --interval=2s --timeout=2s --start-period=5m --retries=5 CMD ["/etc/kafka/docker/health"]
 # Each start script execs the next one, so the node runs as PID 1 and receives SIGTERM directly.
 CMD ["/etc/kafka/docker/run"]

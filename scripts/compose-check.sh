@@ -139,7 +139,7 @@ sleep 10
 rss=$(for one in 1 2 3; do grep VmRSS "/proc/$(docker inspect -f '{{.State.Pid}}' "$(container broker-$one)")/status"; done)
 echo "compose idle_mib=$(awk '{ sum += $2 } END { printf "%d", sum / 1024 }' <<<"$rss")"
 
-docker exec "$(container broker-1)" kafka-topics --create --bootstrap-server broker-1:19092 \
+docker exec "$(container broker-1)" kafka-topics --create --bootstrap-server broker-1:9092 \
   --topic checked --partitions 3 --replication-factor 3 >/dev/null
 seq "$records" | awk '{ print $1 " of the records that the compose check sends through three brokers" }' >"$work/sent"
 bootstrap=localhost:9092,localhost:9094,localhost:9096
