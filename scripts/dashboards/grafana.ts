@@ -69,7 +69,7 @@ function queryVariable(name: string, query: string): grafana.QueryVariableBuilde
     .refresh(grafana.VariableRefresh.OnTimeRangeChanged);
 }
 
-/** Divides each row among its stat panels without a remainder, because the SDK starts a new row only after a full one. */
+/** Makes the stat panels fill each row, because the SDK starts a new row only after a full one. */
 function statWidth(index: number, count: number): number {
   const position = index % maxStatsPerRow;
   const inRow = Math.min(maxStatsPerRow, count - (index - position));

@@ -14,7 +14,7 @@ export interface ExpectedAlert {
 /** An hour in a cluster with the nodes `a` and `b`, which are up and healthy unless `series` overrides that. */
 export interface Scenario {
   readonly name: string;
-  /** One sample per minute in promtool's notation: `1x9` is ten samples, `_x9` omits nine, and `stale` ends a series. */
+  /** Samples by minute, as in promtool: `1x9` is ten samples, `_x9` omits nine, and `stale` ends a series. */
   readonly series: Readonly<Record<string, string>>;
   readonly alerts: readonly ExpectedAlert[];
 }

@@ -157,7 +157,7 @@ describe('Prometheus', requireTools('prometheus'), () => {
     expect(unexplained).toEqual([]);
   });
 
-  test("alerts only on the queue's first dead letter, and adds only TidelogBrokerDown when a broker stops", async () => {
+  test("alerts on the queue's dead letter, and adds only TidelogBrokerDown when a broker stops", async () => {
     expect(await watcher.firing()).toEqual(['TidelogDeadLettersWritten']);
     await cluster.node(3).signal('SIGTERM');
     const seen = new Set<string>();
