@@ -74,7 +74,9 @@ export function admitTransaction(request: AdmissionRequest): ProduceAdmission | 
   const verify = async (): Promise<void> => {
     const { producerId, producerEpoch } = producer;
     const code = await verifier.admit({ transactionalId, producerId, producerEpoch, topics, verifyOnly });
-    error = admissionError(code, { knowsAbortable: apiVersion >= abortableSince });
+    // As in Kafka, a client that lets the leader add partitions also retries CONCURRENT_TRANSACTIONS from Produce.
+    if (code === ErrorCode.CONCURRENT_TRANSACTIONS && !verifyOnly) error = code;
+    else error = admissionError(code, { knowsAbortable: apiVersion >= abortableSince });
   };
   return {
     done: topics.length === 0 ? undefined : verify(),

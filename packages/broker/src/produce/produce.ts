@@ -315,6 +315,7 @@ function recordDecompressed(
 
 function verificationErrorMessage(error: ErrorCode): string | undefined {
   if (error === ErrorCode.NOT_LEADER_OR_FOLLOWER) return undefined;
+  if (error === ErrorCode.CONCURRENT_TRANSACTIONS) return "the producer's previous transaction is still completing";
   return error === ErrorCode.NOT_ENOUGH_REPLICAS
     ? 'cannot verify that the partition is in the transaction: the coordinator is unavailable, loading or busy'
     : 'the transaction coordinator did not confirm that the partition is in the transaction';

@@ -5,12 +5,14 @@ import {
   ErrorCode,
   InitProducerId,
   OffsetFetch,
+  Produce,
   TxnOffsetCommit,
   WriteTxnMarkers,
   type ResponseOf,
 } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { pause } from '../../testing/client.ts';
+import { batchOf } from '../../testing/records.ts';
 import { StandaloneBroker } from '../../testing/standalone-broker.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
@@ -88,4 +90,32 @@ test('a transaction that starts with the KIP-890 protocol can be ended with the 
   expect(await end()).toBe(ErrorCode.NONE);
   // A repeated EndTxn returns CONCURRENT_TRANSACTIONS until the markers are written.
   await expect.poll(end, { timeout: 10_000 }).toBe(ErrorCode.NONE);
+});
+
+test.for([
+  { apiVersion: 11, error: 'NOT_ENOUGH_REPLICAS' },
+  { apiVersion: 12, error: 'CONCURRENT_TRANSACTIONS' },
+] as const)('Produce v$apiVersion returns $error while a marker is unwritten', async ({ apiVersion, error }) => {
+  standalone = await StandaloneBroker.start();
+  standalone.commit(
+    ...topic('t', topicId),
+    // Broker 2 does not exist, so this partition never receives its marker.
+    newPartition({ topicId, partitionId: 1, replicas: [2] }),
+    ...topic('__transaction_state', 'SSSSSSSSSSSSSSSSSSSSSA'),
+  );
+  const { producerId, producerEpoch } = await begin('id');
+  const producer = { transactionalId: 'id', producerId, producerEpoch };
+  const transactions = [{ ...producer, verifyOnly: false, topics: [{ name: 't', partitions: [1] }] }];
+  await standalone.request(AddPartitionsToTxn, { transactions });
+  const next = await standalone.request(EndTxn, { ...producer, committed: true });
+  const records = batchOf(['a'], {
+    producerId,
+    producerEpoch: next.producerEpoch,
+    baseSequence: 0,
+    isTransactional: true,
+  });
+  const topicData = [{ name: 't', partitionData: [{ index: 0, records }] }];
+  const request = { transactionalId: 'id', acks: -1, timeoutMs: 5000, topicData };
+  const { responses } = await standalone.request(Produce, request, { apiVersion });
+  expect(responses[0]?.partitionResponses[0]?.errorCode).toBe(ErrorCode[error]);
 });
