@@ -18,7 +18,8 @@ RUN set -e; \
     npx --yes "$pnpm" install --frozen-lockfile --reporter=append-only; \
     node_modules/node/bin/node --conditions=source scripts/build.ts --bundle; \
     npx --yes "$pnpm" --filter tidelog deploy --legacy --prod /app; \
-    chmod -R u=rwX,go=rX /app
+    chmod -R u=rwX,go=rX /app; \
+    rm -rf node_modules ~/.cache ~/.local ~/.npm
 
 FROM node:26-bookworm-slim
 # Root owns the application, so that a compromised node cannot modify it.
