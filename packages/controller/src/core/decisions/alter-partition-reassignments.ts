@@ -10,7 +10,7 @@ import { ErrorCode, type AlterPartitionReassignments, type RequestOf, type Respo
 import type { Decision, DecisionContext } from '../decision.ts';
 import { without } from '../lists.ts';
 import { checkAssignment } from '../manual-assignment.ts';
-import type { PartitionTarget } from '../partition-change.ts';
+import { noLeader, type PartitionTarget } from '../partition-change.ts';
 import { planChange } from '../partition-changes.ts';
 import { rejection, type Rejection } from '../rejection.ts';
 import { checkReplicationPolicy } from '../topic-policy.ts';
@@ -129,7 +129,11 @@ function startTarget(
   // A partition that is already below the minimum can still be moved.
   const violation = checkReplicationPolicy(context, topic.name, replicas.length);
   if (violation !== undefined && replicas.length < original.length) return violation;
-  const removingReplicas = without(partition.replicas, replicas);
+  // Drop a superseded target at once unless it may be needed as a leader. As a removing replica, it would count toward
+  // the replication factor, and a cancellation would keep it.
+  const { leader, addingReplicas, isr, elr } = partition;
+  const dispensable = leader === noLeader ? [] : without(addingReplicas, [...isr, ...elr]);
+  const removingReplicas = without(partition.replicas, [...replicas, ...dispensable]);
   return {
     replicas: [...replicas, ...removingReplicas],
     addingReplicas: without(replicas, original),

@@ -44,6 +44,15 @@ describe('AlterPartitionReassignments', () => {
     expect(harness.partition('t')).toMatchObject(move);
   });
 
+  it('keeps the replication factor if a reassignment is redirected twice and then canceled', () => {
+    const harness = cluster();
+    harness.createTopic('u', { assignments: [[1]] });
+    for (const id of [2, 3, 4]) expect(reassign(harness, [id], { topic: 'u', resize: false })).toBe(ErrorCode.NONE);
+    expect(harness.partition('u')).toMatchObject({ replicas: [4, 1], addingReplicas: [4], removingReplicas: [1] });
+    reassign(harness, null, { topic: 'u' });
+    expect(harness.partition('u').replicas).toEqual([1]);
+  });
+
   it('cancels a reassignment and restores the original replicas', () => {
     const harness = cluster();
     reassign(harness, [1, 2, 4]);
@@ -67,6 +76,8 @@ describe('AlterPartitionReassignments', () => {
     harness.expireSessions(2);
     expect(harness.partition('u')).toMatchObject({ leader: -1, isr: [], elr: [2] });
     expect(reassign(harness, null, { topic: 'u' })).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+    reassign(harness, [4], { topic: 'u' });
+    expect(harness.partition('u')).toMatchObject({ replicas: [4, 2, 3, 1], elr: [2] });
     harness.heartbeat(2);
     expect(harness.partition('u').leader).toBe(2);
   });
