@@ -69,7 +69,7 @@ function tallyOf(replicas: Iterable<Replica>): Tally {
     }
     tally.leaders++;
     const inSync = leader.inSync.committed.length;
-    if (inSync <= leader.followers.size) tally.underReplicated++;
+    if (leader.isUnderReplicated) tally.underReplicated++;
     if (!leader.hasEnoughReplicas) tally.underMinIsr++;
     if (inSync === leader.effectiveMinInsyncReplicas) tally.atMinIsr++;
   }

@@ -332,9 +332,9 @@ export class Replicas {
     this.#logs.onAssigned(assignedPartition);
     if (this.tiering === undefined) replica.log?.tier.setRemote(image.remote);
     const leader = this.tiering?.onAssigned(replica, image) === false ? -1 : image.leader;
-    const { leaderEpoch, partitionEpoch, replicas, isr } = image;
+    const { leaderEpoch, partitionEpoch, replicas, addingReplicas, isr } = image;
     const recovering = image.leaderRecoveryState !== 0;
-    replica.assign({ leader, leaderEpoch, partitionEpoch, replicas, isr, recovering }, settings);
+    replica.assign({ leader, leaderEpoch, partitionEpoch, replicas, addingReplicas, isr, recovering }, settings);
   }
 
   #open(assignedPartition: AssignedPartition): Replica {

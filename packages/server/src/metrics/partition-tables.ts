@@ -60,7 +60,7 @@ export const leaderTables: readonly MetricTable<Replica>[] = [
       ],
       kafka_cluster_partition_underreplicated: [
         '1 if the partition is under-replicated, otherwise 0.',
-        ({ core }) => Number((core.leader?.inSync.committed.length ?? 0) <= (core.leader?.followers.size ?? 0)),
+        ({ core }) => Number(core.leader?.isUnderReplicated !== false),
       ],
       kafka_cluster_partition_atminisr: [
         '1 if the ISR size equals min.insync.replicas, otherwise 0.',

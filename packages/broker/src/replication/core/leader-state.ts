@@ -49,6 +49,11 @@ export interface LeaderContext {
   readonly previous: LeaderState | undefined;
 }
 
+/** A replica that a reassignment is adding counts only once the reassignment has completed. */
+function replicationFactorOf({ replicas, addingReplicas = [] }: PartitionAssignment): number {
+  return replicas.length - addingReplicas.length;
+}
+
 export class LeaderState {
   readonly leaderEpoch: number;
   /**
@@ -85,7 +90,7 @@ export class LeaderState {
     this.leaderEpoch = assignment.leaderEpoch;
     this.partitionEpoch = assignment.partitionEpoch;
     this.#recovering = assignment.recovering;
-    this.#replicationFactor = assignment.replicas.length;
+    this.#replicationFactor = replicationFactorOf(assignment);
     this.inSync = new InSyncSet(assignment.isr);
     this.epochStartOffset = log.nextOffset ?? log.logEndOffset;
     this.highWatermark = log.highWatermark;
@@ -110,7 +115,7 @@ export class LeaderState {
     if (assignment.partitionEpoch <= this.partitionEpoch) return this.#advance(now, out);
     this.partitionEpoch = assignment.partitionEpoch;
     this.#recovering = assignment.recovering;
-    this.#replicationFactor = assignment.replicas.length;
+    this.#replicationFactor = replicationFactorOf(assignment);
     this.inSync.commit(assignment.isr);
     this.#trackFollowers(assignment, now);
     this.#advance(now, out);
@@ -124,9 +129,14 @@ export class LeaderState {
     this.#advance(now, out);
   }
 
-  /** min.insync.replicas, capped at the replication factor. */
+  /** min.insync.replicas, capped at the number of replicas, including those that are being added. */
   get effectiveMinInsyncReplicas(): number {
-    return Math.min(this.#minInsyncReplicas, this.#replicationFactor);
+    return Math.min(this.#minInsyncReplicas, this.followers.size + 1);
+  }
+
+  /** True if the committed ISR is smaller than the replication factor (KIP-352). */
+  get isUnderReplicated(): boolean {
+    return this.inSync.committed.length < this.#replicationFactor;
   }
 
   /** True if the committed ISR is large enough to accept acks=all writes. */

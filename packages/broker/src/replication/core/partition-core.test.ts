@@ -244,3 +244,12 @@ test('a leader that may have been replaced rejects reads and writes', () => {
   harness.assign({ leader: 2, leaderEpoch: 6 });
   expect(harness.core.mayServe({ leaderOnly: false })).toBe(true);
 });
+
+test('replicas that are being added count toward the replication factor only after the reassignment', () => {
+  const harness = new PartitionHarness({ replicas: [1], isr: [1], minInsyncReplicas: 2 });
+  const health = () => [harness.core.leader?.hasEnoughReplicas, harness.core.leader?.isUnderReplicated];
+  harness.assign({ replicas: [1, 2, 3], addingReplicas: [2, 3], partitionEpoch: 4 });
+  expect(health()).toEqual([false, false]);
+  harness.assign({ replicas: [1, 2, 3], addingReplicas: [], partitionEpoch: 6 });
+  expect(health()).toEqual([false, true]);
+});

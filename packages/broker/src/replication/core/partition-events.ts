@@ -12,6 +12,8 @@ export interface PartitionAssignment {
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
   readonly replicas: readonly number[];
+  /** The members of `replicas` that a reassignment is adding. Defaults to none. */
+  readonly addingReplicas?: readonly number[];
   readonly isr: readonly number[];
   /** True after an unclean election, until the leader reports the partition as recovered (KIP-704). */
   readonly recovering: boolean;
