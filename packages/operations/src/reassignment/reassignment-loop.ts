@@ -5,11 +5,19 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { partitionName, partitionsByTopic, settle, type Kafka } from '@tidelog/client';
+import { must } from '@tidelog/core';
 import { readClusterSnapshot, type ClusterSnapshot } from './cluster-snapshot.ts';
+import { Cancellations } from './core/cancellations.ts';
 import { PlanProgress, stallThresholdMs, type PlanStatus } from './core/plan-progress.ts';
 import type { Assignment, ReassignmentGoal, ReassignmentPlan } from './core/reassignment-plan.ts';
 import { alterReplicas } from './reassignments.ts';
-import { removeThrottles, setThrottleRate, throttleReassignments } from './throttle.ts';
+import {
+  checkBrokerRates,
+  removeThrottledReplicas,
+  removeThrottles,
+  setThrottleRate,
+  throttleReassignments,
+} from './throttle.ts';
 
 export interface LoopOptions {
   readonly goal: ReassignmentGoal;
@@ -25,13 +33,15 @@ export interface ReassignmentOutcome {
   /** The number of partitions that have been reassigned. */
   readonly moved: number;
   readonly left: number;
-  /** The reasons why the run stalled. Empty if it completed or was interrupted. */
+  /** The reasons why the run was aborted. Empty if it completed or was interrupted. */
   readonly reasons: readonly string[];
 }
 
 /** Limits concurrent reassignments. More would only compete for the same disks and network links. */
 const maxConcurrentReassignments = 50;
 const pauseMs = 1000;
+/** A reassignment must appear canceled for this many rounds in a row, because stale metadata has the same effect. */
+const cancellationRounds = 5;
 /** Other errors can result from stale metadata, so the next round retries them. */
 const permanentErrors: ReadonlySet<string> = new Set(['POLICY_VIOLATION', 'CLUSTER_AUTHORIZATION_FAILED']);
 
@@ -40,6 +50,9 @@ export class ReassignmentLoop {
   readonly #options: LoopOptions;
   readonly #progress = new PlanProgress();
   readonly #transferred = new Set<string>();
+  readonly #cancellations = new Cancellations();
+  /** The partitions that were throttled in the previous round. */
+  #throttled: readonly Assignment[] = [];
   #rejections: readonly string[] = [];
   #hasBegun = false;
 
@@ -50,7 +63,7 @@ export class ReassignmentLoop {
 
   async run(): Promise<ReassignmentOutcome> {
     const { goal, signal, stallTimeoutMs, onProgress } = this.#options;
-    for (;;) {
+    for (let canceledRounds = 0; ;) {
       const startedAt = performance.now();
       const snapshot = await readClusterSnapshot(this.#kafka);
       const plan = goal.plan(snapshot, { isFirstRound: !this.#hasBegun });
@@ -61,8 +74,16 @@ export class ReassignmentLoop {
         return { moved, left, reasons: [] };
       }
       if (signal.aborted) return { moved, left, reasons: [] };
-      if (await this.#transferLeadership(plan)) continue;
-      await this.#begin(plan, snapshot);
+      const canceled = this.#cancellations.find(plan, snapshot);
+      canceledRounds = canceled === undefined ? 0 : canceledRounds + 1;
+      if (canceledRounds === cancellationRounds) {
+        await this.#removeThrottles(snapshot);
+        return { moved, left, reasons: [`the reassignment of ${canceled} was canceled`] };
+      }
+      if (canceled === undefined) {
+        if (await this.#transferLeadership(plan)) continue;
+        await this.#begin(plan, snapshot);
+      }
       const reasons = status.stalledMs < stallThresholdMs ? [] : [...this.#rejections.slice(0, 3), ...status.reasons];
       onProgress({ ...status, reasons });
       if (reasons.length > 0 && status.stalledMs > stallTimeoutMs) return { moved, left, reasons };
@@ -86,26 +107,48 @@ export class ReassignmentLoop {
     return true;
   }
 
-  async #begin({ moves, inProgress }: ReassignmentPlan, snapshot: ClusterSnapshot): Promise<void> {
-    const { throttle } = this.#options;
+  async #begin(plan: ReassignmentPlan, snapshot: ClusterSnapshot): Promise<void> {
+    const { moves, inProgress } = plan;
     const next = moves.slice(0, Math.max(0, maxConcurrentReassignments - inProgress.length));
-    // A resumed run also throttles the reassignments that an earlier run started.
-    const throttled = this.#hasBegun ? next : [...inProgress, ...next];
-    this.#hasBegun = true;
-    if (throttle !== undefined && throttled.length > 0) {
+    const before = new Map(snapshot.partitions.map((partition) => [partitionName(partition), partition]));
+    const { throttle } = this.#options;
+    if (throttle !== undefined) {
+      const { admin } = this.#kafka;
+      if (!this.#hasBegun) await checkBrokerRates(admin, snapshot.serving, throttle);
+      await this.#unthrottleCompleted([...inProgress, ...next], snapshot);
+      // A resumed run also throttles the reassignments that an earlier run started.
+      const throttled = this.#hasBegun ? next : [...inProgress, ...next];
       // Set the rate before every batch, because another run may have finished and removed it in the meantime.
-      await setThrottleRate(this.#kafka.admin, throttle);
-      const before = new Map(snapshot.partitions.map((partition) => [partitionName(partition), partition]));
-      await throttleReassignments(this.#kafka.admin, throttled, before);
+      if (throttled.length > 0) await setThrottleRate(admin, throttle);
+      await throttleReassignments(admin, throttled, before);
     }
-    if (next.length > 0) await this.#alter(next);
+    this.#hasBegun = true;
+    const started = next.length > 0 ? await this.#alter(next) : [];
+    for (const one of [...inProgress, ...started]) this.#cancellations.onStarted(must(before.get(partitionName(one))));
   }
 
-  async #alter(assignments: readonly Assignment[]): Promise<void> {
+  /**
+   * The traffic of a listed replica counts toward the throttle even while the replica is in sync. Completed partitions
+   * would use up the rate and starve the remaining ones. The first round also covers an interrupted run.
+   */
+  async #unthrottleCompleted(active: readonly Assignment[], snapshot: ClusterSnapshot): Promise<void> {
+    const names = new Set(active.map((one) => partitionName(one)));
+    const candidates = this.#hasBegun ? this.#throttled : snapshot.partitions;
+    const topics = topicsOf(candidates.filter((one) => !names.has(partitionName(one))));
+    this.#throttled = active;
+    // The end of the run removes the rate together with the last entries.
+    if (topics.length === 0 || active.length === 0) return;
+    const moving = [...active, ...copyingOf(snapshot)];
+    await removeThrottledReplicas(this.#kafka.admin, topics, this.#options.goal.ownsThrottle, moving);
+  }
+
+  /** Returns the assignments that the controller has accepted. */
+  async #alter(assignments: readonly Assignment[]): Promise<Assignment[]> {
     const rejected = await alterReplicas(this.#kafka.admin, assignments, this.#options.goal);
     const permanent = Object.values(rejected).find(({ code }) => permanentErrors.has(code));
     if (permanent !== undefined) throw permanent;
     this.#rejections = Object.values(rejected).map(({ message }) => message);
+    return assignments.filter((one) => !(partitionName(one) in rejected));
   }
 
   async #elect(assignments: readonly Assignment[]): Promise<void> {
@@ -113,13 +156,20 @@ export class ReassignmentLoop {
   }
 
   /** Elects the preferred leaders of the moved partitions and removes the throttles. */
-  async #finish({ partitions }: ClusterSnapshot): Promise<void> {
-    const { electsAllLeaders, ownsThrottle } = this.#options.goal;
-    const waiting = partitions.filter(
+  async #finish(snapshot: ClusterSnapshot): Promise<void> {
+    const { electsAllLeaders } = this.#options.goal;
+    const waiting = snapshot.partitions.filter(
       (one) => (electsAllLeaders || this.#progress.hasSeen(one)) && one.leaderId !== one.replicas[0],
     );
     if (waiting.length > 0) await this.#elect(waiting);
-    const moving = partitions.filter(({ adding }) => adding.length > 0);
-    await removeThrottles(this.#kafka.admin, [...new Set(partitions.map(({ topic }) => topic))], ownsThrottle, moving);
+    await this.#removeThrottles(snapshot);
+  }
+
+  async #removeThrottles(snapshot: ClusterSnapshot): Promise<void> {
+    const { ownsThrottle } = this.#options.goal;
+    await removeThrottles(this.#kafka.admin, topicsOf(snapshot.partitions), ownsThrottle, copyingOf(snapshot));
   }
 }
+
+const topicsOf = (partitions: readonly Assignment[]): string[] => [...new Set(partitions.map(({ topic }) => topic))];
+const copyingOf = ({ partitions }: ClusterSnapshot) => partitions.filter(({ adding }) => adding.length > 0);

@@ -24,3 +24,19 @@ test("removeThrottles keeps another drain's throttles and removes the rate when 
   await removeThrottles(kafka.admin, ['orders'], (_, id) => id === 4, []);
   await expect.poll(limits).toEqual(['', '', undefined]);
 });
+
+test('a topic that was deleted since the last snapshot does not fail the run', async () => {
+  await using servers = await createCluster();
+  await using kafka = new Kafka(servers.bootstrap);
+  const state = {
+    topic: 'gone',
+    partition: 0,
+    leaderId: 1,
+    replicas: [1],
+    inSyncReplicas: [1],
+    adding: [],
+    leaving: [],
+  };
+  const throttling = throttleReassignments(kafka.admin, [{ ...state, replicas: [2] }], new Map([['gone-0', state]]));
+  await expect(throttling).resolves.toBeUndefined();
+});

@@ -11,14 +11,28 @@ import type { Assignment, PartitionState, ReassignmentGoal } from './core/reassi
 
 const leaderReplicasKey = 'leader.replication.throttled.replicas';
 const followerReplicasKey = 'follower.replication.throttled.replicas';
+const rateKeys = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'];
 
 const rateUpdate = (bytesPerSecond: number | null): ConfigUpdate => ({
   resource: { broker: null },
-  configs: {
-    'leader.replication.throttled.rate': bytesPerSecond,
-    'follower.replication.throttled.rate': bytesPerSecond,
-  },
+  configs: Object.fromEntries(rateKeys.map((key) => [key, bytesPerSecond])),
 });
+
+/** @throws {Error} If a broker has a higher rate of its own, such as one that kafka-reassign-partitions left behind. */
+export async function checkBrokerRates(admin: Admin, brokers: Iterable<number>, bytesPerSecond: number): Promise<void> {
+  for (const broker of brokers) {
+    const { results } = await settle(admin.describeConfigs([{ broker }], { keys: rateKeys }));
+    const higher = rateKeys.filter((key) => {
+      const entry = results[0]?.entries[key];
+      return entry?.source === 'DYNAMIC_BROKER_CONFIG' && Number(entry.value) > bytesPerSecond;
+    });
+    if (higher.length === 0) continue;
+    throw new Error(
+      `broker ${broker} has its own replication throttle, which overrides and exceeds ${bytesPerSecond} bytes per ` +
+        `second: run "tidelog configs alter --broker ${broker} --delete-config ${higher.join(',')}" first`,
+    );
+  }
+}
 
 export async function setThrottleRate(admin: Admin, bytesPerSecond: number): Promise<void> {
   await admin.incrementalAlterConfigs([rateUpdate(bytesPerSecond)]);
@@ -46,7 +60,15 @@ export async function throttleReassignments(
     const configs = { [leaderReplicasKey]: { append: sources }, [followerReplicasKey]: { append: added } };
     return { resource: { topic }, configs };
   });
-  await admin.incrementalAlterConfigs(updates);
+  await alterExisting(admin, updates);
+}
+
+/** Applies the updates, except to topics that have been deleted in the meantime. */
+async function alterExisting(admin: Admin, updates: readonly ConfigUpdate[]): Promise<void> {
+  if (updates.length === 0) return;
+  const { failures } = await settle(admin.incrementalAlterConfigs(updates));
+  const failure = Object.values(failures).find(({ code }) => code !== 'UNKNOWN_TOPIC_OR_PARTITION');
+  if (failure !== undefined) throw failure;
 }
 
 /**
@@ -59,6 +81,26 @@ export async function removeThrottles(
   owns: ReassignmentGoal['ownsThrottle'],
   moving: readonly TopicPartition[],
 ): Promise<void> {
+  const { updates, isRateInUse } = await planRemoval(admin, topics, owns, moving);
+  if (updates.length > 0) await alterExisting(admin, isRateInUse ? updates : [...updates, rateUpdate(null)]);
+}
+
+/** Like {@link removeThrottles}, but keeps the rate, so `topics` does not have to list all topics. */
+export async function removeThrottledReplicas(
+  admin: Admin,
+  topics: readonly string[],
+  owns: ReassignmentGoal['ownsThrottle'],
+  moving: readonly TopicPartition[],
+): Promise<void> {
+  await alterExisting(admin, (await planRemoval(admin, topics, owns, moving)).updates);
+}
+
+async function planRemoval(
+  admin: Admin,
+  topics: readonly string[],
+  owns: ReassignmentGoal['ownsThrottle'],
+  moving: readonly TopicPartition[],
+): Promise<{ updates: ConfigUpdate[]; isRateInUse: boolean }> {
   const resources = topics.map((topic) => ({ topic }));
   const keys = [leaderReplicasKey, followerReplicasKey];
   // Ignore failures for individual topics, because a topic may have been deleted in the meantime.
@@ -74,12 +116,14 @@ export async function removeThrottles(
     const isDone = (replica: string): boolean => done.has(partitionOf(replica));
     isRateInUse ||= !all.every(isDone);
     if (done.size === 0) continue;
+    // A broker with stale metadata omits the latest entries, so deleting a list could unthrottle a moving partition.
+    const isIdle = !moving.some((one) => one.topic === topic);
     const configs = lists.map(({ key, replicas }) => {
-      return [key, replicas.every(isDone) ? null : { subtract: replicas.filter(isDone) }] as const;
+      return [key, isIdle && replicas.every(isDone) ? null : { subtract: replicas.filter(isDone) }] as const;
     });
     updates.push({ resource, configs: Object.fromEntries(configs) });
   }
-  if (updates.length > 0) await admin.incrementalAlterConfigs(isRateInUse ? updates : [...updates, rateUpdate(null)]);
+  return { updates, isRateInUse };
 }
 
 /** Each entry of a throttled replicas list has the form `partition:broker`. */

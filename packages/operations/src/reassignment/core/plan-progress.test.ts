@@ -35,3 +35,23 @@ test('PlanProgress counts moved partitions and explains a stall after 10 seconds
   );
   expect(progress.observe(nothing, around, 61_000)).toMatchObject({ moved: 2, left: 0, reasons: [] });
 });
+
+test.each<[string, Partial<PartitionState>, (id: number, second: number) => number]>([
+  ['the leader', {}, () => 0],
+  [
+    'a new replica that is already in sync',
+    { adding: [2, 4], inSyncReplicas: [1, 4] },
+    (id, at) => (id === 4 ? at : 0),
+  ],
+  ['a stuck replica whose broker responds only sometimes', {}, (_, at) => (at % 2 === 0 ? 50 : 0)],
+])('a changing log size of %s is not progress', (_, state, sizeOn) => {
+  const progress = new PlanProgress();
+  const plan = { ...nothing, moves: [orders(1)], inProgress: [{ ...orders(0), ...state }] };
+  const statuses = Array.from({ length: 11 }, (_, second) => {
+    const size = 100 + second;
+    const missingOn = (_: PartitionState, id: number): number => size - sizeOn(id, second);
+    const cluster = { disks: new Map(), serving: new Set([1, 4]), sizeOf: () => size, missingOn };
+    return progress.observe(plan, cluster, second * 1000);
+  });
+  expect(statuses.at(-1)?.reasons).toEqual([expect.stringContaining('broker 2, which is down')]);
+});

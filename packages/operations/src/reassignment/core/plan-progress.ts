@@ -31,7 +31,9 @@ export class PlanProgress {
   /** The names of all partitions that the plan has had to move. */
   readonly #seen = new Set<string>();
   #movedAt: Millis | undefined;
-  #fingerprint = '';
+  #counts = '';
+  /** The last known log size of each new replica. */
+  readonly #copied = new Map<string, number>();
 
   hasSeen({ topic, partition }: PartitionState): boolean {
     return this.#seen.has(`${topic}-${partition}`);
@@ -44,9 +46,10 @@ export class PlanProgress {
     const bytes =
       sum(inProgress, (one) => sum(one.adding, (id) => state.missingOn(one, id))) +
       sum(moves, (one) => one.adding.length * state.sizeOf(one));
-    const fingerprint = `${left} ${bytes}`;
-    if (fingerprint !== this.#fingerprint || this.#movedAt === undefined) this.#movedAt = now;
-    this.#fingerprint = fingerprint;
+    const hasCopied = this.#observeCopies(inProgress, state);
+    const counts = `${left} ${inProgress.length}`;
+    if (hasCopied || counts !== this.#counts || this.#movedAt === undefined) this.#movedAt = now;
+    this.#counts = counts;
     const stalledMs = now - this.#movedAt;
     const stalledSeconds = Math.round(stalledMs / 1000);
     const reasons =
@@ -57,6 +60,25 @@ export class PlanProgress {
             ...stallReasons(inProgress, { ...state, stalledSeconds }),
           ];
     return { moved: this.#seen.size - left, left, inProgress: inProgress.length, bytes, stalledMs, reasons };
+  }
+
+  /**
+   * Returns true if a lagging new replica has received data. The remaining bytes do not show that, because producers
+   * change them too.
+   */
+  #observeCopies(inProgress: readonly PartitionState[], { sizeOf, missingOn }: ReplicationState): boolean {
+    let hasCopied = false;
+    for (const one of inProgress) {
+      for (const id of one.adding) {
+        const key = `${one.topic}-${one.partition}:${id}`;
+        const size = sizeOf(one) - missingOn(one, id);
+        // The size is also 0 if the broker did not respond.
+        if (size === 0 || one.inSyncReplicas.includes(id)) continue;
+        hasCopied ||= size !== this.#copied.get(key);
+        this.#copied.set(key, size);
+      }
+    }
+    return hasCopied;
   }
 }
 
