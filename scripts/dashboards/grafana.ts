@@ -87,11 +87,16 @@ function statPanel(stat: StatPanel): StatBuilder {
     .thresholds(new grafana.ThresholdsConfigBuilder().mode(grafana.ThresholdsMode.Absolute).steps(stepsOf(stat)));
 }
 
-/** Drops a healthy value while a node is down, because that node could have the problem. */
+/** A broker that service discovery has dropped has no `up` series, but it is still registered. */
+const isBrokerUnscraped =
+  'max(kafka_controller_kafkacontroller_activebrokercount + kafka_controller_kafkacontroller_fencedbrokercount) > ' +
+  'count(kafka_server_replicamanager_leadercount)';
+
+/** Drops a healthy value while a node is down or not scraped, because that node could have the problem. */
 function withoutUnprovenHealth(query: string, { redFrom, mustBe, isClusterWide }: StatPanel): string {
   if (isClusterWide || (redFrom ?? mustBe) === undefined) return query;
   const isUnhealthy = mustBe === undefined ? `>= ${redFrom}` : `!= ${mustBe}`;
-  return `(${query}) ${isUnhealthy} or ((${query}) unless on () up == 0)`;
+  return `(${query}) ${isUnhealthy} or ((${query}) unless on () up == 0 unless on () ${isBrokerUnscraped})`;
 }
 
 function stepsOf({ redFrom, mustBe }: StatPanel): grafana.Threshold[] {
