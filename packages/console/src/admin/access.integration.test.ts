@@ -201,6 +201,7 @@ type Grants = readonly (readonly ['ALLOW' | 'DENY', 'LITERAL' | 'PREFIXED', Need
 async function start(
   principal: string,
   initial: Grants,
+  client = kafka,
 ): Promise<{ app: FastifyInstance; served: string[]; grant: (grants: Grants) => void }> {
   const options = { world: { clock }, logger: silentLogger, superUsers: [], allowEveryoneIfNoAclFound: false };
   const authorizer = new StandardAuthorizer(options);
@@ -239,7 +240,7 @@ async function start(
   app.addHook('onClose', async () => health.close());
   await app.register((api, _, done) => {
     addRoutes(api, {
-      kafka,
+      kafka: client,
       authorizer,
       callerOf: () => ({ principal, recheck: () => Promise.resolve(true) }),
       state: brokerState(history),
@@ -274,6 +275,23 @@ test.each(cases)('%s: %s', async (_, principal, { url, body, needs, isList, stat
   // Skip the literal ACL for the cases that expect 404. They use another resource name, which only the prefixed ACL
   // matches.
   if (status !== 404) expect(await send(['ALLOW', 'LITERAL', needs])).toEqual([status, seen]);
+});
+
+test('a throttled rebalance also requires ALTER_CONFIGS on the cluster and on the reassigned topics', async () => {
+  await using skewed = await createCluster({ brokers: 2 });
+  await using client = new Kafka(skewed.bootstrap);
+  await client.admin.createTopics({ orders: { assignment: [[1], [1]] } });
+  await skewed.produce('orders', [{ value: 'first' }]);
+  const { app, grant } = await start('User:alice', [], client);
+  const statusWith = async (...needs: readonly Need[]): Promise<number> => {
+    grant([alterCluster, ...needs].map((need) => ['ALLOW', 'LITERAL', need] as const));
+    return (await app.inject({ url: '/rebalance', method: 'POST', payload: { throttle: 1_000_000 } })).statusCode;
+  };
+  await expect.poll(() => statusWith(), { timeout: 60_000 }).toBe(403);
+  expect(await statusWith(['ALTER_CONFIGS', 'CLUSTER'])).toBe(403);
+  expect(await statusWith(['ALTER_CONFIGS', 'TOPIC'])).toBe(403);
+  expect(await statusWith(['ALTER_CONFIGS', 'CLUSTER'], ['ALTER_CONFIGS', 'TOPIC'])).toBe(200);
+  await app.close();
 });
 
 test('a principal sees only the events about resources that it may describe', async () => {
