@@ -30,7 +30,7 @@ import { RecordAges } from './lag/describe-record-ages.ts';
 import { GroupLags } from './lag/group-lag.ts';
 import { BrokerLifecycle, type BrokerIdentity } from './lifecycle/broker-lifecycle.ts';
 import type { LifecycleState, LifecycleTimings } from './lifecycle/core/lifecycle-core.ts';
-import { laggingReplicas, RestartReadiness, type LaggingReplica } from './lifecycle/core/restart-readiness.ts';
+import { whyNotReady } from './lifecycle/core/readiness.ts';
 import { replacedLeaders } from './peers.ts';
 import { ProducerEviction } from './produce/producer-eviction.ts';
 import { Replicas, type Withdrawal } from './replication/replicas.ts';
@@ -93,7 +93,8 @@ export class Broker {
   readonly #tasks: PeriodicTask[] = [];
   #lifecycle: BrokerLifecycle | undefined;
   #onStopped: (() => void) | undefined;
-  readonly #readiness = new RestartReadiness();
+  /** Cached until the metadata changes, because the check visits every partition. */
+  #readiness: { readonly reason: string | undefined } | undefined;
   #retentionTask: PeriodicTask | undefined;
   #closed = false;
 
@@ -291,19 +292,16 @@ export class Broker {
 
   /**
    * Returns why the broker is not ready, or undefined if it is. A broker is not ready while it is not running, or while
-   * it is unsafe to stop another broker (see RestartReadiness).
+   * it is unsafe to stop another broker (see `whyNotReady`).
    */
   notReady(): string | undefined {
     if (this.state !== 'running') return `the broker is ${this.state}`;
     if (this.replicas.isolation.isIsolated) return 'the broker is isolated from the controller and its followers';
-    const { world, logger } = this.#options;
-    const readiness = this.#readiness.check(() => this.#laggingReplicas(), world.clock.monotonic());
-    if (readiness.kind === 'stalled')
-      logger.warn(
-        {},
-        `reporting this broker as ready because its replicas have stopped catching up: ${readiness.reason}`,
-      );
-    return readiness.kind === 'catchingUp' ? readiness.reason : undefined;
+    const { settings } = this.#options;
+    const { image } = this.replicas;
+    const minIsrOf = (topic: string): number => topicSettingsOf(settings, image, topic).minInsyncReplicas;
+    this.#readiness ??= { reason: whyNotReady(image, settings.nodeId, minIsrOf) };
+    return this.#readiness.reason;
   }
 
   #updateWithdrawal(): void {
@@ -330,18 +328,10 @@ export class Broker {
     });
   }
 
-  #laggingReplicas(): readonly LaggingReplica[] {
-    const { image } = this.replicas;
-    return laggingReplicas(image, {
-      nodeId: this.#options.settings.nodeId,
-      minInsyncReplicas: (topic) => topicSettingsOf(this.#options.settings, image, topic).minInsyncReplicas,
-      logEndOffset: (topic, partition) => this.replicas.get(topic, partition)?.log?.logEndOffset,
-    });
-  }
-
   #onMetadata(image: MetadataImage, delta: MetadataDelta): void {
     const replaced = replacedLeaders({ before: this.replicas.image, image, delta });
     this.replicas.onMetadata(image, delta);
+    this.#readiness = undefined;
     this.groups.onMetadata(image, delta);
     this.shareState.onMetadata(delta);
     this.shares.onMetadata(image);
@@ -366,7 +356,6 @@ export class Broker {
   #onLifecycle(state: LifecycleState, detail: string): void {
     this.#options.logger.info({ state }, detail);
     this.replicas.join();
-    if (state !== 'running') this.#readiness.reset();
     // Start the cleaner only now, because each log's cleanup policy comes from the metadata.
     if (state === 'running') this.#options.store.cleaner.start();
     if (state === 'running') this.#settle.resolve();

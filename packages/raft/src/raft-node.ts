@@ -200,6 +200,7 @@ export class RaftNode {
     return {
       role: role.role,
       isVoter,
+      isFreshVoter: core.isFreshVoter,
       leaderId: core.leaderId,
       isLeaderConfirmed:
         !this.#isSuspended && (role.role === 'leader' || (role.role === 'follower' && role.hasFetched)),

@@ -41,6 +41,8 @@ export interface RaftNodeOptions {
 export interface RaftNodeState {
   readonly role: RoleName;
   readonly isVoter: boolean;
+  /** True for a voter that started with an empty disk and has not caught up. Its vote does not count yet. */
+  readonly isFreshVoter: boolean;
   /** The current leader's node ID, or -1 if unknown. */
   readonly leaderId: number;
   /**

@@ -123,6 +123,7 @@ export class MemoryQuorum {
       isVoter: true,
       leaderId: this.#leads ? 1 : 2,
       isLeaderConfirmed: true,
+      isFreshVoter: false,
       leaderEpoch: this.#epoch,
       durableEpoch: this.#epoch,
       diskFault: undefined,

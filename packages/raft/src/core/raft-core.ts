@@ -71,6 +71,10 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
     return this.#member.log;
   }
 
+  get isFreshVoter(): boolean {
+    return this.#member.isVoter && this.#member.isFreshVoter;
+  }
+
   get isVoter(): boolean {
     return this.#member.isVoter;
   }

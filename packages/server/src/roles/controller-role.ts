@@ -4,6 +4,7 @@ import { Controller, quorumHandlers } from '@tidelog/controller';
 import type { MetadataImage } from '@tidelog/metadata';
 import { bind, Dispatcher, KafkaListener, type BoundHandler } from '@tidelog/net';
 import { IncrementalAlterConfigs } from '@tidelog/protocol';
+import type { RaftNodeState } from '@tidelog/raft';
 import { readBootstrapUsers, withCertificateChecks } from '@tidelog/security';
 import { controllerConnectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
 import { networkLimits } from '../config/settings.ts';
@@ -76,7 +77,14 @@ export async function startController(parts: NodeParts, health: HealthMonitor): 
   parts.onStop(() => controller.stop());
   backUpController(parts, controller);
   keepControllerRegistered(parts);
-  return { notReady: () => (raft.state().leaderId < 0 ? 'no controller is active' : undefined) };
+  return { notReady: () => whyNotReady(raft.state()) };
+}
+
+/** A voter is ready only if the quorum can rely on it while another voter is stopped. */
+function whyNotReady({ leaderId, voters, isLeaderConfirmed, isFreshVoter }: RaftNodeState): string | undefined {
+  if (leaderId < 0) return 'no controller is active';
+  if (voters.length === 1 || (isLeaderConfirmed && !isFreshVoter)) return undefined;
+  return 'do not stop another controller yet: this controller is not in sync with the metadata quorum';
 }
 
 /** Adds DescribeConfigs, and the handling of this node's own log level and certificates (KIP-919). */
